@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/controller/address"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/probes/clock"
 	"github.com/futago/futago/probes/disk"
 	"github.com/futago/futago/probes/icmp"
@@ -24,12 +25,11 @@ import (
 
 // The names of the checks, as in the configuration.
 const (
-	checkDisk      = "disk"
+	checkDisk      = selfcheck.Disk
 	checkSpace     = "space"
-	checkInterface = "interface"
+	checkInterface = selfcheck.Interface
 	checkAddress   = "address"
 	checkContest   = "contest" // a part of address that no switch mends
-	checkOutside   = "outside"
 	checkClock     = "clock"
 )
 
@@ -37,7 +37,7 @@ const (
 func (c *Controller) checks() []health.Check {
 	h, dir := c.cfg.Health, c.cfg.DataDir
 	list := []health.Check{
-		check(checkDisk, h.Disk, (&disk.Probe{Dir: dir}).Look),
+		check(checkDisk, h.Disk, unlessSlow((&disk.Probe{Dir: dir}).Look, h.Disk)),
 		check(checkSpace, h.Space, space.Probe{Dir: dir, MinFree: uint64(c.cfg.MinFree)}.Look),
 		check(checkClock, h.Clock, (&clock.Probe{}).Look),
 	}
@@ -56,14 +56,7 @@ func (c *Controller) checks() []health.Check {
 				return nil
 			}))
 	}
-	if len(h.Targets) > 0 {
-		var looks []func(context.Context) error
-		for _, t := range h.Targets {
-			looks = append(looks, target(t))
-		}
-		list = append(list, check(checkOutside, h.Outside, health.Quorum(h.Quorum, looks...)))
-	}
-	return list
+	return append(list, c.prepareSelfChecks()...)
 }
 
 // without returns what is left of joined errors but for those that are cause.
@@ -89,13 +82,14 @@ func check(name string, k config.CheckConfig, look func(context.Context) error) 
 // target is the look at an address of the configuration, which was validated.
 func target(t string) func(context.Context) error {
 	if ap, err := netip.ParseAddrPort(t); err == nil {
-		return tcp.Probe{Address: ap, Host: true}.Look
+		return func(ctx context.Context) error { return resend(ctx, tcp.Probe{Address: ap, Host: true}.Look) }
 	}
 	a, err := netip.ParseAddr(strings.Trim(t, "[]"))
 	if err != nil {
 		return func(context.Context) error { return err }
 	}
-	return icmp.Probe{Address: a}.Look
+	small := func(ctx context.Context) error { return resend(ctx, icmp.Probe{Address: a}.Look) }
+	return bothSizes(a, small, (&optional{probe: fullPing(a)}).look)
 }
 
 // links are the interfaces that this host cannot do without.
@@ -130,12 +124,24 @@ func (c *Controller) checkChanged(s futago.CheckStatus) {
 
 // ill are the checks that fail here and lead to a switch.
 func (c *Controller) ill() (list []futago.CheckStatus) {
-	for _, s := range c.health.Statuses() {
+	for _, s := range c.checkStatuses() {
 		if s.State == futago.CheckFailing && s.Switch {
 			list = append(list, s)
 		}
 	}
 	return list
+}
+
+// suspect names the checks for which the other host should keep the leadership. A router or name
+// server fails for both hosts at once, so here the first failed look counts.
+func (c *Controller) suspect() (names []string) {
+	for _, s := range c.checkStatuses() {
+		shared := s.Name == selfcheck.Network || s.Name == selfcheck.Names
+		if s.Switch && (s.State == futago.CheckFailing || (shared && s.Detail != "")) {
+			names = append(names, s.Name)
+		}
+	}
+	return names
 }
 
 // weighEvery is how often a host that is not well looks again whether it may give the

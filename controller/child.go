@@ -386,13 +386,22 @@ func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn
 			c.govern.Unlock()
 		case m.Drill != nil:
 			c.drill(p, *m.Drill)
+		case m.Ask != nil && m.Ask.Fresh:
+			c.tasks.Go(func() { // pulses must not wait for it
+				c.lookAtSelf(ctx)
+				c.reply(conn, m.Ask.ID)
+			})
 		case m.Ask != nil:
-			a := c.answer()
-			a.ID = m.Ask.ID
-			if err := conn.Send(control.Message{Answer: &a}); err != nil {
-				c.log.Warn("cannot send this host's status to the manager", "err", err)
-			}
+			c.reply(conn, m.Ask.ID)
 		}
+	}
+}
+
+func (c *Controller) reply(conn *control.Conn, id uint64) {
+	a := c.answer()
+	a.ID = id
+	if err := conn.Send(control.Message{Answer: &a}); err != nil {
+		c.log.Warn("cannot send this host's status to the manager", "err", err)
 	}
 }
 
@@ -401,12 +410,14 @@ func (c *Controller) answer() (a control.Answer) {
 	c.manager.mu.Lock()
 	a.Host = futago.HostStatus{StartedAt: c.begun, Process: c.manager.status}
 	c.manager.mu.Unlock()
-	a.Host.Checks = c.health.Statuses()
+	a.Host.Checks = c.checkStatuses()
 	if c.reign != nil {
 		a.Host.Addresses = c.reign.addrs.Status()
 	}
 	if p := c.peer.Load(); p != nil {
 		a.Host.Paths = p.Paths()
+		s, ok := p.State()
+		a.PeerRuns = ok && s.Term > 0
 	}
 	if c.intake != nil {
 		a.Settings = c.settings.Load().Revision

@@ -37,6 +37,8 @@ import (
 	"github.com/futago/futago/controller/watchdog"
 	"github.com/futago/futago/health"
 	"github.com/futago/futago/intake"
+	"github.com/futago/futago/internal/host/dial"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/rulesoff"
 )
 
@@ -70,6 +72,9 @@ type Controller struct {
 	reign   *reign
 	clients *tickle.Tickler           // of the floating addresses; nil without any
 	peer    atomic.Pointer[peer.Peer] // nil until the other manager has joined
+	metPeer atomic.Bool               // the other controller has answered
+	book    *dial.Book
+	self    selfChecks
 	reports reports
 	health  *health.Checker
 	failed  map[string]bool // checks that failed when last heard of; for checkChanged
@@ -111,6 +116,7 @@ func New(ctx context.Context, o Options) (_ *Controller, err error) {
 	}
 	c.log = o.Logger.With("member", string(c.node.Member))
 	c.openDiary()
+	c.book = dial.Open(c.dir.Path(dial.File))
 	if err := c.openWatchdog(); err != nil {
 		return nil, err
 	}
@@ -130,6 +136,7 @@ func New(ctx context.Context, o Options) (_ *Controller, err error) {
 	}
 	c.readSettings()
 	c.members = link.NewDialer(c.node.ClusterID, c.dir.Keys(), clusterAddresses(c.node))
+	c.members.UseBook(private.Key{}, c.book)
 	c.members.SetFurther(c.node.Member.Peer(), c.cfg.Controller.PeerHosts())
 	c.traps = newSender(c.members, c.timers, c.node.Member, func() { c.intake.Kick() })
 	c.closers = append(c.closers, c.traps.Close)
@@ -235,6 +242,7 @@ func (c *Controller) listen(ctx context.Context) (err error) {
 		return futago.Errorf(futago.CodeUnavailable, "cannot listen on controller.listen = %s", addr).
 			WithAction("see what else holds the port with ss -ltnp").Wrap(err)
 	}
+	c.link.UseBook(private.Key{}, c.book)
 	return nil
 }
 
@@ -344,6 +352,7 @@ func (c *Controller) followPeer(ctx context.Context) {
 				if err := c.dir.Refresh(); err != nil {
 					c.log.Warn("cannot read the members' addresses", "err", err)
 				}
+				c.self.names.refresh()
 				for m, a := range clusterAddresses(c.dir.Node()) {
 					c.members.SetAddress(m, a)
 				}
@@ -357,6 +366,7 @@ func (c *Controller) followPeer(ctx context.Context) {
 
 // heard takes in what the other controller says.
 func (c *Controller) heard(s peer.State) {
+	c.metPeer.Store(true)
 	if s.Acting {
 		c.traps.leads(s.Member)
 	}

@@ -14,11 +14,7 @@ var _ peer.Handler = handler{}
 // State implements [peer.Handler].
 func (h handler) State() peer.State {
 	p := h.c.manager.last()
-	s := peer.State{Member: h.c.node.Member, Term: p.Term, Leader: p.Leader, Acting: p.Acting, Fit: p.Fit}
-	for _, k := range h.c.ill() {
-		s.Ill = append(s.Ill, k.Name)
-	}
-	return s
+	return peer.State{Member: h.c.node.Member, Term: p.Term, Leader: p.Leader, Acting: p.Acting, Fit: p.Fit, Ill: h.c.suspect()}
 }
 
 // Died implements [peer.Handler].

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net"
 	"net/http"
+	"net/url"
 	"slices"
 	"time"
 
@@ -65,6 +66,27 @@ func (m *Manager) serveAddresses(w http.ResponseWriter, r *http.Request) {
 	m.learn(map[futago.MemberID]cluster.Addresses{id: a})
 }
 
+// dialledHosts are the names and addresses of the members and the register.
+func dialledHosts(m *Manager) []string {
+	hosts := m.cfg.Controller.PeerHosts()
+	for id, a := range m.dir.Node().Members {
+		for _, address := range []string{a.Cluster, a.API} {
+			host, _, _ := net.SplitHostPort(address) // "" before it has joined
+			// Behind NAT, the other names may be only for clients.
+			needed := address == a.Cluster && id != m.node.Member
+			if needed || m.book.Address(host).IsValid() {
+				hosts = append(hosts, host)
+			}
+		}
+	}
+	_, address := m.registerPlace()
+	register, err := url.Parse(address)
+	if err == nil {
+		hosts = append(hosts, register.Hostname())
+	}
+	return hosts
+}
+
 // addressCheckInterval is the time between checks of an address that works.
 const addressCheckInterval = time.Minute
 
@@ -119,7 +141,7 @@ func (c *addressChecker) connects(ctx context.Context, id futago.MemberID, addr 
 	defer cancel()
 	dial := func() (net.Conn, error) { return c.m.link.DialAt(ctx, id, addr, link.Requests) }
 	if api {
-		dial = func() (net.Conn, error) { return (&net.Dialer{}).DialContext(ctx, "tcp", addr) }
+		dial = func() (net.Conn, error) { return c.m.book.Via(net.Dialer{})(ctx, "tcp", addr) }
 	}
 	conn, err := dial()
 	if err != nil {

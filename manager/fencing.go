@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/fencing"
@@ -146,9 +147,15 @@ func (h *fenceHost) Situation() fencing.Situation {
 	host := h.m.tether.host().Host
 	return fencing.Situation{
 		Led:               h.led.Load(),
-		Unhealthy:         slices.ContainsFunc(host.Checks, func(c futago.CheckStatus) bool { return c.Switch && c.State == futago.CheckFailing }),
+		Unhealthy:         selfcheck.Unhealthy(host.Checks),
 		ControllerAnswers: slices.ContainsFunc(host.Paths, func(p futago.PathStatus) bool { return p.Up }),
 	}
+}
+
+// Healthy implements [fencing.Cluster]. A host whose controller hangs is not.
+func (h *fenceHost) Healthy() bool {
+	a, fresh := h.m.tether.lookAtSelf()
+	return fresh && !selfcheck.Unhealthy(a.Host.Checks)
 }
 
 // PeerAnswers implements [fencing.Cluster].

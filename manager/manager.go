@@ -25,6 +25,7 @@ import (
 	"github.com/futago/futago/diary"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/alerting"
@@ -64,6 +65,7 @@ type Manager struct {
 	dir       *cluster.Dir
 	node      cluster.Node
 	link      *link.Link
+	book      *dial.Book
 	tether    *tether
 	reigns    reigns
 	admission *cluster.Admission
@@ -153,6 +155,8 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 		return nil, err
 	}
 	m.onClose("member link", m.link.Close)
+	m.book = dial.Open(m.dir.Path(dial.File))
+	m.link.UseBook(private.Key{}, m.book)
 	m.link.SetFurther(m.node.Member.Peer(), m.cfg.Controller.PeerHosts())
 	m.handlePeers()
 	m.openOwnRegister() //nolint:contextcheck // it lives as long as the process

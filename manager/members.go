@@ -192,6 +192,9 @@ func (m *Manager) followMembers(ctx context.Context) {
 			}
 		}
 		checker.check(ctx, answers)
+		if err := m.book.Save(dialledHosts(m)); err != nil {
+			m.log.Warn("cannot save the members' last known addresses", "err", err)
+		}
 	}
 }
 

@@ -116,7 +116,7 @@ func (p places) Open(address string) (thirdvote.Opened, error) {
 	if c.Kind() == rule.Kind {
 		return p.m.own, p.m.own.err
 	}
-	return c.Open(registers.Options{Timeout: p.m.timing().RPCTimeout(), Isolation: p.m.useOwnRegister})
+	return c.Open(registers.Options{Timeout: p.m.timing().RPCTimeout(), Isolation: p.m.useOwnRegister, Book: p.m.book})
 }
 
 func (p places) Keep(at thirdvote.Place) error {

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/internal/host/runstate"
 )
 
@@ -227,21 +228,32 @@ const askLimit = 250 * time.Millisecond
 // host asks the controller for its status. The last known one is returned when it
 // does not answer soon.
 func (t *tether) host() control.Answer {
+	a, _ := t.ask(false, askLimit)
+	return a
+}
+
+// lookAtSelf is host after a fresh look at this host's network and name resolution. A look that
+// is under way may come first. It reports false if the controller does not answer.
+func (t *tether) lookAtSelf() (_ control.Answer, fresh bool) {
+	return t.ask(true, 2*selfcheck.Timeout+askLimit)
+}
+
+func (t *tether) ask(fresh bool, limit time.Duration) (_ control.Answer, answered bool) {
 	ch := make(chan control.Answer, 1)
 	t.mu.Lock()
 	t.next++
 	id := t.next
 	t.asked[id] = ch
 	t.mu.Unlock()
-	if err := t.conn.Send(control.Message{Ask: &control.Ask{ID: id}}); err == nil {
+	if err := t.conn.Send(control.Message{Ask: &control.Ask{ID: id, Fresh: fresh}}); err == nil {
 		select {
 		case a := <-ch:
-			return a
-		case <-time.After(askLimit):
+			return a, true
+		case <-time.After(limit):
 		}
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	delete(t.asked, id)
-	return t.latest
+	return t.latest, false
 }

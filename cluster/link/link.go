@@ -14,10 +14,13 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/host/dial"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/quiet"
 )
 
@@ -35,6 +38,7 @@ const handshakeTimeout = 5 * time.Second
 type Dialer struct {
 	cluster string
 	keys    *cluster.Keys
+	book    atomic.Pointer[dial.Book]
 
 	mu      sync.Mutex // guards what follows
 	addrs   map[futago.MemberID]string
@@ -48,6 +52,9 @@ func NewDialer(clusterID string, keys *cluster.Keys, addrs map[futago.MemberID]s
 	return d
 }
 
+// UseBook makes the Dialer use the members' last known addresses while DNS is down.
+func (d *Dialer) UseBook(_ private.Key, b *dial.Book) { d.book.Store(b) }
+
 // SetAddress tells where a member is, from now on.
 func (d *Dialer) SetAddress(m futago.MemberID, addr string) {
 	d.mu.Lock()
@@ -59,8 +66,16 @@ func (d *Dialer) SetAddress(m futago.MemberID, addr string) {
 func (d *Dialer) DialAt(ctx context.Context, m futago.MemberID, addr, proto string) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
 	defer cancel()
-	t := tls.Dialer{Config: d.keys.PeerTLS(d.cluster, m, proto)}
-	return t.DialContext(ctx, "tcp", addr)
+	raw, err := d.book.Load().Via(net.Dialer{})(ctx, "tcp", addr)
+	if err != nil {
+		return nil, err
+	}
+	c := tls.Client(raw, d.keys.PeerTLS(d.cluster, m, proto))
+	if err := c.HandshakeContext(ctx); err != nil {
+		_ = raw.Close()
+		return nil, err
+	}
+	return c, nil
 }
 
 // Options of a Link.

@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/groups/host"
 	"github.com/futago/futago/groups/report"
+	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/host/runstate"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/memlimit"
@@ -123,6 +124,7 @@ func newWay(dir *cluster.Dir, cfg config.Config) *way {
 func (w *way) use(dir *cluster.Dir) {
 	n := dir.Node()
 	d := link.NewDialer(n.ClusterID, dir.Keys(), nil)
+	d.UseBook(private.Key{}, dial.Open(dir.Path(dial.File)))
 	d.SetFurther(n.Member.Peer(), w.cfg.Controller.PeerHosts())
 	w.dir, w.joined = dir, n.Directory
 	w.members.Store(d)

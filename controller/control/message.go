@@ -145,6 +145,8 @@ type Report struct {
 // Ask is a question for the controller's status. ID comes back in the answer.
 type Ask struct {
 	ID uint64 `json:"id"`
+	// Fresh makes the controller probe its network and name resolution before it answers.
+	Fresh bool `json:"fresh,omitempty"`
 }
 
 // Answer is what the controller knows now.
@@ -156,4 +158,6 @@ type Answer struct {
 	Queues    []futago.QueueStatus    `json:"queues,omitempty"`
 	// Settings is the revision of the intake settings that traps are read by.
 	Settings uint64 `json:"settings"`
+	// PeerRuns: the other controller says that its manager takes part.
+	PeerRuns bool `json:"peer_runs,omitempty"`
 }

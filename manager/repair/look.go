@@ -17,6 +17,8 @@ import (
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/host/dial"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/recovery"
@@ -150,7 +152,9 @@ func (h *host) dialer() *link.Dialer {
 	} else if m != "" && (addrs[m] == "" || h.o.Peer != "") && peer != "" {
 		addrs[m] = peer
 	}
-	return link.NewDialer(h.node.ClusterID, h.keys, addrs)
+	d := link.NewDialer(h.node.ClusterID, h.keys, addrs)
+	d.UseBook(private.Key{}, dial.Open(filepath.Join(h.o.Config.DataDir, dial.File)))
+	return d
 }
 
 // askOther asks the manager that could take this host back: the one that leads, if

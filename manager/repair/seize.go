@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote"
@@ -70,5 +71,8 @@ func Follow(d *cluster.Dir, another string) error {
 // OpenRegister opens a register as the manager of d does that uses it, and does not
 // run, or is only looked at.
 func OpenRegister(d *cluster.Dir, c registers.Choice) (thirdvote.Opened, error) {
-	return c.Open(registers.Options{Isolation: func() (thirdvote.Opened, error) { return isolation.OpenCopy(d.Path(isolation.FileName)) }})
+	return c.Open(registers.Options{
+		Isolation: func() (thirdvote.Opened, error) { return isolation.OpenCopy(d.Path(isolation.FileName)) },
+		Book:      dial.Open(d.Path(dial.File)),
+	})
 }

@@ -27,6 +27,8 @@ import (
 // (net.ipv4.ping_group_range), else CAP_NET_RAW.
 type Probe struct {
 	Address netip.Addr
+	// Size is that of the request's data in bytes, at least 16.
+	Size int
 }
 
 // Look sends the request and waits for its reply.
@@ -50,7 +52,7 @@ func (p Probe) Look(ctx context.Context) error {
 	defer c.Close()
 	defer context.AfterFunc(ctx, func() { _ = c.SetReadDeadline(time.Unix(1, 0)) })()
 
-	switch err := f.exchange(c, send); {
+	switch err := f.exchange(c, send, p.Size); {
 	case err == nil:
 		return nil
 	case errors.Is(err, os.ErrDeadlineExceeded):
@@ -75,8 +77,8 @@ var (
 // exchange sends a request and returns nil when its reply is there. Only the
 // token tells that: the kernel may put an identifier of its own into the request,
 // and a raw socket hears the replies to others.
-func (f family) exchange(c net.PacketConn, send func([]byte) (int, error)) error {
-	token := make([]byte, 16)
+func (f family) exchange(c net.PacketConn, send func([]byte) (int, error), size int) error {
+	token := make([]byte, max(size, 16))
 	_, _ = rand.Read(token) // it never fails
 	echo := &icmp.Echo{ID: int(token[0])<<8 | int(token[1]), Seq: 1, Data: token}
 	request, err := (&icmp.Message{Type: f.request, Body: echo}).Marshal(nil)
@@ -86,7 +88,7 @@ func (f family) exchange(c net.PacketConn, send func([]byte) (int, error)) error
 	if _, err := send(request); err != nil {
 		return err
 	}
-	for buf := make([]byte, 1500); ; {
+	for buf := make([]byte, len(request)+1500); ; {
 		n, _, err := c.ReadFrom(buf)
 		if err != nil {
 			return err

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -143,7 +144,7 @@ func (a *attempt) try(ctx context.Context, d device) (how proof, _ error) {
 	case a.need.vote:
 		err = a.awaitTurn(ctx, d)
 	default:
-		err = a.cluster.VerifyLeader(ctx)
+		err = a.awaitGroupsTurn(ctx, d)
 	}
 	if err != nil {
 		return proof{}, err
@@ -202,25 +203,35 @@ func (f *Fencer) staysSilent(ctx context.Context) error {
 	return nil
 }
 
-// awaitTurn staggers the managers, so that one survives a partition: a healthy one before an
-// unhealthy one, then the leader before the standby. Safety does not depend on it.
+// awaitTurn staggers the managers, so that one survives a partition. Safety does not depend on it.
+// The regular checks are seconds behind, so the last thing before the order is a fresh look.
 func (a *attempt) awaitTurn(ctx context.Context, d device) error {
 	late := time.Since(a.need.since) - a.heartbeat - d.usual
 	from := time.Now().Add(max(a.heartbeat, minGrace) + min(max(late, 0), reconnectTime))
+	lookFailed := false
 	for ; ctx.Err() == nil; task.Sleep(ctx, a.heartbeat/10) {
-		s, turn := a.cluster.Situation(), from
+		s := a.cluster.Situation()
+		unhealthy := s.Unhealthy || lookFailed
+		turn := from.Add(selfcheck.Delay(s.Led, unhealthy, d.StandbyDelay()))
 		if s.ControllerAnswers {
 			turn = turn.Add(controllerGrace * max(a.heartbeat, minGrace))
 		}
-		if !s.Led {
-			turn = turn.Add(d.StandbyDelay())
-		}
-		if s.Unhealthy {
-			turn = turn.Add(2 * d.StandbyDelay())
-		}
-		if !time.Now().Before(turn) && a.demand() == a.need {
+		switch {
+		case time.Now().Before(turn):
+		case !unhealthy && !a.cluster.Healthy():
+			lookFailed = true
+		case a.demand() == a.need:
 			return nil
 		}
 	}
 	return ctx.Err()
+}
+
+// awaitGroupsTurn gives an unhealthy leader the time to lose its leadership.
+func (a *attempt) awaitGroupsTurn(ctx context.Context, d device) error {
+	task.Sleep(ctx, selfcheck.Delay(true, !a.cluster.Healthy(), d.StandbyDelay()))
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return a.cluster.VerifyLeader(ctx)
 }

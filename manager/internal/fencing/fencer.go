@@ -32,6 +32,8 @@ type Cluster interface {
 	Devices(ctx context.Context) []fence.Device
 	Call(ctx context.Context, d fence.Device, a fence.Action) (fence.Result, error)
 	Situation() Situation
+	// Healthy takes a fresh look at this host. That can take a second or two.
+	Healthy() bool
 	// PeerAnswers asks the peer's manager.
 	PeerAnswers(ctx context.Context) bool
 	VoteNeed() rule.Need

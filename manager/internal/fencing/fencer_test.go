@@ -24,6 +24,7 @@ type site struct {
 	situation            Situation
 	need                 rule.Need
 	silent               bool
+	cutOff               bool // only a fresh look shows that
 	hostOff              bool
 	neighbourOff, broken bool
 	start                time.Time
@@ -87,6 +88,12 @@ func (s *site) PeerAnswers(context.Context) (v bool) {
 	s.with(func() { v = !s.silent && !s.hostOff })
 	return v
 }
+
+func (s *site) Healthy() (v bool) {
+	s.with(func() { v = !s.cutOff && !s.situation.Unhealthy })
+	return v
+}
+
 func (s *site) Report(futago.Severity, string) {}
 
 func (s *site) VerifyLeader(context.Context) error {
@@ -108,6 +115,10 @@ func (s *site) cut() {
 func TestSimFencer(t *testing.T) {
 	leader := Situation{Led: true}
 	cut := func(_ *testing.T, s *site) { s.cut() }
+	cutOff := func(_ *testing.T, s *site) {
+		s.with(func() { s.cutOff = true })
+		s.cut()
+	}
 	groups := func(_ *testing.T, s *site) { s.GroupsWait(true) }
 	drill := func(t *testing.T, s *site) {
 		if _, err := s.Drill(t.Context(), "", "eve"); err != nil {
@@ -123,6 +134,8 @@ func TestSimFencer(t *testing.T) {
 		"the leader goes first":       {"bmc", leader, cut, "off@3s proof@3s on@4s", "powered host b off"},
 		"the standby waits":           {"stays", Situation{}, cut, "off@8s proof@8s", ""},
 		"an unhealthy leader is last": {"stays", Situation{Led: true, Unhealthy: true}, cut, "off@13s proof@13s", ""},
+		"so is a cut-off leader":      {"stays", leader, cutOff, "off@13s proof@13s", ""},
+		"and a cut-off standby":       {"stays", Situation{}, cutOff, "off@18s proof@18s", ""},
 		"a controller gets time":      {"stays", Situation{Led: true, ControllerAnswers: true}, cut, "off@18s proof@18s", ""},
 		"a host that is off stays off": {"bmc", Situation{}, func(_ *testing.T, s *site) {
 			s.with(func() { s.hostOff = true })
@@ -164,6 +177,10 @@ func TestSimFencer(t *testing.T) {
 				t.Error("it took a confirmation")
 			}
 		}, "", "stale"},
+		"a cut-off leader waits for a group too": {"stays", leader, func(_ *testing.T, s *site) {
+			s.with(func() { s.cutOff = true })
+			s.GroupsWait(true)
+		}, "off@12s proof@12s", ""},
 		"for a group":      {"stays", leader, groups, "off@2s proof@2s", ""},
 		"a deposed leader": {"bmc", Situation{}, groups, "", "deposed): make sure that it is powered off, then run futago fence confirm b on host a WaitingFact"},
 		"a drill":          {"stays", leader, drill, "off@1s proof@2s on@3s", "powered on again"},

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	hostdial "github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/witness"
 )
@@ -44,6 +45,8 @@ type Options struct {
 	Timeout time.Duration
 	// Dial replaces the dialler, for tests; nil for TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Book has the witness's last known address. It may be nil.
+	Book *hostdial.Book
 }
 
 // Register is the record of one cluster at a witness. It is safe for
@@ -76,7 +79,7 @@ func New(o Options) (*Register, error) {
 	}
 	dial := o.Dial
 	if dial == nil {
-		dial = (&net.Dialer{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: keepAlive, Interval: keepAlive, Count: 3}}).DialContext
+		dial = o.Book.Via(net.Dialer{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: keepAlive, Interval: keepAlive, Count: 3}})
 	}
 	tr := &http.Transport{
 		DialTLSContext:         dialTLS(dial, pin, max(o.Timeout, DefaultTimeout)),

@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/httpregister"
 	"github.com/futago/futago/raftfsm/thirdvote/smbregister"
@@ -139,16 +140,18 @@ type Options struct {
 	Timeout time.Duration
 	// Isolation opens this manager's share of KindIsolation.
 	Isolation func() (thirdvote.Opened, error)
+	// Book has the register's last known address. It may be nil.
+	Book *dial.Book
 }
 
 // Open returns the register; it does not connect.
 func (c Choice) Open(o Options) (thirdvote.Opened, error) {
 	switch c.kind {
 	case KindWitness:
-		return httpregister.New(httpregister.Options{Invitation: c.invitation, Timeout: o.Timeout})
+		return httpregister.New(httpregister.Options{Invitation: c.invitation, Timeout: o.Timeout, Book: o.Book})
 	case KindIsolation, rule.Kind:
 		return o.Isolation()
 	default:
-		return smbregister.New(smbregister.Options{Address: c.share, Password: c.password, Timeout: o.Timeout})
+		return smbregister.New(smbregister.Options{Address: c.share, Password: c.password, Timeout: o.Timeout, Book: o.Book})
 	}
 }

@@ -14,6 +14,7 @@ import (
 	smb2 "github.com/cloudsoda/go-smb2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 )
 
@@ -28,6 +29,8 @@ type Options struct {
 	Timeout time.Duration
 	// Dial replaces the dialler, for tests; nil for TCP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Book has the server's last known address. It may be nil.
+	Book *dial.Book
 }
 
 // Register is the record in one directory of a share. It is safe for concurrent
@@ -69,7 +72,7 @@ func New(o Options) (*Register, error) {
 	}
 	if r.dial == nil {
 		const idle = 5 * time.Second
-		r.dial = (&net.Dialer{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: idle, Interval: idle, Count: 3}}).DialContext
+		r.dial = o.Book.Via(net.Dialer{KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: idle, Interval: idle, Count: 3}})
 	}
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	return r, nil

@@ -1,0 +1,236 @@
+package controller
+
+import (
+	"cmp"
+	"context"
+	"net"
+	"net/netip"
+	"os"
+	"slices"
+	"strconv"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/vishvananda/netlink"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/probes/icmp"
+)
+
+// probe is one look at something. It returns nil if that is healthy.
+type probe = func(context.Context) error
+
+const (
+	// resendInterval is how long a probe waits for an answer before it is sent again.
+	resendInterval = 250 * time.Millisecond
+	// fullPacket is the packet size of an ordinary Ethernet.
+	fullPacket = 1500
+)
+
+// resend repeats a probe until one is answered, so that a lost packet is not a failure.
+func resend(ctx context.Context, look probe) error {
+	var copies sync.WaitGroup
+	defer copies.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var answered atomic.Bool
+	copies.Go(func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-time.After(resendInterval):
+			}
+			copies.Go(func() {
+				if look(ctx) == nil {
+					answered.Store(true)
+					stop()
+				}
+			})
+		}
+	})
+	err := look(ctx)
+	if answered.Load() {
+		return nil
+	}
+	return err
+}
+
+// optional is a probe that many healthy networks filter. Its silence counts only once it has been answered.
+type optional struct {
+	probe    probe
+	answered atomic.Bool
+}
+
+func (o *optional) look(ctx context.Context) error {
+	if o.answered.Load() {
+		return resend(ctx, o.probe)
+	}
+	ctx, cancel := context.WithTimeout(ctx, resendInterval)
+	defer cancel()
+	if o.probe(ctx) == nil {
+		o.answered.Store(true)
+	}
+	return nil
+}
+
+// fullPing is an echo request that fills a packet.
+func fullPing(a netip.Addr) probe {
+	headers := 20 + 8
+	if a.Is6() {
+		headers = 40 + 8
+	}
+	return icmp.Probe{Address: a, Size: fullPacket - headers}.Look
+}
+
+// bothSizes looks at a host with a small and a full packet at once.
+func bothSizes(a netip.Addr, small, full probe) probe {
+	return func(ctx context.Context) error {
+		large := make(chan error, 1)
+		go func() { large <- full(ctx) }()
+		err := small(ctx)
+		if <-large == nil || err != nil {
+			return err
+		}
+		return futago.Errorf(futago.CodeUnavailable, "%s answers small packets, but no longer those of %d bytes", a, fullPacket).
+			WithAction("check the MTU of this host's interface and switch port")
+	}
+}
+
+const (
+	// gatewayFile has the last gateway that answered.
+	gatewayFile = "gateway"
+	// routeInterval is the time between two readings of the routing table.
+	routeInterval = 10 * time.Second
+)
+
+// gateway stands in for health.targets.
+type gateway struct {
+	path string
+	// find returns the gateway of the members' interface, or the zero value.
+	find func() netip.Addr
+	// metPeer reports whether the other controller has answered since this one started.
+	metPeer func() bool
+	// ping returns the probes of an address.
+	ping func(netip.Addr) (small, full probe)
+
+	mu          sync.Mutex // guards what follows
+	found       time.Time
+	address     netip.Addr
+	small, full *optional
+	stored      string
+}
+
+// current returns the gateway and its probes.
+func (g *gateway) current() (a netip.Addr, small, full *optional, remembered bool) {
+	g.mu.Lock()
+	a = g.address
+	due := !a.IsValid() || time.Since(g.found) >= routeInterval
+	g.mu.Unlock()
+	if due {
+		a = g.find() // without the lock, because the kernel may take long
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if due {
+		g.found = time.Now()
+	}
+	if a != g.address {
+		small, full := g.ping(a)
+		g.address, g.small, g.full = a, &optional{probe: small}, &optional{probe: full}
+	}
+	return g.address, g.small, g.full, g.remembered()
+}
+
+// remembered reports whether the gateway answered before this start. A host that starts cut off
+// has no other evidence. It ends once the peer answers, so a restart accepts a gateway that filters
+// pings now. The caller holds mu.
+func (g *gateway) remembered() bool { return g.stored == g.address.String() && !g.metPeer() }
+
+// counts reports whether the last look says anything about this host.
+func (g *gateway) counts() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.address.IsValid() && (g.small.answered.Load() || g.remembered())
+}
+
+func (g *gateway) look(ctx context.Context) error {
+	a, small, full, remembered := g.current()
+	if !a.IsValid() {
+		return nil
+	}
+	reaches := func(ctx context.Context) error {
+		err := small.look(ctx)
+		if err == nil && remembered && !small.answered.Load() {
+			err = resend(ctx, small.probe)
+		}
+		if err != nil {
+			return futago.Errorf(futago.CodeUnavailable, "the gateway %s does not answer", a).
+				WithAction("check this host's cable and switch port, or name other hosts in health.targets")
+		}
+		return nil
+	}
+	err := bothSizes(a, reaches, full.look)(ctx)
+	if small.answered.Load() {
+		g.remember(a)
+	}
+	return err
+}
+
+func (g *gateway) remember(a netip.Addr) {
+	g.mu.Lock()
+	known := g.stored == a.String()
+	g.stored = a.String()
+	g.mu.Unlock()
+	if !known {
+		_ = atomicfile.Write(g.path, []byte(a.String()), 0o600) // without it, a host that starts cut off does not say so
+	}
+}
+
+// newGateway follows the gateway of the interface over which this member reaches its peer.
+func (c *Controller) newGateway() *gateway {
+	path := c.dir.Path(gatewayFile)
+	stored, _ := os.ReadFile(path) // none before the first answer
+	address := func(m futago.MemberID) netip.Addr {
+		host, _, _ := net.SplitHostPort(c.dir.Node().Members[m].Cluster)
+		return c.book.Address(host)
+	}
+	return &gateway{
+		path: path, stored: string(stored), metPeer: c.metPeer.Load,
+		find: func() netip.Addr { return gatewayBetween(address(c.node.Member), address(c.node.Member.Peer())) },
+		ping: func(a netip.Addr) (small, full probe) { return icmp.Probe{Address: a}.Look, fullPing(a) },
+	}
+}
+
+// gatewayBetween returns the default gateway on the interface that has the address own.
+// Members on one machine have none.
+func gatewayBetween(own, peer netip.Addr) netip.Addr {
+	if !own.IsValid() || !peer.IsValid() || own.IsLoopback() || peer.IsLoopback() {
+		return netip.Addr{}
+	}
+	family := netlink.FAMILY_V4
+	if own.Is6() {
+		family = netlink.FAMILY_V6
+	}
+	local, _ := netlink.AddrList(nil, netlink.FAMILY_ALL) // after an error it finds none, and is called again
+	index := func(a netip.Addr) int {
+		return slices.IndexFunc(local, func(l netlink.Addr) bool { return l.IP.Equal(a.AsSlice()) })
+	}
+	if index(own) < 0 || index(peer) >= 0 {
+		return netip.Addr{}
+	}
+	link := local[index(own)].LinkIndex
+	routes, _ := netlink.RouteListFiltered(family, &netlink.Route{LinkIndex: link}, netlink.RT_FILTER_OIF|netlink.RT_FILTER_DST)
+	routes = slices.DeleteFunc(routes, func(r netlink.Route) bool { return r.Gw == nil })
+	if len(routes) == 0 {
+		return netip.Addr{}
+	}
+	best := slices.MinFunc(routes, func(a, b netlink.Route) int { return cmp.Compare(a.Priority, b.Priority) })
+	a, _ := netip.AddrFromSlice(best.Gw)
+	if a.Unmap().Is6() && a.IsLinkLocalUnicast() {
+		return a.WithZone(strconv.Itoa(link))
+	}
+	return a.Unmap()
+}
