@@ -138,11 +138,24 @@ func (g *group) hopeless() (at control.Instant) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, m := range g.members {
-		if late := m.stuck.After(g.within); m.stuck != 0 && (at == 0 || late < at) {
+		if late := m.stuck.After(g.within); m.stuck != 0 && m.outlastsLease() && (at == 0 || late < at) {
 			at = late
 		}
 	}
 	return at
+}
+
+// outlastsLease reports whether the resource may run, and the kernel does not end it with the lease.
+// Only such a resource is a reason for a reset. The caller holds the group's mu.
+func (m *member) outlastsLease() bool {
+	_, leased := m.r.(resource.Leased)
+	return !leased && m.on.Phase != futago.GroupStopped
+}
+
+func (g *group) outlastsLease() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return slices.ContainsFunc(g.members, (*member).outlastsLease)
 }
 
 // hold lets what the kernel ends by itself go on until a moment of the monotonic clock.
@@ -201,6 +214,7 @@ func (g *group) entry() (e entry, live bool) {
 	e = entry{
 		Order:  futago.GroupOrder{Group: g.def, Grant: g.grant, Run: true, Event: g.event},
 		Within: futago.Duration(g.within), Restarts: maps.Clone(g.restarts),
+		Leased: !slices.ContainsFunc(g.members, (*member).outlastsLease),
 	}
 	for _, m := range g.members {
 		if m.on.Phase != futago.GroupStopped {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os/exec"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
@@ -131,6 +132,7 @@ func guard(ctx context.Context, o *Options, j *journal) error {
 	log := newRepeats(o.Logger)
 	var within time.Duration // the shortest that a group may take to stop; 0 before the journal was read
 	var until control.Instant
+	leased := false // the kernel ends all that runs
 	for ctx.Err() == nil {
 		all, end, err := j.read()
 		switch {
@@ -138,6 +140,7 @@ func guard(ctx context.Context, o *Options, j *journal) error {
 			return err
 		case err != nil: // what it has said before counts on, but for the time
 			log.error("the journal of the groups cannot be read", "err", err)
+			leased = false
 			if t, err := j.tenure(); err == nil {
 				until = max(until, t.Until)
 			}
@@ -145,6 +148,7 @@ func guard(ctx context.Context, o *Options, j *journal) error {
 			return nil
 		default:
 			until, within = end, all[0].Within.D()
+			leased = !slices.ContainsFunc(all, func(e entry) bool { return !e.Leased })
 			for i := range all {
 				within = min(within, all[i].Within.D())
 			}
@@ -162,7 +166,7 @@ func guard(ctx context.Context, o *Options, j *journal) error {
 		}
 		if err := takeOver(ctx, *o, log); err != nil {
 			log.error("the groups cannot be taken over", "err", err)
-			if s, _ := stageAt(until, now, within); s == fencing {
+			if s, _ := stageAt(until, now, within); s == fencing && !leased {
 				_ = o.reset("the managers are unreachable, and no process can stop the groups", until.After(within).Sub(now), log) // it says so
 			}
 		}

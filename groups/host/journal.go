@@ -36,6 +36,8 @@ type entry struct {
 	// how far it has come.
 	Resources []futago.ResourceOnHost `json:"resources"`
 	Restarts  map[string]int          `json:"restarts,omitempty"`
+	// Leased: the kernel ends all of those resources with the lease.
+	Leased bool `json:"leased,omitempty"`
 }
 
 // contents are those of the journal's first file.

@@ -68,7 +68,7 @@ func (h *Host) judge() time.Duration {
 		}
 		s, change := stageAt(until, now, g.limit())
 		g.enter(s)
-		if s == fencing {
+		if s == fencing && g.outlastsLease() {
 			fence = true
 			h.fence("the managers are unreachable, and group "+g.name+" could not be stopped in time", until.After(g.limit()).Sub(now))
 		}
