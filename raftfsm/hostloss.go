@@ -12,10 +12,23 @@ import (
 	"github.com/futago/futago/cluster/link"
 )
 
-// hostLossLimit is the longest heartbeat timeout, that of the fast profile, for which a
-// [hostLossDetector] runs. A paused host looks like a lost one, and the slower profiles
-// keep the library's random delay as extra tolerance for pauses.
-const hostLossLimit = 200 * time.Millisecond
+const (
+	// hostLossLimit is the longest heartbeat timeout, that of the standard profile, for which a
+	// [hostLossDetector] runs. A paused host looks like a lost one, and the vm profile keeps the
+	// library's random delay as extra tolerance for pauses.
+	hostLossLimit = 500 * time.Millisecond
+	// fastLimit is the longest heartbeat timeout that puts speed before any tolerance for pauses.
+	fastLimit = 200 * time.Millisecond
+)
+
+// hostLossTimeout is the silence after which a host counts as lost. A pause can begin a fifth of
+// the timeout after the last heartbeat, so one of a whole timeout needs that much more.
+func hostLossTimeout(t Timing) time.Duration {
+	if t.Heartbeat <= fastLimit {
+		return t.Heartbeat
+	}
+	return t.Heartbeat + t.Heartbeat/5
+}
 
 // hostLossDetector removes the random part of the heartbeat timeout when the leader's host
 // is lost. The library checks for silence at random intervals of one to two timeouts, so it
@@ -91,7 +104,7 @@ func (d hostLossDetector) probe(ctx context.Context, last time.Time, window time
 func (n *Node) detectHostLoss(ctx context.Context) {
 	other := n.member.Peer()
 	hostLossDetector{
-		timeout: n.timing.Heartbeat,
+		timeout: hostLossTimeout(n.timing),
 		lastContact: func() time.Time {
 			if leader, _ := n.Leader(); leader != other {
 				return time.Time{}
@@ -99,7 +112,10 @@ func (n *Node) detectHostLoss(ctx context.Context) {
 			return n.raft.LastContact()
 		},
 		reachable: func(ctx context.Context) bool { return acceptsConnections(ctx, n.link.Dialer, other) },
-		check:     func() { n.report(n.checkHeartbeat()) },
+		check: func() {
+			n.PeerDied() // the probe has already waited for it
+			n.report(n.checkHeartbeat())
+		},
 	}.run(ctx)
 }
 

@@ -75,9 +75,18 @@ func TestHostLossDetector(t *testing.T) {
 	}
 }
 
-// The default profile keeps its tolerance for paused hosts.
-func TestDetectsHostLoss_OnlyFastProfile(t *testing.T) {
-	for profile, want := range map[config.Profile]bool{config.Fast: true, config.Standard: false, config.VM: false} {
+// An idle leader is heard every tenth to fifth of the timeout, and may pause just before that.
+func TestHostLossTimeout_StandardForgivesHalfASecond(t *testing.T) {
+	timing := Timing{Heartbeat: config.Timing{Profile: config.Standard}.Timers().Heartbeat}
+	got, want := hostLossTimeout(timing), 500*time.Millisecond+timing.Heartbeat/5
+	if got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+// The vm profile keeps its tolerance for paused hosts.
+func TestDetectsHostLoss_Profiles(t *testing.T) {
+	for profile, want := range map[config.Profile]bool{config.Fast: true, config.Standard: true, config.VM: false} {
 		timing := Timing{Heartbeat: config.Timing{Profile: profile}.Timers().Heartbeat}
 		if got := detectsHostLoss(timing, true); got != want {
 			t.Errorf("%s: got %t, want %t", profile, got, want)

@@ -236,9 +236,12 @@ func (v *Voter) voteOnce(term uint64, trial, unread bool) (rep rules.VoteReply, 
 // it. Any other third voter refuses a pre-vote while it hears from a leader; w
 // hears nothing, so without this question a manager that was frozen for a moment
 // would win an election against a leader in good health. A peer that is gone
-// costs a tenth of a heartbeat time-out here.
+// costs a tenth of a heartbeat time-out here, unless it has just been reported dead.
 func (v *Voter) peerLeads(f *flight[Greeting], term uint64) bool {
-	if f == nil {
+	v.mu.Lock()
+	died := v.contact.died
+	v.mu.Unlock()
+	if f == nil || time.Since(died) < v.cfg.HeartbeatTimeout/10 {
 		return false
 	}
 	t := time.NewTimer(v.cfg.HeartbeatTimeout / 10)
