@@ -30,12 +30,21 @@ func wantsForwarding(r *http.Request) bool {
 	return !strings.HasPrefix(r.UserAgent(), "Go-http-client/") || r.Header.Get("Accept") != ""
 }
 
+// needsLeader reports whether even the local operator's change must be relayed. Raft forwards
+// proposals, but only the leader can evaluate a precondition, run a check or transfer leadership.
+func needsLeader(r *http.Request) bool {
+	switch r.URL.Path {
+	case monitoring.TestPath, device.WalkPath, "/api/v1/switch", groupsPath + "/" + futago.ManagersGroup + "/operations":
+		return true
+	}
+	return conditional(r)
+}
+
 // forwarded reports whether it has answered a change that belongs to the leader.
 func (a *API) forwarded(ctx huma.Context) bool {
 	r, w := humachi.Unwrap(ctx)
 	c := callerOf(ctx.Context())
-	// Raft forwards the local operator's proposals, but only the leader can evaluate a precondition or run a check.
-	err := a.leads(caller{local: c.local && !conditional(r) && r.URL.Path != monitoring.TestPath && r.URL.Path != device.WalkPath})
+	err := a.leads(caller{local: c.local && !needsLeader(r)})
 	if err == nil {
 		return false
 	}

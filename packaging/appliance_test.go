@@ -234,7 +234,7 @@ func TestAppliance(t *testing.T) {
 	b.answer("Static address", "192.168.56.11/24", "Gateway", "", "Name servers", "", "Time servers", "192.168.56.1",
 		"Create a cluster", "join", "first manager", "192.168.56.10")
 	b.expect(regexp.QuoteMeta(fingerprint))
-	b.answer("the same", "yes", "Admin's name", "", "Admin's password", adminPassword, "Floating addresses", floating+"/24", "With isolation", "")
+	b.answer("the same", "yes", "Admin's name", "", "Admin's password", adminPassword, "Floating addresses", floating+"/24", "Health targets", "")
 	b.expect("member b")
 	b.expect("b login:")
 	leader := awaitStatus(t, admin, "FULL", "[ab]")

@@ -44,7 +44,7 @@ type setupCmd struct {
 	hostNetwork
 
 	Floating []netip.Prefix `help:"Floating addresses; give both managers the same." placeholder:"CIDR"`
-	Targets  []string       `help:"Addresses that always respond, such as the router; --isolation needs them on both managers." placeholder:"IP"`
+	Targets  []string       `help:"Addresses that always respond. Default: the gateway; --isolation needs them on both managers." placeholder:"IP"`
 	Profile  string         `help:"Timing profile: fast, standard or vm. Default: the configured one."`
 
 	Name              string `help:"create, witness: name of the cluster."`
@@ -130,7 +130,7 @@ func (c *setupCmd) check(ctx context.Context) error {
 	case c.Mode != modeCreate:
 		return nil
 	case !vote:
-		return missing("--witness, --third, --fence or --isolation")
+		return missing("--witness, --third or --fence")
 	case c.password == "":
 		return missing("--admin-password-file")
 	}

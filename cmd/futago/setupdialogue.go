@@ -137,7 +137,7 @@ func (c *setupCmd) attempt(p *prompter, cfg config.Config) error {
 	if c.Mode != modeWitness {
 		askList(p, "Floating addresses, the same on both managers (192.0.2.10/24)", &c.Floating, netip.ParsePrefix, valid)
 		if c.Isolation || c.Mode == modeJoin {
-			askList(p, "With isolation: addresses that always respond, such as the router", &c.Targets, verbatim, valid)
+			askList(p, "Health targets: addresses that always respond; usually none, which means the gateway", &c.Targets, verbatim, valid)
 		}
 	}
 	if p.err != nil {
@@ -217,7 +217,7 @@ func (c *setupCmd) askAdmin(p *prompter) {
 }
 
 func (c *setupCmd) askThirdVote(p *prompter) {
-	if p.err != nil {
+	if p.err != nil || c.Isolation {
 		return
 	}
 	fmt.Fprint(p.e.err, `The third vote decides which manager continues when they lose contact.
@@ -225,10 +225,9 @@ func (c *setupCmd) askThirdVote(p *prompter) {
   share      a directory on an SMB file server
   member     a third host like this one
   fence      no third host; a BMC, hypervisor or cloud API powers a lost host off
-  isolation  no third host; a network partition can cause split brain
 `)
-	vote := p.choose("Third vote", "witness", "witness", "share", "member", "fence", "isolation")
-	c.Witness, c.Third, c.Isolation, c.Fence = "", vote == "member", vote == "isolation", vote == "fence"
+	vote := p.choose("Third vote", "witness", "witness", "share", "member", "fence")
+	c.Witness, c.Third, c.Fence = "", vote == "member", vote == "fence"
 	if question := map[string]string{"witness": "The witness's invitation (fgw1...)", "share": "Directory (smb://USER@HOST/SHARE/DIR)"}[vote]; question != "" {
 		p.ask(question, "", func(s string) error {
 			c.Witness = s
