@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -184,9 +185,12 @@ func (c *lbCheckCmd) Run(e *env) error {
 }
 
 type lbImportCmd struct {
-	File string `arg:"" help:"- is standard input."`
-	Name string `default:"lb" help:"The name of the group."`
+	File   string `arg:"" help:"- is standard input."`
+	Name   string `default:"lb" help:"The name of the group."`
+	Strict bool   `help:"Fail, and print no group, if it would behave differently."`
 }
+
+const changesTitle = "The group behaves differently:"
 
 // Run prints the group, and the notes on standard error. It needs no manager and stores nothing.
 func (c *lbImportCmd) Run(e *env) error {
@@ -195,10 +199,13 @@ func (c *lbImportCmd) Run(e *env) error {
 		return err
 	}
 	result, err := convert.Convert(file, c.Name)
+	changes, harmless := result.Split()
+	if err == nil && c.Strict && len(changes) > 0 {
+		err = futago.Errorf(futago.CodeInvalid, "the group would behave differently").WithAction("import it without --strict, and correct the group by hand")
+	}
 	if err != nil || e.global.Output != "json" {
-		for _, n := range result.Notes {
-			fmt.Fprintln(e.err, printable(n.String()))
-		}
+		listNotes(e.err, "", "Harmless:", harmless)
+		listNotes(e.err, "", changesTitle, changes)
 	}
 	switch {
 	case err != nil:
@@ -206,5 +213,15 @@ func (c *lbImportCmd) Run(e *env) error {
 	case e.global.Output == "json":
 		return e.print(result, nil)
 	}
+	listNotes(e.out, "# ", changesTitle, changes)
 	return yamljson.Write(e.out, []futago.Group{result.Group})
+}
+
+func listNotes(w io.Writer, prefix, title string, notes []convert.Note) {
+	if len(notes) > 0 {
+		fmt.Fprintln(w, prefix+title)
+	}
+	for _, n := range notes {
+		fmt.Fprintln(w, prefix+printable(n.String()))
+	}
 }

@@ -29,6 +29,8 @@ type Result struct {
 type Note struct {
 	Line    int    `json:"line,omitempty"`
 	Message string `json:"message"`
+	// Changes: the group behaves differently from the input. Otherwise the note is harmless.
+	Changes bool `json:"changes_behaviour,omitempty"`
 }
 
 func (n Note) String() string {
@@ -70,16 +72,40 @@ func Convert(file []byte, group string) (Result, error) {
 	return c.Result, c.Group.Validate()
 }
 
+// note reports a change of behaviour. Whatever is not known to be harmless is one.
 func (c *converter) note(line int, format string, args ...any) {
-	if n := (Note{line, lb.Clip(fmt.Sprintf(format, args...))}); !c.noted[n] {
-		c.noted[n], c.Notes = true, append(c.Notes, n)
+	c.record(Note{Line: line, Message: fmt.Sprintf(format, args...), Changes: true})
+}
+
+// remark reports something harmless.
+func (c *converter) remark(line int, format string, args ...any) {
+	c.record(Note{Line: line, Message: fmt.Sprintf(format, args...)})
+}
+
+func (c *converter) record(n Note) {
+	n.Message = lb.Clip(n.Message)
+	if !c.noted[n] {
+		c.noted[n] = true
+		c.Notes = append(c.Notes, n)
 	}
+}
+
+// Split returns the notes about a change of behaviour, and the harmless ones.
+func (r *Result) Split() (changes, harmless []Note) {
+	for _, n := range r.Notes {
+		if n.Changes {
+			changes = append(changes, n)
+		} else {
+			harmless = append(harmless, n)
+		}
+	}
+	return changes, harmless
 }
 
 // add appends a resource if it is valid and new.
 func (c *converter) add(line int, r futago.GroupResource) {
 	r.Name = strings.NewReplacer(" ", "-", ":", "-", "[", "", "]", "").Replace(r.Name)
-	alone := futago.Group{Name: "import", Resources: []futago.GroupResource{{Name: r.Name, Address: r.Address, VirtualService: r.VirtualService}}}
+	alone := futago.Group{Name: "import", Resources: []futago.GroupResource{{Name: r.Name, Address: r.Address, Exec: r.Exec, VirtualService: r.VirtualService}}}
 	switch err := alone.Validate(); {
 	case err != nil:
 		c.note(line, "left out: %v", err)
@@ -208,16 +234,16 @@ func (c *converter) noteGaps() {
 			continue
 		}
 		if v.Forwarding == futago.ForwardNAT {
-			c.note(0, "%s: both hosts need IP forwarding for NAT", r.Name)
+			c.remark(0, "%s: both hosts need IP forwarding for NAT", r.Name)
 		}
 		if v.FirewallMark != 0 {
-			c.note(0, "%s: both hosts need the firewall rule that sets the mark", r.Name)
+			c.remark(0, "%s: both hosts need the firewall rule that sets the mark", r.Name)
 		}
 		if !v.Address.IsUnspecified() && !slices.ContainsFunc(c.Group.Resources, func(a futago.GroupResource) bool { return a.Address != nil && a.Address.Address.Addr() == v.Address }) {
-			c.note(0, "%s is not a floating address yet; add an address resource", v.Address)
+			c.remark(0, "%s is not a floating address yet; add an address resource", v.Address)
 		}
 		if v.Check.Type == "" {
-			c.note(0, "%s has no health check; add one", r.Name)
+			c.remark(0, "%s has no health check; add one", r.Name)
 		}
 	}
 }

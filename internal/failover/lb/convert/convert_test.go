@@ -106,7 +106,7 @@ func TestConvert(t *testing.T) {
     check: {type: tcp, port: 443, interval: 1m, timeout: 5s, retries: 1}}}
 - {name: ip-192.0.2.20, after: [tcp-192.0.2.20-80, fwmark-3], address: {address: 192.0.2.20/24, interface: eth2}}
 `, []string{
-			"line 3: router_id lb1 is not", "line 9: authentication is not", "line 11: address option label", "line 19: quorum 2 is not",
+			"line 3: router_id lb1 is not", "line 7: the group does not return", "line 9: authentication is not", "line 11: address option label", "line 19: quorum 2 is not",
 			"line 29: digest 00 is not", "line 34: a service has one health check", "line 40: 192.0.2.9-1 80 is not", "line 46: include more.conf is not", "tcp-192.0.2.20-80: both hosts need IP forwarding", "fwmark-3: both hosts",
 		}},
 	} {
@@ -163,6 +163,32 @@ func TestConvert_KeepsTheMeaning(t *testing.T) {
 		r, err := Convert([]byte(strings.ReplaceAll(c.file, ";", "\n")), "web")
 		if got, _ := json.Marshal(r.Group); err != nil || !strings.Contains(string(got), c.want) || !strings.Contains(fmt.Sprint(r.Notes), c.note) {
 			t.Errorf("%s: %v\n%s\n%v", c.file, err, got, r.Notes)
+		}
+	}
+}
+
+func TestConvert_ReportsChangesApart(t *testing.T) {
+	const address = "global_defs { router_id x }; vrrp_script s { script ok; weight 2 }; vrrp_instance V {; authentication { auth_pass p }; virtual_ipaddress { 192.0.2.20/24 }; track_script { s weight 0 }; "
+	for _, c := range []struct{ statements, want, change string }{
+		{"state BACKUP; priority 90; nopreempt", "", ""},
+		{"state MASTER; priority 101; nopreempt", "", "does not return"},
+		{"state BACKUP; priority 90", "", "does not return"},
+		{"track_script { s }", "", "moves the group once"},
+		{"use_vmac", "", "use_vmac is not converted"},
+		{"notify_master /bin/promote; notify_backup /bin/demote; notify_fault /bin/demote", `{"name":"notify-V","after":["ip-192.0.2.20"],"exec":{"start":"/bin/promote","stop":"/bin/demote"}}`, ""},
+		{`notify_master "/bin/up now" db; notify_stop '/bin/down now' db`, `{"start":"/bin/up now","stop":"/bin/down now","user":"db"}`, ""},
+		{"notify_master /bin/up db; notify_backup /bin/down", `{"start":"/sbin/runuser -u 'db' -- /bin/up","stop":"/bin/down"}`, ""},
+		{"notify_backup /bin/down; notify_fault /bin/page", `{"start":"true","stop":"/bin/down"}`, "left out: notify_fault"},
+		{"notify /bin/n", `{"start":"/bin/n INSTANCE 'V' MASTER '100'","stop":"/bin/n INSTANCE 'V' BACKUP '100'"}`, ""},
+	} {
+		r, err := Convert([]byte(strings.ReplaceAll(address+c.statements+" }", ";", "\n")), "web")
+		got, _ := json.Marshal(r.Group)
+		changes, harmless := r.Split()
+		if err != nil || !strings.Contains(string(got), c.want) {
+			t.Errorf("%s: got %s, %v; want %s", c.statements, got, err, c.want)
+		}
+		if (changes == nil) != (c.change == "") || !strings.Contains(fmt.Sprint(changes), c.change) || !strings.Contains(fmt.Sprint(harmless), "router_id") {
+			t.Errorf("%s: changes %q, want %q; harmless %q", c.statements, changes, c.change, harmless)
 		}
 	}
 }

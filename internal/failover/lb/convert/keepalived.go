@@ -48,9 +48,20 @@ func (c *converter) keepalived(lines []string) error {
 	}
 	c.syncDaemon(file)
 	c.floatingAddresses(file)
+	c.notifications(file)
 	c.tracking(file)
 	c.noteUnused(file)
 	return nil
+}
+
+// harmless reports whether a keyword only names keepalived, or tunes VRRP, which the managers replace.
+func harmless(keyword string) bool {
+	switch keyword {
+	case "router_id", "lvs_id", "authentication", "unicast_peer", "version", "vrrp_version", "vrrp_strict", "vrrp_skip_check_adv_addr",
+		"vrrp_mcast_group4", "vrrp_mcast_group6", "vrrp_priority", "vrrp_no_swap", "max_auto_priority", "preempt", "preempt_delay", "debug":
+		return true
+	}
+	return strings.Contains(keyword, "garp_") || strings.Contains(keyword, "gna_")
 }
 
 // noteUnused names statements by their keyword alone where an argument could be a password.
@@ -59,6 +70,8 @@ func (c *converter) noteUnused(s *statement) {
 		switch {
 		case inner.used:
 			c.noteUnused(inner)
+		case harmless(inner.name):
+			c.remark(inner.line, "%s is not converted", inner)
 		case strings.Contains(inner.name, "pass"):
 			c.note(inner.line, "%s is not converted", inner.name)
 		default:
@@ -181,7 +194,7 @@ func (c *converter) syncDaemon(file *statement) {
 		}
 		if id < 1 || id > 255 {
 			id = 1
-			c.note(s.line, "connection sync uses ID 1; change it if other directors in the network do too")
+			c.remark(s.line, "connection sync uses ID 1; change it if other directors in the network do too")
 		}
 		if slices.ContainsFunc(s.args, func(a string) bool { return slices.Contains([]string{"maxlen", "port", "ttl", "group"}, a) }) {
 			c.note(s.line, "connection sync uses the kernel's default length, port, TTL and multicast group")
@@ -203,14 +216,15 @@ func (c *converter) floatingAddresses(file *statement) {
 			c.note(instance.line, "the addresses of %s join the same group, so they move with the others", instance)
 		}
 		// The managers decide which host runs a group.
-		instance.find("state", "priority", "virtual_router_id", "advert_int", "nopreempt", "unicast_src_ip", "mcast_src_ip")
+		instance.find("virtual_router_id", "advert_int", "unicast_src_ip", "mcast_src_ip")
+		c.notePreemption(instance)
 		device := instance.last("interface").arg(0)
 		for _, block := range instance.find("virtual_ipaddress", "virtual_ipaddress_excluded") {
 			for _, s := range block.block {
 				p, err := netip.ParsePrefix(s.name)
 				if a, bare := netip.ParseAddr(s.name); bare == nil {
 					p, err = a.Prefix(a.BitLen())
-					c.note(s.line, "%s has no prefix length, so it becomes %s, as in keepalived", a, p)
+					c.remark(s.line, "%s has no prefix length, so it becomes %s, as in keepalived", a, p)
 				}
 				s.used = err == nil
 				if !s.used {
@@ -227,5 +241,13 @@ func (c *converter) floatingAddresses(file *statement) {
 				c.add(s.line, futago.GroupResource{Name: "ip " + p.Addr().String(), After: services, Address: address})
 			}
 		}
+	}
+}
+
+// notePreemption reports that the addresses return to one host. Keepalived ignores nopreempt with the state MASTER.
+func (c *converter) notePreemption(instance *statement) {
+	state, priority, stays := instance.last("state"), instance.last("priority"), instance.last("nopreempt")
+	if state.arg(0) == "MASTER" || (priority != nil && stays == nil) {
+		c.note(cmp.Or(priority, state).line, "the group does not return to the host with the higher priority; for that, put it first in hosts and add failback: true")
 	}
 }
