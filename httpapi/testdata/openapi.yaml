@@ -4122,6 +4122,20 @@ components:
       required:
         - event
       type: object
+    HostReset:
+      properties:
+        at:
+          format: date-time
+          type: string
+        back_at:
+          format: date-time
+          type: string
+        cause:
+          type: string
+      required:
+        - at
+        - cause
+      type: object
     HostStatus:
       properties:
         addresses:
@@ -4136,12 +4150,16 @@ components:
           type:
             - array
             - "null"
+        last_reset:
+          $ref: "#/components/schemas/HostReset"
         paths:
           items:
             $ref: "#/components/schemas/PathStatus"
           type:
             - array
             - "null"
+        peer_runs:
+          type: boolean
         process:
           $ref: "#/components/schemas/ProcessStatus"
         started_at:
@@ -7512,6 +7530,7 @@ components:
             - silent
             - started
             - stepped
+            - restarted
           type: string
         last_drill:
           type: boolean
@@ -9485,6 +9504,7 @@ components:
             - silent
             - started
             - stepped
+            - restarted
           type: string
         detail:
           type: string
