@@ -16,6 +16,18 @@ type HostStatus struct {
 	Addresses []AddressStatus `json:"addresses,omitempty"`
 	// Paths are the ways to the other manager's controller.
 	Paths []PathStatus `json:"paths,omitempty"`
+	// PeerRuns: the other controller says that its manager runs and takes part.
+	PeerRuns bool `json:"peer_runs,omitzero"`
+	// LastReset is the last time that Futago reset this host.
+	LastReset HostReset `json:"last_reset,omitzero"`
+}
+
+// HostReset is a reset of a host that could not stop a failover group.
+type HostReset struct {
+	At    time.Time `json:"at"`
+	Cause string    `json:"cause"`
+	// BackAt is when the host's controller started again.
+	BackAt time.Time `json:"back_at,omitzero"`
 }
 
 // ProcessState tells how a supervised process is.

@@ -19,6 +19,8 @@ const (
 	CauseSilent  Cause = "silent"  // the leader was not heard of any more
 	CauseStarted Cause = "started" // nobody led before: the cluster started
 	CauseStepped Cause = "stepped" // the leader gave up by itself, for want of disk or of votes
+	// CauseRestarted: the leader's service or host restarted while the other manager was away.
+	CauseRestarted Cause = "restarted"
 )
 
 // Fenced is how a host was proven to be off.
@@ -99,6 +101,8 @@ func (s Switch) why() string {
 		CauseHung:    {", whose process hung", " after its process had hung"},
 		CauseSilent:  {", which fell silent", " after it had fallen silent"},
 		CauseStepped: {", which stepped down", " after it had stepped down"},
+
+		CauseRestarted: {"", " after it had restarted"},
 	}
 	switch s.From {
 	case "":

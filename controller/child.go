@@ -200,6 +200,13 @@ func (m *child) last() control.Pulse {
 	return m.pulse
 }
 
+// runs reports whether the process takes part in Raft, and has sent a pulse within a time.
+func (m *child) runs(within time.Duration) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.pulse.Term > 0 && control.Now().Sub(m.beaten) < within
+}
+
 // runManager keeps a manager process running until ctx ends.
 func (c *Controller) runManager(ctx context.Context) error {
 	m := &c.manager
@@ -408,7 +415,7 @@ func (c *Controller) reply(conn *control.Conn, id uint64) {
 // answer is the status of this host.
 func (c *Controller) answer() (a control.Answer) {
 	c.manager.mu.Lock()
-	a.Host = futago.HostStatus{StartedAt: c.begun, Process: c.manager.status}
+	a.Host = futago.HostStatus{StartedAt: c.begun, Process: c.manager.status, LastReset: c.lastReset}
 	c.manager.mu.Unlock()
 	a.Host.Checks = c.checkStatuses()
 	if c.reign != nil {
@@ -417,7 +424,7 @@ func (c *Controller) answer() (a control.Answer) {
 	if p := c.peer.Load(); p != nil {
 		a.Host.Paths = p.Paths()
 		s, ok := p.State()
-		a.PeerRuns = ok && s.Term > 0
+		a.Host.PeerRuns = ok && s.Runs
 	}
 	if c.intake != nil {
 		a.Settings = c.settings.Load().Revision

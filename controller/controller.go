@@ -37,6 +37,8 @@ import (
 	"github.com/futago/futago/controller/watchdog"
 	"github.com/futago/futago/health"
 	"github.com/futago/futago/intake"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/failover/reset"
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/rulesoff"
@@ -82,6 +84,8 @@ type Controller struct {
 	govern   sync.Mutex // guards what follows
 	governor *governor.Governor
 	refused  governor.Reason // why there was no switch last
+
+	lastReset futago.HostReset
 
 	settings atomic.Pointer[futago.IntakeSettings]
 	gate     settingsGate
@@ -135,6 +139,7 @@ func New(ctx context.Context, o Options) (_ *Controller, err error) {
 		return c, nil
 	}
 	c.readSettings()
+	c.reportReset()
 	c.members = link.NewDialer(c.node.ClusterID, c.dir.Keys(), clusterAddresses(c.node))
 	c.members.UseBook(private.Key{}, c.book)
 	c.members.SetFurther(c.node.Member.Peer(), c.cfg.Controller.PeerHosts())
@@ -369,6 +374,18 @@ func (c *Controller) heard(s peer.State) {
 	c.metPeer.Store(true)
 	if s.Acting {
 		c.traps.leads(s.Member)
+	}
+}
+
+// reportReset tells why this host has booted, if a failover group made it.
+func (c *Controller) reportReset() {
+	last, news, err := reset.Return(c.dir.Path(), c.begun)
+	if err != nil {
+		c.log.Warn("cannot read or update the note of the last reset", "err", err)
+	}
+	c.lastReset = last
+	if news {
+		c.report("host-reset", futago.SeverityCritical, fact.Text(reset.Fact(c.node.Member, last)))
 	}
 }
 

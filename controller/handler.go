@@ -14,7 +14,10 @@ var _ peer.Handler = handler{}
 // State implements [peer.Handler].
 func (h handler) State() peer.State {
 	p := h.c.manager.last()
-	return peer.State{Member: h.c.node.Member, Term: p.Term, Leader: p.Leader, Acting: p.Acting, Fit: p.Fit, Ill: h.c.suspect()}
+	return peer.State{
+		Member: h.c.node.Member, Term: p.Term, Leader: p.Leader, Acting: p.Acting, Fit: p.Fit,
+		Runs: h.c.manager.runs(h.c.timers.Hang), Ill: h.c.suspect(),
+	}
 }
 
 // Died implements [peer.Handler].

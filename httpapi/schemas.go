@@ -167,7 +167,7 @@ func (redundancySchema) Schema(huma.Registry) *huma.Schema {
 // Schema implements [huma.SchemaProvider].
 func (causeSchema) Schema(huma.Registry) *huma.Schema {
 	return text("Cause of the leadership change.", string(futago.CausePlanned), string(futago.CauseHealth), string(futago.CauseDied), string(futago.CauseHung),
-		string(futago.CauseSilent), string(futago.CauseStarted), string(futago.CauseStepped))
+		string(futago.CauseSilent), string(futago.CauseStarted), string(futago.CauseStepped), string(futago.CauseRestarted))
 }
 
 // Schema implements [huma.SchemaProvider].

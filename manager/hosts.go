@@ -6,7 +6,36 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/failover/selfcheck"
 )
+
+// sick reports whether a manager's host has found a fault of its own.
+func (j *judgement) sick() (found bool) {
+	for _, host := range []futago.MemberID{j.st.ReportedBy, j.st.ReportedBy.Peer()} {
+		fault := selfcheck.Fault(host, j.member(host).Local.Host.Checks)
+		if fault == nil {
+			continue
+		}
+		j.find(fault)
+		found = true
+		if host == j.st.ReportedBy {
+			j.cutOff = fact.Is(fault, finding.NetworkFaulty)
+		}
+	}
+	return found
+}
+
+// member returns the zero value for one that the cluster does not have.
+func (j *judgement) member(id futago.MemberID) futago.MemberStatus {
+	i := slices.IndexFunc(j.st.Members, func(ms futago.MemberStatus) bool { return ms.Member == id })
+	if i < 0 {
+		return futago.MemberStatus{}
+	}
+	return j.st.Members[i]
+}
+
+// own is the reporting manager's host.
+func (j *judgement) own() futago.HostStatus { return j.member(j.st.ReportedBy).Local.Host }
 
 // hosts finds what the controllers know to be wrong on their hosts.
 func (j *judgement) hosts() {
@@ -72,6 +101,5 @@ func up(p futago.PathStatus) bool { return p.Up }
 
 // hostAnswers reports whether the controller of a manager that does not answer is there.
 func (j *judgement) hostAnswers(m futago.MemberID) bool {
-	i := slices.IndexFunc(j.st.Members, func(ms futago.MemberStatus) bool { return ms.Member == j.st.ReportedBy })
-	return i >= 0 && j.st.ReportedBy.Peer() == m && slices.ContainsFunc(j.st.Members[i].Local.Host.Paths, up)
+	return j.st.ReportedBy.Peer() == m && slices.ContainsFunc(j.own().Paths, up)
 }

@@ -30,6 +30,7 @@ func judge(st *futago.ClusterStatus) {
 	if st.Leader == "" {
 		j.find(finding.NoLeader.New(st.ReportedBy, st.ReportedBy.Peer()))
 	}
+	sick := j.sick()
 	managers, behind := j.members()
 	vote := j.vote()
 	short := j.holders(managers)
@@ -43,7 +44,7 @@ func judge(st *futago.ClusterStatus) {
 		st.Redundancy = futago.RedundancyStoppedSafe
 	case managers < 2 || !vote || differ:
 		st.Redundancy = futago.RedundancyNoSpare
-	case behind || short || floating || apart:
+	case behind || short || floating || apart || sick:
 		st.Redundancy = futago.RedundancySurvivesOne
 	default:
 		st.Redundancy = futago.RedundancyFull
@@ -51,7 +52,11 @@ func judge(st *futago.ClusterStatus) {
 }
 
 // judgement is a status being judged.
-type judgement struct{ st *futago.ClusterStatus }
+type judgement struct {
+	st *futago.ClusterStatus
+	// cutOff: the reporting host's own network is faulty, so it blames no one who is silent.
+	cutOff bool
+}
 
 func (j *judgement) find(f *futago.Fact) {
 	finding.Add(j.st, f)
@@ -79,6 +84,10 @@ func (j *judgement) members() (managers int, behind bool) {
 			j.find(finding.NotTakingPart.New(ms.Member, detail(ms.Local)))
 		case ms.Address == "":
 			j.find(finding.NotJoined.New(ms.Member))
+		case j.cutOff:
+			j.find(finding.OutOfReach.New(ms.Member))
+		case j.own().PeerRuns:
+			j.find(finding.ManagersApart.New(ms.Member, fact.Sentence(ms.Problem)))
 		case j.hostAnswers(ms.Member):
 			j.find(finding.ProcessSilent.New(ms.Member, fact.Sentence(ms.Problem)))
 		default:
@@ -110,6 +119,7 @@ func (j *judgement) vote() bool {
 		j.find(cmp.Or(finding.Beside(v.Problem, v.ProblemFact), fact.Sentence("no running manager has checked")))
 	case v.Kind == futago.ThirdVoteIsolation:
 		j.find(finding.OwnVoteInvalid.New(fact.Sentence(v.Problem)))
+	case j.cutOff:
 	case v.Kind == string(cluster.ThirdVoteRegister):
 		j.find(finding.WitnessSilent.New(v.Address, fact.Sentence(v.Problem)))
 	default:
@@ -120,10 +130,12 @@ func (j *judgement) vote() bool {
 
 // holders reports whether one of the two managers alone is recorded as holding everything.
 func (j *judgement) holders(managers int) bool {
-	v := j.st.ThirdVote
+	v, peer := j.st.ThirdVote, j.st.ReportedBy.Peer()
 	short := v.Kind != string(cluster.ThirdVoteManager) && v.Reachable && v.Holders != "a,b"
 	switch {
 	case !short:
+	case j.st.Leader == "" && v.Holders == string(peer) && !j.member(peer).Reachable:
+		j.find(finding.ContinuedAlone.New(peer))
 	case j.st.Leader == "" && v.Holders != string(j.st.ReportedBy):
 		j.find(finding.HolderMissing.New(v.Holders, j.st.ReportedBy))
 	case managers == 2:

@@ -74,6 +74,19 @@ func TestJudge(t *testing.T) {
 		{"witness and standby dead", func(st *futago.ClusterStatus) {
 			st.Leader, st.ThirdVote.Reachable, st.Members[1].Reachable = "", false, false
 		}, futago.RedundancyStoppedSafe, []string{"knows no leader", "manager b does not answer", "the third vote does not answer"}},
+		{"this host is cut off", func(st *futago.ClusterStatus) {
+			st.Leader, st.ThirdVote.Reachable, st.Members[1].Reachable = "", false, false
+			st.Members[0].Local.Host.Checks = []futago.CheckStatus{{Name: "outside", State: futago.CheckFailing, Switch: true}}
+		}, futago.RedundancyStoppedSafe, []string{"knows no leader", "the network of host a is faulty", "repair the network of this host first", "check outside fails"}},
+		{"the other host's disk is slow", func(st *futago.ClusterStatus) {
+			st.Members[1].Local.Host.Checks = []futago.CheckStatus{{Name: "disk", State: futago.CheckFailing, Switch: true}}
+		}, futago.RedundancySurvivesOne, []string{"the disk of host b is faulty or slow", "check disk fails"}},
+		{"only the controllers reach each other", func(st *futago.ClusterStatus) {
+			st.Members[0].Local.Host.PeerRuns, st.Members[1].Reachable = true, false
+		}, futago.RedundancyNoSpare, []string{"manager b runs, but does not answer: check the firewalls and the MTU"}},
+		{"the other manager has continued alone", func(st *futago.ClusterStatus) {
+			st.Leader, st.ThirdVote.Holders, st.Members[1].Reachable = "", "b", false
+		}, futago.RedundancyStoppedSafe, []string{"knows no leader", "manager b does not answer", "manager b has continued alone"}},
 		{"third member dead", func(st *futago.ClusterStatus) {
 			third(st).Reachable, st.ThirdVote.Reachable = false, false
 		}, futago.RedundancyNoSpare, []string{"the third member w does not take part"}},

@@ -61,6 +61,7 @@ type Manager struct {
 	guard     *safemode.Guard
 	registry  *prometheus.Registry
 	startedAt time.Time
+	ledBefore time.Time // when an earlier process last led; zero if none has
 
 	dir       *cluster.Dir
 	node      cluster.Node
@@ -145,6 +146,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	if err := m.node.Runnable(); err != nil {
 		return nil, err
 	}
+	m.ledBefore = lastLed(m.dir.Path(ledFile))
 	m.openDiary()
 	m.log = m.log.With("member", string(m.node.Member))
 	m.log.Info("manager starting", "version", version.String(), "pid", os.Getpid())
@@ -237,6 +239,7 @@ func (m *Manager) Run(ctx context.Context) error {
 		inner.Go(func() { m.agents.Run(membership) })
 		inner.Go(func() { m.writeAudit(membership) })
 		inner.Go(func() { m.watchContact(membership) })
+		inner.Go(func() { stampLeadership(membership, m) })
 		inner.Go(func() { m.tellAgents(membership) })
 		inner.Go(func() { m.transfers.Run(membership) })
 		inner.Go(func() { alerting.WatchQuorum(membership, m.taskEnv(), m.courier(), m.dir.Path(alerting.AlarmFile)) })

@@ -248,12 +248,18 @@ func (m *Manager) startedAnew(s *futago.Switch, r raftfsm.Reign) {
 	if err != nil || len(before) == 0 {
 		return
 	}
-	if takeover.Between(m.dir.Path(), before[0].Term, s.Term) {
+	forced := takeover.Between(m.dir.Path(), before[0].Term, s.Term)
+	if forced {
 		defer func() { s.Detail = "an operator forced this with futago recover --lost or futago seize" }()
 	}
 	if last := before[0].To; host.StartedAt.IsZero() || host.StartedAt.After(before[0].At) {
-		if last != m.node.Member && m.dir.Node().Members[last].API != "" && m.ask(ctx, ses, last).err != nil {
+		peer := m.node.Member.Peer()
+		alone := m.dir.Node().Members[peer].API != "" && m.ask(ctx, ses, peer).err != nil
+		switch {
+		case alone && last == peer:
 			s.From, s.Cause, s.Detail = last, futago.CauseSilent, "it has not answered since this manager started"
+		case alone && last == m.node.Member && !forced:
+			explainRestart(m, ses, s, r)
 		}
 		return
 	}

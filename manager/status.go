@@ -75,6 +75,7 @@ func haltReason(err error) *futago.Fact {
 // status asks every member and judges what the cluster can still survive.
 func (m *Manager) status(ctx context.Context) futago.ClusterStatus {
 	st := m.members(ctx)
+	lookBeforeBlaming(m.tether, &st)
 	m.placeGroups(ctx, &st)
 	placement := st.FindingFacts
 	finding.Set(&st)
@@ -94,6 +95,27 @@ func (m *Manager) status(ctx context.Context) futago.ClusterStatus {
 		st.Redundancy = futago.RedundancySurvivesOne
 	}
 	return st
+}
+
+// lookBeforeBlaming renews this host's own checks in a status that has a silent member.
+func lookBeforeBlaming(t *tether, st *futago.ClusterStatus) {
+	silent := func(ms futago.MemberStatus) bool { return !ms.Reachable && ms.Address != "" }
+	own := slices.IndexFunc(st.Members, func(ms futago.MemberStatus) bool { return ms.Member == st.ReportedBy })
+	if own < 0 || !slices.ContainsFunc(st.Members, silent) {
+		return
+	}
+	a, _ := t.lookAtSelf() // otherwise it is the last known one
+	st.Members[own].Local.Host = a.Host
+}
+
+// quorumAdvice says why this manager has no quorum, or returns nil if it cannot tell.
+func quorumAdvice(ctx context.Context, m *Manager) *futago.Fact {
+	st := m.status(ctx)
+	cause := finding.Diagnosis(&st)
+	if fact.Is(cause, finding.ManagerSilent) { // that alone costs no quorum
+		cause = nil
+	}
+	return fact.All(cause, m.fence.Status().WaitingFact)
 }
 
 // members asks every member, within askTimeout, how it is and who leads.

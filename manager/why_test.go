@@ -26,7 +26,7 @@ func TestWhy_LeadsAfterItsStart(t *testing.T) {
 	again := s.newest(l).Term
 	s.mustStop(l)
 	s.start(l)
-	s.leadsFor(l, again, futago.Switch{Cause: futago.CauseStarted})
+	s.leadsFor(l, again, futago.Switch{From: l, Cause: futago.CauseRestarted})
 }
 
 // outageBegan checks that the newest switch counts its outage from between two times.

@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/groups/host"
 	"github.com/futago/futago/groups/report"
+	"github.com/futago/futago/internal/failover/reset"
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/host/runstate"
 	"github.com/futago/futago/internal/private"
@@ -99,7 +100,12 @@ func groupOptions(e *env, path string) (cfg config.Config, o host.Options, err e
 	}
 	o = host.Options{Dir: cfg.Groups.RunDir, Cgroup: supervise.DelegatedCgroup("group"), Power: host.Power, Logger: e.global.logger()}
 	if cfg.Groups.Fence == config.FenceReboot {
-		o.Fence = func(_ string, left time.Duration) error { return host.Reset(left) }
+		o.Fence = func(why string, left time.Duration) error {
+			end := time.Now().Add(left)
+			withdraw := reset.Announce(cfg.DataDir, why)
+			defer withdraw() // Reset returns only if it fails
+			return host.Reset(time.Until(end))
+		}
 	}
 	return cfg, o, nil
 }

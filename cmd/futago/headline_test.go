@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 func TestHeadlineQualifiesFull(t *testing.T) {
@@ -48,5 +49,20 @@ func TestStateSinceIncludesARestart(t *testing.T) {
 	g.BuiltIn, g.State.Leaving = false, true
 	if !stateSince(&g).Equal(granted) {
 		t.Errorf("moving since %v", stateSince(&g))
+	}
+}
+
+func TestHeadlineSaysWhereTheFaultLies(t *testing.T) {
+	silent := finding.ManagerSilent.New("b", nil)
+	for want, findings := range map[string][]*futago.Fact{
+		"the network of host a is faulty; this manager only spools traps": {finding.NetworkFaulty.New("a"), finding.OutOfReach.New("b")},
+		"manager b has continued alone; this manager only spools traps":   {silent, finding.ContinuedAlone.New("b")},
+		"manager b runs, but does not answer; writes are suspended":       {finding.ManagersApart.New("b", nil)},
+	} {
+		st := futago.ClusterStatus{ReportedBy: "a", Redundancy: futago.RedundancyStoppedSafe}
+		finding.Add(&st, findings...)
+		if !strings.HasPrefix(headline(&st), want) || repairAdvice(&st) != "" {
+			t.Errorf("got %q with the advice %q, want %q and none", headline(&st), repairAdvice(&st), want)
+		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/failover/selfcheck"
 )
 
 // survives says what each redundancy word means.
@@ -19,6 +20,19 @@ var survives = map[futago.Redundancy]string{
 	futago.RedundancySurvivesOne: "the service is running, but a part needs attention or is catching up",
 	futago.RedundancyNoSpare:     "the service is running, and the next failure can stop it",
 	futago.RedundancyStoppedSafe: "writes are suspended until a member returns; traps are spooled",
+}
+
+// headline says where the fault lies, if that is known, and what the redundancy word means.
+func headline(s *futago.ClusterStatus) string {
+	meaning, cause := survives[s.Redundancy], finding.Diagnosis(s)
+	if cause == nil {
+		return meaning
+	}
+	peerMayServe := finding.First(s, finding.ContinuedAlone, finding.OutOfReach) != nil
+	if s.Redundancy == futago.RedundancyStoppedSafe && peerMayServe {
+		meaning = "this manager only spools traps"
+	}
+	return printable(fact.Statement(cause)) + "; " + meaning
 }
 
 // onlyFenceDevices reports whether every finding is about a fence device, which recover cannot repair.
@@ -41,8 +55,8 @@ func repairAdvice(s *futago.ClusterStatus) string {
 			return recoverAdvice
 		}
 	}
-	if finding.First(s, finding.Fencing, finding.FencingFails) != nil {
-		return ""
+	if finding.Sick(s) != nil || finding.First(s, finding.Fencing, finding.FencingFails, finding.ManagersApart, finding.ContinuedAlone) != nil {
+		return "" // its own advice is complete
 	}
 	peer := s.ReportedBy.Peer()
 	for _, f := range findings {
@@ -67,7 +81,7 @@ const recoverAdvice = "To repair it, run futago recover on the host with the fau
 
 // unhealthy reports whether a member fails a health check that would make a leader hand over.
 func unhealthy(m futago.MemberStatus) bool {
-	return slices.ContainsFunc(m.Local.Host.Checks, func(c futago.CheckStatus) bool { return c.Switch && c.State == futago.CheckFailing })
+	return selfcheck.Unhealthy(m.Local.Host.Checks)
 }
 
 // inTransition reports whether a group should run, but is not known to.
@@ -78,7 +92,7 @@ func inTransition(g futago.GroupPlace) bool {
 // show writes the screen that an operator looks at first: how redundant the
 // cluster is, what is wrong and what to do, who leads and why, and each host.
 func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
-	meaning := survives[s.Redundancy]
+	meaning := headline(&s)
 	if s.Redundancy == futago.RedundancyFull && len(s.UntestedFenceDevices) > 0 {
 		meaning += ", if the UNTESTED fence devices work"
 	}

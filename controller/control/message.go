@@ -158,6 +158,4 @@ type Answer struct {
 	Queues    []futago.QueueStatus    `json:"queues,omitempty"`
 	// Settings is the revision of the intake settings that traps are read by.
 	Settings uint64 `json:"settings"`
-	// PeerRuns: the other controller says that its manager takes part.
-	PeerRuns bool `json:"peer_runs,omitempty"`
 }

@@ -23,7 +23,9 @@ type State struct {
 	Leader futago.MemberID `json:"leader,omitempty"`
 	Acting bool            `json:"acting"`
 	Fit    bool            `json:"fit"`
-	// Ill names the health checks that fail there and lead to a switch.
+	// Runs: its manager takes part in Raft, and does not hang.
+	Runs bool `json:"runs,omitempty"`
+	// Ill names the health checks that fail there, or are about to, and lead to a switch.
 	Ill []string `json:"ill,omitempty"`
 }
 

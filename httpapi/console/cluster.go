@@ -201,6 +201,8 @@ func causeOf(s futago.Switch) string {
 		futago.CauseSilent:  "heartbeat timed out",
 		futago.CauseStarted: "cluster started",
 		futago.CauseStepped: "leader stepped down",
+
+		futago.CauseRestarted: "leader restarted",
 	}[s.Cause]; known {
 		return text
 	}

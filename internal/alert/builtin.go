@@ -25,6 +25,7 @@ var BuiltIn = []string{
 	"job-ended",
 	"group-monitor",
 	"group-standby",
+	"host-reset",
 	"job-delayed",
 	"job-failed",
 	"job-late",

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 )
 
@@ -57,6 +58,9 @@ func Of(st *futago.ClusterStatus, o Options) futago.Forecast {
 	if now.fence && st.Leader == "" && st.ThirdVote.Problem != "" {
 		f.Action = st.ThirdVote.Problem
 	}
+	if f.Action != "" && finding.First(st, finding.OutOfReach) != nil {
+		f.Action = "repair the network of this host first"
+	}
 	peer := st.ReportedBy.Peer()
 	silent := slices.ContainsFunc(st.Members, func(m futago.MemberStatus) bool { return m.Member == peer && !m.Reachable })
 	f.PeerMayLead = f.Action != "" && silent && (now.unsure != 0 || now.holders == partOf(peer))
@@ -89,6 +93,9 @@ func worldOf(st *futago.ClusterStatus) world {
 			if ms.Lag <= InStep {
 				inStep |= p
 			}
+		}
+		if selfcheck.Unhealthy(ms.Local.Host.Checks) {
+			w.sick |= p
 		}
 		if ms.Address != "" || ms.Reachable { // else it has never joined
 			w.intact |= p

@@ -52,6 +52,8 @@ type world struct {
 	fence, reported bool
 	// fences is the manager that can still fence its peer although the other's devices fail.
 	fences parts
+	// sick managers wait longer before they fence.
+	sick parts
 	// cutOff is the manager that cannot reach the third vote although that is up.
 	cutOff parts
 	// apart: the controllers cannot report a dead process to each other.
@@ -115,6 +117,11 @@ func (w world) back(p parts) world {
 // settle returns what the cluster comes to by itself. There are two worlds where
 // chance decides who leads, for exactly one does.
 func (w world) settle() (to []world) {
+	healthy := managers &^ w.sick
+	fenceRace := w.fence && w.up.has(managers) && !w.up.has(link)
+	if fenceRace && len(healthy.each()) == 1 && w.elects(healthy) {
+		return []world{w.ledBy(healthy)}
+	}
 	if w.leader != 0 && w.keeps() {
 		return []world{w.ledBy(w.leader)}
 	}

@@ -24,6 +24,7 @@ func (f *Facts) cluster() Plan {
 	work, planned := st.InMaintenance(f.Member.Peer())
 	old := f.reportedWith(finding.OldCopy, "member", string(f.Member))
 	moved := f.reported(finding.Unreachable)
+	fault := finding.Sick(st)
 	device := finding.First(st, finding.FenceFailing, finding.FenceUnchecked)
 	switch {
 	case st.Redundancy == futago.RedundancyFull && len(st.Findings) > 0:
@@ -34,6 +35,8 @@ func (f *Facts) cluster() Plan {
 		return f.diverged()
 	case old != "":
 		return f.unlessPasses(f.reverted(old))
+	case fault != nil && !f.Lost && !f.Register:
+		return f.unlessPasses(Plan{Pattern: unreachable, Found: sentence(fact.Text(fault)), Person: sentence(f.reported(finding.CheckFails))})
 	case moved != "" && !f.Lost && !f.Register:
 		return f.unlessPasses(Plan{Pattern: unreachable, Found: sentence(moved), Person: "Add --address if the API has another address, and --peer if the other manager has moved too."})
 	case st.Leader == other.Member && member(st, f.Member).Role == "candidate":
@@ -47,6 +50,8 @@ func (f *Facts) cluster() Plan {
 		return f.unlessPasses(f.stopped(other))
 	case !takesPart(other) && planned:
 		return Plan{Pattern: Announced, Found: sentence(work.String()), Person: "No action is needed until the maintenance ends."}
+	case f.reported(finding.ManagersApart) != "" && !f.Lost && !f.Register:
+		return f.blocked(finding.ManagersApart)
 	case !takesPart(other):
 		return f.unlessPasses(f.elsewhere(other))
 	case st.ThirdVote.Kind == rule.Kind && st.ThirdVote.Solo: // the standby may not have received the devices yet

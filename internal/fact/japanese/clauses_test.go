@@ -66,6 +66,9 @@ manager/internal/monitors/promql.go
 internal/alert/state.go
 jobs/verb.go
 controller/child.go
+controller/outside.go
+controller/selfcheck.go
+manager/restart.go
 health/*.go
 probes/*/*.go
 internal/monitoring/checks/*.go

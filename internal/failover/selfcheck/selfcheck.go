@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 // The health checks with which a host looks at itself.
@@ -20,22 +21,29 @@ const (
 // Timeout bounds a fresh look.
 const Timeout = 900 * time.Millisecond
 
-// Fault returns the failing check that can explain why this host and its peer do not work together.
-// A cause comes before its effects: without a network, names do not resolve either.
-func Fault(checks []futago.CheckStatus) (_ futago.CheckStatus, found bool) {
-	for _, name := range []string{Interface, Network, Disk, Names} {
-		i := slices.IndexFunc(checks, func(c futago.CheckStatus) bool { return c.Name == name && c.State == futago.CheckFailing })
-		if i >= 0 {
-			return checks[i], true
-		}
+// Fault says which part of a host is faulty, or returns nil. A cause comes before its effects:
+// without a network, names do not resolve either.
+func Fault(host futago.MemberID, checks []futago.CheckStatus) *futago.Fact {
+	failing := func(name string) bool {
+		return slices.ContainsFunc(checks, func(c futago.CheckStatus) bool { return c.Name == name && fails(c) })
 	}
-	return futago.CheckStatus{}, false
+	switch {
+	case failing(Interface), failing(Network):
+		return finding.NetworkFaulty.New(host)
+	case failing(Disk):
+		return finding.DiskFaulty.New(host)
+	case failing(Names):
+		return finding.NamesFaulty.New(host)
+	default:
+		return nil
+	}
 }
 
+// fails leaves out a check whose failure the site has declared harmless.
+func fails(c futago.CheckStatus) bool { return c.Switch && c.State == futago.CheckFailing }
+
 // Unhealthy reports whether a host should leave the service to its peer.
-func Unhealthy(checks []futago.CheckStatus) bool {
-	return slices.ContainsFunc(checks, func(c futago.CheckStatus) bool { return c.Switch && c.State == futago.CheckFailing })
-}
+func Unhealthy(checks []futago.CheckStatus) bool { return slices.ContainsFunc(checks, fails) }
 
 // Delay is how long a host waits before it powers off its silent peer. A step is longer than a
 // power-off takes. Partitioned hosts cannot compare their views, so the roles are those from

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 )
 
 // race explores two hosts that cannot reach each other, but can both reach their fence devices:
@@ -57,16 +58,17 @@ func TestModel_FenceRace(t *testing.T) {
 
 func TestFault_NamesTheCause(t *testing.T) {
 	failing := func(name string) futago.CheckStatus {
-		return futago.CheckStatus{Name: name, State: futago.CheckFailing}
+		return futago.CheckStatus{Name: name, State: futago.CheckFailing, Switch: true}
 	}
 	for want, checks := range map[string][]futago.CheckStatus{
-		"":      {failing("clock"), {Name: Disk, State: futago.CheckOK}, {Name: Network, State: futago.CheckUnknown}},
-		Network: {failing(Names), failing(Network)},
-		Names:   {failing(Names)},
+		"":                                     {failing("clock"), {Name: Disk, State: futago.CheckFailing}, {Name: Network, State: futago.CheckUnknown, Switch: true}},
+		"the network of host a is faulty":      {failing(Names), failing(Network)},
+		"the disk of host a is faulty or slow": {failing(Disk)},
+		"host a cannot resolve names":          {failing(Names)},
 	} {
-		got, found := Fault(checks)
-		if got.Name != want || found != (want != "") {
-			t.Errorf("%v: got %q, want %q", checks, got.Name, want)
+		got := fact.Text(Fault("a", checks))
+		if got != want {
+			t.Errorf("%v: got %q, want %q", checks, got, want)
 		}
 	}
 }

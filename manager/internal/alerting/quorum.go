@@ -115,8 +115,8 @@ func (a *alarm) observe(ctx context.Context) {
 		advice := alertfact.SeeStatus.New()
 		if closed != nil {
 			advice = alertfact.DatabaseClosed.New()
-		} else if a.env.FenceAdvice != nil {
-			advice = cmp.Or(a.env.FenceAdvice(), advice)
+		} else if a.env.QuorumAdvice != nil {
+			advice = cmp.Or(a.env.QuorumAdvice(ctx), advice)
 		}
 		s = alert.System(s.Name, s.Key, alert.Critical, alertfact.NoQuorum.New(a.env.Member, advice))
 		a.state.Accept(now.Add(-time.Since(a.lost)), alert.Input{Signals: []alert.Signal{s}})

@@ -23,6 +23,8 @@ const (
 type cursor struct {
 	Term  uint64                     `json:"term"`
 	Drops map[futago.MemberID]uint64 `json:"drops,omitempty"`
+	// Resets has the last reset of each host.
+	Resets map[futago.MemberID]time.Time `json:"resets,omitempty"`
 	legacyCursor
 }
 
@@ -108,6 +110,7 @@ func (w *watch) checkStatus(ctx context.Context, now time.Time) error {
 	w.redundancy(st, now)
 	w.clocks(st, now)
 	w.addresses(st)
+	w.resets(st)
 	return errors.Join(w.certificates(ctx), w.agentClocks(ctx))
 }
 

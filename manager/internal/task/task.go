@@ -64,8 +64,8 @@ type Env struct {
 	// Clock is the source of Now. It and Guard may be nil in tests.
 	Clock *clock.Clock
 	Guard *safemode.Guard
-	// FenceAdvice says why the peer is not fenced although it must be, or "". It may be nil in tests.
-	FenceAdvice func() *futago.Fact
+	// QuorumAdvice says why this manager has no quorum, or returns nil. It may be nil in tests.
+	QuorumAdvice func(context.Context) *futago.Fact
 }
 
 // Propose commits p in this manager's name. Repeating an ID has no further effect.
