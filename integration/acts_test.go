@@ -17,7 +17,7 @@ import (
 var unheard = []futago.Cause{futago.CauseSilent, futago.CauseStepped}
 
 // reborn are the causes when the host may lead again with processes that know nothing.
-var reborn = append(unheard, futago.CauseStarted)
+var reborn = append(unheard, futago.CauseStarted, futago.CauseRestarted)
 
 var acts = []act{
 	{"kill the manager", machine, 0, []futago.Cause{futago.CauseDied}, func(n *nemesis, host string) func() {

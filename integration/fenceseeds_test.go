@@ -35,7 +35,7 @@ func TestFence_Seeds(t *testing.T) {
 			s := newFencedSite(t, func(d *fence.Device) { d.Delay, d.StayOff = delay, stayOff })
 			bmc.BecomeVote(s.Rig)
 			w := watchAddresses(s.Rig)
-			stop := s.keepWriting()
+			stop := s.keepWriting(30 * time.Millisecond)
 			defer stop()
 			var cuts [][2]time.Time
 			for range 3 {
@@ -93,7 +93,7 @@ func (s *fencedSite) harm(rng *rand.Rand) (cut [2]time.Time) {
 }
 
 // keepWriting creates nodes at both managers, over their local sockets.
-func (s *fencedSite) keepWriting() (stop func() []acknowledgement) {
+func (s *fencedSite) keepWriting(pause time.Duration) (stop func() []acknowledgement) {
 	ctx, cancel := context.WithCancel(s.t.Context())
 	var writers sync.WaitGroup
 	var acks [2][]acknowledgement
@@ -106,7 +106,7 @@ func (s *fencedSite) keepWriting() (stop func() []acknowledgement) {
 				if c.Do(ctx, http.MethodPut, "/api/v1/nodes/"+name, "", map[string]string{"id": name, "platform": "other"}, nil) == nil {
 					acks[i] = append(acks[i], acknowledgement{name, host, from, time.Now()})
 				}
-				time.Sleep(30 * time.Millisecond)
+				time.Sleep(pause)
 			}
 		})
 	}

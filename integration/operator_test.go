@@ -155,7 +155,7 @@ func TestOperator_OnlyHolderGone(t *testing.T) {
 	s.kill(l)
 	s.must(os.RemoveAll(s.Path(l)))
 	s.start(other)
-	s.word(other, futago.RedundancyStoppedSafe, "futago seize")
+	s.word(other, futago.RedundancyStoppedSafe, "manager "+l+" has continued alone")
 	s.stop(other)
 	t.Log(s.run(other, "seize", "--yes", "--dir", s.Path(other)))
 	s.start(other)

@@ -102,6 +102,11 @@ func (h *Host) withNetlink(fn func(*netlink.Handle) error) error {
 	return fn(nl)
 }
 
+// SetGateway gives the host a default route. The gateway forwards nothing.
+func (h *Host) SetGateway(gateway netip.Addr) error {
+	return h.withNetlink(func(nl *netlink.Handle) error { return nl.RouteReplace(&netlink.Route{Gw: gateway.AsSlice()}) })
+}
+
 // Do runs fn on a thread inside the host's network namespace: sockets that fn
 // makes on the same goroutine belong to the host, also after fn. Goroutines
 // that fn starts are not inside.

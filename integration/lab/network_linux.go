@@ -86,6 +86,8 @@ type Link struct {
 	// Delay holds each frame back; Jitter adds 0 to Jitter, evenly spread.
 	// The order is kept but for Reorder.
 	Delay, Jitter time.Duration
+	// MTU, unless 0, silently drops larger packets.
+	MTU int
 }
 
 func (l Link) shaped() bool {

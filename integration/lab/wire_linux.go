@@ -11,6 +11,8 @@ import (
 // maxHeld bounds the frames that one delayed link holds.
 const maxHeld = 1 << 16
 
+const ethernetHeader = 14
+
 // wire is one direction between two ports of the switch.
 //
 // Each frame draws the same four random numbers whatever the link's state, so
@@ -77,7 +79,7 @@ func (w *wire) send(frame []byte) {
 	case l.Cut:
 		count.Cut++
 		return
-	case lost < l.Loss:
+	case lost < l.Loss, l.MTU > 0 && len(frame) > ethernetHeader+l.MTU:
 		count.Lost++
 		return
 	}

@@ -34,8 +34,9 @@ func (r *Rig) StartGroups(host string) {
 		"--mount", "--pid", "--fork", "--mount-proc", "--kill-child", "sh", "-c", service, r.controlGroup(host),
 		r.o.Binary, "groups", "serve", "--config", r.config(host),
 	}
+	program, args := r.resolving("unshare", args)
 	p, err := r.Lab.Host(host).Start(context.WithoutCancel(r.TB.Context()), lab.Proc{
-		Name: "groups", Path: "unshare", Args: args, Env: []string{"PATH=" + filepath.Dir(r.o.Binary) + ":" + os.Getenv("PATH")}, // scripts call futago
+		Name: "groups", Path: program, Args: args, Env: []string{"PATH=" + filepath.Dir(r.o.Binary) + ":" + os.Getenv("PATH")}, // scripts call futago
 	})
 	if err != nil {
 		r.TB.Fatal(err)
@@ -44,6 +45,9 @@ func (r *Rig) StartGroups(host string) {
 	defer r.mu.Unlock()
 	r.procs[groupsOf(host)] = p
 }
+
+// GroupsLog is what that process and its guard have logged.
+func (r *Rig) GroupsLog(host string) string { return r.Process(groupsOf(host)).Log() }
 
 func groupsOf(host string) string { return host + "-groups" }
 

@@ -41,6 +41,7 @@ type Rig struct {
 
 	dirs  map[string]string // of Options.Place
 	share *samba.Server     // nil until it is asked for
+	names *nameServer       // nil without Options.Names
 
 	mu     sync.Mutex // guards what follows
 	procs  map[string]*lab.Process
@@ -66,6 +67,10 @@ type Options struct {
 	Floating []netip.Prefix
 	// OnShare makes it a directory on a share of w; see [Rig.Share].
 	OnShare bool
+	// Names gives the members and the witness DNS names, with a name server on d1.
+	Names bool
+	// Gateway makes d1 the managers' default gateway.
+	Gateway bool
 	// Place chooses a member's data directory, which is made if it does not
 	// exist; nil or "" for one in the lab's scratch directory.
 	Place func(host *lab.Host) string
@@ -146,6 +151,9 @@ func New(tb testing.TB, o Options) *Rig {
 			r.dirs[host] = o.Place(r.Lab.Host(host))
 		}
 	}
+	if o.Names {
+		r.startNameServer()
+	}
 	vote := []string{"--third"}
 	switch {
 	case o.Isolation:
@@ -154,7 +162,7 @@ func New(tb testing.TB, o Options) *Rig {
 		r.Share()
 		vote = []string{"--witness=" + r.ShareAddress()}
 	case !o.Third:
-		inv := r.futago("w", "", "witness", "invite", "--data", r.Path("w"), "--cluster", "rig", "--url", "https://"+r.addr("w", 7702))
+		inv := r.futago("w", "", "witness", "invite", "--data", r.Path("w"), "--cluster", "rig", "--url", "https://"+r.published("w", 7702))
 		r.Start("w")
 		vote = []string{"--witness=" + strings.TrimSpace(inv)}
 	}
@@ -233,7 +241,7 @@ func (r *Rig) config(host string) string { return filepath.Join(r.Lab.Dir(), hos
 func (r *Rig) addr(host string, port uint16) string { return r.Lab.Host(host).AddrPort(port).String() }
 
 func (r *Rig) where(host string) []string {
-	return []string{"--config", r.config(host), "--cluster", r.addr(host, 7701), "--address", r.addr(host, 7700)}
+	return []string{"--config", r.config(host), "--cluster", r.published(host, 7701), "--address", r.addr(host, 7700)}
 }
 
 func (r *Rig) writeConfig(host string) {
@@ -262,15 +270,24 @@ func (r *Rig) writeConfig(host string) {
 
 // try runs the product on a host and returns what it printed.
 func (r *Rig) try(host, stdin string, args ...string) (string, error) {
+	out, err := r.execute(host, stdin, args...)
+	if err != nil {
+		return "", err
+	}
+	return out, nil
+}
+
+func (r *Rig) execute(host, stdin string, args ...string) (string, error) {
 	var out, errw bytes.Buffer
-	cmd := exec.CommandContext(r.TB.Context(), r.o.Binary, args...)
+	program, all := r.resolving(r.o.Binary, args)
+	cmd := exec.CommandContext(r.TB.Context(), program, all...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &out, &errw
 	err := r.Lab.Host(host).Do(cmd.Start)
 	if err == nil {
 		err = cmd.Wait()
 	}
 	if err != nil {
-		return "", fmt.Errorf("futago %s on %s: %w: %s", args[0], host, err, strings.TrimSpace(errw.String()))
+		return out.String(), fmt.Errorf("futago %s on %s: %w: %s", args[0], host, err, strings.TrimSpace(errw.String()))
 	}
 	return out.String(), nil
 }
@@ -311,6 +328,12 @@ func (r *Rig) Start(host string) {
 	case host == "w" && !r.o.Third:
 		args = []string{"witness", "run", "--data", r.Path("w"), "--listen", r.addr("w", 7702)}
 	}
+	if r.o.Gateway && host != "w" {
+		if err := r.Lab.Host(host).SetGateway(r.Lab.Addr("d1")); err != nil {
+			r.TB.Fatal(err)
+		}
+	}
+	bin, args = r.resolving(bin, args)
 	p, err := r.Lab.Host(host).Start(context.WithoutCancel(r.TB.Context()), lab.Proc{Name: "futago", Path: bin, Args: args, Env: env})
 	if err != nil {
 		r.TB.Fatal(err)

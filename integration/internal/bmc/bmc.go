@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strconv"
@@ -89,7 +90,7 @@ func BecomeVote(r *rig.Rig) {
 // Device returns the fence device for this BMC.
 func (b *BMC) Device() fence.Device {
 	return fence.Device{
-		Name: "bmc-" + b.host, Host: b.host, Agent: "fence_ipmilan", Address: b.rig.Lab.Host("w").Addr().String(), User: "futago", Password: Password,
+		Name: "bmc-" + b.host, Host: b.host, Agent: "fence_ipmilan", Address: b.address().String(), User: "futago", Password: Password,
 		Timeout: futago.Duration(10 * time.Second), Params: map[string]string{"lanplus": "1", "cipher": "3", "ipport": strconv.Itoa(b.port), "power_wait": "0"},
 	}
 }
@@ -105,12 +106,18 @@ func (b *BMC) Define(change func(*fence.Device)) {
 	})
 }
 
+// address is on the second network, if w has one.
+func (b *BMC) address() netip.Addr {
+	all := b.rig.Lab.Host("w").Interfaces()
+	return all[len(all)-1].Addr()
+}
+
 func (b *BMC) path(name string) string { return filepath.Join(b.dir, name) }
 
 func (b *BMC) start() {
 	w := b.rig.Lab.Host("w")
 	err := errors.Join(os.MkdirAll(b.dir, 0o700),
-		os.WriteFile(b.path("lan.conf"), fmt.Appendf(nil, lanConfig, w.Addr(), b.port, b.path("chassis"), Password), 0o600),
+		os.WriteFile(b.path("lan.conf"), fmt.Appendf(nil, lanConfig, b.address(), b.port, b.path("chassis"), Password), 0o600),
 		os.WriteFile(b.path("commands"), []byte(commands), 0o600), os.WriteFile(b.path("chassis"), []byte(chassis), 0o600))
 	ctx := b.rig.TB.Context()
 	if err == nil {
@@ -150,6 +157,18 @@ func (b *BMC) Power(on bool) {
 		err = errors.Join(h.PowerOff(), os.WriteFile(b.path("off"), nil, 0o600))
 	}
 	b.off = !on
+	if err != nil {
+		b.rig.TB.Error(err)
+	}
+}
+
+// ReportOff makes the BMC report a host as off without ending its processes, as the agents of
+// hypervisors do for a suspended machine.
+func (b *BMC) ReportOff(off bool) {
+	err := os.RemoveAll(b.path("off"))
+	if off {
+		err = os.WriteFile(b.path("off"), nil, 0o600)
+	}
 	if err != nil {
 		b.rig.TB.Error(err)
 	}
