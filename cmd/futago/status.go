@@ -108,7 +108,7 @@ func (c *statusCmd) thirdVote(v futago.ThirdVoteStatus) string {
 	if v.Address != "" {
 		s += " at " + v.Address
 	}
-	good, bad := ": answers", ": NO ANSWER, "+strings.TrimPrefix(v.Problem, "register unavailable: ")
+	good, bad := ": answers", ": NO ANSWER, "+voteProblem(v)
 	if v.Kind == rule.Kind { // its problem is a finding
 		good, bad = ": ready", ": NOT READY"
 	}

@@ -33,3 +33,12 @@ func legacyLine(source alert.Source, line string) *futago.Fact {
 	}
 	return alertfact.Line.New(fact.Sentence(state), alert.Said(source, message, nil))
 }
+
+// Remark is its Detail, unless that only names a node. The job engine's details are hashed state,
+// so they keep the wording of their first release.
+func (r *jobRow) Remark() string {
+	if slices.ContainsFunc(r.FailedOn(), func(node futago.FacilityID) bool { return r.Detail == "on "+string(node) }) {
+		return ""
+	}
+	return r.Detail
+}

@@ -49,14 +49,6 @@ func (r *jobRow) FailedOn() (nodes []futago.FacilityID) {
 	return nodes
 }
 
-// Remark is its Detail, unless that only names a node.
-func (r *jobRow) Remark() string {
-	if slices.ContainsFunc(r.FailedOn(), func(node futago.FacilityID) bool { return r.Detail == "on "+string(node) }) {
-		return ""
-	}
-	return r.Detail
-}
-
 // failuresOf lists failures before warnings, and the earliest first.
 func failuresOf(all []*jobRow) []*jobRow {
 	list := slices.DeleteFunc(slices.Clone(all), func(j *jobRow) bool { return !j.failed() })

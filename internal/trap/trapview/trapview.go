@@ -10,13 +10,6 @@ import (
 // Refused reports whether an SNMP message came without an accepted community or user.
 func Refused(t *futago.Trap) bool { return t.Refused || refusedByOlderRelease(t) }
 
-// refusedByOlderRelease recognises what releases without the flag wrote. The prefixes are
-// theirs and never change. While such a manager can lead, it looks for them in new traps too.
-func refusedByOlderRelease(t *futago.Trap) bool {
-	return t.Kind == futago.KindSNMPTrap &&
-		(strings.HasPrefix(t.Problem, `community "`) || !t.Parsed && strings.HasPrefix(t.Message, "SNMPv3 message not accepted"))
-}
-
 // Line returns the message with its syslog tag, as in "smartd[7]: disk failed". The message
 // ID and structured data stand in for an empty message.
 func Line(t *futago.Trap) string {

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -257,6 +258,13 @@ var lossReasons = map[string]string{
 	duplicate:    "their series occur twice",
 }
 
+// lossReasonsOfOne has those that differ for a single sample.
+var lossReasonsOfOne = map[string]string{
+	overLimit:  "its series exceeds metrics.max_series in the retention policy",
+	outOfRange: "its time is before the retention period or more than 10 minutes ahead",
+	duplicate:  "its series occurs twice",
+}
+
 // err is nil if nothing was lost. Its code says whether a retry can help.
 func (l losses) err() error {
 	var parts []string
@@ -272,8 +280,7 @@ func (l losses) err() error {
 			code = futago.CodeStorageFull
 		}
 		if l[outcome] == 1 {
-			singular := strings.NewReplacer("their ", "its ", "exceed ", "exceeds ", "occur ", "occurs ")
-			parts = append(parts, "1 sample was dropped because "+singular.Replace(lossReasons[outcome]))
+			parts = append(parts, "1 sample was dropped because "+cmp.Or(lossReasonsOfOne[outcome], lossReasons[outcome]))
 			continue
 		}
 		parts = append(parts, fmt.Sprintf("%d samples were dropped because %s", l[outcome], lossReasons[outcome]))

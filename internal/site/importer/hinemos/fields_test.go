@@ -64,7 +64,7 @@ func TestJobAndPatternVariables(t *testing.T) {
 			criticalCommand="echo #[PRIORITY],#[MONITOR_ID],#[MONITOR_DETAIL_ID],#[FACILITY_ID],#[MY-SITE] >>`+log+`"/></notifyInfo></notify>`)
 		expect(t, r, "alerts:[job-result],priorities:[warning],keys:[U/J]\nalerts:[job-result],priorities:[critical],keys:[U/*]\nnotify:[failure]")
 		for _, n := range []alert.Notice{
-			{Subject: alert.Subject{Name: jobResult, Key: "U/J"}, Unit: "U", Priority: alert.Warning, Message: "x" + alert.SessionPointer + "k3f9"},
+			{Subject: alert.Subject{Name: jobResult, Key: "U/J"}, Unit: "U", Priority: alert.Warning, Message: "x", Session: "k3f9"},
 			{Subject: alert.Subject{Source: alert.FromRule, Name: "S@1", Node: "w"}, Priority: alert.Critical},
 		} {
 			must(0, new(notify.Sender).Send(t.Context(), &r.Channels[0], alert.Message{Alerts: []alert.Notice{n}}))
@@ -94,7 +94,7 @@ func TestFailedJobPassesItsVariables(t *testing.T) {
 		var m alert.Message
 		for i, session := range []string{"s1", "s2"} {
 			m.Alerts = append(m.Alerts, alert.Notice{
-				ID: uint64(i), Subject: alert.Subject{Name: jobResult, Key: "U/J"}, Unit: "U", Priority: alert.Critical, Message: alert.SessionPointer + session, Detail: "disk\nfull",
+				ID: uint64(i), Subject: alert.Subject{Name: jobResult, Key: "U/J"}, Unit: "U", Priority: alert.Critical, Session: session, Detail: "disk\nfull",
 			})
 		}
 		for i := range r.Channels {
@@ -136,7 +136,7 @@ func TestEachDelayHasItsOwnPriorityAndNode(t *testing.T) {
 		`<notify><notifyInfo notifyId="C" notifyType="5"><notifyCommandInfo criticalValidFlg="true"
 		criticalCommand="echo #[PRIORITY],#[MONITOR_ID],#[FACILITY_ID] >`+log+`"/></notifyInfo></notify>`)
 	expect(t, r, "alerts:[job-late],priorities:[warning],keys:[U/J:end]\nends:none\nnotify:[late]")
-	n := alert.Notice{Subject: alert.Subject{Name: jobLate, Key: "U/J:end"}, Unit: "U", Priority: alert.Warning, Message: alert.SessionPointer + "s1"}
+	n := alert.Notice{Subject: alert.Subject{Name: jobLate, Key: "U/J:end"}, Unit: "U", Priority: alert.Warning, Session: "s1"}
 	must(0, new(notify.Sender).Send(t.Context(), &r.Channels[0], alert.Message{Alerts: []alert.Notice{n}}))
 	if got, _ := os.ReadFile(log); string(got) != "Critical,s1,w\n" || len(r.Routes) != 1 {
 		t.Errorf("the command got %q by %+v", got, r.Routes)
