@@ -3,11 +3,8 @@ package holidays
 
 import (
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"fmt"
-	"io"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -30,8 +27,8 @@ type list struct {
 	dates, lastYear, lastListed int
 }
 
-// Read reads iCalendar, or CSV with a date and a name in each row, as the Japanese Cabinet
-// Office publishes it. The calendar ends with the last year that the file lists.
+// Read reads iCalendar, or CSV with a date or a period and a name in each row, such as
+// that of the Japanese Cabinet Office. The calendar ends with the last year that the file lists.
 func Read(file []byte, now time.Time) (futago.Calendar, error) {
 	text, err := textfile.Decode(file)
 	if err != nil {
@@ -74,39 +71,6 @@ func (l *list) add(name string, first time.Time, length int) error {
 	}
 	l.Rules[i].Days, l.lastYear = append(l.Rules[i].Days, days), max(l.lastYear, first.AddDate(0, 0, length-1).Year())
 	return nil
-}
-
-var (
-	firstSeparator = regexp.MustCompile(`\d+[-/.年]\d+[-/.月]\d+日?"? *([,;\t])`)
-	dateLike       = regexp.MustCompile(`^\d+[-/.]\d+[-/.]\d+`)
-)
-
-func (l *list) readCSV(text string) error {
-	r := csv.NewReader(strings.NewReader(text))
-	r.FieldsPerRecord = -1
-	if m := firstSeparator.FindStringSubmatch(text); m != nil {
-		r.Comma = rune(m[1][0])
-	}
-	if strings.Contains(text, "国民の祝日") {
-		l.TimeZone = "Asia/Tokyo"
-	}
-	for {
-		cells, err := r.Read()
-		if errors.Is(err, io.EOF) {
-			return nil
-		} else if err != nil {
-			return err
-		}
-		cells = append(slices.DeleteFunc(cells, func(s string) bool { return strings.TrimSpace(s) == "" }), "", "")
-		if day, ok := textfile.Time(cells[0], time.UTC); ok {
-			err = l.add(strings.TrimSpace(cells[1]), day, 1)
-		} else if cells[0] != "" && (l.dates > 0 || dateLike.MatchString(cells[0])) { // not a heading
-			err = fmt.Errorf("%q is not a date like 2027/1/11", cells[0])
-		}
-		if line, _ := r.FieldPos(0); err != nil {
-			return fmt.Errorf("line %d: %w", line, err)
-		}
-	}
 }
 
 func (l *list) readICal(text string, year int) error {

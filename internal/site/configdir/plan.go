@@ -7,12 +7,9 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
-	"os"
 	"path"
-	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
@@ -64,7 +61,7 @@ type Plan struct {
 // NewPlan reads and validates a directory, and compares it with the cluster. A kind without
 // a file is left as it is, even with prune.
 func NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Plan, error) {
-	files, err := readDir(dir)
+	files, err := readFiles(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -121,32 +118,6 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 	return p, p.warnOfDepartures(ctx)
 }
 
-func readDir(dir string) (map[string][]byte, error) {
-	known := []string{repositoryFile, missingFile}
-	for _, s := range sections() {
-		known = append(known, s.file())
-	}
-	entries, err := os.ReadDir(dir)
-	if err != nil {
-		return nil, futago.Errorf(futago.CodeInvalid, "the directory cannot be read").Wrap(err)
-	}
-	files := map[string][]byte{}
-	for _, e := range entries {
-		switch name, ext := e.Name(), strings.ToLower(filepath.Ext(e.Name())); {
-		case slices.Contains(known, name):
-			if files[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
-				return nil, err
-			}
-		case name[0] != '.' && (ext == ".yaml" || ext == ".yml"):
-			return nil, futago.Errorf(futago.CodeInvalid, "%s is not a known file name", name).WithAction("use %s", strings.Join(known, ", "))
-		}
-	}
-	if len(files) == 0 {
-		return nil, futago.Errorf(futago.CodeInvalid, "%s has no configuration files", dir).WithAction("create them with futago export")
-	}
-	return files, nil
-}
-
 func (s section) parse(text []byte) (wanted []object, _ error) {
 	list := reflect.New(reflect.SliceOf(s.kind.Type())).Elem()
 	if err := yamljson.ReadList(private.Key{}, text, list); err != nil {
@@ -162,8 +133,11 @@ func (s section) parse(text []byte) (wanted []object, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		if seen[o.name] || !s.singleton() && !futago.FacilityID(o.name).Valid() {
-			return nil, futago.Errorf(futago.CodeInvalid, "document %d: the name %q is invalid or defined twice", i+1, o.name)
+		if seen[o.name] {
+			return nil, futago.Errorf(futago.CodeInvalid, "document %d: the name %q is defined twice", i+1, o.name)
+		}
+		if !s.singleton() && !futago.FacilityID(o.name).Valid() {
+			return nil, futago.Errorf(futago.CodeInvalid, "document %d: %q is not a valid name", i+1, o.name)
 		}
 		if o.refs, err = s.kind.Refs(o.doc); err != nil {
 			return nil, err
