@@ -5,6 +5,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/internal/site/configdir"
 )
 
@@ -14,6 +15,9 @@ type exportCmd struct {
 
 // Run writes the files.
 func (c *exportCmd) Run(e *env) error {
+	if err := program.RefuseVerb(c.Directory); err != nil {
+		return err
+	}
 	return call(e, func(cl *client.Client, out *[]string) (err error) {
 		*out, err = configdir.Export(e.ctx, cl, c.Directory)
 		return err
@@ -23,7 +27,7 @@ func (c *exportCmd) Run(e *env) error {
 }
 
 type applyCmd struct {
-	Directory string `arg:"" help:"Files as futago export writes them."`
+	Directory string `arg:"" help:"Files as futago export writes them, or one of them."`
 	DryRun    bool   `help:"Validate and show the diff without changing anything."`
 	Prune     bool   `help:"Remove objects that are missing from their kind's file."`
 }

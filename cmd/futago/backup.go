@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/backup"
+	"github.com/futago/futago/cmd/internal/program"
 )
 
 // passphraseFlag names the file with the passphrase of a backup's keys.
@@ -73,6 +74,9 @@ func (*backupCmd) Help() string {
 func (c *backupCmd) Run(e *env) error {
 	if c.Verify {
 		return c.verify(e)
+	}
+	if err := program.RefuseVerb(c.File); err != nil {
+		return err
 	}
 	if _, err := os.Lstat(c.File); c.File != "-" && err == nil && !c.Replace {
 		return futago.Errorf(futago.CodeConflict, "%s already exists", c.File).WithAction("choose another name, or give --replace")

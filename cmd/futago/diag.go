@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/diag"
 	"github.com/futago/futago/diary"
@@ -34,6 +35,9 @@ func (*diagCmd) Help() string {
 
 // Run asks this host's manager for both hosts, or looks itself.
 func (c *diagCmd) Run(e *env) error {
+	if err := program.RefuseVerb(c.File); err != nil {
+		return err
+	}
 	span := "24h"
 	if c.Timeline {
 		span = "1h"

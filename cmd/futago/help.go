@@ -59,22 +59,29 @@ func overview(root *kong.Node) string {
 		fmt.Fprintf(&b, "  %-11s%s\n", helpGroups[g][0], strings.Join(names, ", "))
 	}
 	return b.String() + `
-Run "futago help COMMAND" for details. For scripts: -o json|yaml.
+Details: futago help COMMAND, futago help --manual. For scripts: -o json|yaml.
 Away from a manager's host, run futago login, or pass --api, --ca, --api-token.
 
 ` + program.ExitCodes + "\n"
 }
 
 type helpCmd struct {
-	Command []string `arg:"" optional:"" help:"A command, such as: node set."`
+	Command []string `arg:"" optional:"" help:"A command, such as node set, or a page of the manual, such as third-vote."`
+	Manual  bool     `help:"Print a page of the manual even if a command has its name. Without a page, list them."`
 	Man     bool     `help:"Print a man page."`
 }
 
-// Run prints a command's help.
+// Run prints a command's help, or a page of the manual.
 func (c *helpCmd) Run(e *env, k *kong.Kong) error {
 	traced, err := kong.Trace(k, c.Command)
-	if err != nil || traced.Error != nil {
-		return futago.Errorf(futago.CodeInvalid, "%q is not a command", strings.Join(c.Command, " ")).WithAction("see futago help")
+	if c.Manual || err != nil || traced.Error != nil {
+		page, found := manualPage(strings.Join(c.Command, "-"))
+		if !found {
+			return futago.Errorf(futago.CodeInvalid, "%q is not a command or a page of the manual", strings.Join(c.Command, " ")).
+				WithAction("see futago help, and futago help --manual")
+		}
+		_, err := fmt.Fprint(e.out, page)
+		return err
 	}
 	if c.Man {
 		_, err := fmt.Fprint(e.out, manPage(cmp.Or(traced.Selected(), k.Model.Node)))

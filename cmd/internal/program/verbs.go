@@ -43,6 +43,14 @@ func (l Line) usageError(err error) error {
 	return refusal.WithAction("use one of: %s", strings.Join(verbs, ", "))
 }
 
+// RefuseVerb returns an error if the name of a file to write was probably meant as a subcommand.
+func RefuseVerb(file string) error {
+	if !slices.Contains([]string{"list", "ls", "show", "status", "set", "remove", "delete", "verify", "help"}, file) {
+		return nil
+	}
+	return futago.Errorf(futago.CodeInvalid, "this command has no subcommand %q", file).WithAction("to write a file of that name, use ./%s", file)
+}
+
 func synonyms(verb string) []string {
 	for _, group := range []string{"set add create new update change apply", "start run rerun retry restart", "show get describe info", "list ls", "remove rm del", "stop kill cancel", "log logs"} {
 		if words := strings.Fields(group); slices.Contains(words, verb) {

@@ -1,0 +1,25 @@
+package main
+
+import (
+	"cmp"
+	"io/fs"
+	"strings"
+
+	"github.com/futago/futago/docs"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/text/lazy"
+)
+
+// pageLink matches a Markdown link to a page of the manual.
+var pageLink = lazy.MustCompile(`\[([^]]+)\]\(([a-z.-]+)\.md(#[^)]*)?\)`)
+
+// manualPage returns a page for the terminal, where a link is the command that prints its target.
+// The empty topic is the table of contents.
+func manualPage(topic string) (page string, found bool) {
+	name := cmp.Or(strings.TrimSuffix(strings.TrimPrefix(topic, "docs/"), ".md"), "README")
+	text, err := fs.ReadFile(docs.Pages(private.Key{}), name+".md")
+	if err != nil {
+		return "", false
+	}
+	return pageLink().ReplaceAllString(string(text), "$1 (futago help --manual $2)"), true
+}
