@@ -12,10 +12,8 @@ import (
 type measurement func(context.Context) (monitoring.Result, error)
 
 // New returns the checker of a valid check whose node variables are filled in.
-func New(c *monitoring.Check) monitoring.Checker { return NewWithCharset(c, "") }
-
-// NewWithCharset is New for a node whose programs print the given character set.
-func NewWithCharset(c *monitoring.Check, charset string) monitoring.Checker {
+// charset is the character set that the node's programs print, if it is known.
+func New(c *monitoring.Check, charset string) monitoring.Checker {
 	var m measurement
 	switch {
 	case c.CPU != nil:

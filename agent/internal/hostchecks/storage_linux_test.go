@@ -13,13 +13,17 @@ import (
 // encodes the results as one block of samples that are a minute apart.
 func BenchmarkStoredSize(b *testing.B) {
 	const rounds, rowOverhead = 120, 18
-	monitors, err := templates.Monitors("linux-host", "n1")
+	template, err := templates.Find(templates.All(nil), "linux-host")
+	if err != nil {
+		b.Fatal(err)
+	}
+	monitors, err := template.Render("n1", nil)
 	if err != nil {
 		b.Fatal(err)
 	}
 	checkers := make([]monitoring.Checker, len(monitors))
 	for i := range monitors {
-		checkers[i] = New(&monitors[i].Check)
+		checkers[i] = New(&monitors[i].Check, "")
 	}
 	series, start := map[[3]string][]timeseries.Point{}, time.Now().UnixMilli()
 	for round := range int64(rounds) {

@@ -56,7 +56,7 @@ func (m *Monitors) checker(a *monitoring.Assignment) monitoring.Checker {
 // hostChecker returns a check of the host. A command that the policy forbids has an unknown result.
 func (m *Monitors) hostChecker(a *monitoring.Assignment) monitoring.Checker {
 	c := &a.Check
-	check := hostchecks.NewWithCharset(c, a.Charset).Selecting(a.Selection)
+	check := hostchecks.New(c, a.Charset).Selecting(a.Selection)
 	if c.Command == nil {
 		return check
 	}

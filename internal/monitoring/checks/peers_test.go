@@ -103,7 +103,11 @@ func checkDatabase(t *testing.T, server, placeholder, sleep string) {
 // checkTemplate runs each monitor of a shipped template.
 func checkTemplate(t *testing.T, name, user string, port uint16, want ...string) {
 	t.Helper()
-	list, err := templates.Monitors(name, "n")
+	template, err := templates.Find(templates.All(nil), name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	list, err := template.Render("n", nil)
 	if err != nil || len(list) != len(want) {
 		t.Fatal(len(list), err)
 	}

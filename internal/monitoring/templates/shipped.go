@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -48,13 +46,4 @@ func Find(all []Available, name string) (*Template, error) {
 		return nil, invalidf("template %.64q does not exist", name).WithAction("see futago template list")
 	}
 	return &all[i].Template, nil
-}
-
-// Monitors returns a shipped template's monitors for a node or scope, with default values.
-func Monitors(name string, on futago.FacilityID) ([]monitoring.Monitor, error) {
-	t, err := Find(All(nil), name)
-	if err != nil {
-		return nil, err
-	}
-	return t.Render(on, nil)
 }

@@ -178,7 +178,11 @@ func TestPlan(t *testing.T) {
 
 func TestPlan_KeepsWhatTheSiteHas(t *testing.T) {
 	s := newSite(t)
-	s.Monitors, _ = Monitors("snmp-switch", "osaka")
+	template, err := Find(All(nil), "snmp-switch")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Monitors, _ = template.Render("osaka", nil)
 	s.Monitors[1].Overrides = []monitoring.Override{{Key: "Gi1", Disabled: true}}
 	if got := s.add("snmp-switch", Request{Names: []string{"a"}}); !strings.Contains(got, "switch-ping-snmp-switch@snmp-switch") {
 		t.Errorf("the plain names belong to osaka: %s", got)
@@ -188,7 +192,7 @@ func TestPlan_KeepsWhatTheSiteHas(t *testing.T) {
 		t.Errorf("%s: %+v", got, last)
 	}
 	for on, want := range map[futago.FacilityID]string{"osaka": "switch-ping", "tokyo": "switch-ping-tokyo", futago.FacilityID(strings.Repeat("x", 64)): "switch-ping-xxx"} {
-		list, _ := Monitors("snmp-switch", on)
+		list, _ := template.Render(on, nil)
 		if err := Rename(list, s.Monitors); err != nil || !strings.HasPrefix(list[0].Name, want) || on == "osaka" && list[0].Name != want || !futago.FacilityID(list[0].Name).Valid() {
 			t.Errorf("%s: %s, %v", on, list[0].Name, err)
 		}

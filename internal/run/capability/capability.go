@@ -4,7 +4,6 @@ package capability
 
 import (
 	"runtime"
-	"slices"
 
 	"github.com/futago/futago"
 )
@@ -35,12 +34,4 @@ func Of(p *futago.AgentPoll) []string {
 		return []string{Jobs}
 	}
 	return p.Capabilities
-}
-
-// Require returns an error that names the agent to upgrade if it lacks a capability.
-func Require(a futago.Agent, p *futago.AgentPoll, name string) error {
-	if slices.Contains(Of(p), name) {
-		return nil
-	}
-	return futago.Errorf(futago.CodeIncompatible, "agent %s does not support %s", a.Name, name).WithAction("upgrade that agent")
 }

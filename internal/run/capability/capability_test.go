@@ -1,23 +1,18 @@
 package capability_test
 
 import (
-	"strings"
+	"slices"
 	"testing"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/run/capability"
 )
 
-func TestRequire(t *testing.T) {
-	a := futago.Agent{Name: "web1"}
-	old, newer := &futago.AgentPoll{}, &futago.AgentPoll{Capabilities: []string{"later"}}
-	if err := capability.Require(a, old, capability.Jobs); err != nil {
-		t.Error(err)
+func TestOf(t *testing.T) {
+	if got := capability.Of(&futago.AgentPoll{}); !slices.Equal(got, []string{capability.Jobs}) {
+		t.Errorf("an agent that reports nothing has %q, want only jobs", got)
 	}
-	if err := capability.Require(a, newer, "later"); err != nil {
-		t.Error(err)
-	}
-	if err := capability.Require(a, old, "later"); err == nil || !strings.Contains(err.Error(), "web1") {
-		t.Errorf("an old agent is not refused by name: %v", err)
+	if got := capability.Of(&futago.AgentPoll{Capabilities: []string{"later"}}); !slices.Equal(got, []string{"later"}) {
+		t.Errorf("an agent has %q, want what it reports", got)
 	}
 }
