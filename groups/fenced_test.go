@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -34,9 +35,10 @@ func TestLongWaitForFencingNeedsOperator(t *testing.T) {
 		s.silent["b"] = true
 		s.SetFencing(private.Key{}, true, false)
 		s.pass(after)
-		g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], Problem: Problems(s.World, s.now)["files"]}
+		g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], ProblemFact: ProblemFacts(private.Key{}, s.World, s.now)["files"]}
+		Describe(private.Key{}, &g)
 		if needs := g.Needs(); !g.State.Leaving || (needs != "") != want {
-			t.Errorf("after %s: problem %q, needs %q", after, g.Problem, needs)
+			t.Errorf("after %s: problem %q, needs %q", after, fact.Text(g.ProblemFact), needs)
 		}
 	}
 }

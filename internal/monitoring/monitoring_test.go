@@ -107,7 +107,7 @@ func TestStateChanges(t *testing.T) {
 func TestNewLeaderContinues(t *testing.T) {
 	p, s := policy(t, "confirm: 2"), &monitoring.State{}
 	v := p.Judge(monitoring.Result{monitoring.Item{}.With("value", 85)})[0]
-	s.Adopt(p, &alert.Alert{Priority: v.Priority, Message: v.Message})
+	s.Adopt(p, &alert.Alert{Priority: v.Priority, Message: v.Message, Fact: v.Fact, Exceeded: []string{"value"}})
 	if got := observe(s, p, "pending 75 85"); got != "- - -" {
 		t.Errorf("after the failover: %s", got)
 	}

@@ -1,0 +1,53 @@
+package console
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
+)
+
+func TestAlertListTranslatesOnlyOwnText(t *testing.T) {
+	const plugin = "CRITICAL: 3 of 5 workers failed"
+	full := alertfact.DiskFull.New("used_percent", "/data", "94%", alertfact.Above.New("90%"))
+	for _, c := range []struct {
+		message string
+		f       *futago.Fact
+		want    string
+	}{
+		{plugin, fact.Output(plugin), plugin},
+		{plugin, nil, plugin}, // as an earlier version stored it
+		{fact.Text(full), full, "ディスク /data の使用率が 94% です"},
+		{"try again; see futago agents", fact.Sentence("try again; see futago agents"), "<bdi>もう一度お試しください</bdi>"},
+	} {
+		a := alert.Alert{Subject: alert.Subject{Source: alert.FromMonitor, Name: "workers"}, Priority: alert.Critical, Message: c.message, Fact: c.f}
+		var page strings.Builder
+		if err := japanese().templates(templatesOf("alerts")).ExecuteTemplate(&page, "alert-cells", alertRowOf(&a, false)); err != nil {
+			t.Fatal(err)
+		}
+		if _, cell, _ := strings.Cut(page.String(), `<td class="clip"`); !strings.Contains(cell[strings.Index(cell, ">"):], c.want) {
+			t.Errorf("got %s, want %s", cell, c.want)
+		}
+	}
+}
+
+func TestTranslatePart(t *testing.T) {
+	for body, want := range map[string]string{
+		`[{"text":"try again"},{"text":"try again","fact":{"code":"output","args":{"text":"try again"}}}]`: `["もう一度お試しください","try again"]`,
+		`[{"text":"try again","fact":{"code":"of-a-later-release"}}]`:                                      `["try again"]`,
+		`{"text":"try again"}`:                                        "",
+		"[" + strings.Repeat("{},", maxTranslateTexts) + "{}]":        "",
+		`[{"text":"` + strings.Repeat("x", maxTranslateBytes) + `"}]`: "",
+	} {
+		w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/part/translate", strings.NewReader(body))
+		err := new(console).translatePart(w, r, Caller{})
+		if got := strings.TrimSpace(w.Body.String()); got != want || (futago.CodeOf(err) == futago.CodeInvalid) != (want == "") {
+			t.Errorf("%.80s: got %s and %v, want %s", body, got, err, want)
+		}
+	}
+}
