@@ -144,6 +144,8 @@ func (v *Voter) peerTakes(now time.Time) (takes bool, again time.Duration) {
 	switch {
 	case !v.contact.died.IsZero():
 		return false, 0
+	case v.contact.term == v.waiting.term && v.contact.match >= v.waiting.index && v.waiting.index > 0:
+		return true, v.cfg.DetectFailed // it has the entry, so the commit waits for this manager's own disk
 	case waited < v.cfg.DetectFailed:
 		return true, v.cfg.DetectFailed - waited
 	case v.contact.failing, silent >= v.cfg.DetectSilent, waited >= v.cfg.DetectStalled:

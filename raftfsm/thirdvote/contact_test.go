@@ -28,6 +28,20 @@ func TestPeerTakes_SlowAppend(t *testing.T) {
 	}
 }
 
+// A leader with a slow disk learns late that an entry is committed. That is not the peer's fault.
+func TestPeerTakes_OwnDiskIsSlow(t *testing.T) {
+	now := time.Now()
+	v := newVoter(Config{HeartbeatTimeout: time.Second, DetectFailed: time.Millisecond, DetectSilent: time.Hour, DetectStalled: time.Second}, memory{})
+	v.peerTook(now, 3, 3, 17, true)
+	for index, want := range map[uint64]bool{17: true, 18: false} {
+		v.waiting = &waiting{term: 3, entryTerm: 3, index: index, since: now.Add(-2 * time.Second)}
+		got, _ := v.peerTakes(now)
+		if got != want {
+			t.Errorf("the peer has entry 17, and %d waits: takes %t, want %t", index, got, want)
+		}
+	}
+}
+
 // A peer that is said to be dead is not waited for, until it answers something that was
 // asked later.
 func TestPeerTakes_Died(t *testing.T) {
