@@ -22,7 +22,7 @@ func (s *Sim) ReportGroups(r futago.GroupReport) (futago.GroupOrders, error) {
 
 func (p *process) groupOptions() coordinator.Options {
 	return coordinator.Options{
-		Term: raftfsm.Reign{Term: p.raft.CurrentTerm(), Elected: time.Now()}, Lease: GroupLease, PollTimeout: time.Second,
+		Term: raftfsm.Reign{Term: p.sim.base.Term + p.raft.CurrentTerm(), Elected: time.Now()}, Lease: GroupLease, PollTimeout: time.Second,
 		Paths:     func() []futago.PathStatus { return []futago.PathStatus{{Up: p.reaches(p.id.Peer()) != nil}} },
 		NotLeader: func() error { return futago.Errorf(futago.CodeUnavailable, "manager %s is not the leader", p.id) },
 		Fencer:    fencing.New(noFenceDevices{}, p.id, heartbeat, p.path+"."+fencing.VerdictFile),

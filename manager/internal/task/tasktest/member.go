@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
+	"github.com/futago/futago/store"
 )
 
 // The members. W runs no task, and leads only until a manager can.
@@ -76,11 +77,17 @@ type process struct {
 	pending sync.WaitGroup
 }
 
-func (s *Sim) found(dir string) {
+// found starts the members. With a function that writes their database, the log continues after it.
+func (s *Sim) found(database func(path string) error) {
 	var voters raft.Configuration
+	dir := replicatest.MemoryDir(s)
 	for _, id := range all {
 		s.members[id] = &member{sim: s, id: id, path: filepath.Join(dir, string(id)+".db"), log: raft.NewInmemStore(), disk: disk{free: 100 << 30}}
 		voters.Servers = append(voters.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
+	}
+	s.base = store.Applied{}
+	if database != nil {
+		s.install(database)
 	}
 	for _, m := range s.members {
 		s.Must(raft.BootstrapCluster(m.config(), m.log, m.log, raft.NewDiscardSnapshotStore(), nil, voters))
@@ -260,10 +267,11 @@ func (p *process) Founded(private.Key) bool { return p.id == A }
 
 // Apply implements raft.FSM. A restarted member gets the whole log again.
 func (p *process) Apply(l *raft.Log) any {
-	if l.Index <= p.replica.Machine.Applied().Index {
+	e := machine.Entry{Index: p.sim.base.Index + l.Index, Term: p.sim.base.Term + l.Term, Data: l.Data}
+	if e.Index <= p.replica.Machine.Applied().Index {
 		return nil
 	}
-	results, err := p.replica.Machine.Apply(context.Background(), []machine.Entry{{Index: l.Index, Term: l.Term, Data: l.Data}})
+	results, err := p.replica.Machine.Apply(context.Background(), []machine.Entry{e})
 	if err != nil {
 		p.sim.Errorf("member %s cannot apply entry %d: %v", p.id, l.Index, err)
 		return nil

@@ -31,6 +31,7 @@ import (
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/store"
 )
 
 var (
@@ -56,7 +57,8 @@ type Sim struct {
 	// Rand is the source of all the test's choices.
 	Rand *rand.Rand
 
-	members map[futago.MemberID]*member // constant
+	members map[futago.MemberID]*member
+	base    store.Applied // of the database that the members began with
 	network network
 	checker atomic.Pointer[CheckFunc]
 	sweeper atomic.Pointer[SweepFunc]
@@ -77,7 +79,7 @@ type Sim struct {
 func Run(t *testing.T, test func(*Sim)) {
 	t.Helper()
 	t.Parallel()
-	run(t, *firstSeed, test)
+	run(t, *firstSeed, nil, upgraded(test))
 }
 
 // Seeds is Run for each of count seeds. The flags -seeds and -first-seed select others.
@@ -90,15 +92,29 @@ func Seeds(t *testing.T, count int, test func(*Sim)) {
 	for i := range uint64(count) {
 		t.Run(fmt.Sprint("seed ", *firstSeed+i), func(t *testing.T) {
 			t.Parallel()
-			run(t, *firstSeed+i, test)
+			run(t, *firstSeed+i, nil, upgraded(test))
 		})
 	}
 }
 
-func run(t *testing.T, seed uint64, test func(*Sim)) {
+func upgraded(test func(*Sim)) func(*Sim) {
+	return func(s *Sim) {
+		s.RaiseVersion()
+		test(s)
+	}
+}
+
+// RaiseVersion raises the cluster version to the newest, as the leader does after an upgrade.
+func (s *Sim) RaiseVersion() {
+	s.Must(s.Propose(command.Of(entry.RaiseVersion{To: clusterversion.Supported})))
+}
+
+func run(t *testing.T, seed uint64, database func(path string) error, test func(*Sim)) {
 	collectLess()
 	synctest.Test(t, func(t *testing.T) {
-		time.Sleep(time.Until(Epoch))
+		if database == nil {
+			time.Sleep(time.Until(Epoch))
+		}
 		s := &Sim{Rand: rand.New(rand.NewPCG(seed, 0)), dice: rand.New(rand.NewPCG(seed, 1)), members: map[futago.MemberID]*member{}}
 		s.log = slog.New(slog.NewTextHandler(&s.logs, nil))
 		s.Client = &replicatest.Client{
@@ -108,8 +124,7 @@ func run(t *testing.T, seed uint64, test func(*Sim)) {
 		}
 		s.tasks, s.stopTasks = context.WithCancel(t.Context())
 		defer s.close()
-		s.found(replicatest.MemoryDir(t))
-		s.Must(s.Propose(command.Of(entry.RaiseVersion{To: clusterversion.Supported})))
+		s.found(database)
 		test(s)
 		s.compare()
 	})

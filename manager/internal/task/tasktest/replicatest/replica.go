@@ -27,7 +27,7 @@ import (
 
 // Open opens or creates a replica without Raft. The caller closes its store.
 func Open(ctx context.Context, path string) (*task.Replica, error) {
-	db, err := store.Open(ctx, store.Options{Path: path, ClusterID: "test", Readers: 2})
+	db, err := store.Open(ctx, store.Options{Path: path, Readers: 2})
 	if err != nil {
 		return nil, err
 	}

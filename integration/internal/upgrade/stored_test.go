@@ -1,0 +1,113 @@
+package upgrade
+
+import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"flag"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/futago/futago/integration/internal/release"
+)
+
+var storeCluster = flag.String("store-cluster", "", `rewrite the stored cluster of 0.3.0 with this binary of it, or "build"`)
+
+const storedCluster = "manager/internal/task/tasktest/replicatest/testdata/0.3.0.db.gz"
+
+const storedUnits = `
+id: night
+jobs:
+- {id: a, on: web1, run: {command: "echo total=42"}}
+- {id: b, on: web1, when: {job: a}, notify: [failure], run: {command: "echo {{TOTAL}}; exit 3"}}
+- {id: c, on: web1, when: {job: b}, run: {command: "true"}}
+variables:
+- {name: TOTAL, job: a, pattern: 'total=(\d+)'}
+---
+id: half
+jobs:
+- {id: a, on: web1, run: {command: "true"}}
+- {id: ask, when: {job: a}, approval: {question: "Continue?"}}
+- {id: c, on: web1, when: {job: ask}, run: {command: "true"}}
+---
+id: load
+jobs:
+- {id: read, on: web1, run: {command: "test {{trigger.file}} = b.csv"}}
+`
+
+// The start of group broken fails. The monitor of group sick fails, and it stays where it is.
+const storedGroups = `
+name: broken
+hosts: [a]
+resources:
+- {name: app, exec: {start: "false", stop: "true"}}
+---
+name: sick
+hosts: [a]
+resources:
+- {name: app, exec: {start: "true", stop: "true"}}
+monitors:
+- {name: db, interval: 1s, moves: 0, command: {command: "echo replica lag is too high; exit 1"}}
+`
+
+// TestStoreCluster writes the database that replicatest.Stored documents.
+func TestStoreCluster(t *testing.T) {
+	bin := *storeCluster
+	switch bin {
+	case "":
+		return
+	case "build":
+		bin = release.Build(t, release.Third.Source(t), "futago", "")
+	}
+	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer receiver.Close()
+	s := newSite(t, bin)
+	set := func(kind, text string) {
+		s.write("object.yaml", text)
+		s.until("", bin, kind+" set object.yaml --dir a")
+	}
+	s.startAgent(bin)
+	set("channel", fmt.Sprintf("{name: ops, webhook: {url: %q}}", receiver.URL))
+	set("route", "{name: all, channels: [ops], group_wait: 0s}")
+	set("jobs", storedUnits)
+	s.until("ready", bin, "run web1 --dir a -- echo ready")
+	s.run(bin, "jobs run night --day 2026-12-01 --dir a")
+	s.run(bin, "jobs run half --dir a")
+	s.run(bin, "jobs run load --set trigger.file=a.csv --dir a")
+	set("trigger", "{name: missed, start: {unit: half}, limit: {sessions: 1, within: 24h}, event: {pattern: STORED}}")
+	runDir, err := os.MkdirTemp("/dev/shm", "futago-groups-") //nolint:usetesting // it must be in memory
+	s.must(err)
+	t.Cleanup(func() { _ = os.RemoveAll(runDir) })
+	for m := range s.hosts {
+		s.write(m+"-groups.toml", s.read(m+".toml")+fmt.Sprintf("groups = {fence = 'none', run_dir = %q}\n", filepath.Join(runDir, m)))
+		s.spawn("groups-"+m, bin, "groups serve --config "+m+"-groups.toml")
+	}
+	set("groups", storedGroups)
+	s.until("", bin, "groups start broken --dir a")
+	s.until("", bin, "groups start sick --dir a")
+	for _, text := range []string{"STORED-1", "STORED-2"} {
+		s.run("logger", "-n "+s.hosts["a"]+" -P 5514 -d -t app "+text)
+	}
+	for _, want := range []string{"job-failed [night]", "job-failed [load]", "job-result", "job-waiting", "job-not-started", "[broken]", "[sick]"} {
+		s.until(want, bin, "alerts --dir a")
+	}
+	s.eventually(func() error {
+		if s.number("b", `SELECT count(*) FROM docs WHERE class = 'alert' AND NOT instr(doc, '"notified"')`) > 0 {
+			return errors.New("an alert is not notified yet")
+		}
+		return nil
+	})
+	s.must(s.healthy())
+	t.Log(s.run(bin, "alerts --dir a"), "\n", s.run(bin, "groups --dir a"), "\n", s.run(bin, "sessions --dir a"))
+
+	s.stop("b") // the standby, which empties its WAL as it exits
+	var packed bytes.Buffer
+	w := gzip.NewWriter(&packed)
+	_, err = w.Write([]byte(s.read("b/state.db")))
+	s.must(errors.Join(err, w.Close()))
+	s.must(os.WriteFile(filepath.Join(release.Root(t), storedCluster), packed.Bytes(), 0o644))
+}

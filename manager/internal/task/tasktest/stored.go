@@ -1,0 +1,62 @@
+package tasktest
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/store"
+)
+
+// RunStored is [Run] on the cluster of release 0.3.0 that [replicatest.Stored] describes, a
+// moment after it was stored. It stays at cluster version 3 until [Sim.RaiseVersion].
+// Call s.Channel("ops") first, to receive what its route sends.
+func RunStored(t *testing.T, test func(*Sim)) {
+	t.Helper()
+	t.Parallel()
+	run(t, *firstSeed, replicatest.Stored, test)
+}
+
+// install gives each member a database, and lets the clock reach the time of its last entry.
+func (s *Sim) install(database func(path string) error) {
+	for _, m := range s.members {
+		s.Must(database(m.path))
+	}
+	db, err := store.Open(s.Context(), store.Options{Path: s.members[A].path})
+	s.Must(err)
+	s.base, err = db.Applied(s.Context())
+	s.Must(errors.Join(err, db.Close()))
+	time.Sleep(time.Until(time.Unix(0, s.base.LogTime).Add(time.Second)))
+}
+
+// Backup returns a copy of the leader's database.
+func (s *Sim) Backup() []byte {
+	s.Helper()
+	path := filepath.Join(filepath.Dir(s.members[A].path), "backup.db")
+	_ = os.Remove(path) // an earlier one
+	_, err := s.Replica().Store.Backup(s.Context(), path)
+	s.Must(err)
+	data, err := os.ReadFile(path)
+	s.Must(err)
+	return data
+}
+
+// Restore loses all members, and after a time founds a new cluster on a backup.
+func (s *Sim) Restore(backup []byte, after time.Duration) {
+	s.Helper()
+	s.Note("restore a backup")
+	for _, m := range s.members {
+		m.stop()
+	}
+	time.Sleep(after)
+	s.found(func(path string) error {
+		err := os.WriteFile(path, backup, 0o600)
+		if err == nil {
+			_, err = store.Adopt(s.Context(), store.Options{Path: path, ClusterID: ClusterName})
+		}
+		return err
+	})
+}
