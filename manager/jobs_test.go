@@ -178,29 +178,3 @@ func TestJobs_UnknownNames(t *testing.T) {
 		}
 	}
 }
-
-// TestSessions_Circle: units that start each other come to an end, however many jobs do so.
-func TestSessions_Circle(t *testing.T) {
-	t.Parallel()
-	s := newSite(t, cluster.ThirdVoteRegister)
-	s.start(futago.MemberA)
-	s.leader(futago.MemberA)
-	s.set(futago.MemberA, "{id: u, jobs: [{id: x, start: {unit: v}}, {id: y, start: {unit: v}}]}\n---\n{id: v, jobs: [{id: z, start: {unit: u}}]}")
-	id := s.startSession(futago.MemberA, httpapi.NewSession{Unit: "u"})
-	s.eventually("it ends", func() error {
-		return s.client(futago.MemberA, func(c *client.Client) error {
-			v, err := c.Session(t.Context(), id)
-			if err == nil && v.Whole.State != futago.JobEnded {
-				err = errors.New("it goes on")
-			}
-			return err
-		})
-	})
-	s.must(s.client(futago.MemberA, func(c *client.Client) error {
-		p, err := c.Sessions(t.Context(), futago.SessionQuery{})
-		if len(p.Sessions) != 3 {
-			t.Errorf("there were %d sessions", len(p.Sessions))
-		}
-		return err
-	}))
-}

@@ -2,11 +2,8 @@ package manager
 
 import (
 	"context"
-	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/raftfsm/command"
 )
 
 // RecordNames lists the documents of a class.
@@ -20,19 +17,6 @@ func (m *Manager) RecordNames(ctx context.Context, class string) (names []string
 		names = append(names, d.Name)
 	}
 	return names, err
-}
-
-// StartInThePast starts a session of a unit with an earlier time on its log entry.
-func StartInThePast(ctx context.Context, m *Manager, unit futago.JobID, at time.Time) error {
-	s, err := m.session()
-	if err != nil {
-		return err
-	}
-	p := &command.StartSession{Meta: command.Meta{ID: newProposalID(), At: at.UTC()}}
-	if p.Session, err = m.jobScheduler().Prepare(ctx, s.replica, p.ID, futago.JobStart{Unit: unit}, futago.JobTrigger{Kind: "manual", By: "=test"}); err == nil {
-		_, err = s.raft.Propose(ctx, p)
-	}
-	return err
 }
 
 // Checkpoint copies the WAL into the database file, which grows by the new pages.
