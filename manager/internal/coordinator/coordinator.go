@@ -20,6 +20,9 @@ import (
 	"github.com/futago/futago/raftfsm/command"
 )
 
+// overduePause is how soon the coordinator plans again if the plan asks for a time that has come.
+const overduePause = 50 * time.Millisecond
+
 // Options configure a [Coordinator].
 type Options struct {
 	Keys resource.Keys
@@ -94,8 +97,11 @@ func (c *Coordinator) follow(ctx context.Context, replica *task.Replica) error {
 			continue
 		}
 		wait := time.NewTimer(task.MaxWait)
-		if !next.IsZero() {
-			wait.Reset(min(max(next.Sub(now), 0), task.MaxWait))
+		switch {
+		case next.After(now):
+			wait.Reset(min(next.Sub(now), task.MaxWait))
+		case !next.IsZero(): // a deadline that has passed without a step must not make this spin
+			wait.Reset(overduePause)
 		}
 		select {
 		case <-changed:

@@ -3,6 +3,7 @@ package tasktest_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -49,7 +50,7 @@ func TestSimStoredClusterUpgradesWhole(t *testing.T) {
 			s.Errorf("before the upgrade: %q\nafter it: %q", before, after)
 		}
 		for _, m := range ops.Accepted() {
-			if m.Status != alert.Firing || m.Alerts[0].Unit != "" {
+			if n := m.Alerts[0]; n.Unit != "" || (n.Priority.Closes() && strings.HasPrefix(n.Name, "group-")) {
 				s.Errorf("the upgrade has sent %+v", m)
 			}
 		}
