@@ -17,6 +17,11 @@ type JobUnit struct {
 	Alone bool `json:"alone,omitempty" since:"2"`
 	// IfBusy "wait" makes such a session wait for its turn instead.
 	IfBusy string `json:"if_busy,omitzero" since:"3" enum:"wait"`
+	// EveryRun says that each due time, file and event counts, although no input tells them apart.
+	// A later success then settles no earlier failure.
+	EveryRun bool `json:"every_run,omitzero" since:"4"`
+	// Runbook says what to do if it fails, or links to that. Messages show it.
+	Runbook string `json:"runbook,omitzero" since:"4"`
 	// Revision rises by one with each change.
 	Revision uint64 `json:"revision,omitempty"`
 }

@@ -33,6 +33,25 @@ type JobSession struct {
 	After string `json:"after,omitzero" since:"3"`
 	// Alone makes it wait while another session of its trigger runs.
 	Alone bool `json:"alone,omitzero" since:"3"`
+	// Work is the piece of work that it is an attempt at.
+	Work *JobWork `json:"work,omitzero" since:"4"`
+	// Kept are the runs that it takes over from earlier attempts. They are stored with its other runs.
+	Kept []SessionRun `json:"kept,omitzero" since:"4"`
+}
+
+// JobWork names a piece of work: one due time, file, event or start by hand of a unit.
+type JobWork struct {
+	ID string `json:"id"`
+	// Uses names the built-in variables that are its inputs, such as session.day and trigger.file.
+	Uses []string `json:"uses,omitempty"`
+	// Parent is the work whose job started it.
+	Parent string `json:"parent,omitempty"`
+	// MakeUp says that an operator started the session, or one around it, for a due time of their choice.
+	MakeUp bool `json:"make_up,omitempty"`
+	// Continues says that the session runs only what is owed.
+	Continues bool `json:"continues,omitempty"`
+	// Helps is other work for which the session's results count, although that work is exact.
+	Helps string `json:"helps,omitempty"`
 }
 
 // JobTrigger is why a session was started.
@@ -146,10 +165,12 @@ type SessionRun struct {
 	// Start is the session that was ordered, and Child the one that this became.
 	Start *JobStart `json:"start,omitempty"`
 	Child string    `json:"child,omitempty"`
-	// Resume says that Child is resumed at the job's turn.
+	// Resume says that Child is resumed at the job's turn. Without a Child, the new session continues its unit's work.
 	Resume bool `json:"resume,omitempty"`
 	// Interrupted says that it ended while its job was being stopped.
 	Interrupted bool `json:"interrupted,omitempty"`
+	// From is the earlier session whose result this is. Without a Node, it stands for all of the job.
+	From string `json:"from,omitempty"`
 }
 
 // JobVerb is what a person can do to a job of a session.
@@ -253,6 +274,8 @@ type SessionStart struct {
 	StartedAt time.Time         `json:"started_at"`
 	// Day is its business day.
 	Day string `json:"day,omitempty"`
+	// Work is the ID of its piece of work. A session from before cluster version 4 has none.
+	Work string `json:"work,omitempty"`
 }
 
 // Head returns how the session began, without its unit and secrets.
@@ -263,7 +286,11 @@ func (s *JobSession) Head(number uint64) SessionStart {
 			given[name] = Masked
 		}
 	}
-	return SessionStart{Number: number, ID: s.ID, Unit: s.Unit.ID, Trigger: s.Trigger, Given: given, StartedAt: s.StartedAt, Day: s.Day}
+	head := SessionStart{Number: number, ID: s.ID, Unit: s.Unit.ID, Trigger: s.Trigger, Given: given, StartedAt: s.StartedAt, Day: s.Day}
+	if s.Work != nil {
+		head.Work = s.Work.ID
+	}
+	return head
 }
 
 // Due returns when the session should have started.
@@ -283,7 +310,7 @@ type SessionHead struct {
 	// a run that may or may not have taken place.
 	Worst   JobStatus `json:"worst,omitempty"`
 	Persons []JobWait `json:"persons,omitempty"`
-	// MadeUpBy, on a failed session, is a later one that has done its work successfully.
+	// MadeUpBy, on a failed session, is the other one that has done the rest of its work. The API sets it.
 	MadeUpBy string `json:"made_up_by,omitempty"`
 }
 

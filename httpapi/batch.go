@@ -11,14 +11,20 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/batch/sessioncsv"
+	"github.com/futago/futago/internal/job/work"
 )
 
 type batchBackend interface {
 	StartDays(ctx context.Context, a Actor, req batch.BusinessDays) (batch.StartedDays, error)
 	ChangePlannedRun(ctx context.Context, a Actor, trigger string, op batch.PlanOperation) (futago.PlannedStart, error)
+	UnfinishedWork(ctx context.Context, unit futago.JobID) ([]work.UnfinishedWork, error)
+	// WorkUnits returns the unit of a piece of work, "" if there is none, and the definition in its latest session, if any.
+	WorkUnits(ctx context.Context, id string) (futago.JobID, *futago.JobUnit, error)
+	OperateWork(ctx context.Context, a Actor, id string, op work.WorkOperation) (work.WorkOutcome, error)
 }
 
 func (a *API) batchOperations(api huma.API, tags []string) {
+	a.workOperations(api, tags)
 	change(a, api, huma.Operation{
 		OperationID: "start-days", Method: http.MethodPost, Path: batch.DaysPath, Tags: tags, Summary: "Start a job unit for a business day, or a range of days",
 		Description: "Each session has its day's variables and calendars, and waits until the previous day has succeeded.",

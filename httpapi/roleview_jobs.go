@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 func (v *roleView) JobUnits(ctx context.Context) ([]futago.JobUnitHead, error) {
@@ -133,6 +134,9 @@ func (v *roleView) OperateSession(ctx context.Context, a Actor, op futago.JobOpe
 	u, err := v.SessionUnit(ctx, op.Session)
 	if err == nil {
 		err = v.check(ctx, func(r access.Reach) error { return r.CheckUnit(u) })
+	}
+	if err == nil && op.Verb == batch.Resume { // another session of its work may continue instead
+		_, err = v.checkWork(ctx, op.Session)
 	}
 	if err != nil {
 		return err

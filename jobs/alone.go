@@ -33,6 +33,11 @@ func stillOpen(s *futago.JobSession, open string) *futago.Error {
 
 // admissible refuses a new session that can neither run nor wait for its turn.
 func (e *Engine) admissible(s *futago.JobSession) *futago.Error {
+	if s.Work != nil && (s.Trigger.Kind == "manual" || s.Work.Continues) { // new work is never refused
+		if refused := e.otherAttempt(s); refused != nil {
+			return refused
+		}
+	}
 	if s.Unit.IfBusy == "" && !s.Alone && s.After == "" {
 		return e.overlap(s)
 	}
@@ -58,12 +63,16 @@ func (s *session) wouldOverlap(op futago.JobOperation) *futago.Error {
 		return nil
 	}
 	continues := op.Verb == futago.JobVerbEnd && s.over() && s.index[op.Job] > 0
+	reopens := s.over() && (starts || continues || op.Verb == batch.Resume)
+	if refused := s.e.otherAttempt(&s.JobSession); reopens && refused != nil {
+		return refused
+	}
 	if s.Unit.Alone && !s.hasTurn() && (starts || continues) {
 		if open := s.rival(); open != "" {
 			return stillOpen(&s.JobSession, open)
 		}
 	}
-	if s.over() && (starts || continues || op.Verb == batch.Resume) {
+	if reopens {
 		return s.callerMustWait()
 	}
 	return nil
@@ -156,7 +165,7 @@ func (s *session) continueRanges() {
 		if o.Unit.ID != s.Unit.ID || o.over() || !o.origin().IsZero() || s.e.wholeOf(o.After).State != futago.JobEnded {
 			continue
 		}
-		if failed, found := s.e.stored(o.After); found && batch.WorkOf(&failed.Start).Same(batch.WorkOf(&s.JobSession)) {
+		if failed, found := s.e.stored(o.After); found && s.makesUp(&failed.Start) {
 			next = append(next, o)
 		}
 	}

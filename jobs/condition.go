@@ -158,7 +158,7 @@ func (l *link) job() futago.JobID {
 
 // link notes an end in another session, if it is what the condition asks for.
 func (s *session) link(l link, ended *futago.SessionJob) {
-	if j := &s.jobs[l.i]; ended.Session != s.ID && !slices.Contains(j.Met, l.n) && decides(l.when, ended) && fits(l.when, ended) {
+	if j := &s.jobs[l.i]; ended.Session != s.ID && !slices.Contains(j.Met, l.n) && decides(l.when, ended) && fits(l.when, ended) && !s.otherDay(l, ended) {
 		j.Met = append(slices.Clip(j.Met), l.n)
 		s.changed(l.i)
 		s.mark(l.i)

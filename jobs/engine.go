@@ -190,6 +190,7 @@ func (e *Engine) begin(start futago.JobSession) (*session, *futago.Error) {
 	for i := range s.jobs {
 		s.reset(i)
 	}
+	s.keep()
 	s.count()
 	s.lookBack()
 	e.add(s)

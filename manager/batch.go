@@ -3,7 +3,6 @@ package manager
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
 	"fmt"
 	"slices"
 	"time"
@@ -23,77 +22,25 @@ type batchService struct{ service }
 
 // StartDays starts a session for each requested day. Each waits for the one before.
 func (s batchService) StartDays(ctx context.Context, a httpapi.Actor, req batch.BusinessDays) (out batch.StartedDays, _ error) {
-	ses, err := s.m.session()
+	r, err := s.request(a)
 	if err != nil {
 		return out, err
 	}
-	starts, err := scheduler.ManualStarts(ctx, ses.replica, req, s.m.now())
-	if err == nil && len(starts) > 1 {
+	out, proposals, err := s.m.jobScheduler().StartByHand(ctx, r, req)
+	if err == nil && len(proposals) > 1 {
 		err = s.m.requireVersion(ctx, clusterversion.V3)
 	}
+	for i := 0; err == nil && i < len(proposals); i++ {
+		a.Proposal = proposals[i].ID
+		err = s.propose(ctx, proposals[i], a)
+		if err != nil && i > 0 {
+			err = fmt.Errorf("only the days before %s were started: %w", proposals[i].Session.Day, err)
+		}
+	}
 	if err != nil {
-		return out, err
-	}
-	type request struct {
-		futago.JobSession
-		by httpapi.Actor
-	}
-	var requests []request
-	previous := ""
-	for _, start := range starts {
-		day := batch.StartedDay{Day: start.Day, Note: start.Note}
-		if !start.LeftOut {
-			start.Cause.By = a.Name
-			js, err := s.m.jobScheduler().Prepare(ctx, ses.replica, a.Proposal, start.JobStart, start.Cause)
-			if err != nil {
-				return batch.StartedDays{}, err
-			}
-			skipped, err := scheduler.SkipJobs(&js, req.Skip, a.Name)
-			if err != nil {
-				return batch.StartedDays{}, err
-			}
-			day.Note += skipped + start.Mark(&js)
-			notes, err := scheduler.CheckDay(ctx, ses.store, &js)
-			if err != nil {
-				return batch.StartedDays{}, err
-			}
-			day.Note += notes
-			js.After = previous
-			if len(js.Closed) > 0 {
-				day.Note += fmt.Sprintf("; closed calendars: %v", js.Closed)
-			}
-			requests = append(requests, request{js, a})
-			next := sha256.Sum256(a.Proposal[:]) // a repeated request names the same sessions
-			a.Proposal, previous, day.Session, out.ID = command.ID(next[:]), js.ID, js.ID, cmp.Or(out.ID, js.ID)
-		}
-		out.Days = append(out.Days, day)
-	}
-	for i, r := range requests {
-		if err := s.propose(ctx, &command.StartSession{Session: r.JobSession}, r.by); err != nil {
-			if i > 0 {
-				err = fmt.Errorf("only the days before %s were started: %w", r.Day, err)
-			}
-			return batch.StartedDays{}, err
-		}
+		return batch.StartedDays{}, err
 	}
 	return out, nil
-}
-
-// checkResume explains why a session cannot be continued.
-func (s batchService) checkResume(ctx context.Context, op futago.JobOperation) error {
-	ses, err := s.m.session()
-	if err != nil {
-		return err
-	}
-	switch v, err := ses.store.Session(ctx, op.Session); {
-	case err != nil:
-		return err
-	case v.Start.ClusterVersion >= clusterversion.V3:
-		return cmp.Or(scheduler.RefuseMadeUp(ctx, ses.store, v, op), scheduler.RefuseReplanned(ctx, ses.replica, v, op, s.m.now()))
-	case op.Verb == batch.Resume:
-		return futago.Errorf(futago.CodeConflict, "session %s began before cluster version 3, so it cannot be resumed", op.Session).WithAction("start its failed jobs")
-	}
-	return nil
 }
 
 // checkQueues refuses units that could deadlock with each other or with the stored ones.
@@ -147,7 +94,7 @@ func (s batchService) ChangePlannedRun(ctx context.Context, a httpapi.Actor, nam
 	}
 	step, run, err := x.Operate(private.Key{}, stateOf(states, name), op, a.Name, s.m.now())
 	if err == nil && (op.Verb == "restore" || op.Verb == "move") {
-		err = scheduler.CheckRevived(ctx, ses.store, u, &t, cmp.Or(run.Due, run.At))
+		err = scheduler.CheckRevived(ctx, ses.replica, u, &t, cmp.Or(run.Due, run.At))
 	}
 	if err != nil {
 		return run, err

@@ -17,8 +17,8 @@ import (
 	"github.com/futago/futago/internal/text/credential"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/scheduler"
-	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
 )
@@ -230,7 +230,11 @@ func (s service) Sessions(ctx context.Context, q futago.SessionQuery) (futago.Se
 	if err != nil {
 		return futago.SessionPage{}, err
 	}
-	return ses.store.Sessions(ctx, q)
+	page, err := ses.store.Sessions(ctx, q)
+	if err != nil {
+		return page, err
+	}
+	return page, ledger.Ledger{Replica: ses.replica}.MarkMadeUp(ctx, page.Sessions)
 }
 
 func (s service) Session(ctx context.Context, id string) (d futago.SessionDetail, err error) {
@@ -261,8 +265,13 @@ func (s service) OperateSession(ctx context.Context, a httpapi.Actor, op futago.
 	if err := s.checkBindingOperation(ctx, a, op); err != nil {
 		return err
 	}
-	if err := (batchService{s}).checkResume(ctx, op); err != nil {
+	r, err := batchService{s}.request(a)
+	if err != nil {
 		return err
 	}
-	return s.propose(ctx, &command.OperateSession{Operation: op}, a)
+	p, err := s.m.jobScheduler().Operate(ctx, r, op)
+	if err != nil {
+		return err
+	}
+	return s.propose(ctx, p, a)
 }

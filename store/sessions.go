@@ -257,6 +257,7 @@ func (s *Store) disown(ctx context.Context, a Applied) error {
 	}
 	triggers, err4 := s.TriggerStates(ctx)
 	for _, x := range triggers {
+		err = errors.Join(err, tx.noteRestored(x, time.Unix(0, a.LogTime).UTC()))
 		x.Seen, x.Done, x.Event = time.Time{}, nil, a.NextEvent-1
 		err = errors.Join(err, tx.PutTriggerState(x))
 	}
@@ -334,10 +335,7 @@ func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.S
 				err = outlook(ctx, c, &p.Sessions[i])
 			}
 		}
-		if err != nil {
-			return err
-		}
-		return markMadeUp(ctx, c, p.Sessions)
+		return err
 	})
 	return p, err
 }

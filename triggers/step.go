@@ -25,6 +25,10 @@ type Step struct {
 	Reports []string
 	// Facts has the fact of each report.
 	Facts []*futago.Fact
+	// Missed are the reasons that start nothing although they should, up to the last 100.
+	// MoreMissed says that there were earlier ones.
+	Missed     []futago.JobTrigger
+	MoreMissed bool
 }
 
 // Worth reports whether the log must have the step. Others only save looking again.
@@ -61,11 +65,13 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 		since = now.Time // a clock was set back; what was due by then is in Done
 	}
 	var late, lost period
+	var missed []time.Time
 	for t := range x.schedule.Due(since.Add(1), until.Add(1)) {
 		switch {
 		case done(s.Done, t), batch.IndexOf(s.Changes, t) >= 0:
 		case now.Sub(t) > x.late:
 			lost.add(t)
+			missed = appendLatest(missed, t)
 		default:
 			late.add(t)
 		}
@@ -81,6 +87,7 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 	s.Changes = without(s.Changes, func(c batch.Change) bool { return expired(c, until) })
 	step := Step{State: s}
 	if lost.count > 0 {
+		step.missDue(x, missed, lost.count)
 		step.missed(x, "it was due %s, but could not be started in time: no session was started", lost)
 	}
 	if late.count > 1 {
@@ -176,6 +183,7 @@ func (x *Trigger) OnEvent(s futago.TriggerState, id uint64, at time.Time, values
 	s.Event = id
 	step := Step{State: s}
 	if now.Sub(at) > x.late {
+		step.miss(x, values, time.Time{})
 		step.leave(x, now, fmt.Sprintf("it could not be started within %s", x.late))
 		return step
 	}
@@ -188,6 +196,7 @@ func (x *Trigger) OnEvent(s futago.TriggerState, id uint64, at time.Time, values
 func (x *Trigger) OnFile(s futago.TriggerState, age time.Duration, values map[string]string, now Now) (step Step, err error) {
 	step.State = s
 	if age > x.late {
+		step.miss(x, values, time.Time{})
 		step.leave(x, now, fmt.Sprintf("it could not be started within %s for file %s on node %s", x.late, values["path"], values["node"]))
 		return step, nil
 	}
@@ -201,6 +210,7 @@ func (x *Trigger) OnFile(s futago.TriggerState, age time.Duration, values map[st
 // start begins a session, or counts a reason that comes at the wrong time.
 func (s *Step) start(x *Trigger, now Now, values map[string]string) {
 	if why := x.closed(&s.State, now); why != "" {
+		s.miss(x, values, s.Due)
 		s.leave(x, now, why)
 		return
 	}

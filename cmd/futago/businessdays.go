@@ -30,11 +30,15 @@ func businessDay(text string) (string, error) {
 
 // runDays starts a session for each day of --day.
 func (c *jobsRunCmd) runDays(e *env, cl *client.Client) (err error) {
-	req := batch.BusinessDays{JobStart: futago.JobStart{Unit: c.Unit, Job: c.Job, Variables: c.Set}, Time: c.Time, Trigger: c.Trigger, Skip: c.Skip}
+	req := batch.BusinessDays{JobStart: futago.JobStart{Unit: c.Unit, Job: c.Job, Variables: c.Set}, Time: c.Time, Trigger: c.Trigger, Skip: c.Skip, Again: c.Again, Missing: c.Missing}
 	first, last, several := strings.Cut(*c.Day, "..")
 	if req.Day, err = businessDay(first); err == nil && several {
 		req.LastDay, err = businessDay(last)
 	}
+	if err != nil {
+		return err
+	}
+	said, err := c.announceDays(e, cl, req)
 	if err != nil {
 		return err
 	}
@@ -44,8 +48,11 @@ func (c *jobsRunCmd) runDays(e *env, cl *client.Client) (err error) {
 	}
 	var ids []string
 	for _, d := range started.Days {
+		if said[d.Day] {
+			d.Note = ""
+		}
 		if d.Session != "" {
-			ids, d.Note = append(ids, d.Session), "session "+d.Session+", "+d.Note
+			ids, d.Note = append(ids, d.Session), strings.TrimSuffix("session "+d.Session+", "+d.Note, ", ")
 		}
 		fmt.Fprintf(e.err, "%s: %s\n", d.Day, printable(d.Note))
 	}

@@ -17,15 +17,18 @@ import (
 )
 
 type jobsCmd struct {
-	List   jobsListCmd   `cmd:"" default:"1" help:"List the job units."`
-	Show   jobsShowCmd   `cmd:"" help:"Print a job unit in the format that set accepts."`
-	Set    jobsSetCmd    `cmd:"" help:"Create units, or replace them, from files in YAML or JSON."`
-	Edit   editJobUnit   `cmd:"" help:"Change a unit in your editor."`
-	Remove jobsRemoveCmd `cmd:"" help:"Remove a unit. Its sessions continue."`
-	Plan   jobsPlanCmd   `cmd:"" help:"Show what a session would do."`
-	Run    jobsRunCmd    `cmd:"" help:"Start a session: of a unit, or of a part of it."`
-	Log    sessionLogCmd `cmd:"" help:"Print or follow the output of a session's jobs."`
-	Queue  jobsQueueCmd  `cmd:"" help:"List queues, or set a queue's number of slots."`
+	List     jobsListCmd     `cmd:"" default:"1" help:"List the job units."`
+	Show     jobsShowCmd     `cmd:"" help:"Print a job unit in the format that set accepts."`
+	Set      jobsSetCmd      `cmd:"" help:"Create units, or replace them, from files in YAML or JSON."`
+	Edit     editJobUnit     `cmd:"" help:"Change a unit in your editor."`
+	Remove   jobsRemoveCmd   `cmd:"" help:"Remove a unit. Its sessions continue."`
+	Plan     jobsPlanCmd     `cmd:"" help:"Show what a session would do."`
+	Run      jobsRunCmd      `cmd:"" help:"Start a session: of a unit, or of a part of it."`
+	Owed     jobsOwedCmd     `cmd:"" help:"List unfinished work: failed, missed or of unknown outcome."`
+	Continue jobsContinueCmd `cmd:"" help:"Run what a piece of work still owes."`
+	Waive    jobsWaiveCmd    `cmd:"" help:"Give up what a piece of work still owes, and close its alerts."`
+	Log      sessionLogCmd   `cmd:"" help:"Print or follow the output of a session's jobs."`
+	Queue    jobsQueueCmd    `cmd:"" help:"List queues, or set a queue's number of slots."`
 }
 
 type jobsListCmd struct{}
@@ -202,7 +205,9 @@ type jobsRunCmd struct {
 	Time    string  `help:"With --day: the due time. The default is the schedule's first of that day, or 12:00." placeholder:"HH:MM"`
 	Trigger string  `help:"With --day: the schedule whose run is made up, if the unit has several." placeholder:"NAME"`
 
-	Skip []futago.JobID `help:"With --day: jobs to skip, such as those that have already run." placeholder:"JOB"`
+	Skip    []futago.JobID `help:"With --day: jobs to leave out of this session." placeholder:"JOB"`
+	Again   bool           `xor:"repeat" help:"Run every job without asking, also if the work is done or unfinished."`
+	Missing bool           `xor:"repeat" help:"With --day: leave out the days and jobs that are done."`
 }
 
 // Help shows examples.
@@ -225,8 +230,14 @@ func (c *jobsRunCmd) Run(e *env) error {
 		return futago.Errorf(futago.CodeInvalid, "--time and --trigger need --day")
 	} else if len(c.Skip) > 0 {
 		return futago.Errorf(futago.CodeInvalid, "--skip needs --day")
+	} else if c.Missing {
+		return futago.Errorf(futago.CodeInvalid, "--missing needs --day")
 	}
 	if err := c.complete(e, cl); err != nil {
+		return err
+	}
+	continued, err := c.offerUnfinished(e, cl)
+	if continued || err != nil {
 		return err
 	}
 	var started httpapi.StartedSession

@@ -137,15 +137,15 @@ type sessionCmd struct {
 	Show sessionShowCmd `cmd:"" default:"withargs" help:"Show a session: its jobs, and what each waits for."`
 	Log  sessionLogCmd  `cmd:"" help:"Print or follow the output of its jobs."`
 
-	Start   sessionStartCmd `cmd:"" help:"Run a job now, ignoring its wait conditions. A finished job reruns, and its successors wait again."`
-	Resume  sessionVerbCmd  `cmd:"" help:"Continue after a failure, stop or hold, also in nested sessions. What has succeeded does not run again."`
-	Hold    sessionVerbCmd  `cmd:"" help:"Pause a job, its children and their nested sessions. Running commands continue."`
-	Release sessionVerbCmd  `cmd:"" help:"Cancel a hold or skip."`
-	Skip    sessionVerbCmd  `cmd:"" help:"Skip a job when its turn comes."`
-	Stop    sessionStopCmd  `cmd:"" help:"Stop a job and its running commands."`
-	End     sessionEndCmd   `cmd:"" help:"End a job without waiting for nodes, or change its end value."`
-	Approve sessionVerbCmd  `cmd:"" help:"Approve a job that waits for approval."`
-	Deny    sessionVerbCmd  `cmd:"" help:"Deny a job that waits for approval."`
+	Start   sessionStartCmd  `cmd:"" help:"Run a job now, ignoring its wait conditions. A finished job reruns, and its successors wait again."`
+	Resume  sessionResumeCmd `cmd:"" help:"Continue after a failure, stop or hold, also in nested sessions. What has succeeded does not run again."`
+	Hold    sessionVerbCmd   `cmd:"" help:"Pause a job, its children and their nested sessions. Running commands continue."`
+	Release sessionVerbCmd   `cmd:"" help:"Cancel a hold or skip."`
+	Skip    sessionVerbCmd   `cmd:"" help:"Skip a job when its turn comes."`
+	Stop    sessionStopCmd   `cmd:"" help:"Stop a job and its running commands."`
+	End     sessionEndCmd    `cmd:"" help:"End a job without waiting for nodes, or change its end value."`
+	Approve sessionVerbCmd   `cmd:"" help:"Approve a job that waits for approval."`
+	Deny    sessionVerbCmd   `cmd:"" help:"Deny a job that waits for approval."`
 }
 
 type sessionShowCmd struct {
@@ -184,6 +184,9 @@ func each(j *futago.SessionTree, indent string, f func(j *futago.SessionTree, in
 
 // more says what a job waits for, or what else is known of its end.
 func more(j *futago.SessionTree) string {
+	if j.State == futago.JobEnded && len(j.Runs) == 1 && j.Runs[0].From != "" {
+		return "kept from session " + j.Runs[0].From
+	}
 	if j.State == futago.JobEnded {
 		return j.Detail
 	}

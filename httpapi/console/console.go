@@ -153,6 +153,8 @@ func Mount(r chi.Router, o Options) {
 		r.Post("/sessions/{id}", c.member(c.operate))
 		r.Get("/sessions/{id}/jobs/{job}", c.member(c.jobPage))
 		r.Get("/runs/{name}", c.member(c.runPage))
+		r.Get("/work", c.member(c.owedPage))
+		r.Post("/work/{id}", c.member(c.operateWork))
 		r.Get("/jobs", c.member(c.unitsPage))
 		r.Get("/jobs/{id}", c.member(c.unitPage))
 		r.Post("/jobs/{id}", c.member(c.start))

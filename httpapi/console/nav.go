@@ -24,6 +24,7 @@ var nav = []navItem{
 	{Path: "/config?kind=rules", Name: "Rules"},
 	{"/jobs", "Job units", "Jobs", "workflow"},
 	{Path: "/sessions", Name: "Sessions"},
+	{Path: "/work", Name: "Unfinished work"},
 	{Path: "/schedule", Name: "Schedule"},
 	{Path: "/calendars", Name: "Calendars"},
 	{"/reports", "Reports", "Reports", "file-text"},

@@ -12,6 +12,7 @@ type sharedReaders interface {
 	objectLister
 	triggerReader
 	unitReader
+	workReader
 }
 
 type completeBackend interface {
@@ -29,6 +30,7 @@ type completeChanges interface {
 	alertOperator
 	clusterOperator
 	noteWriter
+	workOperator
 }
 
 // Complete does nothing. A call compiles only if a backend, a custom role's view of it and

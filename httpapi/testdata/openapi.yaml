@@ -555,6 +555,9 @@ components:
         withheld_by:
           description: The silence, or the parent that is down, if hold is one of those.
           type: string
+        work:
+          description: The piece of work that a job alert is about.
+          type: string
         worst:
           description: The worst priority that the alert has left for a better one while it was open.
           type: string
@@ -1162,6 +1165,9 @@ components:
             - system
             - prometheus
           type: string
+        work:
+          description: The piece of work that a job alert is about.
+          type: string
       required:
         - source
         - name
@@ -1183,10 +1189,16 @@ components:
     BatchBusinessDays:
       additionalProperties: false
       properties:
+        again:
+          description: Run every job, also for a day whose work is unfinished.
+          type: boolean
         day:
-          description: The business day, or the first of a range.
+          description: The business day, or the first of a range. Without it, new work starts now.
           format: date
           type: string
+        dry_run:
+          description: Only say what would happen. Without a day, this is for a plain start.
+          type: boolean
         job:
           description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
@@ -1196,6 +1208,9 @@ components:
           description: The last day of a range of up to 100 days.
           format: date
           type: string
+        missing:
+          description: Leave out the days that owe nothing.
+          type: boolean
         skip:
           description: Jobs to skip in these sessions.
           items:
@@ -1225,7 +1240,6 @@ components:
             type: string
           type: object
       required:
-        - day
         - unit
       type: object
     BatchPlanOperation:
@@ -1266,13 +1280,22 @@ components:
       type: object
     BatchStartedDay:
       properties:
+        continues:
+          description: The work of which the session runs only what is owed.
+          type: string
         day:
           type: string
         note:
           description: Which due time was used, or why the day was left out.
           type: string
+        repeats:
+          description: The session runs jobs that are done for this day.
+          type: boolean
         session:
           description: Absent if the day was left out.
+          type: string
+        unfinished:
+          description: "Without a day: the latest unfinished work with the same inputs."
           type: string
       required:
         - day
@@ -1286,7 +1309,7 @@ components:
             - array
             - "null"
         id:
-          description: The first session.
+          description: The first session; empty if none was started.
           type: string
       required:
         - id
@@ -2689,6 +2712,9 @@ components:
             - rule
             - system
             - prometheus
+          type: string
+        work:
+          description: The piece of work that a job alert is about.
           type: string
       required:
         - at
@@ -4770,6 +4796,8 @@ components:
           type: string
         ends:
           $ref: "#/components/schemas/JobEnds"
+        every_run:
+          type: boolean
         file:
           $ref: "#/components/schemas/JobFile"
         hold:
@@ -4831,6 +4859,8 @@ components:
           type: integer
         run:
           $ref: "#/components/schemas/JobCommand"
+        runbook:
+          type: string
         skip:
           type: boolean
         start:
@@ -9011,6 +9041,8 @@ components:
           type: string
         whole:
           $ref: "#/components/schemas/SessionTree"
+        work:
+          type: string
       required:
         - whole
         - number
@@ -9053,6 +9085,8 @@ components:
           type: string
         whole:
           $ref: "#/components/schemas/SessionJob"
+        work:
+          type: string
         worst:
           description: End status; any is valid only in conditions.
           enum:
@@ -9209,6 +9243,8 @@ components:
           type: string
         ended_at:
           format: date-time
+          type: string
+        from:
           type: string
         interrupted:
           type: boolean
@@ -10422,6 +10458,234 @@ components:
       required:
         - name
         - value
+      type: object
+    WorkJobRecord:
+      properties:
+        at:
+          format: date-time
+          type: string
+        blocker:
+          description: ID of a job or a job unit.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        by:
+          description: Who waived it, with their comment.
+          type: string
+        job:
+          description: ID of a job or a job unit.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        nested:
+          description: ID of a job or a job unit.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        net:
+          type: boolean
+        nodes:
+          items:
+            $ref: "#/components/schemas/WorkNodeResult"
+          type:
+            - array
+            - "null"
+        output:
+          additionalProperties:
+            type: string
+          type: object
+        pending:
+          type: boolean
+        session:
+          description: The session that this result is from.
+          type: string
+        state:
+          enum:
+            - owed
+            - unknown
+            - done
+            - waived
+            - unneeded
+          type: string
+        status:
+          description: End status; any is valid only in conditions.
+          enum:
+            - normal
+            - warning
+            - abnormal
+            - any
+          type: string
+        value:
+          format: int64
+          type: integer
+        why:
+          description: Why it was waived.
+          type: string
+      required:
+        - job
+        - state
+      type: object
+    WorkNodeResult:
+      properties:
+        by:
+          description: Who waived it, with their comment.
+          type: string
+        nodes:
+          items:
+            description: Id of a node or a scope.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        session:
+          description: The session that this result is from.
+          type: string
+        state:
+          enum:
+            - owed
+            - unknown
+            - done
+            - waived
+            - unneeded
+          type: string
+        status:
+          description: End status; any is valid only in conditions.
+          enum:
+            - normal
+            - warning
+            - abnormal
+            - any
+          type: string
+        value:
+          format: int64
+          type: integer
+        why:
+          description: Why it was waived.
+          type: string
+      required:
+        - nodes
+        - state
+      type: object
+    WorkUnfinishedWork:
+      properties:
+        cause:
+          $ref: "#/components/schemas/JobTrigger"
+          description: Without the trigger's values.
+        day:
+          type: string
+        due:
+          format: date-time
+          type: string
+        id:
+          type: string
+        inputs:
+          additionalProperties:
+            type: string
+          description: What tells it apart from other work of the unit.
+          type: object
+        jobs:
+          items:
+            $ref: "#/components/schemas/WorkJobRecord"
+          type:
+            - array
+            - "null"
+        parent:
+          description: The work that started it.
+          type: string
+        session:
+          type: string
+        state:
+          enum:
+            - failed
+            - warning
+            - missed
+            - unknown
+            - running
+          type: string
+        unit:
+          description: ID of a job or a job unit.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+      required:
+        - id
+        - unit
+        - day
+        - due
+        - cause
+        - state
+        - jobs
+      type: object
+    WorkWorkOperation:
+      additionalProperties: false
+      properties:
+        again:
+          description: Run every job of the current unit, also those that are done or unknown.
+          type: boolean
+        comment:
+          maxLength: 1000
+          type: string
+        current:
+          description: Continue with the unit as it is defined now.
+          type: boolean
+        dry_run:
+          description: Only say what would happen.
+          type: boolean
+        verb:
+          enum:
+            - continue
+            - waive
+          type: string
+      required:
+        - verb
+      type: object
+    WorkWorkOutcome:
+      properties:
+        kept:
+          description: The jobs that do not run again.
+          items:
+            description: ID of a job or a job unit.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        note:
+          type: string
+        runs:
+          description: The jobs that are owed. Some may be left out by their conditions.
+          items:
+            description: ID of a job or a job unit.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        session:
+          type: string
+        unit:
+          description: ID of a job or a job unit.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        unknown:
+          items:
+            description: ID of a job or a job unit.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        work:
+          type: string
+      required:
+        - work
+        - unit
       type: object
   securitySchemes:
     password:
@@ -27040,6 +27304,129 @@ paths:
       summary: Query or change a node through WinRM
       tags:
         - runs
+      x-futago-role: operator
+  /api/v1/work:
+    get:
+      description: Each due time, file, event or start by hand that has failed or was missed, and is neither complete nor waived. The oldest comes first. Requires the role viewer.
+      operationId: list-work
+      parameters:
+        - description: Only the work of this unit.
+          explode: false
+          in: query
+          name: unit
+          schema:
+            description: Only the work of this unit.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/WorkUnfinishedWork"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List unfinished work
+      tags:
+        - jobs
+      x-futago-permission: jobs:read
+      x-futago-role: viewer
+  /api/v1/work/{id}/operate:
+    post:
+      description: Continuing runs only what is owed. It resumes the latest session, or starts one that keeps the results of the others. Requires the role operator.
+      operationId: operate-work
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: Of the work, or of one of its sessions.
+          in: path
+          name: id
+          required: true
+          schema:
+            description: Of the work, or of one of its sessions.
+            maxLength: 64
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/WorkWorkOperation"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/WorkWorkOutcome"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Continue or waive a piece of work
+      tags:
+        - jobs
+      x-futago-permission: jobs:operate
       x-futago-role: operator
 security:
   - token: []

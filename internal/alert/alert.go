@@ -77,6 +77,8 @@ type Subject struct {
 	Node string `json:"node"`
 	// Key tells apart the items of one node, such as ports or file systems.
 	Key string `json:"key"`
+	// Work tells apart the alerts of one job unit.
+	Work string `json:"work,omitzero" since:"4" doc:"The piece of work that a job alert is about."`
 }
 
 // Title names the subject for people.

@@ -111,10 +111,29 @@ func (s *State) Operate(now time.Time, r Request) {
 		case ActionResolve:
 			text = "closed by " + r.By
 			s.close(a, now, Closed, Signal{}.Saying(alertfact.ClosedByHand.New()))
+			s.noteClosing(a, now, r)
 		}
 		if r.Comment != "" {
 			text += ": " + r.Comment
 		}
 		s.log(a, now, text).Request = r.ID
+	}
+}
+
+// Closing is an operator's resolution of an alert about a job unit's work.
+type Closing struct {
+	Subject
+	Alert   uint64    `json:"alert"`
+	By      string    `json:"by"`
+	Comment string    `json:"comment,omitempty"`
+	At      time.Time `json:"at"`
+}
+
+// Closings holds those that the job alerts have yet to enter in their records, by the alert's ID.
+const Closings record.Class[Closing] = "alert closing"
+
+func (s *State) noteClosing(a *Alert, now time.Time, r Request) {
+	if a.Source == FromSystem && slices.Contains([]string{"job-failed", "job-result", "job-not-started"}, a.Name) {
+		put(s, Closings, DocName(a.ID), Closing{a.Subject, a.ID, r.By, r.Comment, now})
 	}
 }

@@ -102,7 +102,7 @@ const jobStarted = "job-started"
 // strand is the subject, except that the start, end and failure of a job share one.
 func (s Subject) strand() Subject {
 	if s.Source == FromSystem && (s.Name == "job-ended" || s.Name == "job-result") {
-		s.Name = jobStarted
+		s.Name, s.Work = jobStarted, ""
 	}
 	return s
 }

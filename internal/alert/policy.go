@@ -226,7 +226,11 @@ func (p *policy) silence(a *Alert) string {
 		return ""
 	}
 	return x.known.of(a, func() string {
-		for _, i := range p.candidates(x.index, a.Node, x.bySubject[a.Subject]) {
+		exact := x.bySubject[a.Subject]
+		if a.Work != "" { // a subject without work stands for all that of its unit
+			exact = slices.Concat(exact, x.bySubject[Subject{Source: a.Source, Name: a.Name, Node: a.Node, Key: a.Key}])
+		}
+		for _, i := range p.candidates(x.index, a.Node, exact) {
 			if p.selects(&x.list[i].Selector, a) {
 				return x.list[i].Name
 			}

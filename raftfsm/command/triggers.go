@@ -1,6 +1,9 @@
 package command
 
-import "github.com/futago/futago"
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/work"
+)
 
 // PutTrigger creates a trigger, or replaces it; the revision is as with [PutJobUnit]. It is
 // refused with CodeConflict while there is no such unit or calendar. What its schedule had
@@ -30,6 +33,8 @@ type StepTrigger struct {
 	Reports []string `json:"reports,omitempty"`
 	// Facts has the fact of each report, in the same order.
 	Facts []*futago.Fact `json:"facts,omitzero" since:"4"`
+	// Missed are the records of the starts that did not take place.
+	Missed []work.Record `json:"missed,omitzero" since:"4"`
 }
 
 // FileMark is up to which number the reports in an agent's journal were taken.

@@ -184,6 +184,7 @@ func (d *director) start(s futago.JobSession) (out jobs.Effects, refused *futago
 		s.ClusterVersion = v
 	}
 	if out, refused = d.t.m.jobs.Start(d.now, s); refused == nil {
+		s.Kept = nil // they are among the effects
 		err = d.t.tx.InsertSession(d.pool.Entry, s)
 	}
 	return out, refused, err

@@ -1,6 +1,7 @@
 package machine
 
 import (
+	"errors"
 	"maps"
 	"reflect"
 	"slices"
@@ -8,8 +9,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	payload "github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/triggers"
 )
@@ -41,6 +45,9 @@ func (t *transaction) putTrigger(p *command.PutTrigger, entry uint64) (refused *
 	same := reflect.DeepEqual(old.Schedule, x.Schedule) && reflect.DeepEqual(old.Event, x.Event)
 	if !had || old.Disabled || x.Disabled || !same {
 		s.Seen, s.Done, s.Event = p.At, nil, t.m.applied.NextEvent-1
+		if err := t.noteMissed(x.Name, nil); err != nil {
+			return nil, err
+		}
 	}
 	if err := t.tx.PutTriggerState(s); err != nil {
 		return nil, err
@@ -95,6 +102,7 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 	}
 	reports, facts := p.Reports, make([]*futago.Fact, len(p.Reports))
 	copy(facts, p.Facts)
+	missed := p.Missed
 	if p.Session != nil {
 		d := t.director(p, entry)
 		out, refused, err := d.start(*p.Session)
@@ -103,6 +111,9 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 		}
 		if refused != nil {
 			p.State.Problem = refused.Message
+			if p.Session.Work != nil {
+				missed = append(missed, *work.NewMissed(p.Session, work.Owed))
+			}
 			reports = append(reports, "trigger "+name+" could not start a session: "+refused.Message)
 			facts = append(facts, t.refusal(name, refused))
 		}
@@ -115,7 +126,24 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 			return nil, err
 		}
 	}
-	return nil, t.tx.PutTriggerState(p.State)
+	return nil, errors.Join(t.noteMissed(name, missed), t.tx.PutTriggerState(p.State))
+}
+
+// noteMissed stores a trigger's missed starts. They include what was due before a restore, so its note goes.
+func (t *transaction) noteMissed(trigger string, missed []work.Record) (err error) {
+	if t.m.version < clusterversion.V4 {
+		return nil
+	}
+	var b record.Batch
+	work.Restored.Delete(&b, trigger)
+	for _, r := range missed {
+		err = errors.Join(err, work.Missed.Put(&b, r.ID, r))
+		t.touch(string(work.Missed))
+	}
+	for _, doc := range b.Writes {
+		err = errors.Join(err, t.tx.Records(private.Key{}).Write(doc))
+	}
+	return err
 }
 
 // refusal returns the fact of a trigger's session that apply has refused, if the cluster version stores one.

@@ -31,8 +31,12 @@ func (a *Alertmanager) send(ctx context.Context, _ *Sender, l *letter) error {
 				"detail": n.Detail, "about": n.Description, "runbook": n.Runbook, "node_name": n.NodeName, "address": n.Address,
 			}
 			maps.DeleteFunc(notes, func(_, value string) bool { return value == "" })
+			labels := map[string]string{"alertname": n.Name, "instance": n.Node, "key": n.Key, "source": string(n.Source), "severity": string(p)}
+			if n.Work != "" {
+				labels["work"] = n.Work
+			}
 			list = append(list, postable{
-				map[string]string{"alertname": n.Name, "instance": n.Node, "key": n.Key, "source": string(n.Source), "severity": string(p)},
+				labels,
 				notes, n.Since, n.Since.Add(max(end.Sub(n.Since), time.Millisecond)), n.Link,
 			})
 		}

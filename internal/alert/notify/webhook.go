@@ -126,7 +126,7 @@ func (w *Webhook) page(ctx context.Context, l *letter) error {
 		Links      []link   `json:"links,omitempty"`
 	}
 	return l.eachAlert(func(n alert.Notice) error {
-		e := event{RoutingKey: string(w.RoutingKey), Action: "resolve", DedupKey: fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", n.Subject)))}
+		e := event{RoutingKey: string(w.RoutingKey), Action: "resolve", DedupKey: dedupKey(n.Subject)}
 		to, summary := w.Endpoint, n.Title()+": "+n.Message
 		if n.Priority.Closes() {
 			return post(ctx, to, l, e)
@@ -145,4 +145,9 @@ func (w *Webhook) page(ctx context.Context, l *letter) error {
 		}
 		return post(ctx, to, l, e)
 	})
+}
+
+// dedupKey identifies a subject at PagerDuty. It must not change, or open incidents would never resolve.
+func dedupKey(s alert.Subject) string {
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "{%q %q %q %q}%s", s.Source, s.Name, s.Node, s.Key, s.Work)))
 }

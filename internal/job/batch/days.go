@@ -12,12 +12,16 @@ const DaysPath = "/api/v1/business-days"
 // BusinessDays starts a session for each day of a range. Inside the manager, no Day means the present.
 type BusinessDays struct {
 	futago.JobStart
-	Day     string `json:"day" format:"date" doc:"The business day, or the first of a range."`
+	Day     string `json:"day,omitempty" format:"date" doc:"The business day, or the first of a range. Without it, new work starts now."`
 	LastDay string `json:"last_day,omitempty" format:"date" doc:"The last day of a range of up to 100 days."`
 	Time    string `json:"time,omitempty" maxLength:"5" doc:"The due time, HH:MM. Default: the schedule's first of the day, or 12:00."`
 	Trigger string `json:"trigger,omitempty" maxLength:"64" doc:"The schedule that supplies due times and variables, if the unit has several."`
 
 	Skip []futago.JobID `json:"skip,omitempty" maxItems:"1000" doc:"Jobs to skip in these sessions."`
+
+	Again   bool `json:"again,omitempty" doc:"Run every job, also for a day whose work is unfinished."`
+	Missing bool `json:"missing,omitempty" doc:"Leave out the days that owe nothing."`
+	DryRun  bool `json:"dry_run,omitempty" doc:"Only say what would happen. Without a day, this is for a plain start."`
 }
 
 // Days returns the requested days, each as its midnight in UTC.
@@ -43,7 +47,7 @@ func (r *BusinessDays) Days() (days []time.Time, _ error) {
 
 // StartedDays answers [BusinessDays].
 type StartedDays struct {
-	ID   string       `json:"id" doc:"The first session."`
+	ID   string       `json:"id" doc:"The first session; empty if none was started."`
 	Days []StartedDay `json:"days"`
 }
 
@@ -52,4 +56,8 @@ type StartedDay struct {
 	Day     string `json:"day"`
 	Session string `json:"session,omitempty" doc:"Absent if the day was left out."`
 	Note    string `json:"note,omitempty" doc:"Which due time was used, or why the day was left out."`
+
+	Continues  string `json:"continues,omitempty" doc:"The work of which the session runs only what is owed."`
+	Repeats    bool   `json:"repeats,omitempty" doc:"The session runs jobs that are done for this day."`
+	Unfinished string `json:"unfinished,omitempty" doc:"Without a day: the latest unfinished work with the same inputs."`
 }

@@ -67,13 +67,16 @@ func describe(ctx context.Context, replica *task.Replica, m *alert.Message, thre
 	r, nodes, known := replica.Records(), replica.Machine.Index(private.Key{}), map[alert.Subject]help{}
 	for i := range m.Alerts {
 		n := &m.Alerts[i]
-		source := alert.Subject{Source: n.Source, Name: n.Name}
+		source := alert.Subject{Source: n.Source, Name: n.Name, Key: n.Unit}
 		if _, read := known[source]; !read && n.Source == alert.FromMonitor {
 			v, _, _ := monitoring.Monitors.Records().Get(ctx, r, n.Name)
 			known[source] = help{v.Description, v.Runbook}
 		} else if !read && n.Source == alert.FromRule {
 			v, _, _ := eventrule.Rules.Records().Get(ctx, r, n.Name)
 			known[source] = help{v.Description, v.Runbook}
+		} else if !read && n.Source == alert.FromSystem && n.Unit != "" {
+			u, _ := replica.Store.JobUnit(ctx, futago.JobID(n.Unit))
+			known[source] = help{runbook: shorten(u.Runbook)}
 		}
 		n.Description, n.Runbook = shorten(known[source].description), known[source].runbook
 		if node, found := nodes.Node(futago.FacilityID(n.Node)); found {

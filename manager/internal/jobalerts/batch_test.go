@@ -115,7 +115,7 @@ func TestSimEarlierDayResolvesNoLaterFailure(t *testing.T) {
 		setUnit(s, "{id: u, jobs: [{id: a, approval: {question: A}}]}")
 		time.Sleep(time.Second) // the first leader alerts only on events after its task has started
 		run := func(daysAgo int, verb futago.JobVerb, want string) {
-			l, cause := s.Leader(), futago.JobTrigger{Kind: "manual", Due: time.Now().AddDate(0, 0, -daysAgo)}
+			l, cause := s.Leader(), futago.JobTrigger{Kind: "manual", Due: tasktest.Epoch.AddDate(0, 0, -daysAgo)}
 			js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u"}, cause)
 			s.Must(err)
 			s.Must(s.Propose(&command.StartSession{Session: js}))
@@ -125,8 +125,8 @@ func TestSimEarlierDayResolvesNoLaterFailure(t *testing.T) {
 		run(0, futago.JobVerbDeny, "critical")
 		run(7, futago.JobVerbApprove, "critical")
 		run(6, futago.JobVerbDeny, "critical critical")
-		run(6, futago.JobVerbApprove, "critical critical")
-		run(0, futago.JobVerbApprove, "critical critical ok")
+		run(6, futago.JobVerbApprove, "critical critical ok")
+		run(0, futago.JobVerbApprove, "critical critical ok ok")
 	})
 }
 

@@ -13,118 +13,73 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/run/runoutput"
 )
 
 const (
 	jobFailed = "job-failed"
-	// maxFailures bounds a unit's failures. More count as one failure of the whole unit.
-	maxFailures = 80
-	maxWhere    = 10
-	lastLines   = 10
+	lastLines = 10
 	// maxOutput is what each stream of the named jobs contributes to an alert's detail.
 	maxOutput = alert.MaxDetail/maxNamed/2 - 200
 )
 
 var jobPriority = map[futago.JobStatus]alert.Priority{futago.JobWarning: alert.Warning, futago.JobAbnormal: alert.Critical}
 
-// failure is a job that has not succeeded since it failed.
+// failure is a job's end that is notified.
 type failure struct {
-	Job futago.JobID `json:"job"`
-	// Node is set if a variable chooses the job's target: a success elsewhere does not count then.
-	Node futago.FacilityID `json:"node,omitempty"`
-	// NoNode is set instead if the variable selected no node.
-	NoNode bool `json:"no_node,omitempty"`
-	// Where lists the first nodes on which it failed, if it must succeed on each. More says
-	// that only its session has them all.
-	Where   []futago.FacilityID `json:"where,omitempty"`
-	More    bool                `json:"more,omitempty"`
-	Session string              `json:"session"`
-	Day     string              `json:"day,omitempty"`
-	Status  futago.JobStatus    `json:"status"`
-	At      time.Time           `json:"at"`
-	// Origin is the job or schedule that gave its session variables, if any. See [round.otherInput].
-	Origin string `json:"origin,omitempty"`
-	// Handles lists the first jobs whose failure made it run, if it is an error handler.
-	Handles []futago.JobID `json:"handles,omitempty"`
-	// Earlier lists the sessions of replaced failures that blocked jobs which Session omits.
-	Earlier []string `json:"earlier,omitempty"`
-
-	text string // only while it is raised
+	job    futago.JobID
+	status futago.JobStatus
+	at     time.Time
+	text   string
 }
 
-// unitFailures is why a unit's job-failed alert is open.
-type unitFailures struct {
-	Failures []failure `json:"failures"` // the latest last
-	// Unproven says why the first failures that ended without a success did so.
-	Unproven []string `json:"unproven,omitempty"`
-	// Repaired names the jobs that succeeded while others still failed.
-	Repaired []string `json:"repaired,omitempty"`
-}
-
-const classFailures record.Class[unitFailures] = "job unit failures"
-
-func (u *unitFailures) priority() alert.Priority {
-	if slices.ContainsFunc(u.Failures, func(f failure) bool { return f.Status == futago.JobAbnormal }) {
-		return alert.Critical
+// subject returns the subject of a record's alert.
+func subject(x *work.Record, name, key string) alert.Subject {
+	s := alert.Subject{Source: alert.FromSystem, Name: name, Key: key, Work: x.ID}
+	if x.Alerts.Shared {
+		s.Work = ""
 	}
-	return alert.Warning
+	return s
 }
 
-// jobs names the failed jobs, except those of a session.
-func (u *unitFailures) jobs(except string) (names []string) {
-	for _, f := range u.Failures {
-		name := strings.TrimSuffix(string(f.Job)+" on "+string(f.Node), " on ")
-		if f.Session != except && !slices.Contains(names, name) {
-			names = append(names, name)
-		}
+func failedSubject(x *work.Record) alert.Subject { return subject(x, jobFailed, string(x.Unit)) }
+
+// share decides, before a record's first alert, whether it can have alerts of its own.
+func (r *round) share(x *work.Record) {
+	if x.Alerts.Priority == "" && len(x.Alerts.Results) == 0 {
+		x.Alerts = work.Alerts{Shared: r.replica.Machine.Version(private.Key{}) < clusterversion.V4}
 	}
-	return names
 }
 
-const earlierText = "; not succeeded since an earlier session: "
-
-// earlier is the part of a session's message that names the failures of other sessions.
-func (u *unitFailures) earlier(session string) string {
-	for _, f := range slices.Backward(u.Failures) {
-		if f.Session != session {
-			last := strings.TrimSuffix(f.Session+" of "+f.Day, " of ")
-			return earlierText + few(u.jobs(session), ", ") + " (last in session " + last + ")"
-		}
+// sharing returns the other records that keep one of a record's alerts open.
+func (r *round) sharing(x *work.Record, s alert.Subject) []*work.Record {
+	if s.Work != "" {
+		return nil
 	}
-	return ""
-}
-
-func failedSubject(unit futago.JobID) alert.Subject {
-	return alert.Subject{Source: alert.FromSystem, Name: jobFailed, Key: string(unit)}
-}
-
-// unitFailures returns a unit's failures as of this round. Changes count once they are in r.failing.
-func (r *round) unitFailures(ctx context.Context, unit futago.JobID) (*unitFailures, error) {
-	if u := r.failing[unit]; u != nil {
-		return u, nil
-	}
-	u, _, err := classFailures.Get(ctx, r.replica.Records(), string(unit))
-	return &u, err
+	return r.where(func(o *work.Record) bool { return o != x && holds(o, s) })
 }
 
 // failures raises a session's new failures. A session is notified once, and again if it gets
 // worse or fails after a repair. Other failures only update the alert.
-func (r *round) failures(ctx context.Context, s *session, before, note *sessionNote) error {
+func (r *round) failures(ctx context.Context, s *session, x *work.Record, before, note *sessionNote) error {
 	note.Failed = map[futago.JobID]time.Time{}
 	for id, at := range before.Failed {
 		if j := s.job(id); j != nil && j.repeated && !before.Over {
 			note.Failed[id] = at // the net's next attempt is no news
 		}
 	}
-	causes := s.causes(s.whole)
+	causes := slices.DeleteFunc(s.causes(s.whole), (*job).kept)
 	if len(causes) == 0 && s.reported != nil && !before.Told { // it was repaired before it could be read
 		note.Told = true
-		if s.reported.Job != s.whole.Job {
-			note.Failed[s.reported.Job] = s.reported.At
+		if s.reported.job != s.whole.Job {
+			note.Failed[s.reported.job] = s.reported.at
 		}
-		return r.raise(ctx, s, []failure{*s.reported}, true)
+		return r.raise(ctx, s, x, []failure{*s.reported}, true)
 	}
 	var list []failure
 	standing, fresh, again := 0, 0, false
@@ -136,113 +91,124 @@ func (r *round) failures(ctx context.Context, s *session, before, note *sessionN
 			fresh, again = max(fresh, rank), again || told || before.Over
 		}
 		note.Failed[j.Job] = j.EndedAt
-		list = append(list, s.failuresOf(j)...)
+		list = append(list, failure{j.Job, j.Status, j.EndedAt, s.describe(j)})
 	}
 	if fresh == 0 {
 		return nil
 	}
 	note.Told = true
-	for i := range list[:min(len(list), maxFailures)] {
-		list[i].Handles = s.handled(s.job(list[i].Job))
-	}
 	// What is new comes first, because a message names only a few.
 	slices.SortStableFunc(list, func(a, b failure) int {
-		if old := before.Failed[a.Job].Equal(a.At); old != before.Failed[b.Job].Equal(b.At) {
+		if old := before.Failed[a.job].Equal(a.at); old != before.Failed[b.job].Equal(b.at) {
 			return map[bool]int{true: 1, false: -1}[old]
 		}
-		return jobPriority[b.Status].Rank() - jobPriority[a.Status].Rank()
+		return jobPriority[b.status].Rank() - jobPriority[a.status].Rank()
 	})
-	return r.raise(ctx, s, list, again || fresh > standing)
+	return r.raise(ctx, s, x, list, again || fresh > standing)
 }
 
-func (s *session) failuresOf(j *job) (list []failure) {
-	f := failure{Job: j.Job, Session: s.id, Day: s.day, Status: j.Status, At: j.EndedAt, Origin: s.origin(), text: s.describe(j)}
-	if strings.Contains(j.def.On, "{{") {
-		f.NoNode = len(j.runs) == 0 && j.Reason == futago.JobFailed
-		for _, run := range j.failedRuns() {
-			f.Node = run.Node
-			list = append(list, f)
+// raise notifies the failures of a session in the alert of its work.
+func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []failure, again bool) error {
+	var texts []string
+	worst, detail := x.Worst(), ""
+	for i, f := range list {
+		texts = append(texts, f.text)
+		if jobPriority[f.status].Rank() > jobPriority[worst].Rank() {
+			worst = f.status
 		}
-	}
-	if list == nil {
-		f.Where = j.failedNodes()
-		f.Where, f.More = f.Where[:min(len(f.Where), maxWhere)], len(f.Where) > maxWhere
-		list = append(list, f)
-	}
-	return list
-}
-
-// raise records failures of a session and updates the unit's alert.
-func (r *round) raise(ctx context.Context, s *session, list []failure, notify bool) error {
-	u, err := r.unitFailures(ctx, s.unit)
-	if err != nil {
-		return err
-	}
-	if len(u.Failures) > 0 && r.failing[s.unit] == nil {
-		open, err := r.isOpen(ctx, failedSubject(s.unit))
+		j := s.job(f.job)
+		if j == nil || i >= maxNamed {
+			continue
+		}
+		cause, output, err := r.evidence(ctx, j)
 		if err != nil {
 			return err
 		}
-		if !open { // an operator has resolved them
-			*u, notify = unitFailures{}, true
-		}
+		texts[i], detail = texts[i]+cause, detail+output
 	}
-	for _, f := range u.Failures {
-		if i := slices.IndexFunc(list, func(next failure) bool { return next.replaces(f) }); i >= 0 {
-			if err := cmp.Or(r.noteUntried(ctx, s, u, f), r.inherit(ctx, s, f, &list[i])); err != nil {
-				return err
-			}
-		}
-	}
-	latest := len(u.Failures) == 0 || u.Failures[len(u.Failures)-1].Session == s.id
-	var named []failure
-	var texts []string
-	for _, f := range list {
-		if !slices.Contains(texts, f.text) {
-			named, texts = append(named, f), append(texts, f.text)
-		}
-		u.add(f, s.unit)
-	}
-	r.failing[s.unit] = u
-	detail := ""
-	for i, f := range named[:min(len(named), maxNamed)] {
-		if j := s.job(f.Job); j != nil {
-			cause, output, err := r.evidence(ctx, j)
-			if err != nil {
-				return err
-			}
-			texts[i], detail = texts[i]+cause, detail+output
-		}
-	}
-	standing, err := r.unrepaired(ctx, s, u)
-	if err != nil {
-		return err
-	}
-	signal := about(s.id, jobSignal(jobFailed, string(s.unit), s.unit, u.priority(), few(texts, "; ")+standing.earlier(s.id)))
-	// An update must not replace another session's message, which may not have been sent yet.
-	signal.Kind, signal.Event = occurrence(notify || !latest), s.event
-	signal.Detail = strings.TrimSpace(detail)
-	r.alerts.Send(signal)
+	r.share(x)
+	x.Alerts.Failure, x.Alerts.Session = clip(few(texts, "; "), alert.MaxText), s.id
+	signal := r.failedSignal(x, jobPriority[worst])
+	signal.Kind, signal.Event, signal.Detail = occurrence(again), s.event, strings.TrimSpace(detail)
+	r.size += len(detail)
+	r.sendFailure(x, signal)
 	return nil
 }
 
-// replaces is false for a later business day's failure, which a repair of f must not end.
-func (f failure) replaces(old failure) bool {
-	return f.Job == old.Job && f.Node == old.Node && f.Origin == old.Origin && f.Day >= old.Day
+func (r *round) sendFailure(x *work.Record, signal alert.Signal) {
+	x.Alerts.Priority, x.Alerts.Message = string(signal.Priority), signal.Message
+	for _, o := range r.sharing(x, signal.Subject) {
+		if o.Alerts.Priority == string(alert.Critical) {
+			signal.Priority = alert.Critical
+		}
+	}
+	r.alerts.Send(signal)
 }
 
-// add replaces the same job's earlier failure.
-func (u *unitFailures) add(f failure, unit futago.JobID) {
-	u.Failures = append(slices.DeleteFunc(u.Failures, f.replaces), f)
-	if len(u.Failures) > maxFailures {
-		for _, old := range u.Failures {
-			f.Day = max(f.Day, old.Day)
-		}
-		if u.priority() == alert.Critical {
-			f.Status = futago.JobAbnormal
-		}
-		f.Job, f.Node, f.Where, f.More, f.Handles = unit, "", nil, false, nil
-		u.Failures = []failure{f}
+// failedSignal says what has failed, which work it is, what is left and how to go on. If it is
+// too long, the failure is cut.
+func (r *round) failedSignal(x *work.Record, p alert.Priority) alert.Signal {
+	rest, failure := x.Rest(), owed.Failed.New(x.Unit)
+	if x.Alerts.Failure != "" {
+		room := alert.MaxText - len("; "+fact.Text(rest)+alert.SessionPointer+x.Alerts.Session)
+		failure = fact.Sentence(clip(x.Alerts.Failure, max(room, 0)))
+	}
+	return signalOf(x, failedSubject(x), p, fact.All(failure, rest), cmp.Or(x.Alerts.Session, x.Latest))
+}
+
+func signalOf(x *work.Record, s alert.Subject, p alert.Priority, f *futago.Fact, session string) alert.Signal {
+	return about(session, alert.Signal{Subject: s, Priority: p, Unit: string(x.Unit)}.Saying(f))
+}
+
+func clip(text string, limit int) string {
+	return strings.ToValidUTF8(text[:min(len(text), limit)], "")
+}
+
+// followFailure makes job-failed say what a record does: it is open exactly while the work is unfinished.
+func (r *round) followFailure(x *work.Record) {
+	before := alert.Priority(x.Alerts.Priority)
+	failing := slices.ContainsFunc(x.Jobs, func(j work.JobRecord) bool { return j.Failed() })
+	switch {
+	case !x.Unfinished() && before != "":
+		r.endFailure(x)
+		return
+	case !x.Unfinished(), before == "" && !failing: // a missed start has the alert of its trigger
+		return
+	case before == "":
+		r.share(x)
+	}
+	if !slices.ContainsFunc(x.Jobs, func(j work.JobRecord) bool { return j.Failed() && j.Session == x.Alerts.Session }) {
+		x.Alerts.Failure = "" // it was repaired
+	}
+	signal := r.failedSignal(x, cmp.Or(jobPriority[x.Worst()], before))
+	if signal.Priority == before {
+		signal.Kind = alert.Refresh
+	}
+	if signal.Priority != before || signal.Message != x.Alerts.Message {
+		r.sendFailure(x, signal)
+	}
+}
+
+// endFailure closes job-failed. That is a recovery only if everything has ended normal.
+func (r *round) endFailure(x *work.Record) {
+	s, why := failedSubject(x), x.Waivers()
+	if why == nil && x.Alerts.Unproven {
+		why = owed.Unproven.New(x.Unit)
+	}
+	x.Alerts.Priority, x.Alerts.Failure, x.Alerts.Message = "", "", ""
+	others := r.sharing(x, s)
+	switch {
+	case others != nil:
+		next := others[len(others)-1]
+		next.Alerts.Unproven = next.Alerts.Unproven || why != nil
+		signal := r.failedSignal(next, alert.Priority(next.Alerts.Priority))
+		signal.Kind = alert.Refresh
+		r.sendFailure(next, signal)
+		r.changed[next.ID] = next
+	case why != nil:
+		r.alerts.Send(signalOf(x, s, alert.Removed, fact.All(why, x.Subject()), x.Latest))
+	default:
+		r.alerts.Send(signalOf(x, s, alert.OK, fact.All(owed.Complete.New(x.Unit), x.Subject()), x.Last().Session))
 	}
 }
 

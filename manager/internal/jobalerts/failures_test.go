@@ -71,12 +71,12 @@ func TestSimOnlyASuccessIsARecovery(t *testing.T) {
 		want, last string
 	}{
 		"the net ends normally": {func(s *tasktest.Sim) { runUnit(s, "u", "a n01") }, "critical", "job a of u failed on n01 with exit code 3"},
-		"it succeeds later":     {func(s *tasktest.Sim) { runUnit(s, "u", everywhere...); runUnit(s, "u") }, "critical ok", "a succeeded"},
+		"it succeeds later":     {func(s *tasktest.Sim) { runUnit(s, "u", everywhere...); runUnit(s, "u") }, "critical ok", "every job of u has succeeded"},
 		"the jobs succeed one by one": {func(s *tasktest.Sim) {
 			runUnit(s, "u", "a n01")
 			runUnit(s, "u", "b n00")
 			runUnit(s, "u")
-		}, "critical critical ok", "a, b succeeded"},
+		}, "critical critical ok ok", "every job of u has succeeded"},
 		"the twelfth node leaves": {func(s *tasktest.Sim) {
 			runUnit(s, "u", everywhere...)
 			s.RemoveNode("n11")
@@ -88,19 +88,19 @@ func TestSimOnlyASuccessIsARecovery(t *testing.T) {
 			runUnit(s, "u", "a n02")
 			s.Transfer()
 			runUnit(s, "u")
-		}, "critical critical removed", "no longer runs a on n01"},
+		}, "critical critical removed ok", "every job of u has succeeded"},
 		"another job fails in between": {func(s *tasktest.Sim) {
 			runUnit(s, "u", "a n01")
 			s.RemoveNode("n01")
 			runUnit(s, "u", "b n00")
 			runUnit(s, "u")
-		}, "critical critical removed", "no longer runs a on n01"},
+		}, "critical critical removed ok", "every job of u has succeeded"},
 		"a variable selects no node": {func(s *tasktest.Sim) {
 			for _, node := range []string{"absent", "n00"} {
 				setUnit(s, "{id: u, variables: [{name: H, value: "+node+"}], jobs: [{id: a, on: '{{H}}', run: {command: x}}]}")
 				runUnit(s, "u")
 			}
-		}, "critical removed", "job a of u had no node to run on"},
+		}, "critical ok", "every job of u has succeeded"},
 		"its outcome is unknown": {func(s *tasktest.Sim) {
 			runUnit(s, "u", "b n00")
 			setUnit(s, "{id: u, jobs: [{id: b, on: n00, if_unknown: 0, run: {command: x}}]}")
@@ -111,7 +111,7 @@ func TestSimOnlyASuccessIsARecovery(t *testing.T) {
 		"an operator ends it": {func(s *tasktest.Sim) {
 			id := runUnit(s, "u", "b n00")
 			s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: id, Job: "u", Verb: "end", Value: new(0), By: "test"}}))
-		}, "critical removed", "unit u was set to normal by test"},
+		}, "critical removed", "set to normal by test: b"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {

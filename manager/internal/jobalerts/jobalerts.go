@@ -3,6 +3,7 @@ package jobalerts
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/futago/futago"
@@ -13,6 +14,7 @@ import (
 
 const (
 	roundInterval = time.Second
+	backlogPause  = 50 * time.Millisecond
 	// sweepInterval is how often a round also checks what no event reports.
 	sweepInterval = 5 * time.Second
 
@@ -40,7 +42,9 @@ type watch struct {
 	alerts  *task.Alerts
 	events  *task.Reports
 	jobs    jobWatch
-	late    map[alert.Subject]lateJob
+	records
+	converted bool // see convertLegacy
+	late      map[alert.Subject]lateJob
 }
 
 func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
@@ -52,8 +56,12 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 		return err
 	}
 	for {
+		pause := roundInterval
+		if w.jobs.backlog {
+			pause = backlogPause
+		}
 		select {
-		case <-time.After(roundInterval):
+		case <-time.After(pause):
 		case <-replica.Closed:
 			return nil
 		case <-ctx.Done():
@@ -80,7 +88,7 @@ func (w *watch) load(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := w.loadJobs(ctx); err != nil {
+	if err := errors.Join(w.loadJobs(ctx), w.loadRecords(ctx)); err != nil {
 		return err
 	}
 	return w.submit(ctx)

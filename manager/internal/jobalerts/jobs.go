@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/store"
@@ -25,7 +26,7 @@ const (
 	maxRoundSignals = alert.MaxSignals / 2
 	maxRoundWrites  = alert.MaxExtras / 4
 	maxRoundBytes   = 256 << 10
-	maxRoundUnits   = 20
+	maxRoundOutputs = 20
 
 	// maxSessionRescan bounds the sessions that a new leader reads again.
 	maxSessionRescan = 1000
@@ -79,13 +80,15 @@ type jobWatch struct {
 // cursors are committed together, so a failover neither loses nor repeats a notification.
 type round struct {
 	*watch
-	batch    record.Batch
-	reviewed map[string]*sessionNote
-	failing  map[futago.JobID]*unitFailures // those that have changed
-	reread   map[alert.Subject]bool         // see isOpen
-	marks    map[string]resultMark          // those that have changed
-	reports  map[sessionJob][]report        // in the events that this round has read
-	outputs  int                            // job-result signals with a job's output
+	batch         record.Batch
+	reviewed      map[string]*sessionNote
+	changed       map[string]*work.Record          // to be stored
+	size          int                              // of those, and of the output in their alerts
+	startsChanged bool                             // one of them is a missed start
+	more          bool                             // an inbox has more than one page
+	units         map[futago.JobID]*futago.JobUnit // see unit
+	reports       map[sessionJob][]report          // in the events that this round has read
+	outputs       int                              // job-result signals with a job's output
 }
 
 // jobAlerts reports waiting, late and failed jobs, starts and ends, and missed starts.
@@ -105,11 +108,11 @@ func (w *watch) jobAlerts(ctx context.Context) error {
 		return err
 	}
 	j.loaded, j.changes = true, changes
-	r := &round{watch: w, reviewed: map[string]*sessionNote{}, failing: map[futago.JobID]*unitFailures{}, marks: map[string]resultMark{}}
+	r := &round{watch: w, reviewed: map[string]*sessionNote{}, changed: map[string]*work.Record{}, units: map[futago.JobID]*futago.JobUnit{}}
 	if err := r.run(ctx, changed); err != nil {
 		return err
 	}
-	j.backlog = r.full()
+	j.backlog = r.full() || r.more
 	if err := r.store(); err != nil {
 		return err
 	}
@@ -117,8 +120,13 @@ func (w *watch) jobAlerts(ctx context.Context) error {
 }
 
 func (r *round) run(ctx context.Context, changed bool) error {
-	if err := r.readEvents(ctx); err != nil {
+	if err := r.convertLegacy(ctx); err != nil || !r.converted {
 		return err
+	}
+	for _, step := range []func(context.Context) error{r.takeClosings, r.readEvents, r.takeMissed, r.takeWaivers} {
+		if err := step(ctx); err != nil {
+			return err
+		}
 	}
 	if changed {
 		if err := r.readSessions(ctx); err != nil {
@@ -128,40 +136,28 @@ func (r *round) run(ctx context.Context, changed bool) error {
 	sweep := time.Since(r.jobs.swept) >= sweepInterval
 	if sweep {
 		r.jobs.swept = time.Now()
-		if err := errors.Join(r.closeRemovedUnits(ctx), r.closeRemovedResults(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx)); err != nil {
+		if err := errors.Join(r.dropRemoved(ctx), r.pruneClosed(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx)); err != nil {
 			return err
 		}
 	}
-	if sweep || changed && len(r.jobs.misses) > 0 {
+	if sweep || r.startsChanged || (changed && len(r.jobs.misses) > 0) {
 		return r.checkTriggers(ctx)
 	}
 	return nil
 }
 
 func (r *round) full() bool {
-	size := 0
+	size := r.size
 	for _, d := range r.batch.Writes {
 		size += len(d.Value)
 	}
-	return len(r.alerts.Pending()) >= maxRoundSignals || len(r.batch.Writes)+len(r.marks) >= maxRoundWrites || size >= maxRoundBytes || max(len(r.failing), r.outputs) >= maxRoundUnits
+	writes := len(r.batch.Writes) + 2*len(r.changed)
+	return len(r.alerts.Pending()) >= maxRoundSignals || writes >= maxRoundWrites || size >= maxRoundBytes || r.outputs >= maxRoundOutputs
 }
 
-// store adds the units' failures, the result marks and the session cursor to the batch.
-func (r *round) store() (err error) {
-	for unit, u := range r.failing {
-		if len(u.Failures) == 0 {
-			classFailures.Delete(&r.batch, string(unit))
-		} else {
-			err = errors.Join(err, classFailures.Put(&r.batch, string(unit), *u))
-		}
-	}
-	for key, mark := range r.marks {
-		if mark == (resultMark{}) {
-			classResultMark.Delete(&r.batch, key)
-		} else {
-			err = errors.Join(err, classResultMark.Put(&r.batch, key, mark))
-		}
-	}
+// store adds the records and the session cursor to the batch.
+func (r *round) store() error {
+	err := r.storeRecords()
 	if j := &r.jobs; j.unsaved > 0 && (len(r.batch.Writes) > 0 || j.unsaved >= maxSessionRescan) {
 		j.unsaved = 0
 		err = errors.Join(err, classSessionCursor.Put(&r.batch, cursorName, j.newest))
@@ -245,21 +241,6 @@ func occurrence(separate bool) alert.SignalKind {
 	return alert.Current
 }
 
-// isOpen reports whether an alert was open when the round began.
-func (r *round) isOpen(ctx context.Context, subject alert.Subject) (bool, error) {
-	if r.reread == nil {
-		live, err := r.alerts.Stored(ctx, r.replica)
-		if err != nil {
-			return false, err
-		}
-		r.reread = map[alert.Subject]bool{}
-		for i := range live {
-			r.reread[live[i].Subject] = true
-		}
-	}
-	return r.reread[subject], nil
-}
-
 // readEvents follows the internal events, which are the only ordered record of job ends and missed starts.
 func (r *round) readEvents(ctx context.Context) error {
 	return r.events.Read(ctx, r.noteReports, func(e *futago.Event) (bool, error) {
@@ -267,7 +248,7 @@ func (r *round) readEvents(ctx context.Context) error {
 		case r.full():
 			return false, nil
 		case topic == "jobs":
-			return true, r.jobEvent(ctx, e)
+			return r.jobEvent(ctx, e)
 		case topic == triggers.Topic:
 			return true, r.triggerEvent(ctx, e)
 		}
@@ -275,16 +256,19 @@ func (r *round) readEvents(ctx context.Context) error {
 	})
 }
 
-// jobEvent takes an event as a hint to read its session.
-func (r *round) jobEvent(ctx context.Context, event *futago.Event) error {
+// jobEvent takes an event as a hint to read its session. It reports false if the round is full before it is done.
+func (r *round) jobEvent(ctx context.Context, event *futago.Event) (handled bool, _ error) {
 	e, ok := reportOf(event)
-	if note := r.reviewed[e.session]; !ok || e.must == "" && note != nil && (note.Told || !failed(e.status)) {
-		return nil
+	note := r.reviewed[e.session]
+	ends := e.whole && e.status != ""
+	known := e.must == "" && !ends && note != nil && (note.Told || !failed(e.status))
+	if !ok || known {
+		return true, nil
 	}
 	s, err := r.session(ctx, e.session)
 	switch {
 	case err != nil:
-		return err
+		return false, err
 	case s == nil && e.whole: // it has expired, so the event is all that is known
 		s = &session{id: e.session, unit: e.job}
 	case s == nil:
@@ -292,17 +276,23 @@ func (r *round) jobEvent(ctx context.Context, event *futago.Event) error {
 	}
 	if e.must != "" {
 		r.raiseLate(s, e)
-		return nil
+		return true, nil
 	}
 	s.event = e.ID
 	// A command's failure counts although the next round of its net has replaced it.
 	if j := s.job(e.job); failed(e.status) && (e.whole || j != nil && j.repeated && e.namesNodes()) {
-		s.reported = &failure{Job: e.job, Session: s.id, Day: s.day, Status: e.status, At: e.At, text: e.Trap.Message}
+		s.reported = &failure{e.job, e.status, e.At, e.Trap.Message}
 	}
 	if s.whole == nil && s.reported != nil {
-		return r.raise(ctx, s, []failure{*s.reported}, true)
+		lost := work.JobRecord{Job: e.job, At: e.At, Result: work.Result{Status: e.status, Session: s.id}}
+		x := work.NewLost(s.unit, "", lost)
+		return true, r.update(ctx, x, nil, func() error { return r.raise(ctx, s, x, []failure{*s.reported}, true) })
 	}
-	return r.review(ctx, s)
+	err = r.review(ctx, s)
+	if err != nil || !ends || s.whole == nil {
+		return true, err
+	}
+	return r.credit(ctx, s)
 }
 
 // readSessions reviews the new sessions, and those that may owe a notification.
@@ -376,18 +366,8 @@ func (r *round) review(ctx context.Context, s *session) error {
 	} else {
 		delete(r.jobs.following, s.id)
 	}
-	if err := r.failures(ctx, s, &before, &note); err != nil {
+	if err := r.enter(ctx, s, &before, &note); err != nil {
 		return err
-	}
-	if complete, err := r.results(ctx, s, &before, &note); err != nil {
-		return err
-	} else if !complete {
-		r.jobs.following[s.id] = true
-	}
-	if s.over() {
-		if err := r.resolve(ctx, s); err != nil {
-			return err
-		}
 	}
 	same := note.Told == before.Told && (!found || note.Over == before.Over) && maps.EqualFunc(note.Failed, before.Failed, time.Time.Equal) &&
 		maps.EqualFunc(note.Started, before.Started, time.Time.Equal) && maps.EqualFunc(note.Ended, before.Ended, time.Time.Equal) &&
@@ -396,6 +376,28 @@ func (r *round) review(ctx context.Context, s *session) error {
 		return nil
 	}
 	return classSessionNote.Put(&r.batch, name, note)
+}
+
+// enter adds a session to the record of its work, and notifies its new failures.
+func (r *round) enter(ctx context.Context, s *session, before, note *sessionNote) error {
+	x, stored, err := r.recordOf(ctx, s)
+	if err != nil {
+		return err
+	}
+	return r.update(ctx, x, s, func() error {
+		if stored {
+			x.Add(s.stored)
+		}
+		err := r.failures(ctx, s, x, before, note)
+		if err != nil {
+			return err
+		}
+		complete, err := r.results(ctx, s, x, before, note)
+		if !complete {
+			r.jobs.following[s.id] = true
+		}
+		return err
+	})
 }
 
 // pruneNotes deletes the oldest notes if their sessions have expired.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
@@ -70,7 +71,7 @@ func TestSimFailedSessions(t *testing.T) {
 		wantNotices(s, ops, "job-failed", "critical critical critical critical")
 		operate(s, last, "transfer", "start")
 		operate(s, last, "transfer", "approve")
-		wantNotices(s, ops, "job-failed", "critical critical critical critical ok")
+		wantNotices(s, ops, "job-failed", "critical critical critical critical ok ok") // the third session came after it
 	})
 }
 
@@ -150,10 +151,10 @@ func TestSimMissedStarts(t *testing.T) {
 	)
 	for name, c := range map[string]struct{ unit, trigger, cause string }{
 		"renamed":    {strings.Replace(quick, "id: b", "id: c", 1), cron + "}", `no job "b"`},
-		"variable":   {strings.Replace(quick, "jobs:", "variables: [{name: V, ask: 'V?'}], jobs:", 1), cron + "}", "V"},
+		"variable":   {strings.Replace(slow, "jobs:", "variables: [{name: V, ask: 'V?'}], jobs:", 1), cron + "}", "V"},
 		"alone":      {slow, cron + ", alone: true}", "has not ended"},
 		"unit alone": {strings.Replace(slow, "jobs:", "alone: true, jobs:", 1), cron + "}", "runs alone"},
-		"limit":      {quick, cron + ", limit: {sessions: 1, within: 1h}}", "within 1h"},
+		"limit":      {slow, cron + ", limit: {sessions: 1, within: 1h}}", "within 1h"},
 		"no node":    {quick, "{name: edit, start: {unit: edit}, file: {on: gone, path: /in/*}}", "gone"},
 		"calendar":   {quick, strings.Replace(cron, "UTC", "UTC, calendar: old", 1) + "}", "calendar old has ended"},
 	} {
@@ -174,6 +175,18 @@ func TestSimMissedStarts(t *testing.T) {
 				setTrigger(s, cron+"}")
 				wantNotices(s, ops, "job-not-started", "critical") // an edit is not a start
 				time.Sleep(time.Minute)
+				if name == "no node" || name == "calendar" { // no start was missed
+					wantNotices(s, ops, "job-not-started", "critical ok")
+					return
+				}
+				wantNotices(s, ops, "job-not-started", "critical") // nor does a start make up an earlier one
+				setUnit(s, strings.Replace(slow, "approval: {question: 'B?'}", "on: n1, run: {command: x}", 1))
+				s.AddNodes("n1")
+				for _, e := range unfinished(s, "edit") {
+					id, err := goOn(s, e.ID, work.WorkOperation{})
+					s.Must(err)
+					play(s, id)
+				}
 				wantNotices(s, ops, "job-not-started", "critical ok")
 			})
 		})
@@ -193,6 +206,8 @@ func TestSimStartMissedInAnOutage(t *testing.T) {
 		s.Leader()
 		wantNotices(s, ops, "job-not-started", "critical")
 		s.Must(s.Propose(&command.DeleteTrigger{Name: "night"}))
+		wantNotices(s, ops, "job-not-started", "critical")
+		waive(s, unfinished(s, "pay")[0].ID)
 		wantNotices(s, ops, "job-not-started", "critical removed")
 	})
 }

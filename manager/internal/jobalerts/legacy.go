@@ -2,14 +2,20 @@ package jobalerts
 
 import (
 	"cmp"
+	"context"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // The events of the job engine are hashed state, so they keep the wording of their first release
@@ -60,4 +66,144 @@ func triggerReport(t *futago.Trap) *futago.Fact {
 		return runfact.StartMissed.Recorded(t.Message, match[1])
 	}
 	return nil
+}
+
+// legacyFailures is how releases up to 0.3.0 keep the reasons of a unit's one job-failed alert.
+type legacyFailures struct {
+	Failures []legacyFailure `json:"failures"`
+	Unproven []string        `json:"unproven"`
+}
+
+type legacyFailure struct {
+	Job     futago.JobID     `json:"job"`
+	Session string           `json:"session"`
+	Day     string           `json:"day"`
+	Status  futago.JobStatus `json:"status"`
+	At      time.Time        `json:"at"`
+	Earlier []string         `json:"earlier"`
+}
+
+// legacyMark is the session that raised one of their job-result alerts.
+type legacyMark struct {
+	ID string `json:"id"`
+}
+
+const (
+	classLegacyFailures record.Class[legacyFailures] = "job unit failures"
+	classLegacyMark     record.Class[legacyMark]     = "job result session"
+)
+
+// convertLegacy gives the open alerts of a leader of those releases their records, once in each term.
+func (r *round) convertLegacy(ctx context.Context) error {
+	if r.converted {
+		return nil
+	}
+	for _, s := range slices.Concat(r.alerts.Open(jobFailed), r.alerts.Open(jobResult)) {
+		var err error
+		switch {
+		case r.full():
+			return nil
+		case s.Work != "":
+		case s.Name == jobFailed:
+			err = r.convertFailures(ctx, s)
+		default:
+			err = r.convertResult(ctx, s)
+		}
+		if err != nil {
+			return err
+		}
+		if s.Work == "" && r.where(func(x *work.Record) bool { return holds(x, s) }) == nil {
+			unit, _, _ := strings.Cut(s.Key, "/")
+			r.alerts.Retire(s, owed.Unproven.New(unit))
+		}
+	}
+	for _, x := range r.where(func(x *work.Record) bool { return x.Alerts.Shared && x.Alerts.Priority != "" }) {
+		if r.full() {
+			return nil
+		}
+		if r.alerts.IsOpen(failedSubject(x)) {
+			continue
+		}
+		// Such a leader has closed it.
+		if err := r.waive(ctx, x, work.Waiver{Why: work.AlertClosed, At: r.Env.Now().UTC()}); err != nil {
+			return err
+		}
+	}
+	for _, class := range []string{string(classLegacyFailures), string(classLegacyMark)} {
+		docs, err := r.replica.Records().Scan(ctx, class, record.Range{Limit: inboxPage})
+		if err != nil {
+			return err
+		}
+		for _, d := range docs {
+			r.batch.Writes = append(r.batch.Writes, record.Doc{Class: class, Name: d.Name})
+		}
+		r.more = r.more || len(docs) == inboxPage
+	}
+	r.converted = !r.more
+	return nil
+}
+
+func (r *round) convertFailures(ctx context.Context, s alert.Subject) error {
+	old, found, err := classLegacyFailures.Get(ctx, r.replica.Records(), s.Key)
+	unit, open := futago.JobID(s.Key), r.alerts.Get(s)
+	if err == nil && !found && r.where(func(x *work.Record) bool { return holds(x, s) }) == nil { // 0.1.0 kept no reasons
+		var page futago.SessionPage
+		page, err = r.replica.Store.Sessions(ctx, futago.SessionQuery{Unit: unit, Result: "failed", Limit: 1})
+		for _, h := range page.Sessions {
+			old.Failures = []legacyFailure{{Session: h.ID}}
+		}
+	}
+	var list []*work.Record
+	for _, f := range old.Failures {
+		for _, id := range append(f.Earlier, f.Session) {
+			x, errRecord := r.legacyRecord(ctx, id)
+			err = cmp.Or(err, errRecord)
+			if x == nil {
+				x = work.NewLost(unit, f.Day, work.JobRecord{Job: f.Job, At: f.At, Result: work.Result{Status: f.Status, Session: id}})
+			}
+			if r.active[x.ID] == nil || x.Alerts.Priority == "" {
+				x.Alerts.Shared, x.Alerts.Unproven = true, old.Unproven != nil
+				x.Alerts.Priority = string(cmp.Or(jobPriority[x.Worst()], open.Priority))
+				x.Alerts.Message = r.failedSignal(x, open.Priority).Message // the alert keeps its text until something changes
+				r.active[x.ID], r.changed[x.ID], list = x, x, append(list, x)
+			}
+		}
+	}
+	for i := 0; err == nil && i < len(list); i++ {
+		err = r.update(ctx, list[i], nil, unchanged)
+	}
+	return err
+}
+
+func (r *round) convertResult(ctx context.Context, s alert.Subject) error {
+	mark, found, err := classLegacyMark.Get(ctx, r.replica.Records(), s.Key)
+	if !found || err != nil {
+		return err
+	}
+	x, err := r.legacyRecord(ctx, mark.ID)
+	if x == nil || err != nil {
+		return err
+	}
+	job := futago.JobID(s.Key[strings.Index(s.Key, "/")+1:])
+	x.Alerts.Shared, x.Alerts.Results = true, copyTimes(x.Alerts.Results)
+	x.Alerts.Results[job] = x.Last().At
+	r.active[x.ID], r.changed[x.ID] = x, x
+	return nil
+}
+
+// legacyRecord returns the record of a session's work, or nil if it has expired without one.
+func (r *round) legacyRecord(ctx context.Context, id string) (*work.Record, error) {
+	s, err := r.session(ctx, id)
+	if s == nil || err != nil {
+		return r.active[id], err
+	}
+	x, err := r.find(ctx, s.stored.Start.Work.ID)
+	if x != nil || err != nil {
+		return x, err
+	}
+	e, err := r.ledger().Of(ctx, s.stored)
+	if err != nil {
+		return nil, err
+	}
+	return e.Record, nil
 }

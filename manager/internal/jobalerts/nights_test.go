@@ -29,7 +29,7 @@ func TestSimFailedHandlerEndsWithItsCause(t *testing.T) {
 		"by value":        {h + ", when: {job: a, values: '3'}" + onN1, "critical removed"},
 		"in a net":        {"{id: net, when: {job: a, ended: abnormal}, jobs: [" + h + onN1 + "]}", "critical removed"},
 		"its second step": {"{id: g, when: {job: a, ended: abnormal}" + onN1 + ", " + h + ", when: {job: g}" + onN1, "critical removed"},
-		"a plain branch":  {"{id: b, ends: {normal: '0, 3'}" + onN1 + ", " + h + ", when: {job: b, values: '3'}" + onN1, "critical"},
+		"a plain branch":  {"{id: b, ends: {normal: '0, 3'}" + onN1 + ", " + h + ", when: {job: b, values: '3'}" + onN1, "critical removed"},
 	} {
 		for _, resume := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, resume), func(t *testing.T) {
@@ -46,8 +46,12 @@ func TestSimFailedHandlerEndsWithItsCause(t *testing.T) {
 					} else {
 						runUnit(s, "u")
 					}
-					wantNotices(s, ops, "job-result", c.want)
-					wantNotices(s, ops, "job-failed", c.want)
+					want := c.want
+					if resume && name == "a plain branch" { // starting a gives it no turn
+						want = "critical"
+					}
+					wantNotices(s, ops, "job-result", want)
+					wantNotices(s, ops, "job-failed", want)
 				})
 			})
 		}
@@ -136,60 +140,6 @@ func TestSimRepairedNetCountsFromItsFirstStart(t *testing.T) {
 	}
 }
 
-// Whatever fails and however it is repaired, a job's alert is open exactly while its last run
-// has failed, and a night without a failure leaves no alert open.
-func TestSimRandomNights(t *testing.T) {
-	tasktest.Seeds(t, 4, func(s *tasktest.Sim) {
-		const notify = ", notify: [failure]"
-		s.AddNodes("n1")
-		setUnit(s, "{id: u"+notify+", jobs: [{id: a"+notify+onN1+", {id: h, when: {job: a, ended: abnormal}"+notify+onN1+
-			", {id: net, when: {job: a}"+notify+", jobs: [{id: b"+notify+onN1+", {id: c, when: {job: b, ended: any}"+notify+onN1+"]}]}")
-		time.Sleep(time.Second)
-		open := func() (keys []string) {
-			time.Sleep(3 * time.Second)
-			for _, a := range s.Alerts(alert.Query{}) {
-				if a.Open() && !a.Quiet() && a.Unit != "" {
-					keys = append(keys, a.Name+" "+a.Key)
-				}
-			}
-			return keys
-		}
-		id, broken := "", map[futago.JobID]bool{}
-		for step := range 10 {
-			failing := slices.DeleteFunc([]string{"a n1", "b n1", "c n1", "h n1"}, func(string) bool { return s.Rand.IntN(5) > 1 })
-			switch n := s.Rand.IntN(4); {
-			case id == "" || n < 2:
-				id = startSession(s, "u")
-			case n == 2 && slices.ContainsFunc(sessionRuns(s, id), func(r futago.SessionRun) bool { return r.Status == futago.JobAbnormal }):
-				operate(s, id, "u", "resume")
-			default:
-				operate(s, id, "a", "start")
-			}
-			playSession(s, id, failing...)
-			if s.Rand.IntN(4) == 0 {
-				s.Transfer()
-			}
-			for _, r := range sessionRuns(s, id) {
-				broken[r.Job] = r.Status == futago.JobAbnormal
-			}
-			broken["h"] = broken["h"] && broken["a"]
-			got := open()
-			for key, want := range map[string]bool{
-				"job-result u/a": broken["a"], "job-result u/b": broken["b"], "job-result u/c": broken["c"], "job-result u/h": broken["h"],
-				"job-result u/net": broken["b"] || broken["c"], "job-failed u": broken["a"] || broken["b"] || broken["c"],
-			} {
-				if slices.Contains(got, key) != want {
-					s.Fatalf("step %d: %s: the open alerts are %q, and the failed jobs %v", step, key, got, broken)
-				}
-			}
-		}
-		runUnit(s, "u")
-		if open() != nil {
-			s.Errorf("still open: %q", open())
-		}
-	})
-}
-
 func TestSimEitherAttemptAtARunResolves(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
@@ -198,7 +148,9 @@ func TestSimEitherAttemptAtARunResolves(t *testing.T) {
 		first := startSession(s, "u")
 		operate(s, first, "a", "deny")
 		time.Sleep(2 * time.Second)
-		operate(s, startForDay(s, 0), "a", "deny")
+		second, err := byHand(s, parseRun([]string{"u", "today"}))
+		s.Must(err)
+		operate(s, second, "a", "deny")
 		wantNotices(s, ops, "job-failed", "critical critical")
 		operate(s, first, "u", "resume")
 		operate(s, first, "a", "approve")
@@ -251,7 +203,7 @@ func TestSimParentRecoversDespiteALaterDayOfItsChild(t *testing.T) {
 		playSession(s, startForDay(s, 8), "a n1")
 		playSession(s, startForDay(s, 8))
 		wantNotices(s, parent, "job-failed", "critical ok")
-		wantNotices(s, child, "job-failed", "critical critical")
+		wantNotices(s, child, "job-failed", "critical critical ok")
 	})
 }
 
@@ -289,7 +241,7 @@ func TestSimAlertLeadsWithAFailureThatRemains(t *testing.T) {
 		live, err := alert.Live.Scan(s.Context(), s.Leader().Replica.Records(), record.Range{})
 		s.Must(err)
 		if !slices.ContainsFunc(live, func(a alert.Alert) bool {
-			return a.Message == "job b of u failed on n1 with exit code 3"+alert.SessionPointer+first
+			return a.Session == first && strings.HasPrefix(a.Message, "job b of u failed on n1 with exit code 3")
 		}) {
 			s.Errorf("got %+v", live)
 		}

@@ -25,6 +25,9 @@ func (r *round) progress(s *session, before, note *sessionNote) (complete bool) 
 		r.alerts.Send(about(s.id, jobSignal(name, s.key(j), s.unit, alert.Info, s.title(j)+" "+what)))
 	}
 	for _, j := range s.jobs {
+		if j.kept() {
+			continue
+		}
 		if slices.Contains(j.def.Notify, "start") {
 			for _, e := range r.overwritten(s, j, note.Started[j.Job], j.StartedAt) {
 				if e.status == "" {

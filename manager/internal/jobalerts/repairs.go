@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -19,7 +20,7 @@ import (
 const withdrawnReason = "the problem ended before the repair began"
 
 // classWithdrawn names the sessions that were stopped for that reason, each by its ID.
-const classWithdrawn record.Class[string] = "withdrawn repair"
+const classWithdrawn record.Class[string] = ledger.Withdrawn
 
 // repairedAlert returns the alert of a session that a job channel started for a problem, or 0.
 func repairedAlert(t futago.JobTrigger) uint64 {

@@ -1,58 +1,28 @@
 package jobalerts
 
 import (
+	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/work"
 )
 
 // jobResult is the alert for the end status of a single job or net with notify: [failure].
 const jobResult = "job-result"
 
-// resultMark is the latest session that raised a job-result alert. The unit's failures do not
-// replace it, because they leave out the jobs that never had their turn.
-type resultMark struct {
-	Day    string `json:"day,omitempty"`
-	Number uint64 `json:"number"`
-	ID     string `json:"id,omitempty"`
-}
-
-const classResultMark record.Class[resultMark] = "job result session"
-
-func (r *round) mark(ctx context.Context, key string) (mark resultMark, changed bool, err error) {
-	mark, changed = r.marks[key]
-	if !changed {
-		mark, _, err = classResultMark.Get(ctx, r.replica.Records(), key)
+func resultSubject(x *work.Record, job futago.JobID) alert.Subject {
+	if job == x.Unit {
+		return subject(x, jobResult, string(x.Unit))
 	}
-	return mark, changed, err
-}
-
-// superseded reports whether an alert is open for a later business day, or a later run of the same day.
-func (r *round) superseded(ctx context.Context, s *session, j *job, subject alert.Subject) (bool, error) {
-	mark, changed, err := r.mark(ctx, subject.Key)
-	if later := mark.Day > s.day || mark.Day == s.day && mark.Number > s.number; !later || err != nil {
-		return false, err
-	}
-	if other, err := r.session(ctx, mark.ID); err != nil || s.retried(j, other) {
-		return false, err
-	}
-	if changed {
-		return true, nil
-	}
-	return r.isOpen(ctx, subject)
-}
-
-// retried reports whether a job has ended after it did in another attempt at the same run, or in a
-// run for other variables, whose own failure keeps the alert open while it stands.
-func (s *session) retried(j *job, other *session) bool {
-	if other == nil || other.job(j.Job) == nil || !j.EndedAt.After(other.job(j.Job).EndedAt) {
-		return false
-	}
-	return s.work.Same(other.work) || s.day == other.day && !failed(j.Status) && other.origin() != "" && other.origin() != s.origin()
+	return subject(x, jobResult, string(x.Unit)+"/"+string(job))
 }
 
 func notifiesFailure(def *futago.Job) bool {
@@ -67,11 +37,11 @@ func (s *session) key(j *job) string {
 	return string(s.unit) + "/" + string(j.Job)
 }
 
-// results reports each new end of the jobs that ask for it. It returns false if the round is full.
-func (r *round) results(ctx context.Context, s *session, before, note *sessionNote) (complete bool, err error) {
+// results reports each new failure of the jobs that ask for it. It returns false if the round is full.
+func (r *round) results(ctx context.Context, s *session, x *work.Record, before, note *sessionNote) (complete bool, _ error) {
 	note.Results = copyTimes(before.Results)
 	for _, j := range s.jobs {
-		if !notifiesFailure(j.def) {
+		if !notifiesFailure(j.def) || j.kept() {
 			continue
 		}
 		for _, e := range r.overwritten(s, j, note.Results[j.Job], j.EndedAt) {
@@ -81,65 +51,36 @@ func (r *round) results(ctx context.Context, s *session, before, note *sessionNo
 			if r.resultsFull() {
 				return false, nil
 			}
-			signal := jobSignal(jobResult, s.key(j), s.unit, jobPriority[e.status], e.Trap.Message)
-			if err := r.raiseResult(ctx, s, j, signal); err != nil {
-				return false, err
-			}
+			r.raiseResult(s, x, failure{j.Job, e.status, e.At, e.Trap.Message}, "")
 			note.Results[j.Job] = e.At
 		}
-		if j.State != futago.JobEnded {
+		if j.State != futago.JobEnded || !failed(j.Status) || j.EndedAt.Equal(note.Results[j.Job]) {
 			continue
 		}
-		seen := j.EndedAt.Equal(note.Results[j.Job])
-		if seen && (!failed(j.Status) || j.overruled() == nil) {
-			continue
-		}
-		signal := jobSignal(jobResult, s.key(j), s.unit, jobPriority[j.Status], "")
-		switch {
-		case (seen || !failed(j.Status)) && !r.alerts.IsOpen(signal.Subject):
-			continue
-		case r.resultsFull():
+		if r.resultsFull() {
 			return false, nil
-		case seen:
-			err = r.closeOverruled(ctx, s, j, signal)
-		case failed(j.Status):
-			if signal.Message, signal.Detail, err = r.describeResult(ctx, s, j); err == nil {
-				err = r.raiseResult(ctx, s, j, signal)
-			}
-		default:
-			err = r.resolveResult(ctx, s, j, signal)
 		}
+		message, detail, err := r.describeResult(ctx, s, j)
 		if err != nil {
 			return false, err
 		}
+		r.raiseResult(s, x, failure{j.Job, j.Status, j.EndedAt, message}, detail)
 		note.Results[j.Job] = j.EndedAt
 	}
 	return true, nil
 }
 
 func (r *round) resultsFull() bool {
-	return len(r.alerts.Pending()) >= maxRoundSignals || r.outputs >= maxRoundUnits || len(r.marks) >= maxRoundWrites
+	return len(r.alerts.Pending()) >= maxRoundSignals || r.outputs >= maxRoundOutputs
 }
 
-// closeOverruled closes the alert that this session raised for a job, after an operator has ended its net as normal.
-func (r *round) closeOverruled(ctx context.Context, s *session, j *job, signal alert.Signal) error {
-	if mark, _, err := r.mark(ctx, signal.Key); err != nil || mark != (resultMark{s.day, s.number, s.id}) {
-		return err
-	}
-	return r.resolveResult(ctx, s, j, signal)
-}
-
-func (r *round) raiseResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
-	if old, err := r.superseded(ctx, s, j, signal.Subject); err != nil {
-		return err
-	} else if !old {
-		r.marks[signal.Key] = resultMark{s.day, s.number, s.id}
-	} else if r.alerts.Get(signal.Subject).Priority == alert.Critical { // the later failure still stands
-		signal.Priority = alert.Critical
-	}
-	signal.Kind, signal.Event = alert.Again, s.event
-	r.alerts.Send(about(s.id, signal))
-	return nil
+func (r *round) raiseResult(s *session, x *work.Record, f failure, detail string) {
+	r.share(x)
+	x.Alerts.Results = copyTimes(x.Alerts.Results)
+	x.Alerts.Results[f.job] = f.at
+	signal := signalOf(x, resultSubject(x, f.job), jobPriority[f.status], fact.All(fact.Sentence(f.text), x.Subject()), s.id)
+	signal.Kind, signal.Event, signal.Detail = alert.Again, s.event, detail
+	r.alerts.Send(signal)
 }
 
 // describeResult names the job, and for a net the jobs that failed within it.
@@ -166,21 +107,11 @@ func (r *round) describeResult(ctx context.Context, s *session, j *job) (message
 	return few(texts, "; "), detail, nil
 }
 
-// tolerates reports whether a failure of this session still stands, or lies in a branch that was not
-// taken again. A net that ends normally despite it needs no repair.
-func (s *session) tolerates(f failure) bool {
-	j := s.job(f.Job)
-	if f.Session != s.id || j == nil || j.overruled() != nil {
-		return false
-	}
-	return failed(j.Status) || j.Reason == futago.JobUnmet
-}
-
 // bypassed reports whether an operator has started or ended a job in a net although a failure blocked it.
 // The net's normal end then does not show that it tolerates the failure.
 func (s *session) bypassed(net *job) bool {
 	return slices.ContainsFunc(net.inner, func(j *job) bool {
-		return (j.Forced || j.overruled() == j) && j.def.When != nil && s.blocks(*j.def.When) || s.bypassed(j)
+		return (j.Forced || j.overruled()) && j.def.When != nil && s.blocks(*j.def.When) || s.bypassed(j)
 	})
 }
 
@@ -198,61 +129,67 @@ func (s *session) blocks(c futago.JobCondition) bool {
 	return !slices.Contains(c.Ended, j.Status) && !slices.Contains(c.Ended, futago.JobAny)
 }
 
-// resolveResult closes a job's alert, unless a failure within it is not repaired.
-func (r *round) resolveResult(ctx context.Context, s *session, j *job, signal alert.Signal) error {
-	if old, err := r.superseded(ctx, s, j, signal.Subject); old || err != nil {
-		return err
+// followResults closes a record's job-result alerts once nothing is left of their jobs. s is a
+// session that counts for the record, or nil.
+func (r *round) followResults(ctx context.Context, x *work.Record, s *session) error {
+	if len(x.Alerts.Results) == 0 {
+		return nil
 	}
-	u, err := r.unitFailures(ctx, s.unit)
+	unit, err := r.unit(ctx, x.Unit)
 	if err != nil {
 		return err
 	}
-	var proof unitFailures
-	bypassed := s.bypassed(j)
-	for _, f := range u.Failures {
-		if findJob(j.def, f.Job) != nil && (bypassed || !j.succeeded() || !s.tolerates(f)) {
-			if repaired, err := r.repairs(ctx, s, &proof, f); !repaired || err != nil {
-				return err
+	for _, id := range slices.Sorted(maps.Keys(x.Alerts.Results)) {
+		var def *futago.Job
+		if unit != nil {
+			def = findJob(&unit.Job, id)
+		}
+		if !notifiesFailure(def) {
+			r.endResult(x, id, alert.Removed, fact.Sentence("the job was removed or no longer notifies failures"), "")
+			continue
+		}
+		failedAt, part := x.Alerts.Results[id], x.Within(func(job futago.JobID) bool { return findJob(def, job) != nil })
+		changed := slices.ContainsFunc(part.Jobs, func(j work.JobRecord) bool { return j.At.After(failedAt) })
+		switch {
+		case changed && part.Complete():
+			r.endResult(x, id, alert.OK, fact.Sentence(titleOf(x.Unit, id)+" succeeded"), part.Last().Session)
+		case changed && len(part.Left()) == 0:
+			r.endResult(x, id, alert.Removed, part.Waivers(), x.Latest)
+		case s != nil && s.tolerates(id, part, failedAt):
+			text := titleOf(x.Unit, id) + " ended normally"
+			if tolerated := s.causes(s.job(id)); len(tolerated) > 0 {
+				text += ", although " + s.describe(tolerated[0])
 			}
+			r.endResult(x, id, alert.OK, fact.Sentence(text), s.id)
 		}
 	}
-	switch set := j.overruled(); {
-	case j.succeeded() && proof.Unproven == nil:
-		signal.Priority, signal.Message = alert.OK, s.title(j)+" succeeded"
-		if tolerated := s.causes(j); len(tolerated) > 0 {
-			signal.Message = s.title(j) + " ended normally, although " + s.describe(tolerated[0])
-		}
-	case proof.Unproven != nil:
-		signal.Priority, signal.Message = alert.Removed, few(proof.Unproven, "; ")
-	case set != nil:
-		signal.Priority, signal.Message = alert.Removed, s.title(set)+" was set to normal "+set.Detail
-	default:
-		return nil
-	}
-	r.marks[signal.Key] = resultMark{}
-	r.alerts.Send(about(s.id, signal))
 	return nil
 }
 
-// closeRemovedResults closes the alerts of jobs that were removed or no longer ask for them.
-func (r *round) closeRemovedResults(ctx context.Context) error {
-	keys := map[futago.JobID][]string{}
-	for _, subject := range r.alerts.Open(jobResult) {
-		unit, _, _ := strings.Cut(subject.Key, "/")
-		keys[futago.JobID(unit)] = append(keys[futago.JobID(unit)], subject.Key)
+// tolerates reports whether a job has ended normally since it failed, although it gave what is left of it a turn.
+func (s *session) tolerates(id futago.JobID, part *work.Record, failedAt time.Time) bool {
+	net := s.job(id)
+	if net == nil || !net.succeeded() || !net.EndedAt.After(failedAt) || s.bypassed(net) {
+		return false
 	}
-	for unit, list := range keys {
-		def, err := r.replica.Store.JobUnit(ctx, unit)
-		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
-			return err
-		}
-		for _, key := range list {
-			id := futago.JobID(strings.TrimPrefix(key, string(unit)+"/"))
-			if !notifiesFailure(findJob(&def.Job, id)) && !r.full() {
-				r.marks[key] = resultMark{}
-				r.alerts.Send(jobSignal(jobResult, key, unit, alert.Removed, "the job was removed or no longer notifies failures"))
-			}
-		}
+	return !slices.ContainsFunc(part.Jobs, func(left work.JobRecord) bool {
+		j := s.job(left.Job)
+		stands := j != nil && (failed(j.Status) || j.Reason == futago.JobUnmet)
+		return left.State == work.Waived || (left.Failed() && !stands)
+	})
+}
+
+func (r *round) endResult(x *work.Record, job futago.JobID, p alert.Priority, why *futago.Fact, session string) {
+	s := resultSubject(x, job)
+	delete(x.Alerts.Results, job)
+	if r.sharing(x, s) == nil {
+		r.alerts.Send(signalOf(x, s, p, why, session))
 	}
-	return nil
+}
+
+// retireResults closes the job-result alerts of work that is waived.
+func (r *round) retireResults(x *work.Record) {
+	for _, job := range slices.Sorted(maps.Keys(x.Alerts.Results)) {
+		r.endResult(x, job, alert.Removed, cmp.Or(x.Waivers(), owed.Waived.New()), x.Latest)
+	}
 }

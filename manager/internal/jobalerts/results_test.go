@@ -28,15 +28,15 @@ func TestSimNetNotifiesOnlyItsOwnFailure(t *testing.T) {
 		if n := ops.Notices("job-result")[0]; n.Key != "u/net" || n.Session != id || !strings.Contains(n.Message, "job last of u failed") || strings.Contains(n.Message, "other") {
 			s.Errorf("got %+v", n)
 		}
-		runUnit(s, "u", "last n1")
+		runUnit(s, "u", "last n1", "tolerated n1")
 		runUnit(s, "u", "other n1", "tolerated n1")
-		wantNotices(s, ops, "job-result", "critical critical ok")
-		if n := ops.Notices("job-result")[2]; !strings.Contains(n.Message, "ended normally, although job tolerated of u failed") {
+		wantNotices(s, ops, "job-result", "critical critical ok ok")
+		if n := ops.Notices("job-result")[3]; !strings.Contains(n.Message, "ended normally, although job tolerated of u failed") {
 			s.Errorf("got %q", n.Message)
 		}
 		runUnit(s, "u", "last n1")
 		setUnit(s, "{id: u, jobs: ["+other+"]}")
-		wantNotices(s, ops, "job-result", "critical critical ok critical removed")
+		wantNotices(s, ops, "job-result", "critical critical ok ok critical removed")
 	})
 }
 
@@ -58,10 +58,10 @@ func TestSimEarlierDayResolvesNoUnmetJob(t *testing.T) {
 		s.Transfer()
 		run(7, futago.JobVerbApprove, "critical")
 		run(6, futago.JobVerbDeny, "critical critical")
-		run(6, futago.JobVerbApprove, "critical critical")
-		run(0, futago.JobVerbApprove, "critical critical ok")
-		run(5, futago.JobVerbDeny, "critical critical ok critical")
-		run(5, futago.JobVerbApprove, "critical critical ok critical ok")
+		run(6, futago.JobVerbApprove, "critical critical ok")
+		run(0, futago.JobVerbApprove, "critical critical ok ok")
+		run(5, futago.JobVerbDeny, "critical critical ok ok critical")
+		run(5, futago.JobVerbApprove, "critical critical ok ok critical ok")
 	})
 }
 
@@ -76,13 +76,16 @@ func TestSimEarlierDayLowersNoResult(t *testing.T) {
 			wantNotices(s, ops, "job-result", want)
 		}
 		end(0, 2, "critical")
-		end(3, 1, "critical critical")
-		end(0, 1, "critical critical warning")
+		end(3, 1, "critical warning")
+		if list := openAlerts(s, "job-result"); len(list) != 2 || list[0].Priority == list[1].Priority {
+			s.Errorf("got %+v, want the critical alert beside the warning", list)
+		}
+		end(0, 1, "critical warning warning")
 	})
 }
 
 func startForDay(s *tasktest.Sim, daysAgo int) (session string) {
-	l, cause := s.Leader(), futago.JobTrigger{Kind: "manual", Due: time.Now().AddDate(0, 0, -daysAgo)}
+	l, cause := s.Leader(), futago.JobTrigger{Kind: "manual", Due: tasktest.Epoch.AddDate(0, 0, -daysAgo)}
 	js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "u"}, cause)
 	s.Must(err)
 	s.Must(s.Propose(&command.StartSession{Session: js}))
@@ -105,7 +108,6 @@ func TestSimBypassedFailureIsNoRecovery(t *testing.T) {
 				id := sessionRuns(s, runUnit(s, "parent", "a n1"))[0].Child
 				want := "critical removed"
 				if name == "skip" {
-					want = "critical"
 					operate(s, id, "b", "start")
 					operate(s, id, "a", "skip")
 					playSession(s, id)
@@ -152,7 +154,7 @@ func TestSimResultAfterAnOperation(t *testing.T) {
 				if c.unit == "critical" {
 					operate(s, id, "a", "resume")
 					playSession(s, id)
-					wantNotices(s, unit, "job-result", "critical ok")
+					wantNotices(s, unit, "job-result", map[futago.JobVerb]string{"start": "critical ok", "end": "critical removed"}[c.verb])
 				}
 			})
 		})

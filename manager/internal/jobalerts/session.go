@@ -15,13 +15,12 @@ import (
 type session struct {
 	id     string
 	number uint64
-	day    string // the business day
 	unit   futago.JobID
 	parent string // the session that started it, if any
 	whole  *job   // nil if the session has expired
 	jobs   []*job // each before those within it
 
-	work     *batch.Work
+	stored   *batch.Session
 	zone     string   // of the unit
 	repairs  uint64   // the alert that started it, if any
 	event    uint64   // that led to it, if any
@@ -34,17 +33,13 @@ type job struct {
 	def      *futago.Job
 	runs     []futago.SessionRun
 	inner    []*job
-	outer    *job
 	repeated bool // a net around it repeats
 }
 
 // session reads a session. It returns nil if there is none.
 func (w *watch) session(ctx context.Context, id string) (*session, error) {
-	stored, err := w.replica.Store.Session(ctx, id)
-	if err != nil {
-		if futago.CodeOf(err) == futago.CodeNotFound {
-			err = nil
-		}
+	stored, err := w.ledger().Session(ctx, id)
+	if stored == nil || err != nil {
 		return nil, err
 	}
 	byID := map[futago.JobID]*job{}
@@ -56,8 +51,8 @@ func (w *watch) session(ctx context.Context, id string) (*session, error) {
 			j.runs = append(j.runs, run)
 		}
 	}
-	s := &session{id: id, number: stored.Number, day: stored.Start.Day, unit: stored.Start.Unit.ID, repairs: repairedAlert(stored.Start.Trigger)}
-	s.work, s.zone = batch.WorkOf(&stored.Start), stored.Start.Unit.TimeZone
+	s := &session{id: id, number: stored.Number, unit: stored.Start.Unit.ID, repairs: repairedAlert(stored.Start.Trigger)}
+	s.stored, s.zone = stored, stored.Start.Unit.TimeZone
 	s.parent, _, _ = strings.Cut(stored.Start.Trigger.Run, "~")
 	if top := findJob(&stored.Start.Unit.Job, cmp.Or(stored.Start.Job, s.unit)); top != nil {
 		s.whole = s.grow(top, byID, false)
@@ -71,7 +66,6 @@ func (s *session) grow(def *futago.Job, byID map[futago.JobID]*job, repeated boo
 	s.jobs = append(s.jobs, j)
 	for i := range def.Jobs {
 		j.inner = append(j.inner, s.grow(&def.Jobs[i], byID, repeated || def.Repeat != nil))
-		j.inner[i].outer = j
 	}
 	return j
 }
@@ -101,12 +95,17 @@ func (s *session) job(id futago.JobID) *job {
 	return nil
 }
 
-func (s *session) title(j *job) string {
-	if j.Job == s.unit {
-		return "unit " + string(s.unit)
+func (s *session) title(j *job) string { return titleOf(s.unit, j.Job) }
+
+func titleOf(unit, job futago.JobID) string {
+	if job == unit {
+		return "unit " + string(unit)
 	}
-	return fmt.Sprintf("job %s of %s", j.Job, s.unit)
+	return fmt.Sprintf("job %s of %s", job, unit)
 }
+
+// kept reports whether the session took the job's result from an earlier one, and did not run it.
+func (j *job) kept() bool { return len(j.runs) == 1 && j.runs[0].From != "" && j.runs[0].Node == "" }
 
 func failed(s futago.JobStatus) bool { return s == futago.JobWarning || s == futago.JobAbnormal }
 
@@ -123,13 +122,8 @@ func (j *job) succeeded() bool {
 	return j.endedNormally() && j.Reason == futago.JobRan && !slices.ContainsFunc(j.runs, unknown) && (len(j.inner) == 0 || slices.ContainsFunc(j.inner, (*job).succeeded))
 }
 
-// overruled returns the job, or the net around it, that an operator ended as normal, if any.
-func (j *job) overruled() *job {
-	for j != nil && (j.Reason != futago.JobSet || !j.endedNormally()) {
-		j = j.outer
-	}
-	return j
-}
+// overruled reports whether an operator ended the job as normal.
+func (j *job) overruled() bool { return j.Reason == futago.JobSet && j.endedNormally() }
 
 // causes returns the innermost jobs that have failed. A net is among them only if it ended
 // worse than they did, and a job that never had its turn only if it is the whole session.

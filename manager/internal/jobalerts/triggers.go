@@ -12,7 +12,11 @@ import (
 	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
@@ -27,7 +31,7 @@ const (
 	watchGrace = 5 * time.Minute
 )
 
-// miss records that a trigger has started no session since it missed a start.
+// miss is why a trigger has the alert job-not-started. It is kept until the trigger has started a session again.
 type miss struct {
 	Trigger string       `json:"trigger"`
 	Unit    futago.JobID `json:"unit"`
@@ -35,6 +39,13 @@ type miss struct {
 	Told    time.Time    `json:"told"`
 	// Blocked is set while the trigger cannot start anything, so that there is no start to miss.
 	Blocked bool `json:"blocked,omitempty"`
+	// OnlyBlocked says that no start is known to be missed, so the next one is a recovery.
+	OnlyBlocked bool `json:"only_blocked,omitempty"`
+	// Recorded says that its missed starts have records, which decide when the alert ends.
+	// Unproven is set if one of those was not made up, and Settled once the alert has ended.
+	Recorded bool `json:"recorded,omitempty"`
+	Unproven bool `json:"unproven,omitempty"`
+	Settled  bool `json:"settled,omitempty"`
 }
 
 const classMiss record.Class[miss] = "missed trigger start"
@@ -98,8 +109,21 @@ func (r *round) missed(m miss, event uint64, message string) error {
 	if m.Unit != "" {
 		message = "unit " + string(m.Unit) + " did not start: " + message
 	}
+	if m.Unit != "" && !m.Blocked && r.replica.Machine.Version(private.Key{}) >= clusterversion.V4 {
+		message += "; " + fact.Text(owed.Starts.New(m.Unit))
+	}
 	s := jobSignal(jobNotStarted, m.Trigger, m.Unit, alert.Critical, message)
-	s.Event, m.Told = event, r.jobs.misses[m.Trigger].Told
+	s.Event = event
+	return r.raiseMiss(m, s)
+}
+
+func (r *round) raiseMiss(m miss, s alert.Signal) error {
+	before, known := r.jobs.misses[m.Trigger]
+	m.Told, m.OnlyBlocked = before.Told, m.Blocked
+	if known && !before.Settled {
+		m.OnlyBlocked = m.Blocked && before.OnlyBlocked
+		m.Recorded, m.Unproven = m.Recorded || before.Recorded, before.Unproven
+	}
 	if m.At.Sub(m.Told).Abs() >= missPause {
 		s.Kind, m.Told = alert.Again, m.At
 	}
@@ -118,9 +142,61 @@ func (r *round) closeMiss(m miss, p alert.Priority, message string) {
 	r.alerts.Send(jobSignal(jobNotStarted, m.Trigger, m.Unit, p, message))
 }
 
+// noteFinishedStart remembers how the work of a missed start has ended.
+func (r *round) noteFinishedStart(x *work.Record) error {
+	m, known := r.jobs.misses[x.Cause.By]
+	if !known || m.Settled {
+		return nil
+	}
+	m.Recorded, m.Unproven = true, m.Unproven || x.Unrecorded || x.Waivers() != nil
+	return r.keep(m)
+}
+
+// followStarts keeps job-not-started open exactly while a missed start of its trigger is
+// unfinished. It returns those starts by trigger.
+func (r *round) followStarts() (byTrigger map[string][]*work.Record, err error) {
+	byTrigger = map[string][]*work.Record{}
+	for _, x := range r.where(func(x *work.Record) bool { return x.Start != "" && x.Unfinished() }) {
+		byTrigger[x.Cause.By] = append(byTrigger[x.Cause.By], x)
+	}
+	for name, list := range byTrigger {
+		m, known := r.jobs.misses[name]
+		if known && !m.Settled || r.full() {
+			continue
+		}
+		last, kind := list[len(list)-1], owed.Missed
+		if last.Start == work.Unknown {
+			kind = owed.Restored
+		}
+		var times []string
+		for _, x := range list {
+			times = append(times, x.Due.Format("2006-01-02 15:04 MST"))
+		}
+		s := jobSignal(jobNotStarted, name, last.Unit, alert.Critical, "").Saying(fact.All(kind.New(last.Unit, work.Names(times)), owed.Starts.New(last.Unit)))
+		err = errors.Join(err, r.raiseMiss(miss{Trigger: name, Unit: last.Unit, At: r.Env.Now().UTC(), Recorded: true}, s))
+	}
+	for name, m := range r.jobs.misses {
+		if !m.Recorded || m.Settled || m.Blocked || byTrigger[name] != nil || r.more || r.full() {
+			continue
+		}
+		p, why := alert.OK, owed.MadeUp
+		if m.Unproven {
+			p, why = alert.Removed, owed.NotMadeUp
+		}
+		r.alerts.Send(jobSignal(jobNotStarted, name, m.Unit, p, "").Saying(why.New(name)))
+		m.Settled = true
+		err = errors.Join(err, r.keep(m))
+	}
+	return byTrigger, err
+}
+
 // checkTriggers raises what no event reports, and closes the alerts of triggers that have
 // started a session or are gone.
 func (r *round) checkTriggers(ctx context.Context) error {
+	owing, err := r.followStarts()
+	if err != nil {
+		return err
+	}
 	list, err := r.jobs.triggers.Get(ctx, r.replica)
 	if err != nil || len(list)+len(r.jobs.misses) == 0 {
 		return err
@@ -139,20 +215,20 @@ func (r *round) checkTriggers(ctx context.Context) error {
 		if r.full() {
 			return nil
 		}
-		if err := r.checkTrigger(ctx, &list[i], states[list[i].Name]); err != nil {
+		if err := r.checkTrigger(ctx, &list[i], states[list[i].Name], owing[list[i].Name] != nil); err != nil {
 			return err
 		}
 	}
 	maps.DeleteFunc(r.jobs.unwatched, func(name string, _ time.Time) bool { return !enabled[name] })
 	for name, m := range r.jobs.misses {
-		if !enabled[name] && !r.full() {
+		if !enabled[name] && owing[name] == nil && !r.full() {
 			r.closeMiss(m, alert.Removed, "trigger "+name+" was removed or disabled")
 		}
 	}
 	return nil
 }
 
-func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futago.TriggerState) error {
+func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futago.TriggerState, owing bool) error {
 	now := r.Env.Now().UTC()
 	m, known := r.jobs.misses[t.Name]
 	obstacle, err := r.obstacle(ctx, t, now)
@@ -166,11 +242,15 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 		return r.keep(m)
 	case state.Problem != "" && !known: // skipped starts are only counted for a while
 		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now}, 0, "trigger "+t.Name+": "+state.Problem)
-	case state.Problem != "" || !known || state.Session == "":
+	case state.Problem != "" || !known || state.Session == "" || owing || r.more:
 		return nil
 	}
 	s, err := r.replica.Store.Session(ctx, state.Session)
-	if err == nil && s.Start.StartedAt.After(m.At) {
+	switch {
+	case err != nil || !s.Start.StartedAt.After(m.At):
+	case !m.OnlyBlocked: // what it missed has no record that could show a make-up run
+		r.closeMiss(m, alert.Removed, fact.Text(owed.NotMadeUp.New(t.Name)))
+	default:
 		r.closeMiss(m, alert.OK, fmt.Sprintf("trigger %s started session %s of %s", t.Name, state.Session, s.Start.Unit.ID))
 	}
 	if futago.CodeOf(err) == futago.CodeNotFound {

@@ -20,6 +20,7 @@ type Manual struct {
 	Cause     futago.JobTrigger
 	Day, Note string
 	LeftOut   bool
+	nested    string       // the session of the nested run that it makes up
 	change    batch.Change // of the cancelled run that it replaces
 }
 

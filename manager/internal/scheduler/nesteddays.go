@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/triggers"
 )
@@ -21,7 +23,10 @@ func (p *makeUp) nestedOrOwn(ctx context.Context, replica *task.Replica, day tim
 		return p.start(day)
 	}
 	date := day.Format(time.DateOnly)
-	runs, err := allSessions(ctx, replica.Store, futago.SessionQuery{Unit: p.unit.ID, Day: date}, p.selects)
+	runs, err := allSessions(ctx, replica, futago.SessionQuery{Unit: p.unit.ID, Day: date}, p.selects)
+	if err == nil {
+		err = ledger.Ledger{Replica: replica}.MarkMadeUp(ctx, runs)
+	}
 	if err != nil {
 		return none, err
 	}
@@ -55,7 +60,7 @@ func (p *makeUp) nestedOrOwn(ctx context.Context, replica *task.Replica, day tim
 			m.Variables[v.Name] = value
 		}
 	}
-	m.Note += ", for " + by
+	m.Note, m.nested = m.Note+", for "+by, h.ID
 	return m, err
 }
 
@@ -102,7 +107,7 @@ func (p *makeUp) refuseCallers(ctx context.Context, replica *task.Replica, day t
 	}
 	for _, c := range callers(p.units, p.unit) {
 		u := c.unit
-		sessions, errSessions := allSessions(ctx, replica.Store, futago.SessionQuery{Unit: u.ID, Day: day.Format(time.DateOnly)}, func(h *futago.SessionHead) bool {
+		sessions, errSessions := allSessions(ctx, replica, futago.SessionQuery{Unit: u.ID, Day: day.Format(time.DateOnly)}, func(h *futago.SessionHead) bool {
 			return p.req.Time == "" || p.clockOf(h) == p.clock.Format("15:04")
 		})
 		schedules, err := schedulesOf(ctx, replica, u, batch.BusinessDays{})
@@ -114,7 +119,7 @@ func (p *makeUp) refuseCallers(ctx context.Context, replica *task.Replica, day t
 			return p.req.Time == "" || len(x.Plan(due, due.Add(time.Minute), 1)) > 0
 		}
 		// A unit's own schedule may be due at the same time.
-		if (sessions != nil || slices.ContainsFunc(schedules, selected)) && !slices.ContainsFunc(p.schedules, selected) {
+		if (len(sessions) > 0 || slices.ContainsFunc(schedules, selected)) && !slices.ContainsFunc(p.schedules, selected) {
 			if i := slices.IndexFunc(sessions, func(h futago.SessionHead) bool { return h.Whole.State != futago.JobEnded }); i >= 0 {
 				return stillOpen(&sessions[i])
 			}
@@ -145,3 +150,11 @@ func callers(all []futago.JobUnit, first *futago.JobUnit) []caller {
 	}
 	return list[1:]
 }
+
+// allSessions returns all sessions that a query and a function select, the newest first.
+func allSessions(ctx context.Context, replica *task.Replica, q futago.SessionQuery, keep func(*futago.SessionHead) bool) ([]futago.SessionHead, error) {
+	list, err := ledger.Sessions(ctx, replica, q)
+	return slices.DeleteFunc(list, func(h futago.SessionHead) bool { return !keep(&h) }), err
+}
+
+func stillOpen(h *futago.SessionHead) error { return owed.StillOpen.Error(futago.CodeConflict, h.ID) }

@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/triggers"
 )
@@ -84,26 +84,21 @@ func skipAsPlanned(j *futago.Job) (note string) {
 	return "; job " + string(j.ID) + " is skipped, as planned for this run"
 }
 
-// RefuseReplanned keeps a session that was started with --day from continuing after its run has been planned again.
-func RefuseReplanned(ctx context.Context, replica *task.Replica, stored store.Session, op futago.JobOperation, now time.Time) (err error) {
-	s := new(batch.Session(stored))
-	closes := s.Start.Trigger.Run == "" && (op.Job == "" || op.Job == batch.WorkOf(&s.Start).Whole)
-	if op.Verb != batch.Resume && op.Verb != futago.JobVerbStart && (op.Verb != futago.JobVerbEnd || closes) {
-		return nil
-	}
+// refuseReplanned keeps a session that was started with --day from continuing after its run has been planned again.
+func refuseReplanned(ctx context.Context, l ledger.Ledger, s *batch.Session, now time.Time) (err error) {
 	for s.Start.Trigger.Run != "" {
 		id, _, _ := strings.Cut(s.Start.Trigger.Run, "~")
-		s, err = readSession(ctx, replica.Store, id)
-		if s == nil {
+		s, err = l.Session(ctx, id)
+		if s == nil || err != nil {
 			return err
 		}
 	}
-	if !batch.WorkOf(&s.Start).ForDay() {
+	if !batch.ForDay(s.Start.Trigger) {
 		return nil
 	}
-	schedules, err := schedulesOf(ctx, replica, &s.Start.Unit, batch.BusinessDays{JobStart: futago.JobStart{Job: s.Start.Job}})
+	schedules, err := schedulesOf(ctx, l.Replica, &s.Start.Unit, batch.BusinessDays{JobStart: futago.JobStart{Job: s.Start.Job}})
 	if err == nil {
-		err = (&Manual{Cause: s.Start.Trigger}).refusePlanned(ctx, replica.Store, schedules, now, "")
+		err = (&Manual{Cause: s.Start.Trigger}).refusePlanned(ctx, l.Store, schedules, now, "")
 	}
 	return err
 }

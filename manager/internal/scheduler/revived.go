@@ -9,19 +9,21 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/job/batch"
-	"github.com/futago/futago/store"
+	"github.com/futago/futago/manager/internal/task"
 )
 
 // CheckRevived keeps a run from being planned again after any of it has begun with --day. Skipping
 // what ran would be a guess: a skip has no nodes, rounds, variables or end value of its own.
-func CheckRevived(ctx context.Context, db *store.Store, u *futago.JobUnit, t *futago.Trigger, due time.Time) error {
+func CheckRevived(ctx context.Context, replica *task.Replica, u *futago.JobUnit, t *futago.Trigger, due time.Time) error {
 	home, err := zone.Load(cmp.Or(u.TimeZone, "UTC"))
 	if err != nil {
 		return err
 	}
 	part := cmp.Or(t.Start.Job, u.ID)
 	within := func(outer, inner futago.JobID) bool { return batch.Find(batch.Find(&u.Job, outer), inner) != nil }
-	list, err := makeUps(ctx, db, u.ID, due.In(home).Format(time.DateOnly), due)
+	list, err := allSessions(ctx, replica, futago.SessionQuery{Unit: u.ID, Day: due.In(home).Format(time.DateOnly)}, func(h *futago.SessionHead) bool {
+		return batch.ForDay(h.Trigger) && h.Trigger.Due.Equal(due)
+	})
 	for _, h := range list {
 		switch whole, begun := within(h.Whole.Job, part), !h.Whole.StartedAt.IsZero(); {
 		case !whole && !within(part, h.Whole.Job):
@@ -29,7 +31,7 @@ func CheckRevived(ctx context.Context, db *store.Store, u *futago.JobUnit, t *fu
 			return tookThePlace(&h)
 		case begun:
 			err = futago.Errorf(futago.CodeConflict, "session %s has begun job %s of this run, so it would run twice", h.ID, h.Whole.Job).
-				WithAction("finish that session if it has failed; run the other jobs with futago jobs run %s, the same --day, and --skip for each job that has run",
+				WithAction("finish that session if it has failed; run the other jobs with futago jobs run %s, the same --day, and --missing",
 					strings.TrimSpace(string(u.ID+" "+t.Start.Job)))
 		case h.Whole.State != futago.JobEnded && err == nil:
 			err = stillOpen(&h)

@@ -3,6 +3,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/base32"
@@ -16,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -73,10 +75,13 @@ func (s *Scheduler) start(ctx context.Context, replica *task.Replica, o jobs.Ord
 	due, err := checkNesting(ctx, replica, o)
 	var js futago.JobSession
 	if err == nil {
-		js, err = s.Prepare(ctx, replica, id, *o.Start, futago.JobTrigger{Kind: "job", Run: o.Name, Due: due})
+		js, err = s.prepare(ctx, replica, id, *o.Start, futago.JobTrigger{Kind: "job", Run: o.Name, Due: due}, "")
 	}
 	if err == nil {
-		err = s.env.Propose(ctx, replica, id, &command.StartSession{Session: js})
+		err = continueNested(ctx, ledger.Ledger{Replica: replica}, &js)
+	}
+	if err == nil {
+		err = s.env.Propose(ctx, replica, id, &command.StartSession{Session: *storable(replica, &js)})
 	}
 	switch futago.CodeOf(err) {
 	case futago.CodeInvalid, futago.CodeNotFound:
@@ -130,7 +135,20 @@ func checkNesting(ctx context.Context, replica *task.Replica, o jobs.Order) (due
 
 // Prepare builds a session from the unit's current definition, on any manager. The session ID
 // derives from the proposal ID, so a repeated request names the same session.
-func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id command.ID, start futago.JobStart, trigger futago.JobTrigger) (none futago.JobSession, err error) {
+func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id command.ID, start futago.JobStart, trigger futago.JobTrigger) (futago.JobSession, error) {
+	js, err := s.prepare(ctx, replica, id, start, trigger, "")
+	if err != nil {
+		return js, err
+	}
+	return *storable(replica, &js), nil
+}
+
+func sessionID(id command.ID) string {
+	return strings.ToLower(base32.StdEncoding.EncodeToString(id[:5]))
+}
+
+// prepare is Prepare with the session's work at any cluster version. day, unless empty, overrides the business day.
+func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id command.ID, start futago.JobStart, trigger futago.JobTrigger, day string) (none futago.JobSession, err error) {
 	u, err := replica.Store.JobUnit(ctx, start.Unit)
 	if err != nil {
 		return none, err
@@ -154,11 +172,12 @@ func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id comma
 		return none, err
 	}
 	js, err := jobs.Prepare(futago.JobSession{
-		ID: strings.ToLower(base32.StdEncoding.EncodeToString(id[:5])), Unit: u, Job: start.Job, Trigger: trigger, Given: given, StartedAt: s.env.Now(),
+		ID: sessionID(id), Unit: u, Job: start.Job, Trigger: trigger, Given: given, StartedAt: s.env.Now(),
 	}, calendars)
-	if err != nil || replica.Machine.Version(private.Key{}) < clusterversion.V2 {
+	if err != nil {
 		return js, err
 	}
+	js.Day = cmp.Or(day, js.Day)
 	if id, _, nested := strings.Cut(trigger.Run, "~"); nested {
 		parent, err := replica.Store.Session(ctx, id)
 		if err != nil {
@@ -167,6 +186,10 @@ func (s *Scheduler) Prepare(ctx context.Context, replica *task.Replica, id comma
 		if parent.Start.ClusterVersion >= clusterversion.V3 {
 			js.Day = parent.Start.Day // also if the units' time zones differ
 		}
+	}
+	js.Work, err = ledger.Ledger{Replica: replica}.Identify(ctx, &js) // before the dates replace their variables
+	if err != nil || replica.Machine.Version(private.Key{}) < clusterversion.V2 {
+		return js, err
 	}
 	err = jobtext.FormatDates(&js)
 	js.Commands, _ = jobtext.Commands(&js.Unit) // a stored command that would now be refused keeps its meaning

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
 	patterns "github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
@@ -56,6 +57,7 @@ type activeTrigger struct {
 	state   futago.TriggerState // committed, or ahead in ways that need no log entry
 	next    time.Time           // of the next evaluation; zero for never
 	origins []*futago.Origins   // nil for every sender
+	checked bool                // for a restore
 }
 
 // New creates a runner. It calls notify with the nodes whose file watches have changed.
@@ -105,6 +107,9 @@ func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time
 	}
 	now := r.clock()
 	for _, a := range r.sorted {
+		if err := r.noteRestore(ctx, a); err != nil {
+			return next, err
+		}
 		if a.pending(now) {
 			if err := r.fireDue(ctx, a); err != nil {
 				return next, err
@@ -262,14 +267,22 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Ste
 	id := task.NewID()
 	e := &command.StepTrigger{State: step.State, File: file, Reports: step.Reports, Facts: step.Facts}
 	e.State.Step = a.state.Step + 1
+	cause := futago.JobTrigger{Kind: a.Kind(), By: a.Name, Values: step.Start, Due: step.Due}
+	propose := func(id command.ID) (err error) {
+		e.Missed, err = r.missed(ctx, a, step, work.Owed)
+		if err != nil {
+			return err
+		}
+		return r.env.Propose(ctx, r.replica, id, e)
+	}
 	fail := func(err error) {
 		e.Session, e.State.Session, e.State.Problem = nil, a.state.Session, err.Error()
 		refused := runfact.SessionRefused.New(a.Name, fact.Of(err))
 		e.Reports, e.Facts = append(e.Reports, fact.Text(refused)), append(e.Facts, refused)
+		step.Missed = append(step.Missed, cause)
 	}
 	if step.Start != nil {
-		js, err := r.scheduler.Prepare(ctx, r.replica, id, futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(step.Start)},
-			futago.JobTrigger{Kind: a.Kind(), By: a.Name, Values: step.Start, Due: step.Due})
+		js, err := r.scheduler.Prepare(ctx, r.replica, id, futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(step.Start)}, cause)
 		js.Alone = a.IfBusy != ""
 		if i := batch.IndexOf(a.state.Changes, step.Due); i >= 0 && err == nil {
 			err = batch.Mark(&js.Unit, js.Job, a.state.Changes[i])
@@ -283,10 +296,10 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Ste
 			return err
 		}
 	}
-	err := r.env.Propose(ctx, r.replica, id, e)
+	err := propose(id)
 	if futago.CodeOf(err) == futago.CodeInvalid && e.Session != nil { // the session exceeds a limit
 		fail(err)
-		err = r.env.Propose(ctx, r.replica, task.NewID(), e)
+		err = propose(task.NewID())
 	}
 	if err == nil {
 		a.state = e.State

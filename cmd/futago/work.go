@@ -1,0 +1,207 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
+)
+
+type jobsOwedCmd struct {
+	Unit futago.JobID `arg:"" optional:"" help:"Only the work of this unit."`
+}
+
+// Help shows examples.
+func (*jobsOwedCmd) Help() string {
+	return examples("futago jobs owed", "futago jobs continue k3f9x2m7 --wait", "futago jobs waive k3f9x2m7 -m 'loaded by hand'")
+}
+
+// Run lists the unfinished work.
+func (c *jobsOwedCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *[]work.UnfinishedWork) error {
+		q := url.Values{}
+		if c.Unit != "" {
+			q.Set("unit", string(c.Unit))
+		}
+		return cl.Get(e.ctx, work.Path, q, out)
+	}, func(t *tabwriter.Writer, list []work.UnfinishedWork) {
+		if len(list) == 0 {
+			row(t, "No work is unfinished.")
+			return
+		}
+		row(t, "WORK", "UNIT", "DAY", zoned("DUE"), "INPUTS", "STATE", "SESSION", "JOBS")
+		for _, w := range list {
+			row(t, w.ID, w.Unit, w.Day, w.Due.Local().Format(time.DateTime), printable(w.InputText()), w.State, w.Session, printable(fact.Text(w.Left())))
+		}
+	})
+}
+
+type jobsContinueCmd struct {
+	Work    string `arg:"" help:"ID of the work, from futago jobs owed, or of one of its sessions."`
+	Current bool   `help:"Use the unit as it is defined now, such as after a correction."`
+	Again   bool   `help:"Run every job of the current unit, also those that are done or unknown."`
+	DryRun  bool   `help:"Only say what would run."`
+	Wait    bool   `short:"w" help:"Wait for completion and show progress."`
+}
+
+// Run continues the work and prints its session.
+func (c *jobsContinueCmd) Run(e *env) error {
+	cl, err := e.client()
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	return c.run(e, cl)
+}
+
+func (c *jobsContinueCmd) run(e *env, cl *client.Client) error {
+	op := work.WorkOperation{Verb: work.VerbContinue, Current: c.Current, Again: c.Again, DryRun: true}
+	out, err := operateWork(e, cl, c.Work, op)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintf(e.err, "%s: %s\n", out.Unit, printable(out.Note))
+	if !c.DryRun {
+		op.DryRun = false
+		out, err = operateWork(e, cl, c.Work, op)
+	}
+	if err == nil {
+		err = e.print(out, func(t *tabwriter.Writer) {
+			if !c.DryRun {
+				row(t, out.Session)
+			}
+		})
+	}
+	if err != nil || !c.Wait || c.DryRun {
+		return err
+	}
+	return await(e, cl, out.Session)
+}
+
+// operateWork waits for the answer also after an interruption, because it names the session.
+func operateWork(e *env, cl *client.Client, id string, op work.WorkOperation) (out work.WorkOutcome, _ error) {
+	err := order(context.WithoutCancel(e.ctx), cl, work.Path+"/"+url.PathEscape(id)+"/operate", op, &out)
+	return out, err
+}
+
+type jobsWaiveCmd struct {
+	Work    []string `arg:"" help:"IDs of the work, from futago jobs owed, or of its sessions."`
+	Comment string   `short:"m" help:"Reason to record."`
+}
+
+// Run waives each piece of work.
+func (c *jobsWaiveCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, list *[]work.WorkOutcome) error {
+		for i, id := range c.Work {
+			out, err := operateWork(e, cl, id, work.WorkOperation{Verb: work.VerbWaive, Comment: c.Comment})
+			if err != nil && i > 0 {
+				return fmt.Errorf("only the work before %s was waived: %w", id, err)
+			} else if err != nil {
+				return err
+			}
+			*list = append(*list, out)
+		}
+		return nil
+	}, func(t *tabwriter.Writer, list []work.WorkOutcome) {
+		for _, out := range list {
+			row(t, strings.TrimSuffix(fmt.Sprintf("Work %s of %s is waived: %s", out.Work, out.Unit, printable(out.Note)), ": "))
+		}
+	})
+}
+
+type sessionResumeCmd struct {
+	sessionVerbCmd
+	Current bool `help:"Continue in a new session with the unit as it is defined now."`
+	Again   bool `help:"Run every job of the current unit in a new session."`
+}
+
+// Run says what is owed, and resumes the session. If that lacks what other sessions have done, a new one continues.
+func (c *sessionResumeCmd) Run(e *env, k *kong.Context) error {
+	next := jobsContinueCmd{Work: c.Session, Current: c.Current, Again: c.Again}
+	switch {
+	case c.Job != "" && (c.Current || c.Again):
+		return futago.Errorf(futago.CodeInvalid, "--current and --again apply to the whole session, so name no job")
+	case c.Job != "":
+		return c.operate(e, k, httpapi.Operation{})
+	case c.Current || c.Again:
+		return next.Run(e)
+	}
+	cl, err := e.client()
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	// A session that is only held owes nothing yet, and an older manager has no plans. The operation itself decides then.
+	plan, err := operateWork(e, cl, c.Session, work.WorkOperation{Verb: work.VerbContinue, DryRun: true})
+	if err == nil && plan.Session != c.Session {
+		return next.run(e, cl)
+	} else if err == nil {
+		fmt.Fprintf(e.err, "%s: %s\n", plan.Unit, printable(plan.Note))
+	}
+	return c.operate(e, k, httpapi.Operation{})
+}
+
+// preview returns what a start would do. It has no days if the manager refuses, which the start then reports.
+func preview(e *env, cl *client.Client, req batch.BusinessDays) (out batch.StartedDays) {
+	req.DryRun = true
+	if order(e.ctx, cl, batch.DaysPath, req, &out) != nil {
+		return batch.StartedDays{}
+	}
+	return out
+}
+
+func isYes(answer string) bool {
+	return strings.EqualFold(answer, "y") || strings.EqualFold(answer, "yes")
+}
+
+// offerUnfinished asks at a terminal whether to continue unfinished work with the same inputs instead.
+func (c *jobsRunCmd) offerUnfinished(e *env, cl *client.Client) (continued bool, _ error) {
+	if c.Again || !atTerminal() {
+		return false, nil
+	}
+	days := preview(e, cl, batch.BusinessDays{JobStart: futago.JobStart{Unit: c.Unit, Job: c.Job, Variables: c.Set}}).Days
+	if len(days) == 0 || days[0].Unfinished == "" {
+		return false, nil
+	}
+	next := jobsContinueCmd{Work: days[0].Unfinished, Current: true, Wait: c.Wait}
+	plan, err := operateWork(e, cl, next.Work, work.WorkOperation{Verb: work.VerbContinue, Current: true, DryRun: true})
+	if err != nil {
+		return false, nil //nolint:nilerr // it cannot be continued, so there is nothing to offer
+	}
+	answer, err := askLine(e, fmt.Sprintf("Work %s of %s has the same inputs, and still owes %s. Continue it instead of starting new work? [y/N] ", plan.Work, plan.Unit, work.Names(plan.Runs)))
+	if err != nil || !isYes(answer) {
+		return false, err
+	}
+	return true, next.run(e, cl)
+}
+
+// announceDays says which days continue or repeat work, before any starts. At a terminal, a repeat needs a yes.
+func (c *jobsRunCmd) announceDays(e *env, cl *client.Client, req batch.BusinessDays) (said map[string]bool, _ error) {
+	said = map[string]bool{}
+	repeats := false
+	for _, d := range preview(e, cl, req).Days {
+		if d.Repeats || d.Continues != "" {
+			fmt.Fprintf(e.err, "%s: %s\n", d.Day, printable(d.Note))
+			said[d.Day], repeats = true, repeats || d.Repeats
+		}
+	}
+	if !repeats || c.Again || !atTerminal() {
+		return said, nil
+	}
+	answer, err := askLine(e, "Repeat work that is done? [y/N] ")
+	if err == nil && !isYes(answer) {
+		err = futago.Errorf(futago.CodeConflict, "nothing was started").WithAction("add --missing to leave out what is done")
+	}
+	return said, err
+}

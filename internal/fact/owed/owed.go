@@ -1,0 +1,74 @@
+// Package owed declares the facts about pieces of work: what is left of them, and why an
+// operation on one is refused.
+package owed
+
+import "github.com/futago/futago/internal/fact"
+
+func declare(code, params, english, japanese string) *fact.Kind {
+	return fact.Declare(fact.Kind{Code: "work-" + code, Params: params, English: english, Japanese: japanese})
+}
+
+func advise(code, params, english, advice, japanese, japaneseAdvice string) *fact.Kind {
+	return fact.Declare(fact.Kind{Code: "work-" + code, Params: params, English: english, Advice: advice, Japanese: japanese, JapaneseAdvice: japaneseAdvice})
+}
+
+// The parts of an alert's message.
+var (
+	Subject   = declare("subject", "day inputs", "business day {day}[, {inputs}]", "業務日 {day}[、{inputs}]")
+	Failed    = declare("failed", "unit", "the work of {unit} is unfinished", "{unit} の作業が完了していません")
+	Owed      = declare("owed", "jobs", "still owed: {jobs}", "未完了: {jobs}")
+	NotRun    = declare("not-run", "jobs", "did not run: {jobs}", "未実行: {jobs}")
+	Unknown   = declare("unknown", "jobs", "may or may not have run: {jobs}", "実行されたか不明: {jobs}")
+	Warnings  = declare("warnings", "jobs", "ended with a warning: {jobs}", "警告で終了: {jobs}")
+	Continue  = declare("continue", "work", "continue with futago jobs continue {work}", "futago jobs continue {work} で続行できます")
+	Decide    = declare("decide", "work", "check the result, then use futago jobs waive {work}, or repeat it with futago jobs continue {work} --again", "結果を確認し、futago jobs waive {work} で免除するか、futago jobs continue {work} --again で再実行してください")
+	Complete  = declare("complete", "unit", "every job of {unit} has succeeded", "{unit} のすべてのジョブが成功しました")
+	Missed    = declare("missed", "unit due", "unit {unit} did not start for {due}", "ユニット {unit} は {due} に開始されませんでした")
+	Restored  = declare("restored", "unit due", "unit {unit} may or may not have run for {due}, between a backup and its restore", "ユニット {unit} が {due} に実行されたかは不明です (バックアップから復元までの間)")
+	Starts    = declare("starts", "unit", "see futago jobs owed {unit}", "futago jobs owed {unit} を参照してください")
+	MadeUp    = declare("starts-made-up", "trigger", "the missed starts of trigger {trigger} were made up", "トリガー {trigger} の未実行分は補完されました")
+	Unproven  = declare("unproven", "unit", "not all the failed work of {unit} has succeeded", "{unit} の失敗した作業には成功していないものがあります")
+	NotMadeUp = declare("starts-not-made-up", "trigger", "not every missed start of trigger {trigger} was made up", "トリガー {trigger} の未実行分には補完されていないものがあります")
+)
+
+// The reasons why a job or a piece of work was waived.
+var (
+	Waived       = declare("waived", "by comment", "it was waived[ by {by}][: {comment}]", "[{by} により]免除されました[: {comment}]")
+	ResultSet    = declare("result-set", "jobs by", "set to normal[ {by}]: {jobs}", "正常に設定[ ({by})]: {jobs}")
+	Skipped      = declare("skipped", "jobs by", "skipped[ {by}]: {jobs}", "スキップ[ ({by})]: {jobs}")
+	Assumed      = declare("assumed", "jobs", "ended by if_unknown: {jobs}", "if_unknown により終了: {jobs}")
+	NotNeeded    = declare("not-needed", "jobs", "no longer needed, but not succeeded since it failed: {jobs}", "不要になりましたが、失敗後に成功していません: {jobs}")
+	JobRemoved   = declare("job-removed", "unit jobs", "unit {unit} no longer has {jobs}", "ユニット {unit} から {jobs} が削除されました")
+	NodeRemoved  = declare("node-removed", "unit job nodes", "unit {unit} no longer runs {job} on {nodes}", "ユニット {unit} は {job} を {nodes} で実行しなくなりました")
+	UnitRemoved  = declare("unit-removed", "unit", "unit {unit} was removed", "ユニット {unit} は削除されました")
+	NestedWaived = declare("nested-waived", "jobs", "the nested work was waived: {jobs}", "入れ子の作業が免除されました: {jobs}")
+	TooMany      = declare("limit", "unit limit", "it was dropped, because unit {unit} has more than {limit} unfinished pieces of work", "ユニット {unit} の未完了の作業が {limit} 件を超えたため破棄されました")
+)
+
+// What a start or a continuation says first.
+var (
+	Continues = declare("continues", "work runs kept", "continues work {work}: runs {runs}[; keeps {kept}]", "作業 {work} を続行します。実行: {runs}[。保持: {kept}]")
+	Repeats   = declare("repeats", "job session", "repeats work that is done: {job} has already succeeded in session {session}", "完了済みの作業を繰り返します。{job} はセッション {session} で成功済みです")
+	LeftOut   = declare("left-out", "", "left out: nothing is owed for this day", "この日に未完了の作業はないため除外します")
+	Held      = declare("held", "jobs", "held, as the plan held or skipped them for this run: {jobs}", "この実行の計画で保留またはスキップされたため保留します: {jobs}")
+	Planned   = declare("planned-skip", "jobs", "skipped, as planned for this run: {jobs}", "この実行の計画どおりスキップします: {jobs}")
+	Nested    = declare("nested", "parent", "it is part of work {parent}; if that has jobs left, use futago jobs continue {parent} afterwards", "これは作業 {parent} の一部です。残りのジョブがあれば、後で futago jobs continue {parent} を実行してください")
+)
+
+// The refusals.
+var (
+	NotFound = advise("not-found", "work", "there is no work or session {work}", "see futago jobs owed",
+		"作業またはセッション {work} はありません", "futago jobs owed を参照してください")
+	StillOpen = advise("still-open", "session", "session {session} is still open for the same work", "wait for that session, or stop it",
+		"同じ作業のセッション {session} がまだ終了していません", "そのセッションの終了を待つか、停止してください")
+	Undecided = advise("undecided", "jobs unit work", "{jobs} of {unit} may or may not have run", "check there; then start or end the job in its session, or use futago jobs waive {work}, or repeat everything with --again",
+		"{unit} の {jobs} が実行されたかは不明です", "確認してから、セッション内でジョブを開始または終了するか、futago jobs waive {work} で免除するか、--again ですべて再実行してください")
+	NothingLeft = advise("nothing-left", "work session", "work {work} has nothing left to run[: its last job ended in session {session}]", "to repeat all of it, use futago jobs continue {work} --again",
+		"作業 {work} に実行するジョブは残っていません[。最後のジョブはセッション {session} で終了しました]", "すべて再実行するには futago jobs continue {work} --again を使ってください")
+	Finished = advise("finished", "work", "work {work} is not unfinished", "see futago jobs owed",
+		"作業 {work} は未完了ではありません", "futago jobs owed を参照してください")
+	Overtaken = advise("overtaken", "job by session work", "{job} has succeeded in session {by}, and session {session} would run it again",
+		"once that session has ended, futago jobs continue {work} runs only what is owed; within it, skip or end the job",
+		"{job} はセッション {by} で成功済みですが、セッション {session} は再実行してしまいます",
+		"そのセッションの終了後、futago jobs continue {work} は未完了分だけを実行します。セッション内ではジョブをスキップまたは終了してください")
+)

@@ -1,0 +1,182 @@
+package work
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
+)
+
+// Path is the REST path of unfinished work.
+const Path = "/api/v1/work"
+
+// UnfinishedWork is a record as the API lists it, without the values that its jobs found.
+type UnfinishedWork struct {
+	ID     string            `json:"id"`
+	Unit   futago.JobID      `json:"unit"`
+	Day    string            `json:"day"`
+	Due    time.Time         `json:"due"`
+	Cause  futago.JobTrigger `json:"cause" doc:"Without the trigger's values."`
+	Inputs map[string]string `json:"inputs,omitempty" doc:"What tells it apart from other work of the unit."`
+	State  string            `json:"state" enum:"failed,warning,missed,unknown,running"`
+	Parent string            `json:"parent,omitempty" doc:"The work that started it."`
+	// Session is the latest of its own. It may have expired.
+	Session string      `json:"session,omitempty"`
+	Jobs    []JobRecord `json:"jobs"`
+}
+
+// Listed returns the record as the API lists it. running says that its latest session is open.
+func (r *Record) Listed(running bool) UnfinishedWork {
+	w := UnfinishedWork{ID: r.ID, Unit: r.Unit, Day: r.Day, Due: r.Due, Cause: r.Cause, Inputs: r.Inputs, Parent: r.Parent, Session: r.Latest, Jobs: slices.Clone(r.Jobs)}
+	w.Cause.Values = nil
+	for i := range w.Jobs {
+		w.Jobs[i].Output = nil
+	}
+	switch {
+	case slices.ContainsFunc(r.Jobs, func(j JobRecord) bool { return j.State == Unknown }):
+		w.State = "unknown"
+	case running:
+		w.State = "running"
+	case r.First == "":
+		w.State = "missed"
+	case r.Worst() == futago.JobWarning:
+		w.State = "warning"
+	default:
+		w.State = "failed"
+	}
+	return w
+}
+
+// The verbs of a [WorkOperation].
+const (
+	VerbContinue = "continue"
+	VerbWaive    = "waive"
+)
+
+// WorkOperation continues or waives a piece of work.
+type WorkOperation struct { //nolint:revive // the name of its schema
+	Verb    string `json:"verb" enum:"continue,waive"`
+	Current bool   `json:"current,omitempty" doc:"Continue with the unit as it is defined now."`
+	Again   bool   `json:"again,omitempty" doc:"Run every job of the current unit, also those that are done or unknown."`
+	DryRun  bool   `json:"dry_run,omitempty" doc:"Only say what would happen."`
+	Comment string `json:"comment,omitempty" maxLength:"1000"`
+}
+
+// WorkOutcome answers a [WorkOperation].
+type WorkOutcome struct { //nolint:revive // the name of its schema
+	Work string       `json:"work"`
+	Unit futago.JobID `json:"unit"`
+	// Session is the one that continues. A dry run leaves it out if that is a new one.
+	Session string `json:"session,omitempty"`
+	Plan
+	Note string `json:"note,omitempty"`
+}
+
+// maxNamed is how many jobs or nodes a sentence names.
+const maxNamed = 5
+
+// Names joins the first names, and counts the rest.
+func Names[T ~string](list []T) string {
+	var names []string
+	for _, name := range list[:min(len(list), maxNamed)] {
+		names = append(names, string(name))
+	}
+	if len(list) > maxNamed {
+		names = append(names, fmt.Sprintf("+%d", len(list)-maxNamed))
+	}
+	return strings.Join(names, ", ")
+}
+
+// InputText lists the inputs other than the business day, each cut to a readable length.
+func (w UnfinishedWork) InputText() string {
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(w.Inputs)) {
+		if name != DayInput {
+			parts = append(parts, fmt.Sprintf("%s=%.80s", name, w.Inputs[name]))
+		}
+	}
+	return Names(parts)
+}
+
+// Left says which jobs are left, and how.
+func (w UnfinishedWork) Left() *futago.Fact {
+	lists := map[*fact.Kind][]futago.JobID{}
+	for _, j := range w.Jobs {
+		switch {
+		case j.State == Unknown:
+			lists[owed.Unknown] = append(lists[owed.Unknown], j.Job)
+		case j.State == Owed && j.Failed():
+			lists[owed.Owed] = append(lists[owed.Owed], j.Job)
+		case j.State == Owed && !j.Pending:
+			lists[owed.NotRun] = append(lists[owed.NotRun], j.Job)
+		case j.State == Done && j.Failed():
+			lists[owed.Warnings] = append(lists[owed.Warnings], j.Job)
+		}
+	}
+	var parts []*futago.Fact
+	for _, kind := range []*fact.Kind{owed.Unknown, owed.Owed, owed.Warnings, owed.NotRun} {
+		if lists[kind] != nil {
+			parts = append(parts, kind.New(Names(lists[kind])))
+		}
+	}
+	return fact.All(parts...)
+}
+
+// Subject names the business day and the inputs.
+func (r *Record) Subject() *futago.Fact {
+	return owed.Subject.New(r.Day, UnfinishedWork{Inputs: r.Inputs}.InputText())
+}
+
+// Rest names the work, the jobs that are left, and the command that deals with them.
+func (r *Record) Rest() *futago.Fact {
+	w, next := r.Listed(false), owed.Continue
+	if w.State == "unknown" || w.State == "warning" {
+		next = owed.Decide
+	}
+	return fact.All(r.Subject(), w.Left(), next.New(r.ID))
+}
+
+// Waivers says why finished work is not complete. It returns nil if it is.
+func (r *Record) Waivers() *futago.Fact {
+	if w := r.Waiver; w != nil {
+		switch w.Why {
+		case UnitRemoved:
+			return owed.UnitRemoved.New(r.Unit)
+		case TooMany:
+			return owed.TooMany.New(r.Unit, MaxUnfinished)
+		default:
+			return owed.Waived.New(w.By, w.Comment)
+		}
+	}
+	var reasons []Result
+	var parts []*futago.Fact
+	jobs := map[Result][]futago.JobID{}
+	for _, j := range r.Jobs {
+		reason := Result{Why: j.Why, By: j.By}
+		i := slices.IndexFunc(j.Nodes, func(n NodeResult) bool { return n.Why == NodeRemoved })
+		switch {
+		case j.State != Waived:
+		case j.Why == NodeRemoved && i >= 0:
+			parts = append(parts, owed.NodeRemoved.New(r.Unit, j.Job, Names(j.Nodes[i].Nodes)))
+		default:
+			if jobs[reason] == nil {
+				reasons = append(reasons, reason)
+			}
+			jobs[reason] = append(jobs[reason], j.Job)
+		}
+	}
+	kinds := map[Why]*fact.Kind{ResultSet: owed.ResultSet, Skipped: owed.Skipped, Assumed: owed.Assumed, NotNeeded: owed.NotNeeded, NestedWaived: owed.NestedWaived}
+	for _, reason := range reasons {
+		if kinds[reason.Why] != nil {
+			parts = append(parts, kinds[reason.Why].New(Names(jobs[reason]), reason.By))
+		} else {
+			parts = append(parts, owed.JobRemoved.New(r.Unit, Names(jobs[reason])))
+		}
+	}
+	return fact.All(parts[:min(len(parts), maxNamed)]...)
+}

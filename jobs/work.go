@@ -1,0 +1,108 @@
+package jobs
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/replica/clusterversion"
+)
+
+// keep gives a new session the runs that it takes over from earlier attempts at its work. A job
+// whose runs have all ended takes its turn as usual, and ends by them without ordering anything.
+func (s *session) keep() {
+	for _, r := range s.Kept {
+		i, found := s.index[r.Job]
+		if !found {
+			continue
+		}
+		j := &s.jobs[i]
+		if r.Node == "" && !r.Resume && j.def.Repeat != nil {
+			j.Times = j.def.Repeat.Times
+		}
+		if j.def.Jobs == nil {
+			r.Session = s.ID
+			j.runs = append(j.runs, run{SessionRun: r})
+		}
+	}
+	s.Kept = nil
+	begun := make([]bool, len(s.jobs))
+	for i, j := range slices.Backward(s.jobs) {
+		slices.SortFunc(j.runs, byNode)
+		for n := range j.runs {
+			s.changedRun(i, n)
+			begun[i] = begun[i] || j.runs[n].From != ""
+		}
+		if begun[i] && j.parent >= 0 {
+			begun[j.parent] = true
+		}
+		s.jobs[i].Held = j.Held && !begun[i]
+	}
+	for _, l := range s.links { // what has begun was released, and has had its conditions met
+		if begun[l.i] {
+			s.jobs[l.i].Met = append(s.jobs[l.i].Met, l.n)
+		}
+	}
+}
+
+// otherAttempt refuses to open a session while another is open for the same work.
+func (e *Engine) otherAttempt(s *futago.JobSession) *futago.Error {
+	open := ""
+	for id, other := range e.sessions {
+		if id != s.ID && sameWork(s, &other.JobSession) && !other.over() {
+			open = max(open, id)
+		}
+	}
+	if open == "" {
+		return nil
+	}
+	return refuse("session %s is still open for the same work", open).WithAction("wait for that session, or stop it")
+}
+
+func sameWork(a, b *futago.JobSession) bool {
+	return a.Work != nil && b.Work != nil && a.Work.ID == b.Work.ID
+}
+
+// lateAttempt is how long after its due time a new attempt at a session makes up a past run.
+const lateAttempt = 24 * time.Hour
+
+// otherDay reports whether an end in another session makes up a run that a condition does not
+// wait for: one of another business day, which was not due within the condition's period either.
+func (s *session) otherDay(l link, ended *futago.SessionJob) bool {
+	if s.ClusterVersion < clusterversion.V4 {
+		return false
+	}
+	var other futago.JobSession
+	open := s.e.sessions[ended.Session]
+	if open != nil {
+		other = open.JobSession
+	} else {
+		stored, found := s.e.stored(ended.Session)
+		if !found {
+			return false
+		}
+		other = stored.Start
+	}
+	before := s.Due().Sub(other.Due())
+	if other.Day == s.Day || (before >= 0 && before <= l.when.Within.D()) {
+		return false
+	}
+	began := s.e.wholeOf(other.ID).StartedAt
+	if ended.Forced {
+		began = ended.StartedAt
+	}
+	return batch.ForDay(other.Trigger) || (other.Work != nil && other.Work.MakeUp) || began.Sub(other.Due()) > lateAttempt
+}
+
+// makesUp reports whether the session is an attempt at the same work and the same jobs as another.
+func (s *session) makesUp(other *futago.JobSession) bool {
+	switch {
+	case s.jobs[0].Job != cmp.Or(other.Job, other.Unit.ID):
+		return false
+	case s.Work == nil || other.Work == nil:
+		return sameRunV3(other, &s.JobSession)
+	}
+	return s.ID != other.ID && sameWork(&s.JobSession, other)
+}

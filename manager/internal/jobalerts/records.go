@@ -1,0 +1,364 @@
+package jobalerts
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/ledger"
+)
+
+// inboxPage is how many missed starts, waivers and closed alerts a round reads of each.
+const inboxPage = 50
+
+// records is the active records of work, as they are stored. This task is their only writer.
+type records struct {
+	active map[string]*work.Record
+	// checked has, by unit, the revision whose removed jobs its records know.
+	checked map[futago.JobID]uint64
+	pruned  string // the last closed record that pruneClosed read
+}
+
+func (w *watch) ledger() ledger.Ledger { return ledger.Ledger{Replica: w.replica} }
+
+func (w *watch) loadRecords(ctx context.Context) error {
+	list, err := work.Active.Scan(ctx, w.replica.Records(), record.Range{})
+	w.records = records{active: map[string]*work.Record{}, checked: map[futago.JobID]uint64{}}
+	for i := range list {
+		w.active[list[i].ID] = &list[i]
+	}
+	return err
+}
+
+// where returns the active records that match, the oldest first.
+func (w *watch) where(matches func(*work.Record) bool) (list []*work.Record) {
+	for _, x := range w.active {
+		if matches(x) {
+			list = append(list, x)
+		}
+	}
+	slices.SortFunc(list, func(a, b *work.Record) int { return cmp.Or(a.Due.Compare(b.Due), cmp.Compare(a.ID, b.ID)) })
+	return list
+}
+
+// find returns a record as of this round, or nil.
+func (r *round) find(ctx context.Context, id string) (*work.Record, error) {
+	x := cmp.Or(r.changed[id], r.active[id])
+	if x != nil {
+		return x, nil
+	}
+	return r.ledger().Stored(ctx, id)
+}
+
+// recordOf returns the record of a session's work. A new one is stored only once it is troubled.
+func (r *round) recordOf(ctx context.Context, s *session) (x *work.Record, stored bool, _ error) {
+	x, err := r.find(ctx, s.stored.Start.Work.ID)
+	if x != nil || err != nil {
+		return x, true, err
+	}
+	x = work.New(&s.stored.Start)
+	x.Add(s.stored)
+	if !x.Troubled || x.ID == s.id {
+		return x, false, nil
+	}
+	e, err := r.ledger().Of(ctx, s.stored) // it may have had earlier sessions
+	if err != nil {
+		return nil, false, err
+	}
+	return e.Record, false, nil
+}
+
+func isActive(x *work.Record) bool {
+	return x.Unfinished() || x.Alerts.Priority != "" || len(x.Alerts.Results) > 0
+}
+
+// update changes a record, and makes its alerts and the work around it follow. s is the session
+// that was read, if any.
+func (r *round) update(ctx context.Context, x *work.Record, s *session, change func() error) error {
+	before, _ := json.Marshal(x) // its types cannot fail
+	err := change()
+	for _, j := range slices.Clone(x.Jobs) {
+		if err == nil && j.Nested != "" {
+			err = r.follow(ctx, x, j.Job)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	r.followFailure(x)
+	err = r.followResults(ctx, x, s)
+	after, _ := json.Marshal(x)
+	if err != nil || (bytes.Equal(before, after) && isActive(x) == (r.active[x.ID] != nil)) {
+		return err
+	}
+	r.size += len(after)
+	err = r.save(ctx, x)
+	if err != nil || x.Parent == "" {
+		return err
+	}
+	parent, err := r.find(ctx, x.Parent)
+	if parent == nil || err != nil {
+		return err
+	}
+	return r.update(ctx, parent, nil, unchanged)
+}
+
+func unchanged() error { return nil }
+
+func (r *round) follow(ctx context.Context, x *work.Record, job futago.JobID) error {
+	nested, err := r.find(ctx, work.ChildID(x.ID, job))
+	if nested != nil && err == nil {
+		x.Follow(job, nested)
+	}
+	return err
+}
+
+// save has the round store a record.
+func (r *round) save(ctx context.Context, x *work.Record) error {
+	r.changed[x.ID] = x
+	if x.Start != "" {
+		r.startsChanged = true
+	}
+	if !isActive(x) {
+		wasActive := r.active[x.ID] != nil
+		x.Alerts = work.Alerts{}
+		delete(r.active, x.ID)
+		if wasActive && x.Start != "" {
+			return r.noteFinishedStart(x)
+		}
+		return nil
+	}
+	if r.active[x.ID] != nil {
+		return nil
+	}
+	r.active[x.ID] = x
+	delete(r.checked, x.Unit)
+	if len(r.active) <= work.MaxUnfinished {
+		return nil
+	}
+	others := r.where(func(o *work.Record) bool { return o.Unit == x.Unit && o != x })
+	if len(others) < work.MaxUnfinished {
+		return nil
+	}
+	return r.waive(ctx, others[0], work.Waiver{Why: work.TooMany, At: r.Env.Now().UTC()})
+}
+
+// storeRecords adds the changed records to the batch.
+func (r *round) storeRecords() (err error) {
+	for _, id := range slices.Sorted(maps.Keys(r.changed)) {
+		x, class, other := r.changed[id], work.Closed, work.Active
+		if r.active[id] != nil {
+			class, other = other, class
+		}
+		err = errors.Join(err, class.Put(&r.batch, id, *x))
+		other.Delete(&r.batch, id)
+		if x.Start != "" {
+			work.Missed.Delete(&r.batch, id)
+		}
+	}
+	return err
+}
+
+// credit enters an ended session in the other work that it counts for. It reports false if the round is full first.
+func (r *round) credit(ctx context.Context, s *session) (complete bool, _ error) {
+	for _, x := range r.where(func(x *work.Record) bool { return x.ID != s.stored.Start.Work.ID && x.Counts(s.stored) }) {
+		if r.full() {
+			return false, nil
+		}
+		err := r.update(ctx, x, s, func() error {
+			x.Add(s.stored)
+			return nil
+		})
+		if err != nil {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+// waive gives up a piece of work, and the nested work that has failed within it.
+func (r *round) waive(ctx context.Context, x *work.Record, w work.Waiver) error {
+	w.Work = x.ID
+	jobs := slices.Clone(x.Jobs)
+	err := r.update(ctx, x, nil, func() error {
+		x.Waive(w)
+		r.retireResults(x)
+		return nil
+	})
+	for _, j := range jobs {
+		nested := r.active[work.ChildID(x.ID, j.Job)]
+		if err == nil && j.Nested != "" && nested != nil && w.Why != work.UnitRemoved && w.Why != work.TooMany {
+			err = r.waive(ctx, nested, w)
+		}
+	}
+	return err
+}
+
+// takeMissed makes the starts that triggers have missed active.
+func (r *round) takeMissed(ctx context.Context) error {
+	list, err := work.Missed.Scan(ctx, r.replica.Records(), record.Range{Limit: inboxPage})
+	r.more = r.more || len(list) == inboxPage
+	for i := 0; err == nil && i < len(list) && !r.full(); i++ {
+		x := cmp.Or(r.changed[list[i].ID], r.active[list[i].ID])
+		if x != nil {
+			work.Missed.Delete(&r.batch, x.ID)
+			continue
+		}
+		err = r.ledger().OweAll(ctx, &list[i])
+		if err == nil {
+			err = r.save(ctx, &list[i])
+		}
+	}
+	return err
+}
+
+// takeWaivers enters the operators' waivers. Each stays until its record is stored.
+func (r *round) takeWaivers(ctx context.Context) error {
+	list, err := work.Waivers.Scan(ctx, r.replica.Records(), record.Range{Limit: inboxPage})
+	for i := 0; err == nil && i < len(list) && !r.full(); i++ {
+		var x *work.Record
+		x, err = r.find(ctx, list[i].Work)
+		if x != nil && err == nil {
+			err = r.waive(ctx, x, list[i])
+		}
+		if x != nil || r.Env.Now().Sub(list[i].At).Abs() > missPause {
+			work.Waivers.Delete(&r.batch, list[i].Work)
+		}
+	}
+	return err
+}
+
+// takeClosings waives the work whose alerts operators have resolved.
+func (r *round) takeClosings(ctx context.Context) error {
+	list, err := alert.Closings.Scan(ctx, r.replica.Records(), record.Range{Limit: inboxPage})
+	for i := 0; err == nil && i < len(list) && !r.full(); i++ {
+		err = r.takeClosing(ctx, &list[i])
+		if !r.full() {
+			alert.Closings.Delete(&r.batch, alert.DocName(list[i].Alert))
+		}
+	}
+	return err
+}
+
+func (r *round) takeClosing(ctx context.Context, c *alert.Closing) (err error) {
+	w := work.Waiver{Why: work.AlertClosed, By: c.By, Comment: c.Comment, At: c.At}
+	for _, x := range r.where(func(x *work.Record) bool { return holds(x, c.Subject) }) {
+		switch {
+		case err != nil || r.full():
+			return err
+		case c.Name == jobResult:
+			err = r.update(ctx, x, nil, func() error {
+				maps.DeleteFunc(x.Alerts.Results, func(job futago.JobID, _ time.Time) bool { return resultSubject(x, job) == c.Subject })
+				return nil
+			})
+		case x.Since.After(c.At) || x.Last().At.After(c.At): // the operator has not seen this
+		default:
+			err = r.waive(ctx, x, w)
+		}
+	}
+	m, known := r.jobs.misses[c.Key]
+	if err == nil && c.Name == jobNotStarted && known && !r.full() {
+		m.Settled = true // work that remains raises it again
+		r.startsChanged = true
+		err = r.keep(m)
+	}
+	return err
+}
+
+// holds reports whether a record keeps an alert open.
+func holds(x *work.Record, s alert.Subject) bool {
+	switch s.Name {
+	case jobFailed:
+		return x.Alerts.Priority != "" && failedSubject(x) == s
+	case jobNotStarted:
+		return x.Start != "" && x.Unfinished() && x.Cause.By == s.Key
+	}
+	for job := range x.Alerts.Results {
+		if resultSubject(x, job) == s {
+			return true
+		}
+	}
+	return false
+}
+
+// dropRemoved waives the work of units and jobs that no longer exist.
+func (r *round) dropRemoved(ctx context.Context) error {
+	byUnit := map[futago.JobID][]*work.Record{}
+	for _, x := range r.active {
+		byUnit[x.Unit] = append(byUnit[x.Unit], x)
+	}
+	for unit, list := range byUnit {
+		def, err := r.unit(ctx, unit)
+		if err != nil {
+			return err
+		}
+		if def != nil && r.checked[unit] == def.Revision {
+			continue
+		}
+		now := r.Env.Now().UTC()
+		for _, x := range list {
+			switch {
+			case err != nil || r.full():
+				return err
+			case def == nil:
+				err = r.waive(ctx, x, work.Waiver{Why: work.UnitRemoved, At: now})
+			default:
+				err = r.update(ctx, x, nil, func() error {
+					x.DropRemoved(func(id futago.JobID) bool { return findJob(&def.Job, id) != nil }, now)
+					return nil
+				})
+			}
+		}
+		if err != nil {
+			return err
+		}
+		if def != nil {
+			r.checked[unit] = def.Revision
+		}
+	}
+	return nil
+}
+
+// unit returns a unit's current definition, or nil if it was removed.
+func (r *round) unit(ctx context.Context, id futago.JobID) (*futago.JobUnit, error) {
+	def, read := r.units[id]
+	if read {
+		return def, nil
+	}
+	u, err := r.replica.Store.JobUnit(ctx, id)
+	if err == nil {
+		def = &u
+	} else if futago.CodeOf(err) != futago.CodeNotFound {
+		return nil, err
+	}
+	r.units[id] = def
+	return def, nil
+}
+
+// pruneClosed deletes the closed records whose sessions have expired.
+func (r *round) pruneClosed(ctx context.Context) error {
+	list, err := work.Closed.Scan(ctx, r.replica.Records(), record.Range{After: r.records.pruned, Limit: prunePage / 10})
+	r.records.pruned = ""
+	for _, x := range list {
+		s, err := r.session(ctx, x.Latest)
+		if err != nil {
+			return err
+		}
+		r.records.pruned = x.ID
+		young := x.Latest == "" && r.Env.Expiry().Sub(x.Since) < batch.MakeUpWindow
+		if s == nil && !young && r.changed[x.ID] == nil {
+			work.Closed.Delete(&r.batch, x.ID)
+		}
+	}
+	return err
+}

@@ -1,0 +1,457 @@
+package jobalerts_test
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/ledger"
+	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+func request(s *tasktest.Sim) scheduler.Request {
+	return scheduler.Request{Replica: s.Replica(), ID: task.NewID(), User: "test"}
+}
+
+// byHand is futago jobs run. It returns "" if no session was started.
+func byHand(s *tasktest.Sim, req batch.BusinessDays) (string, error) {
+	out, proposals, err := s.Leader().Scheduler.StartByHand(s.Context(), request(s), req)
+	for _, p := range proposals {
+		err = s.Propose(p)
+	}
+	return out.ID, err
+}
+
+// goOn is futago jobs continue.
+func goOn(s *tasktest.Sim, id string, op work.WorkOperation) (string, error) {
+	out, p, err := s.Leader().Scheduler.Continue(s.Context(), request(s), id, op)
+	if err == nil {
+		err = s.Propose(p)
+	}
+	return out.Session, err
+}
+
+// checked is an operation on a session, as the API checks it. It returns the session that goes on.
+func checked(s *tasktest.Sim, op futago.JobOperation) (string, error) {
+	p, err := s.Leader().Scheduler.Operate(s.Context(), request(s), op)
+	if err != nil {
+		return "", err
+	}
+	if next, ok := p.(*command.StartSession); ok {
+		op.Session = next.Session.ID
+	}
+	return op.Session, s.Propose(p)
+}
+
+func waive(s *tasktest.Sim, id string) {
+	s.Write(scheduler.WaiverSequence, func(b *record.Batch) error {
+		_, err := s.Leader().Scheduler.Waive(s.Context(), request(s), id, "no need", b)
+		return err
+	})
+}
+
+// play is the agents of a session and of those within it. It returns the runs as "job node", in order.
+func play(s *tasktest.Sim, id string, failing ...string) (ran []string) {
+	for busy := true; busy; {
+		busy = false
+		time.Sleep(20 * time.Millisecond)
+		for _, r := range sessionRuns(s, id) {
+			busy = busy || r.State == futago.JobRunning
+			switch name := fmt.Sprint(r.Job, " ", r.Node); {
+			case r.State != futago.JobRunning:
+			case r.Child != "":
+				ran = append(ran, play(s, r.Child, failing...)...)
+			case r.Node != "":
+				result := futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunExited, Captured: map[string]string{"V": "42"}}
+				if slices.Contains(failing, name) {
+					result.ExitCode = 3
+				} else if slices.Contains(failing, name+" warns") {
+					result.ExitCode = 4
+				}
+				beginRun(s, r)
+				s.Must(s.Propose(&command.EndRun{Result: result}))
+				ran = append(ran, name)
+			}
+		}
+	}
+	return ran
+}
+
+func openAlerts(s *tasktest.Sim, name string) []alert.Alert {
+	time.Sleep(1500 * time.Millisecond)
+	return slices.DeleteFunc(s.Alerts(alert.Query{Name: name}), func(a alert.Alert) bool { return !a.Open() || a.Quiet() })
+}
+
+// piece is the test's own account of a piece of work.
+type piece struct {
+	start    batch.BusinessDays
+	id       string
+	sessions []string
+	done     map[string]bool
+	waived   bool
+}
+
+// Nothing that is done runs again unless that is asked for, new work is never skipped, and the
+// alert is open exactly while something is owed.
+func TestSimRandomWork(t *testing.T) {
+	runs := []string{"a n1", "b n1", "b n2", "x n1", "y n1", "c n1"}
+	const unit = "{id: u, name: r%d, variables: [{name: R, ask: R, value: none}], jobs: [{id: a, on: n1, run: {command: 'x {{session.day}}'}}, " +
+		"{id: b, when: {job: a}, on: linux, run: {command: x}}, {id: s, when: {job: b}, start: {unit: k, variables: {R: '{{R}}{{session.day}}'}}}, {id: c, when: {job: s}" + onN1 + "]}"
+	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
+		s.AddNodes("n1", "n2")
+		setUnit(s, "{id: k, variables: [{name: R, ask: R}], jobs: [{id: x"+onN1+", {id: y, when: {job: x}"+onN1+"]}")
+		setUnit(s, fmt.Sprintf(unit, 0))
+		time.Sleep(time.Second)
+		var pieces []*piece
+		for step := range 14 {
+			failing := slices.DeleteFunc(slices.Clone(runs), func(string) bool { return s.Rand.IntN(4) > 0 })
+			if len(pieces) == 0 || s.Rand.IntN(6) == 0 {
+				p := &piece{done: map[string]bool{}, start: batch.BusinessDays{JobStart: futago.JobStart{Unit: "u"}}}
+				if s.Rand.IntN(2) == 0 {
+					p.start.Day = fmt.Sprintf("2026-12-%02d", step+1)
+				} else {
+					p.start.Variables = map[string]string{"R": fmt.Sprint(step)}
+				}
+				pieces = append(pieces, p)
+			}
+			p := pieces[len(pieces)-1]
+			if p.id != "" {
+				p = pieces[s.Rand.IntN(len(pieces))]
+			}
+			var id string
+			var err error
+			complete, asked, whole := len(p.done) == len(runs), false, true
+			switch choice := s.Rand.IntN(8); {
+			case p.id == "":
+				id, err = byHand(s, p.start)
+			case choice == 0 && p.start.Day == "" && !complete: // a plain run, of all or of a part
+				helper := p.start
+				helper.Job = []futago.JobID{"", "a", "b", "c"}[s.Rand.IntN(4)]
+				id, err = byHand(s, helper)
+				failing, asked, whole = nil, true, helper.Job == ""
+			case choice == 1 && !complete && !p.waived:
+				waive(s, p.id)
+				p.waived = true
+			case choice == 2:
+				setUnit(s, fmt.Sprintf(unit, step))
+				id, err = goOn(s, p.id, work.WorkOperation{Current: true})
+			case choice == 3 && p.start.Day != "":
+				again := p.start
+				again.Missing = complete
+				id, err = byHand(s, again)
+			case choice == 4 && s.Rand.IntN(2) == 0:
+				id, err = goOn(s, p.id, work.WorkOperation{Again: true})
+				clear(p.done)
+				complete = false
+			case choice < 6:
+				id, err = goOn(s, p.id, work.WorkOperation{})
+			default:
+				id, err = checked(s, futago.JobOperation{Session: p.sessions[s.Rand.IntN(len(p.sessions))], Verb: batch.Resume})
+			}
+			s.Note("step %d: work %s goes on in session %s: %v; %q fail", step, p.id, id, err, failing)
+			if err != nil && !complete {
+				s.Fatalf("step %d: %v", step, err)
+			}
+			if err == nil && id != "" {
+				p.run(s, id, failing, asked)
+				if whole && !slices.ContainsFunc(failing, func(name string) bool { return !p.done[name] }) && len(p.done) < len(runs) {
+					s.Fatalf("step %d: without a failure, only %v are done", step, p.done)
+				}
+			}
+			switch s.Rand.IntN(12) {
+			case 0:
+				s.Restore(s.Backup(), time.Second)
+			case 1, 2:
+				s.Disturb()
+				time.Sleep(s.Within(2 * time.Second))
+				s.Heal()
+			}
+			s.Await("the alerts of the unfinished work", func() error { return compareAlerts(s, pieces, len(runs)) })
+		}
+	})
+}
+
+func (p *piece) run(s *tasktest.Sim, id string, failing []string, asked bool) {
+	if !asked {
+		stored, err := s.Replica().Store.Session(s.Context(), id)
+		s.Must(err)
+		p.id, p.sessions = stored.Start.Work.ID, append(p.sessions, id)
+	}
+	for _, name := range play(s, id, failing...) {
+		if p.done[name] && !asked {
+			s.Fatalf("session %s has run %s again", id, name)
+		}
+		if slices.Contains(failing, name) {
+			p.waived = false
+		} else {
+			p.done[name] = true
+		}
+	}
+}
+
+func compareAlerts(s *tasktest.Sim, pieces []*piece, runs int) error {
+	var want, alerted, listed []string
+	for _, p := range pieces {
+		if len(p.done) < runs && !p.waived {
+			want = append(want, p.id)
+		}
+	}
+	for _, a := range openAlerts(s, "job-failed") {
+		if a.Key == "u" {
+			alerted = append(alerted, a.Work)
+		}
+	}
+	for _, e := range unfinished(s, "u") {
+		listed = append(listed, e.ID)
+	}
+	for _, list := range [][]string{want, alerted, listed} {
+		slices.Sort(list)
+	}
+	if !slices.Equal(alerted, want) || !slices.Equal(listed, want) {
+		return fmt.Errorf("%q have an alert and %q are listed, want %q", alerted, listed, want)
+	}
+	return nil
+}
+
+func unfinished(s *tasktest.Sim, unit futago.JobID) []*ledger.Entry {
+	list, err := ledger.Ledger{Replica: s.Replica()}.Unfinished(s.Context(), unit)
+	s.Must(err)
+	return list
+}
+
+// Each step is "NAME=COMMAND [! FAILING JOBS] [> WHAT RUNS, or ERROR and a part of it]". The commands are
+// "run UNIT[/JOB] [day|again|missing|-SKIP|NAME=VALUE]", "current SESSION", "VERB SESSION [JOB]", "open COUNT [TEXT]"
+// for job-failed, and "by SESSION OTHER" for the list. P/ is the child of P.
+func TestSimAttemptsAtWork(t *testing.T) {
+	for name, script := range map[string]string{
+		"another file":            "A=run f trigger.file=a ! a; run f trigger.file=b; open 1 trigger.file=a; run f trigger.file=a; open 0",
+		"other variables":         "run u R=x ! a; run u R=y; open 1 R=x; run u ! a; run u R=x; open 1; run u R=none; open 0",
+		"every run":               "A=run e day ! a; run e; open 1; resume A > a; open 0",
+		"a plain part":            "S=run u ! b; H=run u/b > b; open 1 did not run: c; resume S > c; open 0",
+		"a plain run":             "S=run u ! b; H=run u > a b c; resume S > ERROR $H; by S H",
+		"a day":                   "S=run u day ! b; run u day ! c > b c; M=run u day > c; by S M; run u day missing >; run u day > a b c",
+		"a day again":             "run u day ! b; run u day again ! a > a; run u day > a b c; open 0",
+		"a part of a day":         "S=run u day ! b; run u/b day > b; open 1; run u day -c >; open 1; run u/c day > c; open 0",
+		"two halves":              "S=run two ! a b; run two today -b > a; by S -; M=run two today -a > b; open 0; by S M",
+		"a warning":               "S=run f trigger.file=a ! a; M=run f today trigger.file=a ! a-warns; resume S > ERROR $M; by S M; open 1 ended with a warning",
+		"behind a warning":        "run u ! a-warns; open 1 did not run: b, c",
+		"an end":                  "S=run u ! b; run u/c; end S b > ERROR would run it again; skip S c; end S b >; open 0",
+		"a nested unit":           "P=run p day ! b; run p day > b c z; open 0; resume P/ > ERROR nothing left",
+		"only the nested unit":    "P=run p day ! b; run u day > b c; open 1 did not run: z; resume P > z; open 0",
+		"a corrected nested unit": "P=run p ! b; current P/ > b c; resume P > z; open 0",
+		"waived with its child":   "P=run p ! b; open 2; waive P; open 0; resume P ! c > b c; open 2",
+	} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				const warns = ", ends: {normal: '0', warning: '4'}"
+				s.AddNodes("n1")
+				setUnit(s, "{id: u, variables: [{name: R, ask: R, value: none}], jobs: [{id: a"+warns+onN1+", {id: b, when: {job: a}"+onN1+", {id: c, when: {job: b}"+onN1+"]}")
+				setUnit(s, "{id: f, jobs: [{id: a"+warns+", on: n1, run: {command: 'x {{trigger.file}}'}}]}")
+				setUnit(s, "{id: e, every_run: true, jobs: [{id: a"+onN1+"]}")
+				setUnit(s, "{id: two, jobs: [{id: a"+onN1+", {id: b"+onN1+"]}")
+				setUnit(s, "{id: p, jobs: [{id: s, start: {unit: u}}, {id: z, when: {job: s}"+onN1+"]}")
+				time.Sleep(time.Second)
+				ids := map[string]string{}
+				for step := range strings.SplitSeq(script, "; ") {
+					playStep(s, ids, step)
+				}
+			})
+		})
+	}
+}
+
+func playStep(s *tasktest.Sim, ids map[string]string, step string) {
+	words, want, expects := strings.Cut(step, " >")
+	words, fail, _ := strings.Cut(words, " ! ")
+	w, want := strings.Fields(words), strings.TrimSpace(os.Expand(want, func(name string) string { return ids[name] }))
+	name, verb, named := strings.Cut(w[0], "=")
+	if !named {
+		verb = name
+	}
+	var id string
+	var err error
+	switch verb {
+	case "run":
+		id, err = byHand(s, parseRun(w[1:]))
+	case "current":
+		id, err = goOn(s, ids[w[1]], work.WorkOperation{Current: true})
+	case "waive":
+		waive(s, ids[w[1]])
+	case "open":
+		list := openAlerts(s, "job-failed")
+		if fmt.Sprint(len(list)) != w[1] || (len(w) > 2 && !strings.Contains(list[0].Message, strings.Join(w[2:], " "))) {
+			s.Fatalf("%s: got %+v", step, list)
+		}
+	case "by":
+		time.Sleep(1500 * time.Millisecond)
+		list, err := ledger.Sessions(s.Context(), s.Replica(), futago.SessionQuery{})
+		s.Must(cmp.Or(err, ledger.Ledger{Replica: s.Replica()}.MarkMadeUp(s.Context(), list)))
+		if !slices.ContainsFunc(list, func(h futago.SessionHead) bool { return h.ID == ids[w[1]] && h.MadeUpBy == ids[w[2]] }) {
+			s.Fatalf("%s: got %+v", step, list)
+		}
+	default:
+		id, err = checked(s, futago.JobOperation{Session: ids[w[1]], Job: futago.JobID(strings.Join(w[2:], "")), Verb: futago.JobVerb(verb), Value: new(0)})
+	}
+	var failing, ran []string
+	for job := range strings.FieldsSeq(fail) {
+		job, how, _ := strings.Cut(job, "-")
+		failing = append(failing, strings.TrimSpace(job+" n1 "+how))
+	}
+	if id != "" && err == nil {
+		ran = play(s, id, failing...)
+		ids[name] = id
+		for _, r := range sessionRuns(s, id) {
+			ids[name+"/"] = cmp.Or(r.Child, ids[name+"/"])
+		}
+	}
+	got := strings.ReplaceAll(strings.Join(ran, " "), " n1", "")
+	text, refused := strings.CutPrefix(want, "ERROR ")
+	if (err != nil) != refused || (refused && !strings.Contains(err.Error(), text)) || (expects && !refused && got != want) {
+		s.Fatalf("%s: %q ran, %v", step, got, err)
+	}
+}
+
+func parseRun(words []string) batch.BusinessDays {
+	unit, job, _ := strings.Cut(words[0], "/")
+	req := batch.BusinessDays{JobStart: futago.JobStart{Unit: futago.JobID(unit), Job: futago.JobID(job), Variables: map[string]string{}}}
+	for _, word := range words[1:] {
+		switch name, value, _ := strings.Cut(word, "="); {
+		case word == "day":
+			req.Day = "2026-12-20"
+		case word == "today":
+			req.Day = tasktest.Epoch.Format(time.DateOnly)
+		case word == "again" || word == "missing":
+			req.Again, req.Missing = word == "again", word == "missing"
+		case word[0] == '-':
+			req.Skip = append(req.Skip, futago.JobID(word[1:]))
+		default:
+			req.Variables[name] = value
+		}
+	}
+	return req
+}
+
+func TestSimEachWorkHasItsOwnAlert(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := routeKey(s, "ops", "u")
+		s.AddNodes("n1")
+		setUnit(s, "{id: u, runbook: 'Call the bank', jobs: [{id: a, on: n1, run: {command: 'pay {{session.day}}'}}]}")
+		time.Sleep(time.Second)
+		play(s, startForDay(s, 1), "a n1")
+		first := openAlerts(s, "job-failed")[0]
+		s.Operate(alert.Operation{Action: alert.ActionAck, IDs: []uint64{first.ID}})
+		play(s, startForDay(s, 0), "a n1")
+		if list := openAlerts(s, "job-failed"); len(list) != 2 || (list[0].Ack == nil) == (list[1].Ack == nil) {
+			s.Fatalf("got %+v, want two alerts of which one is acknowledged", list)
+		}
+		n := ops.Await("job-failed", alert.Critical)
+		if n.Runbook != "Call the bank" || !strings.Contains(n.Message, "business day 2027-01-03") || !strings.Contains(n.Message, "futago jobs continue "+n.Work) {
+			s.Errorf("got %+v, want the runbook, the day and the command", n)
+		}
+		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{first.ID}})
+		time.Sleep(3 * time.Second)
+		if list := unfinished(s, "u"); len(list) != 1 || list[0].Day != "2027-01-04" {
+			s.Errorf("got %+v, want only the second day", list)
+		}
+	})
+}
+
+func TestSimWorkOutlivesItsSessionsWithItsValues(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("n1")
+		setUnit(s, "{id: u, variables: [{name: V, job: a, pattern: '.+'}], jobs: [{id: a"+onN1+", {id: b, on: n1, run: {command: 'ehco {{V}}'}}]}")
+		time.Sleep(time.Second)
+		play(s, startSession(s, "u"), "b n1")
+		id := openAlerts(s, "job-failed")[0].Work
+		s.Must(s.Propose(&command.TidySessions{Before: time.Now(), Limit: 10}))
+		setUnit(s, "{id: u, variables: [{name: V, job: a, pattern: '.+'}], jobs: [{id: a"+onN1+", {id: b, on: n1, run: {command: 'echo {{V}}'}}]}")
+		next, err := goOn(s, id, work.WorkOperation{})
+		s.Must(err)
+		if _, err := goOn(s, id, work.WorkOperation{Current: true}); err == nil {
+			s.Error("two sessions are open for the same work")
+		}
+		run, err := s.Replica().Store.Run(s.Context(), sessionRuns(s, next)[1].Run)
+		if order := fmt.Sprint(run.Batch.Order.Command, run.Batch.Order.Env); err != nil || !strings.HasPrefix(order, "echo") || !strings.Contains(order, ":42") {
+			s.Errorf("got %s, %v; want the corrected command with the value of a", order, err)
+		}
+		if ran := play(s, next); len(ran) != 1 || len(openAlerts(s, "job-failed")) > 0 {
+			s.Errorf("%q ran, want only b and no alert", ran)
+		}
+	})
+}
+
+func TestSimAnotherDayMeetsNoCondition(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("n1")
+		setUnit(s, "{id: u, jobs: [{id: a"+onN1+"]}")
+		setUnit(s, "{id: report, jobs: [{id: r, when: {unit: u, within: 12h}"+onN1+"]}")
+		play(s, startForDay(s, 7))
+		report := startSession(s, "report")
+		play(s, startForDay(s, 6))
+		if ran := play(s, report); ran != nil {
+			s.Errorf("%q ran after the loads of other days", ran)
+		}
+		play(s, startForDay(s, 0))
+		if ran := play(s, report); ran == nil {
+			s.Error("the report did not run after today's load")
+		}
+	})
+}
+
+func TestSimRunsBeforeARestoreAreUnknown(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		s.AddNodes("n1")
+		setUnit(s, "{id: u, jobs: [{id: a"+onN1+"]}")
+		setTrigger(s, "{name: t, start: {unit: u}, schedule: {cron: '0 2 * * *', time_zone: UTC}}")
+		time.Sleep(2 * time.Second)
+		s.Restore(s.Backup(), 3*time.Hour)
+		if n := ops.Await("job-not-started", alert.Critical); !strings.Contains(n.Message, "may or may not have run") || !strings.Contains(n.Message, "2027-01-04 02:00") {
+			s.Errorf("got %q, want the run of 02:00", n.Message)
+		}
+		id := unfinished(s, "u")[0].ID
+		if _, err := goOn(s, id, work.WorkOperation{}); err == nil {
+			s.Fatal("a run of unknown outcome is continued")
+		}
+		next, err := goOn(s, id, work.WorkOperation{Again: true})
+		s.Must(err)
+		play(s, next)
+		wantNotices(s, ops, "job-not-started", "critical ok")
+	})
+}
+
+func TestSimWorkOfTheLastReleaseFinishes(t *testing.T) {
+	tasktest.RunStored(t, func(s *tasktest.Sim) {
+		ops := s.Channel("ops")
+		time.Sleep(3 * time.Second)
+		s.RaiseVersion()
+		night, load := unfinished(s, "night"), unfinished(s, "load")
+		if len(night) != 1 || len(load) != 1 {
+			s.Fatalf("got %+v and %+v, want one of each", night, load)
+		}
+		id, err := byHand(s, parseRun([]string{"load", "trigger.file=b.csv"}))
+		s.Must(err)
+		play(s, id)
+		wantNotices(s, ops, "job-failed", "")
+		id, err = goOn(s, night[0].ID, work.WorkOperation{Current: true})
+		s.Must(err)
+		if ran := play(s, id); !slices.Equal(ran, []string{"b web1", "c web1"}) {
+			s.Errorf("%q ran, want b and c", ran)
+		}
+		wantNotices(s, ops, "job-result", "ok")
+		waive(s, load[0].ID)
+		wantNotices(s, ops, "job-failed", "ok removed")
+	})
+}

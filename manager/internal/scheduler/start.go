@@ -1,0 +1,215 @@
+package scheduler
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/manager/internal/ledger"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// Request is an operator's request on one replica.
+type Request struct {
+	Replica *task.Replica
+	// ID is that of its first proposal. A repeated request names the same sessions.
+	ID   command.ID
+	User string
+}
+
+// StartByHand prepares a session for the present, or one for each requested day. Each waits for
+// the one before. The caller proposes them in order, with the IDs in their headers.
+func (s *Scheduler) StartByHand(ctx context.Context, r Request, req batch.BusinessDays) (out batch.StartedDays, proposals []*command.StartSession, _ error) {
+	if req.Again && req.Missing {
+		return out, nil, futago.Errorf(futago.CodeInvalid, "again and missing exclude each other")
+	}
+	starts, err := ManualStarts(ctx, r.Replica, req, s.env.Now())
+	if err != nil {
+		return out, nil, err
+	}
+	previous := ""
+	for _, start := range starts {
+		day := batch.StartedDay{Day: start.Day, Note: start.Note}
+		js, err := s.prepareDay(ctx, r, &start, &req, &day)
+		if err != nil {
+			return batch.StartedDays{}, nil, err
+		}
+		if js != nil && !req.DryRun {
+			js.After, previous = previous, js.ID
+			day.Session, out.ID = js.ID, cmp.Or(out.ID, js.ID)
+			proposals = append(proposals, &command.StartSession{Meta: command.Meta{ID: r.ID}, Session: *js})
+			next := sha256.Sum256(r.ID[:])
+			r.ID = command.ID(next[:])
+		}
+		out.Days = append(out.Days, day)
+	}
+	return out, proposals, nil
+}
+
+// prepareDay returns the session of a start, or nil if it is left out, and completes its notes.
+func (s *Scheduler) prepareDay(ctx context.Context, r Request, start *Manual, req *batch.BusinessDays, day *batch.StartedDay) (*futago.JobSession, error) {
+	if start.LeftOut {
+		return nil, nil //nolint:nilnil // as documented
+	}
+	start.Cause.By = r.User
+	js, err := s.prepare(ctx, r.Replica, r.ID, start.JobStart, start.Cause, "")
+	if err != nil {
+		return nil, err
+	}
+	skipped, err := SkipJobs(&js, req.Skip, r.User)
+	if err != nil {
+		return nil, err
+	}
+	day.Note += skipped + start.Mark(&js)
+	if len(js.Closed) > 0 {
+		day.Note += fmt.Sprintf("; closed calendars: %v", js.Closed)
+	}
+	l, runs := ledger.Ledger{Replica: r.Replica}, true
+	if req.Day == "" {
+		err = noteSameInputs(ctx, l, &js, day)
+	} else {
+		runs, err = attach(ctx, l, &js, start, req, day)
+	}
+	if !runs || err != nil {
+		return nil, err
+	}
+	return storable(r.Replica, &js), nil
+}
+
+// sameInputs returns the unit's unfinished work that has a session's inputs, the oldest first.
+func sameInputs(ctx context.Context, l ledger.Ledger, js *futago.JobSession) ([]*ledger.Entry, error) {
+	list, err := l.Unfinished(ctx, js.Unit.ID)
+	inputs := work.Inputs(js)
+	return slices.DeleteFunc(list, func(e *ledger.Entry) bool { return !maps.Equal(e.Inputs, inputs) || len(e.Runnable()) == 0 }), err
+}
+
+// noteSameInputs names the unfinished work that a plain start could continue instead. What the
+// start completes counts for that work. Of a day's exact work it can stand for only one piece.
+func noteSameInputs(ctx context.Context, l ledger.Ledger, js *futago.JobSession, day *batch.StartedDay) error {
+	list, err := sameInputs(ctx, l, js)
+	var exact []string
+	for _, e := range list {
+		if e.Exact && e.Day == js.Day && e.Start == "" {
+			exact = append(exact, e.ID)
+		}
+		if len(e.Open) == 0 {
+			day.Unfinished = e.ID
+		}
+	}
+	if len(exact) == 1 {
+		js.Work.Helps = exact[0]
+	}
+	return err
+}
+
+// workOfDay returns the work that a session with --day is for, or nil if it is new. Besides that of
+// its due time, it may be unfinished work of that day with the same inputs, such as a start by hand.
+func workOfDay(ctx context.Context, l ledger.Ledger, js *futago.JobSession, start *Manual, anyTime bool) (*ledger.Entry, error) {
+	if start.nested != "" {
+		return l.Find(ctx, start.nested)
+	}
+	own, err := l.Load(ctx, js.Unit.ID, js.Day, js.Work.ID)
+	if err != nil || (own != nil && len(own.Runnable()) > 0) {
+		return own, err
+	}
+	list, err := sameInputs(ctx, l, js)
+	for _, e := range slices.Backward(list) {
+		if e.Day == js.Day && (e.Due.Equal(js.Due()) || (anyTime && e.Cause.Due.IsZero())) {
+			return l.Load(ctx, e.Unit, e.Day, e.ID)
+		}
+	}
+	return own, err
+}
+
+// attach makes a session with --day an attempt at its work. It reports false if the day is left out.
+func attach(ctx context.Context, l ledger.Ledger, js *futago.JobSession, start *Manual, req *batch.BusinessDays, day *batch.StartedDay) (runs bool, _ error) {
+	e, err := workOfDay(ctx, l, js, start, req.Time == "" && req.Trigger == "")
+	if e == nil || err != nil {
+		return true, err
+	}
+	notes := []*futago.Fact{marks(e.Record, js)}
+	err = refuseOpen(e, "")
+	if err != nil {
+		return false, err
+	}
+	next := *js
+	plan := e.Continue(&next, members(l.Replica))
+	top := batch.Find(&js.Unit.Job, js.Job)
+	unfinished := e.Troubled && slices.ContainsFunc(e.Runnable(), func(j work.JobRecord) bool { return !j.Net && batch.Find(top, j.Job) != nil })
+	job, by := e.Within(func(id futago.JobID) bool { return runsJob(js, id) }).Progress()
+	switch {
+	case req.Missing && len(plan.Runs)+len(plan.Unknown) == 0:
+		day.Note = fact.Text(owed.LeftOut.New())
+		return false, nil
+	case req.Missing || (unfinished && !req.Again && keepsResults(l.Replica)):
+		*js, day.Continues = next, e.ID
+		notes = append(notes, continues(e.Record, plan))
+		err = refuseUnknown(e, plan)
+	default:
+		e.Repeat(js)
+		day.Repeats = job != ""
+		if day.Repeats {
+			notes = append(notes, owed.Repeats.New(job, by))
+		}
+	}
+	said := fact.All(notes...)
+	if said != nil {
+		day.Note += "; " + fact.Text(said)
+	}
+	return true, err
+}
+
+// runsJob reports whether a session has a job, and skips neither it nor a net around it.
+func runsJob(js *futago.JobSession, id futago.JobID) bool {
+	top := batch.Find(&js.Unit.Job, js.Job)
+	skipped := batch.First(top, func(j *futago.Job) bool { return j.Skip && batch.Find(j, id) != nil })
+	return batch.Find(top, id) != nil && skipped == nil
+}
+
+// marks gives a session the plan's skips and holds of its work, and says so.
+func marks(r *work.Record, js *futago.JobSession) *futago.Fact {
+	var notes []*futago.Fact
+	skipped, held := r.Mark(js)
+	if skipped != nil {
+		notes = append(notes, owed.Planned.New(work.Names(skipped)))
+	}
+	if held != nil {
+		notes = append(notes, owed.Held.New(work.Names(held)))
+	}
+	return fact.All(notes...)
+}
+
+func continues(r *work.Record, plan work.Plan) *futago.Fact {
+	return owed.Continues.New(r.ID, work.Names(plan.Runs), work.Names(plan.Kept))
+}
+
+// Missed returns the record of a start that a trigger did not make, or is not known to have made.
+func (s *Scheduler) Missed(ctx context.Context, replica *task.Replica, start futago.JobStart, cause futago.JobTrigger, state work.State) (*work.Record, error) {
+	u, err := replica.Store.JobUnit(ctx, start.Unit)
+	if err != nil {
+		return nil, err
+	}
+	js := futago.JobSession{ID: sessionID(task.NewID()), Unit: u, Job: start.Job, Trigger: cause, StartedAt: s.env.Now().UTC()}
+	home, errZone := zone.Load(cmp.Or(u.TimeZone, "UTC"))
+	js.Given, err = s.seal(&u, start.Variables)
+	if err != nil || errZone != nil {
+		return nil, cmp.Or(err, errZone)
+	}
+	js.Day = js.Due().In(home).Format(time.DateOnly)
+	js.Work, err = ledger.Ledger{Replica: replica}.Identify(ctx, &js)
+	if err != nil {
+		return nil, err
+	}
+	return work.NewMissed(&js, state), nil
+}
