@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
@@ -212,6 +213,9 @@ func (p *process) apply(ctx context.Context, data []byte) (machine.Result, error
 
 // Propose implements task.Raft. As on a real node, it repeats the proposal at whichever member leads.
 func (p *process) Propose(ctx context.Context, proposal command.Proposal) (machine.Result, error) {
+	if p.replica.Machine.Version(private.Key{}) < clusterversion.V4 { // as a Raft node does
+		command.DropFacts(private.Key{}, proposal)
+	}
 	data, err := command.Encode(proposal)
 	if err != nil {
 		return machine.Result{}, err
