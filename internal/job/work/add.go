@@ -95,8 +95,12 @@ func (r *Record) noteFailure(j *JobRecord) {
 // replace enters a result of one of the record's own sessions.
 func (a *attempt) replace(j *job, old *JobRecord, seen JobRecord) {
 	another := old.Session != seen.Session
+	if another && seen.At.After(old.At) && !a.Start.Work.Continues {
+		old.Nested = "" // the session repeats everything, so what the job started earlier does not count
+	}
+	endsWithNested := j.def.Start != nil && seen.State == Done && seen.At.Equal(old.At) // see Follow
 	switch {
-	case another && !seen.At.After(old.At):
+	case another && !seen.At.After(old.At) && !endsWithNested:
 	case another && old.State == Done && old.Status == futago.JobNormal && (seen.State == Waived || seen.State == Unneeded):
 	case seen.State == Unneeded && old.State == Waived && old.Why == NotNeeded:
 	case seen.State == Unneeded && old.Failed() && !seen.Net:

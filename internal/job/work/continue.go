@@ -91,10 +91,10 @@ func (r Result) settled() bool {
 }
 
 func (c *continuation) owe(def *futago.Job, j *JobRecord) {
-	if j == nil || (j.State != Unneeded && j.State != Waived && !behindWarning(j, c.byID)) {
+	if j == nil || (j.State == Owed && !behindWarning(j, c.byID)) {
 		c.Runs = append(c.Runs, def.ID)
 	}
-	if def.Start != nil { // its session continues the nested work
+	if def.Start != nil && j != nil && j.Nested != "" { // its session continues the nested work
 		c.keep(futago.SessionRun{Job: def.ID, State: futago.JobWaiting, Resume: true})
 	}
 	sends := def.Transfer != nil && def.Transfer.Step == futago.JobSend

@@ -158,7 +158,7 @@ func TestSimRandomWork(t *testing.T) {
 			case choice < 6:
 				id, err = goOn(s, p.id, work.WorkOperation{})
 			default:
-				id, err = checked(s, futago.JobOperation{Session: p.sessions[s.Rand.IntN(len(p.sessions))], Verb: batch.Resume})
+				id, err = checked(s, futago.JobOperation{Session: p.failedSession(s), Verb: batch.Resume})
 			}
 			s.Note("step %d: work %s goes on in session %s: %v; %q fail", step, p.id, id, err, failing)
 			if err != nil && !complete {
@@ -181,6 +181,18 @@ func TestSimRandomWork(t *testing.T) {
 			s.Await("the alerts of the unfinished work", func() error { return compareAlerts(s, pieces, len(runs)) })
 		}
 	})
+}
+
+// failedSession returns one of the sessions that have failed, or else the last.
+func (p *piece) failedSession(s *tasktest.Sim) string {
+	for _, i := range s.Rand.Perm(len(p.sessions)) {
+		stored, err := s.Replica().Store.Session(s.Context(), p.sessions[i])
+		s.Must(err)
+		if new(batch.Session(stored)).Job("u").Status == futago.JobAbnormal {
+			return p.sessions[i]
+		}
+	}
+	return p.sessions[len(p.sessions)-1]
 }
 
 func (p *piece) run(s *tasktest.Sim, id string, failing []string, asked bool) {
@@ -453,5 +465,26 @@ func TestSimWorkOfTheLastReleaseFinishes(t *testing.T) {
 		wantNotices(s, ops, "job-result", "ok")
 		waive(s, load[0].ID)
 		wantNotices(s, ops, "job-failed", "ok removed")
+	})
+}
+
+func TestSimManyFailuresShareAMessage(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const files = alert.MaxSignals // the limit of a message
+		ops := s.Channel("ops")
+		s.Set(alert.Routes, `{"name":"r","channels":["ops"]}`)
+		setUnit(s, "{id: f, jobs: [{id: a, on: absent, run: {command: 'load {{trigger.file}}'}}]}")
+		time.Sleep(time.Second)
+		l := s.Leader()
+		for i := range files {
+			cause := futago.JobTrigger{Kind: "file", Values: map[string]string{"file": fmt.Sprint(i)}}
+			js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), futago.JobStart{Unit: "f"}, cause)
+			s.Must(err)
+			s.Must(s.Propose(&command.StartSession{Session: js}))
+		}
+		time.Sleep(time.Minute)
+		if notices, messages := len(ops.Notices("job-failed")), len(ops.Accepted()); notices != files || messages != 1 {
+			s.Errorf("got %d notices in %d messages, want %d in one", notices, messages, files)
+		}
 	})
 }

@@ -127,10 +127,11 @@ func refuseWithin(ctx context.Context, l ledger.Ledger, s *batch.Session) error 
 }
 
 func refuseBegun(ctx context.Context, l ledger.Ledger, s *batch.Session, n work.Nested) error {
-	e, err := l.Load(ctx, n.Unit, s.Start.Day, work.ChildID(s.Start.Work.ID, n.Job))
-	if e == nil || err != nil {
+	outer, err := l.Of(ctx, s)
+	if err != nil || outer.Nested[n.Job] == nil {
 		return err
 	}
+	e := outer.Nested[n.Job]
 	err = refuseOpen(e, "")
 	job, by := e.Progress()
 	if err == nil && job != "" {
