@@ -195,7 +195,7 @@ func (s *session) retry(i int) {
 		j.runs = runs
 		s.awaitChild(i)
 	case partial:
-		j.runs, j.Listing = runs, before.Reason != futago.JobRan && j.def.OnNodes() // it may not have reached every node
+		j.runs, j.Listing = runs, before.Reason != futago.JobRan && j.def.OnNodes() && runs[0].Node != "" // it may not have reached every node, unless all of it is kept
 		for n := range runs {
 			if runs[n].State == futago.JobEnded && !runs[n].succeeded() {
 				s.rewind(i, n)

@@ -49,8 +49,11 @@ func checked(s *tasktest.Sim, op futago.JobOperation) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if next, ok := p.(*command.StartSession); ok {
+	switch next := p.(type) {
+	case *command.StartSession:
 		op.Session = next.Session.ID
+	case *command.OperateSession:
+		op.Session = next.Operation.Session
 	}
 	return op.Session, s.Propose(p)
 }
