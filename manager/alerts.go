@@ -36,7 +36,7 @@ func (s service) Alerts(ctx context.Context, q alert.Query) (alert.Page, error) 
 	if err != nil {
 		return alert.Page{}, err
 	}
-	return alert.ListWith(ctx, ses.replica.Records(), nodes, q, evidenceFor(ctx, s.m, q))
+	return alert.List(ctx, ses.replica.Records(), nodes, q, evidenceFor(ctx, s.m, q))
 }
 
 func (s service) Alert(ctx context.Context, id uint64) (alert.Alert, error) {

@@ -18,7 +18,7 @@ const pingOnly = "routes: [{name: r, alerts: ping, channels: ops, group_wait: 0s
 func (w *world) shows(id uint64, want string) {
 	w.t.Helper()
 	a := must(alert.Explain(w.t.Context(), &w.log, id))
-	page := must(alert.List(w.t.Context(), &w.log, w.config.Nodes, alert.Query{Resolved: !a.Open()}))
+	page := must(alert.List(w.t.Context(), &w.log, w.config.Nodes, alert.Query{Resolved: !a.Open()}, nil))
 	listed := page.Alerts[slices.IndexFunc(page.Alerts, func(x alert.Alert) bool { return x.ID == id })]
 	if a.Status() != want || listed.Status() != want {
 		w.t.Errorf("alert %d is %q and listed as %q, want %q", id, a.Status(), listed.Status(), want)
@@ -26,7 +26,7 @@ func (w *world) shows(id uint64, want string) {
 }
 
 func (w *world) failingChannels() int {
-	return len(must(alert.List(w.t.Context(), &w.log, w.config.Nodes, alert.Query{Name: "channel-failing"})).Alerts)
+	return len(must(alert.List(w.t.Context(), &w.log, w.config.Nodes, alert.Query{Name: "channel-failing"}, nil)).Alerts)
 }
 
 func refuse(node string) func(alert.Delivery) alert.Attempt {
@@ -79,7 +79,7 @@ func TestChannelFailsUntilBothPartsAreDelivered(t *testing.T) {
 		t.Fatalf("%d failing channels during the outage", w.failingChannels())
 	}
 	failing := func() []alert.Alert {
-		return must(alert.List(t.Context(), &w.log, w.config.Nodes, alert.Query{Name: "channel-failing"})).Alerts
+		return must(alert.List(t.Context(), &w.log, w.config.Nodes, alert.Query{Name: "channel-failing"}, nil)).Alerts
 	}
 	first := failing()[0].ID
 	w.reply = refuse("b")

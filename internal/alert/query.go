@@ -59,13 +59,8 @@ type ScopeStatus struct {
 // maxScan bounds the resolved alerts that one page reads.
 const maxScan = 5000
 
-// List returns a page of alerts. It counts no node as ok.
-func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query) (Page, error) {
-	return ListWith(ctx, r, nodes, q, nil)
-}
-
-// ListWith is [List] with the evidence of the monitors.
-func ListWith(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
+// List returns a page of alerts. A node counts as ok only if the evidence, which may be nil, says so.
+func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
 	page, p := Page{Alerts: []Alert{}}, (&Config{Nodes: nodes}).at(time.Time{})
 	filter, err := q.selector(nodes)
 	if err != nil {

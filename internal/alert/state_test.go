@@ -367,7 +367,7 @@ func TestStorm(t *testing.T) {
 	}
 	listed := 0
 	for q := (alert.Query{Resolved: true, Limit: 400}); listed == 0 || q.Cursor != 0; {
-		page := must(alert.List(t.Context(), &w.log, w.config.Nodes, q))
+		page := must(alert.List(t.Context(), &w.log, w.config.Nodes, q, nil))
 		listed, q.Cursor = listed+len(page.Alerts), page.Next
 	}
 	if len(told) != 2*alerts || listed != alerts {
@@ -378,7 +378,7 @@ func TestStorm(t *testing.T) {
 func TestList(t *testing.T) {
 	w := newWorld(t, atOnce)
 	w.step("a=critical gw=warning b=critical gw2=warning gw2=ok")
-	page := must(alert.List(t.Context(), &w.log, w.config.Nodes, alert.Query{On: "site"}))
+	page := must(alert.List(t.Context(), &w.log, w.config.Nodes, alert.Query{On: "site"}, nil))
 	if len(page.Alerts) != 2 || page.Alerts[0].Node != "a" {
 		t.Errorf("got %+v", page.Alerts)
 	}
@@ -386,7 +386,7 @@ func TestList(t *testing.T) {
 		t.Error(got)
 	}
 	for want, evidence := range map[alert.Priority]alert.Evidence{alert.OK: {"gw2": alert.OK}, alert.Unknown: {"gw2": alert.Unknown}, alert.NotMonitored: {"a": alert.OK}} {
-		page := must(alert.ListWith(t.Context(), &w.log, w.config.Nodes, alert.Query{}, evidence))
+		page := must(alert.List(t.Context(), &w.log, w.config.Nodes, alert.Query{}, evidence))
 		if page.Nodes["gw2"] != want || page.Nodes["a"] != alert.Critical || page.Scopes[0].Nodes[want] != 1 {
 			t.Errorf("%s: got %v and %v", want, page.Nodes, page.Scopes)
 		}

@@ -36,7 +36,7 @@ func TestAllowanceSkipsCostlyRulesOnly(t *testing.T) {
 	}{{20, false}, {200, false}, {8000, false}, {60_000, true}} {
 		a := &compiled.Allowance{}
 		trap := &futago.Trap{Kind: futago.KindSyslog, Message: "error payload#" + strings.Repeat(" ", x.length)}
-		if hits := set.MatchWithin(Occurrence{Event: 1, Count: 1, Trap: trap}, a); len(hits) != 1 || hits[0].Name != "r39" || len(a.TakeSkipped()) > 0 != x.skips {
+		if hits := set.Match(Occurrence{Event: 1, Count: 1, Trap: trap}, a); len(hits) != 1 || hits[0].Name != "r39" || len(a.TakeSkipped()) > 0 != x.skips {
 			t.Errorf("%+v: %d hits", x, len(hits))
 		}
 	}
@@ -64,7 +64,7 @@ func TestSkippedRulesAreNamedAndRaiseNothing(t *testing.T) {
 	a := &compiled.Allowance{}
 	// The message is short, but the text that rules search is not.
 	trap := &futago.Trap{Kind: futago.KindSyslog, Severity: futago.SeverityInfo, Message: "a", Syslog: &futago.SyslogFields{App: strings.Repeat("a", 60_000)}}
-	hits, state := set.MatchWithin(Occurrence{Event: 7, Count: 1, Trap: trap}, a), newState()
+	hits, state := set.Match(Occurrence{Event: 7, Count: 1, Trap: trap}, a), newState()
 	state.Settle(7, a)
 	if len(hits) != 0 || len(state.signals) != 2 || state.signals[0].Key != "rule exclude" || !strings.HasPrefix(state.signals[1].Message, "rule structured was not tried on event 7") {
 		t.Errorf("%d hits, signals %+v", len(hits), state.signals)

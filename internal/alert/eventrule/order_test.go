@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/repository"
 )
@@ -39,7 +40,7 @@ func applyFolded(set *Set, messages []string) *State {
 	}
 	s := newState()
 	for _, o := range events {
-		for _, h := range set.Match(*o) {
+		for _, h := range set.Match(*o, &compiled.Allowance{}) {
 			s.Apply(h)
 		}
 	}

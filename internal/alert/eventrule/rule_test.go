@@ -95,7 +95,7 @@ func TestSignals(t *testing.T) {
 		set, state := must(NewSet(config(parseRules(c.rules)...))), newState()
 		var got []string
 		for i, text := range strings.Split(c.events, ",") {
-			for _, h := range set.Match(Occurrence{Trap: trap(text), At: minute(i), Count: 1}) {
+			for _, h := range set.Match(Occurrence{Trap: trap(text), At: minute(i), Count: 1}, &compiled.Allowance{}) {
 				state.Apply(h)
 			}
 			state.Sweep(set, minute(i))
@@ -112,7 +112,7 @@ func TestSignals(t *testing.T) {
 func TestAgainKeepsDifferentMatches(t *testing.T) {
 	set, state := must(NewSet(config(parseRules(`{name: a, again: true, event: {pattern: x}}`)...))), newState()
 	for i := range 100 {
-		state.Apply(set.Match(Occurrence{Trap: trap(fmt.Sprint("x", i/2)), Count: 1})[0])
+		state.Apply(set.Match(Occurrence{Trap: trap(fmt.Sprint("x", i/2)), Count: 1}, &compiled.Allowance{})[0])
 	}
 	got := must(state.Flush()).Signals
 	if len(got) != maxSeparate || got[1].Kind != alert.Again || got[1].Message != "app: x1" || got[maxSeparate-1].Message != "81 matches, the last: app: x49" {
@@ -197,7 +197,7 @@ func TestPrefilterMissesNoMatch(t *testing.T) {
 
 func TestAlertClosesWhenItsNodeLeavesTheRule(t *testing.T) {
 	state := newState()
-	for _, h := range must(NewSet(config(parseRules(`{name: a, on: web, event: {pattern: x}}`)...))).Match(Occurrence{Trap: trap("x=1"), At: minute(0), Count: 1}) {
+	for _, h := range must(NewSet(config(parseRules(`{name: a, on: web, event: {pattern: x}}`)...))).Match(Occurrence{Trap: trap("x=1"), At: minute(0), Count: 1}, &compiled.Allowance{}) {
 		state.Apply(h)
 	}
 	must(state.Flush())

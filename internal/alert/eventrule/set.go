@@ -132,10 +132,8 @@ func (h Hit) wins() bool { return !h.clears && h.rule.Absent == 0 }
 
 // Match returns an occurrence's hits. For each node and rule set the first rule wins, but clearing
 // events and the events that absence rules wait for count regardless of the order.
-func (s *Set) Match(o Occurrence) (hits []Hit) { return s.MatchWithin(o, &compiled.Allowance{}) }
-
-// MatchWithin is Match with a report of the rules that exceeded their steps.
-func (s *Set) MatchWithin(o Occurrence, a *compiled.Allowance) (hits []Hit) {
+// The allowance reports the rules that exceeded their steps.
+func (s *Set) Match(o Occurrence, a *compiled.Allowance) (hits []Hit) {
 	if refused(o.Trap) {
 		return nil
 	}

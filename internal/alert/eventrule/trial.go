@@ -100,7 +100,7 @@ func (t *Trial) Add(o Occurrence) {
 
 // match lists each rule that takes too long as a finding.
 func (t *Trial) match(s *Set, o Occurrence) []Hit {
-	hits := s.MatchWithin(o, &t.allowance)
+	hits := s.Match(o, &t.allowance)
 	for _, name := range t.allowance.TakeSkipped() {
 		t.found(alert.Signal{Subject: alert.Subject{Source: alert.FromRule, Name: name}, Event: o.Event, Message: "the pattern takes too long for this event"}, o.At, "skipped")
 	}

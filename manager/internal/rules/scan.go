@@ -96,7 +96,7 @@ func (x *run) scan(ctx context.Context, n news) error {
 }
 
 func (x *run) match(o eventrule.Occurrence) []eventrule.Hit {
-	hits := x.set.MatchWithin(o, &x.allowance)
+	hits := x.set.Match(o, &x.allowance)
 	x.state.Settle(o.Event, &x.allowance)
 	return hits
 }

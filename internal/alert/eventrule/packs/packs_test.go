@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/repository"
 )
@@ -73,7 +74,7 @@ func TestEachRuleRaisesAndClears(t *testing.T) {
 		name, key := strings.TrimSpace(f[0]), strings.TrimSpace(f[1])
 		for i, text := range f[2:] {
 			trap := receive(strings.TrimSpace(text))
-			hits := set.Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: trap})
+			hits := set.Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: trap}, &compiled.Allowance{})
 			untested[name]--
 			if name == "-" && len(hits) == 0 {
 				continue

@@ -49,7 +49,7 @@ func TestNoOrdinaryRuleIsSkipped(t *testing.T) {
 		}
 		trap := receive("<11>Jan 31 22:00:00 web1 app[7]: " + everything + strings.Repeat(" ", c.bytes-len(everything)))
 		var a compiled.Allowance
-		hits := must(eventrule.NewSet(config)).MatchWithin(eventrule.Occurrence{Event: 1, Count: 1, Trap: trap}, &a)
+		hits := must(eventrule.NewSet(config)).Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: trap}, &a)
 		if skipped, want := a.TakeSkipped(), c.copies*len(ordinary); len(skipped) > 0 || len(hits) < want {
 			t.Errorf("%d bytes: %d hits and %d skipped rules, want %d and none", c.bytes, len(hits), len(skipped), want)
 		}
@@ -71,7 +71,7 @@ func TestNoShippedRuleIsSkippedOnTheLongestEvent(t *testing.T) {
 				continue
 			}
 			var a compiled.Allowance
-			set.MatchWithin(eventrule.Occurrence{Event: 1, Count: 1, Trap: receive(text + strings.Repeat(" x", 32_000))}, &a)
+			set.Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: receive(text + strings.Repeat(" x", 32_000))}, &a)
 			if skipped := a.TakeSkipped(); len(skipped) > 0 {
 				t.Errorf("%s: skipped %q, want none", text, skipped)
 			}

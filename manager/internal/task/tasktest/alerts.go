@@ -110,7 +110,7 @@ func (s *Sim) Alerts(q alert.Query) []alert.Alert {
 	s.Helper()
 	r := s.Replica()
 	q.Limit = 1000
-	page, err := alert.List(s.Context(), r.Records(), r.Machine.Index(private.Key{}), q)
+	page, err := alert.List(s.Context(), r.Records(), r.Machine.Index(private.Key{}), q, nil)
 	s.Must(err)
 	return page.Alerts
 }
