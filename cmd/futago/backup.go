@@ -63,7 +63,7 @@ type backupCmd struct {
 
 // Help shows examples.
 func (*backupCmd) Help() string {
-	return "The cluster keeps running. The file appears only when it is complete. See docs/backup.md.\n\n" + examples(
+	return "The cluster keeps running. The file appears only when it is complete. See futago help --manual backup.\n\n" + examples(
 		"futago backup /mnt/backup/plant1.tar.gz --passphrase-file /root/futago.pass",
 		"futago backup /mnt/backup/plant1.tar.gz --verify",
 		"futago backup - | ssh elsewhere 'cat > plant1.tar.gz'",

@@ -31,7 +31,7 @@ func (*monitorCmd) Help() string {
 		"                [-i INTERVAL] [-c RETRIES] [-r TIMEOUT]",
 		"futago nfsmon ID -d DIRECTORY [-a SERVER] [-n PORT] [-i INTERVAL] [-c RETRIES] [-r TIMEOUT]",
 		"futago sambamon|nfsmon ID -stop [WAIT] | -pause | -continue | -disp | -del",
-	) + "\n\nTimes are in seconds. See docs/fileserver.md."
+	) + "\n\nTimes are in seconds. See futago help fileserver."
 }
 
 // reportPatience is short: a monitor that has found a failure must end.

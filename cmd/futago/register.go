@@ -68,7 +68,7 @@ func (p *registerFlags) acceptSplitBrain(e *env, cluster func() (string, error))
 	}
 	fmt.Fprint(e.err, `Without a third location the two managers keep the record of the third vote themselves, and each continues alone when it cannot reach the other.
 If only the network between them fails, BOTH continue. When it is repaired, one of the two histories is abandoned, with every alarm that only it recorded.
-A witness on any third machine, or a directory on a share, costs little and prevents this (docs/third-vote.md).
+A witness on any third machine, or a directory on a share, costs little and prevents this (futago help third-vote).
 
 Name of the cluster, to continue anyway: `)
 	if line, _ := bufio.NewReader(os.Stdin).ReadString('\n'); strings.TrimSpace(line) != name {

@@ -31,7 +31,7 @@ type restoreCmd struct {
 // Help says when, and shows the steps.
 func (*restoreCmd) Help() string {
 	return "Use this only if both managers are lost. If one survives, join the other host to it (futago token join). " +
-		"The managers of the old cluster must not run again; see docs/backup.md.\n\n" + examples(
+		"The managers of the old cluster must not run again; see futago help --manual backup.\n\n" + examples(
 		"hostA#  futago restore plant1.tar.gz --cluster hostA:7701 --dry-run",
 		"hostA#  futago restore plant1.tar.gz --cluster hostA:7701",
 		"hostA#  futago controller",

@@ -20,7 +20,7 @@ type seizeCmd struct {
 
 // Help says when.
 func (*seizeCmd) Help() string {
-	return "Last resort if the record of the third vote, or the only manager that it names, is lost: see docs/third-vote.md. " +
+	return "Last resort if the record of the third vote, or the only manager that it names, is lost: see futago help third-vote. " +
 		"Stop both managers first.\n\n" + examples("futago seize", "futago seize --follow   # on the other manager, afterwards")
 }
 

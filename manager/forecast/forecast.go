@@ -324,6 +324,6 @@ func revival(stopped []world) string {
 	case stopped[0].fence:
 		return "continue without what is lost: futago recover --lost"
 	default:
-		return "continue without what is lost: futago seize (docs/third-vote.md)"
+		return "continue without what is lost: futago seize (futago help third-vote)"
 	}
 }

@@ -80,7 +80,7 @@ func (v *Voter) admit(ctx context.Context, stable raft.StableStore) error {
 			WithAction("check the register's address and the cluster's name")
 	case errors.Is(err, errNotInForce):
 		return futago.Errorf(futago.CodeUnavailable, "a manager with a new data directory does not start while the register moves").Wrap(err).
-			WithAction("see futago seize in docs/third-vote.md if the move cannot continue without this manager")
+			WithAction("read about futago seize in futago help third-vote if the move cannot continue without this manager")
 	case futago.CodeOf(err) == futago.CodeCorrupt:
 		return err
 	case err != nil:

@@ -40,9 +40,9 @@ var (
 	HolderMissing = fact.Declare(fact.Kind{
 		Code: "holder-missing", Params: "holder member",
 		English:        "only manager {holder} has the latest data, so manager {member} may not continue without it",
-		Advice:         "start manager {holder}; if its disk is permanently lost, see docs/third-vote.md (futago seize)",
+		Advice:         "start manager {holder}; if its disk is permanently lost, see futago help third-vote (futago seize)",
 		Japanese:       "最新のデータはマネージャー {holder} だけが持つため、マネージャー {member} は単独で継続できません",
-		JapaneseAdvice: "マネージャー {holder} を起動してください。ディスクが完全に失われた場合は docs/third-vote.md（futago seize）を参照してください",
+		JapaneseAdvice: "マネージャー {holder} を起動してください。ディスクが完全に失われた場合は futago help third-vote（futago seize）を参照してください",
 	})
 	Rejoining = fact.Declare(fact.Kind{
 		Code: "rejoining", Params: "holder",

@@ -47,7 +47,7 @@ type cell struct {
 func openCell(path string, disk *atomicfile.Disk, now func() time.Time) (*cell, error) {
 	c := &cell{path: path, disk: disk, now: now, free: make(chan struct{}, 1)}
 	c.free <- struct{}{}
-	const action = "if the other manager works, move this data directory away and join again; else see futago seize in docs/third-vote.md"
+	const action = "if the other manager works, move this data directory away and join again; else read about futago seize in futago help third-vote"
 	b, err := atomicfile.ReadSummed(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):

@@ -72,7 +72,7 @@ func (r *Register) meet(ctx context.Context, seeks bool) (rules.Copy, error) {
 			return own, nil
 		case rules.StepStuck:
 			return own, unavailable(m.Reason, futago.Errorf(futago.CodeUnavailable, "manager %s has a new data directory", r.o.Self.Peer()).
-				WithAction("see futago seize in docs/third-vote.md"))
+				WithAction("read about futago seize in futago help third-vote"))
 		}
 		if err != nil {
 			return own, unavailable(m.Reason, err)

@@ -264,7 +264,7 @@ func (r *Register) Apart() error {
 		}
 		return futago.Errorf(futago.CodeConflict, "%s, and the history of manager %s was kept: "+
 			"the data that this manager recorded since %s is only in its own database", cause, r.o.Self.Peer(), r.cell.since().Format(time.RFC3339)).
-			WithAction("run futago recover on its host, which keeps that database; docs/third-vote.md explains how to keep this side instead of the other one")
+			WithAction("run futago recover on its host, which keeps that database; futago help third-vote explains how to keep this side instead of the other one")
 	case !rules.MayMix(r.o.switches, own):
 		return futago.Errorf(futago.CodeUnavailable, "this manager continued alone, and has not reached the other one since")
 	default:

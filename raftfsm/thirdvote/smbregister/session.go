@@ -206,5 +206,5 @@ func decode(file string, version uint64, b []byte) (rec register.Record, err err
 
 func damaged(file string, err error) error {
 	return futago.Errorf(futago.CodeCorrupt, "%s on the share is not a record", file).Wrap(err).
-		WithAction("never put an older copy there; see futago seize in docs/third-vote.md")
+		WithAction("never put an older copy there; read about futago seize in futago help third-vote")
 }
