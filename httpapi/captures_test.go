@@ -29,4 +29,8 @@ func TestWithoutInputs(t *testing.T) {
 			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
+	continued := futago.SessionStart{ID: "second", Work: "first", Trigger: futago.JobTrigger{Kind: "manual", Values: value}, Given: value}
+	if got := v.withoutInputs(continued); got.Given["message"] != futago.Masked || got.Trigger.Values != nil {
+		t.Errorf("got %+v, want a continuation without the values of its event", got)
+	}
 }

@@ -90,13 +90,17 @@ func (v *roleView) Session(ctx context.Context, id string) (futago.SessionDetail
 // withoutInputs leaves out what a session took from an event or from another session's runs,
 // unless the role may read all of those.
 func (v *roleView) withoutInputs(s futago.SessionStart) futago.SessionStart {
-	source := ""
-	if s.Trigger.Run != "" {
-		source = "runs"
-	} else if s.Trigger.Kind == "event" {
-		source = "events"
+	var sources []string
+	switch {
+	case s.Trigger.Run != "":
+		sources = []string{"runs"}
+	case s.Trigger.Kind == "event":
+		sources = []string{"events"}
+	case s.Trigger.Kind == "manual" && s.Work != "" && s.Work != s.ID && s.Trigger.Values["due"] == "":
+		sources = []string{"runs", "events"} // it continues work that either may have started
 	}
-	if source == "" || v.reads(source) && len(v.role.Scopes) == 0 {
+	hidden := func(source string) bool { return !v.reads(source) || len(v.role.Scopes) > 0 }
+	if !slices.ContainsFunc(sources, hidden) {
 		return s
 	}
 	s.Trigger.Values, s.Given = nil, maps.Clone(s.Given)

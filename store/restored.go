@@ -6,7 +6,19 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
+
+// notesRestores reports whether the cluster version has the note. Below it, nothing would consume
+// the note, and after an upgrade every run since the restore would count as unknown.
+func (s *Store) notesRestores(ctx context.Context) (bool, error) {
+	encoded, err := s.State(ctx, clusterversion.StateName)
+	if err != nil {
+		return false, err
+	}
+	v, err := clusterversion.Decode(encoded)
+	return v >= clusterversion.V4, err
+}
 
 // noteRestored stores up to when a backup knows what a schedule has started.
 func (tx *Tx) noteRestored(state futago.TriggerState, backup time.Time) error {

@@ -256,13 +256,16 @@ func (s *Store) disown(ctx context.Context, a Applied) error {
 		err = errors.Join(err, err3, tx.PutRun(&r))
 	}
 	triggers, err4 := s.TriggerStates(ctx)
+	notes, err5 := s.notesRestores(ctx)
 	for _, x := range triggers {
-		err = errors.Join(err, tx.noteRestored(x, time.Unix(0, a.LogTime).UTC()))
+		if notes {
+			err = errors.Join(err, tx.noteRestored(x, time.Unix(0, a.LogTime).UTC()))
+		}
 		x.Seen, x.Done, x.Event = time.Time{}, nil, a.NextEvent-1
 		err = errors.Join(err, tx.PutTriggerState(x))
 	}
 	err = errors.Join(err, s.disownGroups(ctx, tx, a))
-	if err = errors.Join(err, err2, err4); err != nil {
+	if err = errors.Join(err, err2, err4, err5); err != nil {
 		return err
 	}
 	return tx.Commit(a)

@@ -19,6 +19,8 @@ import (
 	"github.com/futago/futago/internal/fact/finding"
 	_ "github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/fact/japanese"
+	_ "github.com/futago/futago/internal/fact/jobfact"
+	_ "github.com/futago/futago/internal/fact/owed"
 	_ "github.com/futago/futago/internal/fact/runfact"
 )
 

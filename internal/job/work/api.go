@@ -9,7 +9,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/text/credential"
 )
 
 // Path is the REST path of unfinished work.
@@ -32,7 +34,7 @@ type UnfinishedWork struct {
 
 // Listed returns the record as the API lists it. running says that its latest session is open.
 func (r *Record) Listed(running bool) UnfinishedWork {
-	w := UnfinishedWork{ID: r.ID, Unit: r.Unit, Day: r.Day, Due: r.Due, Cause: r.Cause, Inputs: r.Inputs, Parent: r.Parent, Session: r.Latest, Jobs: slices.Clone(r.Jobs)}
+	w := UnfinishedWork{ID: r.ID, Unit: r.Unit, Day: r.Day, Due: r.Due, Cause: r.Cause, Inputs: r.shownInputs(), Parent: r.Parent, Session: r.Latest, Jobs: slices.Clone(r.Jobs)}
 	w.Cause.Values = nil
 	for i := range w.Jobs {
 		w.Jobs[i].Output = nil
@@ -50,6 +52,19 @@ func (r *Record) Listed(running bool) UnfinishedWork {
 		w.State = "failed"
 	}
 	return w
+}
+
+// shownInputs masks the secrets that a job or trigger has passed to a variable of another type.
+func (r *Record) shownInputs() map[string]string {
+	shown := maps.Clone(r.Inputs)
+	for name, value := range shown {
+		if futago.Secret(value).Sealed() {
+			shown[name] = futago.Masked
+		} else {
+			shown[name] = credential.MaskSealed(value)
+		}
+	}
+	return shown
 }
 
 // The verbs of a [WorkOperation].
@@ -129,7 +144,7 @@ func (w UnfinishedWork) Left() *futago.Fact {
 
 // Subject names the business day and the inputs.
 func (r *Record) Subject() *futago.Fact {
-	return owed.Subject.New(r.Day, UnfinishedWork{Inputs: r.Inputs}.InputText())
+	return owed.Subject.New(r.Day, UnfinishedWork{Inputs: r.shownInputs()}.InputText())
 }
 
 // Rest names the work, the jobs that are left, and the command that deals with them.
@@ -173,7 +188,7 @@ func (r *Record) Waivers() *futago.Fact {
 	kinds := map[Why]*fact.Kind{ResultSet: owed.ResultSet, Skipped: owed.Skipped, Assumed: owed.Assumed, NotNeeded: owed.NotNeeded, NestedWaived: owed.NestedWaived}
 	for _, reason := range reasons {
 		if kinds[reason.Why] != nil {
-			parts = append(parts, kinds[reason.Why].New(Names(jobs[reason]), reason.By))
+			parts = append(parts, kinds[reason.Why].New(Names(jobs[reason]), jobfact.Detail(reason.By)))
 		} else {
 			parts = append(parts, owed.JobRemoved.New(r.Unit, Names(jobs[reason])))
 		}

@@ -56,6 +56,9 @@ func Identify(s *futago.JobSession, uses []string, parent *futago.JobWork) *futa
 	switch {
 	case parent != nil && len(run) > 1:
 		w.ID, w.Parent, w.MakeUp = ChildID(parent.ID, futago.JobID(run[1])), parent.ID, parent.MakeUp
+		if parent.Helps != "" {
+			w.Helps = ChildID(parent.Helps, futago.JobID(run[1]))
+		}
 	case s.Trigger.Run == "" && !s.Trigger.Due.IsZero():
 		w.ID = derive(s.Unit.ID, s.Trigger.Values["name"], s.Trigger.Due.Unix(), chosen(inputs(s, uses)))
 	}

@@ -156,7 +156,8 @@ type Alerts struct {
 	// Priority is that of its job-failed alert, while that is open.
 	Priority string `json:"priority,omitempty"`
 	// Failure describes the failure that was notified last, which was in Session.
-	Failure string `json:"failure,omitempty"`
+	Failure     string       `json:"failure,omitempty"`
+	FailureFact *futago.Fact `json:"failure_fact,omitzero" since:"4"`
 	// Message is the alert's.
 	Message string `json:"message,omitempty"`
 	Session string `json:"session,omitempty"`
@@ -380,5 +381,5 @@ func (r *Record) MayCount(h *futago.SessionStart) bool {
 			return false
 		}
 	}
-	return h.Work == "" || !r.Exact || h.Trigger.Kind == "manual"
+	return h.Work == "" || !r.Exact || h.Trigger.Kind == "manual" || h.Trigger.Run != ""
 }

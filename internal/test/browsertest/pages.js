@@ -263,6 +263,13 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       times("main", r.batch.ordered_at, r.granted_at, r.ended_at);
       numbers("h1, figcaption, .fields tr:nth-child(3)", r.result.exit_code ?? 0, outputSizes(r), between(r.granted_at, r.ended_at));
     },
+    async "/work"() {
+      const rows = (await get("work")).slice(0, 200);
+      const inputs = (w) => Object.entries(w.inputs ?? {}).filter(([name]) => name !== "session.day").map((pair) => pair.join("=")).join(", ") || null;
+      texts("[id^=work-] .main code", rows.map((w) => w.id));
+      texts("[data-label='Business day']", rows.map((w) => w.day));
+      texts("[data-label=Inputs]", rows.map(inputs));
+    },
     async "/schedule"() {
       const from = all(".toolbar time")[0].dateTime, until = Date.parse(from) + (query.get("days") ?? 1) * 86400e3;
       const { starts } = await get(`trigger-plan?from=${from}&until=${iso(until)}`), of = (name) => starts.filter((s) => s.trigger === name);

@@ -2,13 +2,13 @@ package jobalerts
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/jobs"
@@ -36,7 +36,7 @@ func (r *round) delays(ctx context.Context) error {
 	for _, h := range slices.Backward(open) {
 		if h.Whole.State != futago.JobRunning && h.Whole.Times == 0 && r.Env.Now().Sub(h.StartedAt) >= turnGrace {
 			stalled[string(h.Unit)] = true
-			r.raiseDelay(string(h.Unit), &h, fmt.Sprintf("unit %s has not begun its run of %s after an hour", h.Unit, h.Day))
+			r.raiseDelay(string(h.Unit), &h, jobfact.Stalled.New(h.Unit, h.Day))
 		}
 		usual, found := known[h.ID]
 		if !found {
@@ -101,18 +101,13 @@ func (r *round) forecast(ctx context.Context, h *futago.SessionHead, usual batch
 	now := r.Env.Now()
 	for _, e := range jobs.Forecast(private.Key{}, now, s, usual) {
 		if late := e.End.Sub(e.Deadline).Round(time.Second); late > 0 && !e.Passed && now.Before(e.Deadline) {
-			title := "unit " + string(h.Unit)
-			if e.Job != h.Unit {
-				title = fmt.Sprintf("job %s of %s", e.Job, h.Unit)
-			}
-			r.raiseDelay(h.ID+"/"+string(e.Job), h, fmt.Sprintf("%s must end within %s, but by its past runs it will be at least %s late",
-				title, e.Deadline.Sub(now).Round(time.Second), late))
+			r.raiseDelay(h.ID+"/"+string(e.Job), h, jobfact.WillBeLate.New(titleOf(h.Unit, e.Job), e.Deadline.Sub(now).Round(time.Second), late))
 		}
 	}
 	return nil
 }
 
-func (r *round) raiseDelay(key string, h *futago.SessionHead, message string) {
+func (r *round) raiseDelay(key string, h *futago.SessionHead, message *futago.Fact) {
 	if s := about(h.ID, jobSignal(jobDelayed, key, h.Unit, alert.Warning, message)); !r.alerts.IsOpen(s.Subject) && !r.full() {
 		r.alerts.Send(s)
 	}
@@ -126,7 +121,7 @@ func (r *round) closeDelays(ctx context.Context, stalled map[string]bool) error 
 		}
 		id, name, forecast := strings.Cut(subject.Key, "/")
 		if !forecast {
-			r.alerts.Send(jobSignal(jobDelayed, id, futago.JobID(id), alert.Removed, "the sessions of "+id+" have begun or were ended"))
+			r.alerts.Send(jobSignal(jobDelayed, id, futago.JobID(id), alert.Removed, jobfact.NotStalled.New(id)))
 			continue
 		}
 		s, err := r.storedSession(ctx, id)
@@ -137,12 +132,12 @@ func (r *round) closeDelays(ctx context.Context, stalled map[string]bool) error 
 		if s.Jobs != nil && j.State != futago.JobEnded {
 			continue
 		}
-		p, outcome := alert.Removed, " did not succeed by its deadline"
+		p, outcome := alert.Removed, jobfact.NotInTime
 		missed := func(e batch.Estimate) bool { return e.Job == j.Job && e.End.After(e.Deadline) }
 		if j.Reason == futago.JobRan && j.Status != futago.JobAbnormal && !slices.ContainsFunc(jobs.Forecast(private.Key{}, r.Env.Now(), s, nil), missed) {
-			p, outcome = alert.OK, " ended in time"
+			p, outcome = alert.OK, jobfact.InTime
 		}
-		r.alerts.Send(about(id, jobSignal(jobDelayed, subject.Key, s.Start.Unit.ID, p, name+outcome)))
+		r.alerts.Send(about(id, jobSignal(jobDelayed, subject.Key, s.Start.Unit.ID, p, outcome.New(name))))
 	}
 	return nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
@@ -35,7 +36,7 @@ type failure struct {
 	job    futago.JobID
 	status futago.JobStatus
 	at     time.Time
-	text   string
+	fact   *futago.Fact
 }
 
 // subject returns the subject of a record's alert.
@@ -109,10 +110,10 @@ func (r *round) failures(ctx context.Context, s *session, x *work.Record, before
 
 // raise notifies the failures of a session in the alert of its work.
 func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []failure, again bool) error {
-	var texts []string
+	var facts []*futago.Fact
 	worst, detail := x.Worst(), ""
 	for i, f := range list {
-		texts = append(texts, f.text)
+		facts = append(facts, f.fact)
 		if jobPriority[f.status].Rank() > jobPriority[worst].Rank() {
 			worst = f.status
 		}
@@ -124,10 +125,17 @@ func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []fa
 		if err != nil {
 			return err
 		}
-		texts[i], detail = texts[i]+cause, detail+output
+		if cause != nil {
+			facts[i] = jobfact.Because.New(facts[i], cause)
+		}
+		detail += output
 	}
 	r.share(x)
-	x.Alerts.Failure, x.Alerts.Session = clip(few(texts, "; "), alert.MaxText), s.id
+	said := fit(fact.All(few(facts)...), alert.MaxText)
+	x.Alerts.Failure, x.Alerts.FailureFact, x.Alerts.Session = fact.Text(said), nil, s.id
+	if r.replica.Machine.Version(private.Key{}) >= clusterversion.V4 {
+		x.Alerts.FailureFact = said
+	}
 	signal := r.failedSignal(x, jobPriority[worst])
 	signal.Kind, signal.Event, signal.Detail = occurrence(again), s.event, strings.TrimSpace(detail)
 	r.size += len(detail)
@@ -151,13 +159,36 @@ func (r *round) failedSignal(x *work.Record, p alert.Priority) alert.Signal {
 	rest, failure := x.Rest(), owed.Failed.New(x.Unit)
 	if x.Alerts.Failure != "" {
 		room := alert.MaxText - len("; "+fact.Text(rest)+alert.SessionPointer+x.Alerts.Session)
-		failure = fact.Sentence(clip(x.Alerts.Failure, max(room, 0)))
+		failure = fit(cmp.Or(x.Alerts.FailureFact, fact.Sentence(x.Alerts.Failure)), max(room, 0))
 	}
 	return signalOf(x, failedSubject(x), p, fact.All(failure, rest), cmp.Or(x.Alerts.Session, x.Latest))
 }
 
 func signalOf(x *work.Record, s alert.Subject, p alert.Priority, f *futago.Fact, session string) alert.Signal {
 	return about(session, alert.Signal{Subject: s, Priority: p, Unit: string(x.Unit)}.Saying(f))
+}
+
+const (
+	// minCut is the length below which an argument is a name, which stays whole.
+	minCut  = 128
+	cutStep = 16
+)
+
+// fit returns a fact whose English takes at most room bytes. It cuts the longest arguments, and
+// if that is not enough the text itself, which then stays English.
+func fit(f *futago.Fact, room int) *futago.Fact {
+	for limit := fact.MaxArg; len(fact.Text(f)) > room; limit -= cutStep {
+		if limit < minCut {
+			return fact.Output(clip(fact.Text(f), room))
+		}
+		f = fact.EditArgs(f, func(value string) string {
+			if len(value) <= limit {
+				return value
+			}
+			return clip(value, limit-len("…")) + "…"
+		})
+	}
+	return f
 }
 
 func clip(text string, limit int) string {
@@ -178,7 +209,7 @@ func (r *round) followFailure(x *work.Record) {
 		r.share(x)
 	}
 	if !slices.ContainsFunc(x.Jobs, func(j work.JobRecord) bool { return j.Failed() && j.Session == x.Alerts.Session }) {
-		x.Alerts.Failure = "" // it was repaired
+		x.Alerts.Failure, x.Alerts.FailureFact = "", nil // it was repaired
 	}
 	signal := r.failedSignal(x, cmp.Or(jobPriority[x.Worst()], before))
 	if signal.Priority == before {
@@ -195,7 +226,8 @@ func (r *round) endFailure(x *work.Record) {
 	if why == nil && x.Alerts.Unproven {
 		why = owed.Unproven.New(x.Unit)
 	}
-	x.Alerts.Priority, x.Alerts.Failure, x.Alerts.Message = "", "", ""
+	x.Alerts.Priority, x.Alerts.Message = "", ""
+	x.Alerts.Failure, x.Alerts.FailureFact = "", nil
 	others := r.sharing(x, s)
 	switch {
 	case others != nil:
@@ -214,14 +246,14 @@ func (r *round) endFailure(x *work.Record) {
 
 // evidence returns the last lines of a failed job. If that started another session, they are
 // those of the first job that failed there, which cause describes.
-func (r *round) evidence(ctx context.Context, j *job) (cause, output string, err error) {
+func (r *round) evidence(ctx context.Context, j *job) (cause *futago.Fact, output string, err error) {
 	for runs := j.failedRuns(); len(runs) > 0 && runs[0].Child != ""; runs = j.failedRuns() {
 		child, err := r.session(ctx, runs[0].Child)
 		if err != nil || child == nil || child.whole == nil || len(child.causes(child.whole)) == 0 {
 			return cause, "", err
 		}
 		j = child.causes(child.whole)[0]
-		cause = ": " + child.describe(j)
+		cause = child.describe(j)
 	}
 	output, err = r.output(ctx, j)
 	return cause, output, err

@@ -3,15 +3,14 @@ package jobalerts
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
@@ -196,18 +195,18 @@ func (w *watch) waitingJobs(ctx context.Context) error {
 				w.jobs.following[s.ID] = true
 			}
 			for _, p := range s.Persons {
-				what := "waits for approval"
+				title := jobfact.OfUnit.New(p.Job, s.Unit)
+				message := jobfact.AwaitsApproval.New(title)
 				if p.Node != "" {
-					what = fmt.Sprintf("may or may not have run on %s, and waits for a decision", p.Node)
+					message = jobfact.AwaitsDecision.New(title, p.Node)
 				}
-				message := fmt.Sprintf("job %s of %s %s", p.Job, s.Unit, what)
 				waiting = append(waiting, about(s.ID, jobSignal(jobWaiting, s.ID+"/"+string(p.Job), s.Unit, alert.Warning, message)))
 			}
 		}
 		q.Before = page.Next
 		if page.Next == 0 {
 			for _, over := range w.alerts.SetAll(jobWaiting, waiting) {
-				end := alert.System(jobWaiting, over.Key, alert.OK, fact.Sentence("the job no longer waits"))
+				end := alert.System(jobWaiting, over.Key, alert.OK, jobfact.WaitsNoLonger.New())
 				end.Session = w.alerts.Get(over).Session
 				w.alerts.Send(end)
 			}
@@ -216,9 +215,9 @@ func (w *watch) waitingJobs(ctx context.Context) error {
 	}
 }
 
-func jobSignal(name, key string, unit futago.JobID, p alert.Priority, message string) alert.Signal {
-	s := alert.System(name, key, p, nil)
-	s.Message, s.Unit = message, string(unit)
+func jobSignal(name, key string, unit futago.JobID, p alert.Priority, f *futago.Fact) alert.Signal {
+	s := alert.System(name, key, p, f)
+	s.Unit = string(unit)
 	return s
 }
 
@@ -227,9 +226,12 @@ func about(session string, s alert.Signal) alert.Signal {
 	if session == "" {
 		return s
 	}
-	pointer := alert.SessionPointer + session
-	s.Message = strings.ToValidUTF8(s.Message[:min(len(s.Message), alert.MaxText-len(pointer))], "") + pointer
 	s.Session = session
+	room := alert.MaxText - len(alert.SessionPointer+session)
+	s = s.Saying(fact.All(fit(s.Fact, room), jobfact.See.New(session)))
+	if fact.Bounded(s.Fact) == nil { // a message without a fact would be translated clause by clause, with any output in it
+		s.Fact = fact.Output(s.Message)
+	}
 	return s
 }
 
@@ -281,7 +283,7 @@ func (r *round) jobEvent(ctx context.Context, event *futago.Event) (handled bool
 	s.event = e.ID
 	// A command's failure counts although the next round of its net has replaced it.
 	if j := s.job(e.job); failed(e.status) && (e.whole || j != nil && j.repeated && e.namesNodes()) {
-		s.reported = &failure{e.job, e.status, e.At, e.Trap.Message}
+		s.reported = &failure{e.job, e.status, e.At, e.end()}
 	}
 	if s.whole == nil && s.reported != nil {
 		lost := work.JobRecord{Job: e.job, At: e.At, Result: work.Result{Status: e.status, Session: s.id}}
@@ -385,10 +387,14 @@ func (r *round) enter(ctx context.Context, s *session, before, note *sessionNote
 		return err
 	}
 	return r.update(ctx, x, s, func() error {
+		err := r.catchUp(ctx, x)
+		if err != nil {
+			return err
+		}
 		if stored {
 			x.Add(s.stored)
 		}
-		err := r.failures(ctx, s, x, before, note)
+		err = r.failures(ctx, s, x, before, note)
 		if err != nil {
 			return err
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -34,7 +35,7 @@ func (r *round) raiseLate(s *session, e report) {
 	if j := s.job(e.job); j != nil && slices.Contains(j.def.Notify, "late") {
 		key = s.key(j) + ":" + e.must
 	}
-	late := about(s.id, jobSignal(jobLate, key, s.unit, alert.Warning, s.lateText(e.Trap.Message)))
+	late := about(s.id, jobSignal(jobLate, key, s.unit, alert.Warning, s.describeLate(e)))
 	late.Expire, late.Kind = task.OccurrenceLife, alert.Again // a job may have several deadlines
 	r.alerts.Send(late)
 	r.late[late.Subject] = lateJob{e.sessionJob, r.Env.Now()}
@@ -62,7 +63,7 @@ func (r *round) closeLate(ctx context.Context) (err error) {
 			continue
 		}
 		if j := s.job(late.job); j != nil && j.succeeded() {
-			r.alerts.Send(about(s.id, jobSignal(jobLate, subject.Key, s.unit, alert.Removed, s.title(j)+" succeeded after it missed a deadline")))
+			r.alerts.Send(about(s.id, jobSignal(jobLate, subject.Key, s.unit, alert.Removed, jobfact.SucceededLate.New(s.title(j)))))
 			delete(r.late, subject)
 		}
 	}

@@ -12,6 +12,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/work"
@@ -40,16 +42,29 @@ func reportOf(e *futago.Event) (_ report, ok bool) {
 // namesNodes reports whether the event of an end says where a command has failed.
 func (e report) namesNodes() bool { return strings.Contains(e.Trap.Message, ": on ") }
 
-// lateText gives the deadline in the unit's time zone, which the job engine must not read.
-func (s *session) lateText(message string) string {
-	_, rest, _ := strings.Cut(message, " by ")
-	stamp, _, _ := strings.Cut(rest, ";")
+// end returns what the event of an end says.
+func (e report) end() *futago.Fact {
+	what, detail, _ := strings.Cut(e.Trap.Message, ": ")
+	return jobfact.Because.New(fact.Sentence(what), jobfact.Detail(detail))
+}
+
+// describeLate gives the deadline in the unit's time zone, which the job engine must not read.
+func (s *session) describeLate(e report) *futago.Fact {
+	_, rest, _ := strings.Cut(e.Trap.Message, " by ")
+	stamp, verb, _ := strings.Cut(rest, "; now: ")
 	deadline, errTime := time.Parse(time.RFC3339, stamp)
 	home, errZone := zone.Load(cmp.Or(s.zone, "UTC"))
-	if errTime != nil || errZone != nil {
-		return message
+	if errTime == nil && errZone == nil {
+		stamp = deadline.In(home).Format(time.RFC3339)
 	}
-	return strings.Replace(message, stamp, deadline.In(home).Format(time.RFC3339), 1)
+	title := jobfact.OfSession.New(e.job, e.session)
+	if e.whole {
+		title = jobfact.Session.New(e.session, e.job)
+	}
+	if e.must == "start" {
+		return jobfact.LateStart.New(title, stamp, verb)
+	}
+	return jobfact.LateEnd.New(title, stamp, verb)
 }
 
 // missReport matches the triggers' events about a start that did not take place.

@@ -8,12 +8,13 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/jobfact"
 )
 
 // progress notifies the starts and normal ends that jobs ask for. It reports whether all fitted the round.
 func (r *round) progress(s *session, before, note *sessionNote) (complete bool) {
 	note.Started, note.Ended, note.Began, complete = copyTimes(before.Started), copyTimes(before.Ended), copyTimes(before.Began), true
-	tell := func(name string, j *job, told map[futago.JobID]time.Time, at time.Time, what string) {
+	tell := func(name string, j *job, told map[futago.JobID]time.Time, at time.Time, what *futago.Fact) {
 		if at.IsZero() || at.Equal(told[j.Job]) {
 			return
 		}
@@ -22,7 +23,7 @@ func (r *round) progress(s *session, before, note *sessionNote) (complete bool) 
 			return
 		}
 		told[j.Job] = at
-		r.alerts.Send(about(s.id, jobSignal(name, s.key(j), s.unit, alert.Info, s.title(j)+" "+what)))
+		r.alerts.Send(about(s.id, jobSignal(name, s.key(j), s.unit, alert.Info, what)))
 	}
 	for _, j := range s.jobs {
 		if j.kept() {
@@ -31,21 +32,21 @@ func (r *round) progress(s *session, before, note *sessionNote) (complete bool) 
 		if slices.Contains(j.def.Notify, "start") {
 			for _, e := range r.overwritten(s, j, note.Started[j.Job], j.StartedAt) {
 				if e.status == "" {
-					tell("job-started", j, note.Started, e.At, "started")
+					tell("job-started", j, note.Started, e.At, jobfact.Started.New(s.title(j)))
 				}
 			}
-			tell("job-started", j, note.Started, j.StartedAt, "started")
+			tell("job-started", j, note.Started, j.StartedAt, jobfact.Started.New(s.title(j)))
 		}
 		if !slices.Contains(j.def.Notify, "end") {
 			continue
 		}
 		for _, e := range r.overwritten(s, j, note.Ended[j.Job], j.EndedAt) {
 			if e.status == futago.JobNormal && j.repeated {
-				tell("job-ended", j, note.Ended, e.At, "ended normally")
+				tell("job-ended", j, note.Ended, e.At, jobfact.Ended.New(s.title(j), nil))
 			}
 		}
 		if j.endedNormally() {
-			tell("job-ended", j, note.Ended, j.EndedAt, "ended normally "+j.took(note.Began[j.Job]))
+			tell("job-ended", j, note.Ended, j.EndedAt, s.describeEnd(j, note.Began[j.Job]))
 		}
 		if complete && j.inner != nil && !j.repeated && j.State == futago.JobEnded && note.Began[j.Job].IsZero() {
 			note.Began[j.Job] = j.StartedAt
@@ -54,17 +55,17 @@ func (r *round) progress(s *session, before, note *sessionNote) (complete bool) 
 	return complete
 }
 
-// took says how a job came to its normal end. began is the first start of a net that has ended before.
-func (j *job) took(began time.Time) string {
+// describeEnd says how a job came to its normal end. began is the first start of a net that has ended before.
+func (s *session) describeEnd(j *job, began time.Time) *futago.Fact {
 	switch {
 	case j.Reason == futago.JobSet:
-		return "as set " + j.Detail
+		return jobfact.EndedAsSet.New(s.title(j), jobfact.Detail(j.Detail))
 	case !j.succeeded():
-		return "without a job that succeeded"
+		return jobfact.EndedUnproven.New(s.title(j))
 	case !began.IsZero():
-		return j.EndedAt.Sub(began).Round(time.Second).String() + " after its first start"
+		return jobfact.EndedResumed.New(s.title(j), j.EndedAt.Sub(began).Round(time.Second))
 	}
-	return "after " + j.EndedAt.Sub(cmp.Or(j.StartedAt, j.EndedAt)).Round(time.Second).String()
+	return jobfact.EndedAfter.New(s.title(j), j.EndedAt.Sub(cmp.Or(j.StartedAt, j.EndedAt)).Round(time.Second))
 }
 
 func copyTimes(from map[futago.JobID]time.Time) map[futago.JobID]time.Time {

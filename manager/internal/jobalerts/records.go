@@ -71,11 +71,60 @@ func (r *round) recordOf(ctx context.Context, s *session) (x *work.Record, store
 	if !x.Troubled || x.ID == s.id {
 		return x, false, nil
 	}
-	e, err := r.ledger().Of(ctx, s.stored) // it may have had earlier sessions
+	x, err = r.rebuild(ctx, s) // it may have had earlier sessions
+	return x, false, err
+}
+
+// rebuild returns the record of work that has none stored, from its sessions.
+func (r *round) rebuild(ctx context.Context, s *session) (*work.Record, error) {
+	e, err := r.ledger().Of(ctx, s.stored)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
-	return e.Record, false, nil
+	return e.Record, r.inherit(ctx, e.Record, s)
+}
+
+// inherit makes new nested work exact if the work around it is, whichever attempt at that has started it.
+func (r *round) inherit(ctx context.Context, x *work.Record, s *session) error {
+	if x.Parent == "" {
+		return nil
+	}
+	outer, err := r.session(ctx, s.parent)
+	if outer == nil || err != nil {
+		return err
+	}
+	parent, err := r.find(ctx, x.Parent)
+	if parent == nil && err == nil {
+		parent, err = r.rebuild(ctx, outer)
+	}
+	if err == nil {
+		x.Exact = parent.Exact || s.stored.Start.Unit.EveryRun
+	}
+	return err
+}
+
+// catchUp enters the other work that has helped a waived record, which gets no credit while it is closed.
+func (r *round) catchUp(ctx context.Context, x *work.Record) error {
+	if x.Waiver == nil {
+		return nil
+	}
+	heads, err := ledger.Sessions(ctx, r.replica, futago.SessionQuery{Unit: x.Unit, From: x.Since})
+	if err != nil {
+		return err
+	}
+	for _, h := range slices.Backward(heads) {
+		if h.Work == x.ID || !x.MayCount(&h.SessionStart) {
+			continue
+		}
+		s, err := r.ledger().Session(ctx, h.ID)
+		if err != nil {
+			return err
+		}
+		if s != nil && s.Start.Work.ID != x.ID {
+			x.Add(s)
+		}
+	}
+	return nil
 }
 
 func isActive(x *work.Record) bool {
@@ -160,7 +209,12 @@ func (r *round) storeRecords() (err error) {
 		if r.active[id] != nil {
 			class, other = other, class
 		}
-		err = errors.Join(err, class.Put(&r.batch, id, *x))
+		overflow := x.Latest == "" && x.Waiver != nil && x.Waiver.Why == work.TooMany
+		if overflow { // a storm of events could otherwise leave a record for each
+			class.Delete(&r.batch, id)
+		} else {
+			err = errors.Join(err, class.Put(&r.batch, id, *x))
+		}
 		other.Delete(&r.batch, id)
 		if x.Start != "" {
 			work.Missed.Delete(&r.batch, id)

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
 )
@@ -51,7 +52,7 @@ func (r *round) results(ctx context.Context, s *session, x *work.Record, before,
 			if r.resultsFull() {
 				return false, nil
 			}
-			r.raiseResult(s, x, failure{j.Job, e.status, e.At, e.Trap.Message}, "")
+			r.raiseResult(s, x, failure{j.Job, e.status, e.At, e.end()}, "")
 			note.Results[j.Job] = e.At
 		}
 		if j.State != futago.JobEnded || !failed(j.Status) || j.EndedAt.Equal(note.Results[j.Job]) {
@@ -78,25 +79,25 @@ func (r *round) raiseResult(s *session, x *work.Record, f failure, detail string
 	r.share(x)
 	x.Alerts.Results = copyTimes(x.Alerts.Results)
 	x.Alerts.Results[f.job] = f.at
-	signal := signalOf(x, resultSubject(x, f.job), jobPriority[f.status], fact.All(fact.Sentence(f.text), x.Subject()), s.id)
+	signal := signalOf(x, resultSubject(x, f.job), jobPriority[f.status], fact.All(f.fact, x.Subject()), s.id)
 	signal.Kind, signal.Event, signal.Detail = alert.Again, s.event, detail
 	r.alerts.Send(signal)
 }
 
 // describeResult names the job, and for a net the jobs that failed within it.
-func (r *round) describeResult(ctx context.Context, s *session, j *job) (message, detail string, _ error) {
-	texts, causes := []string{s.describe(j)}, s.causes(j)
+func (r *round) describeResult(ctx context.Context, s *session, j *job) (message *futago.Fact, detail string, _ error) {
+	facts, causes := []*futago.Fact{s.describe(j)}, s.causes(j)
 	for _, k := range causes {
 		if stoppedWithNet := j.Reason == futago.JobStopped && k.Reason == j.Reason && k.Detail == j.Detail; k != j && stoppedWithNet {
-			texts = append(texts, s.title(k)+" was stopped")
+			facts = append(facts, jobfact.Stopped.New(s.title(k)))
 		} else if k != j {
-			texts = append(texts, s.describe(k))
+			facts = append(facts, s.describe(k))
 		}
 	}
 	for _, k := range causes[:min(len(causes), maxNamed)] {
 		_, output, err := r.evidence(ctx, k)
 		if err != nil {
-			return "", "", err
+			return nil, "", err
 		}
 		detail += output
 	}
@@ -104,7 +105,7 @@ func (r *round) describeResult(ctx context.Context, s *session, j *job) (message
 	if detail != "" {
 		r.outputs++
 	}
-	return few(texts, "; "), detail, nil
+	return fact.All(few(facts)...), detail, nil
 }
 
 // bypassed reports whether an operator has started or ended a job in a net although a failure blocked it.
@@ -145,22 +146,22 @@ func (r *round) followResults(ctx context.Context, x *work.Record, s *session) e
 			def = findJob(&unit.Job, id)
 		}
 		if !notifiesFailure(def) {
-			r.endResult(x, id, alert.Removed, fact.Sentence("the job was removed or no longer notifies failures"), "")
+			r.endResult(x, id, alert.Removed, jobfact.NotNotified.New(), "")
 			continue
 		}
 		failedAt, part := x.Alerts.Results[id], x.Within(func(job futago.JobID) bool { return findJob(def, job) != nil })
 		changed := slices.ContainsFunc(part.Jobs, func(j work.JobRecord) bool { return j.At.After(failedAt) })
 		switch {
 		case changed && part.Complete():
-			r.endResult(x, id, alert.OK, fact.Sentence(titleOf(x.Unit, id)+" succeeded"), part.Last().Session)
+			r.endResult(x, id, alert.OK, jobfact.Succeeded.New(titleOf(x.Unit, id)), part.Last().Session)
 		case changed && len(part.Left()) == 0:
 			r.endResult(x, id, alert.Removed, part.Waivers(), x.Latest)
 		case s != nil && s.tolerates(id, part, failedAt):
-			text := titleOf(x.Unit, id) + " ended normally"
+			var although *futago.Fact
 			if tolerated := s.causes(s.job(id)); len(tolerated) > 0 {
-				text += ", although " + s.describe(tolerated[0])
+				although = s.describe(tolerated[0])
 			}
-			r.endResult(x, id, alert.OK, fact.Sentence(text), s.id)
+			r.endResult(x, id, alert.OK, jobfact.Ended.New(titleOf(x.Unit, id), although), s.id)
 		}
 	}
 	return nil

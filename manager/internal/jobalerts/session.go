@@ -3,11 +3,12 @@ package jobalerts
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/job/batch"
 )
 
@@ -95,13 +96,13 @@ func (s *session) job(id futago.JobID) *job {
 	return nil
 }
 
-func (s *session) title(j *job) string { return titleOf(s.unit, j.Job) }
+func (s *session) title(j *job) *futago.Fact { return titleOf(s.unit, j.Job) }
 
-func titleOf(unit, job futago.JobID) string {
+func titleOf(unit, job futago.JobID) *futago.Fact {
 	if job == unit {
-		return "unit " + string(unit)
+		return jobfact.Unit.New(unit)
 	}
-	return fmt.Sprintf("job %s of %s", job, unit)
+	return jobfact.OfUnit.New(job, unit)
 }
 
 // kept reports whether the session took the job's result from an earlier one, and did not run it.
@@ -171,53 +172,55 @@ func (j *job) stoppedRuns() (runs []futago.SessionRun) {
 const maxNamed = 3
 
 // describe says where and how a job failed.
-func (s *session) describe(j *job) string {
-	text, runs := s.title(j)+" failed", j.failedRuns()
+func (s *session) describe(j *job) *futago.Fact {
+	how, runs := jobfact.Failed, j.failedRuns()
 	switch {
 	case j.Reason == futago.JobStopped:
-		text = s.title(j) + " was stopped"
+		how = jobfact.Stopped
 	case j.Status == futago.JobWarning:
-		text = s.title(j) + " ended with a warning"
+		how = jobfact.Warned
 	}
+	end := how.New(s.title(j))
+	var parts []*futago.Fact
 	if j.Reason == futago.JobStopped || j.Reason == futago.JobSet || len(runs) == 0 {
-		text = strings.TrimSuffix(fmt.Sprintf("%s (end value %d): %s", text, j.Value, j.Detail), ": ")
-		var nodes []string
 		seen := map[futago.FacilityID]bool{}
 		for _, r := range j.stoppedRuns() {
 			if !seen[r.Node] {
-				nodes, seen[r.Node] = append(nodes, string(r.Node)), true
+				parts, seen[r.Node] = append(parts, fact.Output(string(r.Node))), true
 			}
 		}
-		if nodes != nil {
-			text += "; it ran on " + few(nodes, ", ")
-		}
-		return text
+		return jobfact.WithValue.New(end, j.Value, jobfact.Detail(j.Detail), few(parts))
 	}
-	var parts []string
-	for _, r := range runs {
-		part := ""
-		if r.Node != "" {
-			part = "on " + string(r.Node) + " "
-		}
-		switch {
-		case r.Child != "":
-			part += "in session " + r.Child + " of " + string(j.def.Start.Unit)
-		case r.End != futago.RunExited || r.Node == "":
-			part += "(" + cmp.Or(r.Detail, string(r.End)) + ")"
-		case j.def.Run != nil && (r.Value != -1 || r.Detail == ""):
-			part += fmt.Sprintf("with exit code %d", r.Value)
-		default:
-			part += strings.TrimSuffix(fmt.Sprintf("with end value %d: %s", r.Value, r.Detail), ": ")
-		}
-		parts = append(parts, part)
+	for i := range runs {
+		parts = append(parts, j.describeRun(&runs[i]))
 	}
-	return text + " " + few(parts, ", ")
+	return jobfact.InRuns.New(end, few(parts))
 }
 
-// few joins the first parts, and counts the rest.
-func few(parts []string, separator string) string {
-	if len(parts) <= maxNamed {
-		return strings.Join(parts, separator)
+func (j *job) describeRun(r *futago.SessionRun) *futago.Fact {
+	switch {
+	case r.Child != "":
+		return jobfact.RunNested.New(r.Node, r.Child, j.def.Start.Unit)
+	case r.End != futago.RunExited || r.Node == "":
+		return jobfact.RunEnded.New(r.Node, j.detail(cmp.Or(r.Detail, string(r.End))))
+	case j.def.Run != nil && (r.Value != -1 || r.Detail == ""):
+		return jobfact.RunExited.New(r.Node, r.Value)
 	}
-	return fmt.Sprintf("%s%sand %d more", strings.Join(parts[:maxNamed], separator), separator, len(parts)-maxNamed)
+	return jobfact.RunValue.New(r.Node, r.Value, j.detail(r.Detail))
+}
+
+// detail returns the detail of one of the job's runs. That of a monitor may be a plugin's output.
+func (j *job) detail(text string) *futago.Fact {
+	if j.def.Monitor != nil {
+		return fact.Output(text)
+	}
+	return jobfact.Detail(text)
+}
+
+// few returns the first parts, and a count of the rest.
+func few(parts []*futago.Fact) []*futago.Fact {
+	if len(parts) <= maxNamed {
+		return parts
+	}
+	return append(parts[:maxNamed:maxNamed], jobfact.More.New(len(parts)-maxNamed))
 }

@@ -96,7 +96,10 @@ func TestSimLongMessageKeepsItsSession(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		open, err := alert.Live.Scan(s.Context(), s.Leader().Replica.Records(), record.Range{})
 		s.Must(err)
-		if !slices.ContainsFunc(open, func(a alert.Alert) bool { return a.Session == session && len(a.Message) >= alert.MaxText }) {
+		cut := func(a alert.Alert) bool {
+			return a.Session == session && strings.Count(a.Message, "…") == len(jobs) && strings.HasSuffix(a.Message, alert.SessionPointer+session)
+		}
+		if !slices.ContainsFunc(open, cut) {
 			s.Errorf("got %+v, want an alert of session %s whose message was cut", open, session)
 		}
 		page, err := s.Leader().Replica.Store.Sessions(s.Context(), futago.SessionQuery{Unit: "note", Limit: 10})

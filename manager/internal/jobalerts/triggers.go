@@ -1,6 +1,7 @@
 package jobalerts
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/work"
@@ -102,15 +104,15 @@ func (r *round) triggerEvent(ctx context.Context, e *futago.Event) error {
 	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 		return err
 	}
-	return r.missed(miss{Trigger: name, Unit: t.Start.Unit, At: e.At}, e.ID, e.Trap.Message)
+	return r.missed(miss{Trigger: name, Unit: t.Start.Unit, At: e.At}, e.ID, cmp.Or(e.Trap.Own.Fact, fact.Sentence(e.Trap.Message)))
 }
 
-func (r *round) missed(m miss, event uint64, message string) error {
+func (r *round) missed(m miss, event uint64, message *futago.Fact) error {
 	if m.Unit != "" {
-		message = "unit " + string(m.Unit) + " did not start: " + message
+		message = jobfact.NotStarted.New(m.Unit, message)
 	}
 	if m.Unit != "" && !m.Blocked && r.replica.Machine.Version(private.Key{}) >= clusterversion.V4 {
-		message += "; " + fact.Text(owed.Starts.New(m.Unit))
+		message = fact.All(message, owed.Starts.New(m.Unit))
 	}
 	s := jobSignal(jobNotStarted, m.Trigger, m.Unit, alert.Critical, message)
 	s.Event = event
@@ -136,7 +138,7 @@ func (r *round) keep(m miss) error {
 	return classMiss.Put(&r.batch, m.Trigger, m)
 }
 
-func (r *round) closeMiss(m miss, p alert.Priority, message string) {
+func (r *round) closeMiss(m miss, p alert.Priority, message *futago.Fact) {
 	delete(r.jobs.misses, m.Trigger)
 	classMiss.Delete(&r.batch, m.Trigger)
 	r.alerts.Send(jobSignal(jobNotStarted, m.Trigger, m.Unit, p, message))
@@ -172,7 +174,7 @@ func (r *round) followStarts() (byTrigger map[string][]*work.Record, err error) 
 		for _, x := range list {
 			times = append(times, x.Due.Format("2006-01-02 15:04 MST"))
 		}
-		s := jobSignal(jobNotStarted, name, last.Unit, alert.Critical, "").Saying(fact.All(kind.New(last.Unit, work.Names(times)), owed.Starts.New(last.Unit)))
+		s := jobSignal(jobNotStarted, name, last.Unit, alert.Critical, fact.All(kind.New(last.Unit, work.Names(times)), owed.Starts.New(last.Unit)))
 		err = errors.Join(err, r.raiseMiss(miss{Trigger: name, Unit: last.Unit, At: r.Env.Now().UTC(), Recorded: true}, s))
 	}
 	for name, m := range r.jobs.misses {
@@ -183,7 +185,7 @@ func (r *round) followStarts() (byTrigger map[string][]*work.Record, err error) 
 		if m.Unproven {
 			p, why = alert.Removed, owed.NotMadeUp
 		}
-		r.alerts.Send(jobSignal(jobNotStarted, name, m.Unit, p, "").Saying(why.New(name)))
+		r.alerts.Send(jobSignal(jobNotStarted, name, m.Unit, p, why.New(name)))
 		m.Settled = true
 		err = errors.Join(err, r.keep(m))
 	}
@@ -222,7 +224,7 @@ func (r *round) checkTriggers(ctx context.Context) error {
 	maps.DeleteFunc(r.jobs.unwatched, func(name string, _ time.Time) bool { return !enabled[name] })
 	for name, m := range r.jobs.misses {
 		if !enabled[name] && owing[name] == nil && !r.full() {
-			r.closeMiss(m, alert.Removed, "trigger "+name+" was removed or disabled")
+			r.closeMiss(m, alert.Removed, jobfact.TriggerGone.New(name))
 		}
 	}
 	return nil
@@ -233,15 +235,15 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 	m, known := r.jobs.misses[t.Name]
 	obstacle, err := r.obstacle(ctx, t, now)
 	switch {
-	case err != nil, obstacle != "" && m.Blocked:
+	case err != nil, obstacle != nil && m.Blocked:
 		return err
-	case obstacle != "":
-		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now, Blocked: true}, 0, "trigger "+t.Name+": "+obstacle)
+	case obstacle != nil:
+		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now, Blocked: true}, 0, runfact.TriggerReport.New(t.Name, obstacle))
 	case m.Blocked, m.At.After(now.Add(time.Minute)): // a clock that was ahead would keep it open
 		m.Blocked, m.At = false, now
 		return r.keep(m)
 	case state.Problem != "" && !known: // skipped starts are only counted for a while
-		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now}, 0, "trigger "+t.Name+": "+state.Problem)
+		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now}, 0, runfact.TriggerReport.New(t.Name, fact.Sentence(state.Problem)))
 	case state.Problem != "" || !known || state.Session == "" || owing || r.more:
 		return nil
 	}
@@ -249,9 +251,9 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 	switch {
 	case err != nil || !s.Start.StartedAt.After(m.At):
 	case !m.OnlyBlocked: // what it missed has no record that could show a make-up run
-		r.closeMiss(m, alert.Removed, fact.Text(owed.NotMadeUp.New(t.Name)))
+		r.closeMiss(m, alert.Removed, owed.NotMadeUp.New(t.Name))
 	default:
-		r.closeMiss(m, alert.OK, fmt.Sprintf("trigger %s started session %s of %s", t.Name, state.Session, s.Start.Unit.ID))
+		r.closeMiss(m, alert.OK, jobfact.TriggerStarted.New(t.Name, state.Session, s.Start.Unit.ID))
 	}
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		return nil
@@ -259,13 +261,13 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 	return err
 }
 
-// obstacle returns what keeps a trigger from ever running its jobs, or "".
-func (r *round) obstacle(ctx context.Context, t *watchedTrigger, now time.Time) (string, error) {
+// obstacle returns what keeps a trigger from ever running its jobs, or nil.
+func (r *round) obstacle(ctx context.Context, t *watchedTrigger, now time.Time) (*futago.Fact, error) {
 	if t.invalid != nil {
-		return t.invalid.Error(), nil //nolint:nilerr // the error is the obstacle
+		return fact.Of(t.invalid), nil //nolint:nilerr // the error is the obstacle
 	}
 	if unwatched, err := r.checkWatch(ctx, t); unwatched || err != nil {
-		return fmt.Sprintf("no agent has watched its files on %s for %s", t.File.On, watchGrace), err
+		return jobfact.Unwatched.New(t.File.On, watchGrace), err
 	}
 	var used []string
 	for _, c := range t.calendars {
@@ -275,7 +277,7 @@ func (r *round) obstacle(ctx context.Context, t *watchedTrigger, now time.Time) 
 		if used == nil {
 			unit, err := r.replica.Store.JobUnit(ctx, t.Start.Unit)
 			if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
-				return "", err
+				return nil, err
 			}
 			used = []string{unit.Calendar}
 			if j := findJob(&unit.Job, t.Start.Job); j != nil {
@@ -286,10 +288,10 @@ func (r *round) obstacle(ctx context.Context, t *watchedTrigger, now time.Time) 
 			}
 		}
 		if slices.Contains(used, c.Name) {
-			return fmt.Sprintf("calendar %s has ended: it covers nothing after %s", c.Name, c.Until), nil
+			return jobfact.CalendarEnded.New(c.Name, c.Until), nil
 		}
 	}
-	return "", nil
+	return nil, nil //nolint:nilnil // as documented
 }
 
 // checkWatch reports whether none of a file trigger's nodes has had an agent for watchGrace.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/japanese"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
@@ -251,22 +253,27 @@ func unfinished(s *tasktest.Sim, unit futago.JobID) []*ledger.Entry {
 // for job-failed, and "by SESSION OTHER" for the list. P/ is the child of P.
 func TestSimAttemptsAtWork(t *testing.T) {
 	for name, script := range map[string]string{
-		"another file":            "A=run f trigger.file=a ! a; run f trigger.file=b; open 1 trigger.file=a; run f trigger.file=a; open 0",
-		"other variables":         "run u R=x ! a; run u R=y; open 1 R=x; run u ! a; run u R=x; open 1; run u R=none; open 0",
-		"every run":               "A=run e day ! a; run e; open 1; resume A > a; open 0",
-		"a plain part":            "S=run u ! b; H=run u/b > b; open 1 did not run: c; resume S > c; open 0",
-		"a plain run":             "S=run u ! b; H=run u > a b c; resume S > ERROR $H; by S H",
-		"a day":                   "S=run u day ! b; run u day ! c > b c; M=run u day > c; by S M; run u day missing >; run u day > a b c",
-		"a day again":             "run u day ! b; run u day again ! a > a; run u day > a b c; open 0",
-		"a part of a day":         "S=run u day ! b; run u/b day > b; open 1; run u day -c >; open 1; run u/c day > c; open 0",
-		"two halves":              "S=run two ! a b; run two today -b > a; by S -; M=run two today -a > b; open 0; by S M",
-		"a warning":               "S=run f trigger.file=a ! a; M=run f today trigger.file=a ! a-warns; resume S > ERROR $M; by S M; open 1 ended with a warning",
-		"behind a warning":        "run u ! a-warns; open 1 did not run: b, c",
-		"an end":                  "S=run u ! b; run u/c; end S b > ERROR would run it again; skip S c; end S b >; open 0",
-		"a nested unit":           "P=run p day ! b; run p day > b c z; open 0; resume P/ > ERROR nothing left",
-		"only the nested unit":    "P=run p day ! b; run u day > b c; open 1 did not run: z; resume P > z; open 0",
-		"a corrected nested unit": "P=run p ! b; current P/ > b c; resume P > z; open 0",
-		"waived with its child":   "P=run p ! b; open 2; waive P; open 0; resume P ! c > b c; open 2",
+		"another file":             "A=run f trigger.file=a ! a; run f trigger.file=b; open 1 trigger.file=a; run f trigger.file=a; open 0",
+		"other variables":          "run u R=x ! a; run u R=y; open 1 R=x; run u ! a; run u R=x; open 1; run u R=none; open 0",
+		"every run":                "A=run e day ! a; run e; open 1; resume A > a; open 0",
+		"a plain part":             "S=run u ! b; H=run u/b > b; open 1 did not run: c; resume S > c; open 0",
+		"a plain run":              "S=run u ! b; H=run u > a b c; resume S > ERROR $H; by S H",
+		"a day":                    "S=run u day ! b; run u day ! c > b c; M=run u day > c; by S M; run u day missing >; run u day > a b c",
+		"a day again":              "run u day ! b; run u day again ! a > a; run u day > a b c; open 0",
+		"a part of a day":          "S=run u day ! b; run u/b day > b; open 1; run u day -c >; open 1; run u/c day > c; open 0",
+		"two halves":               "S=run two ! a b; run two today -b > a; by S -; M=run two today -a > b; open 0; by S M",
+		"a warning":                "S=run f trigger.file=a ! a; M=run f today trigger.file=a ! a-warns; resume S > ERROR $M; by S M; open 1 ended with a warning",
+		"behind a warning":         "run u ! a-warns; open 1 did not run: b, c",
+		"an end":                   "S=run u ! b; run u/c; end S b > ERROR would run it again; skip S c; end S b >; open 0",
+		"a nested unit":            "P=run p day ! b; run p day > b c z; open 0; resume P/ > ERROR nothing left",
+		"only the nested unit":     "P=run p day ! b; run u day > b c; open 1 did not run: z; resume P > z; open 0",
+		"a corrected nested unit":  "P=run p ! b; current P/ > b c; resume P > z; open 0",
+		"helped while waived":      "S=run u ! a; open 1; waive S; open 0; run u/a > a; M=current S ! b > b; open 1; resume M > b c; open 0",
+		"nested in a continuation": "P=run q ! first; current P ! b; open 2; run q; open 0",
+		"nested in every run":      "run pe ! b; open 2; run pe ! b; open 4; run pe; open 4",
+		"nested in a plain run":    "run pe ! b; open 2; run pe; open 0",
+		"a sealed input":           "run u R=x{{sealed:QUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJD}} ! a; open 1 R=x" + futago.Masked,
+		"waived with its child":    "P=run p ! b; open 2; waive P; open 0; resume P ! c > b c; open 2",
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
@@ -277,6 +284,8 @@ func TestSimAttemptsAtWork(t *testing.T) {
 				setUnit(s, "{id: e, every_run: true, jobs: [{id: a"+onN1+"]}")
 				setUnit(s, "{id: two, jobs: [{id: a"+onN1+", {id: b"+onN1+"]}")
 				setUnit(s, "{id: p, jobs: [{id: s, start: {unit: u}}, {id: z, when: {job: s}"+onN1+"]}")
+				setUnit(s, "{id: q, jobs: [{id: first"+onN1+", {id: s, when: {job: first}, start: {unit: u}}]}")
+				setUnit(s, "{id: pe, every_run: true, jobs: [{id: s, start: {unit: u}}]}")
 				time.Sleep(time.Second)
 				ids := map[string]string{}
 				for step := range strings.SplitSeq(script, "; ") {
@@ -383,6 +392,42 @@ func TestSimEachWorkHasItsOwnAlert(t *testing.T) {
 	})
 }
 
+func TestSimJobAlertsAreJapaneseThroughout(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const comment = "try again" // which has a translation
+		english := regexp.MustCompile(`[a-z]{2,}`)
+		ops := routeKey(s, "ops", "u")
+		s.AddNodes("n1")
+		setUnit(s, "{id: u, notify: [start, end, failure], jobs: [{id: a, notify: [start, end, failure]"+onN1+"]}")
+		time.Sleep(time.Second)
+		id := startSession(s, "u")
+		play(s, id, "a n1")
+		for _, value := range []int{2, 0} {
+			time.Sleep(2 * time.Second)
+			_, err := checked(s, futago.JobOperation{Session: id, Job: "a", Verb: futago.JobVerbEnd, Value: &value, Comment: comment})
+			s.Must(err)
+		}
+		time.Sleep(time.Minute)
+		comments := 0
+		for _, name := range []string{"job-started", "job-ended", "job-result", "job-failed"} {
+			if len(ops.Notices(name)) == 0 {
+				s.Errorf("there is no %s", name)
+			}
+			for _, n := range ops.Notices(name) {
+				text := japanese.Language.Text(n.Fact)
+				comments += strings.Count(text, comment)
+				rest := strings.NewReplacer("futago session show", "", "futago jobs continue", "", id, "", comment, "", "test", "").Replace(text)
+				if english.MatchString(rest) || !strings.Contains(text, "futago session show "+id) || strings.Contains(n.Message, comment) != strings.Contains(text, comment) {
+					s.Errorf("%q became %q", n.Message, text)
+				}
+			}
+		}
+		if comments == 0 {
+			s.Error("no message has the comment")
+		}
+	})
+}
+
 func TestSimWorkOutlivesItsSessionsWithItsValues(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		s.AddNodes("n1")
@@ -468,6 +513,20 @@ func TestSimWorkOfTheLastReleaseFinishes(t *testing.T) {
 		wantNotices(s, ops, "job-result", "ok")
 		waive(s, load[0].ID)
 		wantNotices(s, ops, "job-failed", "ok removed")
+	})
+}
+
+func TestSimRestoreBeforeAnUpgradeLeavesNothingUnknown(t *testing.T) {
+	tasktest.RunStored(t, func(s *tasktest.Sim) {
+		setUnit(s, "{id: hourly, jobs: [{id: a, on: web1, run: {command: x}}]}")
+		setTrigger(s, "{name: hourly, start: {unit: hourly}, schedule: {cron: '0 * * * *', time_zone: UTC}}")
+		time.Sleep(2 * time.Second)
+		s.Restore(s.Backup(), time.Second)
+		time.Sleep(5 * time.Second)
+		_, noted, err := work.Restored.Get(s.Context(), s.Replica().Records(), "hourly")
+		if noted || err != nil {
+			s.Errorf("got a note or %v; an upgrade would take the runs since then for unknown", err)
+		}
 	})
 }
 

@@ -1,0 +1,81 @@
+// Package jobfact declares what the alerts about jobs and their triggers say.
+// Those about a whole piece of work are in package owed.
+package jobfact
+
+import "github.com/futago/futago/internal/fact"
+
+func declare(code, params, english, japanese string) *fact.Kind {
+	return fact.Declare(fact.Kind{Code: "job-" + code, Params: params, English: english, Japanese: japanese})
+}
+
+// The titles, which other kinds take as their parameter "job".
+var (
+	Unit      = declare("unit", "unit", "unit {unit}", "ユニット {unit}")
+	OfUnit    = declare("of-unit", "job unit", "job {job} of {unit}", "{unit} のジョブ {job}")
+	Session   = declare("session", "session unit", "session {session} of {unit}", "{unit} のセッション {session}")
+	OfSession = declare("of-session", "job session", "job {job} of session {session}", "セッション {session} のジョブ {job}")
+)
+
+// The parts of many messages.
+var (
+	Because    = declare("because", "what cause", "{what}[: {cause}]", "{what}[: {cause}]")
+	More       = declare("more", "count", "and {count} more", "ほか {count} 件")
+	See        = declare("see", "session", "see futago session show {session}", "futago session show {session} で確認してください")
+	By         = declare("by", "user comment", "by {user}[: {comment}]", "{user} の操作[: {comment}]")
+	ByDeadline = declare("by-deadline", "", "by its deadline", "期限切れによる操作")
+)
+
+// How a job has failed.
+var (
+	Failed  = declare("failed", "job", "{job} failed", "{job} が失敗しました")
+	Stopped = declare("stopped", "job", "{job} was stopped", "{job} は停止されました")
+	Warned  = declare("warned", "job", "{job} ended with a warning", "{job} が警告で終了しました")
+
+	WithValue = declare("with-value", "end value cause nodes", "{end} (end value {value})[: {cause}][; it ran on {nodes}]", "{end}（終了値 {value}）[: {cause}][。実行ノード: {nodes}]")
+	InRuns    = declare("in-runs", "end runs", "{end} {runs}", "{end}（{runs}）")
+
+	RunNested = declare("run-nested", "node session unit", "[on {node} ]in session {session} of {unit}", "[{node} で ]{unit} のセッション {session}")
+	RunEnded  = declare("run-ended", "node cause", "[on {node} ]({cause})", "[{node}: ]{cause}")
+	RunExited = declare("run-exited", "node code", "[on {node} ]with exit code {code}", "[{node} で]終了コード {code}")
+	RunValue  = declare("run-value", "node value cause", "[on {node} ]with end value {value}[: {cause}]", "[{node} で]終了値 {value}[: {cause}]")
+)
+
+// The starts and normal ends of jobs.
+var (
+	Started       = declare("started", "job", "{job} started", "{job} が開始されました")
+	Succeeded     = declare("succeeded", "job", "{job} succeeded", "{job} が成功しました")
+	Ended         = declare("ended", "job cause", "{job} ended normally[, although {cause}]", "{job} が正常終了しました[。ただし {cause}]")
+	EndedAfter    = declare("ended-after", "job took", "{job} ended normally after {took}", "{job} が正常終了しました（所要時間 {took}）")
+	EndedResumed  = declare("ended-resumed", "job took", "{job} ended normally {took} after its first start", "{job} が最初の開始から {took} 後に正常終了しました")
+	EndedAsSet    = declare("ended-as-set", "job cause", "{job} ended normally as set {cause}", "{job} は正常終了に設定されました（{cause}）")
+	EndedUnproven = declare("ended-unproven", "job", "{job} ended normally without a job that succeeded", "{job} は正常終了しましたが、成功したジョブはありません")
+	NotNotified   = declare("not-notified", "", "the job was removed or no longer notifies failures", "ジョブが削除されたか、失敗を通知しなくなりました")
+)
+
+// The jobs that wait for a person.
+var (
+	AwaitsApproval = declare("awaits-approval", "job", "{job} waits for approval", "{job} は承認を待っています")
+	AwaitsDecision = declare("awaits-decision", "job node", "{job} may or may not have run on {node}, and waits for a decision", "{job} が {node} で実行されたかは不明です。判断を待っています")
+	WaitsNoLonger  = declare("waits-no-longer", "", "the job no longer waits", "ジョブの待機は終了しました")
+)
+
+// The deadlines and delays.
+var (
+	LateStart     = declare("late-start", "job deadline verb", "{job} did not start by {deadline}[; now: {verb}]", "{job} が {deadline} までに開始されませんでした[。対処: {verb}]")
+	LateEnd       = declare("late-end", "job deadline verb", "{job} did not end by {deadline}[; now: {verb}]", "{job} が {deadline} までに終了しませんでした[。対処: {verb}]")
+	SucceededLate = declare("succeeded-late", "job", "{job} succeeded after it missed a deadline", "{job} は期限を過ぎてから成功しました")
+	WillBeLate    = declare("will-be-late", "job left late", "{job} must end within {left}, but by its past runs it will be at least {late} late", "{job} は {left} 以内に終了する必要がありますが、過去の実績では {late} 以上遅れる見込みです")
+	InTime        = declare("in-time", "job", "{job} ended in time", "{job} は期限内に終了しました")
+	NotInTime     = declare("not-in-time", "job", "{job} did not succeed by its deadline", "{job} は期限までに成功しませんでした")
+	Stalled       = declare("stalled", "unit day", "unit {unit} has not begun its run of {day} after an hour", "ユニット {unit} の {day} の実行が 1 時間経っても始まっていません")
+	NotStalled    = declare("not-stalled", "unit", "the sessions of {unit} have begun or were ended", "{unit} のセッションは開始されたか、終了されました")
+)
+
+// The triggers that start nothing.
+var (
+	NotStarted     = declare("not-started", "unit cause", "unit {unit} did not start: {cause}", "ユニット {unit} は開始されませんでした: {cause}")
+	TriggerGone    = declare("trigger-gone", "trigger", "trigger {trigger} was removed or disabled", "トリガー {trigger} は削除されたか、無効になりました")
+	TriggerStarted = declare("trigger-started", "trigger session unit", "trigger {trigger} started session {session} of {unit}", "トリガー {trigger} が {unit} のセッション {session} を開始しました")
+	Unwatched      = declare("unwatched", "on time", "no agent has watched its files on {on} for {time}", "{on} のファイルを監視するエージェントが {time} の間ありません")
+	CalendarEnded  = declare("calendar-ended", "calendar until", "calendar {calendar} has ended: it covers nothing after {until}", "カレンダー {calendar} は終了しています。{until} より後の日がありません")
+)
