@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/capability"
@@ -65,7 +66,7 @@ func (l monitored) Served(a futago.Agent) (current, former []futago.FacilityID, 
 	case !l.leads:
 		return nil, nil, ErrNotLeading
 	case s == nil || s.missed:
-		return nil, nil, futago.Errorf(futago.CodeUnavailable, "this manager does not know the agent's nodes yet").WithAction("poll first, then retry")
+		return nil, nil, finding.PollFirst.Error(futago.CodeUnavailable)
 	}
 	return s.serves, slices.Concat(s.served, a.Facilities), nil
 }

@@ -11,6 +11,7 @@ var (
 		Japanese:       "このメンバーは起動中です",
 		JapaneseAdvice: "しばらくしてからお試しください",
 	})
+	// PollFirst keeps the words "poll first" in its advice, because agents of 0.3.0 look for them.
 	PollFirst = fact.Declare(fact.Kind{
 		Code:           "poll-first",
 		English:        "this manager does not know yet which nodes the agent serves",

@@ -36,6 +36,7 @@ var legacyPhrases = []struct {
 	{TwoHistories, `(?:[^:]*: )*the leader contradicts entry (\d+)`},
 	{Starting, `this member is starting`},
 	{PollFirst, `this manager does not know yet which nodes the agent serves`},
+	{PollFirst, `this manager does not know the agent's nodes yet`},
 }
 
 var legacyPatterns = sync.OnceValue(func() (list []*regexp.Regexp) {
