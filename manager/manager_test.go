@@ -34,14 +34,8 @@ func TestManager_HandsOver(t *testing.T) {
 	s.start(first)
 	s.awaitWord(other, futago.RedundancyFull)
 	s.recorded(first, "k=alone")
-	// Asked to, the standby's host names the leader, and the leader hands over.
-	err := s.client(first, func(c *client.Client) error {
-		return c.Do(t.Context(), http.MethodPost, "/api/v1/switch", newKey(), nil, nil)
-	})
-	if futago.CodeOf(err) != futago.CodeNotLeader || !strings.Contains(err.Error(), s.addresses(other).API) {
-		t.Errorf("the standby was asked to hand over: %v", err)
-	}
-	s.must(s.client(other, func(c *client.Client) error {
+	// The standby relays the request, and the leader hands over.
+	s.must(s.client(first, func(c *client.Client) error {
 		return c.Do(t.Context(), http.MethodPost, "/api/v1/switch", newKey(), nil, nil)
 	}))
 	s.eventually("the switch", func() error {

@@ -37,12 +37,12 @@ type fenceSearch struct {
 	// without names the rule that is disabled.
 	without string
 
-	model            *Model
-	seen             map[uint64]bool
-	seed             maphash.Seed
-	stack            []fenceState
-	violation        string
-	bothOff, resumed int
+	model                            *Model
+	seen                             map[uint64]bool
+	seed                             maphash.Seed
+	stack                            []fenceState
+	violation                        string
+	bothOff, resumed, suspendedTwice int
 }
 
 func (f *fenceSearch) run() {
@@ -97,6 +97,9 @@ func (f *fenceSearch) add(s *fenceState, t fenceState) {
 		f.stack = append(f.stack, t)
 		if t.n[0].down && t.n[1].down && t.crashes == 0 {
 			f.bothOff++
+		}
+		if t.suspensions == 2 {
+			f.suspendedTwice++
 		}
 		if t.sees() && !t.n[0].met && !t.n[1].met {
 			f.resumed++
@@ -199,7 +202,7 @@ func TestModel_Fence(t *testing.T) {
 			if (f.violation != "") != c.fails {
 				t.Errorf("found %q", f.violation)
 			}
-			bothDown := f.bothOff > 0 || f.suspensions > 0
+			bothDown := f.bothOff > 0 || f.suspendedTwice > 0
 			if !c.fails && (!bothDown || f.resumed == 0) {
 				t.Error("the search never stopped and resumed both hosts")
 			}
