@@ -272,6 +272,7 @@ func TestSimAttemptsAtWork(t *testing.T) {
 		"nested in a continuation": "P=run q ! first; current P ! b; open 2; run q; open 0",
 		"nested in every run":      "run pe ! b; open 2; run pe ! b; open 4; run pe; open 4",
 		"nested in a plain run":    "run pe ! b; open 2; run pe; open 0",
+		"before a repetition":      "S=run u day ! c; run u day again ! a; resume S > a b c; open 0",
 		"a sealed input":           "run u R=x{{sealed:QUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJD}} ! a; open 1 R=x" + futago.Masked,
 		"waived with its child":    "P=run p ! b; open 2; waive P; open 0; resume P ! c > b c; open 2",
 	} {

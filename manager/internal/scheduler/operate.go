@@ -17,8 +17,8 @@ import (
 )
 
 // Operate returns the proposal of an operation on a session. It refuses one that would repeat
-// what another session has done for the same work, except that resuming a whole session then
-// continues the work. A start is deliberate, so only its effect on other sessions counts.
+// what another session has done for the same work, except that resuming a whole session that is
+// outdated continues the work. A start is deliberate, so only its effect on other sessions counts.
 func (s *Scheduler) Operate(ctx context.Context, r Request, op futago.JobOperation) (command.Proposal, error) {
 	l, p := ledger.Ledger{Replica: r.Replica}, &command.OperateSession{Operation: op}
 	if !slices.Contains([]futago.JobVerb{batch.Resume, futago.JobVerbStart, futago.JobVerbEnd}, op.Verb) {
@@ -45,8 +45,9 @@ func (s *Scheduler) Operate(ctx context.Context, r Request, op futago.JobOperati
 	switch {
 	case err != nil:
 	case op.Verb == batch.Resume:
-		err = refuseGoingOn(ctx, l, session)
-		if isOvertaken(err) && id == whole && session.Job(whole).State == futago.JobEnded {
+		var outdated bool
+		outdated, err = isOutdated(ctx, l, session)
+		if outdated && id == whole && session.Job(whole).State == futago.JobEnded {
 			_, next, err := s.Continue(ctx, r, op.Session, work.WorkOperation{Comment: op.Comment})
 			return next, err
 		}
@@ -62,6 +63,31 @@ func (s *Scheduler) Operate(ctx context.Context, r Request, op futago.JobOperati
 		}
 	}
 	return p, err
+}
+
+// isOutdated reports whether a session no longer knows what is done and owed: another has done
+// some of its jobs, or owes them again. The error is that of [refuseGoingOn].
+func isOutdated(ctx context.Context, l ledger.Ledger, s *batch.Session) (bool, error) {
+	err := refuseGoingOn(ctx, l, s)
+	if err != nil || !keepsResults(l.Replica) {
+		return isOvertaken(err), err
+	}
+	e, err := l.Of(ctx, s)
+	return err == nil && isUndone(e.Record, s), err
+}
+
+// isUndone reports whether a later attempt at a session's work owes something that the session has done.
+func isUndone(r *work.Record, s *batch.Session) bool {
+	return r.Latest != s.Start.ID && slices.ContainsFunc(r.Runnable(), func(j work.JobRecord) bool {
+		state := s.Job(j.Job)
+		if j.Net || j.Session == s.Start.ID || state.Reason == futago.JobSkipped {
+			return false
+		}
+		return slices.ContainsFunc(s.Runs, func(run futago.SessionRun) bool {
+			good := run.Status == futago.JobNormal || run.Status == futago.JobWarning
+			return run.Job == j.Job && (good || run.Child != "") // a nested session may have done a part
+		})
+	})
 }
 
 func isOvertaken(err error) bool { return err != nil && fact.Is(fact.Of(err), owed.Overtaken) }
