@@ -19,7 +19,7 @@ logs=build/test/$tier quick=build/test/quick report=build/test/testreport
 # Slow packages start first, so that none runs alone at the end. Those with few dependencies
 # lead, so that their waiting overlaps the build of the others.
 [ $# -gt 0 ] || set -- ./raftfsm/thirdvote ./groups/host ./cmd/futago-agent ./raftfsm ./raftfsm/machine ./store ./httpapi ./...
-# The quick tier runs these one at a time: beside other packages, their clusters miss heartbeats and change leaders.
+# The quick tier runs these one at a time, at a higher priority than the rest, or their clusters would miss heartbeats.
 clusters='/futago/(manager|cmd/futago)$'
 # These use the whole machine, so the lab tier runs them one at a time. A mount namespace
 # that another package creates would keep the disks of groups/resource in use.
@@ -31,9 +31,11 @@ alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failove
 run() {
 	local log=$logs/$1.json
 	shift
-	go test -toolexec 'nice env GOGC=400' -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
+	go test -toolexec 'nice -n 15 env GOGC=400' -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
 		tee -a "$log" | "$report" -follow || touch "$logs/failed"
 }
+
+join_logs() { cat "$logs"/part-*.json >"$logs/tests.json" && rm "$logs"/part-*.json; }
 
 # keep_files_in_memory moves temporary files to /dev/shm, if that has 4 GiB free and can hold programs.
 # The quick tier tests nothing about disks, and would spend much of its time flushing one.
@@ -56,7 +58,7 @@ run_lab() {
 	while read -r package pattern; do
 		run part-alone -parallel 3 -run "$pattern" "$package"
 	done < <(grep -E "$alone" "$logs/plan")
-	cat "$logs"/part-*.json >"$logs/tests.json" && rm "$logs"/part-*.json
+	join_logs
 }
 
 sources=$({
@@ -72,10 +74,14 @@ if [ "$tier" = quick ]; then
 	# Most tests wait for timers, so six packages at a time keep two cores busy.
 	packages=$(go list -e "$@") || exit
 	mapfile -t shared < <(grep -Ev "$clusters" <<<"$packages")
-	[ ${#shared[@]} -eq 0 ] || FUTAGO_TEST_RERUN=yes run tests -p 6 "${shared[@]}"
+	# Without this, both runs below would compile what they have in common.
+	grep -E "$clusters" <<<"$packages" | GOGC=400 xargs -r go list -export >/dev/null
+	[ ${#shared[@]} -eq 0 ] || FUTAGO_TEST_RERUN=yes run part-shared -p 6 -exec 'nice -n 4' "${shared[@]}" &
 	while read -r package; do
-		FUTAGO_TEST_RERUN=yes run tests "$package"
+		FUTAGO_TEST_RERUN=yes run part-clusters "$package"
 	done < <(grep -E "$clusters" <<<"$packages")
+	wait
+	join_logs
 else
 	if [ "$(cat $quick/sources 2>/dev/null)" != "$sources" ]; then
 		echo "running the quick tier first, to find the lab tests"
