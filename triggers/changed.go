@@ -143,7 +143,7 @@ func (x *Trigger) Outlook(k private.Key, s futago.TriggerState, now time.Time) (
 	}
 	for _, c := range s.Changes {
 		if !c.Done && x.obsolete(c) {
-			warnings = append(warnings, fmt.Sprintf("it is no longer due at %s, so this has no effect: %s", clock(x.local(c.Due)), x.describe(c)))
+			warnings = append(warnings, fmt.Sprintf("it is no longer due at %s, so this has no effect: %s", clock(x.local(c.Due)), fact.Text(x.describe(c))))
 		}
 	}
 	for _, p := range x.Starts(k, s, now.Add(1), now.AddDate(10, 0, 0), 2*len(s.Changes)+1) {
