@@ -277,7 +277,7 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 	default:
 		switch {
 		case mine && o.Problem != "":
-			p.problem(g, fact.Output(o.Problem))
+			p.problem(g, groupfact.OfScript(o.Problem))
 		case !mine || o.Phase != futago.GroupRunning:
 			p.problem(g, groupfact.Starting.New(s.Host))
 		case len(s.Paused) > 0:

@@ -83,7 +83,7 @@ func trouble(g *futago.GroupStatus) *futago.Fact {
 	case broken && on.Monitor != "":
 		return groupfact.MonitorFailed.New(on.Monitor, nil, groupfact.MonitorSaid(&g.Group, on.Monitor, on.Problem))
 	case broken && on.Problem != "":
-		return fact.Output(on.Problem)
+		return groupfact.OfScript(on.Problem)
 	case last >= 0 && g.State.Failed[last].Grant == g.State.Grant:
 		return g.State.Failed[last].WhyFact
 	}

@@ -121,7 +121,7 @@ func humaConfig() huma.Config {
 	cfg.Info.License = nil
 	cfg.OpenAPIPath, cfg.DocsPath, cfg.SchemasPath = "", "", ""
 	cfg.CreateHooks = nil
-	cfg.Transformers = []huma.Transformer{fromHuma}
+	cfg.Transformers = []huma.Transformer{fromHuma, translateProblem}
 	cfg.RejectUnknownQueryParameters = true
 	cfg.Servers = []*huma.Server{{URL: "/"}}
 	cfg.Tags = documentTags

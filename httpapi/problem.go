@@ -197,6 +197,7 @@ func invalid(field string, err error) error {
 
 func writeProblem(w http.ResponseWriter, r *http.Request, p *Problem) {
 	h := w.Header()
+	p = p.inLanguage(r.Header.Get("Accept-Language"), h.Set)
 	maps.Copy(h, p.GetHeaders())
 	h.Set("Content-Type", problemType)
 	h.Set("Cache-Control", "no-store")

@@ -35,6 +35,22 @@ func TestProblemOfEachCode(t *testing.T) {
 }
 
 // TestFaultsAreHidden: what only the log should tell does not get out.
+func TestProblemInTheReadersLanguage(t *testing.T) {
+	s := newServer(t)
+	s.fake.changeErr = futago.Errorf(futago.CodeConflict, "manager b is the standby").WithAction("try again")
+	for language, want := range map[string]string{
+		"":         "manager b is the standby|try again|",
+		"en, ja":   "manager b is the standby|try again|",
+		"ja-JP,en": "マネージャー b はスタンバイです|もう一度お試しください|ja",
+	} {
+		a := s.do(t, request{method: http.MethodPost, path: "/api/v1/switch", token: s.tokens[futago.RoleAdmin], header: http.Header{"Accept-Language": {language}}})
+		p := wantProblem(t, a, http.StatusConflict, futago.CodeConflict)
+		if got := p.Detail + "|" + p.Action + "|" + a.header.Get("Content-Language"); got != want {
+			t.Errorf("%q: got %s, want %s", language, got, want)
+		}
+	}
+}
+
 func TestFaultsAreHidden(t *testing.T) {
 	for name, err := range map[string]error{
 		"plain":   errors.New("open /var/lib/futago/state.db: secret"),

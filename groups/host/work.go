@@ -286,7 +286,7 @@ func (g *group) retryStart(ctx context.Context, r *futago.GroupResource, failure
 		g.retried = map[string]int{}
 	}
 	g.retried[r.Name]++
-	g.report(ctx, groupfact.StartRetried.New(g.h.o.Host, g.retried[r.Name], r.StartRetries, fact.Output(failure.Error())))
+	g.report(ctx, groupfact.StartRetried.New(g.h.o.Host, g.retried[r.Name], r.StartRetries, groupfact.OfScript(failure.Error())))
 	for pause := time.After(time.Second); g.wanted(); { // a stop must not wait for the pause
 		select {
 		case <-g.wake:
@@ -400,7 +400,7 @@ func (g *group) stopOne(ctx context.Context, m *member) error {
 		}
 		if first {
 			g.h.log.Warn("stopping a resource by force", "group", g.name, "resource", m.def.Name, "err", err)
-			g.report(ctx, groupfact.StoppedByForce.New(m.def.Name, g.h.o.Host, fact.Output(err.Error())))
+			g.report(ctx, groupfact.StoppedByForce.New(m.def.Name, g.h.o.Host, groupfact.OfScript(err.Error())))
 		}
 		force, cancel := context.WithTimeout(ctx, forceTime)
 		err = call(force, m.r.Force)

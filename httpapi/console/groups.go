@@ -10,6 +10,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 )
 
@@ -125,6 +126,16 @@ type groupStep struct {
 	At    time.Time
 	Event uint64 // that has it; 0 for a switch
 	What  string
+	Fact  *futago.Fact // of What; nil for a switch
+}
+
+// stepFact returns the fact of what an event reports about a group. The report may quote a script.
+func stepFact(e *futago.Event, report string) *futago.Fact {
+	f := groupfact.OfEvent(&e.Trap)
+	if fact.Is(f, groupfact.Report) && fact.Known(f.Cause) {
+		return f.Cause
+	}
+	return fact.Output(report)
 }
 
 // groupPage tells what became of a group, the newest first. For the managers' own these are
@@ -152,7 +163,7 @@ func (c *console) groupPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	}
 	for i := range p.Events {
 		if what, ok := futago.GroupNews(&p.Events[i], b.Name); ok {
-			b.Steps = append(b.Steps, groupStep{p.Events[i].At, p.Events[i].ID, what})
+			b.Steps = append(b.Steps, groupStep{p.Events[i].At, p.Events[i].ID, what, stepFact(&p.Events[i], what)})
 		}
 	}
 	return show()

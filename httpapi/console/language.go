@@ -12,10 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/text/language"
-
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact"
 	ja "github.com/futago/futago/internal/fact/japanese"
 	"github.com/futago/futago/internal/monitoring"
 )
@@ -62,12 +59,8 @@ func chooseLanguage(w http.ResponseWriter, r *http.Request) {
 	if c, err := r.Cookie(languageCookie); err == nil {
 		wanted = c.Value
 	}
-	tags, _, _ := language.ParseAcceptLanguage(wanted[:min(len(wanted), 200)]) // else English
-	for _, tag := range tags {
-		if base, _ := tag.Base(); base.String() == "ja" || base.String() == "en" {
-			w.Header().Set(languageHeader, base.String())
-			return
-		}
+	if chosen := ja.Choose(wanted); chosen != "" {
+		w.Header().Set(languageHeader, chosen)
 	}
 }
 
@@ -127,10 +120,10 @@ func (tr *translator) message(text string) string {
 
 // say translates the fact beside a text, or else the text, which must be Futago's own.
 func (tr *translator) say(text string, f *futago.Fact) string {
-	if !fact.Known(f) {
+	if f == nil {
 		return tr.message(text)
 	}
-	return ja.Language.Text(f)
+	return ja.Beside(text, f)
 }
 
 // actor translates a description such as "local operator", but not a user's name.
@@ -142,9 +135,16 @@ func (tr *translator) actor(name string) string {
 }
 
 // state translates a list such as "running, held". Its argument is of any string type.
+// A statement with a cause ends the list, because the cause may quote text that has commas.
 func (tr *translator) state(state any) string {
 	parts := strings.Split(fmt.Sprint(state), ", ")
 	for i, part := range parts {
+		statement, _, caused := strings.Cut(part, ": ")
+		if caused && strings.Contains(statement, " ") {
+			cause := strings.TrimPrefix(strings.Join(parts[i:], ", "), statement+": ")
+			parts = append(parts[:i], tr.message(statement)+": "+ja.Sentence(cause))
+			break
+		}
 		parts[i] = tr.message(part)
 	}
 	return strings.Join(parts, "、")

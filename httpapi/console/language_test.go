@@ -73,6 +73,7 @@ func TestTranslatedMessages(t *testing.T) {
 	for english, want := range map[string]string{
 		"running, held": "実行中、保留", "skipped, abnormal -1": "スキップ、異常 -1", "running on a": "a で稼働中",
 		"flapping, acknowledged by all": "フラッピング、all が確認済み", "not in the list": "not in the list",
+		"flapping, not delivered on bad: the receiver replied 400: held, running": "フラッピング、bad へ未達: 受信側の応答は 400 でした: held, running",
 	} {
 		if got := japanese().state(english); got != want {
 			t.Errorf("%s: got %s, want %s", english, got, want)

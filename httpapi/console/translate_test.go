@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 func TestAlertListTranslatesOnlyOwnText(t *testing.T) {
@@ -32,6 +33,22 @@ func TestAlertListTranslatesOnlyOwnText(t *testing.T) {
 		}
 		if _, cell, _ := strings.Cut(page.String(), `<td class="clip"`); !strings.Contains(cell[strings.Index(cell, ">"):], c.want) {
 			t.Errorf("got %s, want %s", cell, c.want)
+		}
+	}
+}
+
+func TestGroupHistoryTranslatesOnlyOwnText(t *testing.T) {
+	const output = "manager b is the standby"
+	said := groupfact.OfScript("the command exited with status 1: " + output + "; check what the command tests")
+	step := groupfact.Moves.New("a", groupfact.MonitorFailed.New("chk", nil, said))
+	report, english := groupfact.Report.New("g1", step), fact.Text(step)
+	for want, f := range map[string]*futago.Fact{
+		"a へ移動します。理由: 監視 chk が失敗しました: コマンドがステータス 1 で終了しました: " + output + "。コマンドが検査する対象を確認してください": report,
+		english: nil, // as an earlier version stored it
+	} {
+		e := futago.Event{Trap: futago.Trap{Message: fact.Text(report), Own: &futago.InternalField{Topic: futago.GroupTopic, Fact: f}}}
+		if got := japanese().say(english, stepFact(&e, english)); got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

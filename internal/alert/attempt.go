@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -155,7 +157,7 @@ func (s *State) failing(now time.Time, channel, reason string, partial bool) {
 	}
 	subject := failingChannel(channel)
 	partial = partial && (s.open[subject] == nil || s.open[subject].Partial || s.open[subject].Quiet() || s.delivers(channel))
-	s.signal(now, Signal{Subject: subject, Priority: Critical, Message: "channel " + channel + " cannot deliver: " + reason})
+	s.signal(now, Signal{Subject: subject, Priority: Critical}.Saying(alertfact.ChannelFailing.New(channel, fact.Sentence(reason))))
 	if a := s.open[subject]; a != nil {
 		a.Partial = partial
 	}
@@ -171,7 +173,7 @@ func (s *State) delivers(channel string) bool {
 func (s *State) working(now time.Time, channel string) {
 	doubtful := func(d *Delivery) bool { return d.failures > 0 || d.Order != 0 && d.Attempts == 0 }
 	if !slices.ContainsFunc(s.outbox[channel].list, doubtful) {
-		s.signal(now, Signal{Subject: failingChannel(channel), Priority: OK, Message: "a message was delivered"})
+		s.signal(now, Signal{Subject: failingChannel(channel), Priority: OK}.Saying(alertfact.ChannelWorks.New()))
 	}
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	_ "github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/finding"
-	_ "github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/fact/japanese"
 	_ "github.com/futago/futago/internal/fact/jobfact"
 	_ "github.com/futago/futago/internal/fact/owed"
@@ -51,6 +51,28 @@ func TestRendering(t *testing.T) {
 		}
 		if got := japanese.Language.Text(c.f); got != c.japanese {
 			t.Errorf("got %q, want %q", got, c.japanese)
+		}
+	}
+}
+
+func TestFailuresOfGroupScripts(t *testing.T) {
+	for english, want := range map[string]string{
+		"the command exited with status 1: manager b is the standby; check what the command tests": "コマンドがステータス 1 で終了しました: manager b is the standby。コマンドが検査する対象を確認してください",
+		"the command did not exit within 2s and was killed: x; check what the command tests":       "コマンドが制限時間（2s）内に終了せず、強制終了されました: x。コマンドが検査する対象を確認してください",
+		"app: its script was killed by SIGKILL; see journalctl -t futago/g1/app on that host":      "app: スクリプトがシグナル SIGKILL で終了しました。そのホストの journalctl -t futago/g1/app で確認してください",
+		"manager b is the standby": "manager b is the standby",
+	} {
+		f := groupfact.OfScript(english)
+		if got := japanese.Language.Text(f); got != want || fact.Text(f) != english {
+			t.Errorf("got %q and %q, want %q and %q", fact.Text(f), got, english, want)
+		}
+	}
+}
+
+func TestNoSpaceBetweenJapaneseWords(t *testing.T) {
+	for want, limited := range map[string]*futago.Fact{"その監視が": groupfact.ItsMonitor.New(), "リソース app が": groupfact.Resource.New("app")} {
+		if got := japanese.Language.Text(groupfact.LimitReached.New(limited)); !strings.HasPrefix(got, want) {
+			t.Errorf("got %q, want it to start with %q", got, want)
 		}
 	}
 }

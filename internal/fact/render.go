@@ -3,6 +3,8 @@ package fact
 import (
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/futago/futago"
 )
@@ -40,8 +42,11 @@ func Text(f *futago.Fact) string { return English.Text(f) }
 func Statement(f *futago.Fact) string { return English.Statement(f) }
 
 // Advice renders only a fact's advice, in English.
-func Advice(f *futago.Fact) string {
-	_, advice := English.render(f)
+func Advice(f *futago.Fact) string { return English.Advice(f) }
+
+// Advice renders only a fact's advice.
+func (l *Language) Advice(f *futago.Fact) string {
+	_, advice := l.render(f)
 	return advice
 }
 
@@ -136,9 +141,21 @@ func (e *expansion) fill(text string) (_ string, complete bool) {
 		value := e.value(placeholder)
 		out.WriteString(value)
 		complete = complete && value != ""
-		text = after
+		text = withoutGap(value, after)
 	}
 	return out.String(), complete
+}
+
+// withoutGap returns the text after a value. Japanese has a space after a Latin name, but none between its own words.
+func withoutGap(value, after string) string {
+	rest := strings.TrimPrefix(after, " ")
+	last, _ := utf8.DecodeLastRuneInString(value)
+	next, _ := utf8.DecodeRuneInString(rest)
+	scripts := []*unicode.RangeTable{unicode.Han, unicode.Hiragana, unicode.Katakana}
+	if unicode.IsOneOf(scripts, last) && unicode.IsOneOf(scripts, next) {
+		return rest
+	}
+	return after
 }
 
 func (e *expansion) value(placeholder string) string {

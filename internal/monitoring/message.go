@@ -32,7 +32,7 @@ func (p *Policy) itemFact(item Item) *futago.Fact {
 	switch {
 	case item.vanished != nil:
 		return item.vanished.New()
-	case quotes && !item.own:
+	case item.Author == ByTarget, quotes && item.Author != ByFutago:
 		return fact.Output(item.Message)
 	}
 	return nil

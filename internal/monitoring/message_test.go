@@ -46,6 +46,16 @@ func TestMessagesInBothLanguages(t *testing.T) {
 			monitoring.Unknown("not checked yet")[0],
 			"not checked yet", japanese.Sentence("not checked yet"),
 		},
+		{
+			monitoring.Monitor{Check: monitoring.Check{Command: &monitoring.Command{}}},
+			monitoring.Item{Outcome: monitoring.Failed, Message: "exit code 4: try again", Author: monitoring.ByFutago},
+			"exit code 4: try again", "終了コード 4: try again",
+		},
+		{
+			monitoring.Monitor{Check: monitoring.Check{SNMP: &monitoring.SNMP{}}},
+			monitoring.Item{Outcome: monitoring.Failed, Message: "try again", Author: monitoring.ByTarget},
+			"try again", "try again",
+		},
 	} {
 		var s monitoring.State
 		changes := s.Observe(monitoring.NewPolicy(&c.monitor), monitoring.Result{c.item})

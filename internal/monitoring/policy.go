@@ -95,7 +95,7 @@ func (v *Verdict) Measurements() string {
 // judge also returns the metrics that exceed their thresholds.
 func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []string) {
 	if p.Command.printsNumber() && item.Outcome == "" && len(item.Values) == 0 { // it was run as a Nagios plugin
-		item.Outcome, item.Message, item.own = NoData, "the agent does not know this check; upgrade it", true
+		item.Outcome, item.Message, item.Author = NoData, "the agent does not know this check; upgrade it", ByFutago
 	}
 	v = Verdict{Key: item.Key, Priority: alert.OK, Message: item.Message, Fact: p.itemFact(item), Values: item.Values}
 	thresholds := p.ThresholdsOf(item.Key)

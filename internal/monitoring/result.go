@@ -92,6 +92,15 @@ const (
 	Down Outcome = "down"
 )
 
+// Author is the origin of an item's message, which decides whether it is translated.
+type Author string
+
+// The authors.
+const (
+	ByFutago Author = "futago"
+	ByTarget Author = "target" // a plugin, a device or a server
+)
+
 // Item is the target of a check, or one of the things that the check discovered there.
 type Item struct {
 	Key     string  `json:"key,omitempty"`
@@ -115,9 +124,9 @@ type Item struct {
 	Samples *Samples `json:"samples,omitempty"`
 	// Inventory is set in the only item of the SNMP table system.
 	Inventory *futago.Inventory `json:"inventory,omitempty"`
+	// Author says who wrote Message, if that is not what the type of check implies. An older agent omits it.
+	Author Author `json:"author,omitempty"`
 
-	// own says that this process wrote the message, so it quotes no plugin.
-	own bool
 	// vanished is set for a part that the device no longer reports.
 	vanished *fact.Kind
 }
@@ -141,7 +150,7 @@ func Failure(err error) Result {
 	if code := futago.CodeOf(err); code == futago.CodeInvalid || code == futago.CodeForbidden {
 		return Unknown(err.Error())
 	}
-	return Result{{Outcome: Failed, Message: err.Error()}}
+	return Result{{Outcome: Failed, Message: err.Error(), Author: ByFutago}}
 }
 
 // Searched returns the result, or no data if a pattern that it depends on ran out of time.
@@ -153,7 +162,9 @@ func (r Result) Searched(s *compiled.Search) Result {
 }
 
 // Unknown returns the result of a check that has no data.
-func Unknown(message string) Result { return Result{{Outcome: NoData, Message: message, own: true}} }
+func Unknown(message string) Result {
+	return Result{{Outcome: NoData, Message: message, Author: ByFutago}}
+}
 
 // complete reports whether the result lists every item that exists.
 func (r Result) complete() bool { return len(r) != 1 || r[0].Key != "" || r[0].Outcome == "" }

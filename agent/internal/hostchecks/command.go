@@ -116,7 +116,7 @@ func measureCommand(c *monitoring.Command, setting string, mask *monitoring.Mask
 		out.stdout = mask.Output(out.stdout)
 		switch {
 		case errors.Is(err, errTimeout):
-			return monitoring.Result{{Outcome: monitoring.Failed, Message: strings.TrimSpace(err.Error() + "\n" + out.stdout)}}, nil
+			return monitoring.Result{{Outcome: monitoring.Failed, Message: strings.TrimSpace(err.Error() + "\n" + out.stdout), Author: monitoring.ByFutago}}, nil
 		case err != nil:
 			return nil, err
 		case c.Format != "values" && c.Format != "number":

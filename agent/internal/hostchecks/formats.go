@@ -87,10 +87,13 @@ func parseNagios(out output) monitoring.Item {
 	first, rest, _ := strings.Cut(out.stdout, "\n")
 	summary, data, _ := strings.Cut(first, "|")
 	details, more, _ := strings.Cut(rest, "|")
-	item := monitoring.Item{Message: cmp.Or(strings.TrimSpace(strings.TrimSpace(summary)+"\n"+details), out.stderr, fmt.Sprint("exit code ", out.code))}
+	item := monitoring.Item{Message: cmp.Or(strings.TrimSpace(strings.TrimSpace(summary)+"\n"+details), out.stderr)}
 	item.Outcome = []monitoring.Outcome{"", monitoring.Degraded, monitoring.Failed, monitoring.NoData}[min(out.code, 3)]
-	if code := fmt.Sprint("exit code ", out.code); out.code > 3 && item.Message != code { // not a plugin's verdict, whatever it printed
-		item.Message = code + ": " + item.Message
+	switch code := fmt.Sprint("exit code ", out.code); {
+	case item.Message == "":
+		item.Message, item.Author = code, monitoring.ByFutago
+	case out.code > 3 && item.Message != code: // not a plugin's verdict, whatever it printed
+		item.Message, item.Author = code+": "+item.Message, monitoring.ByFutago
 	}
 	unread := map[string]bool{}
 	cut := out.truncated && (more != "" || rest == "") // within the performance data

@@ -59,7 +59,7 @@ func logResult(l *monitoring.Log, b logtail.Batch, err error) monitoring.Result 
 	case err != nil:
 		return monitoring.Unknown(err.Error())
 	case b.Files == 0:
-		return monitoring.Result{monitoring.Item{Outcome: monitoring.Absent, Message: "no file matches " + l.Path}.With("files", 0)}
+		return monitoring.Result{monitoring.Item{Outcome: monitoring.Absent, Message: "no file matches " + l.Path, Author: monitoring.ByFutago}.With("files", 0)}
 	}
 	return monitoring.Result{monitoring.Item{}.With("files", float64(b.Files))}
 }

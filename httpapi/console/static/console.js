@@ -41,7 +41,9 @@ const ui = (() => {
   }
 
   async function api(method, path, body, headers) {
-    const r = await fetch(path, { method, body: body == null || body instanceof Blob ? body : JSON.stringify(body), headers: { "Content-Type": "application/json", ...headers } })
+    // Forms find the field of an error in its English text, and errorText translates the rest.
+    const english = path.startsWith("/api/") && { "Accept-Language": "en" };
+    const r = await fetch(path, { method, body: body == null || body instanceof Blob ? body : JSON.stringify(body), headers: { "Content-Type": "application/json", ...english, ...headers } })
       .catch(() => { throw new Error(t("The manager did not respond.")); });
     const reply = r.headers.get("Content-Type")?.includes("json") && r.status !== 204 ? await r.json() : null;
     if (r.ok) return { reply, etag: r.headers.get("ETag"), warning: r.headers.get("Futago-Warning") };

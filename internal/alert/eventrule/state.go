@@ -11,6 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -172,7 +174,7 @@ func (s *State) emit(sig alert.Signal) {
 	case !changed && queued && (!eachNotified || s.signals[i].Message == sig.Message || s.separate[sig.Subject] >= maxSeparate):
 		if eachNotified && s.separate[sig.Subject] >= maxSeparate && s.signals[i].Message != sig.Message {
 			s.separate[sig.Subject]++
-			sig.Message = fmt.Sprintf("%d matches, the last: %s", s.separate[sig.Subject]-maxSeparate+1, sig.Message)
+			sig = sig.Saying(alertfact.EventsMerged.New(s.separate[sig.Subject]-maxSeparate+1, alert.Said(sig.Source, sig.Message, sig.Fact)))
 		}
 		sig.Kind = cmp.Or(sig.Kind, s.signals[i].Kind)
 		s.signals[i] = sig
@@ -237,7 +239,7 @@ func (s *State) apply(h Hit) (effect string) {
 			return "counted"
 		}
 		if r.Message == "" {
-			h.Message = fmt.Sprintf("%d or more in %s: %s", r.Count.Events, r.Count.Within.D(), h.Message)
+			h.Signal = h.Saying(alertfact.EventsCounted.New(r.Count.Events, r.Count.Within.D(), fact.Output(h.Message)))
 		}
 		if r.Clear == nil && r.Threshold == nil {
 			h.Expire = cmp.Or(h.Expire, r.Count.Within.D())
@@ -251,7 +253,7 @@ func (s *State) apply(h Hit) (effect string) {
 // only when all events up to now are applied, and again if the state is full afterwards.
 func (s *State) Sweep(set *Set, now time.Time) {
 	obsolete := func(subject alert.Subject) alert.Signal {
-		return alert.Signal{Subject: subject, Priority: alert.Removed, Message: "the rule no longer applies"}
+		return alert.Signal{Subject: subject, Priority: alert.Removed}.Saying(fact.Sentence("the rule no longer applies"))
 	}
 	for subject := range s.open {
 		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.Ignore || r.Priority == alert.Info || set.left(r, subject.Node)) && !set.suspended[subject.Name] && !s.Full() {
@@ -313,9 +315,10 @@ func (s *State) await(r *Compiled, node futago.FacilityID, now time.Time, operat
 		s.edit(subject).Waiting = now
 	case now.Sub(t.Waiting) > r.Absent.D():
 		s.edit(subject).Overdue = true
-		s.emit(alert.Signal{
-			Subject: subject, Priority: r.priority(),
-			Message: cmp.Or(r.Message, "no matching event since "+t.Waiting.UTC().Format(time.RFC3339)),
-		})
+		overdue := alert.Signal{Subject: subject, Priority: r.priority(), Message: r.Message}
+		if r.Message == "" {
+			overdue = overdue.Saying(alertfact.NoEvent.New(t.Waiting.UTC().Format(time.RFC3339)))
+		}
+		s.emit(overdue)
 	}
 }

@@ -14,7 +14,7 @@ import (
 // language has the default templates of a channel, and the words that they use.
 type language struct {
 	subject, text string
-	// words translates priorities and reasons. Others stay as they are.
+	// words translates priorities, reasons and the label of a link. Others stay as they are.
 	words map[string]string
 	facts *fact.Language
 	units [4]string // of days, hours, minutes and seconds
@@ -56,6 +56,7 @@ var languages = map[string]language{
 			"critical": "危険", "warning": "警告", "unknown": "不明", "info": "情報", "ok": "復旧", "removed": "監視終了",
 			"new": "新規", "changed": "重要度の変更", "reminder": "再通知", "escalation": "エスカレーション", "resolved": "復旧", "again": "再発",
 			"expired": "期限切れ", "closed": "手動で終了", "partly ok": "一部復旧", "failed again": "復旧後に再発",
+			openLink: "Futago で開く",
 		},
 		facts: japanese.Language,
 		units: [4]string{"日", "時間", "分", "秒"},

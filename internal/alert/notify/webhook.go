@@ -33,7 +33,8 @@ const (
 		"$schema":"http://adaptivecards.io/schemas/adaptive-card.json","type":"AdaptiveCard","version":"1.2","body":[
 		{"type":"RichTextBlock","inlines":[{"type":"TextRun","weight":"Bolder","text":"{{.Subject}}"}]},
 		{"type":"RichTextBlock","inlines":[{"type":"TextRun","text":"{{.Text}}"}]}]%s}}]}`
-	teamsLink = `,"actions":[{"type":"Action.OpenUrl","title":"Open in Futago","url":"{{.Alert.Link}}"}]`
+	teamsLink = `,"actions":[{"type":"Action.OpenUrl","title":"%s","url":"{{.Alert.Link}}"}]`
+	openLink  = "Open in Futago"
 	slackBody = `{"text":"{{.Text}}","mrkdwn":%t,"unfurl_links":false}`
 )
 
@@ -63,7 +64,7 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 	case "teams":
 		body, l.Text = fmt.Sprintf(teamsBody, ""), cut(l.Text, maxChatText)
 		if l.Alert.Link != "" {
-			body = fmt.Sprintf(teamsBody, teamsLink)
+			body = fmt.Sprintf(teamsBody, fmt.Sprintf(teamsLink, l.language().word(openLink)))
 		}
 	case slack:
 		body, l.Text = fmt.Sprintf(slackBody, l.channel.Subject+l.channel.Text != ""), cut(l.Subject+"\n"+l.Text, maxChatText)
@@ -137,7 +138,7 @@ func (w *Webhook) page(ctx context.Context, l *letter) error {
 		severity := strings.Replace(string(n.Priority), string(alert.Unknown), "error", 1)
 		e.Action, e.Payload = "trigger", &payload{cut(summary, 1024), cmp.Or(n.Node, "futago"), severity, n}
 		if n.Link != "" {
-			e.Links = []link{{n.Link, "Open in Futago"}}
+			e.Links = []link{{n.Link, l.language().word(openLink)}}
 		}
 		if n.Priority == alert.Info { // a change event, because nothing would resolve an incident
 			e.Action, e.DedupKey, e.Payload.Severity = "", "", ""

@@ -63,3 +63,36 @@ var (
 		Japanese: "チャネルのテンプレートを処理できませんでした: {error}",
 	})
 )
+
+// What the engine says about a channel.
+var (
+	ChannelFailing = fact.Declare(fact.Kind{
+		Code: "channel-failing", Params: "channel cause",
+		English:  "channel {channel} cannot deliver: {cause}",
+		Japanese: "チャネル {channel} で送信できません: {cause}",
+	})
+	ChannelWorks = fact.Declare(fact.Kind{
+		Code:     "channel-works",
+		English:  "a message was delivered",
+		Japanese: "メッセージを送信できました",
+	})
+)
+
+// What event rules say. A cause is the text of an event, or the rule's own message.
+var (
+	NoEvent = fact.Declare(fact.Kind{
+		Code: "no-matching-event", Params: "since",
+		English:  "no matching event since {since}",
+		Japanese: "{since} 以降、該当するイベントがありません",
+	})
+	EventsCounted = fact.Declare(fact.Kind{
+		Code: "events-counted", Params: "count within cause",
+		English:  "{count} or more in {within}: {cause}",
+		Japanese: "{within} の間に {count} 件以上: {cause}",
+	})
+	EventsMerged = fact.Declare(fact.Kind{
+		Code: "events-merged", Params: "count cause",
+		English:  "{count} matches, the last: {cause}",
+		Japanese: "{count} 件が該当しました。最後の 1 件: {cause}",
+	})
+)

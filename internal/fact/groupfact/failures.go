@@ -67,7 +67,7 @@ var (
 	})
 )
 
-// MonitorSaid carries the result of a group's monitor. That of a command is the command's own text.
+// MonitorSaid carries the result of a group's monitor. That of a command quotes the command's output.
 func MonitorSaid(g *futago.Group, monitor, text string) *futago.Fact {
 	builtIn := slices.ContainsFunc(g.Monitors, func(m futago.GroupMonitor) bool {
 		return m.Name == monitor && m.Command == nil && m.Resource == nil
@@ -75,7 +75,7 @@ func MonitorSaid(g *futago.Group, monitor, text string) *futago.Fact {
 	if builtIn {
 		return fact.Sentence(text)
 	}
-	return fact.Output(text)
+	return OfScript(text)
 }
 
 // Failure says what has failed on a host. It comes last in a sentence, because it may be long.
@@ -88,7 +88,7 @@ func Failure(g *futago.Group, o futago.GroupOnHost) *futago.Fact {
 		restarts = AfterRestarts.New(o.Restarts)
 	}
 	if o.Monitor == "" {
-		return StartFailed.New(o.Resource, restarts, fact.Output(o.Problem))
+		return StartFailed.New(o.Resource, restarts, OfScript(o.Problem))
 	}
 	return MonitorFailed.New(o.Monitor, restarts, MonitorSaid(g, o.Monitor, o.Problem))
 }

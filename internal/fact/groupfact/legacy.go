@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Below cluster version 4, the states, events and alerts of groups are only text, and so are the
@@ -197,4 +198,33 @@ func OfStandbyAlert(message string, f *futago.Fact) *futago.Fact {
 		return CannotTakeOver.Recorded(message, words[1], nil, OfUnfit(unfit, nil))
 	}
 	return fact.Output(message)
+}
+
+const processEnd = `(?:exited with status (\d+)|was killed by (\S+)|did not exit within (\S+) and was killed)`
+
+var (
+	commandFailure = lazy.MustCompile(`^the command ` + processEnd + `: (.+); check what the command tests$`)
+	scriptFailure  = lazy.MustCompile(`^(?:(.+): )?its script ` + processEnd + `; see (.+) on that host$`)
+)
+
+// OfScript returns the fact of a problem of a resource or a command monitor, which hosts report only
+// as text. All but Futago's own frame is carried verbatim.
+func OfScript(text string) *futago.Fact {
+	if match := commandFailure().FindStringSubmatch(text); match != nil {
+		return CommandFailed.New(endOf(match[1], match[2], match[3]), fact.Output(match[4]))
+	}
+	if match := scriptFailure().FindStringSubmatch(text); match != nil {
+		return ScriptFailed.New(match[1], endOf(match[2], match[3], match[4]), match[5])
+	}
+	return fact.Output(text)
+}
+
+func endOf(status, signal, timeout string) *futago.Fact {
+	switch {
+	case status != "":
+		return Exited.New(status)
+	case signal != "":
+		return Killed.New(signal)
+	}
+	return Overran.New(timeout)
 }

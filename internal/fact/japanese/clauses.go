@@ -1,10 +1,8 @@
 package japanese
 
 import (
-	"cmp"
 	_ "embed"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 )
@@ -17,6 +15,7 @@ const (
 
 // catalogue has lines of an English clause with {} for each value, a tab, and its translation.
 // The values are $1 to $9 there, or #1 to #9 if one is a noun. The nouns follow the line "# nouns".
+// A third field, "quotes", marks a clause that is followed by the text of another program or of a user.
 //
 //go:embed messages.tsv
 var catalogue string
@@ -25,6 +24,7 @@ var catalogue string
 type clause struct {
 	parts       []string
 	translation string
+	quotes      bool
 }
 
 // clauseTable translates Futago's own texts that have no fact, such as errors and results of checks.
@@ -42,7 +42,8 @@ var clauses = sync.OnceValue(func() *clauseTable {
 	phrases, nouns, _ := strings.Cut(catalogue, "# nouns\n")
 	for line := range strings.Lines(phrases) {
 		english, translation, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
-		table.clauses = append(table.clauses, clause{strings.Split(english, "{}"), translation})
+		translation, quotes := strings.CutSuffix(translation, "\tquotes")
+		table.clauses = append(table.clauses, clause{strings.Split(english, "{}"), translation, quotes})
 	}
 	for line := range strings.Lines(nouns) {
 		english, translation, _ := strings.Cut(strings.TrimSuffix(line, "\n"), "\t")
@@ -96,9 +97,14 @@ func indexOutside(text string, separators ...string) int {
 // cutClause returns the first clause of a text, and the separator after it.
 func cutClause(text string) (first, separator, rest string) {
 	if i := indexOutside(text, "; ", ": "); i >= 0 {
-		return text[:i], text[i : i+2], text[i+2:]
+		first, separator, rest = text[:i], text[i:i+2], text[i+2:]
+	} else {
+		first = text
 	}
-	return text, "", ""
+	if line, _, broken := strings.Cut(first, "\n"); broken {
+		return line, "\n", text[len(line)+1:]
+	}
+	return first, separator, rest
 }
 
 func (c clause) match(text string) (values []string, ok bool) {
@@ -120,58 +126,4 @@ func (c clause) match(text string) (values []string, ok bool) {
 		values, text = append(values, text[:i]), text[i+len(part):]
 	}
 	return append(values, text), text != ""
-}
-
-// translate translates each clause that it knows. Values of several words are clauses in turn;
-// names and quoted text stay as they are.
-func (table *clauseTable) translate(text string) string {
-	lookups := maxLookups
-	text, _ = table.sentence(text, &lookups)
-	return text
-}
-
-// sentence also returns how many English words it replaced.
-func (table *clauseTable) sentence(text string, lookups *int) (_ string, words int) {
-	var out strings.Builder
-	for text != "" {
-		first, separator, rest := cutClause(text)
-		translation, n := table.best(first, lookups)
-		if separator == "; " && n > 0 {
-			separator = "。"
-		}
-		out.WriteString(translation + separator)
-		text, words = rest, words+n
-	}
-	return out.String(), words
-}
-
-// best chooses the reading of a clause that translates the most words.
-func (table *clauseTable) best(text string, lookups *int) (best string, most int) {
-	*lookups--
-	if *lookups < 0 || len(text) > maxClause {
-		return text, 0
-	}
-	best, most = table.named(text)
-	for _, c := range table.clauses {
-		values, ok := c.match(text)
-		if !ok {
-			continue
-		}
-		words := c.words()
-		var pairs []string
-		vague := words == 1 || words == 2 // such as "{} on {}", which the text of another program can match
-		for i, value := range values {
-			pairs = append(pairs, "#"+strconv.Itoa(i+1), cmp.Or(table.nouns[value], " "+value+" "))
-			if strings.Contains(value, " ") {
-				translation, n := table.sentence(value, lookups)
-				value, words = translation, words+n
-				ok = ok && (!vague || n > 0 || value[0] < 'A')
-			}
-			pairs = append(pairs, "$"+strconv.Itoa(i+1), value)
-		}
-		if ok && words > most {
-			best, most = strings.NewReplacer(pairs...).Replace(c.translation), words
-		}
-	}
-	return best, most
 }

@@ -208,7 +208,6 @@ func TestTranslatedClausesKeepTheirValues(t *testing.T) {
 
 func TestTranslatedSentences(t *testing.T) {
 	for english, want := range map[string]string{
-		"dial tcp 192.0.2.1:7701: connection refused":                                      "dial tcp 192.0.2.1:7701: 接続が拒否されました",
 		"manager b took over from a, whose process died (killed by signal 9), in 182.0 ms": "マネージャー b が a から引き継ぎました（旧リーダーのプロセスの終了）（シグナル 9 で終了）、所要時間 182.0 ms",
 		"bring back manager a and the link, or the third vote":                             "マネージャー a と リンク、または 第三の票 を復旧します",
 		`group "try again; $1" is stopped; try again`:                                      `グループ "try again; $1" は停止しています。もう一度お試しください`,
@@ -226,12 +225,55 @@ func TestTranslatedSentences(t *testing.T) {
 	}
 }
 
+func TestForeignTextStaysVerbatim(t *testing.T) {
+	const foreign = "manager b is the standby; try again"
+	for own, want := range map[string]string{
+		"channel bad cannot deliver: the receiver replied 400 Bad Request: ": "受信側の応答は 400 Bad Request でした: ",
+		"message 7 was abandoned at attempt 3: the receiver replied 400: ":   "受信側の応答は 400 でした: ",
+		"/bin/sleep timed out and was killed\n":                              "/bin/sleep はタイムアウトのため強制終了されました\n",
+		"/bin/count printed no values; stderr: ":                             "標準エラー出力: ",
+	} {
+		if got := Sentence(own + foreign); !strings.HasSuffix(got, want+foreign) {
+			t.Errorf("%q: got %q, want it to end with %q", own, got, want+foreign)
+		}
+	}
+}
+
+func TestNoClauseIsHalfTranslated(t *testing.T) {
+	for _, english := range []string{
+		"job one of session mxocsf5p did not end by 2026-12-29T10:00:00Z",
+		"it is stopped and waits for an operator (its monitor has reached its failover limit), because monitor chk failed after a restart",
+		"it moves to a, because monitor chk failed",
+		"monitor chk has failed on host b, which restarts app",
+		"dial tcp 192.0.2.1:7701: connect: connection refused",
+		"an unknown statement: manager b is the standby",
+	} {
+		if got := Sentence(english); got != english {
+			t.Errorf("%s became %s", english, got)
+		}
+	}
+}
+
+func TestResultsOfChecksAreTranslated(t *testing.T) {
+	for english, want := range map[string]string{
+		"no matching process is running":        "該当するプロセスが稼働していません",
+		"no file matches /var/log/*.log":        "/var/log/*.log に一致するファイルがありません",
+		"a: a is not a number":                  "a: a は数値ではありません",
+		`the output is not one number: "it is"`: `出力が 1 つの数値ではありません: "it is"`,
+		"connection refused: dial tcp 192.0.2.1:80; check whether the service runs, and on that port": "connection refused: dial tcp 192.0.2.1:80; サービスがそのポートで稼働しているか確認してください",
+	} {
+		if got := Sentence(english); got != want {
+			t.Errorf("%s:\ngot  %s\nwant %s", english, got, want)
+		}
+	}
+}
+
 func FuzzTranslate(f *testing.F) {
 	f.Add(`it stays on a (x: "y), where z; `)
 	f.Fuzz(func(t *testing.T, text string) {
 		lookups := maxLookups
-		if got, words := clauses().sentence(text, &lookups); words == 0 && got != text {
-			t.Errorf("%q became %q", text, got)
+		if got := clauses().sentence(text, &lookups); got.words == 0 && got.text != text {
+			t.Errorf("%q became %q", text, got.text)
 		}
 	})
 }

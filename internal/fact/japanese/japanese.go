@@ -5,6 +5,8 @@
 package japanese
 
 import (
+	"golang.org/x/text/language"
+
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 )
@@ -32,5 +34,18 @@ func Beside(english string, f *futago.Fact) string {
 }
 
 // Sentence translates each clause that it knows in one of Futago's own texts.
-// Never give it the text of a user, a plugin or a script.
+// Another program's text may occur in it only after a clause that messages.tsv marks as quoting.
 func Sentence(text string) string { return clauses().translate(text) }
+
+// Choose returns the first of "ja" and "en" that an Accept-Language header asks for, or "" for neither.
+func Choose(acceptLanguage string) string {
+	const maxHeader = 200                                                                            // bytes
+	tags, _, _ := language.ParseAcceptLanguage(acceptLanguage[:min(len(acceptLanguage), maxHeader)]) // else neither
+	for _, tag := range tags {
+		base, _ := tag.Base()
+		if base.String() == "ja" || base.String() == "en" {
+			return base.String()
+		}
+	}
+	return ""
+}

@@ -74,7 +74,7 @@ func textItem(search *compiled.Search, text string, expect *compiled.Pattern) (i
 		return monitoring.Item{Outcome: monitoring.Failed, Message: fmt.Sprintf("%.200q does not match %q", text, compiled.Source(expect))}
 	}
 	if _, numeric := monitoring.ParseNumber(text); !numeric {
-		item.Message = text
+		item.Message, item.Author = text, monitoring.ByTarget
 	}
 	return item
 }

@@ -1,0 +1,40 @@
+package httpapi
+
+import (
+	"slices"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/japanese"
+)
+
+// inLanguage returns the problem with its sentences in the language that an Accept-Language header asks for.
+func (p *Problem) inLanguage(acceptLanguage string, setHeader func(name, value string)) *Problem {
+	if japanese.Choose(acceptLanguage) != "ja" {
+		return p
+	}
+	setHeader("Content-Language", "ja")
+	translated := *p
+	translated.Detail = japanese.Sentence(p.Detail)
+	translated.Action = japanese.Sentence(p.Action)
+	if fact.Known(p.Fact) && p.Detail == fact.Statement(p.Fact) {
+		translated.Detail = japanese.Language.Statement(p.Fact)
+	}
+	if fact.Known(p.Fact) && p.Action == fact.Advice(p.Fact) {
+		translated.Action = japanese.Language.Advice(p.Fact)
+	}
+	translated.Errors = slices.Clone(p.Errors)
+	for i, e := range p.Errors {
+		translated.Errors[i].Message = japanese.Sentence(e.Message)
+	}
+	return &translated
+}
+
+// translateProblem is the [huma.Transformer] that applies [Problem.inLanguage].
+func translateProblem(ctx huma.Context, _ string, v any) (any, error) {
+	if p, ok := v.(*Problem); ok {
+		return p.inLanguage(ctx.Header("Accept-Language"), ctx.SetHeader), nil
+	}
+	return v, nil
+}
