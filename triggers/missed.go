@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
@@ -19,7 +20,9 @@ func (s *Step) missDue(x *Trigger, latest []time.Time, count int) {
 	for _, due := range latest {
 		s.miss(x, x.dueValues(due), due)
 	}
-	s.MoreMissed = count > len(latest)
+	if count > len(latest) {
+		s.add(owed.Unrecorded.New(x.Name))
+	}
 }
 
 func appendLatest(list []time.Time, t time.Time) []time.Time {
@@ -44,9 +47,9 @@ func (x *Trigger) Restored(_ private.Key, s futago.TriggerState, known time.Time
 	}
 	step := Step{State: s}
 	if unknown.count > 0 {
-		step.missDue(x, latest, unknown.count)
 		step.State.Problem = fmt.Sprintf("it was due %s, between a backup and its restore, and may or may not have run", unknown)
 		step.report(x, "%s", step.State.Problem)
+		step.missDue(x, latest, unknown.count)
 	}
 	return step
 }

@@ -7,8 +7,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
 )
 
 // Step is what becomes of a trigger at one moment.
@@ -25,10 +27,8 @@ type Step struct {
 	Reports []string
 	// Facts has the fact of each report.
 	Facts []*futago.Fact
-	// Missed are the reasons that start nothing although they should, up to the last 100.
-	// MoreMissed says that there were earlier ones.
-	Missed     []futago.JobTrigger
-	MoreMissed bool
+	// Missed are the reasons that start nothing although they should. A report says if they are too many to list.
+	Missed []futago.JobTrigger
 }
 
 // Worth reports whether the log must have the step. Others only save looking again.
@@ -87,8 +87,8 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 	s.Changes = without(s.Changes, func(c batch.Change) bool { return expired(c, until) })
 	step := Step{State: s}
 	if lost.count > 0 {
-		step.missDue(x, missed, lost.count)
 		step.missed(x, "it was due %s, but could not be started in time: no session was started", lost)
+		step.missDue(x, missed, lost.count)
 	}
 	if late.count > 1 {
 		step.report(x, "it was due %s, but could not be started in time: one session covers all of them", late)
@@ -183,8 +183,7 @@ func (x *Trigger) OnEvent(s futago.TriggerState, id uint64, at time.Time, values
 	s.Event = id
 	step := Step{State: s}
 	if now.Sub(at) > x.late {
-		step.miss(x, values, time.Time{})
-		step.leave(x, now, fmt.Sprintf("it could not be started within %s", x.late))
+		step.leave(x, now, values, fmt.Sprintf("it could not be started within %s", x.late))
 		return step
 	}
 	step.start(x, now, values)
@@ -196,8 +195,7 @@ func (x *Trigger) OnEvent(s futago.TriggerState, id uint64, at time.Time, values
 func (x *Trigger) OnFile(s futago.TriggerState, age time.Duration, values map[string]string, now Now) (step Step, err error) {
 	step.State = s
 	if age > x.late {
-		step.miss(x, values, time.Time{})
-		step.leave(x, now, fmt.Sprintf("it could not be started within %s for file %s on node %s", x.late, values["path"], values["node"]))
+		step.leave(x, now, values, fmt.Sprintf("it could not be started within %s for file %s on node %s", x.late, values["path"], values["node"]))
 		return step, nil
 	}
 	if why := x.closed(&step.State, now); why != "" {
@@ -210,8 +208,7 @@ func (x *Trigger) OnFile(s futago.TriggerState, age time.Duration, values map[st
 // start begins a session, or counts a reason that comes at the wrong time.
 func (s *Step) start(x *Trigger, now Now, values map[string]string) {
 	if why := x.closed(&s.State, now); why != "" {
-		s.miss(x, values, s.Due)
-		s.leave(x, now, why)
+		s.leave(x, now, values, why)
 		return
 	}
 	s.Start, s.State.Problem = values, ""
@@ -237,7 +234,7 @@ func (x *Trigger) closed(s *futago.TriggerState, now Now) string {
 
 // leave counts a reason that starts nothing. The first one is reported at once, the others
 // together, see [Trigger.Tell].
-func (s *Step) leave(x *Trigger, now Now, why string) {
+func (s *Step) leave(x *Trigger, now Now, values map[string]string, why string) {
 	l := futago.TriggerLeftOut{Since: now.UTC(), Why: why}
 	if s.State.LeftOut == nil {
 		s.missed(x, "skipping starts: %s. Further skipped starts are counted", why)
@@ -245,6 +242,11 @@ func (s *Step) leave(x *Trigger, now Now, why string) {
 		l = *s.State.LeftOut
 	}
 	l.Count++
+	if l.Count <= work.MaxSkipped {
+		s.miss(x, values, s.Due)
+	} else if l.Count == work.MaxSkipped+1 {
+		s.add(owed.Unrecorded.New(x.Name))
+	}
 	s.State.LeftOut, s.State.Problem, s.Left = &l, "a start was skipped: "+why, true
 }
 
@@ -266,6 +268,9 @@ func (x *Trigger) Tell(s futago.TriggerState, now Now) Step {
 	step.State.LeftOut = nil
 	reasons := map[string]string{"schedule": "due times", "event": "events", "file": "files"}[x.Kind()]
 	step.report(x, "%d %s were skipped since %s: %s", l.Count, reasons, clock(l.Since), l.Why)
+	if l.Count > work.MaxSkipped+1 { // the alert may have ended since the first of them
+		step.add(owed.Unrecorded.New(x.Name))
+	}
 	return step
 }
 

@@ -207,7 +207,7 @@ type jobsRunCmd struct {
 
 	Skip    []futago.JobID `help:"With --day: jobs to leave out of this session." placeholder:"JOB"`
 	Again   bool           `xor:"repeat" help:"Run every job without asking, also if the work is done or unfinished."`
-	Missing bool           `xor:"repeat" help:"With --day: leave out the days and jobs that are done."`
+	Missing bool           `xor:"repeat" help:"With --day: leave out the days and jobs that are done or waived."`
 }
 
 // Help shows examples.

@@ -14,21 +14,23 @@ func advise(code, params, english, advice, japanese, japaneseAdvice string) *fac
 
 // The parts of an alert's message.
 var (
-	Subject   = declare("subject", "day inputs", "business day {day}[, {inputs}]", "業務日 {day}[、{inputs}]")
-	Failed    = declare("failed", "unit", "the work of {unit} is unfinished", "{unit} の作業が完了していません")
-	Owed      = declare("owed", "jobs", "still owed: {jobs}", "未完了: {jobs}")
-	NotRun    = declare("not-run", "jobs", "did not run: {jobs}", "未実行: {jobs}")
-	Unknown   = declare("unknown", "jobs", "may or may not have run: {jobs}", "実行されたか不明: {jobs}")
-	Warnings  = declare("warnings", "jobs", "ended with a warning: {jobs}", "警告で終了: {jobs}")
-	Continue  = declare("continue", "work", "continue with futago jobs continue {work}", "futago jobs continue {work} で続行できます")
-	Decide    = declare("decide", "work", "check the result, then use futago jobs waive {work}, or repeat it with futago jobs continue {work} --again", "結果を確認し、futago jobs waive {work} で免除するか、futago jobs continue {work} --again で再実行してください")
-	Complete  = declare("complete", "unit", "every job of {unit} has succeeded", "{unit} のすべてのジョブが成功しました")
-	Missed    = declare("missed", "unit due", "unit {unit} did not start for {due}", "ユニット {unit} は {due} に開始されませんでした")
-	Restored  = declare("restored", "unit due", "unit {unit} may or may not have run for {due}, between a backup and its restore", "ユニット {unit} が {due} に実行されたかは不明です (バックアップから復元までの間)")
-	Starts    = declare("starts", "unit", "see futago jobs owed {unit}", "futago jobs owed {unit} を参照してください")
-	MadeUp    = declare("starts-made-up", "trigger", "the missed starts of trigger {trigger} were made up", "トリガー {trigger} の未実行分は補完されました")
-	Unproven  = declare("unproven", "unit", "not all the failed work of {unit} has succeeded", "{unit} の失敗した作業には成功していないものがあります")
-	NotMadeUp = declare("starts-not-made-up", "trigger", "not every missed start of trigger {trigger} was made up", "トリガー {trigger} の未実行分には補完されていないものがあります")
+	Subject  = declare("subject", "day inputs", "business day {day}[, {inputs}]", "業務日 {day}[、{inputs}]")
+	Failed   = declare("failed", "unit", "the work of {unit} is unfinished", "{unit} の作業が完了していません")
+	Owed     = declare("owed", "jobs", "still owed: {jobs}", "未完了: {jobs}")
+	NotRun   = declare("not-run", "jobs", "did not run: {jobs}", "未実行: {jobs}")
+	Unknown  = declare("unknown", "jobs", "may or may not have run: {jobs}", "実行されたか不明: {jobs}")
+	Warnings = declare("warnings", "jobs", "ended with a warning: {jobs}", "警告で終了: {jobs}")
+	Continue = declare("continue", "work", "continue with futago jobs continue {work}", "futago jobs continue {work} で続行できます")
+	Decide   = declare("decide", "work", "check the result, then use futago jobs waive {work}, or repeat it with futago jobs continue {work} --again", "結果を確認し、futago jobs waive {work} で免除するか、futago jobs continue {work} --again で再実行してください")
+	Complete = declare("complete", "unit", "every job of {unit} has succeeded", "{unit} のすべてのジョブが成功しました")
+	Missed   = declare("missed", "unit due", "unit {unit} did not start for {due}", "ユニット {unit} は {due} に開始されませんでした")
+	Restored = declare("restored", "unit due", "unit {unit} may or may not have run for {due}, between a backup and its restore", "ユニット {unit} が {due} に実行されたかは不明です (バックアップから復元までの間)")
+	Starts   = declare("starts", "unit", "see futago jobs owed {unit}", "futago jobs owed {unit} を参照してください")
+	MadeUp   = declare("starts-made-up", "trigger", "the missed starts of trigger {trigger} were made up", "トリガー {trigger} の未実行分は補完されました")
+	Unproven = declare("unproven", "unit", "not all the failed work of {unit} has succeeded", "{unit} の失敗した作業には成功していないものがあります")
+	// Unrecorded is the report of a trigger that has missed starts which nobody can make up.
+	Unrecorded = declare("starts-unrecorded", "trigger", "trigger {trigger} has missed starts that get no record, and cannot be continued", "トリガー {trigger} には記録されず続行できない未実行分があります")
+	NotMadeUp  = declare("starts-not-made-up", "trigger", "not every missed start of trigger {trigger} was made up", "トリガー {trigger} の未実行分には補完されていないものがあります")
 )
 
 // The reasons why a job or a piece of work was waived.
@@ -47,12 +49,14 @@ var (
 
 // What a start or a continuation says first.
 var (
-	Continues = declare("continues", "work runs kept", "continues work {work}: runs {runs}[; keeps {kept}]", "作業 {work} を続行します。実行: {runs}[。保持: {kept}]")
-	Repeats   = declare("repeats", "job session", "repeats work that is done: {job} has already succeeded in session {session}", "完了済みの作業を繰り返します。{job} はセッション {session} で成功済みです")
-	LeftOut   = declare("left-out", "", "left out: nothing is owed for this day", "この日に未完了の作業はないため除外します")
-	Held      = declare("held", "jobs", "held, as the plan held or skipped them for this run: {jobs}", "この実行の計画で保留またはスキップされたため保留します: {jobs}")
-	Planned   = declare("planned-skip", "jobs", "skipped, as planned for this run: {jobs}", "この実行の計画どおりスキップします: {jobs}")
-	Nested    = declare("nested", "parent", "it is part of work {parent}; if that has jobs left, use futago jobs continue {parent} afterwards", "これは作業 {parent} の一部です。残りのジョブがあれば、後で futago jobs continue {parent} を実行してください")
+	Continues  = declare("continues", "work runs kept", "continues work {work}: runs {runs}[; keeps {kept}]", "作業 {work} を続行します。実行: {runs}[。保持: {kept}]")
+	Repeats    = declare("repeats", "job session", "repeats work that is done: {job} has already succeeded in session {session}", "完了済みの作業を繰り返します。{job} はセッション {session} で成功済みです")
+	LeftOut    = declare("left-out", "", "left out: nothing is owed for this day", "この日に未完了の作業はないため除外します")
+	LeftWaived = declare("left-out-waived", "work", "left out: work {work} of this day was waived", "この日の作業 {work} は免除済みのため除外します")
+	OtherRun   = declare("other-run", "work run", "this is new work, although the day already has work {work} ({run})", "この日には作業 {work} ({run}) が既にありますが、新しい作業として実行します")
+	Held       = declare("held", "jobs", "held, as the plan held or skipped them for this run: {jobs}", "この実行の計画で保留またはスキップされたため保留します: {jobs}")
+	Planned    = declare("planned-skip", "jobs", "skipped, as planned for this run: {jobs}", "この実行の計画どおりスキップします: {jobs}")
+	Nested     = declare("nested", "parent", "it is part of work {parent}; if that has jobs left, use futago jobs continue {parent} afterwards", "これは作業 {parent} の一部です。残りのジョブがあれば、後で futago jobs continue {parent} を実行してください")
 )
 
 // The refusals.
@@ -63,6 +67,12 @@ var (
 		"同じ作業のセッション {session} がまだ終了していません", "そのセッションの終了を待つか、停止してください")
 	Undecided = advise("undecided", "jobs unit work", "{jobs} of {unit} may or may not have run", "check there; then start or end the job in its session, or use futago jobs waive {work}, or repeat everything with --again",
 		"{unit} の {jobs} が実行されたかは不明です", "確認してから、セッション内でジョブを開始または終了するか、futago jobs waive {work} で免除するか、--again ですべて再実行してください")
+	UndecidedOpen = advise("undecided-open", "jobs unit session", "{jobs} of {unit} may or may not have run", "check there; then use futago session start {session} JOB, or futago session end {session} JOB --value 0",
+		"{unit} の {jobs} が実行されたかは不明です", "確認してから、futago session start {session} JOB または futago session end {session} JOB --value 0 を実行してください")
+	Ambiguous = advise("ambiguous", "day work run due", "{day} already has work {work} ({run}), but its run is now {due}",
+		"select the earlier run with its --time and --set, or use futago jobs continue {work}; for new work beside it, give the new values explicitly",
+		"{day} には作業 {work} ({run}) が既にありますが、現在の実行は {due} です",
+		"以前の実行を --time と --set で選択するか、futago jobs continue {work} を使ってください。別の新しい作業にするには、新しい値を明示してください")
 	NothingLeft = advise("nothing-left", "work session", "work {work} has nothing left to run[: its last job ended in session {session}]", "to repeat all of it, use futago jobs continue {work} --again",
 		"作業 {work} に実行するジョブは残っていません[。最後のジョブはセッション {session} で終了しました]", "すべて再実行するには futago jobs continue {work} --again を使ってください")
 	Finished = advise("finished", "work", "work {work} is not unfinished", "see futago jobs owed",

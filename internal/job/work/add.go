@@ -12,38 +12,42 @@ import (
 // Add enters the results of a session, if they count. Adding a session again changes nothing.
 //
 // Among the record's own sessions, a job's latest result stands. A session of other work can
-// only settle what was left before its job began.
+// only settle what was left before its job began: see [credit].
 func (r *Record) Add(s *batch.Session) {
 	if !r.Counts(s) {
 		return
 	}
-	a, own := newAttempt(s), s.Start.Work.ID == r.ID
-	if own {
-		r.noteSession(a)
+	a := newAttempt(s)
+	if s.Start.Work.ID == r.ID {
+		r.addOwn(a)
+	} else {
+		r.addOther(a)
 	}
+	if whole(&s.Start) == r.Unit && s.Start.Unit.Revision > r.Revision {
+		r.DropRemoved(func(id futago.JobID) bool { return a.byID[id] != nil }, s.Start.StartedAt)
+	}
+	r.settle()
+}
+
+// addOwn enters one of the record's own sessions.
+func (r *Record) addOwn(a *attempt) {
+	r.noteSession(a)
 	byID := r.index()
 	var added []JobRecord
 	for _, j := range a.jobs {
 		old := byID[j.Job]
 		seen, says := a.observeAny(j, old)
 		switch {
-		case own && old == nil && (says || !seen.Net):
+		case old == nil && (says || !seen.Net):
 			seen.Nodes = a.mergeNodes(j, &seen, nil, true)
 			added = append(added, seen)
 			r.noteFailure(&seen)
-		case old == nil || !says:
-		case own:
+		case old != nil && says:
 			a.replace(j, old, seen)
 			r.noteFailure(old)
-		default:
-			a.improve(j, old, seen)
 		}
 	}
 	r.Jobs = append(r.Jobs, added...)
-	if whole(&s.Start) == r.Unit && s.Start.Unit.Revision > r.Revision {
-		r.DropRemoved(func(id futago.JobID) bool { return a.byID[id] != nil }, s.Start.StartedAt)
-	}
-	r.settle()
 }
 
 func (a *attempt) observeAny(j *job, old *JobRecord) (seen JobRecord, says bool) {
@@ -119,10 +123,13 @@ func (a *attempt) replace(j *job, old *JobRecord, seen JobRecord) {
 	}
 }
 
-// improve enters a result of other work with the same inputs.
-func (a *attempt) improve(j *job, old *JobRecord, seen JobRecord) {
+// improve enters a result of other work with the same inputs, if the job's turn had come in the record.
+func (a *attempt) improve(j *job, old *JobRecord, seen JobRecord, before turn) {
 	began := cmp.Or(j.StartedAt, j.EndedAt)
 	if !old.left() || old.Pending || old.Nested != "" || !j.ended() || began.Before(old.At) {
+		return
+	}
+	if before.owed || began.Before(before.at) {
 		return
 	}
 	switch {
@@ -231,7 +238,7 @@ func (r *Record) Follow(id futago.JobID, nested *Record) {
 		at = j.At
 	}
 	switch {
-	case r.Waiver != nil: // the job is owed again if the work is continued after all
+	case r.Waiver != nil && !nested.Complete(): // the job is owed again if the work is continued after all
 	case nested.Waiver != nil:
 		*j = JobRecord{Job: id, Result: Result{State: Waived, Why: NestedWaived, By: nested.Waiver.By}, At: at}
 	case nested.Troubled && nested.Worst() == futago.JobWarning:

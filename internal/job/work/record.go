@@ -3,6 +3,7 @@ package work
 import (
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -29,6 +30,9 @@ const MaxUnfinished = 5000
 
 // MaxMissed is how many of the due times that a schedule misses at once get a record: the latest.
 const MaxMissed = 100
+
+// MaxSkipped is how many of the starts that a trigger skips between two totals get a record: the first.
+const MaxSkipped = 1000
 
 // State is how far a job has come for a piece of work.
 type State string
@@ -132,8 +136,6 @@ type Record struct {
 	Exact bool `json:"exact,omitempty"`
 	// Start is [Owed] for a missed start, and [Unknown] for one between a backup and its restore.
 	Start State `json:"start,omitempty"`
-	// Unrecorded says that the trigger missed earlier starts too, beyond [MaxMissed].
-	Unrecorded bool `json:"unrecorded,omitempty"`
 
 	// First and Latest are its own sessions.
 	First  string `json:"first,omitempty"`
@@ -176,10 +178,25 @@ func New(s *futago.JobSession) *Record {
 		Unit:    s.Unit.ID, Revision: s.Unit.Revision, Cause: s.Trigger, Given: s.Given, Inputs: Inputs(s),
 		Day: s.Day, Due: s.Due(), Since: s.StartedAt, Exact: s.Work.MakeUp || s.Unit.EveryRun,
 	}
+	r.Exact = r.Exact || r.OfFile()
 	if whole(s) != s.Unit.ID {
 		r.Part = s.Job
 	}
 	return r
+}
+
+// OfFile reports whether the work is the arrival of a file that its unit uses, itself or through
+// the trigger's variables. Another arrival under the same name has other content.
+func (r *Record) OfFile() bool {
+	if r.Cause.Kind != "file" {
+		return false
+	}
+	for name, value := range r.Inputs {
+		if name == "trigger.size" || name == "trigger.changed" || strings.Contains(value, r.Cause.Values["file"]) {
+			return true
+		}
+	}
+	return false
 }
 
 // NewMissed returns the record of a session that did not start, or is not known to have started.

@@ -108,6 +108,19 @@ func (r *round) catchUp(ctx context.Context, x *work.Record) error {
 	if x.Waiver == nil {
 		return nil
 	}
+	for _, j := range slices.Clone(x.Jobs) { // first, because what follows nested work is settled only after it
+		if j.Nested == "" {
+			continue
+		}
+		nested, err := r.find(ctx, work.ChildID(x.ID, j.Job))
+		if nested != nil && err == nil {
+			err = r.catchUp(ctx, nested)
+			x.Follow(j.Job, nested)
+		}
+		if err != nil {
+			return err
+		}
+	}
 	heads, err := ledger.Sessions(ctx, r.replica, futago.SessionQuery{Unit: x.Unit, From: x.Since})
 	if err != nil {
 		return err

@@ -44,9 +44,9 @@ type miss struct {
 	// OnlyBlocked says that no start is known to be missed, so the next one is a recovery.
 	OnlyBlocked bool `json:"only_blocked,omitempty"`
 	// Recorded says that its missed starts have records, which decide when the alert ends.
-	// Unproven is set if one of those was not made up, and Settled once the alert has ended.
+	// Provable holds while each of them has a record and none was waived. Settled is set once the alert has ended.
 	Recorded bool `json:"recorded,omitempty"`
-	Unproven bool `json:"unproven,omitempty"`
+	Provable bool `json:"provable,omitempty"`
 	Settled  bool `json:"settled,omitempty"`
 }
 
@@ -96,22 +96,29 @@ func checkNodes(t *futago.Trigger, nodes *repository.Index) (err error) {
 // triggerEvent raises a missed start. The trigger's state may not show it any more.
 func (r *round) triggerEvent(ctx context.Context, e *futago.Event) error {
 	report := triggerReport(&e.Trap)
-	if !fact.Is(report, runfact.StartMissed, runfact.SessionRefused) {
+	if !fact.Is(report, runfact.StartMissed, runfact.SessionRefused, owed.Unrecorded) {
 		return nil
 	}
-	name := fact.Arg(report, "trigger")
+	name, unrecorded := fact.Arg(report, "trigger"), fact.Is(report, owed.Unrecorded)
+	m, known := r.jobs.misses[name]
+	if unrecorded && known && !m.Settled { // the alert keeps its cause
+		m.Provable, m.OnlyBlocked = false, false
+		return r.keep(m)
+	}
 	t, err := r.replica.Store.Trigger(ctx, name)
 	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 		return err
 	}
-	return r.missed(miss{Trigger: name, Unit: t.Start.Unit, At: e.At}, e.ID, cmp.Or(e.Trap.Own.Fact, fact.Sentence(e.Trap.Message)))
+	return r.missed(miss{Trigger: name, Unit: t.Start.Unit, At: e.At, Provable: !unrecorded}, e.ID, cmp.Or(e.Trap.Own.Fact, fact.Sentence(e.Trap.Message)))
 }
 
 func (r *round) missed(m miss, event uint64, message *futago.Fact) error {
 	if m.Unit != "" {
 		message = jobfact.NotStarted.New(m.Unit, message)
 	}
-	if m.Unit != "" && !m.Blocked && r.replica.Machine.Version(private.Key{}) >= clusterversion.V4 {
+	recordsStarts := r.replica.Machine.Version(private.Key{}) >= clusterversion.V4
+	m.Provable = m.Blocked || (m.Provable && recordsStarts)
+	if m.Unit != "" && !m.Blocked && recordsStarts {
 		message = fact.All(message, owed.Starts.New(m.Unit))
 	}
 	s := jobSignal(jobNotStarted, m.Trigger, m.Unit, alert.Critical, message)
@@ -124,7 +131,7 @@ func (r *round) raiseMiss(m miss, s alert.Signal) error {
 	m.Told, m.OnlyBlocked = before.Told, m.Blocked
 	if known && !before.Settled {
 		m.OnlyBlocked = m.Blocked && before.OnlyBlocked
-		m.Recorded, m.Unproven = m.Recorded || before.Recorded, before.Unproven
+		m.Recorded, m.Provable = m.Recorded || before.Recorded, m.Provable && before.Provable
 	}
 	if m.At.Sub(m.Told).Abs() >= missPause {
 		s.Kind, m.Told = alert.Again, m.At
@@ -150,7 +157,7 @@ func (r *round) noteFinishedStart(x *work.Record) error {
 	if !known || m.Settled {
 		return nil
 	}
-	m.Recorded, m.Unproven = true, m.Unproven || x.Unrecorded || x.Waivers() != nil
+	m.Recorded, m.Provable = true, m.Provable && x.Waivers() == nil
 	return r.keep(m)
 }
 
@@ -175,14 +182,14 @@ func (r *round) followStarts() (byTrigger map[string][]*work.Record, err error) 
 			times = append(times, x.Due.Format("2006-01-02 15:04 MST"))
 		}
 		s := jobSignal(jobNotStarted, name, last.Unit, alert.Critical, fact.All(kind.New(last.Unit, work.Names(times)), owed.Starts.New(last.Unit)))
-		err = errors.Join(err, r.raiseMiss(miss{Trigger: name, Unit: last.Unit, At: r.Env.Now().UTC(), Recorded: true}, s))
+		err = errors.Join(err, r.raiseMiss(miss{Trigger: name, Unit: last.Unit, At: r.Env.Now().UTC(), Recorded: true, Provable: true}, s))
 	}
 	for name, m := range r.jobs.misses {
 		if !m.Recorded || m.Settled || m.Blocked || byTrigger[name] != nil || r.more || r.full() {
 			continue
 		}
 		p, why := alert.OK, owed.MadeUp
-		if m.Unproven {
+		if !m.Provable {
 			p, why = alert.Removed, owed.NotMadeUp
 		}
 		r.alerts.Send(jobSignal(jobNotStarted, name, m.Unit, p, why.New(name)))
@@ -243,7 +250,7 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 		m.Blocked, m.At = false, now
 		return r.keep(m)
 	case state.Problem != "" && !known: // skipped starts are only counted for a while
-		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now}, 0, runfact.TriggerReport.New(t.Name, fact.Sentence(state.Problem)))
+		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now, Provable: true}, 0, runfact.TriggerReport.New(t.Name, fact.Sentence(state.Problem)))
 	case state.Problem != "" || !known || state.Session == "" || owing || r.more:
 		return nil
 	}

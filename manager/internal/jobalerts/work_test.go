@@ -106,12 +106,56 @@ type piece struct {
 	sessions []string
 	done     map[string]bool
 	waived   bool
+	hour     int  // at which the schedule was due when the work began
+	arrival  bool // of a file, which always has the same name
+}
+
+// stages are the runs of the random work. Each depends on those before it.
+var stages = [][]string{{"a n1"}, {"b n1", "b n2"}, {"x n1"}, {"y n1"}, {"c n1"}}
+
+// hasTurn reports whether all that a run depends on is done.
+func (p *piece) hasTurn(name string) bool {
+	i := slices.IndexFunc(stages, func(stage []string) bool { return slices.Contains(stage, name) })
+	return !slices.ContainsFunc(slices.Concat(stages[:i]...), func(before string) bool { return !p.done[before] })
+}
+
+// arrive starts the session of a file trigger for orders.csv.
+func arrive(s *tasktest.Sim, start futago.JobStart) string {
+	l, cause := s.Leader(), futago.JobTrigger{Kind: "file", By: "in", Values: map[string]string{"file": "orders.csv", "path": "/in/orders.csv"}}
+	js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), start, cause)
+	s.Must(err)
+	s.Must(s.Propose(&command.StartSession{Session: js}))
+	return js.ID
+}
+
+func setSchedule(s *tasktest.Sim, hour int) {
+	setTrigger(s, fmt.Sprintf("{name: t, start: {unit: u}, schedule: {cron: '0 %d * * *', time_zone: UTC}}", hour))
+}
+
+// makeUp runs the day of the work again. If the schedule was edited since, --missing needs the earlier time.
+func (p *piece) makeUp(s *tasktest.Sim, hour int, missing bool) (string, error) {
+	req := p.start
+	if p.hour != hour {
+		req.Missing = true
+		id, err := byHand(s, req)
+		if err == nil || !strings.Contains(err.Error(), p.id) {
+			s.Fatalf("got session %q and %v, want a refusal that names %s", id, err, p.id)
+		}
+		req.Time = fmt.Sprintf("%02d:00", p.hour)
+	}
+	req.Missing = missing
+	id, err := byHand(s, req)
+	if missing && p.waived && id != "" {
+		s.Fatalf("session %s runs the waived work %s", id, p.id)
+	}
+	return id, err
 }
 
 // Nothing that is done runs again unless that is asked for, new work is never skipped, and the
-// alert is open exactly while something is owed.
+// alert is open exactly while something is owed. Another run settles a job only after those that
+// it depends on, and an arrival of a file settles no other.
 func TestSimRandomWork(t *testing.T) {
-	runs := []string{"a n1", "b n1", "b n2", "x n1", "y n1", "c n1"}
+	runs := slices.Concat(stages...)
 	const unit = "{id: u, name: r%d, variables: [{name: R, ask: R, value: none}], jobs: [{id: a, on: n1, run: {command: 'x {{session.day}}'}}, " +
 		"{id: b, when: {job: a}, on: linux, run: {command: x}}, {id: s, when: {job: b}, start: {unit: k, variables: {R: '{{R}}{{session.day}}'}}}, {id: c, when: {job: s}" + onN1 + "]}"
 	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
@@ -120,13 +164,18 @@ func TestSimRandomWork(t *testing.T) {
 		setUnit(s, fmt.Sprintf(unit, 0))
 		time.Sleep(time.Second)
 		var pieces []*piece
+		hour := 17
+		setSchedule(s, hour)
 		for step := range 14 {
 			failing := slices.DeleteFunc(slices.Clone(runs), func(string) bool { return s.Rand.IntN(4) > 0 })
 			if len(pieces) == 0 || s.Rand.IntN(6) == 0 {
-				p := &piece{done: map[string]bool{}, start: batch.BusinessDays{JobStart: futago.JobStart{Unit: "u"}}}
-				if s.Rand.IntN(2) == 0 {
+				p := &piece{done: map[string]bool{}, start: batch.BusinessDays{JobStart: futago.JobStart{Unit: "u"}}, hour: hour}
+				switch s.Rand.IntN(3) {
+				case 0:
 					p.start.Day = fmt.Sprintf("2026-12-%02d", step+1)
-				} else {
+				case 1:
+					p.start.Variables, p.arrival = map[string]string{"R": "/in/orders.csv"}, true
+				default:
 					p.start.Variables = map[string]string{"R": fmt.Sprint(step)}
 				}
 				pieces = append(pieces, p)
@@ -139,9 +188,11 @@ func TestSimRandomWork(t *testing.T) {
 			var err error
 			complete, asked, whole := len(p.done) == len(runs), false, true
 			switch choice := s.Rand.IntN(8); {
+			case p.id == "" && p.arrival:
+				id = arrive(s, p.start.JobStart)
 			case p.id == "":
 				id, err = byHand(s, p.start)
-			case choice == 0 && p.start.Day == "" && !complete: // a plain run, of all or of a part
+			case choice == 0 && p.start.Day == "" && !p.arrival && !complete: // a plain run, of all or of a part
 				helper := p.start
 				helper.Job = []futago.JobID{"", "a", "b", "c"}[s.Rand.IntN(4)]
 				id, err = byHand(s, helper)
@@ -151,11 +202,11 @@ func TestSimRandomWork(t *testing.T) {
 				p.waived = true
 			case choice == 2:
 				setUnit(s, fmt.Sprintf(unit, step))
+				hour = 17 + s.Rand.IntN(3)
+				setSchedule(s, hour)
 				id, err = goOn(s, p.id, work.WorkOperation{Current: true})
 			case choice == 3 && p.start.Day != "":
-				again := p.start
-				again.Missing = complete
-				id, err = byHand(s, again)
+				id, err = p.makeUp(s, hour, complete || s.Rand.IntN(2) == 0)
 			case choice == 4 && s.Rand.IntN(2) == 0:
 				id, err = goOn(s, p.id, work.WorkOperation{Again: true})
 				clear(p.done)
@@ -212,7 +263,7 @@ func (p *piece) run(s *tasktest.Sim, id string, failing []string, asked bool) {
 		}
 		if slices.Contains(failing, name) {
 			p.waived = false
-		} else {
+		} else if !asked || p.hasTurn(name) {
 			p.done[name] = true
 		}
 	}
@@ -249,7 +300,7 @@ func unfinished(s *tasktest.Sim, unit futago.JobID) []*ledger.Entry {
 }
 
 // Each step is "NAME=COMMAND [! FAILING JOBS] [> WHAT RUNS, or ERROR and a part of it]". The commands are
-// "run UNIT[/JOB] [day|again|missing|-SKIP|NAME=VALUE]", "current SESSION", "VERB SESSION [JOB]", "open COUNT [TEXT]"
+// "run UNIT[/JOB] [day|again|missing|-SKIP|NAME=VALUE]", "arrive UNIT", "current SESSION", "VERB SESSION [JOB]", "open COUNT [TEXT]"
 // for job-failed, and "by SESSION OTHER" for the list. P/ is the child of P.
 func TestSimAttemptsAtWork(t *testing.T) {
 	for name, script := range map[string]string{
@@ -264,7 +315,18 @@ func TestSimAttemptsAtWork(t *testing.T) {
 		"two halves":               "S=run two ! a b; run two today -b > a; by S -; M=run two today -a > b; open 0; by S M",
 		"a warning":                "S=run f trigger.file=a ! a; M=run f today trigger.file=a ! a-warns; resume S > ERROR $M; by S M; open 1 ended with a warning",
 		"behind a warning":         "run u ! a-warns; open 1 did not run: b, c",
-		"an end":                   "S=run u ! b; run u/c; end S b > ERROR would run it again; skip S c; end S b >; open 0",
+		"an end":                   "S=run u ! b; run u/c; end S b > c; open 0",
+		"an end that would repeat": "S=run u ! b; run u; end S b > ERROR would run it again",
+		"a job before its turn":    "S=run u ! b; run u/c; open 1 did not run: c; resume S > b c; open 0",
+		"parts out of order":       "S=run u ! b; run u/c; run u/b; open 1 did not run: c; resume S > c; open 0",
+		"a waived day":             "S=run u day ! b; open 1; waive S; run u day missing >; open 0; run u day missing >; run u day > b c",
+		"a waived plain run":       "S=run u ! b; open 1; waive S; open 0; run u today missing >",
+		"a continued plain run":    "run u ! b; run u today > b c; open 0; run u today missing >",
+		"the same file name":       "A=arrive f ! a; arrive f > a; open 1 orders.csv; resume A > a; open 0",
+		"a file by hand":           "A=arrive f ! a; run f trigger.file=orders.csv; open 0; resume A > ERROR nothing left",
+		"a file that is not used":  "arrive u ! b; arrive u; open 0",
+		"nested and helped":        "P=run p ! b; run p; resume P > ERROR nothing left; open 0",
+		"nested, waived, helped":   "P=run p ! b; open 2; waive P; open 0; run p; resume P > ERROR nothing left",
 		"a nested unit":            "P=run p day ! b; run p day > b c z; open 0; resume P/ > ERROR nothing left",
 		"only the nested unit":     "P=run p day ! b; run u day > b c; open 1 did not run: z; resume P > z; open 0",
 		"a corrected nested unit":  "P=run p ! b; current P/ > b c; resume P > z; open 0",
@@ -310,6 +372,8 @@ func playStep(s *tasktest.Sim, ids map[string]string, step string) {
 	switch verb {
 	case "run":
 		id, err = byHand(s, parseRun(w[1:]))
+	case "arrive":
+		id = arrive(s, futago.JobStart{Unit: futago.JobID(w[1])})
 	case "current":
 		id, err = goOn(s, ids[w[1]], work.WorkOperation{Current: true})
 	case "waive":

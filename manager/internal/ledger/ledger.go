@@ -152,7 +152,7 @@ func (l Ledger) Load(ctx context.Context, unit futago.JobID, day, id string) (*E
 		return nil, err
 	}
 	q := futago.SessionQuery{Unit: unit, Day: day}
-	if r != nil && !r.Exact {
+	if r != nil && (!r.Exact || r.OfFile()) {
 		q.Day, q.From = "", r.Since
 	}
 	heads, err := Sessions(ctx, l.Replica, q)
@@ -160,6 +160,7 @@ func (l Ledger) Load(ctx context.Context, unit futago.JobID, day, id string) (*E
 		return nil, err
 	}
 	e := &Entry{Record: r}
+	var others []*batch.Session
 	for _, h := range slices.Backward(heads) {
 		mayBeOwn := h.Work == id || h.Work == ""
 		if !mayBeOwn && (e.Record == nil || !e.Troubled || !e.MayCount(&h.SessionStart)) {
@@ -172,11 +173,18 @@ func (l Ledger) Load(ctx context.Context, unit futago.JobID, day, id string) (*E
 		if s != nil {
 			e.add(s, id, h.Whole.State != futago.JobEnded)
 		}
+		if s != nil && s.Start.Work.ID != id {
+			others = append(others, s)
+		}
 	}
 	if e.Record == nil {
 		return nil, nil //nolint:nilnil // as documented
 	}
-	return e, cmp.Or(l.follow(ctx, e), l.waive(ctx, e.Record))
+	err = l.follow(ctx, e)
+	for i := 0; i < len(others) && len(e.Nested) > 0; i++ { // they may now settle what follows the nested work
+		e.Add(others[i])
+	}
+	return e, cmp.Or(err, l.waive(ctx, e.Record))
 }
 
 func (e *Entry) add(s *batch.Session, id string, open bool) {
@@ -231,6 +239,18 @@ func Sessions(ctx context.Context, replica *task.Replica, q futago.SessionQuery)
 			return list, err
 		}
 	}
+}
+
+// StoredOf returns all stored records of a unit, without the jobs of the starts that it has just missed.
+func (l Ledger) StoredOf(ctx context.Context, unit futago.JobID) (list []work.Record, _ error) {
+	for _, class := range []record.Class[work.Record]{work.Missed, work.Active, work.Closed} {
+		all, err := class.Scan(ctx, l.Records(), record.Range{})
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, slices.DeleteFunc(all, func(r work.Record) bool { return r.Unit != unit })...)
+	}
+	return list, nil
 }
 
 // recent is how many of the newest sessions are read beside the stored records, which follow within a second.

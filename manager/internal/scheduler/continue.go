@@ -181,6 +181,9 @@ func refuseOpen(e *ledger.Entry, except string) error {
 
 // refuseUnknown refuses to decide about a job that may have done its work, also in nested work.
 func refuseUnknown(e *ledger.Entry, plan work.Plan) error {
+	if plan.Unknown != nil && slices.Contains(e.Open, e.Latest) { // it can be neither waived nor repeated yet
+		return owed.UndecidedOpen.Error(futago.CodeConflict, work.Names(plan.Unknown), e.Unit, e.Latest)
+	}
 	if plan.Unknown != nil {
 		return owed.Undecided.Error(futago.CodeConflict, work.Names(plan.Unknown), e.Unit, e.ID)
 	}

@@ -143,7 +143,7 @@ func (p *makeUp) start(day time.Time) (Manual, error) {
 	m, err := p.startAt(x.Name, due)
 	given := x.Variables(m.Cause.Values)
 	maps.Copy(given, m.Variables)
-	m.Variables = given
+	m.Variables, m.schedule = given, x
 	m.Note += " by trigger " + x.Name + []string{", which has no run on this day", "", ", which has further runs on this day (see --time)"}[count]
 	if own := due.In(p.home).Format(time.DateOnly); own != due.Format(time.DateOnly) {
 		m.Note += "; in the unit's time zone that is " + own

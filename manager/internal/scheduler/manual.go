@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/jobs"
+	"github.com/futago/futago/triggers"
 )
 
 // Manual is a start by an operator, with the values that a trigger would have supplied.
@@ -20,8 +21,9 @@ type Manual struct {
 	Cause     futago.JobTrigger
 	Day, Note string
 	LeftOut   bool
-	nested    string       // the session of the nested run that it makes up
-	change    batch.Change // of the cancelled run that it replaces
+	nested    string            // the session of the nested run that it makes up
+	schedule  *triggers.Trigger // whose run it makes up, if any
+	change    batch.Change      // of the cancelled run that it replaces
 }
 
 // Unscheduled returns a start without a business day. Jobs that need a due time get now.

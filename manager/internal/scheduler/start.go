@@ -38,10 +38,10 @@ func (s *Scheduler) StartByHand(ctx context.Context, r Request, req batch.Busine
 	if err != nil {
 		return out, nil, err
 	}
-	previous := ""
+	previous, known := "", newKnownWork(ctx, ledger.Ledger{Replica: r.Replica}, &req)
 	for _, start := range starts {
 		day := batch.StartedDay{Day: start.Day, Note: start.Note}
-		js, err := s.prepareDay(ctx, r, &start, &req, &day)
+		js, err := s.prepareDay(ctx, r, &start, known, &day)
 		if err != nil {
 			return batch.StartedDays{}, nil, err
 		}
@@ -58,7 +58,7 @@ func (s *Scheduler) StartByHand(ctx context.Context, r Request, req batch.Busine
 }
 
 // prepareDay returns the session of a start, or nil if it is left out, and completes its notes.
-func (s *Scheduler) prepareDay(ctx context.Context, r Request, start *Manual, req *batch.BusinessDays, day *batch.StartedDay) (*futago.JobSession, error) {
+func (s *Scheduler) prepareDay(ctx context.Context, r Request, start *Manual, known *knownWork, day *batch.StartedDay) (*futago.JobSession, error) {
 	if start.LeftOut {
 		return nil, nil //nolint:nilnil // as documented
 	}
@@ -67,7 +67,7 @@ func (s *Scheduler) prepareDay(ctx context.Context, r Request, start *Manual, re
 	if err != nil {
 		return nil, err
 	}
-	skipped, err := SkipJobs(&js, req.Skip, r.User)
+	skipped, err := SkipJobs(&js, known.req.Skip, r.User)
 	if err != nil {
 		return nil, err
 	}
@@ -75,11 +75,11 @@ func (s *Scheduler) prepareDay(ctx context.Context, r Request, start *Manual, re
 	if len(js.Closed) > 0 {
 		day.Note += fmt.Sprintf("; closed calendars: %v", js.Closed)
 	}
-	l, runs := ledger.Ledger{Replica: r.Replica}, true
-	if req.Day == "" {
-		err = noteSameInputs(ctx, l, &js, day)
+	runs := true
+	if known.req.Day == "" {
+		err = noteSameInputs(ctx, known.Ledger, &js, day)
 	} else {
-		runs, err = attach(ctx, l, &js, start, req, day)
+		runs, err = attach(ctx, known, &js, start, day)
 	}
 	if !runs || err != nil {
 		return nil, err
@@ -95,12 +95,12 @@ func sameInputs(ctx context.Context, l ledger.Ledger, js *futago.JobSession) ([]
 }
 
 // noteSameInputs names the unfinished work that a plain start could continue instead. What the
-// start completes counts for that work. Of a day's exact work it can stand for only one piece.
+// start completes counts for that work. Of exact work, which is that day's or a file's, it can stand for only one piece.
 func noteSameInputs(ctx context.Context, l ledger.Ledger, js *futago.JobSession, day *batch.StartedDay) error {
 	list, err := sameInputs(ctx, l, js)
 	var exact []string
 	for _, e := range list {
-		if e.Exact && e.Day == js.Day && e.Start == "" {
+		if e.Exact && (e.Day == js.Day || e.OfFile()) && e.Start == "" {
 			exact = append(exact, e.ID)
 		}
 		if len(e.Open) == 0 {
@@ -113,28 +113,13 @@ func noteSameInputs(ctx context.Context, l ledger.Ledger, js *futago.JobSession,
 	return err
 }
 
-// workOfDay returns the work that a session with --day is for, or nil if it is new. Besides that of
-// its due time, it may be unfinished work of that day with the same inputs, such as a start by hand.
-func workOfDay(ctx context.Context, l ledger.Ledger, js *futago.JobSession, start *Manual, anyTime bool) (*ledger.Entry, error) {
-	if start.nested != "" {
-		return l.Find(ctx, start.nested)
-	}
-	own, err := l.Load(ctx, js.Unit.ID, js.Day, js.Work.ID)
-	if err != nil || (own != nil && len(own.Runnable()) > 0) {
-		return own, err
-	}
-	list, err := sameInputs(ctx, l, js)
-	for _, e := range slices.Backward(list) {
-		if e.Day == js.Day && (e.Due.Equal(js.Due()) || (anyTime && e.Cause.Due.IsZero())) {
-			return l.Load(ctx, e.Unit, e.Day, e.ID)
-		}
-	}
-	return own, err
-}
-
 // attach makes a session with --day an attempt at its work. It reports false if the day is left out.
-func attach(ctx context.Context, l ledger.Ledger, js *futago.JobSession, start *Manual, req *batch.BusinessDays, day *batch.StartedDay) (runs bool, _ error) {
-	e, err := workOfDay(ctx, l, js, start, req.Time == "" && req.Trigger == "")
+func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start *Manual, day *batch.StartedDay) (runs bool, _ error) {
+	l, req := known.Ledger, known.req
+	e, rival, err := known.workOfDay(ctx, js, start)
+	if rival != nil {
+		return true, noteRival(rival, js, req, day)
+	}
 	if e == nil || err != nil {
 		return true, err
 	}
@@ -149,6 +134,9 @@ func attach(ctx context.Context, l ledger.Ledger, js *futago.JobSession, start *
 	unfinished := e.Troubled && slices.ContainsFunc(e.Runnable(), func(j work.JobRecord) bool { return !j.Net && batch.Find(top, j.Job) != nil })
 	job, by := e.Within(func(id futago.JobID) bool { return runsJob(js, id) }).Progress()
 	switch {
+	case req.Missing && e.Waiver != nil:
+		day.Note = fact.Text(owed.LeftWaived.New(e.ID))
+		return false, nil
 	case req.Missing && len(plan.Runs)+len(plan.Unknown) == 0:
 		day.Note = fact.Text(owed.LeftOut.New())
 		return false, nil

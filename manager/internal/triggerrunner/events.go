@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -66,26 +67,28 @@ func (r *Runner) scanEvents(ctx context.Context) (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	suppressed := map[*activeTrigger]bool{} // counted in one log entry per trigger
+	skipped := map[*activeTrigger]triggers.Step{} // not committed yet: many events share a log entry
 	for _, f := range found {
 		now, err := r.now(ctx, f.activeTrigger)
 		if err != nil {
 			return false, err
 		}
 		step := f.OnEvent(f.state, f.id, f.at, f.values, now)
-		suppressed[f.activeTrigger] = step.Start == nil && len(step.Reports) == 0
-		if suppressed[f.activeTrigger] {
-			f.state = step.State
+		step.Missed = append(skipped[f.activeTrigger].Missed, step.Missed...)
+		if step.Start == nil && len(step.Reports) == 0 && len(step.Missed) < work.MaxMissed {
+			f.state, skipped[f.activeTrigger] = step.State, step
 			continue
 		}
+		delete(skipped, f.activeTrigger)
 		if err := r.commit(ctx, f.activeTrigger, step, nil); err != nil {
 			return false, err
 		}
 		f.next = f.Next(f.state)
 	}
 	for _, a := range listening {
-		if suppressed[a] {
-			if err := r.commit(ctx, a, triggers.Step{State: a.state}, nil); err != nil {
+		step, pending := skipped[a]
+		if pending {
+			if err := r.commit(ctx, a, step, nil); err != nil {
 				return false, err
 			}
 		}

@@ -27,7 +27,6 @@ func (r *Runner) missed(ctx context.Context, a *activeTrigger, step triggers.Ste
 		} else if err != nil {
 			return nil, err
 		}
-		record.Unrecorded = step.MoreMissed
 		list = append(list, *record)
 	}
 	return list, nil

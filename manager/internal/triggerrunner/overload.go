@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/triggers"
 )
@@ -75,7 +76,8 @@ func (r *Runner) reportSkips(ctx context.Context) (more bool, _ error) {
 		}
 		why := fmt.Sprintf("its pattern takes too long, so it was not tried on %s; simplify it", s)
 		refused := runfact.SessionRefused.New(name, fact.Sentence(why))
-		step := triggers.Step{State: a.state, Reports: []string{fact.Text(refused)}, Facts: []*futago.Fact{refused}}
+		unrecorded := owed.Unrecorded.New(name)
+		step := triggers.Step{State: a.state, Reports: []string{fact.Text(refused), fact.Text(unrecorded)}, Facts: []*futago.Fact{refused, unrecorded}}
 		step.State.Event = max(step.State.Event, s.last)
 		if err := r.commit(ctx, a, step, nil); err != nil {
 			return false, err
