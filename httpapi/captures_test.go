@@ -24,13 +24,19 @@ func TestWithoutInputs(t *testing.T) {
 		shown   bool
 	}{{futago.JobTrigger{Kind: "event"}, false}, {futago.JobTrigger{Run: "a~b~1"}, false}, {futago.JobTrigger{Kind: "manual"}, true}} {
 		c.trigger.Values = value
-		got := v.withoutInputs(futago.SessionStart{Trigger: c.trigger, Given: value})
+		got := v.withoutInputs(futago.SessionStart{Trigger: c.trigger, Given: value}, "")
 		if (got.Given["message"] != futago.Masked) != c.shown || (got.Trigger.Values != nil) != c.shown || value["message"] == futago.Masked {
 			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
 	continued := futago.SessionStart{ID: "second", Work: "first", Trigger: futago.JobTrigger{Kind: "manual", Values: value}, Given: value}
-	if got := v.withoutInputs(continued); got.Given["message"] != futago.Masked || got.Trigger.Values != nil {
+	if got := v.withoutInputs(continued, ""); got.Given["message"] != futago.Masked || got.Trigger.Values != nil {
 		t.Errorf("got %+v, want a continuation without the values of its event", got)
+	}
+	day := futago.SessionStart{ID: "s", Work: "w", Unit: "u", Given: map[string]string{"V": "42"}}
+	day.Trigger = futago.JobTrigger{Kind: "manual", Values: map[string]string{"due": "2027-01-05T17:00:00Z"}}
+	whole, part := v.withoutInputs(day, "u"), v.withoutInputs(day, "c")
+	if whole.Given["V"] != "42" || part.Given["V"] != futago.Masked {
+		t.Errorf("got %v for a day and %v for a part, which may have a value of another run", whole.Given, part.Given)
 	}
 }

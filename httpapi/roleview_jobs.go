@@ -68,7 +68,7 @@ func (v *roleView) Sessions(ctx context.Context, q futago.SessionQuery) (futago.
 		return p.Sessions, p.Next, err
 	}, func(s futago.SessionHead) bool { return v.role.HasUnit(s.Unit) })
 	for i := range list {
-		list[i].SessionStart = v.withoutInputs(list[i].SessionStart)
+		list[i].SessionStart = v.withoutInputs(list[i].SessionStart, list[i].Whole.Job)
 	}
 	return futago.SessionPage{Sessions: list, Next: q.Before}, err
 }
@@ -82,14 +82,14 @@ func (v *roleView) Session(ctx context.Context, id string) (futago.SessionDetail
 		return s, err
 	}
 	r, err := v.reach(ctx)
-	s.SessionStart = v.withoutInputs(s.SessionStart)
+	s.SessionStart = v.withoutInputs(s.SessionStart, s.Whole.Job)
 	s.Whole = withoutCaptures(s.Whole, func(node futago.FacilityID) bool { return err == nil && v.reads("runs") && r.Covers(node) })
 	return s, err
 }
 
 // withoutInputs leaves out what a session took from an event or from another session's runs,
-// unless the role may read all of those.
-func (v *roleView) withoutInputs(s futago.SessionStart) futago.SessionStart {
+// unless the role may read all of those. whole is the job that the session runs.
+func (v *roleView) withoutInputs(s futago.SessionStart, whole futago.JobID) futago.SessionStart {
 	var sources []string
 	switch {
 	case s.Trigger.Run != "":
@@ -98,6 +98,8 @@ func (v *roleView) withoutInputs(s futago.SessionStart) futago.SessionStart {
 		sources = []string{"events"}
 	case s.Trigger.Kind == "manual" && s.Work != "" && s.Work != s.ID && s.Trigger.Values["due"] == "":
 		sources = []string{"runs", "events"} // it continues work that either may have started
+	case s.Trigger.Kind == "manual" && s.Work != "" && s.Work != s.ID && whole != s.Unit:
+		sources = []string{"runs"} // a part is given what the other jobs of its work have found
 	}
 	hidden := func(source string) bool { return !v.reads(source) || len(v.role.Scopes) > 0 }
 	if !slices.ContainsFunc(sources, hidden) {

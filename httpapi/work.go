@@ -59,7 +59,7 @@ func (v *roleView) UnfinishedWork(ctx context.Context, unit futago.JobID) ([]wor
 	list = slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return !v.role.HasUnit(w.Unit) })
 	for i := range list {
 		w := &list[i]
-		w.Inputs = v.withoutInputs(futago.SessionStart{Trigger: w.Cause, Given: maps.Clone(w.Inputs)}).Given
+		w.Inputs = v.withoutInputs(futago.SessionStart{Trigger: w.Cause, Given: maps.Clone(w.Inputs)}, "").Given
 	}
 	return list, err
 }

@@ -2,6 +2,7 @@ package work
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -30,9 +31,25 @@ func (r *Record) Continue(s *futago.JobSession, members Members) Plan {
 	return c.Plan
 }
 
-// Repeat makes a prepared session an attempt at the record that runs every job.
+// Repeat makes a prepared session an attempt at the record that runs every job. One for a part
+// of the unit is given the values that the jobs outside it have found.
 func (r *Record) Repeat(s *futago.JobSession) {
 	s.Work = &futago.JobWork{ID: r.ID, Uses: s.Work.Uses, Parent: r.Parent, MakeUp: s.Work.MakeUp}
+	top, given := batch.Find(&s.Unit.Job, s.Job), map[string]string{}
+	for _, v := range s.Unit.Variables {
+		source := r.Job(v.Job)
+		if source == nil || source.State != Done || batch.Find(top, v.Job) != nil {
+			continue
+		}
+		value, found := source.Output[v.Name]
+		if found {
+			given[v.Name] = value
+		}
+	}
+	if len(given) > 0 {
+		maps.Copy(given, s.Given)
+		s.Given = given
+	}
 }
 
 type continuation struct {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/work"
 )
 
 // Jobs is the results of the sessions that started in a period.
@@ -22,7 +23,7 @@ type UnitRow struct {
 	Succeeded int          `json:"succeeded"`
 	Warned    int          `json:"warned"`
 	Failed    int          `json:"failed" doc:"Includes stopped sessions."`
-	NotRun    int          `json:"not_run"`
+	NotRun    int          `json:"not_run"` // includes the missed starts that are still owed
 	Open      int          `json:"open"`
 	Success   *float64     `json:"success_percent,omitempty" doc:"Of the sessions that ran and ended."`
 	Median    *float64     `json:"median_seconds,omitempty" doc:"Of the sessions that succeeded."`
@@ -35,6 +36,31 @@ type UnitRow struct {
 type JobSource interface {
 	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
 	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
+}
+
+// workSource is a [JobSource] that also knows the starts that were missed.
+type workSource interface {
+	UnfinishedWork(ctx context.Context, unit futago.JobID) ([]work.UnfinishedWork, error)
+}
+
+// addMissed counts the starts that were due in a period, and that no session has taken up.
+func addMissed(ctx context.Context, source JobSource, p Period, unit futago.JobID, rows map[futago.JobID]UnitRow) error {
+	owing, ok := source.(workSource)
+	if !ok {
+		return nil
+	}
+	list, err := owing.UnfinishedWork(ctx, unit)
+	if futago.CodeOf(err) == futago.CodeNotFound { // a role's view of a backend that keeps no work
+		return nil
+	}
+	for _, w := range list {
+		if w.State == "missed" && !w.Due.Before(p.From) && w.Due.Before(p.To) {
+			row := rows[w.Unit]
+			row.NotRun++
+			rows[w.Unit] = row
+		}
+	}
+	return err
 }
 
 // JobResults reports on one unit, or on all if unit is empty. Units that never ran have a row too.
@@ -58,6 +84,9 @@ func JobResults(ctx context.Context, source JobSource, p Period, unit futago.Job
 			}
 		}
 		q.Before = page.Next
+	}
+	if err == nil {
+		err = addMissed(ctx, source, p, unit, rows)
 	}
 	if err != nil {
 		return Jobs{}, explainTimeout(ctx, err)

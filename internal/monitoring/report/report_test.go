@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/metric/timeseries"
 )
 
@@ -74,6 +75,23 @@ func (sessions) JobUnits(context.Context) ([]futago.JobUnitHead, error) {
 func (s sessions) Sessions(_ context.Context, q futago.SessionQuery) (futago.SessionPage, error) {
 	head := futago.SessionHead{SessionStart: futago.SessionStart{Unit: "night", StartedAt: s[q.Before].StartedAt}, Whole: s[q.Before]}
 	return futago.SessionPage{Sessions: []futago.SessionHead{head}, Next: (q.Before + 1) % uint64(len(s))}, nil
+}
+
+type owing struct{ sessions }
+
+func (owing) UnfinishedWork(context.Context, futago.JobID) ([]work.UnfinishedWork, error) {
+	return []work.UnfinishedWork{
+		{Unit: "night", State: "missed", Due: now.Add(-time.Hour)},
+		{Unit: "night", State: "missed", Due: now.Add(-2 * day)},
+		{Unit: "night", State: "failed", Due: now.Add(-time.Hour)},
+	}, nil
+}
+
+func TestMissedStartDidNotRun(t *testing.T) {
+	got, err := JobResults(t.Context(), owing{sessions{{State: futago.JobRunning, StartedAt: now}}}, Period{now.Add(-day), now}, "night")
+	if err != nil || len(got.Rows) != 1 || got.Rows[0].NotRun != 1 {
+		t.Errorf("got %+v, %v; want one start that did not run", got.Rows, err)
+	}
 }
 
 func TestOnlySessionsThatRanSucceed(t *testing.T) {

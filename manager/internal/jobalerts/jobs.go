@@ -5,12 +5,14 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
@@ -206,13 +208,32 @@ func (w *watch) waitingJobs(ctx context.Context) error {
 		q.Before = page.Next
 		if page.Next == 0 {
 			for _, over := range w.alerts.SetAll(jobWaiting, waiting) {
-				end := alert.System(jobWaiting, over.Key, alert.OK, jobfact.WaitsNoLonger.New())
-				end.Session = w.alerts.Get(over).Session
-				w.alerts.Send(end)
+				err = errors.Join(err, w.endWaiting(ctx, over))
 			}
-			return nil
+			return err
 		}
 	}
+}
+
+// endWaiting closes job-waiting. That is ok only if the job was decided, and not cut short.
+func (w *watch) endWaiting(ctx context.Context, over alert.Subject) error {
+	id, job, _ := strings.Cut(over.Key, "/")
+	s, err := w.ledger().Session(ctx, id)
+	if err != nil {
+		return err
+	}
+	end := alert.System(jobWaiting, over.Key, alert.Removed, owed.NotDecided.New())
+	if s != nil && !cutShort(s.Job(futago.JobID(job))) {
+		end = alert.System(jobWaiting, over.Key, alert.OK, jobfact.WaitsNoLonger.New())
+	}
+	end.Session = w.alerts.Get(over).Session
+	w.alerts.Send(end)
+	return nil
+}
+
+// cutShort reports whether a job was stopped, or has ended with its net and without a result.
+func cutShort(j futago.SessionJob) bool {
+	return j.Stopping || j.Reason == futago.JobStopped || (j.State == futago.JobEnded && j.Status == "")
 }
 
 func jobSignal(name, key string, unit futago.JobID, p alert.Priority, f *futago.Fact) alert.Signal {

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 // setChain sets the unit u, in which a on n1 finds V, b runs on n1 and n2, and c on n1 uses V.
@@ -148,6 +149,24 @@ func TestSimEachSkippedEventHasARecord(t *testing.T) {
 	}
 }
 
+func TestSimBurstOfSkippedEventsIsRecorded(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const skipped = work.MaxMissed + 20 // more than one log entry takes
+		setUnit(s, "{id: u, jobs: [{id: a, approval: {question: '{{trigger.message}}'}}]}")
+		setTrigger(s, "{name: t, start: {unit: u}, event: {pattern: order}, alone: true}")
+		time.Sleep(time.Second)
+		var messages []string
+		for i := range 1 + skipped {
+			messages = append(messages, fmt.Sprint("order ", i))
+		}
+		s.Syslog(messages...)
+		time.Sleep(5 * time.Second)
+		if got := len(unfinished(s, "u")); got != skipped {
+			s.Errorf("got %d records, want %d", got, skipped)
+		}
+	})
+}
+
 func TestSimStartWithoutARecordIsNeverMadeUp(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
@@ -176,5 +195,35 @@ func TestSimMissingLeavesOutAResolvedDay(t *testing.T) {
 		if id != "" || err != nil {
 			s.Errorf("got session %q and %v, want neither", id, err)
 		}
+	})
+}
+
+func TestSimPartOfADayHasTheValuesOfItsWork(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		setChain(s)
+		id, err := byHand(s, parseRun([]string{"u", "day"}))
+		s.Must(err)
+		play(s, id, "c n1")
+		id, err = byHand(s, parseRun([]string{"u/c", "day"}))
+		s.Must(err)
+		wantRuns(s, id, "c n1")
+	})
+}
+
+func TestSimStopDecidesNoUnknownOutcome(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setChain(s)
+		id := startSession(s, "u")
+		r := sessionRuns(s, id)[0]
+		beginRun(s, r)
+		s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunIndeterminate}}))
+		wantNotices(s, ops, "job-waiting", "warning")
+		_, err := goOn(s, id, work.WorkOperation{})
+		if err == nil || !strings.Contains(err.Error(), "session start "+id) || strings.Contains(err.Error(), "waive") {
+			s.Errorf("got %v, want advice that works while the session is open", err)
+		}
+		operate(s, id, "u", futago.JobVerbStop)
+		wantNotices(s, ops, "job-waiting", "warning removed")
 	})
 }
