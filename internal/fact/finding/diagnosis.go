@@ -25,9 +25,9 @@ var (
 	ContinuedAlone = fact.Declare(fact.Kind{
 		Code: "continued-alone", Params: "holder",
 		English:        "manager {holder} has continued alone",
-		Advice:         "only manager {holder} has the latest data; see futago status there, and repair the network between them, or start it",
+		Advice:         "only manager {holder} has the latest data; see futago status there, and repair the network between them, or start it; if its host is lost, run futago recover here",
 		Japanese:       "マネージャー {holder} は単独で動作を継続しました",
-		JapaneseAdvice: "最新のデータはマネージャー {holder} だけが持っています。そちらで futago status を確認し、ホスト間のネットワークを修復するか、起動してください",
+		JapaneseAdvice: "最新のデータはマネージャー {holder} だけが持っています。そちらで futago status を確認し、ホスト間のネットワークを修復するか、起動してください。そのホストが失われた場合は、ここで futago recover を実行してください",
 	})
 	ManagersApart = fact.Declare(fact.Kind{
 		Code: "managers-apart", Params: "member cause",
