@@ -88,10 +88,10 @@ func TestUnlessSlow(t *testing.T) {
 		var flush time.Duration
 		look := unlessSlow(func(context.Context) error { time.Sleep(flush); return nil }, config.Default().Health.Disk)
 		for i, c := range []struct {
-			ms    time.Duration
+			ms    int
 			fails bool
 		}{{100, false}, {800, false}, {800, false}, {100, false}, {400, false}, {400, false}, {400, true}, {400, true}, {10, false}} {
-			flush = c.ms * time.Millisecond
+			flush = time.Duration(c.ms) * time.Millisecond
 			err := look(t.Context())
 			if (err != nil) != c.fails {
 				t.Errorf("look %d of %s: %v, want a failure: %t", i, flush, err, c.fails)

@@ -22,11 +22,10 @@ func Parse(text, contentType string, visit func(*Sample) error) error {
 		line = strings.Trim(line, " \t\r\n")
 		if line == "" {
 			continue
-		} else {
-			ended = line == "# EOF"
-			if line[0] == '#' {
-				continue
-			}
+		}
+		ended = line == "# EOF"
+		if line[0] == '#' {
+			continue
 		}
 		err := s.parse(line, open)
 		if err == nil {

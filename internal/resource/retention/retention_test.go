@@ -22,7 +22,7 @@ func TestFirstMatchingRuleDecides(t *testing.T) {
 	for _, c := range []struct {
 		kind     futago.Kind
 		severity futago.Severity
-		days     time.Duration
+		days     int
 		expired  bool
 	}{
 		{futago.KindSyslog, futago.SeverityError, 10_000, false},
@@ -33,7 +33,7 @@ func TestFirstMatchingRuleDecides(t *testing.T) {
 		{futago.KindInternal, futago.SeverityError, 29, false},
 		{futago.KindInternal, futago.SeverityError, 31, true},
 	} {
-		if got := cutoffs.Expired(c.kind, c.severity, now.Add(-c.days*Day).UnixNano()); got != c.expired {
+		if got := cutoffs.Expired(c.kind, c.severity, now.Add(-time.Duration(c.days)*Day).UnixNano()); got != c.expired {
 			t.Errorf("%v %v of %d days: expired is %t, want %t", c.kind, c.severity, c.days, got, c.expired)
 		}
 	}

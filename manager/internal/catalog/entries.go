@@ -92,13 +92,13 @@ func (e Editor) introduceGroups(ctx context.Context, parts []command.Proposal) (
 			continue
 		}
 		if g := p.Group; named[g.Name] {
-			if _, stored, err := kinds.Groups.Records().Get(ctx, e.Replica.Records(), g.Name); err != nil {
+			_, stored, err := kinds.Groups.Records().Get(ctx, e.Replica.Records(), g.Name)
+			if err != nil {
 				return nil, err
-			} else {
-				g.Apart = nil
-				if !stored {
-					first = append(first, &command.PutGroup{Group: g})
-				}
+			}
+			g.Apart = nil
+			if !stored {
+				first = append(first, &command.PutGroup{Group: g})
 			}
 		}
 		for _, name := range p.Group.Apart {

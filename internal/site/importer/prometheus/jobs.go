@@ -163,13 +163,13 @@ func (c *converter) target(j *scrapeJob, address string, own map[string]string) 
 		c.note(LeftOut, where, "%v", err)
 		return
 	}
-	if key := fmt.Sprint(m.Scrape.URL, m.Scrape.Job, m.Scrape.Instance, m.Scrape.Labels); j.seen[key] {
+	key := fmt.Sprint(m.Scrape.URL, m.Scrape.Job, m.Scrape.Instance, m.Scrape.Labels)
+	if j.seen[key] {
 		return // Prometheus also scrapes it once
-	} else {
-		j.seen[key] = true
-		if isLoopback(promalert.HostOf(all[model.AddressLabel])) {
-			c.note(Approximated, j.where, "%s now means the leading manager's host; change it unless the exporter runs on both managers", all[model.AddressLabel])
-		}
+	}
+	j.seen[key] = true
+	if isLoopback(promalert.HostOf(all[model.AddressLabel])) {
+		c.note(Approximated, j.where, "%s now means the leading manager's host; change it unless the exporter runs on both managers", all[model.AddressLabel])
 	}
 	node := c.nodeOfInstance(where, address, m.Scrape)
 	m.On = node.ID
