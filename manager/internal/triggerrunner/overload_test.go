@@ -66,11 +66,11 @@ func TestSlowTriggerHurtsOnlyItself(t *testing.T) {
 	}
 	long := strings.Repeat("a", 60_000)
 	s.Syslog(long + " disk 1")
-	expect("started cheap", "trigger a-slow could not start a session: its pattern takes too long, so it was not tried on event ")
+	expect("started cheap", "trigger a-slow could not start a session: its pattern takes too long, so it was not tried on event ", "get no record")
 	s.Syslog(long+"b", long+"c", "short x1")
 	expect("started a-slow")
 	r.skips["a-slow"].reported = time.Time{}
-	expect("not tried on 2 events from ")
+	expect("not tried on 2 events from ", "get no record")
 
 	r.allowance.TakeCostliest()
 	s.Syslog(long + "d")
