@@ -225,8 +225,8 @@ func (a *attempt) observe(j *job) (seen JobRecord, _ bool) {
 	default:
 		a.observeEnd(j, &seen)
 	}
-	for i := len(j.runs) - 1; i >= 0; i-- { // the first node's value counts
-		for name, value := range j.runs[i].Output {
+	for _, run := range slices.Backward(j.runs) { // the first node's value counts
+		for name, value := range run.Output {
 			if seen.Output == nil {
 				seen.Output = map[string]string{}
 			}

@@ -414,14 +414,14 @@ func (r *round) unit(ctx context.Context, id futago.JobID) (*futago.JobUnit, err
 
 // pruneClosed deletes the closed records whose sessions have expired.
 func (r *round) pruneClosed(ctx context.Context) error {
-	list, err := work.Closed.Scan(ctx, r.replica.Records(), record.Range{After: r.records.pruned, Limit: prunePage / 10})
-	r.records.pruned = ""
+	list, err := work.Closed.Scan(ctx, r.replica.Records(), record.Range{After: r.pruned, Limit: prunePage / 10})
+	r.pruned = ""
 	for _, x := range list {
 		s, err := r.session(ctx, x.Latest)
 		if err != nil {
 			return err
 		}
-		r.records.pruned = x.ID
+		r.pruned = x.ID
 		young := x.Latest == "" && r.Env.Expiry().Sub(x.Since) < batch.MakeUpWindow
 		if s == nil && !young && r.changed[x.ID] == nil {
 			work.Closed.Delete(&r.batch, x.ID)
