@@ -13,4 +13,5 @@ fi
 
 # The comparison reads the committed OpenAPI document, so that must match the server's.
 go test ./httpapi -run '^TestDocument$'
-go test ./integration/internal/compat -count=1 "$@"
+# The releases are compiled within the tests, and CI gives that only idle CPU time.
+go test ./integration/internal/compat -timeout 0 -count=1 "$@"
