@@ -8,9 +8,9 @@ import (
 )
 
 // Describe completes a group's status with its facts, the reason for its state, and what it needs.
-func Describe(_ private.Key, g *futago.GroupStatus) {
+func Describe(k private.Key, g *futago.GroupStatus) {
 	g.State = groupfact.OfState(g.State)
-	g.State.WhyFact = reason(g)
+	g.State.WhyFact = Reason(k, g)
 	g.State.Why = fact.Text(g.State.WhyFact)
 	g.ProblemFact = groupfact.OfProblem(g.Problem, g.ProblemFact)
 	for i := range g.On {
@@ -20,9 +20,9 @@ func Describe(_ private.Key, g *futago.GroupStatus) {
 	g.Need = fact.Text(g.NeedFact)
 }
 
-// reason explains a group's current state. The stored reason announces the last transition.
+// Reason explains a group's current state. The stored reason announces the last transition.
 // A completed start and a recovery in place are not transitions, so only the host's report shows them.
-func reason(g *futago.GroupStatus) *futago.Fact {
+func Reason(_ private.Key, g *futago.GroupStatus) *futago.Fact {
 	why, host := g.State.WhyFact, g.State.Host
 	if g.Whole() != futago.GroupRunning || fact.Arg(why, "host") != string(host) {
 		return why

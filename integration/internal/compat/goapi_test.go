@@ -2,6 +2,7 @@ package compat
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -20,11 +21,54 @@ func goBreaks(t *testing.T, before, after string) (breaks []string) {
 		return file
 	}
 	for line := range strings.Lines(string(run(t, ".", apidiff, "-m", "-incompatible", export(before), export(after)))) {
-		if !strings.HasPrefix(line, "- ./version.Number: value changed") { // as every release does
-			breaks = append(breaks, strings.TrimSpace(line))
+		line = strings.TrimSpace(line)
+		if affectsOtherModules(line) {
+			breaks = append(breaks, line)
 		}
 	}
 	return breaks
+}
+
+var (
+	typeChange = regexp.MustCompile(`: changed from (.*) to (.*)$`)
+	// keyParameter matches a function that only this module can call.
+	keyParameter = regexp.MustCompile(`^func\((context\.Context, )?` + regexp.QuoteMeta(module+"/internal/private.Key") + `[,)]`)
+	// internalFolders matches the path of an internal package, up to its name.
+	internalFolders = regexp.MustCompile(regexp.QuoteMeta(module+"/internal/") + `(\w+/)*`)
+	// optionalMethod matches an addition to the interfaces of httpapi/optional.go, which only a function with a key exposes.
+	optionalMethod = regexp.MustCompile(`^- \./httpapi(/console)?\.[a-z]\w*(Backend|Reader|Operator)\.\w+: added$`)
+)
+
+// affectsOtherModules reports whether a change that apidiff calls incompatible can break a program.
+// No other module can name an internal package, or call a function that takes a private.Key.
+func affectsOtherModules(change string) bool {
+	if strings.HasPrefix(change, "- ./version.Number: value changed") { // as every release does
+		return false
+	}
+	types := typeChange.FindStringSubmatch(change)
+	if types == nil {
+		return !optionalMethod.MatchString(change)
+	}
+	before, after := types[1], types[2]
+	onlyMoved := before != after && internalFolders.ReplaceAllString(before, "") == internalFolders.ReplaceAllString(after, "")
+	return !onlyMoved && !keyParameter.MatchString(before)
+}
+
+func TestAffectsOtherModules(t *testing.T) {
+	const key, internal = module + "/internal/private.Key", module + "/internal/"
+	for change, want := range map[string]bool{
+		"- ./p.F: changed from func(" + key + ") int to func(" + key + ") string":       false,
+		"- ./p.F: changed from func() to func(" + key + ")":                             true,
+		"- ./p.T.F: changed from " + internal + "lb.Plan to " + internal + "a/lb.Plan":  false,
+		"- ./p.T.F: changed from " + internal + "lb.Plan to " + internal + "lb.Service": true,
+		"- ./httpapi.batchBackend.Get: added":                                           false,
+		"- ./httpapi.Backend.Get: added":                                                true,
+		"- ./p.F: removed":                                                              true,
+	} {
+		if got := affectsOtherModules(change); got != want {
+			t.Errorf("%s: got %t, want %t", change, got, want)
+		}
+	}
 }
 
 func TestGoAPI(t *testing.T) {
