@@ -146,7 +146,7 @@ func TestArchitecture(t *testing.T) {
 // subjects are the entries of internal/. Each may import only those after it.
 var subjects = []string{
 	"site", "access", "monitoring", "alert", "trap", "failover", "metric", "run", "job",
-	"resource", "replica", "text", "host", "test", "fact", "limits", "private",
+	"resource", "replica", "fact", "text", "host", "test", "limits", "private",
 }
 
 // subjectOf returns the entry of internal/ that holds a package.
