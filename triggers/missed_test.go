@@ -33,8 +33,8 @@ func TestMissedStartsBeyondTheLimitAreReported(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, count := range []time.Duration{work.MaxMissed, work.MaxMissed + 1} {
-		step = minutes.Due(futago.TriggerState{Seen: now.Add(-count * time.Minute)}, now)
+	for _, count := range []int{work.MaxMissed, work.MaxMissed + 1} {
+		step = minutes.Due(futago.TriggerState{Seen: now.Add(-time.Duration(count) * time.Minute)}, now)
 		if len(step.Missed) != work.MaxMissed || reported(step) != (count > work.MaxMissed) {
 			t.Errorf("%d due times: got %d records and %q", count, len(step.Missed), step.Reports)
 		}
