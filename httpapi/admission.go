@@ -37,7 +37,7 @@ func newAdmission() admission {
 	class("event searches", 4, "list-events")
 	class("job session reads", 2, "get-session")
 	class("job history exports", 1, "export-sessions")
-	class("metric queries", 4, promQLRoute)
+	class("metric queries", 4, promQLRoute, "top-series", "delete-series")
 	class("reports", 2, "report-availability", "report-availability-csv", "report-jobs", "report-jobs-csv")
 	class("remote writes", 8, remoteWriteRoute)
 	class("posts of alerts", 2, postAlertsRoute)

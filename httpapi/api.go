@@ -120,6 +120,7 @@ func (a *API) operations(api huma.API) {
 	a.referenceOperation(api)
 	a.monitorOperations(api)
 	a.reportOperations(api)
+	a.seriesOperations(api)
 	a.deviceOperations(api)
 	a.templateOperations(api)
 	a.scanOperations(api)

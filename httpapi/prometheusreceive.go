@@ -34,7 +34,7 @@ func (a *API) receiveRoutes(r chi.Router) {
 	write := a.receive(remoteWriteRoute, timeseries.MaxWriteBytes, http.StatusNoContent, func(ctx context.Context, to promalert.Receiver, body []byte) error {
 		w, err := timeseries.DecodeWrite(body)
 		if err == nil && len(w.Series) > 0 {
-			err = to.Write(ctx, w.Series)
+			err = to.Write(ctx, callerOf(ctx).name, w.Series)
 		}
 		return cmp.Or(err, w.Refused)
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/promalert"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
@@ -37,10 +38,16 @@ func (s service) PrometheusReceiver() (promalert.Receiver, error) {
 	return prometheusReceiver{l, env, replica.Machine.Index(private.Key{})}, nil
 }
 
-func (p prometheusReceiver) Write(ctx context.Context, series exposition.Packed) error {
+func (p prometheusReceiver) Write(ctx context.Context, sender string, series exposition.Packed) error {
 	return p.Samples.WriteSeries(ctx, monitoring.SeriesSet{
-		Series: series, NodeOf: func(instance string) futago.FacilityID { return promalert.NodeOf(p.nodes, instance) },
+		Series: series, Owner: samples.SenderPrefix + sender,
+		NodeOf: func(labels exposition.Labels) futago.FacilityID { return promalert.Registered(p.nodes, labels) },
 	})
+}
+
+// DeleteSeries has the recorder forget series and delete their rows.
+func (p prometheusReceiver) DeleteSeries(ctx context.Context, ids []uint32) error {
+	return p.Samples.Delete(ctx, ids)
 }
 
 func (p prometheusReceiver) Post(ctx context.Context, list []promalert.Posted) error {

@@ -100,6 +100,11 @@ func TestMetricHistory(t *testing.T) {
 	s.measure(at, "n1", "another", 1)
 	s.awaitReply(at, "/alerts", "too-many-series")
 	s.awaitQuery(at, `absent(customtrap_value{key="another"})`, "1")
+
+	s.awaitReply(at, "/series/top", `"source":"customtrap"`)
+	s.rest(at, 422, "POST", "/series/delete", `{}`)
+	s.rest(at, 200, "POST", "/series/delete", `{"source":"customtrap"}`)
+	s.awaitQuery(at, `absent(last_over_time(customtrap_value[1h]))`, "1")
 }
 
 // An agent's samples keep their times, and are committed before its report is acknowledged.

@@ -63,7 +63,8 @@ func checkBlob(c *litedb.Conn, table string, r litedb.Row) error {
 }
 
 func (r sampleReader) Series(ctx context.Context, f samples.Filter, visit func(samples.Series) error) error {
-	sql := "SELECT * FROM series WHERE day >= ?1 AND iif(type = '', NOT ?7 AND instr(key, ?6), ?5 IN ('', monitor))"
+	sql := "SELECT * FROM series WHERE day >= ?1 AND iif(type = '', NOT ?7 AND instr(key, ?6), ?5 IN ('', monitor))" +
+		` AND (?8 = '' OR node = ?8 OR instr(key, 'node="' || ?8))`
 	if f.ID != 0 {
 		sql += " AND id = ?2"
 	}
@@ -80,7 +81,7 @@ func (r sampleReader) Series(ctx context.Context, f samples.Filter, visit func(s
 				return err
 			}
 			return visit(s)
-		}, sql, f.Since, int64(f.ID), string(f.Node), f.Name, f.Monitor, f.Label, sqlBool(f.Own))
+		}, sql, f.Since, int64(f.ID), string(f.Node), f.Name, f.Monitor, f.Label, sqlBool(f.Own), f.NodeOrLabel)
 	})
 }
 

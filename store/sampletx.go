@@ -60,11 +60,20 @@ func sqlBool(v bool) int {
 	return 0
 }
 
+// putSeries leaves the indexes alone if only the day changes, as it does for every series once a day.
+func (t sampleTx) putSeries(s *samples.Series) error {
+	const values = " INTO series VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)"
+	row := []any{int64(s.ID), string(s.Node), s.Monitor, s.Type, s.Metric, s.Key, s.Name, s.Day, seriesSum(s)}
+	changed, err := t.c.Exec("INSERT"+values+" ON CONFLICT (id) DO UPDATE SET day = ?8, sum = ?9 WHERE node = ?2 AND monitor = ?3 AND key = ?6", row...)
+	if err == nil && changed == 0 {
+		_, err = t.c.Exec("REPLACE"+values, row...)
+	}
+	return err
+}
+
 func (t sampleTx) apply(c *samples.Change) error {
 	for i := range c.Series {
-		s := &c.Series[i]
-		if _, err := t.c.Exec("INSERT INTO series VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET day = excluded.day, sum = excluded.sum",
-			int64(s.ID), string(s.Node), s.Monitor, s.Type, s.Metric, s.Key, s.Name, s.Day, seriesSum(s)); err != nil {
+		if err := t.putSeries(&c.Series[i]); err != nil {
 			return err
 		}
 	}

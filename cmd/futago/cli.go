@@ -66,6 +66,7 @@ type cli struct {
 	Discovery  kindCmd[discovery.Discovery]   `cmd:"" aliases:"discoveries" set:"kind=discovery" help:"Repeat futago discover at an interval."`
 	Credential kindCmd[monitoring.Credential] `cmd:"" aliases:"credentials" set:"kind=credential" help:"SNMP communities and database users that nodes share."`
 	Query      queryCmd                       `cmd:"" help:"Evaluate a PromQL expression on the collected values."`
+	Series     seriesCmd                      `cmd:"" help:"Find out what fills the metric history, and delete series."`
 	Report     reportCmd                      `cmd:"" aliases:"reports" help:"Report availability and job results for a period."`
 	Dashboard  kindCmd[dashboard.Dashboard]   `cmd:"" aliases:"dashboards" set:"kind=dashboard" help:"Saved graphs of the console."`
 	Import     importCmd                      `cmd:"" help:"Convert the configuration of another monitoring system."`

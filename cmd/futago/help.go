@@ -19,7 +19,7 @@ var helpGroups = [][2]string{
 	{"Set up", "demo setup init join controller witness agent"},
 	{"Configure", "node scope repository settings edit export apply import"},
 	{"Monitor", "monitor template event rule probe guest"},
-	{"Metrics", "query report dashboard destination"},
+	{"Metrics", "query series report dashboard destination"},
 	{"Devices", "discover discovery credential profile snmp mib"},
 	{"Notify", "alert route channel silence dependency"},
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},

@@ -256,5 +256,15 @@ func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) e
 		ch.Label = formatterOf(w)(metricLabel(ch.Metric))
 		ch.describe(ctx, reader, source, node)
 	}
+	exported, err := g.exporterCharts(ctx, source, node, r.URL.Query())
+	if err != nil {
+		return err
+	}
+	for _, ch := range exported {
+		ch.Label = formatterOf(w)(ch.Label)
+	}
+	// They say more than the duration of their scrape, and less than Futago's own checks of the host.
+	first := slices.IndexFunc(g.Charts, func(ch *chart) bool { return ch.Metric != "used_percent" })
+	g.Charts = slices.Insert(g.Charts, max(first, 0), exported...)
 	return writeJSON(w, g)
 }

@@ -5660,6 +5660,26 @@ components:
       required:
         - name
       type: object
+    MonitoringDNSTarget:
+      additionalProperties: false
+      properties:
+        name:
+          type: string
+        port:
+          description: Required for A and AAAA.
+          format: int32
+          minimum: 0
+          type: integer
+        type:
+          description: Default SRV.
+          enum:
+            - SRV
+            - A
+            - AAAA
+          type: string
+      required:
+        - name
+      type: object
     MonitoringDisk:
       additionalProperties: false
       properties:
@@ -6111,6 +6131,30 @@ components:
         - url
         - metric
       type: object
+    MonitoringRelabel:
+      additionalProperties: false
+      properties:
+        action:
+          type: string
+        modulus:
+          format: int64
+          minimum: 0
+          type: integer
+        regex:
+          type: string
+        replacement:
+          type: string
+        separator:
+          type: string
+        source_labels:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        target_label:
+          type: string
+      type: object
     MonitoringSNMP:
       additionalProperties: false
       properties:
@@ -6321,7 +6365,7 @@ components:
             type: string
           type: object
         honor_labels:
-          description: The exporter's labels win a collision, except for node.
+          description: The exporter's labels win a collision.
           type: boolean
         ignore_timestamps:
           description: Use the time of the scrape even if the exporter gives one.
@@ -6360,6 +6404,9 @@ components:
           description: "A scrape with more samples fails. Default and maximum: 200000."
           format: int64
           type: integer
+        targets:
+          $ref: "#/components/schemas/MonitoringTargets"
+          description: "Instead of url: the exporters that files or DNS records list."
         token:
           description: A bearer token.
           format: password
@@ -6368,8 +6415,6 @@ components:
           type: string
         user:
           type: string
-      required:
-        - url
       type: object
     MonitoringStatus:
       properties:
@@ -6470,6 +6515,39 @@ components:
           type: string
         tls:
           type: boolean
+      type: object
+    MonitoringTargets:
+      additionalProperties: false
+      properties:
+        dns:
+          items:
+            $ref: "#/components/schemas/MonitoringDNSTarget"
+          type:
+            - array
+            - "null"
+        files:
+          description: Files in the format of Prometheus's file_sd, on both managers. The name may contain *.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        path:
+          description: With any query parameters. Default /metrics.
+          type: string
+        relabel:
+          description: Prometheus's relabel_configs.
+          items:
+            $ref: "#/components/schemas/MonitoringRelabel"
+          type:
+            - array
+            - "null"
+        scheme:
+          description: Default http.
+          enum:
+            - http
+            - https
+          type: string
       type: object
     MonitoringThreshold:
       additionalProperties: false
@@ -9972,6 +10050,71 @@ components:
         - kind
         - reachable
         - solo
+      type: object
+    TimeseriesDeleted:
+      properties:
+        series:
+          format: int64
+          type: integer
+      required:
+        - series
+      type: object
+    TimeseriesDeletion:
+      additionalProperties: false
+      properties:
+        dry_run:
+          description: Only count them.
+          type: boolean
+        match:
+          description: A PromQL selector, such as requests_total{job="shop"}.
+          maxLength: 16384
+          type: string
+        source:
+          description: A monitor or sender, as the list of the largest users names it.
+          maxLength: 300
+          type: string
+      type: object
+    TimeseriesMetricUsage:
+      properties:
+        label:
+          description: The label that has the most values.
+          type: string
+        metric:
+          type: string
+        series:
+          format: int64
+          type: integer
+        source:
+          description: A monitor, customtrap, or remote-write:SENDER. Empty if it was stored below cluster version 4.
+          type: string
+        source_series:
+          format: int64
+          type: integer
+        values:
+          format: int64
+          type: integer
+      required:
+        - source
+        - source_series
+        - metric
+        - series
+      type: object
+    TimeseriesUsage:
+      properties:
+        metrics:
+          description: The 3 largest metrics of each of the 20 largest sources.
+          items:
+            $ref: "#/components/schemas/TimeseriesMetricUsage"
+          type:
+            - array
+            - "null"
+        series:
+          description: Of all sources.
+          format: int64
+          type: integer
+      required:
+        - series
+        - metrics
       type: object
     TokenView:
       properties:
@@ -23768,6 +23911,94 @@ paths:
       tags:
         - cluster
       x-futago-role: admin
+  /api/v1/series/delete:
+    post:
+      description: A series that is still reported begins again. Requires the role admin.
+      operationId: delete-series
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TimeseriesDeletion"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TimeseriesDeleted"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Delete series with their samples
+      tags:
+        - events
+      x-futago-role: admin
+  /api/v1/series/top:
+    get:
+      description: " Requires the role viewer."
+      operationId: top-series
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TimeseriesUsage"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List who has the most series
+      tags:
+        - events
+      x-futago-role: viewer
   /api/v1/sessions:
     get:
       description: The newest first. When next is set, it is the cursor of the next page. Requires the role viewer.

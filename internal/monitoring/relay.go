@@ -56,8 +56,10 @@ func (p *Policy) Relay(inherited futago.FacilityID) futago.FacilityID {
 	return inherited
 }
 
-// onLeader reports whether the check reads only what the leader knows.
-func (c *Check) onLeader() bool { return c.PromQL != nil || c.Agent != nil }
+// onLeader reports whether the check needs what only the leader knows.
+func (c *Check) onLeader() bool {
+	return c.PromQL != nil || c.Agent != nil || (c.Scrape != nil && c.Scrape.Targets != nil)
+}
 
 func (m *Monitor) validateVia(t Type) error {
 	switch {
@@ -65,6 +67,8 @@ func (m *Monitor) validateVia(t Type) error {
 		return nil
 	case !relayid.Valid(m.Via):
 		return invalidf("via: must name a node or a scope of nodes, or be %s", relayid.Leader)
+	case m.Scrape != nil && m.onLeader():
+		return invalidf("via: a scrape with targets always runs on the leader")
 	case m.onLeader():
 		return invalidf("via: a check of type %s always runs on the leader", t.Name)
 	case m.Command != nil:

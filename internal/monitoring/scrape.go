@@ -21,11 +21,12 @@ const (
 
 // Scrape stores all series of an exporter under their own names.
 type Scrape struct {
-	URL              string            `json:"url" vars:"url"`
+	URL              string            `json:"url,omitempty" vars:"url"`
+	Targets          *Targets          `json:"targets,omitzero" since:"4" doc:"Instead of url: the exporters that files or DNS records list."`
 	Job              string            `json:"job,omitempty" vars:"text" doc:"The label job. Default: the monitor's name."`
 	Instance         string            `json:"instance,omitempty" vars:"text" doc:"The label instance. Default: the URL's host and port."`
 	Labels           map[string]string `json:"labels,omitempty" doc:"Added to every series. Values may contain node variables."`
-	HonorLabels      bool              `json:"honor_labels,omitempty" doc:"The exporter's labels win a collision, except for node."`
+	HonorLabels      bool              `json:"honor_labels,omitempty" doc:"The exporter's labels win a collision."`
 	IgnoreTimestamps bool              `json:"ignore_timestamps,omitempty" doc:"Use the time of the scrape even if the exporter gives one."`
 	Keep             Pattern           `json:"keep,omitempty" doc:"Only metrics whose name matches."`
 	Drop             Pattern           `json:"drop,omitempty" doc:"No metrics whose name matches."`
@@ -39,17 +40,25 @@ type Scrape struct {
 
 func (s *Scrape) validate() error {
 	for name, value := range s.Labels {
-		if name == exposition.Job || name == exposition.Instance || name == exposition.Node {
-			return invalidf("labels: must not contain job, instance or node; the first two are fields of their own")
+		if name == exposition.Job || name == exposition.Instance {
+			return invalidf("labels: must not contain job or instance, which are fields of their own")
 		} else if err := validateText("labels", value, nil); err != nil {
 			return err
 		}
 	}
-	return cmp.Or((&Step{URL: s.URL, Headers: s.Headers}).validate(nil), validateLabels("labels", s.Labels, maxLabelBytes),
+	return cmp.Or(s.validateAddress(), validateLabels("labels", s.Labels, maxLabelBytes),
 		require(len(s.Job)+len(s.Instance) <= maxLabelBytes, fmt.Sprintf("job and instance: are longer than %d bytes", maxLabelBytes)),
 		require(s.SampleLimit >= 0 && s.SampleLimit <= exposition.MaxSamples, fmt.Sprintf("sample_limit: must be between 1 and %d", exposition.MaxSamples)),
 		require(s.Token == "" || s.User == "", "token: cannot be combined with user"),
 		s.Keep.validate("keep"), s.Drop.validate("drop"), s.Trust.validate(), s.Client.validate())
+}
+
+func (s *Scrape) validateAddress() error {
+	if s.Targets == nil {
+		return (&Step{URL: s.URL, Headers: s.Headers}).validate(nil)
+	}
+	return cmp.Or(require(s.URL == "" && s.Instance == "", "targets: cannot be combined with url or instance"), s.Targets.validate(),
+		(&Step{URL: "http://target/", Headers: s.Headers}).validate(nil))
 }
 
 func validateLabels(field string, labels map[string]string, limit int) error {
@@ -72,7 +81,7 @@ func (s *Scrape) Target(monitor string, n *futago.Node) (_ exposition.Labels, er
 	for i := range labels {
 		labels[i].Value = expand(labels[i].Value, false)
 	}
-	labels = labels.Set(exposition.Node, string(n.ID)).Set(exposition.Job, cmp.Or(expand(s.Job, false), monitor)).
+	labels = labels.Set(exposition.Job, cmp.Or(expand(s.Job, false), monitor)).
 		Set(exposition.Instance, cmp.Or(expand(s.Instance, false), InstanceOf(expand(s.URL, true))))
 	return labels.Without(""), err
 }
@@ -99,6 +108,10 @@ type Samples struct {
 	Seconds float64 `json:"seconds,omitempty"`
 	Scraped int     `json:"scraped,omitempty"`
 	Kept    int     `json:"kept,omitempty"`
+	// Target is the exporter, if the monitor has several. Nodes has the node of each instance of a
+	// recording rule's result. Only the leader sets them.
+	Target *Scrape                      `json:"-"`
+	Nodes  map[string]futago.FacilityID `json:"-"`
 }
 
 // SeriesSet is labelled samples that the history stores together.
@@ -109,11 +122,14 @@ type SeriesSet struct {
 	// Source, if set, names what reports a complete set each time. The series that it no longer
 	// reports are marked stale.
 	Source string
-	// Target is merged into each series. If it has no node, NodeOf finds that of a series with
-	// the label instance, or returns "".
+	// Owner is the monitor or sender whose share the series take.
+	Owner string
+	// Target is merged into each series.
 	Target exposition.Labels
 	Honor  bool
-	NodeOf func(instance string) futago.FacilityID
+	// Node is stored beside each series. Without one, NodeOf finds that of a series' labels, or returns "".
+	Node   futago.FacilityID
+	NodeOf func(exposition.Labels) futago.FacilityID
 	// Report, if set, returns the series about the scrape, given how many of its series are new.
 	Report func(added int) exposition.Packed
 	// Done, if set, is called once the samples are committed, with an error if some were dropped.

@@ -26,7 +26,7 @@ type slot struct {
 type target struct{ name, value string }
 
 // targetFields are the JSON fields that are targets, besides URLs, "on", "tls" and "insecure".
-var targetFields = []string{"host", "port", "server", "servers", "address", "device", "driver", "run", "ca", "security", "via"}
+var targetFields = []string{"host", "port", "server", "servers", "address", "device", "driver", "run", "ca", "security", "via", "targets"}
 
 // replacer gets each non-empty secret. After an error the secret stays as it is.
 type replacer func(at slot, s string) (string, error)
@@ -107,6 +107,9 @@ func (w *secretWalk) walk(v reflect.Value, at position) {
 	case reflect.Bool, reflect.Int, reflect.Uint16:
 		w.note(v, at)
 	case reflect.Pointer:
+		if at.name == "targets" { // as a whole, by its String method
+			w.note(v, at)
+		}
 		w.walk(v.Elem(), at)
 	case reflect.Struct:
 		if url := stringField(v, "URL"); url != "" {

@@ -39,7 +39,13 @@
   const asked = query.get("metric"), offer = (names, chosen) => f.metric.replaceChildren(...names.map((name) => new Option(name, name, false, name === chosen)));
   if (asked) offer([asked], asked);
   if (asked || promQL) apply();
-  const names = await ui.api("GET", "/prometheus/api/v1/label/__name__/values").then(({ reply }) => reply.data ?? [], async (e) => { ui.toast(await errorText(e.message), "bad"); return []; });
-  offer([...new Set([...names, asked])].filter(Boolean), asked ?? ["disk_used_percent", "http_latency_ms", "ping_latency_ms"].find((name) => names.includes(name)));
+  // The list has the metrics of the chosen node or scope, those of its exporters too.
+  async function list(chosen) {
+    const on = JSON.stringify(f.on.value.trim()), only = new URLSearchParams(on === '""' ? [] : [["match[]", `{node=${on}}`], ["match[]", `{scope=${on}}`]]);
+    const names = await ui.api("GET", `/prometheus/api/v1/label/__name__/values?${only}`).then(({ reply }) => reply.data ?? [], async (e) => { ui.toast(await errorText(e.message), "bad"); return []; });
+    offer([...new Set([...names, chosen])].filter(Boolean), chosen || ["disk_used_percent", "http_latency_ms", "ping_latency_ms"].find((name) => names.includes(name)));
+  }
+  f.on.addEventListener("change", () => list(f.metric.value));
+  await list(asked);
   if (!asked && !promQL) apply();
 })();

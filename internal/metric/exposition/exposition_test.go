@@ -73,7 +73,7 @@ func TestMerge(t *testing.T) {
 	}{
 		{`k="1"`, false, `instance="i",job="j",k="1",node="n"`},
 		{`exported_job="a",instance="",job="b"`, false, `exported_exported_job="b",exported_job="a",instance="i",job="j",node="n"`},
-		{`instance="",job="b",node="0"`, true, `exported_node="0",job="b",node="n"`},
+		{`instance="",job="b",node="0"`, true, `job="b",node="0"`},
 	} {
 		own, err := ParseLabels(nil, c.own)
 		if got := string(own.Merge(target, c.honor).Without("").Append(nil)); err != nil || got != c.want {

@@ -16,6 +16,8 @@ const (
 	Instance = "instance"
 	Job      = "job"
 	Node     = "node"
+	// ExportedNode is an alias of a series' own label node.
+	ExportedNode = "exported_node"
 )
 
 // Label is a name and a value.
@@ -69,15 +71,14 @@ func (l Labels) Without(name string) Labels {
 }
 
 // Merge adds a target's labels, in place. As in Prometheus, a label that collides becomes
-// exported_NAME, or wins if honor is set. The label node never wins, because it decides who
-// may read the series.
+// exported_NAME, or wins if honor is set.
 func (l Labels) Merge(target Labels, honor bool) Labels {
 	for _, t := range target {
 		i, found := l.find(t.Name)
 		switch {
 		case !found:
 			l = slices.Insert(l, i, t)
-		case honor && t.Name != Node:
+		case honor:
 		case l[i].Value == "":
 			l[i] = t
 		default:

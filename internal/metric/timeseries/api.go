@@ -6,20 +6,16 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"maps"
 	"math"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"time"
 
 	"github.com/prometheus/common/model"
-	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/promql"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/replica/samples"
 )
 
 const (
@@ -133,20 +129,22 @@ func durationOf(form url.Values, name string, fallback time.Duration) (time.Dura
 	return 0, futago.Errorf(futago.CodeInvalid, "%s: %.40q is not a duration of 1ms or more", name, text)
 }
 
-// limited applies the parameter limit, where 0 means none.
-func limited[S ~[]E, E any](form url.Values, list S) S {
-	if n, err := strconv.Atoi(form.Get("limit")); err == nil && n > 0 && n < len(list) {
-		return list[:n]
+// limitOf reads the parameter limit, where 0 means none.
+func limitOf(form url.Values) int {
+	if n, err := strconv.Atoi(form.Get("limit")); err == nil && n > 0 {
+		return n
 	}
-	return list
+	return math.MaxInt
 }
+
+func limited[S ~[]E, E any](form url.Values, list S) S { return list[:min(len(list), limitOf(form))] }
 
 func (s Source) serveInstant(w http.ResponseWriter, r *http.Request) error {
 	at, err := evaluationTime(r.Form, "time", time.Now())
 	if err != nil {
 		return err
 	}
-	return s.evaluate(r.Context(), clientPool(), r.Form.Get("query"), at, at, 0, func(result *promql.Result) { writeResult(w, r.Form, result) })
+	return s.evaluate(r.Context(), clientPool(), r.Form.Get("query"), at, at, 0, func(result *promql.Result, _ *offer) { writeResult(w, r.Form, result) })
 }
 
 func (s Source) serveRange(w http.ResponseWriter, r *http.Request) error {
@@ -161,7 +159,7 @@ func (s Source) serveRange(w http.ResponseWriter, r *http.Request) error {
 	case end.Sub(start)/step > maxSteps:
 		return futago.Errorf(futago.CodeInvalid, "the range has more than %d steps; increase step", maxSteps)
 	}
-	return s.evaluate(r.Context(), clientPool(), r.Form.Get("query"), start, end, step, func(result *promql.Result) { writeResult(w, r.Form, result) })
+	return s.evaluate(r.Context(), clientPool(), r.Form.Get("query"), start, end, step, func(result *promql.Result, _ *offer) { writeResult(w, r.Form, result) })
 }
 
 // writeResult encodes one series at a time. Write errors mean that the client is gone.
@@ -186,92 +184,4 @@ func writeResult(w http.ResponseWriter, form url.Values, result *promql.Result) 
 	}
 	_, _ = out.WriteString("}}\n")
 	_ = out.Flush()
-}
-
-// matching visits the series of the parameters match[], or all, that had samples since about start.
-func (s Source) matching(r *http.Request, visit func(labels.Labels) error) error {
-	start, err := timeOf(r.Form, "start", time.Unix(0, 0))
-	if err != nil {
-		return err
-	}
-	var patterns patternCost
-	for _, selector := range r.Form["match[]"] {
-		if len(selector) > maxQueryBytes {
-			return futago.Errorf(futago.CodeInvalid, "match[]: a selector is longer than %d bytes", maxQueryBytes)
-		} else if err := patterns.addMatchers(selector); err != nil {
-			return err
-		}
-	}
-	sets, err := promQL().ParseMetricSelectors(r.Form["match[]"])
-	switch {
-	case err != nil:
-		return futago.Errorf(futago.CodeInvalid, "match[]: %v", err)
-	case len(sets) > maxSelectors:
-		return futago.Errorf(futago.CodeInvalid, "match[]: the limit is %d selectors", maxSelectors)
-	case len(sets) == 0:
-		sets = [][]*labels.Matcher{nil}
-	}
-	for _, matchers := range sets {
-		sel, err := newSelector(matchers, start.UnixMilli())
-		if err == nil {
-			err = s.each(r.Context(), sel, func(_ samples.Series, l labels.Labels) error { return visit(l) })
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (s Source) serveSeries(w http.ResponseWriter, r *http.Request) error {
-	if !r.Form.Has("match[]") {
-		return futago.Errorf(futago.CodeInvalid, "match[]: is required")
-	}
-	list := []labels.Labels{}
-	err := s.matching(r, func(l labels.Labels) error {
-		list = append(list, l)
-		if len(list) > maxQuerySeries {
-			return errTooManySeries
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	slices.SortFunc(list, labels.Compare)
-	return succeed(w, limited(r.Form, slices.CompactFunc(list, labels.Equal)))
-}
-
-// serveLabels lists the names of labels, or the values of the one in the path. Those of scope are
-// the scopes of the series' nodes.
-func (s Source) serveLabels(w http.ResponseWriter, r *http.Request) error {
-	name, found, nodes := r.PathValue("name"), map[string]bool{}, map[string]bool{}
-	err := s.matching(r, func(set labels.Labels) error {
-		if node := set.Get(labelNode); (name == "" || name == labelScope) && !nodes[node] && !set.Has(labelScope) {
-			nodes[node] = true
-			for _, scope := range s.Nodes.ScopesOf(futago.FacilityID(node)) {
-				if name == "" {
-					found[labelScope] = true
-				} else if s.Visible == nil || s.Visible(scope) {
-					found[string(scope)] = true
-				}
-			}
-		}
-		set.Range(func(l labels.Label) {
-			switch name {
-			case "":
-				found[l.Name] = true
-			case l.Name:
-				found[l.Value] = true
-			}
-		})
-		if len(found) > maxQuerySeries {
-			return errTooManySeries
-		}
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	return succeed(w, limited(r.Form, append([]string{}, slices.Sorted(maps.Keys(found))...)))
 }

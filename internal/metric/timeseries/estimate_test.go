@@ -24,7 +24,7 @@ func nested(format, inner string, depth int) string {
 func evaluate(t *testing.T, memory *pool, query string, steps int) error {
 	t.Helper()
 	end, step := time.Unix(1e9, 0), time.Duration(min(steps, 1))*time.Second
-	return Source{}.evaluate(t.Context(), memory, query, end.Add(-time.Duration(steps)*time.Second), end, step, func(*promql.Result) {})
+	return Source{}.evaluate(t.Context(), memory, query, end.Add(-time.Duration(steps)*time.Second), end, step, func(*promql.Result, *offer) {})
 }
 
 func TestQueryMemoryIsBounded(t *testing.T) {

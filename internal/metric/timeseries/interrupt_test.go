@@ -17,7 +17,7 @@ func TestTimeoutStopsARangeFunction(t *testing.T) {
 	} {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		at := time.Unix(1e9, 0)
-		err := Source{}.evaluate(ctx, &pool{limit: 1 << 30}, query, at, at, 0, func(*promql.Result) {})
+		err := Source{}.evaluate(ctx, &pool{limit: 1 << 30}, query, at, at, 0, func(*promql.Result, *offer) {})
 		cancel()
 		if _, ok := errors.AsType[promql.ErrQueryTimeout](err); !ok {
 			t.Errorf("%s: %v", query, err)

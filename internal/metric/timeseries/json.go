@@ -9,8 +9,8 @@ import (
 	"github.com/prometheus/prometheus/promql"
 )
 
-// writeList writes a matrix or vector. Native histograms are not stored, so all points are floats.
-func writeList[T promql.Series | promql.Sample](out *bufio.Writer, list []T, appendJSON func([]byte, *T) []byte) {
+// writeList writes a matrix, a vector or a listing. Native histograms are not stored, so all points are floats.
+func writeList[T promql.Series | promql.Sample | string](out *bufio.Writer, list []T, appendJSON func([]byte, *T) []byte) {
 	var b []byte
 	_ = out.WriteByte('[')
 	for i := range list {

@@ -13,7 +13,7 @@ import (
 	"github.com/futago/futago/repository"
 )
 
-// Labels with a meaning of their own. Scope and summary exist only in selectors, unless a labelled series has its own.
+// Labels with a meaning of their own. A labelled series that has one of the last four keeps it.
 const (
 	labelName    = "__name__"
 	labelNode    = "node"
@@ -35,10 +35,11 @@ func Name(of samples.Identity) string {
 	}, of.Type+"_"+of.Metric)
 }
 
-// labelsOf adds the label metric if the name lost characters, so that no two series collide.
-func labelsOf(s *samples.Series, summary string) labels.Labels {
+// labelsOf returns the labels on which a series is evaluated. One of Futago's own gets the label
+// metric if its name lost characters, so that no two collide.
+func labelsOf(s *samples.Series) labels.Labels {
 	if s.Labelled() {
-		return storedLabels(s, summary)
+		return storedLabels(s)
 	}
 	metric := s.Metric
 	if strings.HasSuffix(s.Name, metric) {
@@ -46,7 +47,7 @@ func labelsOf(s *samples.Series, summary string) labels.Labels {
 	}
 	b := labels.NewScratchBuilder(6)
 	for _, l := range [...][2]string{
-		{labelName, s.Name}, {"key", s.Key}, {"metric", metric}, {labelMonitor, s.Monitor}, {labelNode, string(s.Node)}, {labelSummary, summary},
+		{labelName, s.Name}, {"key", s.Key}, {"metric", metric}, {labelMonitor, s.Monitor}, {labelNode, string(s.Node)},
 	} {
 		if l[1] != "" {
 			b.Add(l[0], l[1])
@@ -55,13 +56,15 @@ func labelsOf(s *samples.Series, summary string) labels.Labels {
 	return b.Labels()
 }
 
-func storedLabels(s *samples.Series, summary string) labels.Labels {
+// storedLabels has the stored node only if the series has no instance that could imply it.
+func storedLabels(s *samples.Series) labels.Labels {
 	list, _ := exposition.ParseLabels(make(exposition.Labels, 0, 12), s.Key) // the leader wrote it, and the row has a checksum
-	if summary != "" {
-		list = list.Merge(exposition.Labels{{Name: labelSummary, Value: summary}}, false)
+	list = withOwnNode(s, list).Set(labelName, s.Name)
+	if list.Get(exposition.Instance) == "" && list.Get(labelNode) == "" {
+		list = list.Set(labelNode, string(s.Node))
 	}
-	b := labels.NewScratchBuilder(len(list) + 2)
-	for _, l := range list.Set(labelName, s.Name).Set(labelNode, string(s.Node)).Without("") {
+	b := labels.NewScratchBuilder(len(list))
+	for _, l := range list.Without("") {
 		b.Add(l.Name, l.Value)
 	}
 	return b.Labels()
@@ -91,18 +94,21 @@ var summaryFields = map[string]func(Summary) float64{
 
 // selector is a PromQL selector, with the part that the store's indexes can answer.
 type selector struct {
-	filter   samples.Filter
-	summary  string
-	matchers []*labels.Matcher
+	filter samples.Filter
+	// summary is the field of the hourly summaries that it selects of series without that label.
+	summary string
+	// badSummary is a matcher on summary that names no such field.
+	badSummary *labels.Matcher
+	matchers   []*labels.Matcher
 }
 
-func newSelector(matchers []*labels.Matcher, from int64) (selector, error) {
+func newSelector(matchers []*labels.Matcher, from int64) selector {
 	// A sample may be a few minutes ahead of its arrival.
 	s := selector{matchers: matchers, filter: samples.Filter{Since: from/Day - 1}}
 	for _, m := range matchers {
 		switch equal := m.Type == labels.MatchEqual; {
 		case m.Name == labelSummary && (!equal || summaryFields[m.Value] == nil):
-			return s, futago.Errorf(futago.CodeInvalid, `%s is not valid; use summary="min", "max", "avg" or "count"`, m)
+			s.badSummary = m
 		case !equal:
 		case m.Name == labelSummary:
 			s.summary = m.Value
@@ -110,13 +116,23 @@ func newSelector(matchers []*labels.Matcher, from int64) (selector, error) {
 			s.filter.Name = m.Value
 		case m.Name == labelMonitor:
 			s.filter.Monitor = m.Value
-		case m.Name == labelNode:
-			s.filter.Node = futago.FacilityID(m.Value)
+		case m.Name == labelNode || m.Name == exposition.ExportedNode:
+			if futago.FacilityID(m.Value).Valid() { // any other may be stored with escapes
+				s.filter.NodeOrLabel = m.Value
+			}
 		case m.Name != labelScope && m.Value != "" && (s.filter.Label == "" || m.Name == exposition.Instance):
 			s.filter.Label = string(exposition.Labels{{Name: m.Name, Value: m.Value}}.Append(nil))
 		}
 	}
-	return s, nil
+	return s
+}
+
+// summaryOf returns the field of the hourly summaries that a series is read as, or "".
+func (sel selector) summaryOf(own labels.Labels) string {
+	if sel.summary == "" || own.Has(labelSummary) {
+		return ""
+	}
+	return sel.summary
 }
 
 // inScope is true if any scope of the node matches, or for a negative matcher if all do.
@@ -130,25 +146,42 @@ func (s Source) inScope(node futago.FacilityID, m *labels.Matcher) bool {
 	return negative != slices.ContainsFunc(scopes, func(scope futago.FacilityID) bool { return m.Matches(string(scope)) != negative })
 }
 
-// each visits the visible series that match.
-func (s Source) each(ctx context.Context, sel selector, visit func(samples.Series, labels.Labels) error) error {
-	if s.Only != "" {
-		sel.filter.Node = s.Only
+// matches compares a series' own label, or else what Futago offers under that name.
+func (s Source) matches(sel selector, m *labels.Matcher, series *samples.Series, own labels.Labels) bool {
+	value := own.Get(m.Name)
+	switch {
+	case value != "":
+	case m.Name == labelScope:
+		return s.inScope(series.Node, m)
+	case m.Name == labelNode:
+		value = string(series.Node)
+	case m.Name == labelSummary:
+		value = sel.summary
+	case m.Name == exposition.ExportedNode && own.Has(exposition.Instance):
+		value = own.Get(labelNode)
 	}
+	return m.Matches(value)
+}
+
+// each visits the visible series that match, with their own labels.
+func (s Source) each(ctx context.Context, sel selector, visit func(samples.Series, labels.Labels) error) error {
+	sel.filter.Node = s.Only
 	return s.DB.Series(ctx, sel.filter, func(series samples.Series) error {
 		if !s.sees(series.Node) {
 			return nil
 		}
-		set := labelsOf(&series, sel.summary)
+		if sel.badSummary != nil && sel.filter.Name != "" && !series.Labelled() {
+			return futago.Errorf(futago.CodeInvalid, `%s is not valid; use summary="min", "max", "avg" or "count"`, sel.badSummary)
+		}
+		own := labelsOf(&series)
 		for _, m := range sel.matchers {
 			if err := ctx.Err(); err != nil { // patterns can be slow, and need not select anything
 				return err
 			}
-			value := set.Get(m.Name)
-			if ofNode := m.Name == labelScope && value == ""; ofNode && !s.inScope(series.Node, m) || !ofNode && !m.Matches(value) {
+			if !s.matches(sel, m, &series, own) {
 				return nil
 			}
 		}
-		return visit(series, set)
+		return visit(series, own)
 	})
 }

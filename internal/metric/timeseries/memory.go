@@ -30,8 +30,7 @@ type reservation struct {
 // raise reserves up to a total. It does not wait, because queries would wait for each other.
 func (r *reservation) raise(total float64) error {
 	if total > float64(r.limit) {
-		return futago.Errorf(futago.CodeInvalid, "the query needs more than %d MiB of memory", r.limit>>20).
-			WithAction("select fewer series, or use a shorter range or a longer step")
+		return errTooLarge(r.limit)
 	}
 	more := int64(total) - r.bytes
 	if more <= 0 {
@@ -48,4 +47,9 @@ func (r *reservation) raise(total float64) error {
 func (r *reservation) release() {
 	r.used.Add(-r.bytes)
 	r.bytes = 0
+}
+
+func errTooLarge(limit int64) error {
+	return futago.Errorf(futago.CodeInvalid, "the query needs more than %d MiB of memory", limit>>20).
+		WithAction("select fewer series, or use a shorter range or a longer step")
 }

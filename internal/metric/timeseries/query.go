@@ -3,8 +3,6 @@ package timeseries
 import (
 	"context"
 	"errors"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -28,7 +26,10 @@ const (
 	maxQueryTime    = 20 * time.Second
 	maxSteps        = 11_000
 
-	selectedBytes = 640 // of a series that a selector has found
+	// A series that a selector has found takes selectedBytes, and labelCopies times its labels:
+	// as they are read, parsed, built and given a node.
+	selectedBytes = 640
+	labelCopies   = 4
 )
 
 var (
@@ -102,7 +103,9 @@ type querier struct {
 	reservation
 
 	selected, held, read int // series, the points of open iterators, and all points
+	labelBytes           int // of the selected series
 	selectors            int
+	offer                *offer
 	keepsPoints          bool // the result has all that is read
 	patterns             patternCost
 	estimate             estimate
@@ -128,7 +131,7 @@ func (q *querier) reserve() error {
 	if q.keepsPoints {
 		points += 2 * min(q.read, maxQuerySamples)
 	}
-	return q.raise(q.engineBytes + float64(2*q.patterns) + float64(q.selected)*selectedBytes + float64(points)*pointBytes)
+	return q.raise(q.engineBytes + float64(2*q.patterns) + float64(q.selected)*selectedBytes + float64(q.labelBytes)*labelCopies + float64(points)*pointBytes)
 }
 
 // Select implements storage.Querier. The engine always gives hints, and calls it for every
@@ -148,34 +151,82 @@ func (q *querier) Select(ctx context.Context, _ bool, hints *storage.SelectHints
 }
 
 func (q *querier) find(ctx context.Context, hints *storage.SelectHints, matchers []*labels.Matcher) (*seriesSet, error) {
-	sel, err := newSelector(matchers, hints.Start)
-	if err != nil {
-		return nil, err
-	}
-	longest := map[string]float64{}
-	var v *view
-	var found []samples.Series
-	set := &seriesSet{failure: &q.failure}
-	err = q.each(ctx, sel, func(s samples.Series, l labels.Labels) error {
+	sel, longest := newSelector(matchers, hints.Start), map[string]float64{}
+	var stored []samples.Series // only their IDs
+	var found []selected
+	err := q.each(ctx, sel, func(s samples.Series, own labels.Labels) error {
 		q.selected++
 		if q.selected > maxQuerySeries {
 			return errTooManySeries
 		}
-		id := s.ID
-		found = append(found, s)
-		set.rest = append(set.rest, &storage.SeriesEntry{Lset: l, SampleIteratorFn: func(done chunkenc.Iterator) chunkenc.Iterator {
-			points, err := v.selected(ctx, id, sel.summary)
-			return q.open(points, err, done)
-		}})
-		l.Range(func(l labels.Label) { longest[l.Name] = max(longest[l.Name], float64(len(l.Value))) })
+		summary := sel.summaryOf(own)
+		if summary != "" {
+			own = with(own, labelSummary, summary)
+		}
+		stored = append(stored, samples.Series{ID: s.ID})
+		found = append(found, selected{labels: own, ids: []uint32{s.ID}, summary: summary, node: s.Node, day: s.Day, observed: s.Node != "" && !s.Sent()})
+		own.Range(func(l labels.Label) {
+			if float64(len(l.Value)) > longest[l.Name] {
+				longest[l.Name] = float64(len(l.Value))
+			}
+		})
+		longest[labelNode] = max(longest[labelNode], float64(len(s.Node)))
+		q.labelBytes += len(s.Key) + len(s.Name)
 		return q.reserve()
 	})
-	if err == nil {
-		v, err = q.DB.view(ctx, found, hints.Start, hints.End)
+	if err != nil {
+		return nil, err
+	}
+	v, err := q.DB.view(ctx, stored, hints.Start, hints.End)
+	found = joinEqual(found)
+	for i := range found {
+		q.offer.add(&found[i])
+	}
+	if q.offer.namesAlias {
+		longest[exposition.ExportedNode] = max(longest[exposition.ExportedNode], longest[labelNode])
 	}
 	q.estimate.selected[matchers[0]] = shape{series: float64(len(found)), labels: longest}
-	slices.SortFunc(set.rest, func(a, b storage.Series) int { return labels.Compare(a.Labels(), b.Labels()) })
-	return set, err
+	return &seriesSet{failure: &q.failure, list: sync.OnceValue(func() []storage.Series { return q.series(ctx, v, found) })}, err
+}
+
+// series needs the origins of all selectors, so it runs when the evaluation begins.
+func (q *querier) series(ctx context.Context, v *view, found []selected) []storage.Series {
+	list := make([]storage.Series, len(found))
+	for i := range found {
+		s := &found[i]
+		s.labels = q.offer.aliased(s.labels)
+		list[i] = &storage.SeriesEntry{Lset: q.offer.distinct(s), SampleIteratorFn: func(done chunkenc.Iterator) chunkenc.Iterator {
+			points, err := v.joined(ctx, s)
+			return q.open(points, err, done)
+		}}
+	}
+	return list
+}
+
+// joined returns the points of all stored series of a selected one. Where one ends as another
+// begins, the sample wins over the stale marker.
+func (v *view) joined(ctx context.Context, s *selected) (points []Point, _ error) {
+	if len(s.ids) == 1 {
+		return v.selected(ctx, s.ids[0], s.summary)
+	}
+	var markers []Point
+	for _, id := range s.ids {
+		part, err := v.selected(ctx, id, s.summary)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range part {
+			if exposition.IsStale(p.V) {
+				markers = append(markers, p)
+			} else {
+				points = append(points, p)
+			}
+		}
+		if len(points) > maxPoints {
+			break // the caller refuses them
+		}
+	}
+	return normalise(append(points, markers...)), nil
 }
 
 // iterator reads the points of one series, or reports why it has none.
@@ -223,21 +274,18 @@ func (v *view) selected(ctx context.Context, series uint32, summary string) (poi
 }
 
 type seriesSet struct {
-	at   storage.Series
-	rest []storage.Series
+	list func() []storage.Series
+	next int
 	// failure is that of any selector, so that none is evaluated if a later one exceeds a limit.
 	failure *error
 }
 
 func (s *seriesSet) Next() bool {
-	if len(s.rest) == 0 {
-		return false
-	}
-	s.at, s.rest = s.rest[0], s.rest[1:]
-	return true
+	s.next++
+	return *s.failure == nil && s.next <= len(s.list())
 }
 
-func (s *seriesSet) At() storage.Series              { return s.at }
+func (s *seriesSet) At() storage.Series              { return s.list()[s.next-1] }
 func (s *seriesSet) Err() error                      { return *s.failure }
 func (*seriesSet) Warnings() annotations.Annotations { return nil }
 
@@ -246,9 +294,6 @@ func (q *querier) prepare(ctx context.Context, query string, start, end time.Tim
 	expr, err := parse(query, end.Sub(start), &q.patterns)
 	if err != nil {
 		return nil, err
-	}
-	if hideNode(expr) {
-		query = expr.String()
 	}
 	q.selectors = len(parser.ExtractSelectors(expr))
 	q.estimate = estimate{grid: grid{steps: 1}, selected: map[*labels.Matcher]shape{}, guards: map[parser.Expr]*guard{}, children: map[parser.Expr][]parser.Expr{}}
@@ -264,6 +309,7 @@ func (q *querier) prepare(ctx context.Context, query string, start, end time.Tim
 	}
 	if statement, ok := prepared.Statement().(*parser.EvalStmt); ok {
 		q.estimate.root, q.keepsPoints = statement.Expr, expr.Type() == parser.ValueTypeMatrix
+		q.offer = newOffer(statement.Expr)
 	}
 	if err := q.reestimate(); err != nil {
 		prepared.Close()
@@ -273,7 +319,7 @@ func (q *querier) prepare(ctx context.Context, query string, start, end time.Tim
 }
 
 // evaluate runs a range query, or an instant one if step is 0. The result is only valid within use.
-func (s Source) evaluate(ctx context.Context, memory *pool, query string, start, end time.Time, step time.Duration, use func(*promql.Result)) error {
+func (s Source) evaluate(ctx context.Context, memory *pool, query string, start, end time.Time, step time.Duration, use func(*promql.Result, *offer)) error {
 	source := s.querier(memory)
 	defer source.release()
 	q, err := source.prepare(ctx, query, start, end, step)
@@ -282,6 +328,7 @@ func (s Source) evaluate(ctx context.Context, memory *pool, query string, start,
 	}
 	defer q.Close()
 	defer source.estimate.watch(source.reestimate)()
+	defer source.offer.start()()
 	result := execute(ctx, q)
 	if s.Unfed != nil {
 		*s.Unfed = q.Stats().Samples.TotalSamples == 0 && source.selectors > 0
@@ -289,41 +336,8 @@ func (s Source) evaluate(ctx context.Context, memory *pool, query string, start,
 	if ours, ok := errors.AsType[*futago.Error](result.Err); ok {
 		return ours
 	} else if result.Err == nil {
-		use(result)
+		source.offer.finish(result.Value)
+		use(result, source.offer)
 	}
 	return result.Err
-}
-
-// Element is one series of an instant query's result.
-type Element struct {
-	// Labels lists its labels as name=value, without the metric name and the source's only node.
-	Labels string
-	Value  float64
-	// All has every label but the metric name.
-	All exposition.Labels
-}
-
-// Instant evaluates an expression that [CheckQuery] accepts.
-func (s Source) Instant(ctx context.Context, query string, at time.Time) (list []Element, err error) {
-	err = s.evaluate(ctx, monitorPool(), query, at, at, 0, func(r *promql.Result) {
-		if scalar, ok := r.Value.(promql.Scalar); ok {
-			list = []Element{{Value: scalar.V}}
-		}
-		vector, _ := r.Value.(promql.Vector)
-		for _, e := range vector {
-			var pairs []string
-			var all exposition.Labels
-			e.Metric.Range(func(l labels.Label) {
-				if l.Name == labelName {
-					return
-				}
-				all = append(all, exposition.Label{Name: l.Name, Value: l.Value})
-				if l.Name != labelNode || s.Only == "" {
-					pairs = append(pairs, l.Name+"="+l.Value)
-				}
-			})
-			list = append(list, Element{strings.Join(pairs, ","), e.F, all})
-		}
-	})
-	return list, err
 }

@@ -40,7 +40,7 @@ func (w *RemoteWriter) labelFields(ctx context.Context, id uint32) (b []byte, er
 		return b, nil
 	}
 	err = w.Reader.Series(ctx, samples.Filter{ID: id}, func(s samples.Series) error {
-		all := labels.NewBuilder(labelsOf(&s, ""))
+		all := labels.NewBuilder(withNode(labelsOf(&s), s.Node))
 		for name, value := range w.Labels {
 			if all.Get(name) == "" {
 				all.Set(name, value)

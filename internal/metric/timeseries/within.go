@@ -26,14 +26,20 @@ func (s Source) CheckFacility(on futago.FacilityID) error {
 	return futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", on)
 }
 
-// Select returns the visible series that pass a filter, in no particular order.
+// Select returns the visible series that pass a filter, in no particular order. The list may take
+// an eighth of the memory of all queries, because the manager admits fewer callers than that at once.
 func (s Source) Select(ctx context.Context, f samples.Filter) (list []samples.Series, err error) {
+	size, limit := 0, max(clientPool().limit/8, maxSelectedBytes)
 	err = s.DB.cachedSeries(ctx, f, func(series samples.Series) error {
 		if s.sees(series.Node) {
 			list = appendDoubling(list, series)
+			size += rowBytes(&series)
 		}
 		if len(list) > maxQuerySeries {
 			return errTooManySeries
+		}
+		if int64(size) > limit {
+			return errTooLarge(limit)
 		}
 		return nil
 	})

@@ -26,10 +26,12 @@ type scraper struct {
 	request    httpprobe.Request
 	options    webpage.Options
 	keep, drop *compiled.Pattern
+	mask       *monitoring.Mask
 }
 
 func newScrape(c *monitoring.Scrape, n *futago.Node) monitoring.Checker {
 	s := scraper{Scrape: c, keep: c.Keep.Regexp(), drop: c.Drop.Regexp(), request: httpprobe.Request{Header: basicAuth(c.Login), Status: []int{200}, Read: maxScrape}}
+	s.mask = monitoring.NewMask(&monitoring.Check{Scrape: c})
 	s.request.Header.Set("Accept", exposition.Accept)
 	if c.Token != "" {
 		s.request.Header.Set("Authorization", "Bearer "+string(c.Token))
@@ -80,7 +82,12 @@ func (s scraper) read(ctx context.Context, body []byte, page webpage.Page, found
 	}
 	var p exposition.Packer
 	cpuqueue.Run(func() {
-		err = exposition.Parse(string(body), page.Type, func(sample *exposition.Sample) error {
+		text := string(body)
+		repeatsSecret := s.mask.Output(text) != text
+		err = exposition.Parse(text, page.Type, func(sample *exposition.Sample) error {
+			for i := 0; repeatsSecret && i < len(sample.Labels); i++ {
+				sample.Labels[i].Value = s.mask.Output(sample.Labels[i].Value)
+			}
 			sample.Timed = sample.Timed && !s.IgnoreTimestamps
 			return p.Add(sample)
 		})

@@ -77,6 +77,7 @@ func (p *Posted) Signal(nodes *repository.Index, now time.Time) alert.Signal {
 
 // Receiver commits what a Prometheus server sends. Its methods return nil only once all is committed.
 type Receiver interface {
-	Write(ctx context.Context, series exposition.Packed) error
+	Write(ctx context.Context, sender string, series exposition.Packed) error
+	DeleteSeries(ctx context.Context, ids []uint32) error
 	Post(ctx context.Context, alerts []Posted) error
 }

@@ -15,11 +15,15 @@ import (
 )
 
 // Rule has the compiled labels and annotations of an alerting rule. It is for one goroutine.
-type Rule struct{ labels, annotations map[string]*Template }
+type Rule struct {
+	labels, annotations map[string]*Template
+	// usesAlias says that a template names exported_node.
+	usesAlias bool
+}
 
 // Compile names the first template that is not valid. A recording rule has none.
 func Compile(c *monitoring.PromQL) (_ *Rule, err error) {
-	r := &Rule{}
+	r := &Rule{usesAlias: strings.Contains(fmt.Sprint(c.Labels, c.Annotations), exposition.ExportedNode)}
 	if c.Record != "" {
 		return r, nil
 	}
@@ -52,6 +56,9 @@ func (r *Rule) Expand(series exposition.Labels, value float64, nodeOf func(expos
 	for _, l := range series {
 		data.Labels[l.Name] = l.Value
 	}
+	if own := series.Get(exposition.Node); own != "" && series.Get(exposition.ExportedNode) == "" && r.usesAlias {
+		data.Labels[exposition.ExportedNode] = own
+	}
 	all := slices.Clone(series)
 	for name, t := range r.labels {
 		all = all.Set(name, t.expand(data))
@@ -61,8 +68,12 @@ func (r *Rule) Expand(series exposition.Labels, value float64, nodeOf func(expos
 	if node != "" {
 		key = append(key, exposition.Label{Name: exposition.Node, Value: node})
 	}
+	keyed := all
+	if node != "" && r.labels[exposition.Node] == nil && all.Get(exposition.Node) != node { // a key has one node
+		keyed = slices.Clone(all).Merge(key, false)
+	}
 	for _, ofRule := range []bool{true, false} {
-		for _, l := range all {
+		for _, l := range keyed {
 			if l.Value != "" && (r.labels[l.Name] != nil) == ofRule && l != (exposition.Label{Name: exposition.Node, Value: node}) {
 				key = append(key, l)
 			}

@@ -6,6 +6,7 @@ package samples
 
 import (
 	"context"
+	"strings"
 
 	"github.com/futago/futago"
 )
@@ -27,9 +28,16 @@ type Identity struct {
 }
 
 // Labelled reports whether the series has the name and labels that Prometheus would give it.
-// Metric is then its name, and Key its labels except node, as package exposition writes them.
-// Such series exist from cluster version 3.
+// Metric is then its name, and Key its labels, as package exposition writes them. Node, which
+// may be empty, and Monitor, which may be a sender, are not labels.
+// Such series exist from cluster version 3. Below version 4, Monitor is empty and Key lacks node.
 func (i *Identity) Labelled() bool { return i.Type == "" }
+
+// SenderPrefix and a user's or token's name are the Monitor of a series that came by remote write.
+const SenderPrefix = "remote-write:"
+
+// Sent reports whether the series came by remote write.
+func (i *Identity) Sent() bool { return strings.HasPrefix(i.Monitor, SenderPrefix) }
 
 // Series is a stored series. IDs are not reused.
 type Series struct {
@@ -69,6 +77,7 @@ type Chunk struct {
 
 // Change is what one log entry does to the history.
 type Change struct {
+	// Series are added or replaced. From cluster version 4, one may get another Identity.
 	Series []Series `json:"series,omitempty"`
 	Batch  Batch    `json:"batch,omitzero"`
 	Block  Block    `json:"block,omitzero"`
@@ -102,11 +111,16 @@ type Filter struct {
 	Monitor, Name string
 	// Label must be part of the Key of a labelled series. Monitor does not apply to those.
 	Label string
+	// NodeOrLabel is the Node, or the value of the label node in the Key.
+	NodeOrLabel string
 	// Own leaves labelled series out.
 	Own bool
 	// Since is the lowest Day.
 	Since int64
 }
+
+// Deletions is the sequence of the changes that delete series on request.
+const Deletions = "sample deletions"
 
 // Backlog describes the stored batches. It is zero if there are none.
 type Backlog struct {

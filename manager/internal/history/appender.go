@@ -3,13 +3,13 @@ package history
 import (
 	"context"
 	"errors"
-	"fmt"
 	"hash/maphash"
 	"slices"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/futago/futago/internal/limits/share"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
@@ -20,8 +20,6 @@ const (
 	batchSamples = 20_000
 	// maxAhead is how far a sample's time may be in the future.
 	maxAhead = 10 * time.Minute
-	// inactiveFactor times the series limit bounds all series, with those that have ended.
-	inactiveFactor = 5
 	// These stop a head that the compactor cannot keep up with, so that it fits in memory
 	// and each of its chunks in a log entry.
 	maxHeadFill = 2
@@ -40,11 +38,6 @@ type appended struct {
 
 const classAppended record.Class[appended] = "sample cursor"
 
-type activeSeries struct {
-	id  uint32
-	day int32
-}
-
 // fingerprint stands for an identity, in a fraction of its memory. Collisions of 128 bits with
 // secret seeds can be ignored.
 type fingerprint [2]uint64
@@ -55,14 +48,12 @@ type appender struct {
 	counter *prometheus.CounterVec
 	seeds   [2]maphash.Seed
 	scratch []byte
-	// active are the series with samples today or yesterday. They are loaded with the first sample.
-	active map[fingerprint]activeSeries
-	// ended has the sorted starts of the other fingerprints, so that a new series rarely costs a query.
-	ended []uint32
-	total int64
-	today int64
-	// refused names a series that was over the limit.
-	refused string
+	// census is loaded with the first sample of each day.
+	census *census
+	today  int64
+	// sources reports whether the cluster version lets labelled series have a source and their own node.
+	sources func() bool
+	lost    *lostSamples
 	// reported has the sorted series of each source's last set.
 	reported map[string][]uint32
 	// inherited stands in for reported until a target's first scrape.
@@ -71,13 +62,20 @@ type appender struct {
 
 func newAppender(ctx context.Context, l sampleLog, counter *prometheus.CounterVec) (*appender, error) {
 	s, err := openSequence(ctx, l, classAppended, "samples")
-	return &appender{sequence: s, counter: counter, seeds: [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}, reported: map[string][]uint32{}}, err
+	return &appender{
+		sequence: s, counter: counter, seeds: [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}, reported: map[string][]uint32{},
+		sources: func() bool { return true }, lost: &lostSamples{},
+	}, err
 }
 
-// fingerprint hashes an identity whose Key continues with more.
+// fingerprint hashes an identity whose Key continues with more. A labelled series stays the same
+// whichever source reports it.
 func (a *appender) fingerprint(of *samples.Identity, more []byte) fingerprint {
-	b := a.scratch[:0]
-	for _, text := range [...]string{string(of.Node), of.Monitor, of.Type, of.Metric} {
+	b, monitor := a.scratch[:0], of.Monitor
+	if of.Labelled() {
+		monitor = ""
+	}
+	for _, text := range [...]string{string(of.Node), monitor, of.Type, of.Metric} {
 		b = append(append(b, text...), 0xff)
 	}
 	a.scratch = append(append(b, of.Key...), more...)
@@ -85,36 +83,40 @@ func (a *appender) fingerprint(of *samples.Identity, more []byte) fingerprint {
 }
 
 func (a *appender) load(ctx context.Context, today int64) error {
-	if a.active != nil && a.today == today {
+	if a.census != nil && a.today == today {
 		return nil
 	}
-	a.active, a.ended, a.total, a.today = map[fingerprint]activeSeries{}, nil, 0, today
+	c := newCensus()
+	a.census, a.today = c, today
 	first := a.inherited == nil
 	if first {
 		a.inherited = newInheritance()
 		defer a.inherited.finish()
 	}
 	err := a.log.Series(ctx, samples.Filter{}, func(s samples.Series) error {
-		f := a.fingerprint(&s.Identity, nil)
-		a.total++
-		if s.Day >= today-1 {
-			a.active[f] = activeSeries{s.ID, int32(s.Day)}
-			if first {
-				a.inherited.add(&s)
-			}
-		} else {
-			a.ended = append(a.ended, uint32(f[0]))
+		f, h := a.fingerprint(&s.Identity, nil), holderOf(&s.Identity)
+		c.stored.Add(h, 1)
+		if s.Day < today-1 {
+			c.ended = append(c.ended, uint32(f[0]))
+			return nil
+		}
+		c.activate(f, s.ID, h, int32(s.Day*minutesPerDay))
+		if first {
+			a.inherited.add(&s)
 		}
 		return nil
 	})
-	slices.Sort(a.ended)
+	slices.Sort(c.ended)
 	return err
 }
 
 // draft is the next entry.
 type draft struct {
 	*appender
-	limit, oldest, newest int64
+	oldest, newest int64
+	minute         int32
+	// refused are the holders that get no further series, which would be costly to find out for each.
+	refused map[share.Holder]bool
 	// overloaded says that the head has no space.
 	overloaded bool
 
@@ -127,75 +129,106 @@ type draft struct {
 func (a *appender) begin(ctx context.Context, now time.Time) (*draft, error) {
 	limits, err1 := a.log.limits(ctx)
 	head, _, err2 := a.log.State(ctx)
+	err3 := a.load(ctx, now.UnixMilli()/timeseries.Day)
+	a.census.setLimit(limits.MaxSeries)
 	return &draft{
-		appender: a, limit: limits.MaxSeries, oldest: now.UnixMilli() - limits.Days*timeseries.Day, newest: now.Add(maxAhead).UnixMilli(),
-		overloaded: fill(&head) > maxHeadFill || head.Longest > maxHeadRun, outcomes: map[string]int{},
-	}, errors.Join(err1, err2, a.load(ctx, now.UnixMilli()/timeseries.Day))
+		appender: a, oldest: now.UnixMilli() - limits.Days*timeseries.Day, newest: now.Add(maxAhead).UnixMilli(), minute: int32(now.UnixMilli() / minute),
+		overloaded: fill(&head) > maxHeadFill || head.Longest > maxHeadRun, outcomes: map[string]int{}, refused: map[share.Holder]bool{},
+	}, errors.Join(err1, err2, err3)
 }
 
 func (d *draft) full() bool {
 	return len(d.batch) >= batchSamples || len(d.change.Series) >= samples.MaxRows || d.bytes >= entrySeriesBytes
 }
 
-// resolve returns the ID of a series whose Key continues with more, or 0 if it is over the limit.
-func (d *draft) resolve(ctx context.Context, of samples.Identity, more []byte) (_ uint32, err error) {
-	f := d.fingerprint(&of, more)
-	s, found := d.active[f]
-	switch {
-	case found && int64(s.day) >= d.today:
+// seriesKey is an identity whose Key continues with more, which saves a string for each sample.
+type seriesKey struct {
+	samples.Identity
+	more []byte
+	// earlier, if set, returns the identities under which an earlier release may have stored it.
+	earlier func() []samples.Identity
+}
+
+// resolve returns the ID of a series, or 0 if it is over the limit.
+func (d *draft) resolve(ctx context.Context, key seriesKey) (_ uint32, err error) {
+	c, f := d.census, d.fingerprint(&key.Identity, key.more)
+	s, active := c.active[f]
+	getsSource := active && key.Monitor != "" && c.holders[s.holder].Source == ""
+	if active && s.day() >= d.today && !getsSource {
+		if s.minute < d.minute {
+			s.minute = d.minute
+			c.active[f] = s
+		}
 		return s.id, nil
-	case !found && int64(len(d.active)) >= d.limit:
-		return 0, nil
 	}
-	of.Key += string(more)
-	name := timeseries.Name(of)
-	if _, ended := slices.BinarySearch(d.ended, uint32(f[0])); !found && ended {
-		if s.id, err = d.log.Find(ctx, name, of); err != nil {
+	of, h := key.Identity, holderOf(&key.Identity)
+	of.Key += string(key.more)
+	if !active {
+		if s.id, err = d.admit(ctx, f, of, key.earlier); s.id == 0 {
 			return 0, err
 		}
 	}
-	if s.id == 0 && d.total >= inactiveFactor*d.limit {
-		return 0, nil
-	} else if s.id == 0 {
-		d.doc.Series++
-		s.id, d.total = d.doc.Series, d.total+1
-	}
-	d.active[f] = activeSeries{s.id, int32(d.today)}
-	d.change.Series, d.bytes = append(d.change.Series, samples.Series{ID: s.id, Identity: of, Name: name, Day: d.today}), d.bytes+len(of.Key)+2*len(name)+len(of.Node)
+	c.activate(f, s.id, h, d.minute)
+	name := timeseries.Name(of)
+	d.change.Series = append(d.change.Series, samples.Series{ID: s.id, Identity: of, Name: name, Day: d.today})
+	d.bytes += len(of.Key) + 2*len(name) + len(of.Node) + len(of.Monitor)
 	return s.id, nil
 }
 
+// admit returns the ID for a series that is not active, or 0 if it is over the limit.
+func (d *draft) admit(ctx context.Context, f fingerprint, of samples.Identity, earlier func() []samples.Identity) (id uint32, err error) {
+	c, h, forms := d.census, holderOf(&of), []samples.Identity{of}
+	if earlier != nil {
+		forms = append(forms, earlier()...)
+	}
+	for _, form := range forms[1:] {
+		old := d.fingerprint(&form, nil)
+		if s, active := c.active[old]; active && c.holders[s.holder].Source == "" {
+			c.release(old)
+			return s.id, nil
+		}
+	}
+	if d.refused[h] || !c.makeSpace(h, d.minute) {
+		d.refused[h] = true
+		return 0, nil
+	}
+	for _, form := range forms {
+		if !c.mayBeStored(d.fingerprint(&form, nil)) {
+			continue
+		}
+		if id, err = d.log.Find(ctx, timeseries.Name(of), form); id != 0 || err != nil {
+			return id, err
+		}
+	}
+	if h != verdicts && !c.stored.Accepts(h, 1) {
+		c.crowded, d.refused[h] = true, true
+		return 0, nil
+	}
+	c.stored.Add(h, 1)
+	d.doc.Series++
+	return d.doc.Series, nil
+}
+
 // add returns the series of a sample if it is stored, and its outcome.
-func (d *draft) add(ctx context.Context, of samples.Identity, more []byte, p timeseries.Point) (id uint32, outcome string, err error) {
+func (d *draft) add(ctx context.Context, key seriesKey, p timeseries.Point) (id uint32, outcome string, err error) {
 	switch {
 	case d.overloaded:
 		outcome = overloaded
 	case p.T < d.oldest || p.T > d.newest:
 		outcome = outOfRange
 	default:
-		id, err = d.resolve(ctx, of, more)
+		id, err = d.resolve(ctx, key)
 		if id != 0 {
 			d.batch = append(d.batch, timeseries.Sample{Series: id, Point: p})
 			return id, stored, nil
 		}
 		outcome = overLimit
-		if d.refused == "" {
-			d.refused = describe(of)
-		}
+	}
+	if outcome != outOfRange {
+		d.lost.add(timeseries.Name(key.Identity), key.Node)
 	}
 	d.outcomes[outcome]++
 	return 0, outcome, err
-}
-
-func describe(of samples.Identity) string {
-	text := fmt.Sprintf("%.200s", timeseries.Name(of))
-	if of.Monitor != "" {
-		text += " of " + of.Monitor
-	}
-	if of.Node != "" {
-		text += " on " + string(of.Node)
-	}
-	return text
 }
 
 // commit writes the entry, and starts the next.
@@ -222,7 +255,7 @@ func (a *appender) append(ctx context.Context, list []monitoring.Sample, now tim
 	for ; err == nil && n < len(list) && !d.full(); n++ {
 		s := &list[n]
 		of := samples.Identity{Node: s.Node, Monitor: s.Monitor, Type: s.Type, Metric: s.Metric, Key: s.Key}
-		_, _, err = d.add(ctx, of, nil, timeseries.Point{T: s.At.UnixMilli(), V: s.Value.Value})
+		_, _, err = d.add(ctx, seriesKey{Identity: of}, timeseries.Point{T: s.At.UnixMilli(), V: s.Value.Value})
 	}
 	if err != nil {
 		return 0, err

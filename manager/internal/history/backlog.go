@@ -18,7 +18,7 @@ type backlog struct {
 	bytes  int
 }
 
-func (q *backlog) full() bool { return q.bytes >= maxSetBytes()/2 }
+func (q *backlog) full() bool { return int64(q.bytes) >= maxSetBytes()/2 }
 
 func stringFields(s *monitoring.Sample) [6]*string {
 	return [...]*string{&s.Monitor, &s.Type, (*string)(&s.Node), &s.Metric, &s.Unit, &s.Key}

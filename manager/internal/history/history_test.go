@@ -127,8 +127,8 @@ func TestSeriesLimit(t *testing.T) {
 	r.lead()
 	add("d", "a")
 	r.expect(`count(disk_used)`, 2)
-	if r.counted(overLimit) != 2 || r.appender.refused != "disk_used of m on n1" {
-		t.Errorf("%v samples were refused: %q", r.counted(overLimit), r.appender.refused)
+	if r.counted(overLimit) != 2 || r.appender.census.largest().Source != "m" {
+		t.Errorf("%v samples were refused, and the largest user is %v", r.counted(overLimit), r.appender.census.largest())
 	}
 	r.run(48, none) // ended series free their slots, and keep their IDs
 	add("c", "a", "b")
@@ -229,7 +229,7 @@ func TestAPI(t *testing.T) {
 		{"/query", "query=missing", 200, `"result":[]`},
 		{"/query", "query=sum(", 400, "parse error"},
 		{"/query", "query=1&time=NaN", 400, "time: "},
-		{"/query", `query=disk_used{summary=~".*"}`, 400, "use summary="},
+		{"/query", `query=disk_used{summary=~".*"}&time=` + now, 400, "use summary="},
 		{"/query", "query=" + strings.Repeat("1", 20000), 400, "longer than"},
 		{"/query", "query=count_over_time((vector(1)+or+label_replace(vector(1),'a','b','',''))[1500000s:1s])", 422, "too many samples"},
 		{"/query_range", "query=1&start=0&end=20000&step=1", 400, "11000 steps"},

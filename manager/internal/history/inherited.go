@@ -69,8 +69,8 @@ func (h *inheritance) finish() {
 }
 
 // claim removes the sorted series of a scrape, and returns the remaining ones that its target may have had.
-func (h *inheritance) claim(target exposition.Labels, honor bool, series []uint32) []uint32 {
-	t := h.targets[h.key(target.Get(exposition.Node), target)]
+func (h *inheritance) claim(node futago.FacilityID, target exposition.Labels, honor bool, series []uint32) []uint32 {
+	t := h.targets[h.key(string(node), target)]
 	if t == nil {
 		return nil
 	}
@@ -86,12 +86,11 @@ func (h *inheritance) claim(target exposition.Labels, honor bool, series []uint3
 // Recording rules copy a target's labels, so it takes only the series whose last sample has the time of up.
 func (w *setWriter) droppedInFailover(ctx context.Context) (ids []uint32, _ error) {
 	target, before := w.set.Target, w.set.At.UnixMilli()-1 // part of this scrape may be committed
-	candidates := w.inherited.claim(target, w.set.Honor, w.series)
+	candidates := w.inherited.claim(w.set.Node, target, w.set.Honor, w.series)
 	if len(candidates) == 0 {
 		return nil, nil
 	}
-	node := futago.FacilityID(target.Get(exposition.Node))
-	up, err := w.log.Find(ctx, "up", samples.Identity{Node: node, Metric: "up", Key: string(slices.Clone(target).Without(exposition.Node).Append(nil))})
+	up, err := w.findUp(ctx)
 	if err != nil || up == 0 {
 		return nil, err
 	}
@@ -102,7 +101,7 @@ func (w *setWriter) droppedInFailover(ctx context.Context) (ids []uint32, _ erro
 	}
 	keepOwn := func(s samples.Series) error {
 		labels, err := exposition.ParseLabels(nil, s.Key)
-		differs := func(l exposition.Label) bool { return l.Name != exposition.Node && labels.Get(l.Name) != l.Value }
+		differs := func(l exposition.Label) bool { return labels.Get(l.Name) != l.Value }
 		if err == nil && (w.set.Honor || !slices.ContainsFunc(target, differs)) {
 			ids = append(ids, s.ID)
 		}
@@ -126,4 +125,13 @@ func (w *setWriter) droppedInFailover(ctx context.Context) (ids []uint32, _ erro
 		}
 	}
 	return ids, nil
+}
+
+// findUp returns the target's series up, which the earlier leader may have stored without a source.
+func (w *setWriter) findUp(ctx context.Context) (uint32, error) {
+	up := samples.Identity{Node: w.set.Node, Monitor: w.set.Owner, Metric: "up", Key: string(w.set.Target.Append(nil))}
+	if s, active := w.census.active[w.fingerprint(&up, nil)]; active {
+		return s.id, nil
+	}
+	return w.log.Find(ctx, up.Metric, legacyForms(up, w.set.Target, true)[0])
 }

@@ -2,8 +2,6 @@ package history
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,7 +10,13 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/limits/share"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -28,23 +32,27 @@ const (
 	maxStall = 5 * time.Second
 
 	alertInterval = time.Minute
+	// reviewInterval is how often a full history looks for the series of removed monitors.
+	reviewInterval = 5 * time.Second
 )
 
 // Recorder writes samples to the log during one leadership term.
 type Recorder struct {
-	env     task.Env
-	alerts  alert.Sink
-	counter *prometheus.CounterVec
-	ended   <-chan struct{}
-	wake    chan struct{}
-	paused  atomic.Bool
+	env       task.Env
+	alerts    alert.Sink
+	counter   *prometheus.CounterVec
+	ended     <-chan struct{}
+	wake      chan struct{}
+	paused    atomic.Bool
+	lost      lostSamples
+	deletions chan deletion
 
 	mu             sync.Mutex // guards the rest
 	queue          []monitoring.Sample
 	backlog        backlog // older than queue
 	added, handled uint64
 	sets           []monitoring.SeriesSet
-	setBytes       int // with those that are being written
+	setBytes       share.Pool // with those that are being written
 	// setsAdded and setsHandled count sets, as added and handled count samples.
 	setsAdded, setsHandled uint64
 	progressAt             time.Time
@@ -53,7 +61,10 @@ type Recorder struct {
 
 // NewRecorder creates the recorder of the leadership term that ends with term.
 func NewRecorder(term context.Context, env task.Env, alerts alert.Sink, counter *prometheus.CounterVec) *Recorder {
-	return &Recorder{env: env, alerts: alerts, counter: counter, ended: term.Done(), wake: make(chan struct{}, 1), progress: make(chan struct{})}
+	return &Recorder{
+		env: env, alerts: alerts, counter: counter, ended: term.Done(), wake: make(chan struct{}, 1), progress: make(chan struct{}),
+		deletions: make(chan deletion), setBytes: share.Pool{Limit: maxSetBytes()},
+	}
 }
 
 // Pause drops samples, because the disks are nearly full.
@@ -66,11 +77,13 @@ func (r *Recorder) Add(s monitoring.Sample) {
 	switch pending := r.added - r.handled; {
 	case r.paused.Load():
 		r.counter.WithLabelValues(withoutSpace).Inc()
+		r.lost.add(nameOf(&s), s.Node)
 		return
 	case pending >= maxPending || r.backlog.full():
 		r.counter.WithLabelValues(overloaded).Inc()
+		r.lost.add(nameOf(&s), s.Node)
 		return
-	case pending == 0 && r.setBytes == 0:
+	case pending == 0 && r.setBytes.Total() == 0:
 		r.progressAt = time.Now()
 	case pending == batchSamples:
 		r.notify()
@@ -79,6 +92,10 @@ func (r *Recorder) Add(s monitoring.Sample) {
 		r.queue = make([]monitoring.Sample, 0, batchSamples)
 	}
 	r.queue, r.added = append(r.queue, s), r.added+1
+}
+
+func nameOf(s *monitoring.Sample) string {
+	return timeseries.Name(samples.Identity{Type: s.Type, Metric: s.Metric})
 }
 
 func (r *Recorder) notify() {
@@ -90,7 +107,7 @@ func (r *Recorder) notify() {
 
 // Throttle waits until the queue is at most half full.
 func (r *Recorder) Throttle(ctx context.Context) error {
-	return r.await(ctx, func() bool { return r.added-r.handled <= maxQueued/2 && r.setBytes <= maxSetBytes()/2 })
+	return r.await(ctx, func() bool { return r.added-r.handled <= maxQueued/2 && r.setBytes.Total() <= maxSetBytes()/2 })
 }
 
 // Commit waits until the samples that are queued now are committed.
@@ -132,7 +149,8 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 		return err
 	}
 	a, err := newAppender(ctx, logOf(r.env, replica), r.counter)
-	for alerted := (time.Time{}); err == nil; {
+	a.lost, a.sources = &r.lost, func() bool { return replica.Machine.Version(private.Key{}) >= clusterversion.V4 }
+	for alerted, reviewed := (time.Time{}), (time.Time{}); err == nil; {
 		start := time.Now()
 		if err = r.flush(ctx, a); err == nil {
 			err = r.flushSets(ctx, a)
@@ -140,15 +158,19 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 		if err == nil && !r.paused.Load() {
 			err = a.appendTraps(ctx, replica, r.env)
 		}
-		if a.refused != "" && time.Since(alerted) > alertInterval {
-			err = errors.Join(err, r.alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{{
-				Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-series"}, Priority: alert.Warning, Expire: 10 * alertInterval,
-				Message: fmt.Sprintf("new series are not stored, such as %s; raise metrics.max_series in the retention policy", a.refused),
-			}}}))
-			a.refused, alerted = "", start
+		if err == nil && a.census != nil && time.Since(reviewed) > reviewInterval {
+			err, reviewed = a.census.releaseRemoved(ctx, replica.Records()), start
+		}
+		if err == nil && a.census != nil && a.census.crowded && time.Since(alerted) > alertInterval {
+			err, alerted = r.alertLimit(ctx, a.census), start
 		}
 		select {
 		case <-time.After(flushInterval - time.Since(start)):
+		case request := <-r.deletions:
+			if err == nil {
+				err = a.delete(ctx, request.series)
+			}
+			request.done <- err
 		case <-r.wake:
 			task.Sleep(ctx, minInterval-time.Since(start))
 		case <-replica.Closed:
@@ -158,6 +180,14 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 		}
 	}
 	return err
+}
+
+func (r *Recorder) alertLimit(ctx context.Context, c *census) error {
+	c.crowded = false
+	largest := c.largest()
+	signal := alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-series"}, Priority: alert.Warning, Expire: 10 * alertInterval}
+	said := alertfact.TooManySeries.New(c.counted.Limit, largest.Source, largest.Amount)
+	return r.alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{signal.Saying(said)}})
 }
 
 // flush commits what is queued now, or the backlog for about flushInterval, so that sets get their turn.

@@ -13,6 +13,7 @@ import (
 	"github.com/klauspost/compress/s2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/limits/share"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
@@ -30,9 +31,9 @@ const (
 
 // maxSetBytes bounds the queue of sets. It holds some minutes of scrapes of a million series,
 // which arrive while their series are created.
-func maxSetBytes() int { return int(min(160<<20, memlimit.Capacity(private.Key{})/8)) }
+func maxSetBytes() int64 { return min(160<<20, memlimit.Capacity(private.Key{})/8) }
 
-func sizeOf(s *monitoring.SeriesSet) int { return cap(s.Series) + setOverhead }
+func sizeOf(s *monitoring.SeriesSet) int64 { return int64(cap(s.Series)) + setOverhead }
 
 // AddSeries queues a set of labelled samples, compressed. It never blocks.
 func (r *Recorder) AddSeries(s monitoring.SeriesSet) error {
@@ -43,7 +44,11 @@ func (r *Recorder) AddSeries(s monitoring.SeriesSet) error {
 		return nil
 	}
 	count := 0
-	_ = s.Series.Each(func(*exposition.Sample) error { count++; return nil }) // the rest of damaged samples cannot be counted
+	_ = s.Series.Each(func(sample *exposition.Sample) error { // the rest of damaged samples cannot be counted
+		count++
+		r.lost.add(sample.Name, s.Node)
+		return nil
+	})
 	r.counter.WithLabelValues(outcome).Add(float64(count))
 	return losses{outcome: count}.err()
 }
@@ -51,15 +56,17 @@ func (r *Recorder) AddSeries(s monitoring.SeriesSet) error {
 func (r *Recorder) enqueue(s monitoring.SeriesSet) (outcome string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	holder, size := share.Holder{Source: s.Owner}, sizeOf(&s)
 	switch {
 	case r.paused.Load():
 		return withoutSpace
-	case r.setBytes == 0 && r.added == r.handled:
+	case r.setBytes.Total() == 0 && r.added == r.handled:
 		r.progressAt = time.Now()
-	case r.setBytes+sizeOf(&s) > maxSetBytes() || time.Since(r.progressAt) > maxSetStall:
+	case !r.setBytes.Accepts(holder, size) || time.Since(r.progressAt) > maxSetStall:
 		return overloaded
 	}
-	r.sets, r.setBytes, r.setsAdded = append(r.sets, s), r.setBytes+sizeOf(&s), r.setsAdded+1
+	r.setBytes.Add(holder, size)
+	r.sets, r.setsAdded = append(r.sets, s), r.setsAdded+1
 	return stored
 }
 
@@ -95,18 +102,19 @@ func (r *Recorder) flushSets(ctx context.Context, a *appender) error {
 		if err != nil {
 			return err
 		}
-		size := 0
 		for i, dropped := range results {
-			size += sizeOf(&list[i])
 			if list[i].Done != nil {
 				list[i].Done(dropped)
 			}
 		}
 		r.mu.Lock()
+		for i := range results {
+			r.setBytes.Remove(share.Holder{Source: list[i].Owner}, sizeOf(&list[i]))
+		}
 		clear(r.sets[:len(results)])
 		r.sets, list = r.sets[len(results):], list[len(results):]
 		close(r.progress)
-		r.setBytes, r.setsHandled, r.progress, r.progressAt = r.setBytes-size, r.setsHandled+uint64(len(results)), make(chan struct{}), time.Now()
+		r.setsHandled, r.progress, r.progressAt = r.setsHandled+uint64(len(results)), make(chan struct{}), time.Now()
 		r.mu.Unlock()
 	}
 	return nil
@@ -116,7 +124,7 @@ func (r *Recorder) flushSets(ctx context.Context, a *appender) error {
 func (a *appender) appendSets(ctx context.Context, list []monitoring.SeriesSet, now time.Time) (dropped []error, _ error) {
 	d, err := a.begin(ctx, now)
 	for first, size := a.step, 0; err == nil && len(dropped) < len(list); {
-		w := setWriter{draft: d, set: &list[len(dropped)], lost: losses{}}
+		w := setWriter{draft: d, set: &list[len(dropped)], lost: losses{}, withSources: a.sources()}
 		if len(dropped) > 0 && (a.step != first || len(d.batch)+size > batchSamples || len(d.change.Series) > samples.MaxRows/2) {
 			break // it would probably not fit, and leave a small entry for its rest
 		}
@@ -140,8 +148,10 @@ type setWriter struct {
 	lost   losses
 	count  int
 	key    []byte
-	// The last instance whose node was looked up.
-	instance string
+	// withSources is false below cluster version 4.
+	withSources bool
+	// The last labels node and instance whose node was looked up.
+	lookedUp [2]string
 	node     futago.FacilityID
 }
 
@@ -222,18 +232,18 @@ func (w *setWriter) addSample(ctx context.Context, s *exposition.Sample) error {
 		return errTooMany
 	}
 	s.Labels = s.Labels.Merge(w.set.Target, w.set.Honor)
-	of := samples.Identity{Node: futago.FacilityID(s.Labels.Get(exposition.Node)), Metric: s.Name}
-	if of.Node == "" && w.set.NodeOf != nil {
-		if instance := s.Labels.Get(exposition.Instance); instance != w.instance {
-			w.instance, w.node = instance, w.set.NodeOf(instance)
-		}
-		of.Node = w.node
+	s.Labels = s.Labels.Without("")
+	w.key = s.Labels.Append(w.key[:0])
+	of := samples.Identity{Node: w.nodeOf(s.Labels), Monitor: w.set.Owner, Metric: s.Name}
+	earlier := func() []samples.Identity { return legacyForms(of, s.Labels, w.set.Report != nil) }
+	key := seriesKey{of, w.key, earlier}
+	if !w.withSources {
+		key = seriesKey{Identity: earlier()[0]}
 	}
-	w.key = s.Labels.Without(exposition.Node).Append(w.key[:0])
 	if !s.Timed {
 		s.Time = w.set.At.UnixMilli()
 	}
-	switch id, outcome, err := w.add(ctx, of, w.key, timeseries.Point{T: s.Time, V: s.Value}); {
+	switch id, outcome, err := w.add(ctx, key, timeseries.Point{T: s.Time, V: s.Value}); {
 	case err != nil:
 		return err
 	case outcome != stored:
@@ -244,6 +254,17 @@ func (w *setWriter) addSample(ctx context.Context, s *exposition.Sample) error {
 	return w.makeSpace(ctx)
 }
 
+func (w *setWriter) nodeOf(labels exposition.Labels) futago.FacilityID {
+	if w.set.Node != "" || w.set.NodeOf == nil {
+		return w.set.Node
+	}
+	named := [2]string{labels.Get(exposition.Node), labels.Get(exposition.Instance)}
+	if named != w.lookedUp {
+		w.lookedUp, w.node = named, w.set.NodeOf(labels)
+	}
+	return w.node
+}
+
 // losses counts the dropped samples of a set by outcome.
 type losses map[string]int
 
@@ -251,7 +272,7 @@ type losses map[string]int
 const unreadable = "unreadable"
 
 var lossReasons = map[string]string{
-	overLimit:    "their series exceed metrics.max_series in the retention policy",
+	overLimit:    "their source has its share of metrics.max_series in the retention policy",
 	outOfRange:   "their time is before the retention period or more than 10 minutes ahead",
 	overloaded:   "the metric history is overloaded",
 	withoutSpace: "the disk is nearly full",
@@ -260,7 +281,7 @@ var lossReasons = map[string]string{
 
 // lossReasonsOfOne has those that differ for a single sample.
 var lossReasonsOfOne = map[string]string{
-	overLimit:  "its series exceeds metrics.max_series in the retention policy",
+	overLimit:  "its source has its share of metrics.max_series in the retention policy",
 	outOfRange: "its time is before the retention period or more than 10 minutes ahead",
 	duplicate:  "its series occurs twice",
 }

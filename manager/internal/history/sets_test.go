@@ -18,7 +18,7 @@ import (
 func (r *rig) scrape(page string) (dropped error) {
 	var p exposition.Packer
 	r.Must(exposition.Parse(page, "", p.Add))
-	lost, err := r.appender.appendSets(r.Context(), []monitoring.SeriesSet{{Series: s2.Encode(nil, p.Packed), Source: "s", At: r.Clock}}, r.Clock)
+	lost, err := r.appender.appendSets(r.Context(), []monitoring.SeriesSet{{Series: s2.Encode(nil, p.Packed), Source: "s", Owner: "s", Node: "n1", At: r.Clock}}, r.Clock)
 	r.Must(err)
 	r.Clock = r.Clock.Add(30 * time.Second)
 	return lost[0]
@@ -46,14 +46,14 @@ func TestFailedScrapeEndsSeriesOfEarlierLeader(t *testing.T) {
 			r.Must(exposition.Parse(up, "", report.Add))
 			_, err := r.appender.appendSets(r.Context(), []monitoring.SeriesSet{{
 				Series: s2.Encode(nil, p.Packed), Source: job, At: r.Clock, Report: func(int) exposition.Packed { return report.Packed },
-				Target: exposition.FromMap(map[string]string{"node": "n1", "instance": "h:1", "job": job}),
+				Owner: job, Node: "n1", Target: exposition.FromMap(map[string]string{"instance": "h:1", "job": job}),
 			}}, r.Clock)
 			r.Must(err)
 		}
 		scrape("lost", "a 1\na{x=\"y\"} 2\n", "up 1\n")
 		scrape("other", "a 3\n", "up 1\n")
 		r.Clock = r.Clock.Add(time.Second)
-		r.Must(r.scrape(`recorded{node="n1",instance="h:1",job="lost"} 4` + "\n"))
+		r.Must(r.scrape(`recorded{instance="h:1",job="lost"} 4` + "\n"))
 		if sealed {
 			r.Must(r.compaction.seal(r.Context()))
 		}
@@ -74,7 +74,7 @@ func TestFirstScrapeEndsSeriesDroppedInFailover(t *testing.T) {
 			r.Must(exposition.Parse("up 1\n", "", report.Add))
 			_, err := r.appender.appendSets(r.Context(), []monitoring.SeriesSet{{
 				Series: s2.Encode(nil, p.Packed), Source: job + module, At: r.Clock, Report: func(int) exposition.Packed { return report.Packed },
-				Target: exposition.FromMap(map[string]string{"node": "n1", "instance": "h:1", "job": job, "module": module}), Honor: job == "gateway",
+				Owner: job, Node: "n1", Target: exposition.FromMap(map[string]string{"instance": "h:1", "job": job, "module": module}), Honor: job == "gateway",
 			}}, r.Clock)
 			r.Must(err)
 		}
@@ -82,7 +82,7 @@ func TestFirstScrapeEndsSeriesDroppedInFailover(t *testing.T) {
 		scrape("j", "y", "dropped 4\n")
 		scrape("gateway", "x", "pushed{job=\"a\"} 1\npushed{job=\"b\"} 2\n")
 		r.Clock = r.Clock.Add(time.Second)
-		r.Must(r.scrape(`recorded{node="n1",instance="h:1",job="j",module="x"} 8` + "\n"))
+		r.Must(r.scrape(`recorded{instance="h:1",job="j",module="x"} 8` + "\n"))
 		if sealed {
 			r.Must(r.compaction.seal(r.Context()))
 		}

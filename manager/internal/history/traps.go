@@ -15,6 +15,8 @@ const (
 	// trapPages bounds one round, so that a backlog of traps does not delay the monitors' samples.
 	trapPages  = 20
 	maxTrapKey = 200
+	// trapSource is the monitor and type of the series of custom traps.
+	trapSource = "customtrap"
 )
 
 // appendTraps stores the values of new custom traps, at the time of their arrival.
@@ -65,7 +67,7 @@ func trapSample(e *futago.Event) (monitoring.Sample, bool) {
 	}
 	v, ok := monitoring.ParseNumber(c.Msg)
 	return monitoring.Sample{
-		Monitor: "customtrap", Type: "customtrap", Node: futago.FacilityID(e.Trap.Origin().Address.String()), Key: monitoring.Clip(c.Key, maxTrapKey),
+		Monitor: trapSource, Type: trapSource, Node: futago.FacilityID(e.Trap.Origin().Address.String()), Key: monitoring.Clip(c.Key, maxTrapKey),
 		Value: monitoring.Value{Metric: "value", Value: v}, At: e.At,
 	}, ok
 }

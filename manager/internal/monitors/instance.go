@@ -47,6 +47,7 @@ type instance struct {
 	ports     []string  // as stored in usedPorts
 	doubted   time.Time // the end of the relay's outage during which the check failed
 	demand    *demand   // for a fresh result, if any
+	sources   []string  // that have reported its labelled series
 	stopped   bool
 }
 
@@ -158,10 +159,13 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 		return e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection)
 	}
 	if check.PromQL != nil && (check.PromQL.Record != "" || check.PromQL.Alerting()) {
-		return e.afterFirstSamples(in, e.ruleChecker(check.PromQL, in))
+		return e.afterFirstSamples(in, e.unlessLost(in, e.ruleChecker(check.PromQL, in)))
 	}
 	if check.PromQL != nil {
-		return e.afterFirstSamples(in, e.promQLChecker(check.PromQL, in))
+		return e.afterFirstSamples(in, e.unlessLost(in, e.promQLChecker(check.PromQL, in)))
+	}
+	if check.Scrape != nil && check.Scrape.Targets != nil {
+		return e.targetsChecker(check.Scrape, in)
 	}
 	if check.EventLog != nil {
 		return e.eventLogChecker(in)

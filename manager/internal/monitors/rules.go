@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/repository"
 )
 
 // alertsOnOtherNodes reports whether the instance is the only one of an alerting rule over all
@@ -52,7 +53,7 @@ func (e *Engine) ruleChecker(c *monitoring.PromQL, in *instance) monitoring.Chec
 			return monitoring.Unknown(err.Error())
 		}
 		if c.Record != "" {
-			return recorded(c, in, elements, unfed)
+			return recorded(c, elements, unfed)
 		}
 		if len(elements) > monitoring.MaxItems {
 			return monitoring.Unknown(fmt.Sprintf("the query returned %d series; the limit is %d", len(elements), monitoring.MaxItems))
@@ -66,7 +67,7 @@ func (e *Engine) ruleChecker(c *monitoring.PromQL, in *instance) monitoring.Chec
 				if !in.alertsOnOtherNodes() {
 					return ""
 				}
-				return promalert.Registered(nodes, labels)
+				return nodeOfAlert(nodes, el, labels)
 			})
 		}
 		if active == nil {
@@ -84,21 +85,33 @@ func (e *Engine) ruleChecker(c *monitoring.PromQL, in *instance) monitoring.Chec
 	}
 }
 
-// recorded packs the result of a recording rule. A query of one node writes only to that node.
-func recorded(c *monitoring.PromQL, in *instance, elements []timeseries.Element, unfed bool) monitoring.Result {
+// nodeOfAlert returns the node of an alert's series, unless the rule's labels name another.
+func nodeOfAlert(nodes *repository.Index, el timeseries.Element, labels exposition.Labels) futago.FacilityID {
+	_, registered := nodes.Node(el.Node)
+	if registered && labels.Get(exposition.Node) == el.All.Get(exposition.Node) {
+		return el.Node
+	}
+	return promalert.Registered(nodes, labels)
+}
+
+// recorded packs the result of a recording rule. Each series stays with the node that it came from.
+func recorded(c *monitoring.PromQL, elements []timeseries.Element, unfed bool) monitoring.Result {
 	var p exposition.Packer
+	nodes := map[string]futago.FacilityID{}
 	for _, el := range elements {
 		for name, value := range c.Labels {
-			el.All = el.All.Set(name, value)
+			el.Own = el.Own.Set(name, value)
 		}
-		if !c.AllNodes {
-			el.All = el.All.Set(exposition.Node, string(in.node))
+		instance := el.Own.Get(exposition.Instance)
+		if node, seen := nodes[instance]; instance == "" || (seen && node != el.Node) {
+			el.Node = "" // its labels must tell
 		}
-		if err := p.Add(&exposition.Sample{Name: c.Record, Labels: el.All, Value: el.Value}); err != nil {
+		nodes[instance] = el.Node
+		if err := p.Add(&exposition.Sample{Name: c.Record, Labels: el.Own, Value: el.Value}); err != nil {
 			return monitoring.Unknown(err.Error())
 		}
 	}
-	item := monitoring.Item{Message: fmt.Sprintf("%d series of %s", p.Count, c.Record), Samples: &monitoring.Samples{Series: p.Packed}}
+	item := monitoring.Item{Message: fmt.Sprintf("%d series of %s", p.Count, c.Record), Samples: &monitoring.Samples{Series: p.Packed, Nodes: nodes}}
 	if p.Count == 0 && unfed {
 		item.Outcome, item.Empty, item.Message = monitoring.NoData, true, "the query's selectors found no samples"
 	}

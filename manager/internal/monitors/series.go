@@ -1,7 +1,9 @@
 package monitors
 
 import (
+	"cmp"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -9,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/internal/monitoring/targets"
 )
 
 // storesSeries reports whether the instance's results have labelled samples.
@@ -18,55 +21,89 @@ func (in *instance) storesSeries() bool {
 
 // storeSeries hands the samples of a scrape or recording rule to the history. A healthy result
 // is evaluated only once they are committed, because it is not healthy if some were dropped.
-func (e *Engine) storeSeries(in *instance, at time.Time, item monitoring.Item) (changed bool) {
-	found := item.Samples
-	item.Samples = nil
-	if e.o.History == nil || !in.storesSeries() {
-		return e.evaluate(in, at, monitoring.Result{item}, true)
-	}
-	set, err := e.seriesSet(in, at, found, item.Outcome != monitoring.Failed)
-	if err != nil {
-		return e.evaluate(in, at, monitoring.Unknown(err.Error()), true)
-	}
-	waits := item.Outcome == ""
-	if waits {
-		set.Done = func(dropped error) {
-			e.mu.Lock()
-			overtaken := in.at.After(at)
-			e.mu.Unlock()
-			if !overtaken {
-				e.evaluate(in, at, withLoss(item, dropped), true)
-			}
+func (e *Engine) storeSeries(in *instance, at time.Time, r monitoring.Result) (changed bool) {
+	r = slices.Clone(r)
+	sets := map[int]monitoring.SeriesSet{}
+	for i := range r {
+		found := r[i].Samples
+		r[i].Samples = nil
+		if found == nil || e.o.History == nil || !in.storesSeries() {
+			continue
 		}
+		set, err := e.seriesSet(in, at, found, r[i].Outcome != monitoring.Failed)
+		if err != nil {
+			return e.evaluate(in, at, monitoring.Unknown(err.Error()), true)
+		}
+		sets[i] = set
 	}
-	e.mu.Lock()
-	if !in.stopped || e.config.Load().find(in.target) != nil { // otherwise its series have been ended
-		err, in.awaited = e.o.History.AddSeries(set), time.Now()
-	}
-	e.mu.Unlock()
-	if waits && err == nil {
+	if e.queueSeries(in, at, r, sets) {
 		return false
 	}
-	return e.evaluate(in, at, withLoss(item, err), true)
+	return e.evaluate(in, at, r, true)
 }
 
-func withLoss(item monitoring.Item, dropped error) monitoring.Result {
+// queueSeries queues the sets of a result's items, and notes their losses in it. It reports whether
+// the result waits for a commit, which then evaluates it.
+func (e *Engine) queueSeries(in *instance, at time.Time, r monitoring.Result, sets map[int]monitoring.SeriesSet) (waits bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if len(sets) == 0 || (in.stopped && e.config.Load().find(in.target) == nil) { // its series have been ended
+		return false
+	}
+	var sources []string
+	waiting := 0
+	for i, set := range sets {
+		if r[i].Outcome == "" {
+			set.Done = func(dropped error) {
+				e.mu.Lock()
+				r[i] = withLoss(r[i], dropped)
+				waiting--
+				current := waiting == 0 && !in.at.After(at)
+				e.mu.Unlock()
+				if current {
+					e.evaluate(in, at, r, true)
+				}
+			}
+		}
+		err := e.o.History.AddSeries(set)
+		if err == nil && set.Done != nil {
+			waiting++
+		}
+		r[i], sources = withLoss(r[i], err), append(sources, set.Source)
+	}
+	slices.Sort(sources)
+	in.sources = slices.DeleteFunc(in.sources, func(source string) bool {
+		_, continues := slices.BinarySearch(sources, source)
+		return continues
+	})
+	e.endSeries(in)
+	in.sources, in.awaited = sources, time.Now()
+	return waiting > 0
+}
+
+func withLoss(item monitoring.Item, dropped error) monitoring.Item {
 	if dropped != nil && item.Outcome != monitoring.Failed {
 		item.Outcome, item.Empty, item.Message = monitoring.Degraded, false, strings.TrimSuffix(dropped.Error()+"; "+item.Message, "; ")
 	}
-	return monitoring.Result{item}
+	return item
 }
 
 func (e *Engine) seriesSet(in *instance, at time.Time, found *monitoring.Samples, up bool) (set monitoring.SeriesSet, err error) {
-	set = monitoring.SeriesSet{Series: found.Series, At: at, Source: in.String()}
-	s := in.policy.Scrape
+	set = monitoring.SeriesSet{Series: found.Series, At: at, Source: in.String(), Owner: in.monitor, Node: in.node}
+	s, nodes := in.policy.Scrape, e.config.Load().nodes
 	if s == nil {
-		nodes := e.config.Load().nodes
-		set.NodeOf = func(instance string) futago.FacilityID { return promalert.NodeOf(nodes, instance) }
+		if in.policy.PromQL.AllNodes {
+			set.Node, set.NodeOf = "", func(labels exposition.Labels) futago.FacilityID {
+				return cmp.Or(found.Nodes[labels.Get(exposition.Instance)], promalert.Registered(nodes, labels))
+			}
+		}
 		return set, nil
 	}
 	set.Honor = s.HonorLabels
-	set.Target, err = s.Target(in.monitor, in.host)
+	set.Target, err = cmp.Or(found.Target, s).Target(in.monitor, in.host)
+	if found.Target != nil {
+		set.Source, set.Node = set.Source+" "+targets.Identity(found.Target), promalert.Registered(nodes, set.Target)
+	}
 	set.Report = func(added int) exposition.Packed {
 		var p exposition.Packer
 		add := func(name string, v float64) { _ = p.Add(&exposition.Sample{Name: name, Value: v}) } // the names are valid
@@ -84,11 +121,12 @@ func (e *Engine) seriesSet(in *instance, at time.Time, found *monitoring.Samples
 	return set, err
 }
 
-// endSeries marks the series of a removed instance stale. The caller holds mu.
+// endSeries marks the series that an instance has reported stale. The caller holds mu.
 func (e *Engine) endSeries(in *instance) {
-	if e.o.History != nil && in.storesSeries() {
-		_ = e.o.History.AddSeries(monitoring.SeriesSet{Source: in.String(), At: e.env.Now()}) // without markers they end after 5 minutes
+	for _, source := range in.sources {
+		_ = e.o.History.AddSeries(monitoring.SeriesSet{Source: source, Owner: in.monitor, At: e.env.Now()}) // without markers they end after 5 minutes
 	}
+	in.sources = nil
 }
 
 // succeed ends what a changed instance will not continue. The caller holds mu.
@@ -96,6 +134,7 @@ func (e *Engine) succeed(in, next *instance) {
 	if !next.storesSeries() {
 		e.endSeries(in)
 	}
+	next.sources, in.sources = in.sources, nil
 	if in.policy.DiskSource() != next.policy.DiskSource() {
 		next.state.ForgetMounts()
 		e.storePorts(next, nil)

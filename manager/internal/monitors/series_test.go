@@ -3,6 +3,8 @@ package monitors_test
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -177,5 +179,110 @@ func TestSimAbsentWaitsForFirstScrapes(t *testing.T) {
 		time.Sleep(30 * time.Second)
 		awaitAlerts(s, false, "Missing")
 		awaitAlerts(s, true)
+	})
+}
+
+// expectAlertsOf returns the open alerts of monitors, which must have these sorted names.
+func expectAlertsOf(s *tasktest.Sim, want ...string) []alert.Alert {
+	s.Helper()
+	list := slices.DeleteFunc(s.Alerts(alert.Query{}), func(a alert.Alert) bool { return a.Source != alert.FromMonitor })
+	var names []string
+	for _, a := range list {
+		names = append(names, a.Name)
+	}
+	slices.Sort(names)
+	if !slices.Equal(names, want) {
+		s.Errorf("the open alerts are %v, not %v", names, want)
+	}
+	return list
+}
+
+func TestSimOwnLabelNode(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		serve := exporters(s)
+		serve("n1", `broker{node="rabbit@a"} 90
+broker{node="rabbit@b"} 10
+used 95
+size 100
+limit{kind="a"} 0.5
+limit{kind="b"} 0.4`)
+		s.AddNodes("n1", "rules")
+		s.Set(monitoring.Monitors, `{"name":"m","on":"n1","every":"5s","scrape":{"url":"http://h/","instance":"shop-db"}}`)
+		for name, fields := range map[string]string{
+			"r":    `"record":"r","query":"used / on (instance) size"`,
+			"l":    `"record":"l","query":"sum by (instance) (limit)"`,
+			"old":  `"record":"old","query":"sum by (instance, node) (limit)"`,
+			"Pool": `"query":"r > l and r > old","annotations":{"summary":"pool of {{ $labels.instance }}"}`,
+			"Full": `"query":"broker > 80","annotations":{"summary":"{{ $labels.node }} and {{ $labels.exported_node }}"}`,
+			"Sum":  `"query":"sum by (node) (broker) > 95","for":"1s"`,
+		} {
+			s.Set(monitoring.Monitors, `{"name":%q,"on":"rules","every":"5s","allow_empty":true,"promql":{"all_nodes":true,%s}}`, name, fields)
+		}
+		time.Sleep(30 * time.Second)
+		for _, a := range expectAlertsOf(s, "Full", "Pool") {
+			want := map[string]string{"Full": "rabbit@a and rabbit@a", "Pool": "pool of shop-db"}[a.Name]
+			if a.Node != "n1" || a.Message != want || (a.Name == "Full" && a.Key != "node=n1,exported_node=rabbit@a,instance=shop-db,job=m") {
+				s.Errorf("got %+v", a)
+			}
+		}
+	})
+}
+
+func TestSimScrapeFollowsFile(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "targets.json")
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		write := func(text string) {
+			if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+				s.Fatal(err)
+			}
+		}
+		exporters(s)("n1", "a 1\n")
+		s.AddNodes("n1", "n2")
+		write(`[{"targets":["n2:1","x:1"],"labels":{"team":"ops"}}]`)
+		s.Set(monitoring.Monitors, `{"name":"m","on":"n1","every":"5s","allow_empty":true,"scrape":{"targets":{"files":[%q]}}}`, file)
+		expectSeries(s, "a", "instance=n2:1,job=m,node=n2,team=ops 1", "instance=x:1,job=m,team=ops 1")
+
+		write(`[{"targets":["x:1"`)
+		expectSeries(s, "count(a)", " 2")
+		if a := awaitAlerts(s, false, "m")[0]; a.Key != file || !a.NoData {
+			s.Errorf("a broken file: %+v", a)
+		}
+		write(`[{"targets":["x:1"],"labels":{"team":"ops"}}]`)
+		s.AddNodes("x")
+		expectSeries(s, "up", "instance=x:1,job=m,node=x,team=ops 1")
+		write(`[]`)
+		expectSeries(s, "a or up")
+		awaitAlerts(s, false)
+	})
+}
+
+func TestSimFloodOfSeries(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		serve := exporters(s)
+		var page strings.Builder
+		for i := range 200 {
+			fmt.Fprintf(&page, "requests{id=\"%d\"} 1\n", i)
+		}
+		serve("n1", page.String())
+		serve("n2", "free 0.01\n")
+		s.AddNodes("n1", "n2")
+		s.Set(retention.Policies, `{"name":"default","metrics":{"max_series":100}}`)
+		s.Set(monitoring.Monitors, `{"name":"flood","on":"n1","every":"5s","scrape":{"url":"http://a/"}}`)
+		awaitAlerts(s, false, "flood")
+		s.Set(monitoring.Monitors, `{"name":"disk","on":"n2","every":"5s","scrape":{"url":"http://b/"}}`)
+		s.Set(monitoring.Monitors, `{"name":"Low","on":"n2","every":"5s","allow_empty":true,"promql":{"query":"free < 0.1","for":"1s"}}`)
+		s.Set(monitoring.Monitors, `{"name":"Many","on":"n1","every":"5s","allow_empty":true,"promql":{"query":"requests > 1","for":"1s"}}`)
+		expectSeries(s, `count(up) + count(monitor_up{monitor="disk"})`, " 3")
+		for _, a := range expectAlertsOf(s, "Low", "Many", "flood") {
+			if a.NoData != (a.Name == "Many") {
+				s.Errorf("got %+v", a)
+			}
+		}
+		namesFlood := func(a alert.Alert) bool {
+			return a.Name == "too-many-series" && strings.Contains(a.Message, "flood has the most")
+		}
+		if list := s.Alerts(alert.Query{}); !slices.ContainsFunc(list, namesFlood) {
+			s.Errorf("no alert names the largest user: %+v", list)
+		}
 	})
 }

@@ -45,8 +45,13 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 // evaluate takes the selected items. Every scheduled result passes here. Unless it comes
 // from a check, the instance stays overdue.
 func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, checked bool) (changed bool) {
-	if len(r) == 1 && r[0].Samples != nil {
-		return e.storeSeries(in, at, r[0])
+	if slices.ContainsFunc(r, func(item monitoring.Item) bool { return item.Samples != nil }) {
+		return e.storeSeries(in, at, r)
+	}
+	if len(r) == 0 { // the last target is gone
+		e.mu.Lock()
+		e.endSeries(in)
+		e.mu.Unlock()
 	}
 	e.o.Metrics.results.Inc()
 	e.record(in, at, r)

@@ -54,6 +54,7 @@ type job struct {
 	SampleLimit     int                 `yaml:"sample_limit"`
 	Static          []targetGroup       `yaml:"static_configs"`
 	FileSD          []fileSD            `yaml:"file_sd_configs"`
+	DNSSD           []dnsSD             `yaml:"dns_sd_configs"`
 	Relabel         relabelRules        `yaml:"relabel_configs"`
 	MetricRelabel   relabelRules        `yaml:"metric_relabel_configs"`
 
@@ -93,6 +94,14 @@ type targetGroup struct {
 
 type fileSD struct {
 	Files   []string `yaml:"files"`
+	Refresh string   `yaml:"refresh_interval"`
+	Other   unknown  `yaml:",inline"`
+}
+
+type dnsSD struct {
+	Names   []string `yaml:"names"`
+	Type    string   `yaml:"type"`
+	Port    uint16   `yaml:"port"`
 	Refresh string   `yaml:"refresh_interval"`
 	Other   unknown  `yaml:",inline"`
 }

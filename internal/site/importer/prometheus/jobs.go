@@ -3,24 +3,20 @@ package prometheus
 import (
 	"cmp"
 	"errors"
-	"fmt"
-	"maps"
 	"net"
 	"net/netip"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/prometheus/common/model"
-	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/model/relabel"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
-	"github.com/futago/futago/internal/text/credential"
+	"github.com/futago/futago/internal/monitoring/targets"
 )
 
 // confirmScrapes failed scrapes raise the alert of an imported target.
@@ -29,10 +25,11 @@ const confirmScrapes = 3
 // scrapeJob is a job with what its targets share.
 type scrapeJob struct {
 	*job
-	where  string
-	source source
-	shared monitoring.Scrape
-	seen   map[string]bool // targets
+	where   string
+	source  source
+	shared  monitoring.Scrape
+	targets targets.Job
+	seen    map[string]bool // targets
 }
 
 func (c *converter) job(path, dir string, j *job) (err error) {
@@ -62,39 +59,22 @@ func (c *converter) job(path, dir string, j *job) (err error) {
 		c.note(Approximated, s.where, "its series and their alerts belong to the target's node, whatever their label instance says")
 	}
 	c.metricFilters(&s)
-	groups, err := c.targetGroups(&s, dir)
-	targets := 0
-	for _, g := range groups {
+	s.targets = c.targetsOf(j)
+	static := 0
+	for _, g := range j.Static {
 		c.leaveOut(s.where+", targets", g.Other)
 		for _, address := range g.Targets {
-			targets++
+			static++
 			c.target(&s, address, g.Labels)
 		}
 	}
-	if targets == 0 {
+	if len(j.FileSD)+len(j.DNSSD) > 0 {
+		return c.followed(&s, dir)
+	}
+	if static == 0 {
 		c.note(LeftOut, s.where, "the whole job: it has no static targets")
 	}
-	return err
-}
-
-func (c *converter) targetGroups(j *scrapeJob, dir string) ([]targetGroup, error) {
-	groups := slices.Clone(j.Static)
-	for _, sd := range j.FileSD {
-		c.leaveOut(j.where+", file_sd_configs", sd.Other)
-		for _, path := range c.glob(j.where, dir, sd.Files) {
-			docs, err := readDocuments[[]targetGroup](path)
-			if err != nil {
-				return nil, err
-			}
-			c.note(Approximated, j.where, "the targets in %s are copied; import again when they change", path)
-			for _, g := range slices.Concat(docs...) {
-				own := map[string]string{"__meta_filepath": path}
-				maps.Copy(own, g.Labels)
-				groups = append(groups, targetGroup{g.Targets, own, g.Other})
-			}
-		}
-	}
-	return groups, nil
+	return nil
 }
 
 // metricFilters converts the rules that keep or drop metrics by name.
@@ -116,45 +96,26 @@ func (c *converter) metricFilters(j *scrapeJob) {
 	j.shared.Drop = monitoring.Pattern(strings.Join(drops, "|"))
 }
 
-// relabelled returns the labels of a target as Prometheus computes them, or nil if a rule drops it.
-func (c *converter) relabelled(j *scrapeJob, address string, own map[string]string) map[string]string {
+func (c *converter) targetsOf(j *job) targets.Job {
 	interval := cmp.Or(j.Interval, c.global.ScrapeInterval, model.Duration(time.Minute))
-	all := map[string]string{
+	return targets.Job{Params: j.Params, Relabel: j.Relabel, Labels: map[string]string{
 		exposition.Job: j.Name, model.SchemeLabel: cmp.Or(j.Scheme, "http"), model.MetricsPathLabel: cmp.Or(j.Path, "/metrics"),
 		model.ScrapeIntervalLabel: interval.String(),
 		model.ScrapeTimeoutLabel:  cmp.Or(j.Timeout, min(cmp.Or(c.global.ScrapeTimeout, model.Duration(10*time.Second)), interval)).String(),
-	}
-	for name, values := range j.Params {
-		if len(values) > 0 {
-			all[model.ParamLabelPrefix+name] = values[0]
-		}
-	}
-	for name, value := range own {
-		if value != "" {
-			all[name] = value
-		}
-	}
-	all[model.AddressLabel] = address
-	b := labels.NewBuilder(labels.FromMap(all))
-	if !relabel.ProcessBuilder(b, j.Relabel...) {
-		return nil
-	}
-	return b.Labels().Map()
-}
-
-func hasCredentials(text string) bool {
-	user, _, found := strings.Cut(text, "@")
-	return found && strings.Contains(strings.Replace(user, "://", "", 1), ":") && !strings.Contains(user, " ") || credential.In("url", "", text) != nil
+	}}
 }
 
 func (c *converter) target(j *scrapeJob, address string, own map[string]string) {
-	if hasCredentials(address) {
+	if targets.HasCredentials(address) {
 		c.note(LeftOut, j.where, "a target with credentials in its address, which everyone could read in its labels")
 		return
 	}
 	where := j.where + ", target " + address
-	all := c.relabelled(j, address, own)
-	if all == nil {
+	all, err := j.targets.Relabelled(address, own)
+	if err != nil {
+		c.note(LeftOut, where, "%v", err)
+		return
+	} else if all == nil {
 		c.note(LeftOut, where, "relabel_configs drop it, as they do in Prometheus")
 		return
 	}
@@ -163,7 +124,7 @@ func (c *converter) target(j *scrapeJob, address string, own map[string]string) 
 		c.note(LeftOut, where, "%v", err)
 		return
 	}
-	key := fmt.Sprint(m.Scrape.URL, m.Scrape.Job, m.Scrape.Instance, m.Scrape.Labels)
+	key := targets.Identity(m.Scrape)
 	if j.seen[key] {
 		return // Prometheus also scrapes it once
 	}
@@ -194,47 +155,31 @@ func isLoopback(host string) bool {
 
 // monitor converts the final labels of a target.
 func (c *converter) monitor(j *scrapeJob, all map[string]string) (m monitoring.Monitor, _ error) {
-	interval, err1 := model.ParseDuration(all[model.ScrapeIntervalLabel])
-	timeout, err2 := model.ParseDuration(all[model.ScrapeTimeoutLabel])
-	address := all[model.AddressLabel]
-	if err := errors.Join(err1, err2); err != nil {
+	s, err := j.targets.Scrape(j.shared, all)
+	if err != nil {
 		return m, err
-	} else if address == "" || strings.ContainsAny(address, "/@ ") {
-		return m, errors.New("its address is not HOST or HOST:PORT")
 	}
-	s, query := j.shared, url.Values{}
-	for name, values := range j.Params {
-		query[name] = slices.Clone(values)
-	}
-	s.Labels = map[string]string{}
-	for name, value := range all {
-		param, isParam := strings.CutPrefix(name, model.ParamLabelPrefix)
-		switch {
-		case isParam && len(query[param]) > 0:
-			query[param][0] = value
-		case isParam:
-			query.Set(param, value)
-		case strings.HasPrefix(name, "__"):
-		case strings.Contains(value, "{{") || hasCredentials(value):
-			return m, fmt.Errorf("label %s contains credentials, or {{, which starts a variable in Futago", name)
-		case name != exposition.Job && name != exposition.Instance:
-			s.Labels[name] = value
-		}
-	}
-	s.URL = (&url.URL{Scheme: all[model.SchemeLabel], Host: address, Path: all[model.MetricsPathLabel], RawQuery: query.Encode()}).String()
-	s.Job, s.Instance = all[exposition.Job], all[exposition.Instance]
-	if s.Instance == "" && monitoring.InstanceOf(s.URL) != address {
-		s.Instance = address
+	if s.Instance != all[exposition.Instance] {
 		c.note(Approximated, j.where, "the label instance of a target without a port has none, as in Prometheus 3; Prometheus 2 adds it")
 	}
 	if s.Job == "" {
 		c.note(Approximated, j.where, "relabel_configs remove the label job, which is the monitor's name instead")
 	}
+	return c.scheduled(j, s, all)
+}
+
+// scheduled gives a scrape the interval and timeout that its labels have.
+func (c *converter) scheduled(j *scrapeJob, s *monitoring.Scrape, all map[string]string) (m monitoring.Monitor, _ error) {
+	interval, err1 := model.ParseDuration(all[model.ScrapeIntervalLabel])
+	timeout, err2 := model.ParseDuration(all[model.ScrapeTimeoutLabel])
+	if err := errors.Join(err1, err2); err != nil {
+		return m, err
+	}
 	if time.Duration(timeout) > monitoring.MaxTimeout {
 		timeout = model.Duration(monitoring.MaxTimeout)
 		c.note(Approximated, j.where, "the timeout is %s", timeout)
 	}
-	return monitoring.Monitor{Every: c.interval(j.where, interval), Timeout: futago.Duration(timeout), Confirm: confirmScrapes, Check: monitoring.Check{Scrape: &s}}, nil
+	return monitoring.Monitor{Every: c.interval(j.where, interval), Timeout: futago.Duration(timeout), Confirm: confirmScrapes, Check: monitoring.Check{Scrape: s}}, nil
 }
 
 // nodeOfInstance gives all targets of one instance the same node, so that their series match.
@@ -247,9 +192,7 @@ func (c *converter) nodeOfInstance(where, address string, s *monitoring.Scrape) 
 	switch first, known := c.instances[instance]; {
 	case !known:
 		c.instances[instance] = n
-	case first.ID == n.ID:
-	case named:
-		c.note(Approximated, where, "node %s has the same instance, and rules that aggregate by instance keep the two apart", first.ID)
+	case first.ID == n.ID || named:
 	default:
 		c.note(Approximated, where, "it belongs to node %s, which has the same instance", first.ID)
 		return first
@@ -260,15 +203,10 @@ func (c *converter) nodeOfInstance(where, address string, s *monitoring.Scrape) 
 // nodeOf returns the node of a target: the one that its label node names, or else that of its host.
 func (c *converter) nodeOf(where, host string, s *monitoring.Scrape) futago.Node {
 	label := s.Labels[exposition.Node]
-	delete(s.Labels, exposition.Node)
 	n := futago.Node{ID: futago.FacilityID(label), Platform: futago.PlatformOther}
 	known := promalert.NodeOf(c.site.Nodes, host)
 	if _, scope := c.site.Nodes.Scope(n.ID); scope || !n.ID.Valid() {
 		n.ID = cmp.Or(known, futago.FacilityID(identifier(host)))
-		if label != "" {
-			s.Labels["exported_node"] = label
-			c.note(Approximated, where, "its label node is not a valid node ID, and becomes exported_node")
-		}
 	}
 	if _, scope := c.site.Nodes.Scope(n.ID); scope {
 		n.ID = futago.FacilityID(identifier("host-" + host))

@@ -14,7 +14,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
@@ -132,31 +131,23 @@ func (c *converter) rule(where string, r *rule, groupLabels map[string]string, r
 }
 
 func (c *converter) query(where, expr string, recorded []string) (query string, ok bool) {
-	a, err := timeseries.Adapt(strings.TrimSpace(expr))
+	query = strings.TrimSpace(expr)
+	metrics, err := timeseries.Metrics(query)
 	switch {
 	case err != nil:
 		c.note(LeftOut, where, "expr: %v", err)
 		return "", false
-	case slices.Contains(a.Metrics, "ALERTS") || slices.Contains(a.Metrics, "ALERTS_FOR_STATE"):
+	case slices.Contains(metrics, "ALERTS") || slices.Contains(metrics, "ALERTS_FOR_STATE"):
 		c.note(LeftOut, where, "it reads the series ALERTS, which Futago does not store")
 		return "", false
-	case slices.Contains(a.Labels, "summary"):
-		c.note(LeftOut, where, "it uses the label summary, which selects hourly summaries in Futago")
-		return "", false
 	}
-	if slices.Contains(a.Labels, exposition.Node) {
-		c.note(Approximated, where, "it uses the label node, which is Futago's node; if it means a scraped exporter's own, the rule is wrong until you write exported_node")
-	}
-	if slices.Contains(a.Labels, "scope") {
+	if scopeMatcher.MatchString(query) {
 		c.note(Approximated, where, "it uses the label scope, which selects by the node's scopes where a series lacks it")
 	}
-	if a.SetsInstance {
-		c.note(Approximated, where, "it computes the label instance, and the label node does not follow; check the result with futago query")
+	if i := slices.IndexFunc(metrics, func(name string) bool { return name != "" && slices.Contains(recorded, name) }); i >= 0 {
+		c.note(Approximated, where, "rules run independently, so it may read %s one interval late", metrics[i])
 	}
-	if i := slices.IndexFunc(a.Metrics, func(name string) bool { return name != "" && slices.Contains(recorded, name) }); i >= 0 {
-		c.note(Approximated, where, "rules run independently, so it may read %s one interval late", a.Metrics[i])
-	}
-	return a.Query, true
+	return query, true
 }
 
 var (
@@ -164,7 +155,7 @@ var (
 	action        = lazy.MustCompile(`(?s)\{\{.*?\}\}`)
 	externalLabel = lazy.MustCompile(`(\$e|\$?\.E)xternalLabels\.\w+`)
 	external      = lazy.MustCompile(`[$.][eE]xternal(Labels|URL)`)
-	nodeLabel     = lazy.MustCompile(`[lL]abels(\.| +")node\b`)
+	scopeMatcher  = lazy.MustCompile(`[{,]\s*scope\s*[=!]`)
 )
 
 // withExternalLabels writes the values of the configuration's external labels into a template.
@@ -193,9 +184,6 @@ func (c *converter) templates(where, kind string, texts map[string]string) {
 			delete(texts, name)
 		} else if external.MatchString(texts[name]) {
 			c.note(Approximated, where, "%s %s: $externalLabels and $externalURL are empty", kind, name)
-		}
-		if nodeLabel.MatchString(texts[name]) {
-			c.note(Approximated, where, "%s %s: $labels.node is Futago's node; a scraped exporter's own is $labels.exported_node", kind, name)
 		}
 	}
 }

@@ -1,0 +1,143 @@
+package timeseries
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/prometheus/prometheus/model/labels"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/samples"
+)
+
+// eachMatch visits the series of some selectors, or all, that had samples since about a time.
+func (s Source) eachMatch(ctx context.Context, selectors []string, since int64, visit func(samples.Series, labels.Labels) error) error {
+	var patterns patternCost
+	for _, selector := range selectors {
+		if len(selector) > maxQueryBytes {
+			return futago.Errorf(futago.CodeInvalid, "match[]: a selector is longer than %d bytes", maxQueryBytes)
+		} else if err := patterns.addMatchers(selector); err != nil {
+			return err
+		}
+	}
+	sets, err := promQL().ParseMetricSelectors(selectors)
+	switch {
+	case err != nil:
+		return futago.Errorf(futago.CodeInvalid, "match[]: %v", err)
+	case len(sets) > maxSelectors:
+		return futago.Errorf(futago.CodeInvalid, "match[]: the limit is %d selectors", maxSelectors)
+	case len(sets) == 0:
+		sets = [][]*labels.Matcher{nil}
+	}
+	for _, matchers := range sets {
+		if err := s.each(ctx, newSelector(matchers, since), visit); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// listing collects the distinct entries of a reply, within the memory of queries.
+type listing struct {
+	reservation
+	found map[string]bool
+	size  int
+	limit int
+}
+
+var errListed = errors.New("the list has reached the caller's limit")
+
+func (l *listing) add(entry string) error {
+	if l.found[entry] {
+		return nil
+	}
+	const overhead = 96
+	l.found[strings.Clone(entry)] = true // a label would keep all the others of its series
+	l.size += overhead + len(entry)
+	switch {
+	case len(l.found) >= l.limit:
+		return errListed
+	case len(l.found) > maxQuerySeries:
+		return errTooManySeries
+	}
+	return l.raise(2 * float64(l.size)) // reading a row leaves as much garbage
+}
+
+// serveListing answers with the entries that collect adds for the series of match[], sorted.
+func (s Source) serveListing(w http.ResponseWriter, r *http.Request, collect func(*listing, samples.Series, labels.Labels) error, appendJSON func([]byte, *string) []byte) error {
+	start, err := timeOf(r.Form, "start", time.Unix(0, 0))
+	if err != nil {
+		return err
+	}
+	l := &listing{reservation: reservation{pool: clientPool()}, found: map[string]bool{}, limit: limitOf(r.Form)}
+	defer l.release()
+	err = s.eachMatch(r.Context(), r.Form["match[]"], start.UnixMilli(), func(series samples.Series, own labels.Labels) error {
+		return collect(l, series, withNode(own, series.Node))
+	})
+	if err != nil && !errors.Is(err, errListed) {
+		return err
+	}
+	w.Header().Set("Content-Type", "application/json")
+	out := bufio.NewWriter(w) // its errors mean that the client is gone
+	_, _ = out.WriteString(`{"status":"success","data":`)
+	writeList(out, slices.Sorted(maps.Keys(l.found)), appendJSON)
+	_, _ = out.WriteString("}\n")
+	_ = out.Flush()
+	return nil
+}
+
+func (s Source) serveSeries(w http.ResponseWriter, r *http.Request) error {
+	if !r.Form.Has("match[]") {
+		return futago.Errorf(futago.CodeInvalid, "match[]: is required")
+	}
+	collect := func(l *listing, _ samples.Series, set labels.Labels) error {
+		doc, _ := set.MarshalJSON() // strings always encode
+		return l.add(string(doc))
+	}
+	return s.serveListing(w, r, collect, func(b []byte, doc *string) []byte { return append(b, *doc...) })
+}
+
+// serveLabels lists the names of labels, or the values of the one in the path. Those of scope are
+// the scopes of the series' nodes.
+func (s Source) serveLabels(w http.ResponseWriter, r *http.Request) error {
+	name, nodes := r.PathValue("name"), map[futago.FacilityID]bool{}
+	var entries []string
+	collect := func(l *listing, series samples.Series, set labels.Labels) error {
+		entries = entries[:0]
+		if (name == "" || name == labelScope) && !nodes[series.Node] && !set.Has(labelScope) {
+			nodes[series.Node] = true
+			for _, scope := range s.Nodes.ScopesOf(series.Node) {
+				if name == "" {
+					entries = append(entries, labelScope)
+				} else if s.Visible == nil || s.Visible(scope) {
+					entries = append(entries, string(scope))
+				}
+			}
+		}
+		set.Range(func(l labels.Label) {
+			switch name {
+			case "":
+				entries = append(entries, l.Name)
+			case l.Name:
+				entries = append(entries, l.Value)
+			}
+		})
+		for _, entry := range entries {
+			if err := l.add(entry); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	return s.serveListing(w, r, collect, func(b []byte, text *string) []byte {
+		doc, _ := json.Marshal(text) // strings always encode
+		return append(b, doc...)
+	})
+}

@@ -1,0 +1,168 @@
+package targets
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// Group is an entry of a file_sd file.
+type Group struct {
+	Targets []string          `yaml:"targets"`
+	Labels  map[string]string `yaml:"labels"`
+}
+
+// Resolver is [net.Resolver].
+type Resolver interface {
+	LookupSRV(ctx context.Context, service, proto, name string) (string, []*net.SRV, error)
+	LookupNetIP(ctx context.Context, network, host string) ([]netip.Addr, error)
+}
+
+// Follower finds the current targets of a scrape. It is for one goroutine.
+type Follower struct {
+	job      *Job
+	shared   monitoring.Scrape
+	resolver Resolver
+	// known has what each file and name last gave. As in Prometheus, it stands in while one cannot be read.
+	known map[string][]Group
+}
+
+// Follow returns the follower of a monitor whose scrape has targets.
+func Follow(monitor string, s *monitoring.Scrape, r Resolver) (*Follower, error) {
+	job, err := NewJob(monitor, s)
+	return &Follower{job: job, shared: *s, resolver: r}, err
+}
+
+// Found is the outcome of one lookup.
+type Found struct {
+	Scrapes []*monitoring.Scrape
+	// Problems has why a file, name or target cannot be used, by that.
+	Problems map[string]error
+}
+
+// Find reads the files and records. It stops beyond [monitoring.MaxItems] targets.
+func (f *Follower) Find(ctx context.Context) Found {
+	found, current := Found{Problems: map[string]error{}}, map[string][]Group{}
+	take := func(source string, groups []Group, err error) {
+		if err != nil {
+			found.Problems[source], groups = err, f.known[source]
+		}
+		current[source] = groups
+	}
+	for _, pattern := range f.shared.Targets.Files {
+		paths, _ := filepath.Glob(pattern) // it was validated
+		if len(paths) == 0 {
+			take(pattern, nil, errors.New("no such file exists on the leading manager"))
+		}
+		for _, path := range paths {
+			groups, err := readFile(path)
+			take(path, groups, err)
+		}
+	}
+	for _, d := range f.shared.Targets.DNS {
+		groups, err := f.lookUp(ctx, d)
+		take(fmt.Sprint(cmp.Or(d.Type, "SRV"), " ", net.JoinHostPort(d.Name, strconv.Itoa(int(d.Port)))), groups, err)
+	}
+	f.known = current
+	seen := map[string]bool{}
+	for _, source := range slices.Sorted(maps.Keys(current)) {
+		for _, g := range current[source] {
+			for _, address := range g.Targets {
+				if len(found.Scrapes) > monitoring.MaxItems || ctx.Err() != nil {
+					return found
+				}
+				s, err := f.scrape(address, g.Labels)
+				if err != nil {
+					found.Problems[source] = fmt.Errorf("a target is left out: %w", err)
+				} else if s != nil && !seen[Identity(s)] {
+					seen[Identity(s)] = true
+					found.Scrapes = append(found.Scrapes, s)
+				}
+			}
+		}
+	}
+	return found
+}
+
+// Identity is equal for targets that Prometheus would scrape once.
+func Identity(s *monitoring.Scrape) string {
+	return fmt.Sprintf("%q %q %q %q", s.URL, s.Job, s.Instance, s.Labels)
+}
+
+// scrape returns nil for a target that a rule drops.
+func (f *Follower) scrape(address string, own map[string]string) (*monitoring.Scrape, error) {
+	all, err := f.job.Relabelled(address, own)
+	if all == nil {
+		return nil, err
+	}
+	return f.job.Scrape(f.shared, all)
+}
+
+// readFile quotes nothing of a file in its errors, because an operator can name any.
+func readFile(path string) ([]Group, error) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // opening a pipe would block
+		return nil, errors.New("it is not a regular file")
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	text, err := io.ReadAll(io.LimitReader(file, limits.FileBytes+1))
+	if err != nil {
+		return nil, err
+	}
+	if len(text) > limits.FileBytes {
+		return nil, fmt.Errorf("it exceeds %d MiB", limits.FileBytes>>20)
+	}
+	var groups []Group
+	decoder := yaml.NewDecoder(strings.NewReader(string(text)))
+	decoder.KnownFields(true)
+	if decoder.Decode(&groups) != nil { // an empty file too: it is probably being written
+		return nil, errors.New("it is not a list of targets and labels")
+	}
+	for i, g := range groups {
+		groups[i].Labels = map[string]string{"__meta_filepath": path}
+		maps.Copy(groups[i].Labels, g.Labels)
+	}
+	return groups, nil
+}
+
+func (f *Follower) lookUp(ctx context.Context, d monitoring.DNSTarget) (groups []Group, err error) {
+	add := func(host string, port uint16, labels map[string]string) {
+		labels["__meta_dns_name"] = d.Name
+		groups = append(groups, Group{[]string{net.JoinHostPort(host, strconv.Itoa(int(port)))}, labels})
+	}
+	if network, ok := map[string]string{"A": "ip4", "AAAA": "ip6"}[d.Type]; ok {
+		var addresses []netip.Addr
+		addresses, err = f.resolver.LookupNetIP(ctx, network, d.Name)
+		for _, a := range addresses {
+			add(a.Unmap().String(), d.Port, map[string]string{})
+		}
+	} else {
+		var records []*net.SRV
+		_, records, err = f.resolver.LookupSRV(ctx, "", "", d.Name)
+		for _, r := range records {
+			add(strings.TrimSuffix(r.Target, "."), r.Port, map[string]string{"__meta_dns_srv_record_target": r.Target, "__meta_dns_srv_record_port": strconv.Itoa(int(r.Port))})
+		}
+	}
+	if failure, ok := errors.AsType[*net.DNSError](err); ok && failure.IsNotFound {
+		return nil, nil // the last record was removed
+	}
+	return groups, err
+}
