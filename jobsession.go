@@ -140,6 +140,8 @@ type SessionJob struct {
 	Met    []int `json:"met,omitempty"`
 	// Late has "start" or "end" once such a deadline of a job with notify: [late] was missed.
 	Late []string `json:"late,omitempty"`
+	// Kept says that it ended with the result of an earlier session, and that nothing in it ran.
+	Kept bool `json:"kept,omitzero" since:"4"`
 }
 
 // SessionRun is the state of one job of a session on one node.

@@ -158,6 +158,9 @@ func (l *link) job() futago.JobID {
 
 // link notes an end in another session, if it is what the condition asks for.
 func (s *session) link(l link, ended *futago.SessionJob) {
+	if ended.Kept { // the session that ran it has its real end
+		return
+	}
 	if j := &s.jobs[l.i]; ended.Session != s.ID && !slices.Contains(j.Met, l.n) && decides(l.when, ended) && fits(l.when, ended) && !s.otherDay(l, ended) {
 		j.Met = append(slices.Clip(j.Met), l.n)
 		s.changed(l.i)

@@ -206,6 +206,7 @@ func (s *session) conclude(i int, how end) {
 	j.State, j.EndedAt, j.Reason, j.Status, j.Value, j.Detail = futago.JobEnded, s.e.now, how.reason, how.status, 0, how.detail
 	j.Held, j.Skip, j.Stopping, j.NextAt = false, false, false, time.Time{}
 	j.Deferred, j.Listing, j.Halted = false, false, 0
+	j.Kept = how.reason == futago.JobRan && s.allKept(i)
 	if how.value != nil {
 		j.Value = *how.value
 		if how.status == "" {

@@ -47,6 +47,23 @@ func (s *session) keep() {
 	}
 }
 
+// allKept reports whether a job or net has results, and all of them are from earlier sessions.
+func (s *session) allKept(i int) bool {
+	if s.Work == nil || !s.Work.Continues {
+		return false
+	}
+	kept := false
+	for k := i; k <= s.jobs[i].last; k++ {
+		for n := range s.jobs[k].runs {
+			if s.jobs[k].runs[n].From == "" {
+				return false
+			}
+			kept = true
+		}
+	}
+	return kept
+}
+
 // otherAttempt refuses to open a session while another is open for the same work.
 func (e *Engine) otherAttempt(s *futago.JobSession) *futago.Error {
 	open := ""

@@ -149,7 +149,7 @@ func (c *jobsRemoveCmd) Run(e *env) error {
 type startArgs struct {
 	Unit futago.JobID      `arg:"" help:"Id of the unit."`
 	Job  futago.JobID      `arg:"" optional:"" help:"Only this job or net, ignoring its wait conditions."`
-	Set  map[string]string `help:"Values for the unit's input variables; a terminal prompts for missing ones." placeholder:"NAME=VALUE"`
+	Set  map[string]string `help:"Values for the unit's input variables; a terminal prompts for missing ones. A=1;B=2 sets two, and A=1\\;B=2 one." placeholder:"NAME=VALUE"`
 }
 
 type jobsPlanCmd struct {

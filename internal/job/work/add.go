@@ -48,6 +48,9 @@ func (r *Record) addOwn(a *attempt) {
 		}
 	}
 	r.Jobs = append(r.Jobs, added...)
+	if a.Number == r.LatestNumber {
+		r.noteFound(&a.Start.Unit, a.byID)
+	}
 }
 
 func (a *attempt) observeAny(j *job, old *JobRecord) (seen JobRecord, says bool) {

@@ -17,7 +17,7 @@ import (
 // Path is the REST path of unfinished work.
 const Path = "/api/v1/work"
 
-// UnfinishedWork is a record as the API lists it, without the values that its jobs found.
+// UnfinishedWork is a record as the API lists it, without the output of its jobs.
 type UnfinishedWork struct {
 	ID     string            `json:"id"`
 	Unit   futago.JobID      `json:"unit"`
@@ -56,7 +56,9 @@ func (r *Record) Listed(running bool) UnfinishedWork {
 
 // shownInputs masks the secrets that a job or trigger has passed to a variable of another type.
 func (r *Record) shownInputs() map[string]string {
-	shown := maps.Clone(r.Inputs)
+	shown := map[string]string{}
+	maps.Copy(shown, r.Found)
+	maps.Copy(shown, r.Inputs)
 	for name, value := range shown {
 		if futago.Secret(value).Sealed() {
 			shown[name] = futago.Masked
@@ -107,12 +109,19 @@ func Names[T ~string](list []T) string {
 	return strings.Join(names, ", ")
 }
 
+// maxShown is how many characters of an input a sentence shows.
+const maxShown = 80
+
 // InputText lists the inputs other than the business day, each cut to a readable length.
 func (w UnfinishedWork) InputText() string {
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(w.Inputs)) {
+		value := []rune(w.Inputs[name])
+		if len(value) > maxShown {
+			value = append(value[:maxShown], '…')
+		}
 		if name != DayInput {
-			parts = append(parts, fmt.Sprintf("%s=%.80s", name, w.Inputs[name]))
+			parts = append(parts, name+"="+string(value))
 		}
 	}
 	return Names(parts)
@@ -121,8 +130,10 @@ func (w UnfinishedWork) InputText() string {
 // Left says which jobs are left, and how.
 func (w UnfinishedWork) Left() *futago.Fact {
 	lists := map[*fact.Kind][]futago.JobID{}
+	jobsLeft := slices.ContainsFunc(w.Jobs, func(j JobRecord) bool { return !j.Net && j.left() })
 	for _, j := range w.Jobs {
 		switch {
+		case j.Net && jobsLeft: // its jobs say more
 		case j.State == Unknown:
 			lists[owed.Unknown] = append(lists[owed.Unknown], j.Job)
 		case j.State == Owed && j.Failed():

@@ -93,7 +93,7 @@ func (c *credit) enter(id futago.JobID, before turn) (t turn) {
 	}
 	if j != nil {
 		seen, says := c.observeAny(j, old)
-		if says {
+		if says && !c.foundOtherwise(j.def) {
 			c.improve(j, old, seen, before)
 		}
 	}

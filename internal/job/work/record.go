@@ -127,6 +127,8 @@ type Record struct {
 	Cause    futago.JobTrigger `json:"cause"`
 	Given    map[string]string `json:"given,omitempty"` // with sealed secrets
 	Inputs   map[string]string `json:"inputs,omitempty"`
+	// Found has the values from the output of its jobs that the jobs which are left use.
+	Found map[string]string `json:"found,omitempty"`
 	Day      string            `json:"day"`
 	Due      time.Time         `json:"due"`
 	// Since and Number are the time and the log entry of its first session or missed start.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -290,7 +291,11 @@ func (r *round) output(ctx context.Context, j *job) (text string, _ error) {
 // tail returns the last lines of output as printable text.
 func tail(output []byte) string {
 	output = bytes.TrimRight(output, " \r\n")
-	lines := strings.Split(string(output[max(0, len(output)-maxOutput):]), "\n")
+	output = output[max(0, len(output)-maxOutput):]
+	for len(output) > 0 && !utf8.RuneStart(output[0]) { // this cut, or the agent's, has split a character
+		output = output[1:]
+	}
+	lines := strings.Split(string(output), "\n")
 	return strings.Map(func(c rune) rune {
 		if unicode.IsControl(c) && c != '\n' && c != '\t' {
 			return -1

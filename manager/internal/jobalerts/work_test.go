@@ -36,8 +36,8 @@ func byHand(s *tasktest.Sim, req batch.BusinessDays) (string, error) {
 	return out.ID, err
 }
 
-// goOn is futago jobs continue.
-func goOn(s *tasktest.Sim, id string, op work.WorkOperation) (string, error) {
+// continueWork is futago jobs continue.
+func continueWork(s *tasktest.Sim, id string, op work.WorkOperation) (string, error) {
 	out, p, err := s.Leader().Scheduler.Continue(s.Context(), request(s), id, op)
 	if err == nil {
 		err = s.Propose(p)
@@ -45,7 +45,7 @@ func goOn(s *tasktest.Sim, id string, op work.WorkOperation) (string, error) {
 	return out.Session, err
 }
 
-// checked is an operation on a session, as the API checks it. It returns the session that goes on.
+// checked is an operation on a session, as the API checks it. It returns the session that continues.
 func checked(s *tasktest.Sim, op futago.JobOperation) (string, error) {
 	p, err := s.Leader().Scheduler.Operate(s.Context(), request(s), op)
 	if err != nil {
@@ -68,6 +68,7 @@ func waive(s *tasktest.Sim, id string) {
 }
 
 // play is the agents of a session and of those within it. It returns the runs as "job node", in order.
+// A failing one is named so too; with " warns" it warns instead, and with " differs" it finds another value.
 func play(s *tasktest.Sim, id string, failing ...string) (ran []string) {
 	for busy := true; busy; {
 		busy = false
@@ -80,6 +81,9 @@ func play(s *tasktest.Sim, id string, failing ...string) (ran []string) {
 				ran = append(ran, play(s, r.Child, failing...)...)
 			case r.Node != "":
 				result := futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunExited, Captured: map[string]string{"V": "42"}}
+				if slices.Contains(failing, name+" differs") {
+					result.Captured["V"] = "43"
+				}
 				if slices.Contains(failing, name) {
 					result.ExitCode = 3
 				} else if slices.Contains(failing, name+" warns") {
@@ -97,200 +101,6 @@ func play(s *tasktest.Sim, id string, failing ...string) (ran []string) {
 func openAlerts(s *tasktest.Sim, name string) []alert.Alert {
 	time.Sleep(1500 * time.Millisecond)
 	return slices.DeleteFunc(s.Alerts(alert.Query{Name: name}), func(a alert.Alert) bool { return !a.Open() || a.Quiet() })
-}
-
-// piece is the test's own account of a piece of work.
-type piece struct {
-	start    batch.BusinessDays
-	id       string
-	sessions []string
-	done     map[string]bool
-	waived   bool
-	hour     int  // at which the schedule was due when the work began
-	arrival  bool // of a file, which always has the same name
-}
-
-// stages are the runs of the random work. Each depends on those before it.
-var stages = [][]string{{"a n1"}, {"b n1", "b n2"}, {"x n1"}, {"y n1"}, {"c n1"}}
-
-// hasTurn reports whether all that a run depends on is done.
-func (p *piece) hasTurn(name string) bool {
-	i := slices.IndexFunc(stages, func(stage []string) bool { return slices.Contains(stage, name) })
-	return !slices.ContainsFunc(slices.Concat(stages[:i]...), func(before string) bool { return !p.done[before] })
-}
-
-// arrive starts the session of a file trigger for orders.csv.
-func arrive(s *tasktest.Sim, start futago.JobStart) string {
-	l, cause := s.Leader(), futago.JobTrigger{Kind: "file", By: "in", Values: map[string]string{"file": "orders.csv", "path": "/in/orders.csv"}}
-	js, err := l.Scheduler.Prepare(s.Context(), l.Replica, task.NewID(), start, cause)
-	s.Must(err)
-	s.Must(s.Propose(&command.StartSession{Session: js}))
-	return js.ID
-}
-
-func setSchedule(s *tasktest.Sim, hour int) {
-	setTrigger(s, fmt.Sprintf("{name: t, start: {unit: u}, schedule: {cron: '0 %d * * *', time_zone: UTC}}", hour))
-}
-
-// makeUp runs the day of the work again. If the schedule was edited since, --missing needs the earlier time.
-func (p *piece) makeUp(s *tasktest.Sim, hour int, missing bool) (string, error) {
-	req := p.start
-	if p.hour != hour {
-		req.Missing = true
-		id, err := byHand(s, req)
-		if err == nil || !strings.Contains(err.Error(), p.id) {
-			s.Fatalf("got session %q and %v, want a refusal that names %s", id, err, p.id)
-		}
-		req.Time = fmt.Sprintf("%02d:00", p.hour)
-	}
-	req.Missing = missing
-	id, err := byHand(s, req)
-	if missing && p.waived && id != "" {
-		s.Fatalf("session %s runs the waived work %s", id, p.id)
-	}
-	return id, err
-}
-
-// Nothing that is done runs again unless that is asked for, new work is never skipped, and the
-// alert is open exactly while something is owed. Another run settles a job only after those that
-// it depends on, and an arrival of a file settles no other.
-func TestSimRandomWork(t *testing.T) {
-	runs := slices.Concat(stages...)
-	const unit = "{id: u, name: r%d, variables: [{name: R, ask: R, value: none}], jobs: [{id: a, on: n1, run: {command: 'x {{session.day}}'}}, " +
-		"{id: b, when: {job: a}, on: linux, run: {command: x}}, {id: s, when: {job: b}, start: {unit: k, variables: {R: '{{R}}{{session.day}}'}}}, {id: c, when: {job: s}" + onN1 + "]}"
-	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
-		s.AddNodes("n1", "n2")
-		setUnit(s, "{id: k, variables: [{name: R, ask: R}], jobs: [{id: x"+onN1+", {id: y, when: {job: x}"+onN1+"]}")
-		setUnit(s, fmt.Sprintf(unit, 0))
-		time.Sleep(time.Second)
-		var pieces []*piece
-		hour := 17
-		setSchedule(s, hour)
-		for step := range 14 {
-			failing := slices.DeleteFunc(slices.Clone(runs), func(string) bool { return s.Rand.IntN(4) > 0 })
-			if len(pieces) == 0 || s.Rand.IntN(6) == 0 {
-				p := &piece{done: map[string]bool{}, start: batch.BusinessDays{JobStart: futago.JobStart{Unit: "u"}}, hour: hour}
-				switch s.Rand.IntN(3) {
-				case 0:
-					p.start.Day = fmt.Sprintf("2026-12-%02d", step+1)
-				case 1:
-					p.start.Variables, p.arrival = map[string]string{"R": "/in/orders.csv"}, true
-				default:
-					p.start.Variables = map[string]string{"R": fmt.Sprint(step)}
-				}
-				pieces = append(pieces, p)
-			}
-			p := pieces[len(pieces)-1]
-			if p.id != "" {
-				p = pieces[s.Rand.IntN(len(pieces))]
-			}
-			var id string
-			var err error
-			complete, asked, whole := len(p.done) == len(runs), false, true
-			switch choice := s.Rand.IntN(8); {
-			case p.id == "" && p.arrival:
-				id = arrive(s, p.start.JobStart)
-			case p.id == "":
-				id, err = byHand(s, p.start)
-			case choice == 0 && p.start.Day == "" && !p.arrival && !complete: // a plain run, of all or of a part
-				helper := p.start
-				helper.Job = []futago.JobID{"", "a", "b", "c"}[s.Rand.IntN(4)]
-				id, err = byHand(s, helper)
-				failing, asked, whole = nil, true, helper.Job == ""
-			case choice == 1 && !complete && !p.waived:
-				waive(s, p.id)
-				p.waived = true
-			case choice == 2:
-				setUnit(s, fmt.Sprintf(unit, step))
-				hour = 17 + s.Rand.IntN(3)
-				setSchedule(s, hour)
-				id, err = goOn(s, p.id, work.WorkOperation{Current: true})
-			case choice == 3 && p.start.Day != "":
-				id, err = p.makeUp(s, hour, complete || s.Rand.IntN(2) == 0)
-			case choice == 4 && s.Rand.IntN(2) == 0:
-				id, err = goOn(s, p.id, work.WorkOperation{Again: true})
-				clear(p.done)
-				complete = false
-			case choice < 6:
-				id, err = goOn(s, p.id, work.WorkOperation{})
-			default:
-				id, err = checked(s, futago.JobOperation{Session: p.failedSession(s), Verb: batch.Resume})
-			}
-			s.Note("step %d: work %s goes on in session %s: %v; %q fail", step, p.id, id, err, failing)
-			if err != nil && !complete {
-				s.Fatalf("step %d: %v", step, err)
-			}
-			if err == nil && id != "" {
-				p.run(s, id, failing, asked)
-				if whole && !slices.ContainsFunc(failing, func(name string) bool { return !p.done[name] }) && len(p.done) < len(runs) {
-					s.Fatalf("step %d: without a failure, only %v are done", step, p.done)
-				}
-			}
-			switch s.Rand.IntN(12) {
-			case 0:
-				s.Restore(s.Backup(), time.Second)
-			case 1, 2:
-				s.Disturb()
-				time.Sleep(s.Within(2 * time.Second))
-				s.Heal()
-			}
-			s.Await("the alerts of the unfinished work", func() error { return compareAlerts(s, pieces, len(runs)) })
-		}
-	})
-}
-
-// failedSession returns one of the sessions that have failed, or else the last.
-func (p *piece) failedSession(s *tasktest.Sim) string {
-	for _, i := range s.Rand.Perm(len(p.sessions)) {
-		stored, err := s.Replica().Store.Session(s.Context(), p.sessions[i])
-		s.Must(err)
-		if new(batch.Session(stored)).Job("u").Status == futago.JobAbnormal {
-			return p.sessions[i]
-		}
-	}
-	return p.sessions[len(p.sessions)-1]
-}
-
-func (p *piece) run(s *tasktest.Sim, id string, failing []string, asked bool) {
-	if !asked {
-		stored, err := s.Replica().Store.Session(s.Context(), id)
-		s.Must(err)
-		p.id, p.sessions = stored.Start.Work.ID, append(p.sessions, id)
-	}
-	for _, name := range play(s, id, failing...) {
-		if p.done[name] && !asked {
-			s.Fatalf("session %s has run %s again", id, name)
-		}
-		if slices.Contains(failing, name) {
-			p.waived = false
-		} else if !asked || p.hasTurn(name) {
-			p.done[name] = true
-		}
-	}
-}
-
-func compareAlerts(s *tasktest.Sim, pieces []*piece, runs int) error {
-	var want, alerted, listed []string
-	for _, p := range pieces {
-		if len(p.done) < runs && !p.waived {
-			want = append(want, p.id)
-		}
-	}
-	for _, a := range openAlerts(s, "job-failed") {
-		if a.Key == "u" {
-			alerted = append(alerted, a.Work)
-		}
-	}
-	for _, e := range unfinished(s, "u") {
-		listed = append(listed, e.ID)
-	}
-	for _, list := range [][]string{want, alerted, listed} {
-		slices.Sort(list)
-	}
-	if !slices.Equal(alerted, want) || !slices.Equal(listed, want) {
-		return fmt.Errorf("%q have an alert and %q are listed, want %q", alerted, listed, want)
-	}
-	return nil
 }
 
 func unfinished(s *tasktest.Sim, unit futago.JobID) []*ledger.Entry {
@@ -336,6 +146,8 @@ func TestSimAttemptsAtWork(t *testing.T) {
 		"nested in a plain run":    "run pe ! b; open 2; run pe; open 0",
 		"before a repetition":      "S=run u day ! c; run u day again ! a; resume S > a b c; open 0",
 		"a sealed input":           "run u R=x{{sealed:QUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJD}} ! a; open 1 R=x" + futago.Masked,
+		"another found value":      "S=run v ! b; run v ! a-differs; open 1 V=42; run v; open 0",
+		"a found value replaced":   "run v ! a; run v ! a-differs; open 0",
 		"waived with its child":    "P=run p ! b; open 2; waive P; open 0; resume P ! c > b c; open 2",
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -344,6 +156,7 @@ func TestSimAttemptsAtWork(t *testing.T) {
 				s.AddNodes("n1")
 				setUnit(s, "{id: u, variables: [{name: R, ask: R, value: none}], jobs: [{id: a"+warns+onN1+", {id: b, when: {job: a}"+onN1+", {id: c, when: {job: b}"+onN1+"]}")
 				setUnit(s, "{id: f, jobs: [{id: a"+warns+", on: n1, run: {command: 'x {{trigger.file}}'}}]}")
+				setUnit(s, "{id: v, variables: [{name: V, job: a, pattern: '.+'}], jobs: [{id: a"+onN1+", {id: b, on: n1, run: {command: 'x {{V}}'}}]}")
 				setUnit(s, "{id: e, every_run: true, jobs: [{id: a"+onN1+"]}")
 				setUnit(s, "{id: two, jobs: [{id: a"+onN1+", {id: b"+onN1+"]}")
 				setUnit(s, "{id: p, jobs: [{id: s, start: {unit: u}}, {id: z, when: {job: s}"+onN1+"]}")
@@ -375,7 +188,7 @@ func playStep(s *tasktest.Sim, ids map[string]string, step string) {
 	case "arrive":
 		id = arrive(s, futago.JobStart{Unit: futago.JobID(w[1])})
 	case "current":
-		id, err = goOn(s, ids[w[1]], work.WorkOperation{Current: true})
+		id, err = continueWork(s, ids[w[1]], work.WorkOperation{Current: true})
 	case "waive":
 		waive(s, ids[w[1]])
 	case "open":
@@ -502,9 +315,9 @@ func TestSimWorkOutlivesItsSessionsWithItsValues(t *testing.T) {
 		id := openAlerts(s, "job-failed")[0].Work
 		s.Must(s.Propose(&command.TidySessions{Before: time.Now(), Limit: 10}))
 		setUnit(s, "{id: u, variables: [{name: V, job: a, pattern: '.+'}], jobs: [{id: a"+onN1+", {id: b, on: n1, run: {command: 'echo {{V}}'}}]}")
-		next, err := goOn(s, id, work.WorkOperation{})
+		next, err := continueWork(s, id, work.WorkOperation{})
 		s.Must(err)
-		if _, err := goOn(s, id, work.WorkOperation{Current: true}); err == nil {
+		if _, err := continueWork(s, id, work.WorkOperation{Current: true}); err == nil {
 			s.Error("two sessions are open for the same work")
 		}
 		run, err := s.Replica().Store.Run(s.Context(), sessionRuns(s, next)[1].Run)
@@ -535,6 +348,27 @@ func TestSimAnotherDayMeetsNoCondition(t *testing.T) {
 	})
 }
 
+func TestSimKeptJobMeetsNoCondition(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("n1")
+		setUnit(s, "{id: u, jobs: [{id: net, jobs: [{id: a"+onN1+"]}, {id: b, when: {job: net}"+onN1+"]}")
+		setUnit(s, "{id: next, jobs: [{id: x, when: {unit: u, job: a, within: 5s}"+onN1+", {id: y, when: {unit: u, job: net, within: 5s}"+onN1+", {id: z, when: {unit: u}"+onN1+"]}")
+		failed := startSession(s, "u")
+		play(s, failed, "b n1")
+		time.Sleep(10 * time.Second)
+		waiting := startSession(s, "next")
+		id, err := continueWork(s, failed, work.WorkOperation{Current: true})
+		s.Must(err)
+		play(s, id)
+		if ran := play(s, waiting); !slices.Equal(ran, []string{"z n1"}) {
+			s.Errorf("%q ran, want only the job that waits for the whole unit", ran)
+		}
+		if ran := play(s, startSession(s, "next")); ran != nil {
+			s.Errorf("%q ran in a later session", ran)
+		}
+	})
+}
+
 func TestSimRunsBeforeARestoreAreUnknown(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
@@ -547,10 +381,10 @@ func TestSimRunsBeforeARestoreAreUnknown(t *testing.T) {
 			s.Errorf("got %q, want the run of 02:00", n.Message)
 		}
 		id := unfinished(s, "u")[0].ID
-		if _, err := goOn(s, id, work.WorkOperation{}); err == nil {
+		if _, err := continueWork(s, id, work.WorkOperation{}); err == nil {
 			s.Fatal("a run of unknown outcome is continued")
 		}
-		next, err := goOn(s, id, work.WorkOperation{Again: true})
+		next, err := continueWork(s, id, work.WorkOperation{Again: true})
 		s.Must(err)
 		play(s, next)
 		wantNotices(s, ops, "job-not-started", "critical ok")
@@ -570,7 +404,7 @@ func TestSimWorkOfTheLastReleaseFinishes(t *testing.T) {
 		s.Must(err)
 		play(s, id)
 		wantNotices(s, ops, "job-failed", "")
-		id, err = goOn(s, night[0].ID, work.WorkOperation{Current: true})
+		id, err = continueWork(s, night[0].ID, work.WorkOperation{Current: true})
 		s.Must(err)
 		if ran := play(s, id); !slices.Equal(ran, []string{"b web1", "c web1"}) {
 			s.Errorf("%q ran, want b and c", ran)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/run/unixscript"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/manager/internal/ledger"
@@ -74,7 +75,7 @@ func (p *makeUp) choices(runs []futago.SessionHead) string {
 		words := []string{"--time", p.clockOf(&h)}
 		for _, name := range slices.Sorted(maps.Keys(h.Given)) {
 			if h.Given[name] != futago.Masked {
-				words = append(words, fmt.Sprintf("--set %s=%.80q", name, h.Given[name]))
+				words = append(words, "--set", unixscript.Assignment(name, h.Given[name]))
 			}
 		}
 		if flags := strings.Join(words, " "); len(list) < 10 && !slices.Contains(list, flags) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/run/unixscript"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/triggers"
 )
@@ -83,7 +84,7 @@ func (c *converter) manualKick(u *unit, start futago.JobStart) {
 	command := []string{"futago jobs run", string(start.Unit), string(start.Job)}
 	for _, name := range sortedKeys(start.Variables) {
 		if u.variable(name).Type == "" {
-			command = append(command, fmt.Sprintf("--set %s=%q", name, start.Variables[name]))
+			command = append(command, "--set", unixscript.Assignment(name, start.Variables[name]))
 		}
 	}
 	c.approximate("a manual kick needs no object; use %s", join(" ", command...))

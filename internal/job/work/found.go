@@ -1,0 +1,71 @@
+package work
+
+import (
+	"slices"
+
+	"github.com/futago/futago"
+)
+
+// A variable that a job finds in its output is an input of the jobs that use it. It is not known
+// when the work begins, so it is compared job by job.
+
+// foundFor returns the variables that a job uses, of those that other jobs find.
+func foundFor(u *futago.JobUnit, def *futago.Job) (used []futago.JobVariable) {
+	var names []string
+	def.When.Each(func(w *futago.JobCondition) { names = append(names, w.Variable) })
+	def.MapTexts(func(text string, _ bool) string {
+		for _, piece := range futago.ParseJobText(text) {
+			names = append(names, piece.Variable)
+		}
+		return text
+	})
+	for _, v := range u.Variables {
+		if v.Job != "" && v.Type != futago.JobTypeSecret && slices.Contains(names, v.Name) {
+			used = append(used, v)
+		}
+	}
+	return used
+}
+
+// found returns the value that the session's own job has found for a variable.
+func (a *attempt) found(v futago.JobVariable) (value string, ok bool) {
+	source := a.byID[v.Job]
+	for i := 0; source != nil && !ok && i < len(source.runs); i++ {
+		value, ok = source.runs[i].Output[v.Name]
+	}
+	return value, ok
+}
+
+// foundOtherwise reports whether a job ran with another found value than the record has.
+func (c *credit) foundOtherwise(def *futago.Job) bool {
+	return slices.ContainsFunc(foundFor(&c.Start.Unit, def), func(v futago.JobVariable) bool {
+		source := c.recorded[v.Job]
+		if source == nil || source.State != Done {
+			return false
+		}
+		recorded, inRecord := source.Output[v.Name]
+		value, inSession := c.found(v)
+		return inSession != inRecord || value != recorded
+	})
+}
+
+// noteFound lists the found values that the jobs which are left depend on.
+func (r *Record) noteFound(u *futago.JobUnit, defs map[futago.JobID]*job) {
+	r.Found = nil
+	for _, left := range r.Left() {
+		j := defs[left.Job]
+		if j == nil {
+			continue
+		}
+		for _, v := range foundFor(u, j.def) {
+			source := r.Job(v.Job)
+			if source == nil || source.State != Done || source.Output[v.Name] == "" {
+				continue
+			}
+			if r.Found == nil {
+				r.Found = map[string]string{}
+			}
+			r.Found[v.Name] = source.Output[v.Name]
+		}
+	}
+}

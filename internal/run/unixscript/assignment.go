@@ -1,0 +1,15 @@
+package unixscript
+
+import "strings"
+
+// plainCharacters need no quotes in a shell.
+const plainCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.,/:=@+"
+
+// Assignment returns the argument of a flag such as --set, as it is typed in a shell.
+func Assignment(name, value string) string {
+	word := name + "=" + strings.ReplaceAll(value, ";", `\;`)
+	if strings.Trim(word, plainCharacters) == "" {
+		return word
+	}
+	return Quote(word)
+}
