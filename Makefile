@@ -167,9 +167,9 @@ bench-lb: deps optimised ## how long a killed real server stays in the IPVS tabl
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -run TestRemovalTime -rounds $(or $(ROUNDS),30)
 
 .PHONY: bench-checks
-bench-checks: deps optimised ## 100,000 checks a minute beside Zabbix (install zabbix-server-pgsql), about three minutes
+bench-checks: deps optimised ## TCP, ping, HTTP and SNMP checks beside Zabbix (install zabbix-server-pgsql), and their capacity, about twelve minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
-	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench Checks -benchtime 1x
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench 'Checks|Capacity' -benchtime 1x -timeout 30m
 
 .PHONY: bench-metrics
 bench-metrics: deps optimised ## storage of samples beside Prometheus and Zabbix (install zabbix-server-pgsql), about six minutes

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/health"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/probes/clock"
 	"github.com/futago/futago/probes/disk"
 	"github.com/futago/futago/probes/icmp"
@@ -158,13 +159,11 @@ func (c *Controller) watchHealth(ctx context.Context) {
 		}()
 	}
 	go func() { // ends with ctx
-		t := time.NewTicker(weighEvery)
-		defer t.Stop()
 		for {
 			select {
 			case <-ctx.Done():
 				return
-			case <-t.C:
+			case <-beat.After(weighEvery):
 				c.weigh()
 			}
 		}

@@ -273,9 +273,10 @@ func (c *Controller) runOnce(ctx context.Context) error {
 	}
 	c.manager.began(p.PID(), conn, c.now(), c.timers, c.stall())
 	var wg sync.WaitGroup
-	pulsed := make(chan struct{}, 1)
-	wg.Go(func() { c.listenTo(ctx, p, conn, pulsed) })
-	c.await(ctx, p, pulsed)
+	late := time.NewTimer(c.timers.Pulse())
+	defer late.Stop()
+	wg.Go(func() { c.listenTo(ctx, p, conn, late) })
+	c.await(ctx, p, late)
 	c.buried(ctx, p.Exit())
 	<-p.Done() // what it still holds, its successor needs
 	_ = conn.Close()
@@ -291,10 +292,8 @@ func (c *Controller) runOnce(ctx context.Context) error {
 func latePulse(t config.Timers) time.Duration { return t.Pulse() * 3 / 2 }
 
 // await returns when no code of the process runs any more.
-// It answers and checks at each pulse, so its own timer only fires while pulses are missing.
-func (c *Controller) await(ctx context.Context, p Process, pulsed <-chan struct{}) {
-	watch := time.NewTimer(c.timers.Pulse())
-	defer watch.Stop()
+// Each pulse defers the timer, so it only fires while pulses are missing.
+func (c *Controller) await(ctx context.Context, p Process, late *time.Timer) {
 	for {
 		select {
 		case <-p.Gone():
@@ -307,17 +306,20 @@ func (c *Controller) await(ctx context.Context, p Process, pulsed <-chan struct{
 			}
 			<-p.Gone()
 			return
-		case <-pulsed:
-			watch.Reset(latePulse(c.timers))
-		case <-watch.C:
-			watch.Reset(c.timers.Pulse() / 2)
+		case <-late.C:
+			late.Reset(c.timers.Pulse() / 2)
+			c.supervise(p)
 		}
-		// One that does not read hangs, and is found out below.
-		_ = c.manager.send(control.Message{Beat: true})
-		if c.manager.hangs(c.timers.Hang, c.otherLeads()) {
-			if err := p.Kill(); err != nil {
-				c.log.Error("the manager process hangs and cannot be killed", "err", err)
-			}
+	}
+}
+
+// supervise sends the manager process a heartbeat, and kills it if it hangs.
+func (c *Controller) supervise(p Process) {
+	// One that does not read hangs, and is found out below.
+	_ = c.manager.send(control.Message{Beat: true})
+	if c.manager.hangs(c.timers.Hang, c.otherLeads()) {
+		if err := p.Kill(); err != nil {
+			c.log.Error("the manager process hangs and cannot be killed", "err", err)
 		}
 	}
 }
@@ -363,7 +365,7 @@ func (c *Controller) buried(ctx context.Context, e supervise.Exit) {
 }
 
 // listenTo takes in what a manager process says until its link ends.
-func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn, pulsed chan<- struct{}) {
+func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn, late *time.Timer) {
 	for {
 		m, err := conn.Receive()
 		if err != nil {
@@ -372,9 +374,9 @@ func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn
 		switch {
 		case m.Pulse != nil:
 			first := c.manager.beat(*m.Pulse)
-			select {
-			case pulsed <- struct{}{}:
-			default:
+			if ctx.Err() == nil { // one that is asked to exit has its own limit
+				late.Reset(latePulse(c.timers))
+				c.supervise(p)
 			}
 			if c.reign != nil {
 				c.reign.pulse(ctx, *m.Pulse)

@@ -39,6 +39,7 @@ import (
 	"github.com/futago/futago/intake"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/reset"
+	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/rulesoff"
@@ -337,8 +338,6 @@ const lookForPeer = time.Second
 
 // followPeer talks to the other controller, wherever it is, until ctx ends.
 func (c *Controller) followPeer(ctx context.Context) {
-	t := time.NewTicker(lookForPeer)
-	defer t.Stop()
 	for ctx.Err() == nil {
 		addrs := c.peerAddresses()
 		talking, stop := context.WithCancel(ctx)
@@ -353,7 +352,7 @@ func (c *Controller) followPeer(ctx context.Context) {
 		for same := true; same && ctx.Err() == nil; {
 			select {
 			case <-ctx.Done():
-			case <-t.C:
+			case <-beat.After(lookForPeer):
 				if err := c.dir.Refresh(); err != nil {
 					c.log.Warn("cannot read the members' addresses", "err", err)
 				}

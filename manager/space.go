@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/host/reserve"
 	"github.com/futago/futago/internal/private"
 )
@@ -31,13 +32,11 @@ const resumeExtra = 16 << 20
 // watchSpace ends the session before the file system is full: a leader can
 // still hand over then, and SQLite and the log never meet a failed write.
 func (m *Manager) watchSpace(ctx context.Context, s *session) error {
-	t := time.NewTicker(spaceCheck)
-	defer t.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-t.C:
+		case <-beat.After(spaceCheck):
 			if err := m.checkSpace(); err != nil {
 				return err
 			}

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/host/runstate"
 )
 
@@ -104,7 +105,8 @@ func (t *tether) take(ctx context.Context, msg control.Message) {
 
 // beat sends a pulse now and then, and at once when something has changed.
 func (t *tether) beat(ctx context.Context) error {
-	every := time.NewTicker(t.m.cfg.Timing.Timers().Pulse())
+	interval := t.m.cfg.Timing.Timers().Pulse()
+	every := time.NewTimer(beat.Until(interval))
 	defer every.Stop()
 	var lives chan struct{} // closed at the end of a hang of the controller; nil while it lives
 	for {
@@ -121,6 +123,7 @@ func (t *tether) beat(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-every.C:
+			every.Reset(beat.Until(interval))
 			switch hung := t.hung(); {
 			case hung && lives == nil:
 				back := make(chan struct{})

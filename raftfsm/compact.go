@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/futago/futago/internal/host/beat"
 )
 
 // logLimits say how much log stays behind a snapshot. A member that was away for
@@ -66,8 +68,6 @@ func (l logLimits) trailing(average int64, last, needed uint64) (entries uint64,
 // compactLog takes snapshots, which cost next to nothing, and keeps the trailing log to
 // a size in bytes.
 func (n *Node) compactLog(ctx context.Context) {
-	tick := time.NewTicker(time.Second)
-	defer tick.Stop()
 	limits := limitsFor(cmp.Or(n.cfg.KeepLog, DefaultKeepLog))
 	var at int64
 	upTo := n.snapshots.newest()
@@ -76,7 +76,7 @@ func (n *Node) compactLog(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-tick.C:
+		case <-beat.After(time.Second):
 		}
 		bytes, applied := n.logs.bytes.Load(), n.raft.AppliedIndex()
 		if !limits.due(bytes-at, applied-min(applied, upTo)) {

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -97,7 +98,7 @@ func (c *Conn) Send(m Message) error {
 	}
 	var serr error
 	err = c.raw.Control(func(fd uintptr) {
-		serr = unix.Sendto(int(fd), b, unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL, nil)
+		_, serr = transfer(unix.SYS_SENDTO, fd, b)
 	})
 	switch {
 	case err != nil:
@@ -112,7 +113,13 @@ func (c *Conn) Send(m Message) error {
 
 // Receive waits for a message. An error is the end of the link.
 func (c *Conn) Receive() (m Message, err error) {
-	n, err := c.c.Read(c.buf[:])
+	var n int
+	var rerr error
+	err = c.raw.Read(func(fd uintptr) bool {
+		n, rerr = transfer(unix.SYS_RECVFROM, fd, c.buf[:])
+		return !errors.Is(rerr, unix.EAGAIN)
+	})
+	err = cmp.Or(err, rerr)
 	if err != nil {
 		return m, fmt.Errorf("control link: %w", err)
 	}

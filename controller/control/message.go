@@ -6,8 +6,6 @@ package control
 import (
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/futago/futago"
 )
 
@@ -17,9 +15,7 @@ type Instant int64
 
 // Now returns the present moment.
 func Now() Instant {
-	var t unix.Timespec
-	// The clock exists on every Linux; the call has no other way to fail.
-	_ = unix.ClockGettime(unix.CLOCK_MONOTONIC, &t)
+	t := monotonic()
 	return Instant(t.Nano())
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/controller/tickle"
+	"github.com/futago/futago/internal/host/beat"
 )
 
 // The requests' paths.
@@ -76,13 +77,13 @@ func (p *Peer) Run(ctx context.Context) {
 	for _, w := range p.paths {
 		wg.Go(func() {
 			defer w.client.CloseIdleConnections()
-			for t := time.NewTicker(p.o.Interval); ; {
+			for {
+				next := beat.After(p.o.Interval)
 				p.look(ctx, w)
 				select {
 				case <-ctx.Done():
-					t.Stop()
 					return
-				case <-t.C:
+				case <-next:
 				}
 			}
 		})

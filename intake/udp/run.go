@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/beat"
 )
 
 // stepBack is how far a time stamp may lie before an earlier one and still be
@@ -61,8 +62,8 @@ func (c *Conn) Run(ctx context.Context, handle func([]Datagram) error, idle func
 
 	read := l.read // one closure for all turns
 	for {
-		_ = c.pc.SetReadDeadline(time.Now().Add(idleEvery)) // fails only after Close
-		if ctx.Err() != nil {                               // it may have undone what ends the wait
+		_ = c.pc.SetReadDeadline(time.Now().Add(beat.Until(idleEvery))) // fails only after Close
+		if ctx.Err() != nil {                                           // it may have undone what ends the wait
 			return l.drain()
 		}
 		err := c.raw.Read(read)

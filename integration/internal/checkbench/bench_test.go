@@ -2,35 +2,33 @@ package checkbench
 
 import (
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 )
 
 const (
 	nodes  = 1000
-	ports  = 100
-	warmUp = time.Minute // until every check has run once
-	window = 15 * time.Second
+	window = 20 * time.Second
 )
 
-// BenchmarkChecks has each product connect to every port of every node once a minute, and
-// apply a threshold to the latency. The target counts the checks.
+// BenchmarkChecks has each product run each kind of check on every node, and apply a threshold
+// to its result. The target counts the checks.
 func BenchmarkChecks(b *testing.B) {
-	t := listen(b)
-	var own, ratio float64
-	b.Run("futago", func(b *testing.B) { own = benchFutago(b, t) })
-	b.Run("zabbix", func(b *testing.B) {
-		ratio = own / benchZabbix(b, t)
-		b.ReportMetric(ratio, "futago/zabbix-cpu")
-	})
-	if ratio > 1 { // here, because a failed sub-benchmark prints no figures
-		b.Errorf("a check takes %.2f of Zabbix's CPU time; the target is 1", ratio)
+	for _, kind := range []func(*testing.B) *load{tcpLoad, pingLoad, httpLoad, snmpLoad} {
+		l := kind(b)
+		var own, ratio float64
+		b.Run(l.name+"/futago", func(b *testing.B) { own = benchFutago(b, l) })
+		b.Run(l.name+"/zabbix", func(b *testing.B) {
+			ratio = own / benchZabbix(b, l)
+			b.ReportMetric(ratio, "futago/zabbix-cpu")
+		})
+		if ratio > 1 && l.name == "tcp" { // here, because a failed sub-benchmark prints no figures
+			b.Errorf("a TCP check takes %.2f of Zabbix's CPU time; the target is 1", ratio)
+		}
 	}
 }
 
@@ -41,38 +39,17 @@ func must(b *testing.B, err error) {
 	}
 }
 
-type target struct {
-	ports    []int
-	accepted atomic.Int64
-}
-
-func listen(b *testing.B) *target {
-	t := &target{}
-	for range ports {
-		l, err := (&net.ListenConfig{KeepAlive: -1}).Listen(b.Context(), "tcp", "127.0.0.1:0")
-		must(b, err)
-		b.Cleanup(func() { _ = l.Close() })
-		t.ports = append(t.ports, l.Addr().(*net.TCPAddr).Port)
-		go func() {
-			for c, err := l.Accept(); err == nil; c, err = l.Accept() {
-				t.accepted.Add(1)
-				_ = c.Close()
-			}
-		}()
-	}
-	return t
-}
-
-// measure reports the rate of checks and the CPU time of process trees for each, and returns the sum.
-func (t *target) measure(b *testing.B, trees map[string]int) (perCheck float64) {
-	time.Sleep(warmUp)
+// measure reports the rate of checks and the CPU time of process trees for each. It returns the
+// sum, and the share of the due checks that arrived.
+func (l *load) measure(b *testing.B, trees map[string]int) (perCheck, arrived float64) {
+	time.Sleep(max(l.every, 10*time.Second)) // until every check has run once
 	before := map[string]time.Duration{}
 	for name, pid := range trees {
 		before[name] = cpuTime(pid)
 	}
-	t.accepted.Store(0)
+	checks := l.count()
 	time.Sleep(window)
-	checks := float64(t.accepted.Load())
+	checks = l.count() - checks
 	for name, pid := range trees {
 		each := float64((cpuTime(pid) - before[name]).Microseconds()) / checks
 		b.ReportMetric(each, name+"-µs/check")
@@ -80,12 +57,8 @@ func (t *target) measure(b *testing.B, trees map[string]int) (perCheck float64) 
 	}
 	b.ReportMetric(0, "ns/op")
 	b.ReportMetric(perCheck, "total-µs/check")
-	rate := checks / window.Minutes()
-	b.ReportMetric(rate, "checks/min")
-	if rate < 0.95*nodes*ports {
-		b.Errorf("only %.0f checks a minute arrived", rate)
-	}
-	return perCheck
+	b.ReportMetric(checks/window.Minutes(), "checks/min")
+	return perCheck, checks / l.dueIn(window)
 }
 
 // cpuTime includes all descendants, also those that have exited.

@@ -7,9 +7,11 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
@@ -36,11 +38,14 @@ func socketOf(p *monitoringtest.Peer, member string) string {
 }
 
 // startCluster returns the processes of a cluster: two controllers with their managers, and the witness.
-func startCluster(b *testing.B, nodes int) (*monitoringtest.Peer, map[string]int) {
+func startCluster(b *testing.B, nodes int, l *load) (*monitoringtest.Peer, map[string]int) {
 	p := monitoringtest.NewPeer(b)
 	program, err := os.ReadFile(os.Getenv("FUTAGO_BIN"))
 	must(b, err)
 	write(b, p, "futago", string(program))
+	if os.Geteuid() == 0 { // as the service has it
+		must(b, exec.CommandContext(b.Context(), "setcap", "cap_net_raw+ep", filepath.Join(p.Dir, "futago")).Run())
+	}
 	host := func(n int) string { return fmt.Sprintf("127.%d.%d.%d", p.Port>>8, p.Port&255, n) }
 	until := func(want, line string) {
 		monitoringtest.Await(b, want, func() string { return p.Run(line + " || true") })
@@ -59,23 +64,35 @@ func startCluster(b *testing.B, nodes int) (*monitoringtest.Peer, map[string]int
 
 	var repository strings.Builder
 	for n := range nodes {
-		fmt.Fprintf(&repository, "- {id: n%d, platform: linux, addresses: [127.0.0.1]}\n", n)
+		access := ""
+		if l.snmpPort != 0 {
+			access = fmt.Sprintf(", snmp: {port: %d, community: public}", l.snmpPort)
+		}
+		fmt.Fprintf(&repository, "- {id: n%d, platform: linux, addresses: [%s]%s}\n", n, l.address(n), access)
 	}
 	write(b, p, "nodes.yaml", "nodes:\n"+repository.String())
 	p.Run("./futago repository import nodes.yaml --dir a")
 	return p, trees
 }
 
-func benchFutago(b *testing.B, t *target) float64 {
-	p, trees := startCluster(b, nodes)
+func (l *load) setMonitors(b *testing.B, p *monitoringtest.Peer) {
 	var monitors strings.Builder
-	for _, port := range t.ports {
-		fmt.Fprintf(&monitors, "---\n{name: p%d, on: linux, tcp: {port: %[1]d}, thresholds: {latency_ms: {warning: 2000}}}\n", port)
+	for i, check := range l.monitors {
+		fmt.Fprintf(&monitors, "---\n{name: m%d, on: linux, every: %s, %s}\n", i, l.every, check)
 	}
 	write(b, p, "monitors.yaml", monitors.String())
 	p.Run("./futago monitor set monitors.yaml --dir a")
-	perCheck := t.measure(b, trees)
-	lateness, megabytes := leaderMetrics(b, socketOf(p, "a"), 0.95*nodes*ports)
+}
+
+func benchFutago(b *testing.B, l *load) float64 {
+	p, trees := startCluster(b, nodes, l)
+	l.setMonitors(b, p)
+	perCheck, arrived := l.measure(b, trees)
+	if arrived < 0.95 {
+		b.Errorf("only %.0f %% of the checks arrived", 100*arrived)
+	}
+	late, megabytes := leaderMetrics(b, socketOf(p, "a"))
+	lateness := late.since(nil).percentile99(b, 0.95*l.dueIn(window))
 	b.ReportMetric(lateness*1000, "p99-late-ms")
 	b.ReportMetric(megabytes, "leader-MB")
 	if lateness > 1 || megabytes >= 500 {
@@ -84,8 +101,56 @@ func benchFutago(b *testing.B, t *target) float64 {
 	return perCheck
 }
 
-// leaderMetrics returns the upper bound of the 99th percentile's bucket, and the resident memory.
-func leaderMetrics(b *testing.B, socket string, leastChecks uint64) (lateness, megabytes float64) {
+// BenchmarkCapacity shortens the interval of the TCP checks until they are late or missing. The
+// targets and both managers share the machine.
+func BenchmarkCapacity(b *testing.B) {
+	l := tcpLoad(b)
+	p, trees := startCluster(b, nodes, l)
+	capacity := 0.0
+	for _, seconds := range []time.Duration{30, 20, 15, 10, 8, 6, 5, 4, 3, 2, 1} {
+		l.every = seconds * time.Second
+		l.setMonitors(b, p)
+		time.Sleep(5 * time.Second) // the change restarts every check
+		before, _ := leaderMetrics(b, socketOf(p, "a"))
+		_, arrived := l.measure(b, trees)
+		after, _ := leaderMetrics(b, socketOf(p, "a"))
+		lateness := after.since(before).percentile99(b, 0)
+		b.Logf("%.0f checks a minute: %.1f %% arrived, p99 lateness %g s", l.dueIn(time.Minute), 100*arrived, lateness)
+		if arrived < 0.98 || lateness > 1 {
+			break
+		}
+		capacity = l.dueIn(time.Minute)
+	}
+	b.ReportMetric(capacity, "capacity-checks/min")
+}
+
+// histogram has the cumulative counts by their upper bounds.
+type histogram map[float64]uint64
+
+func (h histogram) since(before histogram) histogram {
+	for bound, count := range before {
+		h[bound] -= count
+	}
+	return h
+}
+
+// percentile99 returns the upper bound of that percentile's bucket.
+func (h histogram) percentile99(b *testing.B, leastCount float64) float64 {
+	bound := math.Inf(1)
+	total := h[bound]
+	if float64(total) < leastCount {
+		b.Errorf("manager a ran only %d checks; it may have lost the leadership", total)
+	}
+	for upper, count := range h {
+		if 100*count >= 99*total {
+			bound = min(bound, upper)
+		}
+	}
+	return bound
+}
+
+// leaderMetrics returns how late the checks have started, and the resident memory.
+func leaderMetrics(b *testing.B, socket string) (lateness histogram, megabytes float64) {
 	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", socket)
 	}}}
@@ -97,14 +162,10 @@ func leaderMetrics(b *testing.B, socket string, leastChecks uint64) (lateness, m
 	parser := expfmt.NewTextParser(model.UTF8Validation)
 	families, err := parser.TextToMetricFamilies(res.Body)
 	must(b, err)
-	h, lateness := families["futago_monitor_lateness_seconds"].Metric[0].Histogram, math.Inf(1)
-	if h.GetSampleCount() < leastChecks {
-		b.Errorf("manager a ran only %d checks; it may have lost the leadership", h.GetSampleCount())
-	}
+	h := families["futago_monitor_lateness_seconds"].Metric[0].Histogram
+	lateness = histogram{math.Inf(1): h.GetSampleCount()}
 	for _, bucket := range h.Bucket {
-		if 100*bucket.GetCumulativeCount() >= 99*h.GetSampleCount() {
-			lateness = min(lateness, bucket.GetUpperBound())
-		}
+		lateness[bucket.GetUpperBound()] = bucket.GetCumulativeCount()
 	}
 	return lateness, families["process_resident_memory_bytes"].Metric[0].Gauge.GetValue() / 1e6
 }

@@ -82,12 +82,12 @@ func countQuery(p *monitoringtest.Peer, curl, metric string, to time.Time) strin
 
 // samplesOfFutago counts on the standby, and adds the CPU time of the whole cluster.
 func samplesOfFutago(b *testing.B, url string) float64 {
-	p, trees := startCluster(b, sampleNodes)
+	p, trees := startCluster(b, sampleNodes, &load{})
 	write(b, p, "monitor.yaml", "{name: m, on: linux, every: 1s, prometheus: {metric: usage, url: '"+url+"'}}")
 	p.Run("./futago monitor set monitor.yaml --dir a")
 	return storedRate(b, trees, func(_, to time.Time) string {
 		time.Sleep(2 * time.Second) // for the last batch
-		_, megabytes := leaderMetrics(b, socketOf(p, "a"), 0)
+		_, megabytes := leaderMetrics(b, socketOf(p, "a"))
 		b.ReportMetric(megabytes, "leader-MB")
 		p.Run("./futago monitor remove m --dir a")
 		return countQuery(p, "--unix-socket "+socketOf(p, "b")+" http://local/prometheus", "prometheus_value", to)

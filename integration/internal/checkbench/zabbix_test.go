@@ -24,17 +24,19 @@ ValueCacheSize=128M
 StartDiscoverers=0
 `
 
-// zabbixItems disables the default host, and adds simple checks with one trigger each.
+// zabbixItems disables the default host, and adds the items with one trigger each.
 const zabbixItems = `
 UPDATE hosts SET status = 1 WHERE status = 0;
-CREATE TEMP TABLE n AS SELECT 100000 + i AS host FROM generate_series(1, %d) i;
-CREATE TEMP TABLE c AS SELECT 1000000 + row_number() OVER () AS id, host, port FROM n, unnest(ARRAY%s) port;
+CREATE TEMP TABLE n AS SELECT 100000 + row_number() OVER () AS host, ip FROM unnest(ARRAY['%[1]s']) ip;
+CREATE TEMP TABLE c AS SELECT 1000000 + row_number() OVER () AS id, host, i.* FROM n, (VALUES %[2]s) i (type, key, oid, url);
 INSERT INTO hosts (hostid, host, name) SELECT host, host, host FROM n;
-INSERT INTO interface (interfaceid, hostid, main, type, useip, ip) SELECT host, host, 1, 1, 1, '127.0.0.1' FROM n;
-INSERT INTO items (itemid, type, hostid, interfaceid, name, key_, delay, value_type)
-  SELECT id, 3, host, host, port, 'net.tcp.service.perf[tcp,,' || port || ']', '1m', 0 FROM c;
+INSERT INTO interface (interfaceid, hostid, main, type, useip, ip, port)
+  SELECT host, host, 1, CASE %[3]d WHEN 0 THEN 1 ELSE 2 END, 1, ip, CASE %[3]d WHEN 0 THEN 10050 ELSE %[3]d END FROM n;
+INSERT INTO interface_snmp (interfaceid, version, bulk, community) SELECT host, 2, 1, 'public' FROM n WHERE %[3]d > 0;
+INSERT INTO items (itemid, type, hostid, interfaceid, name, key_, snmp_oid, url, delay, value_type)
+  SELECT id, type, host, host, key, key, oid, url, '%[4].0fs', 0 FROM c;
 INSERT INTO item_rtdata (itemid) SELECT id FROM c;
-INSERT INTO triggers (triggerid, description, expression) SELECT id, 'slow', '{' || id || '}>2' FROM c;
+INSERT INTO triggers (triggerid, description, expression) SELECT id, 'high', '{' || id || '}>10000000000' FROM c;
 INSERT INTO functions (functionid, itemid, triggerid, name, parameter) SELECT id, id, id, 'last', '$' FROM c;
 VACUUM ANALYZE;
 CHECKPOINT;
@@ -51,12 +53,19 @@ func startZabbix(b *testing.B, p *monitoringtest.Peer, items, trappers string) m
 	return trees
 }
 
-// benchZabbix measures Zabbix's second minute: in the first it fills its value cache from the database.
-func benchZabbix(b *testing.B, t *target) float64 {
+// benchZabbix measures Zabbix after one interval, in which it fills its value cache from the database.
+// It has its default number of pollers, so it may run fewer checks than are due.
+func benchZabbix(b *testing.B, l *load) float64 {
 	p := monitoringtest.NewPeer(b)
-	trees := startZabbix(b, p, fmt.Sprintf(zabbixItems, nodes, strings.ReplaceAll(fmt.Sprint(t.ports), " ", ",")), "StartTrappers=0\n")
-	perCheck := t.measure(b, trees)
-	if got := p.Run("psql -Atc 'SELECT count(DISTINCT itemid) FROM history WHERE value > 0'"); got != fmt.Sprintln(nodes*ports) {
+	var addresses []string
+	for n := range nodes {
+		addresses = append(addresses, l.address(n))
+	}
+	items := fmt.Sprintf(zabbixItems, strings.Join(addresses, "','"), strings.Join(l.items, ","), l.snmpPort, l.every.Seconds())
+	trees := startZabbix(b, p, items, "StartTrappers=0\nFpingLocation=/usr/bin/fping\nTmpDir="+p.Dir+"\n")
+	perCheck, _ := l.measure(b, trees)
+	got := p.Run("psql -Atc 'SELECT count(DISTINCT itemid) FROM history WHERE value > 0 OR " + fmt.Sprint(l.snmpPort) + " > 0'")
+	if got != fmt.Sprintln(nodes*len(l.items)) {
 		b.Errorf("only %s items have succeeded", got)
 	}
 	return perCheck

@@ -129,8 +129,8 @@ type Record struct {
 	Inputs   map[string]string `json:"inputs,omitempty"`
 	// Found has the values from the output of its jobs that the jobs which are left use.
 	Found map[string]string `json:"found,omitempty"`
-	Day      string            `json:"day"`
-	Due      time.Time         `json:"due"`
+	Day   string            `json:"day"`
+	Due   time.Time         `json:"due"`
 	// Since and Number are the time and the log entry of its first session or missed start.
 	Since  time.Time `json:"since"`
 	Number uint64    `json:"number,omitempty"`

@@ -8,20 +8,16 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/probes/dns"
-	"github.com/futago/futago/probes/icmp"
 	"github.com/futago/futago/probes/nfs"
 	"github.com/futago/futago/probes/ntp"
 	"github.com/futago/futago/probes/samba"
 )
-
-const pingGap = 100 * time.Millisecond
 
 // addressCheck checks a resolved address.
 type addressCheck func(context.Context, netip.AddrPort) (monitoring.Result, error)
@@ -43,40 +39,6 @@ func at(e monitoring.Endpoint, n *futago.Node, defaultPort uint16, check address
 			return monitoring.Failure(err)
 		}
 		return r
-	}
-}
-
-func ping(count int) addressCheck {
-	return func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
-		gap := pingGap
-		if deadline, ok := ctx.Deadline(); ok {
-			gap = min(gap, time.Until(deadline)/time.Duration(2*count))
-		}
-		var echoes sync.WaitGroup
-		errs, times := make([]error, count), make([]time.Duration, count)
-		for i := range count {
-			echoes.Go(func() {
-				time.Sleep(time.Duration(i) * gap)
-				start := time.Now()
-				errs[i] = (icmp.Probe{Address: to.Addr()}).Look(ctx)
-				if errs[i] == nil {
-					times[i] = time.Since(start)
-				}
-			})
-		}
-		echoes.Wait()
-		errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
-		r, total := monitoring.Result{{}}, time.Duration(0)
-		for _, t := range times {
-			total += t
-		}
-		if len(errs) == count {
-			r = monitoring.Failure(errs[0])
-		}
-		if r[0].Outcome != monitoring.NoData {
-			r[0] = r[0].With("loss_percent", 100*float64(len(errs))/float64(count)).With("latency_ms", milliseconds(total)/float64(count-len(errs)))
-		}
-		return r, nil
 	}
 }
 

@@ -183,7 +183,7 @@ func TestSimMissedStarts(t *testing.T) {
 				setUnit(s, strings.Replace(slow, "approval: {question: 'B?'}", "on: n1, run: {command: x}", 1))
 				s.AddNodes("n1")
 				for _, e := range unfinished(s, "edit") {
-					id, err := continueWork(s, e.ID, work.WorkOperation{})
+					id, err := tryContinue(s, e.ID, work.WorkOperation{})
 					s.Must(err)
 					play(s, id)
 				}

@@ -150,15 +150,15 @@ func TestSimRandomWork(t *testing.T) {
 				setUnit(s, fmt.Sprintf(unit, step, commandOfB))
 				hour = 17 + s.Rand.IntN(3)
 				setSchedule(s, hour)
-				id, err = continueWork(s, p.id, work.WorkOperation{Current: true})
+				id, err = tryContinue(s, p.id, work.WorkOperation{Current: true})
 			case choice == 3 && p.start.Day != "":
 				id, err = p.makeUp(s, hour, complete || s.Rand.IntN(2) == 0)
 			case choice == 4 && s.Rand.IntN(2) == 0:
-				id, err = continueWork(s, p.id, work.WorkOperation{Again: true})
+				id, err = tryContinue(s, p.id, work.WorkOperation{Again: true})
 				clear(p.done)
 				complete = false
 			case choice < 6 || len(p.sessions) == 0:
-				id, err = continueWork(s, p.id, work.WorkOperation{})
+				id, err = tryContinue(s, p.id, work.WorkOperation{})
 			default:
 				id, err = checked(s, futago.JobOperation{Session: p.failedSession(s), Verb: batch.Resume})
 			}
@@ -261,4 +261,3 @@ func compareAlerts(s *tasktest.Sim, pieces []*piece, runs int) error {
 	}
 	return nil
 }
-

@@ -33,7 +33,7 @@ func wantRuns(s *tasktest.Sim, id, want string) {
 
 func continueWork(s *tasktest.Sim, id string) string {
 	s.Helper()
-	next, err := continueWork(s, id, work.WorkOperation{})
+	next, err := tryContinue(s, id, work.WorkOperation{})
 	s.Must(err)
 	return next
 }
@@ -219,7 +219,7 @@ func TestSimStopDecidesNoUnknownOutcome(t *testing.T) {
 		beginRun(s, r)
 		s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunIndeterminate}}))
 		wantNotices(s, ops, "job-waiting", "warning")
-		_, err := continueWork(s, id, work.WorkOperation{})
+		_, err := tryContinue(s, id, work.WorkOperation{})
 		if err == nil || !strings.Contains(err.Error(), "session start "+id) || strings.Contains(err.Error(), "waive") {
 			s.Errorf("got %v, want advice that works while the session is open", err)
 		}

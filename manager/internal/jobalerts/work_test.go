@@ -36,8 +36,8 @@ func byHand(s *tasktest.Sim, req batch.BusinessDays) (string, error) {
 	return out.ID, err
 }
 
-// continueWork is futago jobs continue.
-func continueWork(s *tasktest.Sim, id string, op work.WorkOperation) (string, error) {
+// tryContinue is futago jobs continue.
+func tryContinue(s *tasktest.Sim, id string, op work.WorkOperation) (string, error) {
 	out, p, err := s.Leader().Scheduler.Continue(s.Context(), request(s), id, op)
 	if err == nil {
 		err = s.Propose(p)
@@ -188,7 +188,7 @@ func playStep(s *tasktest.Sim, ids map[string]string, step string) {
 	case "arrive":
 		id = arrive(s, futago.JobStart{Unit: futago.JobID(w[1])})
 	case "current":
-		id, err = continueWork(s, ids[w[1]], work.WorkOperation{Current: true})
+		id, err = tryContinue(s, ids[w[1]], work.WorkOperation{Current: true})
 	case "waive":
 		waive(s, ids[w[1]])
 	case "open":
@@ -315,9 +315,9 @@ func TestSimWorkOutlivesItsSessionsWithItsValues(t *testing.T) {
 		id := openAlerts(s, "job-failed")[0].Work
 		s.Must(s.Propose(&command.TidySessions{Before: time.Now(), Limit: 10}))
 		setUnit(s, "{id: u, variables: [{name: V, job: a, pattern: '.+'}], jobs: [{id: a"+onN1+", {id: b, on: n1, run: {command: 'echo {{V}}'}}]}")
-		next, err := continueWork(s, id, work.WorkOperation{})
+		next, err := tryContinue(s, id, work.WorkOperation{})
 		s.Must(err)
-		if _, err := continueWork(s, id, work.WorkOperation{Current: true}); err == nil {
+		if _, err := tryContinue(s, id, work.WorkOperation{Current: true}); err == nil {
 			s.Error("two sessions are open for the same work")
 		}
 		run, err := s.Replica().Store.Run(s.Context(), sessionRuns(s, next)[1].Run)
@@ -357,7 +357,7 @@ func TestSimKeptJobMeetsNoCondition(t *testing.T) {
 		play(s, failed, "b n1")
 		time.Sleep(10 * time.Second)
 		waiting := startSession(s, "next")
-		id, err := continueWork(s, failed, work.WorkOperation{Current: true})
+		id, err := tryContinue(s, failed, work.WorkOperation{Current: true})
 		s.Must(err)
 		play(s, id)
 		if ran := play(s, waiting); !slices.Equal(ran, []string{"z n1"}) {
@@ -381,10 +381,10 @@ func TestSimRunsBeforeARestoreAreUnknown(t *testing.T) {
 			s.Errorf("got %q, want the run of 02:00", n.Message)
 		}
 		id := unfinished(s, "u")[0].ID
-		if _, err := continueWork(s, id, work.WorkOperation{}); err == nil {
+		if _, err := tryContinue(s, id, work.WorkOperation{}); err == nil {
 			s.Fatal("a run of unknown outcome is continued")
 		}
-		next, err := continueWork(s, id, work.WorkOperation{Again: true})
+		next, err := tryContinue(s, id, work.WorkOperation{Again: true})
 		s.Must(err)
 		play(s, next)
 		wantNotices(s, ops, "job-not-started", "critical ok")
@@ -404,7 +404,7 @@ func TestSimWorkOfTheLastReleaseFinishes(t *testing.T) {
 		s.Must(err)
 		play(s, id)
 		wantNotices(s, ops, "job-failed", "")
-		id, err = continueWork(s, night[0].ID, work.WorkOperation{Current: true})
+		id, err = tryContinue(s, night[0].ID, work.WorkOperation{Current: true})
 		s.Must(err)
 		if ran := play(s, id); !slices.Equal(ran, []string{"b web1", "c web1"}) {
 			s.Errorf("%q ran, want b and c", ran)

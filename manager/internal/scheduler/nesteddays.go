@@ -3,16 +3,15 @@ package scheduler
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/unixscript"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/run/unixscript"
 	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/triggers"

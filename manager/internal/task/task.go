@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/clock"
@@ -126,8 +127,5 @@ func Sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
-// Beat returns the time until the next multiple of an interval. Periodic checks that wait so
-// wake together, and waking an idle process costs more than most of them do.
-func Beat(interval time.Duration) time.Duration {
-	return interval - time.Duration(uint64(time.Now().UnixNano())%uint64(interval))
-}
+// Beat returns the time until the next round of a periodic check. See package beat.
+func Beat(interval time.Duration) time.Duration { return beat.Until(interval) }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
@@ -85,13 +86,11 @@ func (r *Register) UseFencing(_ private.Key, h rule.Hooks) {
 
 // watchClocks reads the clocks so often that a longer gap between two readings is a pause.
 func (r *Register) watchClocks() {
-	tick := time.NewTicker(rule.PauseLimit / 8)
-	defer tick.Stop()
 	for {
 		select {
 		case <-r.ctx.Done():
 			return
-		case <-tick.C:
+		case <-beat.After(rule.PauseLimit / 10):
 			r.mu.Lock()
 			r.noticePause()
 			r.mu.Unlock()

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/run/unixscript"
 	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/run/unixscript"
 	"github.com/futago/futago/triggers"
 )
 
