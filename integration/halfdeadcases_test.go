@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/integration/rig"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/reset"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // Each host's device reports it as off while it is suspended.
@@ -61,6 +62,30 @@ func TestHalfDead_CutOffLeaderWithTargets(t *testing.T) {
 	if s.bmc["b"].Fenced.Load() != 0 {
 		t.Error("the healthy standby was powered off")
 	}
+}
+
+// Each host in turn loses large packets while it leads, and is repaired.
+func TestHalfDead_InTurn(t *testing.T) {
+	t.Parallel()
+	s := newHalfDeadSite(t, halfDeadOptions{fabric: lab.Switch})
+	s.lead("a")
+	w, small := watchAddresses(s.Rig), lab.Link{MTU: 1400}
+	for _, sick := range []string{"a", "b", "a", "b"} {
+		healthy, began := peer(sick), time.Now()
+		repair := port(small, small)(s, sick)
+		s.require(4*servesWithin, healthy+" serves", func() error { return s.servedBy(w, healthy) })
+		if took := time.Since(began); took > servesWithin {
+			tier.Latef(t, "%s served after %s", healthy, took)
+		}
+		s.firstLine(healthy, fmt.Sprintf(saysNetwork, sick))
+		out, err := s.Run(healthy, "switch", "--dir", s.Path(healthy))
+		if err == nil || !strings.Contains(fmt.Sprint(out, err), "fails a health check") {
+			t.Fatalf("a switchover to the faulty host gave %q, %v", out, err)
+		}
+		repair()
+		s.whole()
+	}
+	s.must(w.end())
 }
 
 // Faults between the managers, and of a name server, are not blamed on a host.

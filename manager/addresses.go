@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/failover/selfcheck"
 )
 
 // peerAddresses is where a member announces that its own addresses have changed.
@@ -160,7 +161,8 @@ func placementFindings(answers map[futago.MemberID]answer) (found []*futago.Fact
 	all := slices.Collect(maps.Values(answers))
 	for _, id := range slices.Sorted(maps.Keys(answers)) {
 		l := answers[id].local
-		if l.Outdated != "" && !slices.ContainsFunc(all, func(a answer) bool { return a.Acting }) {
+		cutOff := fact.Is(selfcheck.Fault(id, l.Host.Checks), finding.NetworkFaulty) // it lags, and its record is stale
+		if l.Outdated != "" && !cutOff && !slices.ContainsFunc(all, func(a answer) bool { return a.Acting }) {
 			found = append(found, finding.OldCopy.New(id, fact.Sentence(l.Outdated)))
 		}
 		for _, addr := range []string{l.Members[id].Cluster, l.Members[id].API} {

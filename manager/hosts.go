@@ -1,6 +1,7 @@
 package manager
 
 import (
+	"context"
 	"slices"
 
 	"github.com/futago/futago"
@@ -22,7 +23,28 @@ func (j *judgement) sick() (found bool) {
 			j.cutOff = fact.Is(fault, finding.NetworkFaulty)
 		}
 	}
+	if leader := j.st.Leader; leader != "" && j.healthier(leader.Peer(), leader) {
+		j.find(finding.UnhealthyLeader.New(leader, leader.Peer()))
+	}
 	return found
+}
+
+// healthier reports whether a manager answers and passes its checks, while another fails one.
+func (j *judgement) healthier(id, than futago.MemberID) bool {
+	ms := j.member(id)
+	return ms.Reachable && !selfcheck.Unhealthy(ms.Local.Host.Checks) && selfcheck.Unhealthy(j.member(than).Local.Host.Checks)
+}
+
+// refuseUnhealthyStandby keeps an operator from moving the service to a host that is worse off.
+func (m *Manager) refuseUnhealthyStandby(ctx context.Context) error {
+	if !m.acting() {
+		return nil // the transfer itself says who leads
+	}
+	st, self := m.members(ctx), m.node.Member
+	if (&judgement{st: &st}).healthier(self, self.Peer()) {
+		return finding.UnhealthyStandby.Error(futago.CodeConflict, self.Peer())
+	}
+	return nil
 }
 
 // member returns the zero value for one that the cluster does not have.

@@ -347,6 +347,9 @@ func (s service) SwitchLeader(ctx context.Context, a httpapi.Actor) error {
 		return futago.Errorf(futago.CodeConflict, "%s", work).
 			WithAction("end that first: futago maintenance off --member %s", work.Member)
 	}
+	if err := s.m.refuseUnhealthyStandby(ctx); err != nil {
+		return err
+	}
 	err := s.m.handOver(ctx, futago.CausePlanned, "asked by "+a.Name)
 	if e, ok := errors.AsType[*futago.Error](err); ok && e.Code == futago.CodeNotLeader && e.Action == "" {
 		id, api := s.Leader()

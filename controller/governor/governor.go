@@ -12,8 +12,8 @@ import (
 )
 
 // FirstHold is how long after a switch no failing check leads to the next one.
-// It doubles with each switch that checks caused within the last hour: two hosts
-// that take turns in being unwell must not hand leadership to and fro.
+// It never grows: a switch interrupts the service for less than an unhealthy leader does,
+// and the limit for each hour stops two hosts that take turns in failing.
 const FirstHold = 10 * time.Second
 
 // Reason names a governor's decision.
@@ -95,7 +95,6 @@ func (g *Governor) Decide(now control.Instant, peerWell bool) Decision {
 		recent = recent[1:]
 	}
 	d := Decision{Reason: ReasonFree, Switches: len(recent)}
-	hold := FirstHold << min(max(len(recent)-1, 0), 8)
 	switch {
 	case g.limit <= 0:
 		d.Reason = ReasonOff
@@ -103,8 +102,8 @@ func (g *Governor) Decide(now control.Instant, peerWell bool) Decision {
 		d.Reason = ReasonPeer
 	case len(recent) >= g.limit:
 		d.Reason, d.Wait = ReasonPerson, time.Hour-now.Sub(recent[0])
-	case g.last != 0 && now.Sub(g.last) < hold:
-		d.Reason, d.Wait = ReasonHeld, hold-now.Sub(g.last)
+	case g.last != 0 && now.Sub(g.last) < FirstHold:
+		d.Reason, d.Wait = ReasonHeld, FirstHold-now.Sub(g.last)
 	}
 	return d
 }

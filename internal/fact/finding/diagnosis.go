@@ -22,6 +22,22 @@ var (
 		English:  "host {member} cannot resolve names",
 		Japanese: "ホスト {member} は名前を解決できません",
 	})
+	// UnhealthyLeader stands while the checks may not move the leadership, or cannot.
+	UnhealthyLeader = fact.Declare(fact.Kind{
+		Code: "unhealthy-leader", Params: "member peer",
+		English:        "manager {member} still leads although its host is unhealthy, so clients may not be served",
+		Advice:         "run futago switch: the host of {peer} is healthy",
+		Japanese:       "ホストに異常がありますがマネージャー {member} がリーダーのままのため、クライアントにサービスを提供できていない可能性があります",
+		JapaneseAdvice: "futago switch を実行してください。{peer} のホストは正常です",
+	})
+	// UnhealthyStandby refuses a switchover.
+	UnhealthyStandby = fact.Declare(fact.Kind{
+		Code: "unhealthy-standby", Params: "member",
+		English:        "the host of manager {member} fails a health check, so it does not get the leadership",
+		Advice:         "see futago status, and repair that host first",
+		Japanese:       "マネージャー {member} のホストはヘルスチェックに失敗しているため、リーダーにはできません",
+		JapaneseAdvice: "futago status を確認し、先にそのホストを修復してください",
+	})
 	ContinuedAlone = fact.Declare(fact.Kind{
 		Code: "continued-alone", Params: "holder",
 		English:        "manager {holder} has continued alone",

@@ -175,11 +175,11 @@ func TestConvert_ReportsChangesApart(t *testing.T) {
 		{"state BACKUP; priority 90", "", "does not return"},
 		{"track_script { s }", "", "moves the group once"},
 		{"use_vmac", "", "use_vmac is not converted"},
-		{"notify_master /bin/promote; notify_backup /bin/demote; notify_fault /bin/demote", `{"name":"notify-V","after":["ip-192.0.2.20"],"exec":{"start":"/bin/promote","stop":"/bin/demote"}}`, ""},
-		{`notify_master "/bin/up now" db; notify_stop '/bin/down now' db`, `{"start":"/bin/up now","stop":"/bin/down now","user":"db"}`, ""},
-		{"notify_master /bin/up db; notify_backup /bin/down", `{"start":"/sbin/runuser -u 'db' -- /bin/up","stop":"/bin/down"}`, ""},
+		{"notify_master /bin/promote; notify_backup /bin/demote; notify_fault /bin/demote", `{"name":"notify-V","after":["ip-192.0.2.20"],"exec":{"start":"/bin/promote","stop":"/bin/demote"}}`, "must exit with 0"},
+		{`notify_master "/bin/up now" db; notify_stop '/bin/down now' db`, `{"start":"/bin/up now","stop":"/bin/down now","user":"db"}`, "must exit with 0"},
+		{"notify_master /bin/up db; notify_backup /bin/down", `{"start":"/sbin/runuser -u 'db' -- /bin/up","stop":"/bin/down"}`, "must exit with 0"},
 		{"notify_backup /bin/down; notify_fault /bin/page", `{"start":"true","stop":"/bin/down"}`, "left out: notify_fault"},
-		{"notify /bin/n", `{"start":"/bin/n INSTANCE 'V' MASTER '100'","stop":"/bin/n INSTANCE 'V' BACKUP '100'"}`, ""},
+		{"notify /bin/n", `{"start":"/bin/n INSTANCE 'V' MASTER '100'","stop":"/bin/n INSTANCE 'V' BACKUP '100'"}`, "must exit with 0"},
 	} {
 		r, err := Convert([]byte(strings.ReplaceAll(address+c.statements+" }", ";", "\n")), "web")
 		got, _ := json.Marshal(r.Group)

@@ -85,7 +85,7 @@ func (c *converter) addScripts(line int, name string, after []string, start, sto
 		exec.User = ""
 		exec.Start, exec.Stop = start.asItsUser(), stop.asItsUser()
 	}
-	c.remark(line, "the notify scripts run when the group starts and stops, and must exit with 0")
+	c.note(line, "the notify scripts run at every start and stop of the group, whatever its cause, and must exit with 0: a host that cannot stop the group is reset")
 	c.add(line, futago.GroupResource{Name: name, After: after, Exec: exec})
 }
 
