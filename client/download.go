@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io"
 	"maps"
+	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -95,6 +96,14 @@ func (c *Client) silent(errs []error) error {
 		return futago.Errorf(futago.CodeUnavailable, "the certificate of %s cannot be verified", where).
 			WithAction("pass --ca with a copy of pki/ca.crt from a manager's data directory, and use a name or address that the certificate covers").Wrap(err)
 	}
-	return futago.Errorf(futago.CodeUnavailable, "no manager answers at %s", where).
-		WithAction("check that the futago service runs there and that the port is open").Wrap(errors.Join(errs...))
+	advice := "check that the futago service runs there and that the port is open"
+	if slices.ContainsFunc(c.cfg.Addresses, lacksPort) {
+		advice = "without a port, 443 is used; add :7700 if the manager listens on its default port"
+	}
+	return futago.Errorf(futago.CodeUnavailable, "no manager answers at %s", where).WithAction("%s", advice).Wrap(errors.Join(errs...))
+}
+
+func lacksPort(address string) bool {
+	_, _, err := net.SplitHostPort(address)
+	return err != nil
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-//go:embed *.md
+//go:embed *.md *.png
 var pages embed.FS
 
 // Pages returns the manual as Markdown files. README.md is its table of contents.

@@ -118,6 +118,9 @@ func setAddresses(r *row, s string) error {
 	r.Addresses = nil
 	for _, f := range listCell(s) {
 		a, err := netip.ParseAddr(f)
+		if prefix, errPrefix := netip.ParsePrefix(f); errPrefix == nil {
+			return invalid("%q is not a valid address", f).WithAction("leave out the prefix length: %s", prefix.Addr())
+		}
 		if err != nil {
 			return invalid("%q is not a valid address", f).WithAction("write addresses with spaces between them")
 		}

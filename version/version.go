@@ -1,7 +1,10 @@
 // Package version tells which Futago this is.
 package version
 
-import "runtime/debug"
+import (
+	"runtime/debug"
+	"strings"
+)
 
 // Number is the version of the product. It only informs: the cluster version
 // decides which builds can read a log entry or a database.
@@ -20,6 +23,9 @@ func revision() string {
 		return Build
 	}
 	commit, dirty := Build, ""
+	if v := info.Main.Version; v != "" && v != "(devel)" { // go install records only the module's version
+		commit = v[strings.LastIndexByte(v, '-')+1:]
+	}
 	for _, s := range info.Settings {
 		switch {
 		case s.Key == "vcs.revision":

@@ -190,6 +190,9 @@ func (r *reader) entries(n *yaml.Node, v reflect.Value) error {
 	v.Set(reflect.MakeMap(v.Type()))
 	return r.pairs(n, func(s string) string { return s }, map[string]bool{}, func(key, value *yaml.Node) error {
 		k, x := reflect.New(v.Type().Key()).Elem(), reflect.New(v.Type().Elem()).Elem()
+		if err := checkShape(key, value, x.Type(), r); err != nil {
+			return err
+		}
 		outer := r.key
 		r.key = key.Value
 		err := errors.Join(r.read(key, k), r.read(value, x))
@@ -210,7 +213,10 @@ func (r *reader) object(n *yaml.Node, v reflect.Value) error {
 	return r.pairs(n, name, map[string]bool{}, func(key, value *yaml.Node) error {
 		index, ok := known[name(key.Value)]
 		if !ok {
-			return wrong(key, "there is no field %q here", key.Value).WithAction("use one of %q", slices.Sorted(maps.Keys(known)))
+			return unknownField(key, slices.Sorted(maps.Keys(known)))
+		}
+		if err := checkShape(key, value, v.Type().FieldByIndex(index).Type, r); err != nil {
+			return err
 		}
 		err := r.read(value, v.FieldByIndex(index))
 		matchEnum(v.FieldByIndex(index), v.Type().FieldByIndex(index).Tag.Get("enum"))

@@ -60,7 +60,8 @@ func TestRead_NamesTheLine(t *testing.T) {
 		bomb += fmt.Sprintf("  - &b%d {things: [*b%d, *b%d]}\n", i+1, i, i)
 	}
 	for file, want := range map[string]string{
-		"names: a\nnome: b":            `line 2: there is no field "nome" here; use one of ["env" "mode" "names"`,
+		"names: a\ncolour: b":          `line 2: there is no field "colour" here; use one of ["env" "mode" "names"`,
+		"namse: b":                     `there is no field "namse" here; did you mean names?`,
 		"names: a\nnames: b":           `line 2: "names" appears twice`,
 		"\nwait: soon":                 `line 2: this value cannot be used: "soon" is not a valid duration`,
 		"value: many":                  `line 1: "many" is not a whole number`,

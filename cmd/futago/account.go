@@ -200,7 +200,7 @@ func (c *tokenRemoveCmd) Run(e *env) error {
 
 type tokenJoinCmd struct {
 	Member string        `help:"Which member joins: ${enum}." enum:"a,b,w" default:"b"`
-	Valid  time.Duration `help:"Validity period of the token." default:"1h"`
+	Valid  time.Duration `name:"expires" aliases:"valid" help:"Validity period of the token." default:"1h"`
 }
 
 // Help tells the uses.

@@ -15,11 +15,6 @@ import (
 	agentfleet "github.com/futago/futago/internal/run/fleet"
 )
 
-type agentsCmd struct {
-	List   agentsListCmd   `cmd:"" default:"1" help:"List agents with their nodes and problems."`
-	Remove agentsRemoveCmd `cmd:"" help:"Revoke an agent's access immediately."`
-}
-
 type agentsListCmd struct{}
 
 // Run lists the agents.
@@ -103,7 +98,7 @@ func (c *agentsRemoveCmd) find(all []futago.AgentStatus) (id string, err error) 
 
 type tokenAgentCmd struct {
 	Agents   int                 `help:"Number of agents that may enrol with it." default:"1"`
-	Valid    time.Duration       `help:"Validity period of the token." default:"1h"`
+	Valid    time.Duration       `name:"expires" aliases:"valid" help:"Validity period of the token." default:"1h"`
 	Facility []futago.FacilityID `aliases:"on" help:"Restrict the agents to these nodes. Also --on." placeholder:"ID"`
 	Install  string              `help:"Print a command for sh or powershell that installs and enrols the agent." enum:"sh,powershell," default:"" placeholder:"SHELL"`
 }

@@ -83,9 +83,7 @@ func (e *env) print(v any, show func(t *tabwriter.Writer)) error {
 		enc.SetIndent("", "  ")
 		return enc.Encode(v)
 	}
-	t := tabwriter.NewWriter(e.out, 0, 8, 2, ' ', 0)
-	show(t)
-	return t.Flush()
+	return e.table(show)
 }
 
 // printRecord writes one of a series of values, as a line of JSON or a YAML document.

@@ -21,7 +21,7 @@ type auditListCmd struct {
 	Who     string `help:"A user, or \"token NAME\"."`
 	Object  string `help:"Part of a path, such as nodes/web1."`
 	Outcome string `help:"done, unknown, failed, refused, signed-in or omitted."`
-	Before  uint64 `help:"Older than the entry with this ID."`
+	Before  uint64 `help:"Older than the entry with this ID." placeholder:"NUMBER"`
 	Limit   int    `short:"n" default:"50" help:"Number of entries, up to 1000."`
 }
 

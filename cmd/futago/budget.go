@@ -17,3 +17,12 @@ func budgetUse(b *futago.Budget, verbose bool) string {
 	}
 	return use + fmt.Sprintf(", %d of %d event steps, %d of %d alert steps", b.EventSteps.Used, b.EventSteps.Limit, b.AlertSteps.Used, b.AlertSteps.Limit)
 }
+
+// halfSpent reports whether the configuration takes over half of any of its limits.
+func halfSpent(b *futago.Budget) bool {
+	if b == nil {
+		return false
+	}
+	overHalf := b.Memory.Used > b.Memory.Limit/2 || b.Pairs.Used > b.Pairs.Limit/2
+	return overHalf || b.EventSteps.Used > b.EventSteps.Limit/2 || b.AlertSteps.Used > b.AlertSteps.Limit/2
+}

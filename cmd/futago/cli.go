@@ -55,7 +55,7 @@ type cli struct {
 	Status statusCmd `cmd:"" help:"Show the cluster's redundancy, its problems and what to do."`
 	WhatIf whatIfCmd `cmd:"" help:"Predict the effect of each possible fault, worst first."`
 	Why    whyCmd    `cmd:"" help:"Show the failover history with causes and timings."`
-	Events eventsCmd `cmd:"" hidden:"" help:"List, search and follow events."`
+	Events eventNoun `cmd:"" hidden:"" lists:""`
 	Event  eventNoun `cmd:"" help:"Search, follow and confirm events."`
 
 	Monitor    monitorsCmd                    `cmd:"" aliases:"monitors" set:"kind=monitor" help:"Check nodes and services at an interval."`
@@ -74,9 +74,9 @@ type cli struct {
 	ruleCmds
 	guestCmds
 
-	Nodes      nodesCmd      `cmd:"" hidden:"" help:"List the nodes."`
+	Nodes      nodeNoun      `cmd:"" hidden:"" lists:""`
 	Node       nodeNoun      `cmd:"" help:"Manage nodes."`
-	Scopes     scopesCmd     `cmd:"" hidden:"" help:"List the scopes."`
+	Scopes     scopeNoun     `cmd:"" hidden:"" lists:""`
 	Scope      scopeNoun     `cmd:"" help:"Manage scopes, which group nodes."`
 	Repository repositoryCmd `cmd:"" help:"Export and import nodes and scopes, and register agent hosts automatically."`
 
@@ -84,9 +84,9 @@ type cli struct {
 	Runs     runsCmd     `cmd:"" help:"List, show and stop commands on nodes."`
 	Winrm    winrmCmd    `cmd:"" help:"Check, query and configure a Windows node without an agent."`
 	Job      jobsCmd     `cmd:"" aliases:"jobs" help:"Define jobs, plan them and run them."`
-	Sessions sessionsCmd `cmd:"" hidden:"" help:"List job sessions, newest first."`
+	Sessions sessionNoun `cmd:"" hidden:"" lists:""`
 	Session  sessionNoun `cmd:"" help:"List, show and operate job sessions."`
-	Triggers triggersCmd `cmd:"" hidden:"" help:"List triggers: schedules, events and files that start sessions."`
+	Triggers triggerNoun `cmd:"" hidden:"" lists:""`
 	Trigger  triggerNoun `cmd:"" help:"Start jobs on a schedule, an event or a file."`
 	Group    groupsCmd   `cmd:"" aliases:"groups" help:"Failover groups: addresses, mounts, services and scripts that run on one manager's host at a time."`
 	LB       lbCmd       `cmd:"" name:"lb" help:"Show, drain, diagnose and import load-balanced services."`
@@ -95,12 +95,12 @@ type cli struct {
 	Login    loginCmd    `cmd:"" help:"Sign in to a cluster, so that later commands need no connection flags."`
 	Logout   logoutCmd   `cmd:"" help:"Delete the saved login."`
 	Token    tokenCmd    `cmd:"" aliases:"tokens" help:"Manage API tokens, join tokens and agent enrolment tokens."`
-	Agents   agentsCmd   `cmd:"" hidden:"" help:"List agents and their problems."`
+	Agents   agentNoun   `cmd:"" hidden:"" lists:""`
 	Switch   switchCmd   `cmd:"" help:"Transfer leadership to the other manager."`
 
-	Tzdata    tzdataCmd    `cmd:"" help:"Show and update the time zone rules of schedules."`
-	Calendars calendarsCmd `cmd:"" hidden:"" help:"List the calendars, and whether each is in its operating hours."`
-	Calendar  calendarCmd  `cmd:"" set:"kind=calendar" help:"Show and change calendars: business days, holidays, hours."`
+	Tzdata    tzdataCmd   `cmd:"" help:"Show and update the time zone rules of schedules."`
+	Calendars calendarCmd `cmd:"" hidden:"" lists:"" set:"kind=calendar"`
+	Calendar  calendarCmd `cmd:"" set:"kind=calendar" help:"Show and change calendars: business days, holidays, hours."`
 
 	Drill       drillCmd       `cmd:"" help:"Practise a failover on the running cluster, and measure it."`
 	Recover     recoverCmd     `cmd:"" help:"Diagnose and repair this host."`
@@ -126,6 +126,7 @@ type cli struct {
 	Sambamon monitorCmd `cmd:"" passthrough:"" help:"Monitor a Samba share, and exit when it fails."`
 	Nfsmon   monitorCmd `cmd:"" passthrough:"" help:"Monitor an NFS export, and exit when it fails."`
 
+	Explain        explainCmd       `cmd:"" help:"Describe the fields of a kind of object."`
 	HelpCommand    helpCmd          `cmd:"" name:"help" help:"Show the help of a command."`
 	VersionCommand versionCmd       `cmd:"" name:"version" help:"Print the version."`
 	Completion     completionCmd    `cmd:"" help:"Print a completion script for your shell."`

@@ -23,7 +23,7 @@ import (
 type diagCmd struct {
 	File     string `arg:"" optional:"" help:"Path of the support bundle; the default is a timestamped name in this directory." placeholder:"FILE"`
 	Timeline bool   `help:"Print the merged timeline of both hosts instead."`
-	Since    string `help:"How far back: a time, or a duration; the default is 24h, and 1h for the timeline."`
+	Since    string `name:"from" aliases:"since" help:"How far back: a time, or a duration; the default is 24h, and 1h for the timeline."`
 	Config   string `help:"Configuration file, for a host whose manager is not running." default:"${config}" type:"path"`
 }
 

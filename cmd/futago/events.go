@@ -25,7 +25,7 @@ type eventsCmd struct {
 	Host     string   `help:"Only events whose message names this host."`
 	Facility []string `aliases:"on" help:"From this node, or from the nodes of this scope; UNREGISTERED for no known node. Also --on." placeholder:"ID"`
 	Limit    int      `short:"n" default:"50" help:"Maximum number of events."`
-	Before   uint64   `help:"Only events older than this ID, for the next page."`
+	Before   uint64   `help:"Only events older than this ID, for the next page." placeholder:"NUMBER"`
 	Follow   bool     `short:"f" help:"Print events as they are recorded, until interrupted."`
 	noteFlags
 }
@@ -218,6 +218,11 @@ func (c *eventCmd) Run(e *env) error {
 		noteRows(t, noted.Note)
 		if c := ev.Trap.Custom; c != nil && !ev.Trap.Source.IsValid() {
 			row(t, "Kind", printable(fmt.Sprintf("log record from %s, monitor %s", c.Msg, c.Key)))
+		} else if own := ev.Trap.Own; own != nil {
+			row(t, "Kind", printable(fmt.Sprintf("report of manager %s, topic %s", own.Member, own.Topic)))
+			row(t, "Severity", ev.Trap.Severity)
+			row(t, "Time", since(ev.At))
+			return
 		} else {
 			row(t, "Kind", fmt.Sprintf("%s over %s from %s", ev.Trap.Kind, ev.Trap.Transport, ev.Trap.Source))
 		}

@@ -425,7 +425,7 @@ func (c *groupsAllowCmd) Run(e *env) error {
 
 type groupsBarCmd struct {
 	hostArg
-	Why string `help:"Reason to show in the status."`
+	Why string `name:"comment" short:"m" aliases:"why" help:"Reason to show in the status."`
 }
 
 // Run bars the host.

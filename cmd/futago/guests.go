@@ -272,7 +272,7 @@ type probeEventsCmd struct {
 	From     string   `help:"Records from this time on (RFC 3339, or a duration like 15m ago)."`
 	Severity string   `help:"At least this severe (emerg … debug)."`
 	Limit    int      `short:"n" default:"50" help:"Maximum number of records."`
-	Before   uint64   `help:"Older than the event with this ID: the next page."`
+	Before   uint64   `help:"Older than the event with this ID: the next page." placeholder:"NUMBER"`
 	Follow   bool     `short:"f" help:"Print records as they arrive, until interrupted."`
 }
 

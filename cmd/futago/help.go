@@ -28,7 +28,7 @@ var helpGroups = [][2]string{
 	{"Operate", "status why what-if switch maintenance drill purge clock"},
 	{"Back up", "backup backup-schedule restore retention"},
 	{"Repair", "diag references safe-mode recover verify seize replay"},
-	{"Other", "login logout completion version help"},
+	{"Other", "login logout explain completion version help"},
 }
 
 // grouped returns the visible commands of each help group. Unlisted ones join the last.
@@ -47,22 +47,85 @@ func grouped(root *kong.Node) [][]*kong.Node {
 	return groups
 }
 
-// overview is the top-level help. It fits a terminal of 80 by 24.
+// everyday has the commands that the top-level help describes, each in a few words.
+var everyday = map[string]string{
+	"demo":     "Try two managers and a witness on this machine",
+	"setup":    "Set up this host as a manager or witness",
+	"agent":    "Enrol, list and upgrade agents",
+	"node":     "Hosts and devices",
+	"scope":    "Groups of nodes",
+	"edit":     "Change one object in your editor",
+	"export":   "Write the configuration to a directory",
+	"apply":    "Make the configuration match a directory",
+	"import":   "Convert another system's configuration",
+	"monitor":  "Check nodes and services at an interval",
+	"event":    "Search syslog messages and SNMP traps",
+	"rule":     "Raise alerts from events",
+	"query":    "Evaluate a PromQL expression",
+	"report":   "Availability and job results",
+	"discover": "Find hosts, and propose monitors for them",
+	"alert":    "List, acknowledge and explain alerts",
+	"route":    "Who is notified of which alerts",
+	"channel":  "Mail, chat, webhooks and paging services",
+	"silence":  "Withhold notifications for a time",
+	"run":      "Run a command on nodes",
+	"job":      "Define, run and continue jobs",
+	"session":  "Follow and operate running jobs",
+	"trigger":  "Start jobs on a schedule, an event or a file",
+	"calendar": "Business days, holidays and hours",
+	"group":    "Services that fail over between the two hosts",
+	"user":     "Users and their roles",
+	"token":    "Tokens for scripts, agents and new managers",
+	"status":   "The cluster's redundancy and problems",
+	"why":      "Past failovers and their causes",
+	"switch":   "Transfer leadership to the other manager",
+	"drill":    "Practise a failover, and measure it",
+	"backup":   "Write or verify a backup",
+	"recover":  "Diagnose and repair this host",
+	"login":    "Sign in from another host",
+	"explain":  "Describe the fields of a kind of object",
+}
+
+// overview is the top-level help. It fits a terminal of 80 columns.
 func overview(root *kong.Node) string {
 	var b strings.Builder
-	b.WriteString("Usage: futago COMMAND [flags]\n       futago NOUN list|show|set|remove [flags]\n\n")
+	var others []string
+	b.WriteString("Usage: futago COMMAND [flags]\n       futago NOUN [list|show|set|remove] [flags]\n\n")
 	for g, commands := range grouped(root) {
-		var names []string
+		heading := helpGroups[g][0]
 		for _, n := range commands {
-			names = append(names, n.Name)
+			if everyday[n.Name] == "" {
+				others = append(others, n.Name)
+				continue
+			}
+			fmt.Fprintf(&b, "%-11s%-10s%s\n", heading, n.Name, everyday[n.Name])
+			heading = ""
 		}
-		fmt.Fprintf(&b, "  %-11s%s\n", helpGroups[g][0], strings.Join(names, ", "))
 	}
+	slices.Sort(others)
+	b.WriteString("\n" + wrap("More: "+strings.Join(others, ", "), ""))
 	return b.String() + `
 Details: futago help COMMAND, futago help --manual. For scripts: -o json|yaml.
 Away from a manager's host, run futago login, or pass --api, --ca, --api-token.
 
 ` + program.ExitCodes + "\n"
+}
+
+// wrap breaks a paragraph into lines that fit 80 columns, each after an indent.
+func wrap(text, indent string) string {
+	var b strings.Builder
+	line := indent
+	for word := range strings.FieldsSeq(text) {
+		if line != indent && len(line)+len(word) >= 80 {
+			b.WriteString(line + "\n")
+			line = indent
+		}
+		if line != indent {
+			line += " "
+		}
+		line += word
+	}
+	return b.String() + line + "\n"
 }
 
 type helpCmd struct {

@@ -15,10 +15,16 @@ func printed(t *testing.T, line string) string {
 	return out.String()
 }
 
-func TestOverviewFitsOneScreen(t *testing.T) {
-	for i, line := range strings.Split(printed(t, "help"), "\n") {
-		if i >= 24 || len(line) > 80 {
+func TestOverviewDescribesEverydayCommands(t *testing.T) {
+	help := printed(t, "help")
+	for i, line := range strings.Split(help, "\n") {
+		if i >= 60 || len(line) > 80 {
 			t.Errorf("line %d does not fit: %s", i+1, line)
+		}
+	}
+	for name, text := range everyday {
+		if !strings.Contains(help, text) {
+			t.Errorf("%s is not a command", name)
 		}
 	}
 }

@@ -43,6 +43,11 @@ func (c *sessionLogCmd) Run(e *env) error {
 	}
 	said := false
 	runs := c.runs(top)
+	if runs == nil && c.Node != "" {
+		if err := knownNode(e, cl, c.Node); err != nil {
+			return err
+		}
+	}
 	for _, r := range runs {
 		run, err := cl.Run(e.ctx, r.Run)
 		if futago.CodeOf(err) == futago.CodeNotFound {

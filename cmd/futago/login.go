@@ -208,7 +208,7 @@ func (c *loginCmd) trust(e *env, addresses []string) (string, error) {
 	if _, err := chain[0].Verify(x509.VerifyOptions{Intermediates: presented}); err == nil && c.Fingerprint == "" {
 		return "", nil
 	}
-	if pin := enrol.Pin(ca); pin != string(c.Fingerprint) && (c.Fingerprint != "" || !agrees(e, "Fingerprint: "+pin+"\nIs this the one that futago setup showed?")) {
+	if pin := enrol.Pin(ca); pin != string(c.Fingerprint) && (c.Fingerprint != "" || !agrees(e, "Fingerprint: "+pin+"\nIs this the one that futago setup showed, or futago status -v on a manager's host?")) {
 		return "", futago.Errorf(futago.CodeForbidden, "%s has the unconfirmed fingerprint %s", addresses[0], pin).
 			WithAction("pass the cluster's --fingerprint, or --ca with a copy of pki/ca.crt")
 	}

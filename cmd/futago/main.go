@@ -34,6 +34,7 @@ type env struct {
 	clients     []*client.Client
 	login       *savedLogin // nil unless the command uses it
 	printedYAML bool
+	fit         bool          // cut the lines of a table to the width of a terminal
 	timeout     time.Duration // of one request; 0 is the client's default
 }
 

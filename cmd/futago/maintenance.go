@@ -65,7 +65,7 @@ const maintenancePath = "/api/v1/maintenance/"
 type maintenanceOnCmd struct {
 	whose
 	For    time.Duration `help:"When maintenance ends automatically." default:"2h"`
-	Reason string        `help:"Reason to show in the status."`
+	Reason string        `name:"comment" short:"m" aliases:"reason" help:"Reason to show in the status."`
 	Force  bool          `help:"Proceed even if the service would stop without that manager."`
 }
 

@@ -109,6 +109,17 @@ func (p *placement) flag() string {
 	return " --config " + p.Config
 }
 
+// start is the command that runs this host: its service, if one is installed for this configuration.
+func (p *placement) start() string {
+	for _, dir := range []string{"/etc", "/usr/local/lib", "/usr/lib", "/lib"} {
+		_, err := os.Stat(dir + "/systemd/system/futago.service")
+		if err == nil && p.Config == defaultConfig {
+			return "systemctl enable --now futago"
+		}
+	}
+	return "futago controller" + p.flag()
+}
+
 // dirFlag is how the operators' verbs name the data directory.
 func dirFlag(cfg config.Config) string {
 	if cfg.DataDir == config.Default().DataDir {
@@ -179,10 +190,10 @@ func (c *initCmd) Run(e *env) error {
 	fmt.Fprintf(e.out, `Manager a of cluster %q was created in %s (configuration: %s).
 
 Next:
-  futago controller%s
+  %s
   futago user add NAME --role admin%s    the first user, from this host
   futago token join --member b%s         the token for futago join on the other host
-`, c.Name, cfg.DataDir, c.Config, c.flag(), dir, dir)
+`, c.Name, cfg.DataDir, c.Config, c.start(), dir, dir)
 	if register == rule.Address {
 		fmt.Fprintf(e.out, "  futago fence-device set FILE%s         a fence device for each host (futago help fencing)\n", dir)
 	}
@@ -270,8 +281,8 @@ func (c *joinCmd) Run(e *env) error {
 		return err
 	}
 	defer d.Close()
-	fmt.Fprintf(e.out, "Member %s of cluster %q was created in %s.\n\nNext:\n  futago controller%s\n",
-		d.Node().Member, d.Node().ClusterName, cfg.DataDir, c.flag())
+	fmt.Fprintf(e.out, "Member %s of cluster %q was created in %s.\n\nNext:\n  %s\n",
+		d.Node().Member, d.Node().ClusterName, cfg.DataDir, c.start())
 	if text, err := d.Keys().Open(d.Node().Invitation); err == nil && text == registers.Isolation {
 		if err := checkIsolation(e, cfg); err != nil {
 			fmt.Fprintf(e.out, "\nBefore that: %v\n", err)

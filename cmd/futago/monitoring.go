@@ -34,6 +34,7 @@ type monitorStatusCmd struct {
 
 // Run prints the latest results.
 func (c *monitorStatusCmd) Run(e *env) error {
+	e.fit = true
 	return call(e, func(cl *client.Client, out *[]monitoring.Status) error {
 		*out = []monitoring.Status{}
 		for after := ""; ; {
@@ -53,7 +54,8 @@ func printMonitorStatus(t *tabwriter.Writer, list []monitoring.Status) {
 		return
 	}
 	row(t, "MONITOR", "NODE", "KEY", "VERDICT", zoned("CHECKED"), "RESULT")
-	for _, s := range list {
+	worstFirst := func(a, b monitoring.Status) int { return b.Worst().Rank() - a.Worst().Rank() }
+	for _, s := range slices.SortedStableFunc(slices.Values(list), worstFirst) {
 		at := "-"
 		if !s.At.IsZero() {
 			at = s.At.Local().Format(time.DateTime)
@@ -62,7 +64,7 @@ func printMonitorStatus(t *tabwriter.Writer, list []monitoring.Status) {
 			row(t, s.Monitor, s.Node, "-", s.Worst(), at, "no items")
 		}
 		for _, v := range s.Items {
-			row(t, s.Monitor, s.Node, printable(cmp.Or(v.Key, "-")), v.Priority, at, printable(strings.TrimSpace(v.Measurements()+"  "+v.Message)))
+			row(t, s.Monitor, s.Node, printable(cmp.Or(v.Key, "-")), v.Priority, at, printable(strings.TrimSpace(v.Readable()+"  "+v.Message)))
 		}
 	}
 }

@@ -125,7 +125,7 @@ type nodeSetCmd struct {
 	ID          string             `arg:"" help:"Id of the node."`
 	Name        *string            `help:"Display name."`
 	Description *string            `help:"Description."`
-	Platform    string             `help:"${enum}; a new node is other until its agent reports one." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
+	Platform    string             `help:"linux, windows, network or other; a new node is other until its agent reports one." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
 	Host        []string           `help:"Host names, the primary one first; replaces the list." placeholder:"NAME"`
 	Address     []string           `help:"Addresses; replaces the list."`
 	Scope       []string           `help:"Scopes that contain it; replaces the list, and \"\" clears it."`

@@ -10,7 +10,7 @@ import (
 	"github.com/futago/futago/yamljson"
 )
 
-// These nouns combine commands that also exist under a hidden plural.
+// Without a verb, these nouns show one object in the singular, and list in the plural.
 type (
 	nodeNoun struct {
 		List nodesCmd `cmd:"" help:"List nodes."`

@@ -95,7 +95,7 @@ func (c *chronicle) tell(whole *futago.SessionTree) {
 	each(whole, "", func(j *futago.SessionTree, _ string) {
 		width = max(width, len(j.Job))
 		if on := onNodes(j); on != "" && j.State == futago.JobRunning {
-			c.add(j.StartedAt, j.Job, "ordered", "ordered on "+on)
+			c.add(j.StartedAt, j.Job, "ordered", "starting on "+on)
 		}
 	})
 	slices.SortStableFunc(c.lines, func(a, b happened) int { return a.at.Compare(b.at) })

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/text/human"
 )
 
 type reportCmd struct {
@@ -111,8 +112,8 @@ func reportTime(seconds *float64) string {
 		return "-"
 	}
 	d := time.Duration(*seconds * float64(time.Second))
-	if d < time.Second {
-		return d.Round(time.Millisecond).String()
+	if d >= time.Second {
+		d = d.Round(time.Second)
 	}
-	return d.Round(time.Second).String()
+	return human.Duration(d)
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -13,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/reference"
 	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/yamljson"
 )
@@ -55,7 +57,7 @@ func (*kindListCmd[T]) Run(e *env) error {
 	k := kinds.Of[T]()
 	return call(e, func(c *client.Client, out *[]T) error { return c.Get(e.ctx, k.Path(), nil, out) }, func(t *tabwriter.Writer, list []T) {
 		if len(list) == 0 {
-			row(t, fmt.Sprintf("There are no %s. Create one with futago %s set.", k.Plural, k.Name))
+			row(t, fmt.Sprintf("There are no %s. Create one with futago %s set.", k.Plural, reference.Topic(k.Info)))
 			return
 		}
 		row(t, strings.ToUpper(strings.Join(append([]string{k.Name}, k.Columns...), "\t")))
@@ -86,35 +88,59 @@ func (c *kindShowCmd[T]) Run(e *env) error {
 }
 
 type kindSetCmd[T any] struct {
-	File   string `arg:"" help:"YAML or JSON, with --- between documents. - is standard input."`
-	DryRun bool   `help:"Validate and report the effect without changing anything."`
+	File   []string `arg:"" help:"YAML or JSON, with --- between documents. - is standard input."`
+	DryRun bool     `help:"Validate and report the effect without changing anything."`
 }
 
 // Help shows an example.
 func (*kindSetCmd[T]) Help() string {
 	k := kinds.Of[T]()
-	return examples(strings.Split("futago "+k.Name+" set - <<'end'\n"+strings.TrimSpace(k.Example)+"\nend", "\n")...)
+	return examples(strings.Split("futago "+reference.Topic(k.Info)+" set - <<'end'\n"+strings.TrimSpace(k.Example)+"\nend", "\n")...) +
+		"\n\nFields: futago explain " + reference.Topic(k.Info)
 }
 
-// Run sets all objects of the file, or none.
+// objectFile is a file of objects of one kind.
+type objectFile[T any] struct {
+	text    []byte
+	objects []T
+	names   []resource.Object
+}
+
+func readObjects[T any](path string) (f objectFile[T], err error) {
+	f.text, err = readFile(path)
+	if err != nil {
+		return f, err
+	}
+	f.objects, err = yamljson.Read[T](f.text)
+	if err != nil {
+		return f, fmt.Errorf("%s: %w", path, err)
+	}
+	if len(f.objects) == 0 {
+		k := kinds.Of[T]().Info
+		return f, futago.Errorf(futago.CodeInvalid, "there is no %s in %s", k.Name, path).WithAction("see futago %s set --help", reference.Topic(k))
+	}
+	f.names = make([]resource.Object, len(f.objects))
+	for i := range f.objects {
+		f.names[i].Name, err = objectName(&f.objects[i])
+		if err != nil {
+			return f, fmt.Errorf("%s: document %d: %w", path, i+1, err)
+		}
+	}
+	return f, nil
+}
+
+// Run sets all objects of the files, or none.
 func (c *kindSetCmd[T]) Run(e *env) error {
 	k := kinds.Of[T]().Info
-	file, err := readFile(c.File)
-	if err != nil {
-		return err
-	}
-	list, err := yamljson.Read[T](file)
-	if err != nil {
-		return fmt.Errorf("%s: %w", c.File, err)
-	}
-	if len(list) == 0 {
-		return futago.Errorf(futago.CodeInvalid, "there is no %s in %s", k.Name, c.File).WithAction("see futago %s set --help", k.Name)
-	}
-	set := make([]resource.Object, len(list))
-	for i := range list {
-		if set[i].Name, err = objectName(&list[i]); err != nil {
-			return fmt.Errorf("%s: document %d: %w", c.File, i+1, err)
+	var list []T
+	var set []resource.Object
+	var texts [][]byte
+	for _, path := range c.File {
+		f, err := readObjects[T](path)
+		if err != nil {
+			return err
 		}
+		list, set, texts = append(list, f.objects...), append(set, f.names...), append(texts, f.text)
 	}
 	cl, err := e.client()
 	if err != nil {
@@ -126,7 +152,7 @@ func (c *kindSetCmd[T]) Run(e *env) error {
 	} else {
 		err = cl.Do(e.ctx, http.MethodPost, k.Path()+dryRunQuery(c.DryRun), newKey(), list, &set)
 	}
-	err = withLine(err, file)
+	err = withPlace(err, c.File, texts)
 	for i := 0; err == nil && i < len(set); i++ {
 		outcome := " set."
 		if c.DryRun {
@@ -141,6 +167,21 @@ var (
 	fieldError = lazy.MustCompile(`^\w+ "([^"]+)": ((?:[\w.\[\]]+: ?)*)`)
 	pathStep   = lazy.MustCompile(`\w+`)
 )
+
+// withPlace is [withLine], and also names the file if there are several.
+func withPlace(err error, paths []string, texts [][]byte) error {
+	for i, text := range texts {
+		placed := withLine(err, text)
+		switch {
+		case errors.Is(err, placed): // it is unchanged
+		case len(paths) > 1:
+			return fmt.Errorf("%s: %w", paths[i], placed)
+		default:
+			return placed
+		}
+	}
+	return err
+}
 
 // withLine adds the line of the field that a manager has refused.
 func withLine(err error, file []byte) error {

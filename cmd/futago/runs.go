@@ -23,9 +23,9 @@ type runsCmd struct {
 type runsListCmd struct {
 	Batch  string `help:"Only runs of this batch."`
 	Node   string `aliases:"on" help:"On this node. Also --on."`
-	State  string `help:"${enum}" enum:"ordered,granted,ended,expired,refused,stopped,indeterminate," default:"" placeholder:"STATE"`
+	State  string `help:"ordered, granted, ended, expired, refused, stopped or indeterminate." enum:"ordered,granted,ended,expired,refused,stopped,indeterminate," default:"" placeholder:"STATE"`
 	Limit  int    `short:"n" default:"50" help:"Maximum number of runs."`
-	Before uint64 `help:"Only runs older than this number, for the next page."`
+	Before uint64 `help:"Only runs older than this number, for the next page." placeholder:"NUMBER"`
 }
 
 // Help shows examples.
@@ -38,6 +38,9 @@ func (c *runsListCmd) Run(e *env) error {
 	q := futago.RunQuery{Batch: c.Batch, Facility: futago.FacilityID(c.Node), State: futago.RunState(c.State), Before: c.Before, Limit: c.Limit}
 	return call(e, func(cl *client.Client, out *futago.RunPage) (err error) {
 		*out, err = cl.Runs(e.ctx, q)
+		if err == nil && len(out.Runs) == 0 && q.Facility != "" {
+			return knownNode(e, cl, q.Facility)
+		}
 		return err
 	}, func(t *tabwriter.Writer, p futago.RunPage) {
 		if len(p.Runs) == 0 {

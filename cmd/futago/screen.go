@@ -119,19 +119,29 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 	for _, a := range s.Advice {
 		fmt.Fprintf(t, "  Note: %s\n", printable(a))
 	}
-	fmt.Fprintln(t)
+	detailed := c.Verbose || s.Redundancy != futago.RedundancyFull || len(s.Findings)+len(s.Advice) > 0
+	detail := func(text string, notable bool) string {
+		if detailed || notable {
+			return text
+		}
+		return ""
+	}
+	if detailed {
+		fmt.Fprintln(t)
+	}
 	for _, line := range [][2]string{
 		{"Leader", c.leader(s)},
 		{"Address", floating(s)},
-		{"Target", promise(s)},
+		{"Target", detail(promise(s), false)},
 		{"Databases", c.databases(s.Equality)},
-		{"Version", clusterVersion(s)},
+		{"Version", detail(clusterVersion(s), false)},
 		{"Third vote", c.thirdVote(s.ThirdVote)},
 		{"Groups", groupPlaces(s.Groups)},
 		{"Transfers", transfers(s)},
-		{"Budget", budgetUse(s.Budget, c.Verbose)},
+		{"Budget", detail(budgetUse(s.Budget, c.Verbose), halfSpent(s.Budget))},
 		{"Backups", strings.Join(s.Backups, "; ")},
-		{"Seen by", fmt.Sprintf("manager %s at %s", s.ReportedBy, s.Now.Format(time.RFC3339))},
+		{"Seen by", detail(fmt.Sprintf("manager %s at %s", s.ReportedBy, s.Now.Format(time.RFC3339)), false)},
+		{"Fingerprint", c.fingerprint},
 	} {
 		if line[1] != "" {
 			fmt.Fprintf(t, "%-11s %s\n", line[0], printable(line[1]))
@@ -142,8 +152,15 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 	for _, m := range s.Members {
 		showMember(t, s, m)
 	}
-	fmt.Fprintln(t)
-	showReceivers(t, s)
+	if c.Verbose || slices.ContainsFunc(s.Members, losesTraps) {
+		fmt.Fprintln(t)
+		showReceivers(t, s)
+	}
+}
+
+// losesTraps reports whether a receiver has dropped, refused or not understood a message.
+func losesTraps(m futago.MemberStatus) bool {
+	return slices.ContainsFunc(m.Local.Receivers, func(r futago.ReceiverStatus) bool { return r.Dropped+r.Refused+r.Unparsed > 0 })
 }
 
 func clusterVersion(s futago.ClusterStatus) string {

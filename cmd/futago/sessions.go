@@ -28,7 +28,7 @@ type sessionsCmd struct {
 	From   string       `help:"Only sessions that had not ended before this time (local, RFC 3339, or a duration like 24h ago)."`
 	To     string       `help:"Only sessions that started before this time."`
 	Limit  int          `short:"n" default:"50" help:"Maximum number of sessions."`
-	Before uint64       `help:"Only sessions older than this number, for the next page."`
+	Before uint64       `help:"Only sessions older than this number, for the next page." placeholder:"NUMBER"`
 	Day    string       `help:"Only sessions of this business day." placeholder:"YYYY-MM-DD"`
 	CSV    bool         `name:"csv" help:"Write CSV: all matching sessions, unless --limit is given."`
 	Jobs   bool         `help:"With --csv: add a row for each job."`
@@ -69,6 +69,9 @@ func (c *sessionsCmd) Run(e *env, k *kong.Context) (err error) {
 	}
 	return call(e, func(cl *client.Client, out *futago.SessionPage) (err error) {
 		*out, err = cl.Sessions(e.ctx, q)
+		if err == nil && len(out.Sessions) == 0 && c.Unit != "" {
+			return knownUnit(e, cl, c.Unit)
+		}
 		return err
 	}, func(t *tabwriter.Writer, p futago.SessionPage) {
 		if len(p.Sessions) == 0 {
@@ -110,6 +113,9 @@ func ofUnit(s *futago.SessionStart, whole futago.JobID) string {
 	return fmt.Sprintf("%s %s", s.Unit, whole)
 }
 
+// endWords are those of the filter --state.
+var endWords = map[futago.JobStatus]string{futago.JobNormal: "succeeded", futago.JobWarning: "warning", futago.JobAbnormal: "failed"}
+
 // jobState tells how far a job has come, in a few words.
 func jobState(j *futago.SessionJob) string {
 	text := string(j.State)
@@ -117,8 +123,11 @@ func jobState(j *futago.SessionJob) string {
 	case j.State == futago.JobEnded && j.Status == "":
 		text = string(j.Reason)
 	case j.State == futago.JobEnded:
-		text = fmt.Sprintf("%s %d", j.Status, j.Value)
-		if j.Reason != futago.JobRan {
+		text = endWords[j.Status]
+		if j.Value != 0 && j.Value != -1 { // which stands for an end without an exit code
+			text += fmt.Sprintf(" (%d)", j.Value)
+		}
+		if j.Reason != futago.JobRan && string(j.Reason) != endWords[j.Status] {
 			text = string(j.Reason) + ", " + text
 		}
 	case j.Stopping:

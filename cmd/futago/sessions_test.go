@@ -97,7 +97,7 @@ Session k3f9 of shop, started 2026-11-22 03:00:00 by m␛ai
 
 JOB    STATE                         STARTED              ENDED                MORE
 shop   running                       2026-11-22 03:00:00  -                    
-  a    normal 0                      2026-11-22 03:00:00  2026-11-22 03:01:00  
+  a    succeeded                     2026-11-22 03:00:00  2026-11-22 03:01:00  
   net  running                       2026-11-22 03:00:00  -                    
     b  stopping                      2026-11-22 03:00:00  -                    waits for node n1, node n2, node n3, node n4, and 2 more
     c  waiting, held, to be skipped  -                    -                    waits for b, 2026-11-22 03:00:00, an operator: it is held
@@ -121,12 +121,12 @@ shop   running                       2026-11-22 03:00:00  -
 func TestJobsRun_Wait(t *testing.T) {
 	futagoPrints(t, program.ExitFailed, `
 k3f9
-03:01:00  a     normal 0 after 1m0s
+03:01:00  a     succeeded after 1m0s
 03:01:00  d     unmet: its conditions cannot be met any more
           c     is held: futago session release k3f9 c
-03:01:00  net   abnormal 3 after 1m0s: on n1: exit 3
-03:01:00  shop  abnormal -1 after 1m0s
-futago: session k3f9 ended: abnormal -1
+03:01:00  net   failed (3) after 1m0s: on n1: exit 3
+03:01:00  shop  failed after 1m0s
+futago: session k3f9 ended: failed
 `, "jobs", "run", "shop", "--wait", "--dir", serve(t, newStage(t)))
 }
 

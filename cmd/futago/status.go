@@ -19,7 +19,9 @@ import (
 type statusCmd struct {
 	Check   bool `help:"Exit with 1 unless the redundancy is FULL, or only a manager in maintenance is missing, the databases are equal, all secrets can be opened, no other host has a floating address, and nothing is in safe mode; for monitoring."`
 	Groups  bool `help:"Like --check, but also exit with 1 if a failover group needs an operator, or its standby host cannot take it over."`
-	Verbose bool `short:"v" help:"Add the Raft term, the log position, the third vote's record and the phases of the last failover."`
+	Verbose bool `short:"v" help:"Add versions, budget, receivers, the cluster's fingerprint, the Raft term, the third vote's record and the phases of the last failover."`
+
+	fingerprint string
 }
 
 // Help shows an example.
@@ -34,6 +36,9 @@ func (*statusCmd) Help() string {
 // Run prints one screen.
 func (c *statusCmd) Run(e *env) error {
 	var st futago.ClusterStatus
+	if c.Verbose && len(e.global.API) == 0 {
+		c.fingerprint = localFingerprint(e.global.Dir)
+	}
 	err := call(e, func(cl *client.Client, out *futago.ClusterStatus) (err error) {
 		*out, err = cl.Status(e.ctx)
 		st = *out

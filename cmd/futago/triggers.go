@@ -204,12 +204,12 @@ func (c *triggerArg) turn(e *env, disabled bool, done string) error {
 
 type triggerPlanCmd struct {
 	For time.Duration `help:"Length of the plan, from now." default:"24h" placeholder:"DURATION"`
-	On  string        `help:"On this day, by this host's clock." placeholder:"YYYY-MM-DD"`
+	On  string        `name:"day" aliases:"on" help:"On this day, by this host's clock." placeholder:"YYYY-MM-DD"`
 }
 
 // Help shows examples.
 func (*triggerPlanCmd) Help() string {
-	return examples("futago trigger plan", "futago trigger plan --for 2h", "futago trigger plan --on 2027-01-31 -o json")
+	return examples("futago trigger plan", "futago trigger plan --for 2h", "futago trigger plan --day 2027-01-31 -o json")
 }
 
 // maxPlanParts bounds what is asked for, in parts of a thousand.

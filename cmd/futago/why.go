@@ -11,7 +11,7 @@ import (
 
 type whyCmd struct {
 	Limit   int    `short:"n" default:"10" help:"Maximum number of entries."`
-	Term    uint64 `help:"Only the change of leader in this term."`
+	Term    uint64 `help:"Only the change of leader in this term." placeholder:"NUMBER"`
 	Verbose bool   `short:"v" help:"Add the phases of each failover."`
 }
 

@@ -168,6 +168,8 @@ func Mount(r chi.Router, o Options) {
 		r.Get("/lb", c.member(c.balancerPage))
 		r.Get("/guests", c.member(c.guestsPage))
 		r.Get("/audit", c.member(c.auditPage))
+		r.Get("/docs", c.member(c.manualPage))
+		r.Get("/docs/{page}", c.member(c.manualPage))
 	})
 }
 

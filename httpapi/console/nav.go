@@ -34,6 +34,7 @@ var nav = []navItem{
 	{Path: "/guests", Name: "Guests"},
 	{"/config", "Configuration", "Settings", "settings"},
 	{Path: "/audit", Name: "Audit"},
+	{"/docs", "Manual", "Manual", "file-text"},
 }
 
 // customRole is an optional part of Backend: the view of a role that is not built in.

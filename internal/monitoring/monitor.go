@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // AgentConnection names the built-in monitor of nodes that have monitors on their agent.
@@ -123,7 +124,7 @@ var Monitors = &resource.Declaration[Monitor]{
 	},
 	Columns: []string{"on", "check", "every", "description"},
 	Row: func(m *Monitor) []string {
-		every := m.Interval().String()
+		every := human.Duration(m.Interval())
 		if m.Disabled {
 			every = "disabled"
 		}

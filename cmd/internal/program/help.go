@@ -9,8 +9,8 @@ import (
 
 // help prints the help of the command that was typed, without aliases.
 func (l Line) help(options kong.HelpOptions, k *kong.Context) error {
-	// A noun's help lists all its subcommands, even if it has a default one.
-	if n := k.Selected(); n != nil && n.Parent.DefaultCmd == n && !slices.Contains(l.Args, n.Name) {
+	// A noun's help lists all its subcommands, even if it has a default one. That of a plural is its list's.
+	if n := k.Selected(); n != nil && n.Parent.DefaultCmd == n && !n.Parent.Tag.Has(listsTag) && !slices.Contains(l.Args, n.Name) {
 		shown := *k
 		shown.Path = slices.DeleteFunc(slices.Clone(k.Path), func(p *kong.Path) bool { return p.Command == n })
 		k = &shown

@@ -43,8 +43,7 @@ func commandFields(t reflect.Type) []reflect.StructField {
 	return commands
 }
 
-// isNamed reports whether word selects a command. A plural also selects its singular, which
-// has the subcommands that a usage error suggests.
+// isNamed reports whether word selects a command.
 func isNamed(command reflect.StructField, word string) bool {
 	if slices.Contains(strings.Split(command.Tag.Get("aliases"), ","), word) {
 		return true
@@ -54,5 +53,5 @@ func isNamed(command reflect.StructField, word string) bool {
 		name = strings.ToLower(command.Name)
 		word = strings.ReplaceAll(word, "-", "")
 	}
-	return word == name || word == name+"s"
+	return word == name
 }

@@ -104,7 +104,7 @@ func Run(ctx context.Context, l Line, command func(*kong.Context) error) int {
 		kong.Writers(l.Out, l.Err), kong.Exit(func(n int) { printed = n }),
 		kong.TypeMapper(reflect.TypeFor[time.Duration](), kong.MapperFunc(decodeDuration)),
 		kong.TypeMapper(reflect.TypeFor[map[string]string](), kong.MapperFunc(decodeAssignments)),
-		kong.Help(l.help), kong.ConfigureHelp(kong.HelpOptions{Compact: true, FlagsLast: true}))
+		kong.PostBuild(listInPlural), kong.Help(l.help), kong.ConfigureHelp(kong.HelpOptions{Compact: true, FlagsLast: true}))
 	if err != nil {
 		fmt.Fprintln(l.Err, "futago:", err)
 		return ExitFailed
@@ -113,7 +113,7 @@ func Run(ctx context.Context, l Line, command func(*kong.Context) error) int {
 	if len(l.Args) == 0 && l.Overview != nil {
 		fmt.Fprintln(l.Err, l.Overview(p.Model.Node))
 	}
-	k, err := p.Parse(l.Args)
+	k, err := l.parse(p)
 	if printed >= 0 { // help or version
 		return printed
 	}

@@ -43,6 +43,9 @@ type Field struct {
 	Metrics []string `json:"metrics,omitempty"`
 	Fields  []Field  `json:"fields,omitempty"`
 	Item    *Field   `json:"item,omitempty"`
+	// Struct names the Go type of an object. One within an object of its own type has Recurs, and no fields.
+	Struct string `json:"-"`
+	Recurs bool   `json:"-"`
 }
 
 // These kinds have requests that differ from what is stored.
@@ -68,7 +71,7 @@ func Kinds() []resource.Kind {
 
 // Of returns a kind's form in English or Japanese.
 func Of(k resource.Kind, japanese bool) Field {
-	return builder{loadHints(), japanese}.field(typeOf(k))
+	return builder{hints: loadHints(), japanese: japanese}.field(typeOf(k))
 }
 
 func typeOf(k resource.Kind) reflect.Type {
@@ -84,6 +87,7 @@ func typeOf(k resource.Kind) reflect.Type {
 type builder struct {
 	*hints
 	japanese bool
+	within   []reflect.Type
 }
 
 func (b builder) field(t reflect.Type) Field {
@@ -135,7 +139,11 @@ func keyOf(f reflect.StructField) string {
 }
 
 func (b builder) object(t reflect.Type) Field {
-	o, layout := Field{Type: "object"}, b.layouts[t.String()]
+	o, layout := Field{Type: "object", Struct: t.String(), Recurs: slices.Contains(b.within, t)}, b.layouts[t.String()]
+	if o.Recurs {
+		return o
+	}
+	b.within = append(slices.Clip(b.within), t)
 	for _, declared := range reflect.VisibleFields(t) {
 		key := keyOf(declared)
 		if key == "" {

@@ -1,0 +1,172 @@
+// Package manual renders and searches the embedded manual.
+package manual
+
+import (
+	"bytes"
+	"cmp"
+	"io/fs"
+	"strconv"
+	"strings"
+	"sync"
+	"unicode"
+
+	"github.com/yuin/goldmark"
+	"github.com/yuin/goldmark/ast"
+	"github.com/yuin/goldmark/extension"
+	"github.com/yuin/goldmark/text"
+
+	"github.com/futago/futago/docs"
+	"github.com/futago/futago/internal/private"
+)
+
+// Path is where the console serves the manual.
+const Path = "/docs"
+
+// Contents is the name of the table of contents.
+const Contents = "README"
+
+// Page is one rendered page.
+type Page struct {
+	Name, Title string
+	// HTML has none of the source's own: the renderer leaves that out.
+	HTML     string
+	Sections []Section
+	// Links are those to the manual, as in the source.
+	Links []string
+}
+
+// Section is a heading with the text up to the next.
+type Section struct{ Anchor, Heading, Text string }
+
+// pages renders each page when it is first needed.
+var pages = sync.OnceValue(func() map[string]func() *Page {
+	all := map[string]func() *Page{}
+	files, _ := fs.Glob(docs.Pages(private.Key{}), "*.md") // the pattern is valid
+	for _, file := range files {
+		name := strings.TrimSuffix(file, ".md")
+		all[name] = sync.OnceValue(func() *Page { return render(name, File(file)) })
+	}
+	return all
+})
+
+// Open returns a page, or nil. The empty name is the table of contents.
+func Open(name string) *Page {
+	page := pages()[cmp.Or(name, Contents)]
+	if page == nil {
+		return nil
+	}
+	return page()
+}
+
+// File returns a page's source or an image, or nil.
+func File(name string) []byte {
+	content, _ := fs.ReadFile(docs.Pages(private.Key{}), name) // nil says that it is missing
+	return content
+}
+
+func render(name string, source []byte) *Page {
+	markdown := goldmark.New(goldmark.WithExtensions(extension.Table))
+	tree := markdown.Parser().Parse(text.NewReader(source))
+	p, anchors := &Page{Name: name, Sections: []Section{{}}}, map[string]int{}
+	for block := tree.FirstChild(); block != nil; block = block.NextSibling() {
+		words := plainText(block, source)
+		if block.Kind() != ast.KindHeading {
+			p.Sections[len(p.Sections)-1].Text += words + " "
+			continue
+		}
+		anchor := anchorOf(words, anchors)
+		block.SetAttributeString("id", []byte(anchor))
+		p.Title = cmp.Or(p.Title, words)
+		p.Sections = append(p.Sections, Section{Anchor: anchor, Heading: words})
+	}
+	p.Sections = p.Sections[1:]
+	p.relink(tree)
+	var html bytes.Buffer
+	_ = markdown.Renderer().Render(&html, source, tree) // writing to memory never fails
+	p.HTML = strings.NewReplacer("<table>", `<div class="wide" tabindex="0"><table>`, "</table>", "</table></div>", "<pre>", `<pre tabindex="0">`).Replace(html.String())
+	return p
+}
+
+// anchorOf names a heading as GitHub does, so that links work in both places.
+func anchorOf(heading string, used map[string]int) string {
+	anchor := strings.Map(func(r rune) rune {
+		switch {
+		case r == ' ':
+			return '-'
+		case r == '-', r == '_', unicode.IsLetter(r), unicode.IsDigit(r):
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, heading)
+	used[anchor]++
+	if used[anchor] > 1 {
+		return anchor + "-" + strconv.Itoa(used[anchor]-1)
+	}
+	return anchor
+}
+
+func walk(tree ast.Node, visit func(ast.Node)) {
+	_ = ast.Walk(tree, func(n ast.Node, entering bool) (ast.WalkStatus, error) { // it returns only this function's error
+		if entering {
+			visit(n)
+		}
+		return ast.WalkContinue, nil
+	})
+}
+
+func plainText(block ast.Node, source []byte) string {
+	var b strings.Builder
+	walk(block, func(n ast.Node) {
+		if n.Type() == ast.TypeBlock {
+			b.WriteByte(' ')
+		}
+		switch n := n.(type) {
+		case *ast.Text:
+			b.Write(n.Value(source))
+			if n.SoftLineBreak() {
+				b.WriteByte(' ')
+			}
+		case *ast.FencedCodeBlock:
+			b.Write(n.Lines().Value(source))
+		}
+	})
+	return strings.Join(strings.Fields(b.String()), " ")
+}
+
+// relink points links to the console's paths. One to the source code, which an installation
+// lacks, becomes its text.
+func (p *Page) relink(tree ast.Node) {
+	var outside []*ast.Link
+	walk(tree, func(n ast.Node) {
+		switch n := n.(type) {
+		case *ast.Image:
+			n.Destination = append([]byte(Path+"/"), n.Destination...)
+		case *ast.Link:
+			target := string(n.Destination)
+			switch {
+			case strings.Contains(target, "://"):
+			case strings.HasPrefix(target, "../"):
+				outside = append(outside, n)
+			default:
+				p.Links = append(p.Links, target)
+				n.Destination = []byte(address(p.Name, target))
+			}
+		}
+	})
+	for _, link := range outside {
+		parent := link.Parent()
+		for link.HasChildren() {
+			parent.InsertBefore(parent, link, link.FirstChild())
+		}
+		parent.RemoveChild(parent, link)
+	}
+}
+
+func address(from, target string) string {
+	file, anchor, anchored := strings.Cut(target, "#")
+	path := Path + "/" + cmp.Or(strings.TrimSuffix(file, ".md"), from)
+	if anchored {
+		return path + "#" + anchor
+	}
+	return path
+}
