@@ -15,6 +15,11 @@ func (l Line) help(options kong.HelpOptions, k *kong.Context) error {
 		shown.Path = slices.DeleteFunc(slices.Clone(k.Path), func(p *kong.Path) bool { return p.Command == n })
 		k = &shown
 	}
+	if n := k.Selected(); n != nil && n.Tag.Has(listsTag) {
+		shown := *k
+		shown.Path = append(slices.Clone(k.Path), &kong.Path{Parent: n, Command: n.DefaultCmd, Flags: n.DefaultCmd.Flags})
+		k = &shown
+	}
 	if k.Selected() == nil && l.Overview != nil {
 		_, err := io.WriteString(l.Out, l.Overview(k.Model.Node))
 		return err
