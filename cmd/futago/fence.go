@@ -132,7 +132,7 @@ func (c *drillCmd) fenceDrill(e *env) error {
 	if err != nil || r.Problem == "" {
 		return err
 	}
-	return futago.Errorf(futago.CodeInternal, "the drill failed: %s", r.Problem).WithAction("see futago fence and futago help fencing")
+	return futago.Errorf(futago.CodeInternal, "the drill failed: %s", r.Problem).WithAction("see futago fence and futago help third-vote")
 }
 
 func awaitFenceDrill(e *env, cl *client.Client, before *futago.ClusterStatus, r *fence.DrillResult) error {

@@ -325,7 +325,7 @@ func (*groupsSetCmd) Help() string {
 		"- {name: ip, address: {address: 192.0.2.20/24}}",
 		"- {name: nginx, after: [ip], unit: {unit: nginx.service}}",
 		"end",
-	) + "\n\nSee futago help --manual groups for all settings."
+	) + "\n\nSee futago help --manual groups, and futago explain group for all settings."
 }
 
 // Run sets the groups once all of them are known to be right.

@@ -24,7 +24,7 @@ type groupsTemplateCmd struct {
 func (*groupsTemplateCmd) Help() string {
 	return examples(
 		"futago groups template samba --address 192.0.2.20/24 --device /dev/sdb1 --directory /srv/files >files.yaml",
-	) + "\n\nNo manager is needed. Omitted options get sample values to edit. See futago help groups-fileserver."
+	) + "\n\nNo manager is needed. Omitted options get sample values to edit. See futago help fileserver."
 }
 
 // Run prints the definition.

@@ -50,7 +50,7 @@ func (c *lbStatusCmd) Run(e *env) error {
 
 func (c *lbStatusCmd) print(t *tabwriter.Writer, list []lb.Service) {
 	if len(list) == 0 {
-		row(t, "There are no virtual services. See futago help lb.")
+		row(t, "There are no virtual services. See futago help load-balancer.")
 	}
 	for i := range list {
 		v := &list[i]
@@ -170,7 +170,7 @@ func (c *lbCheckCmd) Run(e *env) error {
 		return err
 	}, func(t *tabwriter.Writer, list []lb.Finding) {
 		if len(list) == 0 {
-			row(t, "There are no virtual services. See futago help lb.")
+			row(t, "There are no virtual services. See futago help load-balancer.")
 			return
 		}
 		row(t, "SERVICE", "SUBJECT", "RESULT", "FINDING")

@@ -195,7 +195,7 @@ Next:
   futago token join --member b%s         the token for futago join on the other host
 `, c.Name, cfg.DataDir, c.Config, c.start(), dir, dir)
 	if register == rule.Address {
-		fmt.Fprintf(e.out, "  futago fence-device set FILE%s         a fence device for each host (futago help fencing)\n", dir)
+		fmt.Fprintf(e.out, "  futago fence-device set FILE%s         a fence device for each host (futago help third-vote)\n", dir)
 	}
 	if kind == cluster.ThirdVoteManager {
 		fmt.Fprintf(e.out, "  futago token join --member w%s         the token for the third host; nothing is written before b or w has joined\n", dir)

@@ -108,7 +108,7 @@ func writeOptions(b *strings.Builder, n *kong.Node) {
 func configReference(t *testing.T) string {
 	const head = "\n\n| Key | Default | Description |\n|---|---|---|\n"
 	return "# Configuration reference\n\nThese files in `/etc/futago` configure one host, and are read at start. An unknown key is an error.\n" +
-		"Everything else is replicated; see [configuration as files](apply.md).\n\n## futago.toml" + head + keyRows(t, "futago.toml", "", reflect.ValueOf(config.Default())) +
+		"Everything else is replicated; see [configuration as files](command-line.md#configuration-in-git).\n\n## futago.toml" + head + keyRows(t, "futago.toml", "", reflect.ValueOf(config.Default())) +
 		"\n## agent.toml" + head + keyRows(t, "agent.toml", "", reflect.ValueOf(config.DefaultAgent()))
 }
 

@@ -17,7 +17,7 @@ type replayCmd struct {
 func (*replayCmd) Help() string {
 	return "Imports the events that one manager recorded before the cluster continued without it (futago seize). Each is imported once, " +
 		"marked as replayed. Differing settings are only listed, in a report beside PATH. After an interruption, repeat the command. " +
-		"See futago help third-vote.\n\n" + examples(
+		"See futago help reference-recovery.\n\n" + examples(
 		"futago replay /var/lib/futago.lost          # what there is to import",
 		"futago replay /var/lib/futago.lost --yes",
 		"futago replay plant1-a.tar.gz --yes         # where only a backup is left",

@@ -123,7 +123,7 @@ func (*triggerSetCmd) Help() string {
 		"schedule: {cron: 0 23 * * *, time_zone: Asia/Tokyo}",
 		"end",
 		"futago trigger plan --for 48h",
-	) + "\n\nSee futago help --manual triggers for all settings."
+	) + "\n\nSee futago help --manual triggers, and futago explain trigger for all settings."
 }
 
 // Run sets the triggers once all files are read.

@@ -160,7 +160,7 @@ func (*runCmd) Help() string {
 	if err != nil {
 		return err.Error()
 	}
-	return "The configuration with its defaults; what the keys mean is in docs/agent-host.md:\n\n  " +
+	return "The configuration with its defaults; what the keys mean is in futago help configuration:\n\n  " +
 		strings.ReplaceAll(strings.TrimSpace(string(b)), "\n", "\n  ")
 }
 

@@ -17,7 +17,7 @@ import (
 func TestRealWindows(t *testing.T) {
 	path := os.Getenv("FUTAGO_TEST_WINRM")
 	if path == "" {
-		t.Skip("set FUTAGO_TEST_WINRM to a file with a Windows node; see docs/agentless.md")
+		t.Skip("set FUTAGO_TEST_WINRM to a file with a Windows node; see docs/tested.md")
 	}
 	doc, err := os.ReadFile(path)
 	must(t, err)

@@ -4,10 +4,10 @@ import "cmp"
 
 // kindPages has the page about each kind of object, by its plural.
 var kindPages = map[string]string{
-	"nodes": "nodes", "scopes": "nodes", "discoveries": "discovery", "credentials": "devices", "profiles": "devices",
-	"monitors": "monitors", "templates": "templates", "rules": "rules", "destinations": "metrics",
+	"nodes": "repository", "scopes": "repository", "discoveries": "discovery", "credentials": "discovery", "profiles": "devices",
+	"monitors": "monitors", "templates": "templates", "rules": "rules", "destinations": "destinations",
 	"routes": "alerts", "silences": "alerts", "dependencies": "alerts", "channels": "channels",
-	"triggers": "schedules", "calendars": "schedules", "groups": "groups", "guests": "guests", "fence-devices": "failover",
+	"triggers": "triggers", "calendars": "calendars", "groups": "groups", "guests": "guests", "fence-devices": "third-vote",
 	"users": "access", "roles": "access", "directories": "access", "certificates": "access",
 	"backup-schedules": "backup", "retention-policies": "backup",
 }
