@@ -48,9 +48,9 @@ func TestManager_NewerEntry(t *testing.T) {
 		s.must(err)
 		last, err := db.LastIndex()
 		s.must(err)
-		term, err := db.GetUint64([]byte("CurrentTerm"))
-		s.must(err)
-		s.must(db.StoreLog(&raft.Log{Index: last + 1, Term: term, Type: raft.LogCommand, Data: entry}))
+		var previous raft.Log // the member's current term may be that of an election that it has lost
+		s.must(db.GetLog(last, &previous))
+		s.must(db.StoreLog(&raft.Log{Index: last + 1, Term: previous.Term, Type: raft.LogCommand, Data: entry}))
 		s.must(db.Close())
 	}
 	for _, id := range []futago.MemberID{futago.MemberA, futago.MemberB} {

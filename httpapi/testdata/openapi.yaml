@@ -9204,6 +9204,8 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
+        kept:
+          type: boolean
         late:
           items:
             type: string
@@ -9407,6 +9409,8 @@ components:
           type:
             - array
             - "null"
+        kept:
+          type: boolean
         late:
           items:
             type: string
