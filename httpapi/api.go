@@ -84,7 +84,7 @@ func (a *API) LocalHandler() http.Handler {
 
 func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*http.Request) (caller, error)) http.Handler {
 	r := chi.NewRouter()
-	r.Use(a.observe, a.recoverer, secureHeaders, middleware.GetHead)
+	r.Use(amErrors, a.observe, a.recoverer, secureHeaders, middleware.GetHead)
 	r.Get("/healthz", health)
 	r.Get("/readyz", a.ready)
 	r.Get("/openapi.json", a.spec.serve(document.serveJSON))
@@ -130,6 +130,7 @@ func (a *API) operations(api huma.API) {
 	a.fenceOperations(api)
 	a.safeguardOperations(api)
 	a.alertOperations(api)
+	a.amOperations(api)
 	a.calendarOperations(api)
 	a.userOperations(api)
 	a.ownAccountOperations(api)

@@ -100,8 +100,12 @@ func (v *roleView) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 	return v.withoutOutput(a), err
 }
 
-// withoutOutput removes a job's last lines, unless the role could read them in its session.
+// withoutOutput removes a job's last lines, unless the role could read them in its session, and
+// the labels that may be a node's variables, unless it reads nodes.
 func (v *roleView) withoutOutput(a alert.Alert) alert.Alert {
+	if a.Source != alert.FromPrometheus && !v.reads("nodes") {
+		a.Labels = nil
+	}
 	if a.Unit == "" && a.Source != alert.FromSystem || v.reads("jobs") && v.reads("runs") && v.role.HasUnit(futago.JobID(a.Unit)) && len(v.role.Scopes) == 0 {
 		return a
 	}

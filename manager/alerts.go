@@ -44,7 +44,15 @@ func (s service) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 	if err != nil {
 		return alert.Alert{}, err
 	}
-	return alert.Explain(ctx, ses.replica.Records(), id)
+	a, err := alert.Explain(ctx, ses.replica.Records(), id)
+	if err != nil {
+		return a, err
+	}
+	nodes, err := ses.repository(ctx)
+	if err == nil {
+		a.Labels = a.AllLabels(nodes)
+	}
+	return a, err
 }
 
 // OperateAlerts commits a request for the leader's engine and waits briefly for its effect.

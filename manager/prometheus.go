@@ -51,19 +51,18 @@ func (p prometheusReceiver) DeleteSeries(ctx context.Context, ids []uint32) erro
 }
 
 func (p prometheusReceiver) Post(ctx context.Context, list []promalert.Posted) error {
-	firing := false
+	refused := p.Alerts.RefusedPosts.Load()
 	for part := range slices.Chunk(list, alert.MaxSignals) {
 		signals := make([]alert.Signal, len(part))
 		for i := range part {
 			signals[i] = part[i].Signal(p.nodes, p.env.Now())
-			firing = firing || signals[i].Priority != alert.OK
 		}
 		if err := p.Alerts.Submit(ctx, alert.Input{Signals: signals}); err != nil {
 			return futago.Errorf(futago.CodeUnavailable, "the alerts may not have been committed").WithAction("retry").Wrap(err)
 		}
 	}
-	if live, limit := p.Alerts.Live.Load(), alert.Capacity(alert.FromPrometheus); firing && live >= int64(limit) {
-		return futago.Errorf(futago.CodeUnavailable, "%d alerts are open, so new ones are dropped", limit).WithAction("see futago alert")
+	if p.Alerts.RefusedPosts.Load() != refused {
+		return futago.Errorf(futago.CodeUnavailable, "%d alerts are open, so new ones are dropped", alert.MaxLive).WithAction("see futago alert")
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -155,6 +156,11 @@ func (c *alertWhyCmd) Run(e *env) error {
 		return cl.Get(e.ctx, fmt.Sprint(alertsPath, "/", c.ID), nil, out)
 	}, func(t *tabwriter.Writer, a alert.Alert) {
 		rowsOf(t, fmt.Sprint("Alert ", a.ID), a.Title(), "Priority", string(a.Priority), "State", a.Status(), "Message", a.Message)
+		var labels []string
+		for _, name := range slices.Sorted(maps.Keys(a.Labels)) {
+			labels = append(labels, alert.LabelPair(name, a.Labels[name]))
+		}
+		rowsOf(t, "Labels", strings.Join(labels, ", "))
 		for _, o := range a.Outcomes {
 			rowsOf(t, "Channel "+o.Channel, strings.TrimSuffix(o.State+": "+o.Error, ": "))
 		}

@@ -19,8 +19,9 @@ import (
 )
 
 type importCmd struct {
-	Hinemos    importHinemosCmd    `cmd:"" help:"Convert the nodes, calendars, monitors, notifications, roles and jobs of Hinemos."`
-	Prometheus importPrometheusCmd `cmd:"" help:"Convert scrape configurations, alerting rules and recording rules into nodes and monitors."`
+	Alertmanager importAlertmanagerCmd `cmd:"" help:"Convert the routes, receivers, inhibit rules and time intervals of Alertmanager."`
+	Hinemos      importHinemosCmd      `cmd:"" help:"Convert the nodes, calendars, monitors, notifications, roles and jobs of Hinemos."`
+	Prometheus   importPrometheusCmd   `cmd:"" help:"Convert scrape configurations, alerting rules and recording rules into nodes and monitors."`
 }
 
 type importPrometheusCmd struct {
@@ -75,10 +76,10 @@ func (c *importPrometheusCmd) Run(e *env) error {
 	if err := c.print(e, report); err != nil {
 		return err
 	}
-	return applyImport(e, plan, c.DryRun)
+	return applyImport(e, plan, c.DryRun, "futago monitor status")
 }
 
-func applyImport(e *env, plan *configdir.Plan, dryRun bool) (err error) {
+func applyImport(e *env, plan *configdir.Plan, dryRun bool, see string) (err error) {
 	if !dryRun {
 		err = plan.Apply(e.ctx)
 	}
@@ -89,7 +90,7 @@ func applyImport(e *env, plan *configdir.Plan, dryRun bool) (err error) {
 	case dryRun:
 		fmt.Fprintf(e.err, "Dry run. Changes pending: %d.\n", len(plan.Changes))
 	default:
-		fmt.Fprintf(e.err, "Changes applied: %d. See futago monitor status.\n", len(plan.Changes))
+		fmt.Fprintf(e.err, "Changes applied: %d. See %s.\n", len(plan.Changes), see)
 	}
 	return err
 }

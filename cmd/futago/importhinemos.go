@@ -91,9 +91,9 @@ func (c *importHinemosCmd) Run(e *env) error {
 	case draft.Err != nil:
 		return draft.Err
 	case len(draft.Files) == 0:
-		return errors.Join(c.print(e, report), futago.Errorf(futago.CodeInvalid, "the export has nothing that can be imported"))
+		return errors.Join(printImport(e, report), futago.Errorf(futago.CodeInvalid, "the export has nothing that can be imported"))
 	case c.Out != "":
-		err = errors.Join(c.print(e, report), c.write(e, draft))
+		err = errors.Join(printImport(e, report), c.write(e, draft))
 	default:
 		err = c.apply(e, cl, draft, result, routes, report)
 	}
@@ -165,17 +165,17 @@ func (c *importHinemosCmd) apply(e *env, cl *client.Client, d *configdir.Draft, 
 		return err
 	}
 	report.Changes, report.Notes = plan.Changes, append(report.Notes, result.Leftovers(rules, routes)...)
-	if err := c.print(e, report); err != nil {
+	if err := printImport(e, report); err != nil {
 		return err
 	}
 	if plan.Uncompared > 0 {
 		fmt.Fprintf(e.err, "Unchanged objects that keep their stored secrets: %d. --with-secrets replaces those.\n", plan.Uncompared)
 	}
-	return applyImport(e, plan, c.DryRun)
+	return applyImport(e, plan, c.DryRun, "futago monitor status")
 }
 
-// print shows how existing objects change, and each note once for all that it applies to.
-func (*importHinemosCmd) print(e *env, r importReport) error {
+// printImport shows how existing objects change, and each note once for all that it applies to.
+func printImport(e *env, r importReport) error {
 	return e.print(r, func(t *tabwriter.Writer) {
 		for _, change := range r.Changes {
 			fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect)

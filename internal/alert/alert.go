@@ -123,6 +123,8 @@ type Signal struct {
 	Unit string
 	// Session is the ID of the job session that the signal reports, if any.
 	Session string
+	// Labels are those of an alert in the manner of Prometheus. Nil leaves an open alert's as they are.
+	Labels map[string]string
 }
 
 // SignalKind is what a signal does to an open alert.
@@ -134,7 +136,7 @@ const (
 	Current SignalKind = iota
 	// Again is a further occurrence, which is notified although the priority is unchanged.
 	Again
-	// Refresh only replaces the message.
+	// Refresh only replaces the message and the labels.
 	Refresh
 	// Confirm only says that the subject was checked after its alert began to await that; see [Alert.AwaitsCheck].
 	Confirm
@@ -200,8 +202,10 @@ type Alert struct {
 	Message  string       `json:"message"`
 	Fact     *futago.Fact `json:"fact,omitzero" since:"4" doc:"What the message says, for programs."`
 	Session  string       `json:"session,omitzero" since:"4" doc:"The job session that the message is about."`
-	NoData   bool         `json:"no_data,omitempty"`
-	Event    uint64       `json:"event,omitempty"`
+	// Labels are stored only if they are Prometheus's; see [Alert.AllLabels].
+	Labels map[string]string `json:"labels,omitzero" since:"4" doc:"Prometheus's labels, or else alertname, node, severity and the node's variables."`
+	NoData bool              `json:"no_data,omitempty"`
+	Event  uint64            `json:"event,omitempty"`
 	// Exceeded is absent, rather than empty, if an older release wrote the alert last. Such a
 	// leader drops the field when it rewrites the alert, so it is never out of date.
 	Exceeded []string `json:"exceeded,omitzero" doc:"The metrics of a monitor that are beyond a threshold and have not recovered."`
@@ -214,8 +218,9 @@ type Alert struct {
 	Earlier []Occurrence `json:"earlier,omitzero" since:"3" doc:"The occurrences before the latest whose notifications may still be due."`
 	Peak    *Peak        `json:"peak,omitzero" since:"3" doc:"A worse state that has passed, and whose notifications are still due."`
 
-	Since     time.Time `json:"since"`
-	ChangedAt time.Time `json:"changed_at"`
+	Since         time.Time `json:"since"`
+	ChangedAt     time.Time `json:"changed_at"`
+	DataChangedAt time.Time `json:"data_changed_at,omitzero" since:"4" doc:"When it last lost or regained its data without a change of priority."`
 	// ExpiresAt is when the alert resolves unless another problem signal arrives.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
 	// Problem is the last state before the recovery.
@@ -228,16 +233,18 @@ type Alert struct {
 	Ack        *Ack     `json:"acknowledged,omitempty"`
 	Registered bool     `json:"registered,omitzero" since:"3" doc:"Its node is a registered one, whose removal closes the alert."`
 	// Withheld says why no notification is sent now.
-	Withheld   string `json:"withheld,omitempty"`
-	Hold       Hold   `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery" doc:"What withholds the alert for now."`
-	WithheldBy string `json:"withheld_by,omitzero" since:"4" doc:"The silence, or the parent that is down, if hold is one of those."`
-	// Blocked says that the node's parents are down; HoldUntil is the end of the wait after that.
+	Withheld     string   `json:"withheld,omitempty"`
+	Hold         Hold     `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery,cause-open,displaced" doc:"What withholds the alert for now."`
+	WithheldBy   string   `json:"withheld_by,omitzero" since:"4" doc:"The silence, or the parent that is down, if hold is one of those."`
+	WithheldFrom []string `json:"withheld_from,omitzero" since:"4" doc:"The channels from which a dependency withholds it, because they know its cause."`
+	// Blocked says that a dependency has found a cause; HoldUntil is the end of the wait after that.
 	Blocked   bool      `json:"blocked,omitempty"`
 	HoldUntil time.Time `json:"hold_until,omitzero"`
 	Stale     bool      `json:"stale,omitzero" since:"3" doc:"Its monitor has had no result since the node's parents were down."`
 	Delayed   string    `json:"delayed,omitzero" since:"3" doc:"Why a notification that is due waits, such as a route's limit."`
 	Pending   []string  `json:"pending,omitzero" since:"3" doc:"The channels whose first message about the latest occurrence is not queued yet."`
 	Clocks    []Clock   `json:"clocks,omitzero" since:"3" doc:"The time that counts for each route's escalation."`
+	Relapse   uint64    `json:"relapse,omitzero" since:"4" doc:"The alert whose escalation it continues."`
 	// Outcomes is never stored; see [List] and [Explain].
 	Outcomes []Outcome `json:"outcomes,omitzero" doc:"What became of the latest message on each channel."`
 	// Notified are the channels that were told of the problem and not yet of its end.
@@ -273,6 +280,7 @@ type Occurrence struct {
 type Ack struct {
 	Owner   string    `json:"owner"`
 	Comment string    `json:"comment,omitempty"`
+	At      time.Time `json:"at,omitzero" since:"4"`
 	Until   time.Time `json:"until,omitzero"`
 }
 
@@ -282,6 +290,7 @@ type Notified struct {
 	Route    string    `json:"route"`
 	Priority Priority  `json:"priority"`
 	At       time.Time `json:"at"`
+	NoData   bool      `json:"no_data,omitzero" since:"4"`
 	// Repeats says which occurrence it was about.
 	Repeats uint64 `json:"repeats,omitzero" since:"3"`
 	// Delivery is the number of its message.
@@ -430,6 +439,8 @@ type Notice struct {
 	Flapping bool         `json:"flapping,omitempty"`
 	Detail   string       `json:"detail,omitzero" since:"3"`
 	Unit     string       `json:"unit,omitzero" since:"3"`
+	// Labels are stored only if they are Prometheus's; see [Notice.AllLabels].
+	Labels map[string]string `json:"labels,omitzero" since:"4"`
 	// ChangedAt is when the reported occurrence, change of priority or end took place; see [Notice.At].
 	ChangedAt time.Time `json:"changed_at,omitzero" since:"3"`
 	// EndedAt is set in a recovery or removal, and if the problem is already over.

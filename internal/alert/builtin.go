@@ -1,7 +1,7 @@
 package alert
 
 // BuiltIn names the alerts that Futago raises without a monitor or rule. A route that names
-// any other alert gets a warning. docs/alerts.md describes each.
+// any other alert gets a warning. docs/built-in-alerts.md describes each.
 var BuiltIn = []string{
 	"address-taken",
 	"agent-clock",

@@ -24,15 +24,16 @@ type Route struct {
 	Name        string `json:"name"`
 	Description string `json:"description,omitempty"`
 	Selector
-	Channels  []string         `json:"channels"`
-	GroupBy   []string         `json:"group_by,omitempty" enum:"name,node,priority" doc:"Alerts share a message only if these are equal."`
-	GroupWait *futago.Duration `json:"group_wait,omitempty" doc:"How long to collect alerts for one message. Default 30s; 0s turns grouping off."`
-	Repeat    futago.Duration  `json:"repeat,omitempty" doc:"Interval of reminders until the alert is acknowledged."`
-	Escalate  []Step           `json:"escalate,omitempty"`
-	Limit     *RateLimit       `json:"limit,omitempty"`
-	Since     time.Time        `json:"since,omitzero" since:"3" doc:"Leaves out the alerts that have not changed or recurred since this time."`
-	Strict    bool             `json:"strict,omitzero" since:"3" doc:"Sends no change to a priority that the route does not select. The end of an alert is still sent."`
-	Ends      string           `json:"ends,omitzero" since:"3" enum:"all,resolved,none" doc:"Which ends of alerts are sent: all (the default), only recoveries, or none."`
+	Channels      []string         `json:"channels"`
+	GroupBy       []string         `json:"group_by,omitempty" enum:"name,node,priority" doc:"Alerts share a message only if these are equal."`
+	GroupByLabels []string         `json:"group_by_labels,omitzero" since:"4" doc:"Alerts share a message only if these labels are equal. The name ... stands for all labels."`
+	GroupWait     *futago.Duration `json:"group_wait,omitempty" doc:"How long to collect alerts for one message. Default 30s; 0s turns grouping off."`
+	Repeat        futago.Duration  `json:"repeat,omitempty" doc:"Interval of reminders until the alert is acknowledged."`
+	Escalate      []Step           `json:"escalate,omitempty"`
+	Limit         *RateLimit       `json:"limit,omitempty"`
+	Since         time.Time        `json:"since,omitzero" since:"3" doc:"Leaves out the alerts that have not changed or recurred since this time."`
+	Strict        bool             `json:"strict,omitzero" since:"3" doc:"Sends no change to a priority that the route does not select. The end of an alert is still sent."`
+	Ends          string           `json:"ends,omitzero" since:"3" enum:"all,resolved,none" doc:"Which ends of alerts are sent: all (the default), only recoveries, or none."`
 }
 
 // Step adds channels once an alert has been open and unacknowledged for a time.
@@ -88,6 +89,8 @@ func (r *Route) check() error {
 		return invalidf("repeat: must be at least 1s")
 	case !slices.Contains([]string{"", "all", Resolved, "none"}, r.Ends):
 		return invalidf("ends: must be all, resolved or none")
+	case len(r.GroupByLabels) > maxList:
+		return invalidf("%s: has more than %d entries", "group_by_labels", maxList)
 	case len(r.Escalate) > 10:
 		return invalidf("escalate: has more than 10 steps")
 	case r.Limit != nil && (r.Limit.Messages < 1 || r.Limit.Messages > 100 || r.Limit.Within.D() < time.Second || r.Limit.Within.D() > maxWindow):
@@ -139,6 +142,7 @@ var Routes = &resource.Declaration[Route]{
 type Silence struct {
 	Name    string `json:"name"`
 	Comment string `json:"comment,omitempty"`
+	Author  string `json:"author,omitzero" since:"4" doc:"Who asked for it, as its creator states."`
 	Selector
 	Subject *Subject  `json:"subject,omitempty" doc:"Only exactly this subject."`
 	From    time.Time `json:"from,omitzero"`
@@ -181,19 +185,44 @@ var Silences = &resource.Declaration[Silence]{
 	},
 }
 
-// Dependency withholds the notifications of nodes while all their parents are down.
+// Dependency withholds alerts from the channels that know their cause. The cause is that all parents
+// are down, or an open alert with some labels. The alerts of a cycle have the oldest as their cause.
 type Dependency struct {
 	Name    string              `json:"name"`
-	On      []futago.FacilityID `json:"on" doc:"The dependent nodes and scopes."`
-	Parents []futago.FacilityID `json:"parents" doc:"Nodes and scopes. One healthy parent is enough."`
+	On      []futago.FacilityID `json:"on" required:"false" doc:"The dependent nodes and scopes."`
+	Parents []futago.FacilityID `json:"parents" required:"false" doc:"Nodes and scopes. One healthy parent is enough."`
 	Alerts  []string            `json:"alerts,omitempty" doc:"The critical alerts that mean a parent is down. Default: any monitor's."`
 	Wait    *futago.Duration    `json:"wait,omitempty" doc:"How long an alert waits for its parents' next check, and after their recovery. Default 1m."`
 	Only    []string            `json:"only,omitzero" since:"3" doc:"The alerts that are withheld; * and ? are wildcards. Default: all."`
+
+	Labels  Matchers `json:"labels,omitzero" since:"4" doc:"Only the alerts with these labels are withheld."`
+	Cause   Matchers `json:"cause,omitzero" since:"4" doc:"Instead of parents: the labels of the alerts that are the cause."`
+	Equal   []string `json:"equal,omitzero" since:"4" doc:"Labels that the cause and the withheld alert must both have, with the same values."`
+	Inhibit bool     `json:"inhibit,omitzero" since:"4" doc:"As in Alertmanager: applies only to Prometheus's alerts, withholds from all channels, and takes missing labels as equal."`
 }
 
-func (d *Dependency) covers(a *Alert) bool { return matchesName(d.Only, a.Name) }
-
 func (d *Dependency) wait() time.Duration { return durationOr(d.Wait, time.Minute) }
+
+func (d *Dependency) check() error {
+	byLabels := d.Cause != nil
+	switch {
+	case max(len(d.On), len(d.Parents)) > maxList, !byLabels && min(len(d.On), len(d.Parents)) == 0:
+		return invalidf("on and parents each need 1 to %d nodes or scopes", maxList)
+	case !byLabels && len(d.Alerts) == 0 && slices.Equal(d.On, d.Parents):
+		return invalidf("alerts: is required if nodes are their own parents").WithAction("name the monitor that shows that a node is down")
+	case byLabels && len(d.Parents)+len(d.Alerts) > 0:
+		return invalidf("cause: cannot be combined with parents or alerts")
+	case len(d.Cause) == 0 && (byLabels || len(d.Equal) > 0 || d.Inhibit):
+		return invalidf("cause: needs at least one label")
+	case len(d.Equal) > maxList:
+		return invalidf("%s: has more than %d entries", "equal", maxList)
+	case d.wait() < 0 || d.wait() > time.Hour:
+		return invalidf("wait: must be between 0s and 1h")
+	}
+	// Released clients expect both lists.
+	d.On, d.Parents = append([]futago.FacilityID{}, d.On...), append([]futago.FacilityID{}, d.Parents...)
+	return cmp.Or(validatePatterns("alerts", d.Alerts), validatePatterns("only", d.Only), d.Labels.Validate("labels"), d.Cause.Validate("cause"))
+}
 
 // Dependencies declares dependencies.
 var Dependencies = &resource.Declaration[Dependency]{
@@ -202,23 +231,17 @@ var Dependencies = &resource.Declaration[Dependency]{
 		Doc:     "A dependency withholds the notifications of nodes while all their parents are down.",
 		Example: "name: osaka\non: [osaka-office]\nparents: [osaka-router]\nalerts: [ping]",
 	},
-	Validate: func(d *Dependency) error {
-		switch {
-		case min(len(d.On), len(d.Parents)) == 0 || max(len(d.On), len(d.Parents)) > maxList:
-			return invalidf("on and parents each need 1 to %d nodes or scopes", maxList)
-		case len(d.Alerts) == 0 && slices.Equal(d.On, d.Parents):
-			return invalidf("alerts: is required if nodes are their own parents").WithAction("name the monitor that shows that a node is down")
-		case d.wait() < 0 || d.wait() > time.Hour:
-			return invalidf("wait: must be between 0s and 1h")
-		}
-		return cmp.Or(validatePatterns("alerts", d.Alerts), validatePatterns("only", d.Only))
-	},
+	Validate: (*Dependency).check,
 	Estimate: func(d *Dependency) resource.Cost {
-		return resource.Cost{AlertSteps: comparisons(d.Alerts) + comparisons(d.Only), Bytes: indexBytes * int64(len(d.On)+len(d.Parents))}
+		steps := comparisons(d.Alerts) + comparisons(d.Only) + comparisons(d.Equal) + 2*(d.Labels.comparisons()+d.Cause.comparisons())
+		return resource.Cost{AlertSteps: steps, Bytes: indexBytes * int64(len(d.On)+len(d.Parents))}
 	},
 	References: func(d *Dependency) []resource.Ref {
 		return slices.Concat(placeRefs("on", &d.On), placeRefs("parents", &d.Parents), alertRefs("alerts", d.Alerts), alertRefs("only", d.Only))
 	},
 	Columns: []string{"on", "parents", "wait"},
-	Row:     func(d *Dependency) []string { return []string{cell(d.On), cell(d.Parents), d.wait().String()} },
+	Row: func(d *Dependency) []string {
+		on := (&Selector{Labels: d.Labels}).narrowed(cell(d.On))
+		return []string{on, cmp.Or(d.Cause.String(), cell(d.Parents)), d.wait().String()}
+	},
 }

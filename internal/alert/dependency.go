@@ -2,6 +2,7 @@ package alert
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -9,221 +10,327 @@ import (
 	"github.com/futago/futago"
 )
 
-// blocking is why an alert's node is cut off or down, or "", and the longest wait of its dependencies.
-type blocking struct {
+// cause is a fault that a dependency says is behind other alerts.
+type cause struct {
 	hold   Hold
 	reason string
 	parent string // of holdParentDown
+	// parts has the alerts of each parent, oldest first. A channel must know one of every part.
+	parts [][]*Alert
+	// everywhere says that it withholds from all channels; see [Dependency.Inhibit].
+	everywhere bool
+}
+
+// blocking is the causes of an alert, and the longest wait of its dependencies.
+type blocking struct {
+	causes []*cause
 	wait   time.Duration
 }
 
-// dependencies indexes the dependencies, and knows their effects until a parent's state changes.
+// causeKey names the cause of one dependency: for all its nodes, for one node, or for some values of labels.
+type causeKey struct {
+	dependency int
+	instance   string
+}
+
+// dependencies indexes the dependencies, and knows their causes until a parent's state changes.
 type dependencies struct {
 	list        []Dependency
 	on, parents byPlace
-	patterns    []string // each one's Alerts, joined
+	byLabels    []int // the dependencies whose causes are found by labels
+
+	critical map[string]map[Subject]*Alert // by node
+	// sources has, for each of byLabels, the open alerts that match its Cause, by the values of Equal. It is nil until it is needed.
+	sources map[causeKey][]*Alert
+	filed   map[uint64][]causeKey // where each alert is in sources
 
 	outdated bool
-	critical map[string]map[Subject]bool // by node
 	known    findings[blocking]
-	down     map[vertex]bool
+	causes   map[causeKey]*cause // nil where there is none
+	places   map[placeKey][][]*Alert
 	cycles   components
+	horizons map[horizonKey]time.Time // for one Plan
 }
 
-// vertex is a node, a dependency or the parents in a place. A node leads to its dependencies
-// whose parents are all down, these lead to their places, and those to their nodes.
-type vertex struct {
-	kind int
-	// dependency is a position in the list, and patterns its Alerts.
-	dependency int
-	patterns   string
-	id         futago.FacilityID
+// placeKey is a node or scope, with the Alerts of a dependency that has it as a parent.
+type placeKey struct {
+	id       futago.FacilityID
+	patterns string
 }
-
-const (
-	ofNode = iota
-	ofDependency
-	ofPlace
-)
 
 func (x *dependencies) update(list []Dependency) {
+	clear(x.horizons)
 	if x.on != nil && same(x.list, list) {
 		return
 	}
-	*x = dependencies{list: list, on: byPlace{}, parents: byPlace{}, outdated: true}
+	*x = dependencies{list: list, on: byPlace{}, parents: byPlace{}, horizons: map[horizonKey]time.Time{}, outdated: true}
 	for i, d := range list {
 		x.on.add(i, d.On)
-		x.parents.add(i, d.Parents)
-		x.patterns = append(x.patterns, strings.Join(d.Alerts, "\x00"))
+		if d.Cause != nil {
+			x.byLabels = append(x.byLabels, i)
+		} else {
+			x.parents.add(i, d.Parents)
+		}
 	}
-	delete(x.on, "") // an empty list selects no node
 }
 
-// changed is called when a node gains or loses a critical alert.
-func (x *dependencies) changed(p *policy, node string) {
+// nodeChanged is called when a node gains or loses a critical alert.
+func (p *policy) nodeChanged(node string) {
+	x := &p.dependencies
 	x.outdated = x.outdated || len(x.list) > 0 && slices.ContainsFunc(p.placesOf(node), func(id futago.FacilityID) bool { return x.parents[id] != nil })
 }
 
-// dependency returns why an alert's node is cut off or down, or "", and the longest wait of its dependencies.
-func (p *policy) dependency(a *Alert, critical map[string]map[Subject]bool) blocking {
+// blockingOf returns the causes that an alert has now.
+func (p *policy) blockingOf(a *Alert) blocking {
 	x := &p.dependencies
 	if len(x.list) == 0 {
 		return blocking{}
 	}
 	if x.outdated {
-		x.outdated, x.critical, x.known, x.down, x.cycles = false, critical, findings[blocking]{}, map[vertex]bool{}, components{}
+		x.outdated, x.known, x.cycles = false, findings[blocking]{}, components{}
+		x.causes, x.places = map[causeKey]*cause{}, map[placeKey][][]*Alert{}
+		clear(x.horizons)
 	}
-	return x.known.of(a, func() blocking {
-		own, others := p.dependenciesOf(a.Node)
-		others = slices.DeleteFunc(others, func(i int) bool { return !x.list[i].covers(a) })
-		b, node := p.ownDependency(a, own), vertex{id: futago.FacilityID(a.Node)}
-		for _, i := range others {
-			b.wait = max(b.wait, x.list[i].wait())
-		}
-		for _, i := range slices.Backward(others) {
-			// In a cycle, every node would withhold the next one's alerts.
-			if parent := p.downParent(i); parent != "" && x.cycles.of(node, p.leadsTo) != x.cycles.of(vertex{kind: ofDependency, dependency: i}, p.leadsTo) {
-				return blocking{holdParentDown, fmt.Sprintf("dependency %s: %s is down", x.list[i].Name, parent), string(parent), b.wait}
+	return x.known.of(a, func() (b blocking) {
+		for _, i := range slices.Backward(p.candidates(x.on, a.Node, nil)) {
+			d := &x.list[i]
+			if !matchesName(d.Only, a.Name) || !p.hasLabels(a, d.Labels) {
+				continue
+			}
+			var c *cause
+			waits := true
+			switch {
+			case d.Cause != nil:
+				c, waits = p.labelCause(i, a)
+			case p.within(a.Node, d.Parents):
+				c, waits = p.ownCause(i, a)
+			default:
+				c = p.parentCause(i)
+			}
+			if c != nil {
+				b.causes = append(b.causes, c)
+			}
+			if waits {
+				b.wait = max(b.wait, d.wait())
 			}
 		}
 		return b
 	})
 }
 
-// dependenciesOf returns the dependencies on a node: those in which it is a parent too, and the others.
-func (p *policy) dependenciesOf(node string) (own, others []int) {
-	x := &p.dependencies
-	for _, i := range p.candidates(x.on, node, nil) {
-		if p.within(node, x.list[i].Parents) {
-			own = append(own, i)
-		} else {
-			others = append(others, i)
-		}
+// remember returns a cause that all its dependent alerts share.
+func (x *dependencies) remember(key causeKey, find func() *cause) *cause {
+	c, known := x.causes[key]
+	if !known {
+		c = find()
+		x.causes[key] = c
 	}
-	return own, others
+	return c
 }
 
-// ownDependency is dependency for a node that is its own parent. The alerts that say that the
-// node is down are never withheld by it. Those that say so of a service are withheld only with the node.
-func (p *policy) ownDependency(a *Alert, own []int) (b blocking) {
-	cause := slices.ContainsFunc(own, func(i int) bool {
-		d := &p.dependencies.list[i]
-		return len(d.Alerts) > 0 && matchesName(d.Alerts, a.Name)
-	})
-	for _, i := range own {
-		d := &p.dependencies.list[i]
-		if len(d.Alerts) == 0 || len(d.Only) > 0 && (cause || !d.covers(a) || len(a.Exceeded) > 0 && !a.NoData) {
-			continue
-		}
-		if matchesName(d.Alerts, a.Name) {
-			return blocking{}
-		}
-		down := p.isDown(futago.FacilityID(a.Node), d)
-		if down && len(d.Only) > 0 {
-			b.hold, b.reason = holdNodeDown, fmt.Sprintf("dependency %s: %s is critical on %s", d.Name, strings.Join(d.Alerts, " or "), a.Node)
-		} else if down {
-			b.hold, b.reason = holdNodeDown, fmt.Sprintf("dependency %s: %s is down", d.Name, a.Node)
-		}
-		// An event or a measured value shows that the node was up, so it need not wait.
-		if down || a.Source == FromMonitor && len(a.Exceeded) == 0 {
-			b.wait = max(b.wait, d.wait())
-		}
-	}
-	return b
-}
-
-func (p *policy) isDown(node futago.FacilityID, d *Dependency) bool {
-	for s := range p.dependencies.critical[string(node)] {
+// downAlerts returns the alerts by which a dependency takes a node for down, oldest first.
+func (p *policy) downAlerts(node string, d *Dependency) (list []*Alert) {
+	for s, a := range p.dependencies.critical[node] {
 		p.work += int64(1 + len(d.Alerts))
 		if matchesName(d.Alerts, s.Name) && (len(d.Alerts) > 0 || s.Source == FromMonitor) {
-			return true
+			list = append(list, a)
 		}
 	}
-	return false
+	slices.SortFunc(list, byID)
+	return list
 }
 
-// downParent returns the first parent of a dependency if all of them are down, or "".
-func (p *policy) downParent(i int) (first futago.FacilityID) {
+// parentCause returns the cause of a dependency whose parents are all down, or nil.
+func (p *policy) parentCause(i int) *cause {
+	d := &p.dependencies.list[i]
+	return p.dependencies.remember(causeKey{dependency: i}, func() *cause {
+		var parts [][]*Alert
+		for _, id := range d.Parents {
+			more := p.downPlace(id, d)
+			switch {
+			case more == nil:
+				return nil
+			case parts == nil:
+				parts = slices.Clip(more)
+			default:
+				parts = append(parts, more...)
+			}
+			p.work += int64(4 + len(more))
+		}
+		if len(parts) == 0 {
+			return nil
+		}
+		parent := parts[0][0].Node
+		return &cause{hold: holdParentDown, reason: fmt.Sprintf("dependency %s: %s is down", d.Name, parent), parent: parent, parts: parts}
+	})
+}
+
+// downPlace returns the alerts of each node in a place, or nil if one of them is not down.
+func (p *policy) downPlace(id futago.FacilityID, d *Dependency) [][]*Alert {
+	key := placeKey{id, strings.Join(d.Alerts, "\x00")}
+	parts, known := p.dependencies.places[key]
+	if known {
+		return parts
+	}
+	parts = [][]*Alert{}
+	for _, node := range p.Nodes.Nodes(id) {
+		alerts := p.downAlerts(string(node), d)
+		if alerts == nil {
+			parts = nil
+			break
+		}
+		parts = append(parts, alerts)
+	}
+	p.dependencies.places[key] = parts
+	return parts
+}
+
+// ownCause is for a node that is its own parent. It also reports whether the alert must wait for a cause.
+func (p *policy) ownCause(i int, a *Alert) (c *cause, waits bool) {
+	d := &p.dependencies.list[i]
+	measured := len(a.Exceeded) > 0 && !a.NoData
+	ofService := len(d.Only) > 0
+	if len(d.Alerts) == 0 || ofService && (measured || p.marksHostDown(a)) {
+		return nil, false // a measured value shows that the service answers
+	}
+	c = p.dependencies.remember(causeKey{i, a.Node}, func() *cause {
+		alerts := p.downAlerts(a.Node, d)
+		if alerts == nil {
+			return nil
+		}
+		reason := fmt.Sprintf("dependency %s: %s is down", d.Name, a.Node)
+		if ofService {
+			reason = fmt.Sprintf("dependency %s: %s is critical on %s", d.Name, strings.Join(d.Alerts, " or "), a.Node)
+		}
+		return &cause{hold: holdNodeDown, reason: reason, parts: [][]*Alert{alerts}}
+	})
+	switch {
+	case c != nil && slices.Equal(c.parts[0], []*Alert{a}), ofService && matchesName(d.Alerts, a.Name):
+		return nil, false
+	case p.marksHostDown(a): // it would wait for itself
+		return c, false
+	}
+	// An event or a measured value shows that the node was up, so it need not wait.
+	return c, c != nil || a.Source == FromMonitor && !measured
+}
+
+// marksHostDown reports whether an alert is one by which its whole node is taken for down.
+func (p *policy) marksHostDown(a *Alert) bool {
 	x := &p.dependencies
-	d, whole := &x.list[i], vertex{kind: ofDependency, dependency: i}
-	p.work++
-	if down, known := x.down[whole]; known && !down {
-		return ""
-	}
-	for _, id := range d.Parents {
-		place, nodes := vertex{kind: ofPlace, patterns: x.patterns[i], id: id}, p.Nodes.Nodes(id)
-		down, known := x.down[place]
-		p.work += 4
-		if !known {
-			down = !slices.ContainsFunc(nodes, func(n futago.FacilityID) bool { return !p.isDown(n, d) })
-			x.down[place] = down
-		}
-		if !down {
-			x.down[whole] = false
-			return ""
-		}
-		if first == "" && len(nodes) > 0 {
-			first = nodes[0]
-		}
-	}
-	return first
+	return slices.ContainsFunc(p.candidates(x.on, a.Node, nil), func(i int) bool {
+		d := &x.list[i]
+		return len(d.Only) == 0 && len(d.Alerts) > 0 && matchesName(d.Alerts, a.Name) && p.within(a.Node, d.Parents)
+	})
 }
 
-func (p *policy) leadsTo(v vertex) (next []vertex) {
-	switch v.kind {
-	case ofNode:
-		_, others := p.dependenciesOf(string(v.id))
-		for _, i := range others {
-			if p.downParent(i) != "" {
-				next = append(next, vertex{kind: ofDependency, dependency: i})
+// horizonKey asks what a channel knows of a cause.
+type horizonKey struct {
+	cause   *cause
+	channel string
+	// before leaves out the alerts from this ID on.
+	before uint64
+}
+
+// forever is the horizon of a cause that nobody has acknowledged.
+var forever = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// explanation returns the cause that withholds an alert from a channel, or nil. Its horizon is the
+// time up to which alerts must have begun for that.
+func (p *policy) explanation(a *Alert, channel string) (found *cause, horizon time.Time) {
+	x := &p.dependencies
+	for _, c := range p.blockingOf(a).causes {
+		if c.everywhere {
+			return c, forever
+		}
+		key := horizonKey{c, channel, math.MaxUint64}
+		// In a cycle, every alert would withhold the next. The older ones are taken for the cause.
+		if x.cycles.of(vertex{alert: a}, p.leadsTo) == x.cycles.of(vertex{cause: c}, p.leadsTo) {
+			key.before = a.ID
+		}
+		h := p.causeHorizon(key)
+		if !h.IsZero() && !a.began().After(h) && h.After(horizon) {
+			found, horizon = c, h
+		}
+	}
+	return found, horizon
+}
+
+// began returns when the alert's present problem began.
+func (a *Alert) began() time.Time {
+	if a.Open() {
+		return a.ChangedAt
+	}
+	return a.Since
+}
+
+// causeHorizon is zero unless the channel knows of every part of the cause.
+func (p *policy) causeHorizon(key horizonKey) time.Time {
+	horizon, known := p.dependencies.horizons[key]
+	if known {
+		return horizon
+	}
+	p.dependencies.horizons[key] = time.Time{} // a cause is never evidence for itself
+	horizon = forever
+	for _, part := range key.cause.parts {
+		var best time.Time
+		for _, a := range part {
+			if a.ID >= key.before || best.Equal(forever) {
+				break
+			}
+			h := p.alertHorizon(a, key.channel)
+			if h.After(best) {
+				best = h
 			}
 		}
-	case ofDependency:
-		for _, id := range p.dependencies.list[v.dependency].Parents {
-			next = append(next, vertex{kind: ofPlace, id: id})
+		if best.Before(horizon) {
+			horizon = best
 		}
-	default:
-		for _, id := range p.Nodes.Nodes(v.id) {
-			next = append(next, vertex{id: id})
+		if horizon.IsZero() {
+			break
 		}
 	}
-	p.work += 8 * int64(1+len(next))
-	return next
+	p.dependencies.horizons[key] = horizon
+	return horizon
 }
 
-// components finds the strongly connected components of a graph on demand, by Tarjan's algorithm.
-type components struct {
-	marks map[vertex]*mark
-	stack []*mark
+// alertHorizon is zero unless a channel has been told of an alert, is about to be, would be but for
+// a silence, or knows the alert's own cause. An acknowledgement covers only what began before it.
+func (p *policy) alertHorizon(a *Alert, channel string) (horizon time.Time) {
+	p.work += 4
+	i := a.notified(channel)
+	if i >= 0 && a.Notified[i].Lost == nil {
+		horizon = forever
+	} else if i < 0 {
+		horizon = p.untoldHorizon(a, channel)
+	}
+	if a.Ack != nil && a.Ack.At.Before(horizon) {
+		return a.Ack.At
+	}
+	return horizon
 }
 
-type mark struct {
-	low  int // once done, the number of its component
-	done bool
+func (p *policy) untoldHorizon(a *Alert, channel string) time.Time {
+	routes, _ := p.routesOf(a)
+	routed := p.tells(a, channel) && slices.Contains(p.channelsOf(a, routes), channel)
+	if routed && p.silence(a) != "" {
+		return forever
+	}
+	c, horizon := p.explanation(a, channel)
+	switch {
+	case c != nil && c.everywhere:
+		return time.Time{}
+	case c == nil && routed && a.Ack == nil:
+		return forever
+	}
+	return horizon
 }
 
-// of returns the same number for vertices that lead to each other.
-func (c *components) of(v vertex, next func(vertex) []vertex) int { return c.visit(v, next).low }
-
-func (c *components) visit(v vertex, next func(vertex) []vertex) *mark {
-	if m := c.marks[v]; m != nil {
-		return m
-	} else if c.marks == nil {
-		c.marks = map[vertex]*mark{}
-	}
-	number, depth := len(c.marks), len(c.stack)
-	m := &mark{low: number}
-	c.marks[v], c.stack = m, append(c.stack, m)
-	for _, w := range next(v) {
-		if other := c.visit(w, next); !other.done {
-			m.low = min(m.low, other.low)
+// channelsOf returns the channels that routes lead an alert to now. It may repeat one.
+func (p *policy) channelsOf(a *Alert, routes []*Route) (channels []string) {
+	for _, r := range routes {
+		for _, step := range p.reached(a, r) {
+			channels = append(channels, step.Channels...)
 		}
 	}
-	if m.low == number {
-		for _, member := range c.stack[depth:] {
-			member.low, member.done = number, true
-		}
-		c.stack = c.stack[:depth]
-	}
-	return m
+	return channels
 }

@@ -22,7 +22,7 @@ dependencies:
 		{"a:db-login=ok a:db-size=ok", "db-login"},
 		{"a:db-size=warning", "db-size"},
 		{"a=critical a:db-login=critical", "ping"},
-		{"b:db-login=critical b:db-size=critical", "db-login db-size"},
+		{"b:db-login=critical b:db-size=critical", "db-login"},
 	} {
 		var got []string
 		w.reply = func(d alert.Delivery) alert.Attempt {

@@ -28,8 +28,11 @@ func (a *Alert) clock(route string) int {
 
 // count starts and stops the clocks of an open alert. A route's clock starts when its first
 // message is queued, so that a channel that fails does not prevent the escalation.
-func (s *State) count(p *policy, a *Alert, routes []*Route, quiet bool) {
-	counts := func(r *Route) bool { return !quiet && len(r.Escalate) > 0 && s.begun(p, a, r) }
+func (s *State) count(p *policy, a *Alert, routes []*Route, w withholding) {
+	counts := func(r *Route) bool {
+		withheld := !slices.ContainsFunc(r.Channels, w.allows)
+		return a.Ack == nil && !withheld && len(r.Escalate) > 0 && s.begun(p, a, r)
+	}
 	for i := range a.Clocks {
 		c := &a.Clocks[i]
 		runs := slices.ContainsFunc(routes, func(r *Route) bool { return r.Name == c.Route && counts(r) })
@@ -57,21 +60,6 @@ func (s *State) count(p *policy, a *Alert, routes []*Route, quiet bool) {
 	a.toldAt = time.Time{}
 }
 
-// resumeEscalation advances a new alert to the step at which its predecessor reached a channel.
-// That channel is being sent a recovery that no longer holds, and must not wait for the step again.
-func (s *State) resumeEscalation(a *Alert, r *Route, channel string) {
-	step := slices.IndexFunc(r.Escalate, func(e Step) bool { return slices.Contains(e.Channels, channel) })
-	if step < 0 || slices.Contains(r.Channels, channel) {
-		return
-	}
-	if a.clock(r.Name) < 0 {
-		a.Clocks = append(a.Clocks, Clock{Route: r.Name})
-	}
-	c := &a.Clocks[a.clock(r.Name)]
-	c.Counted = max(c.Counted, r.Escalate[step].After.D())
-	s.touch(a)
-}
-
 // begun reports whether a route has notified its first channels, or cannot.
 func (s *State) begun(p *policy, a *Alert, r *Route) bool {
 	possible := false
@@ -88,7 +76,7 @@ func (s *State) begun(p *policy, a *Alert, r *Route) bool {
 // heard restarts an alert's clocks if its first message was the first to arrive, and was late.
 func (s *State) heard(now time.Time, d *Delivery, n Notice) {
 	a := s.live[n.ID]
-	if a == nil || n.Reason != "new" || now.Sub(d.start) < time.Second ||
+	if a == nil || a.Relapse != 0 || n.Reason != "new" || now.Sub(d.start) < time.Second ||
 		slices.ContainsFunc(a.Notified, func(x Notified) bool { return x.Channel != d.Channel && !s.owes(x.Channel, a.Subject) }) {
 		return
 	}

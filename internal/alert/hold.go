@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // Hold is what withholds an alert for now. An alert that no route selects has none.
@@ -18,7 +19,38 @@ const (
 	holdParentDown     Hold = "parent-down"
 	holdParentCheck    Hold = "parent-check"
 	holdParentRecovery Hold = "parent-recovery"
+	holdCauseOpen      Hold = "cause-open"
+	holdDisplaced      Hold = "displaced"
 )
+
+// MinVersion implements [clusterversion.Gated].
+func (h Hold) MinVersion() clusterversion.Version {
+	if h == holdCauseOpen || h == holdDisplaced {
+		return clusterversion.V4
+	}
+	return clusterversion.V1
+}
+
+// ofCause reports whether the hold applies only to the channels that know the alert's cause.
+func (h Hold) ofCause() bool {
+	return h == holdNodeDown || h == holdParentDown || h == holdCauseOpen || h == holdParentRecovery
+}
+
+// withholding says from which channels an alert is withheld now, and why. The zero value withholds nothing.
+type withholding struct {
+	hold   Hold
+	reason string
+	by     string // the silence or parent
+	// only, if set, leaves the other channels free.
+	only []string
+}
+
+func (w withholding) allows(channel string) bool {
+	return w.reason == "" || w.only != nil && !slices.Contains(w.only, channel)
+}
+
+// total reports whether it withholds the alert from all channels.
+func (w withholding) total() bool { return w.reason != "" && w.only == nil }
 
 // maxPostponed is how long an event's alert that has ended waits for its own node to be up.
 const maxPostponed = 10 * time.Minute
@@ -29,36 +61,93 @@ func (p *policy) postponed(a *Alert, hold Hold) bool {
 	return !a.Open() && a.Source == FromRule && hold == holdNodeDown && p.now.Sub(a.ChangedAt).Abs() < maxPostponed
 }
 
-// withheld returns why an alert must not be notified now, or "", and the silence or parent behind that.
-func (s *State) withheld(p *policy, a *Alert) (_ Hold, reason, by string) {
-	if !a.Open() && a.Withheld != "" && a.Hold != holdParentCheck && !p.postponed(a, a.Hold) {
-		return a.Hold, a.Withheld, a.WithheldBy // it ended while it was withheld
+// withheld returns what keeps an alert from the channels of its routes now.
+func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
+	endedWithheld := !a.Open() && a.Withheld != "" && a.Hold != holdParentCheck && !p.postponed(a, a.Hold)
+	if endedWithheld {
+		return withholding{hold: a.Hold, reason: a.Withheld, by: a.WithheldBy}
 	}
-	b := p.dependency(a, s.critical)
-	if blocked := b.hold != ""; blocked != a.Blocked {
+	b := p.blockingOf(a)
+	if blocked := b.causes != nil; blocked != a.Blocked {
 		a.Blocked, a.HoldUntil = blocked, p.now.Add(b.wait)
 		a.Stale = a.Source == FromMonitor && s.v3()
 		s.touch(a)
 	}
+	var channels []string
+	if a.Blocked || a.WithheldFrom != nil {
+		channels = p.audience(a, routes)
+	}
+	w := s.causeWithholding(p, a, b, channels)
 	if name := p.silence(a); name != "" {
-		return holdSilence, "silence " + name, name
+		return withholding{hold: holdSilence, reason: "silence " + name, by: name}
 	}
 	switch {
-	case a.Blocked:
-		return b.hold, b.reason, b.parent
-	case a.Stale:
-		return holdParentRecovery, "the node's parents have recovered; waiting for the next check", ""
-	case b.wait == 0:
-	case !a.Open() && a.Hold == "" && len(a.Notified)+len(a.Closed) > 0: // only its end is left, which does not wait
-	case !passed(p.now, a.HoldUntil, b.wait):
-		return holdParentRecovery, "the node's parents have just recovered", ""
-	case !passed(p.now, a.Since.Add(b.wait), b.wait):
-		if s.v3() {
-			return holdParentCheck, "waiting in case the node or its parents are down", ""
-		}
-		return holdParentCheck, awaitingParents, ""
+	case w.reason != "" && !slices.ContainsFunc(channels, w.allows):
+		w.only = nil
+	case p.awaitsCause(a, b.wait) && s.v3():
+		return withholding{hold: holdParentCheck, reason: "waiting in case the node or its parents are down"}
+	case p.awaitsCause(a, b.wait):
+		return withholding{hold: holdParentCheck, reason: awaitingParents}
 	}
-	return "", "", ""
+	return w
+}
+
+// audience returns the sorted channels that routes lead an alert to, or that it has notified.
+func (p *policy) audience(a *Alert, routes []*Route) []string {
+	channels := slices.Concat(p.channelsOf(a, routes), a.Closed)
+	for _, n := range a.Notified {
+		channels = append(channels, n.Channel)
+	}
+	slices.Sort(channels)
+	return slices.Compact(channels)
+}
+
+// awaitsCause reports whether an alert's problem, or its loss of data, is younger than the wait of its dependencies.
+func (p *policy) awaitsCause(a *Alert, wait time.Duration) bool {
+	onlyEndLeft := !a.Open() && a.Hold == "" && len(a.Notified)+len(a.Closed) > 0
+	start := a.Since
+	if a.NoData && len(a.Notified) > 0 && a.DataChangedAt.After(start) {
+		start = a.DataChangedAt
+	}
+	return wait > 0 && !onlyEndLeft && !passed(p.now, start.Add(wait), wait)
+}
+
+// causeWithholding returns the channels that know an alert's cause, and keeps them in the alert.
+// After the cause has ended, they wait for the alert's own recovery. If that comes, they never hear of it.
+func (s *State) causeWithholding(p *policy, a *Alert, b blocking, channels []string) (w withholding) {
+	if slices.Contains(a.WithheldFrom, allChannels) {
+		a.WithheldFrom = channels
+	}
+	ended := !a.Open() && a.Source != FromRule
+	switch {
+	case a.Blocked:
+		for _, channel := range channels {
+			c, _ := p.explanation(a, channel)
+			if c != nil {
+				w = withholding{c.hold, c.reason, c.parent, append(w.only, channel)}
+			}
+		}
+	case len(a.WithheldFrom) == 0:
+	case a.Stale && a.Open():
+		w = withholding{hold: holdParentRecovery, reason: "the node's parents have recovered; waiting for the next check", only: a.WithheldFrom}
+	case ended || b.wait > 0 && !passed(p.now, a.HoldUntil, b.wait):
+		w = withholding{hold: holdParentRecovery, reason: "the node's parents have just recovered", only: a.WithheldFrom}
+	}
+	if !slices.Equal(w.only, a.WithheldFrom) {
+		s.noteWithheldFrom(a, p.now, w, len(w.only) < len(channels))
+	}
+	return w
+}
+
+// noteWithheldFrom also names the channels in the history if they are only some of the alert's.
+func (s *State) noteWithheldFrom(a *Alert, now time.Time, w withholding, some bool) {
+	for _, channel := range w.only {
+		if some && !slices.Contains(a.WithheldFrom, channel) {
+			s.log(a, now, "withheld from channel "+channel+": "+w.reason).Parent = w.by
+		}
+	}
+	a.WithheldFrom = w.only
+	s.touch(a)
 }
 
 // AwaitsCheck reports whether the alert is withheld until its monitor sends [Signal.Confirm].
@@ -100,17 +189,14 @@ func (a *Alert) HideParents(visible func(futago.FacilityID) bool) {
 }
 
 // withhold records a change of what withholds an alert.
-func (s *State) withhold(a *Alert, now time.Time, hold Hold, reason, by string) {
-	a.Withheld, a.Hold, a.WithheldBy = reason, hold, ""
-	if hold == holdSilence || hold == holdParentDown {
-		a.WithheldBy = by
-	}
+func (s *State) withhold(a *Alert, now time.Time, w withholding) {
+	a.Withheld, a.Hold, a.WithheldBy = w.reason, w.hold, w.by
 	s.touch(a)
-	if reason == "" {
+	if w.reason == "" {
 		return
 	}
-	line := s.log(a, now, "withheld: "+reason)
-	if hold == holdParentDown {
-		line.Parent = by
+	line := s.log(a, now, "withheld: "+w.reason)
+	if w.hold == holdParentDown {
+		line.Parent = w.by
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago/internal/fact/alertfact"
 )
@@ -30,6 +31,9 @@ func (a *Alert) Restore() {
 	if a.WithheldBy == "" {
 		a.restoreWithheldBy()
 	}
+	if a.Ack != nil && a.Ack.At.IsZero() {
+		a.Ack.At = a.legacyAckTime()
+	}
 	for i, e := range a.History {
 		if reason, withheld := strings.CutPrefix(e.Text, "withheld: "); withheld && e.Parent == "" {
 			a.History[i].Parent = legacyParent(reason, a.Node)
@@ -41,6 +45,27 @@ func (a *Alert) Restore() {
 	a.Session = cmp.Or(a.Session, legacySession(a.Subject, a.Message))
 	for _, p := range a.problems() {
 		p.Session = cmp.Or(p.Session, legacySession(a.Subject, p.Message))
+	}
+}
+
+// legacyAckTime returns when an alert was acknowledged, which only its history has.
+func (a *Alert) legacyAckTime() time.Time {
+	for _, e := range slices.Backward(a.History) {
+		if e.Request != "" && strings.HasPrefix(e.Text, "acknowledged by ") {
+			return e.At
+		}
+	}
+	return a.ChangedAt
+}
+
+// allChannels stands in WithheldFrom until the next Plan, for an alert that was stored without that field.
+const allChannels = "*"
+
+// restoreWithheldFrom has a new leader continue the wait after a cause has ended.
+func (a *Alert) restoreWithheldFrom() {
+	unknownHold := a.Hold == "" && a.Withheld != "" && a.Withheld != awaitingParents && !a.HoldUntil.IsZero()
+	if a.Open() && a.WithheldFrom == nil && (a.Hold.ofCause() || unknownHold) {
+		a.WithheldFrom = []string{allChannels}
 	}
 }
 
@@ -120,9 +145,19 @@ func (d *Delivery) restore() {
 	}
 }
 
-// withoutFacts returns a copy that a cluster below version 4 can store.
-func (a *Alert) withoutFacts() Alert {
+// belowV4 returns a copy that a cluster below version 4 can store.
+func (a *Alert) belowV4() Alert {
 	c := *a
+	c.Labels, c.WithheldFrom, c.Relapse, c.Notified = nil, nil, 0, slices.Clone(a.Notified)
+	for i := range c.Notified {
+		c.Notified[i].NoData = false
+	}
+	if a.Ack != nil {
+		c.Ack = &Ack{Owner: a.Ack.Owner, Comment: a.Ack.Comment, Until: a.Ack.Until}
+	}
+	if a.Hold == holdDisplaced {
+		c.Hold = ""
+	}
 	c.Fact, c.Session, c.WithheldBy = nil, "", ""
 	c.Earlier, c.History = slices.Clone(a.Earlier), slices.Clone(a.History)
 	if a.Problem != nil {
@@ -140,10 +175,10 @@ func (a *Alert) withoutFacts() Alert {
 	return c
 }
 
-func noticesWithoutFacts(list []Notice) []Notice {
+func noticesBelowV4(list []Notice) []Notice {
 	list = slices.Clone(list)
 	for i := range list {
-		list[i].Fact, list[i].Session = nil, ""
+		list[i].Fact, list[i].Session, list[i].Labels = nil, "", nil
 	}
 	return list
 }

@@ -6,9 +6,9 @@ import (
 )
 
 // Maintenance returns the silence as a maintenance window of whole monitors. It returns nil
-// for a silence of single alerts, items, priorities or job units, and for a nil one.
+// for a silence of single alerts, items, priorities, labels or job units, and for a nil one.
 func (s *Silence) Maintenance() *Silence {
-	if s == nil || s.Subject != nil || len(s.Priorities)+len(s.Keys)+len(s.Units) > 0 {
+	if s == nil || s.Subject != nil || len(s.Priorities)+len(s.Keys)+len(s.Units)+len(s.Labels) > 0 {
 		return nil
 	}
 	window := *s

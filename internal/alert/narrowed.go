@@ -20,6 +20,7 @@ func (s *Selector) narrowed(alerts string) string {
 	for _, name := range slices.Sorted(maps.Keys(s.Variables)) {
 		parts = append(parts, name+"="+s.Variables[name])
 	}
+	add(len(s.Labels), s.Labels.String())
 	add(len(s.Except), "exceptions")
 	if parts == nil {
 		return alerts

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 func TestOnlySelectedOccurrencesStartJobs(t *testing.T) {
@@ -58,7 +59,7 @@ func TestRouteSendsOnlyTheEndsThatItAsksFor(t *testing.T) {
 	w.Version = 3
 	const raise = "a=critical > boss:a=critical ops:a=critical; "
 	w.play(raise+"a=ok > ops:a=ok; "+raise+"a=removed; "+raise+"a=removed", false)
-	if n := w.LiveCount(); n != 0 {
+	if n := len(must(alert.Live.Scan(t.Context(), &w.log, record.Range{}))); n != 0 {
 		t.Errorf("%d alerts are still live", n)
 	}
 }

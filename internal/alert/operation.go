@@ -95,7 +95,7 @@ func (s *State) Operate(now time.Time, r Request) {
 		text := "comment by " + r.By
 		switch r.Action {
 		case ActionAck:
-			a.Ack, text = &Ack{Owner: cmp.Or(r.Owner, r.By), Comment: r.Comment}, "acknowledged by "+r.By
+			a.Ack, text = &Ack{Owner: cmp.Or(r.Owner, r.By), Comment: r.Comment, At: now}, "acknowledged by "+r.By
 			if r.Owner != "" {
 				text += " for " + r.Owner
 			}

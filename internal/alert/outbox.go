@@ -89,7 +89,7 @@ func (d *Delivery) urgency() int { return max(0, d.Alerts[0].Priority.Rank()) }
 func (s *State) store(class record.Class[Delivery], d *Delivery) {
 	stored := *d
 	if s.Version < clusterversion.V4 {
-		stored.Alerts = noticesWithoutFacts(d.Alerts)
+		stored.Alerts = noticesBelowV4(d.Alerts)
 	}
 	if !s.v3() {
 		stored.Parts, stored.Partial = nil, false

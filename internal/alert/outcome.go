@@ -15,6 +15,7 @@ import (
 const (
 	StateNotified = "notified"
 	StateSkipped  = "did not run"
+	StateWithheld = "withheld"
 	StatePending  = "pending"
 	StateQueued   = "queued"
 	StatePartial  = "partly notified"
@@ -25,7 +26,7 @@ const (
 // Outcome is what became of an alert's latest message on one channel.
 type Outcome struct {
 	Channel string `json:"channel"`
-	State   string `json:"state" enum:"notified,did not run,pending,queued,partly notified,failing,not delivered"`
+	State   string `json:"state" enum:"notified,did not run,withheld,pending,queued,partly notified,failing,not delivered"`
 	Error   string `json:"error,omitempty"`
 }
 
@@ -40,7 +41,7 @@ func (a *Alert) deliveryStatus() string {
 		return first
 	}
 	var parts []string
-	for _, state := range []string{StateNotified, StateSkipped, StatePending, StateQueued, StatePartial, StateFailing, StateLost} {
+	for _, state := range []string{StateNotified, StateSkipped, StateWithheld, StatePending, StateQueued, StatePartial, StateFailing, StateLost} {
 		for _, o := range a.Outcomes {
 			if o.State == state {
 				parts = append(parts, strings.TrimSuffix(a.stateText(o)+" on "+o.Channel+": "+o.Error, ": "))

@@ -54,7 +54,7 @@ func (s *State) peakNotices(p *policy, a *Alert, hold Hold) (list []due) {
 		list[i].alert, list[i].peak = a, true
 	}
 	slices.SortStableFunc(list, func(x, y due) int { return x.at.Compare(y.at) })
-	return slices.DeleteFunc(list, func(d due) bool { return p.Traits[d.channel].Job })
+	return slices.DeleteFunc(list, func(d due) bool { return p.Traits[d.channel].Job || slices.Contains(a.WithheldFrom, d.channel) })
 }
 
 // withPeak has the other notifications of a channel wait for that of the peak.

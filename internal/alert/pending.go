@@ -30,6 +30,11 @@ func (a *Alert) addPending() {
 	if len(a.Outcomes) == 0 {
 		return
 	}
+	for _, channel := range a.WithheldFrom {
+		if a.Withheld == "" && !slices.ContainsFunc(a.Outcomes, func(o Outcome) bool { return o.Channel == channel }) {
+			a.Outcomes = append(a.Outcomes, Outcome{Channel: channel, State: StateWithheld})
+		}
+	}
 	for _, channel := range a.Pending {
 		if i := slices.IndexFunc(a.Outcomes, func(o Outcome) bool { return o.Channel == channel }); i < 0 {
 			a.Outcomes = append(a.Outcomes, Outcome{Channel: channel, State: StatePending})

@@ -28,6 +28,7 @@ type due struct {
 	reason  string
 	at      time.Time // when its group must be sent at the latest
 	peak    bool      // it reports the alert's Peak
+	crowd   int64     // how many alerts its source has at this priority
 }
 
 // ends reports whether it is the notification of a closed alert's end.
@@ -43,6 +44,8 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 	s.Configure(c)
 	p, lanes, taken := &s.policy, map[string][]due{}, map[turn]bool{}
 	p.update(c, now)
+	p.useAlerts(s.open, s.critical)
+	s.reportOverflow(now)
 	for active := slices.Sorted(maps.Keys(s.active)); ; {
 		id, found := s.next(&active)
 		more = found && len(s.dirty) >= maxChanges
@@ -64,6 +67,7 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 				if a.Name == jobStarted && d.route.wait() == 0 {
 					lane = " " + lane // it sorts first, so a short job's start precedes its end
 				}
+				d.crowd = s.capacity.pool.Held(s.capacity.holders[id])
 				lanes[lane], taken[t] = append(lanes[lane], d), true
 			}
 		}
@@ -151,6 +155,7 @@ func (s *State) expire(a *Alert, now time.Time) {
 func (s *State) archive(a *Alert) {
 	delete(s.live, a.ID)
 	s.policy.forget(a)
+	s.capacity.release(a.ID)
 	s.dirty[a.ID] = true
 	Live.Delete(&s.batch, DocName(a.ID))
 	put(s, Archive, DocName(a.ID), s.storable(*a))
@@ -158,56 +163,87 @@ func (s *State) archive(a *Alert) {
 
 // owesOccurrences reports whether earlier occurrences must be kept for the end of a silence or the like.
 func (a *Alert) owesOccurrences() bool {
-	return a.Open() && (a.Hold != "" || slices.ContainsFunc(a.Notified, func(n Notified) bool { return n.Repeats < a.Repeats }))
+	return a.Open() && (a.Hold != "" || a.WithheldFrom != nil || slices.ContainsFunc(a.Notified, func(n Notified) bool { return n.Repeats < a.Repeats }))
 }
 
 // evaluate returns what an alert owes now, and whether it waits to learn that.
 func (s *State) evaluate(p *policy, a *Alert) (list []due, waiting bool) {
-	hold, withheld, by := s.withheld(p, a)
 	routes, closed := p.routesOf(a)
+	w := s.withheld(p, a, routes)
 	if a.Open() {
-		s.count(p, a, routes, withheld != "" || a.Ack != nil)
+		s.count(p, a, routes, w)
 		s.explainSince(p, a)
 	}
 	for _, n := range a.Notified {
-		list = append(list, s.followUps(p, a, n, routes, withheld != "")...)
+		list = append(list, s.followUps(p, a, n, routes, !w.allows(n.Channel))...)
 	}
-	if withheld == "" && a.Ack == nil {
+	var shown withholding // the alert's own state
+	if w.total() {
+		shown = w
+	} else if a.Ack == nil {
 		var first []due
-		first, withheld = p.firstNotices(a, routes, closed)
-		list = append(list, first...)
-		if withheld != "" && withheld == closed {
-			hold = holdCalendar
+		first, shown.reason = p.firstNotices(a, routes, closed)
+		list = append(list, slices.DeleteFunc(first, func(d due) bool { return !w.allows(d.channel) })...)
+		if shown.reason != "" && shown.reason == closed {
+			shown.hold = holdCalendar
 		}
 	}
-	waiting = hold == holdParentCheck || p.postponed(a, hold)
-	if peak := s.peakNotices(p, a, hold); len(peak) > 0 {
-		list, hold, withheld = withPeak(list, peak), "", ""
+	waiting = w.hold == holdParentCheck || p.postponed(a, w.hold)
+	if peak := s.peakNotices(p, a, shown.hold); len(peak) > 0 {
+		list, shown = withPeak(list, peak), withholding{}
 	} else if a.Peak != nil && !waiting {
 		a.Peak, s.dirty[a.ID] = nil, true
 		if slices.ContainsFunc(a.Notified, func(n Notified) bool { return p.route(n.Route).Strict }) {
 			return s.evaluate(p, a) // its channel was not passed over while the peak might be due
 		}
 	}
-	if withheld != a.Withheld || hold != a.Hold {
-		s.withhold(a, p.now, hold, withheld, by)
+	if shown.reason != a.Withheld || shown.hold != a.Hold {
+		s.withhold(a, p.now, shown)
 	}
 	return list, waiting
+}
+
+// news returns the reason why what a channel last heard of an alert is no longer true, or "".
+// It leaves out the alert's end, and a change that only concerns its data.
+func (s *State) news(p *policy, a *Alert, n Notified) string {
+	traits := p.Traits[n.Channel]
+	switch {
+	case n.Lost != nil && a.Open() && (n.Lost.Revision != traits.Revision && traits.Revision != "" || !n.Resent && s.delivers(n.Channel)):
+		return "new"
+	case n.Repeats < a.Repeats,
+		traits.Job && a.Flapping && a.Open() && !a.Quiet() && a.ChangedAt.After(n.At) && !a.ChangedAt.After(p.now): // only people are spared each flap
+		return "again"
+	case n.Priority != a.Priority && a.Open():
+		return "changed"
+	}
+	return ""
+}
+
+// dataNotices tells people that a problem has lost or regained its data. For a strict route, no data is
+// the priority unknown. A flapping alert must first keep its state for as long as a recovery must.
+func (p *policy) dataNotices(a *Alert, n Notified, routes []*Route) (list []due) {
+	outdated := a.Open() && a.Priority != Unknown && n.NoData != a.NoData && !a.DataChangedAt.IsZero()
+	unsteady := a.Flapping && (a.Quiet() || !passed(p.now, a.DataChangedAt.Add(flapQuiet), flapQuiet))
+	if !outdated || unsteady || p.Traits[n.Channel].Job {
+		return nil
+	}
+	for _, r := range p.routesTo(a, n, routes, true) {
+		if !a.NoData || !r.Strict || len(r.Priorities) == 0 || slices.Contains(r.Priorities, Unknown) {
+			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: "changed", at: a.DataChangedAt.Add(r.wait())})
+		}
+	}
+	return list
 }
 
 // followUps returns what an alert owes a channel that it has notified, by each route that may send it.
 func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, withheld bool) (list []due) {
 	last, traits := p.route(n.Route), p.Traits[n.Channel]
 	reason := ""
-	switch {
-	case withheld:
-	case n.Lost != nil && a.Open() && (n.Lost.Revision != traits.Revision && traits.Revision != "" || !n.Resent && s.delivers(n.Channel)):
-		reason = "new"
-	case n.Repeats < a.Repeats,
-		traits.Job && a.Flapping && a.Open() && !a.Quiet() && a.ChangedAt.After(n.At) && !a.ChangedAt.After(p.now): // only people are spared each flap
-		reason = "again"
-	case n.Priority != a.Priority && a.Open():
-		reason = "changed"
+	if !withheld {
+		reason = s.news(p, a, n)
+	}
+	if !withheld && reason == "" {
+		list = p.dataNotices(a, n, routes)
 	}
 	routes = p.routesTo(a, n, routes, reason != "")
 	if (traits.Job || last.Strict && a.Peak == nil) && reason != "" && len(routes) == 0 && p.operates(last.Calendar) {

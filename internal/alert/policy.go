@@ -27,8 +27,9 @@ type policy struct {
 	now    time.Time
 	scopes map[string][]futago.FacilityID
 	open   map[string]bool // by calendar, at now
-	// work counts comparisons, or their equivalent.
-	work int64
+	// Matcher's work counts all comparisons, or their equivalent.
+	Matcher
+	lastLabels derivedLabels
 
 	routing      routing
 	silencing    silencing
@@ -58,6 +59,7 @@ func (p *policy) forget(a *Alert) {
 	delete(p.routing.known, a.ID)
 	delete(p.silencing.known, a.ID)
 	delete(p.dependencies.known, a.ID)
+	delete(p.dependencies.cycles.marks, vertex{alert: a})
 }
 
 func same[T any](a, b []T) bool { return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0]) }

@@ -99,7 +99,7 @@ func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query
 			if err := sent.assess(ctx, &a); err != nil {
 				return page, err
 			}
-			a.History, a.Earlier = nil, nil
+			a.History, a.Earlier, a.Labels = nil, nil, a.AllLabels(nodes)
 			page.Alerts = append(page.Alerts, a)
 		}
 	}

@@ -130,7 +130,7 @@ func (s *State) routineMessage(now time.Time, channel string) (d Delivery, due b
 				!slices.ContainsFunc(q.waiting[a.strand()], func(d *Delivery) bool { return d.about(a.Subject) }) {
 				d.Alerts = append(d.Alerts, Notice{
 					ID: a.ID, Subject: a.Subject, Priority: a.Notified[a.notified(channel)].Priority, Message: a.Message, Since: a.Since,
-					Reason: "reminder", NoData: a.NoData, Flapping: a.Flapping, Detail: a.Detail, Unit: a.Unit, Fact: a.Fact, Session: a.Session,
+					Reason: "reminder", NoData: a.NoData, Flapping: a.Flapping, Detail: a.Detail, Unit: a.Unit, Fact: a.Fact, Session: a.Session, Labels: a.Labels,
 				})
 			}
 		}

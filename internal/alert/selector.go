@@ -22,6 +22,7 @@ type Selector struct {
 	Keys      []string          `json:"keys,omitzero" since:"3" doc:"Keys, such as ports or mount points; * and ? are wildcards."`
 	Units     []string          `json:"units,omitzero" since:"3" doc:"Job units; * and ? are wildcards."`
 	Variables map[string]string `json:"variables,omitzero" since:"3" doc:"Variables that the node must all have; * and ? are wildcards in values."`
+	Labels    Matchers          `json:"labels,omitzero" since:"4" doc:"Labels that the alert must all have: a value with * and ? as wildcards, or =, !=, =~ or !~ and its operand."`
 	Except    []Exclusion       `json:"except,omitzero" since:"3" doc:"Leaves out the alerts that any of these selects."`
 }
 
@@ -33,10 +34,11 @@ type Exclusion struct {
 	Keys       []string            `json:"keys,omitempty"`
 	Units      []string            `json:"units,omitempty"`
 	Variables  map[string]string   `json:"variables,omitempty"`
+	Labels     Matchers            `json:"labels,omitzero" since:"4"`
 }
 
 func (x *Exclusion) selector() *Selector {
-	return &Selector{On: x.On, Alerts: x.Alerts, Priorities: x.Priorities, Keys: x.Keys, Units: x.Units, Variables: x.Variables}
+	return &Selector{On: x.On, Alerts: x.Alerts, Priorities: x.Priorities, Keys: x.Keys, Units: x.Units, Variables: x.Variables, Labels: x.Labels}
 }
 
 const maxList = 100
@@ -54,19 +56,20 @@ func (s *Selector) validate() error {
 		return invalidf("keys, variables and except may each have %d entries", maxList)
 	}
 	for i, x := range s.Except {
-		if len(x.On)+len(x.Alerts)+len(x.Priorities)+len(x.Keys)+len(x.Units)+len(x.Variables) == 0 {
+		if len(x.On)+len(x.Alerts)+len(x.Priorities)+len(x.Keys)+len(x.Units)+len(x.Variables)+len(x.Labels) == 0 {
 			return invalidf("except[%d]: is empty, and would leave out every alert", i)
 		}
 		if err := x.selector().validate(); err != nil {
 			return invalidf("except[%d].%v", i, err)
 		}
 	}
-	return cmp.Or(validatePatterns("alerts", s.Alerts), validatePatterns("units", s.Units))
+	return cmp.Or(validatePatterns("alerts", s.Alerts), validatePatterns("units", s.Units), s.Labels.Validate("labels"))
 }
 
 // comparisons estimates the work of selects. An index answers On, except in exclusions.
 func (s *Selector) comparisons() int64 {
 	n := comparisons(s.Alerts) + comparisons(s.Keys) + comparisons(s.Units) + comparisons(slices.Collect(maps.Values(s.Variables))) + int64(len(s.Priorities)/4)
+	n += s.Labels.comparisons()
 	for _, x := range s.Except {
 		n += 1 + int64(len(x.On)) + x.selector().comparisons()
 	}
@@ -158,10 +161,16 @@ func (p *policy) selects(s *Selector, a *Alert) bool {
 	p.work += int64(1 + len(s.Alerts) + len(s.Keys) + len(s.Units) + len(s.Variables))
 	return (len(s.Priorities) == 0 || slices.Contains(s.Priorities, a.LastProblem().Priority)) &&
 		matchesName(s.Alerts, a.Name) && (len(s.On) == 0 || p.within(a.Node, s.On)) &&
-		(len(s.Keys) == 0 || slices.ContainsFunc(s.Keys, func(k string) bool { return matchesText(k, a.Key) })) &&
+		(len(s.Keys) == 0 || a.hasKey(s.Keys)) &&
 		(len(s.Units) == 0 || a.unit() != "" && matchesName(s.Units, a.unit())) &&
-		p.hasVariables(a.Node, s.Variables) &&
+		p.hasVariables(a.Node, s.Variables) && p.hasLabels(a, s.Labels) &&
 		!slices.ContainsFunc(s.Except, func(x Exclusion) bool { return p.selects(x.selector(), a) })
+}
+
+// hasKey reports whether a pattern matches the key, or the text from which the key was cut.
+func (a *Alert) hasKey(patterns []string) bool {
+	uncut := a.uncutKey()
+	return slices.ContainsFunc(patterns, func(k string) bool { return matchesText(k, a.Key) || uncut != "" && matchesText(k, uncut) })
 }
 
 // unit returns the job unit of an alert, or "". The key of a job's alert is UNIT or UNIT/....

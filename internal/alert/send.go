@@ -1,8 +1,10 @@
 package alert
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/futago/futago/internal/fact"
@@ -58,9 +60,12 @@ func (s *State) use(now time.Time, lane string, limit *RateLimit, messages int) 
 // send queues what one route owes one channel, critical alerts first, and returns the
 // remaining budget of notices.
 func (s *State) send(now time.Time, list []due, budget int) int {
-	slices.SortStableFunc(list, func(x, y due) int { return y.rank() - x.rank() })
+	channel := list[0].channel
+	list, refused := s.queueOf(channel).admitted(list)
+	s.delay(now, s.policy.ripeGroups(refused, false), "the outbox of channel "+channel+" is full")
+	slices.SortStableFunc(list, func(x, y due) int { return cmp.Or(y.rank()-x.rank(), cmp.Compare(x.flood(), y.flood())) })
 	var urgent, others [][]due
-	for _, g := range ripeGroups(now, list, s.traits[list[0].channel].PerAlert) {
+	for _, g := range s.policy.ripeGroups(list, s.traits[channel].PerAlert) {
 		if g[0].critical() {
 			urgent = append(urgent, g)
 		} else {
@@ -77,6 +82,9 @@ func (s *State) send(now time.Time, list []due, budget int) int {
 	return s.sendGroups(now, others, maxQueued, s.sendGroups(now, urgent, maxQueued, budget))
 }
 
+// flood is how many full messages the alerts of its source would fill. Those of a flood go last.
+func (d due) flood() int64 { return d.crowd / maxNotices }
+
 func (d due) rank() int {
 	if d.ends() {
 		return 0
@@ -92,13 +100,9 @@ func (s *State) sendGroups(now time.Time, groups [][]due, room, budget int) int 
 	first := groups[0][0]
 	r, backlog := first.route, s.queueOf(first.channel).backlog()
 	allowed, next := s.allowance(now, first)
-	switch {
-	case allowed == 0:
+	if allowed == 0 {
 		s.delay(now, groups, fmt.Sprintf("route %s has reached its limit of %d messages within %s on channel %s; a digest follows at %s",
 			r.Name, r.Limit.Messages, r.Limit.Within.D(), first.channel, next.UTC().Format("2006-01-02 15:04:05 MST")))
-		return budget
-	case backlog >= maxQueued || backlog >= maxQueued-criticalReserve && !first.critical():
-		s.delay(now, groups, "the outbox of channel "+first.channel+" is full")
 		return budget
 	}
 	digest, queued := len(groups) > min(room, allowed, max(1, digestFrom-backlog)), 0
@@ -135,12 +139,13 @@ func (s *State) delay(now time.Time, groups [][]due, reason string) {
 }
 
 // ripeGroups groups notifications, and returns the groups whose wait is over.
-func ripeGroups(now time.Time, list []due, byUrgency bool) (groups [][]due) {
+func (p *policy) ripeGroups(list []due, byUrgency bool) (groups [][]due) {
 	type key struct {
 		id         uint64
 		name, node string
 		priority   Priority
 		ending     string
+		labels     string
 		critical   bool
 	}
 	index := map[key]int{}
@@ -149,8 +154,11 @@ func ripeGroups(now time.Time, list []due, byUrgency bool) (groups [][]due) {
 		if d.ends() || d.alert.Priority == Info {
 			k.ending = string(d.alert.Priority)
 		}
-		if d.route.wait() == 0 {
+		if d.route.wait() == 0 || slices.Contains(d.route.GroupByLabels, "...") {
 			k.id = d.alert.ID
+		}
+		for _, name := range d.route.GroupByLabels {
+			k.labels += strconv.Quote(p.labelsOf(d.alert)[name])
 		}
 		for _, by := range d.route.GroupBy {
 			switch by {
@@ -168,7 +176,7 @@ func ripeGroups(now time.Time, list []due, byUrgency bool) (groups [][]due) {
 		groups[index[k]] = append(groups[index[k]], d)
 	}
 	// A deadline further away than the whole wait was set by a clock that was ahead.
-	ripe := func(d due) bool { return !now.Before(d.at) || d.at.Sub(now) > d.route.wait() }
+	ripe := func(d due) bool { return passed(p.now, d.at, d.route.wait()) }
 	return slices.DeleteFunc(groups, func(g []due) bool { return !slices.ContainsFunc(g, ripe) })
 }
 
@@ -184,7 +192,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		if d.reason == "new" {
 			next = 0
 		}
-		n.Unit, n.Fact, n.Session = a.Unit, a.Fact, a.Session
+		n.Unit, n.Fact, n.Session, n.Labels = a.Unit, a.Fact, a.Session, a.Labels
 		if a.Priority.Closes() && s.v3() {
 			n.EndedAt = a.ChangedAt
 		}
@@ -207,7 +215,6 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 					relapse := alertfact.FailedAgain.New(again.ID, nil)
 					s.logFact(a, now, fact.Text(relapse), relapse)
 				}
-				s.resumeEscalation(again, d.route, m.Channel)
 			}
 		default:
 			o := s.policy.occurrence(a, next, d.route, m.Channel)
@@ -215,13 +222,15 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 				o.Problem, n.NoData, at = a.Peak.Problem, false, a.Peak.Since
 			} else if !o.At.IsZero() || !a.Open() { // the alert has changed since
 				at = o.At
+			} else if d.reason == "changed" && a.DataChangedAt.After(at) {
+				at = a.DataChangedAt
 			}
 			n.Priority, n.Message, n.Detail = o.Priority, o.Message, o.Detail
 			n.Fact, n.Session = o.Fact, o.Session
 			if o.Repeats > next && !job && !d.route.Strict {
 				n.saying(alertfact.Unnotified.New(Said(n.Source, n.Message, n.Fact), o.Repeats-next, a.ID))
 			}
-			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
+			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, NoData: n.NoData, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
 		}
 		if s.v3() && !at.Equal(a.Since) {
 			n.ChangedAt = at

@@ -48,14 +48,16 @@ type State struct {
 	traits map[string]Traits
 	routed map[string]bool // the channels that routes name
 
-	nonce    string
-	counters counters
-	live     map[uint64]*Alert
-	open     map[Subject]*Alert
-	critical map[string]map[Subject]bool // by node
-	outbox   map[string]*queue           // by channel
-	usage    map[string]usage
-	raised   map[Subject][]time.Time // not stored: a failover restarts flap counting
+	nonce      string
+	counters   counters
+	live       map[uint64]*Alert
+	open       map[Subject]*Alert
+	critical   map[string]map[Subject]*Alert // by node
+	outbox     map[string]*queue             // by channel
+	usage      map[string]usage
+	raised     map[Subject][]time.Time // not stored: a failover restarts flap counting
+	recoveries map[Subject]recovery
+	capacity   capacity
 
 	policy    policy
 	sweep     []uint64 // sorted alerts that the current sweep has yet to evaluate
@@ -74,16 +76,21 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 		return nil, err
 	}
 	s := &State{
-		Version: clusterversion.Supported, nonce: nonce, batch: batch, live: map[uint64]*Alert{}, open: map[Subject]*Alert{}, critical: map[string]map[Subject]bool{},
+		Version: clusterversion.Supported, nonce: nonce, batch: batch, live: map[uint64]*Alert{}, open: map[Subject]*Alert{}, critical: map[string]map[Subject]*Alert{},
 		outbox: map[string]*queue{}, usage: map[string]usage{}, raised: map[Subject][]time.Time{},
-		active: map[uint64]bool{}, dirty: map[uint64]bool{},
+		active: map[uint64]bool{}, dirty: map[uint64]bool{}, recoveries: map[Subject]recovery{}, capacity: newCapacity(),
 	}
 	s.counters, _, err = classCounters.Get(ctx, r, sequence)
 	alerts, errAlerts := Live.Scan(ctx, r, record.Range{})
 	queued, errOutbox := Outbox.Scan(ctx, r, record.Range{})
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
+	recoveries, errRecoveries := classRecoveries.Scan(ctx, r, record.Range{})
+	for _, r := range recoveries {
+		s.recoveries[r.Subject] = r
+	}
 	for _, a := range alerts {
 		a.Restore()
+		a.restoreWithheldFrom()
 		s.live[a.ID] = &a
 		if a.Open() {
 			s.sweep = append(s.sweep, a.ID)
@@ -109,7 +116,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 	for _, u := range used {
 		s.usage[u.Lane] = u
 	}
-	return s, errors.Join(err, errAlerts, errOutbox, errUsage)
+	return s, errors.Join(err, errAlerts, errOutbox, errUsage, errRecoveries)
 }
 
 // Flush returns the changes since the last call, and whether there are any.
@@ -131,7 +138,7 @@ func (s *State) Flush() (b record.Batch, changed bool, err error) {
 // storable leaves out what a leader below the current version knows only until a failover.
 func (s *State) storable(a Alert) Alert {
 	if s.Version < clusterversion.V4 {
-		a = a.withoutFacts()
+		a = a.belowV4()
 	}
 	if !s.v3() {
 		a.Delayed, a.Pending, a.Clocks, a.Notified = "", nil, nil, slices.Clone(a.Notified)
@@ -160,11 +167,10 @@ func (s *State) Accept(now time.Time, in Input) {
 	}
 }
 
-var overflow = Subject{Source: FromSystem, Name: "too-many-alerts"}
-
 func (s *State) signal(now time.Time, sig Signal) {
 	sig.Subject, sig.Message = sig.Clipped(), clip(sig.Message, MaxText)
 	sig.Fact, sig.Session = fact.Bounded(sig.Fact), clip(sig.Session, maxKey)
+	sig.Labels = boundLabels(sig.Labels)
 	if sig.Source == FromRule {
 		sig.Detail = clip(sig.Detail, MaxText)
 	}
@@ -188,6 +194,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 		return
 	case sig.Kind == Refresh:
 		a.say(sig)
+		s.label(a, sig)
 		s.touch(a)
 		return
 	case sig.Priority == Removed && s.Version >= Removed.MinVersion():
@@ -207,8 +214,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case sig.Priority.Closes():
 		s.close(a, now, Resolved, sig)
 		return
-	case a == nil && len(s.live) >= Capacity(sig.Source) && sig.Subject != overflow:
-		s.drop(now, sig)
+	case a == nil && !s.admit(now, sig):
 		return
 	case a == nil:
 		a, again = s.raise(now, sig.Subject), false
@@ -216,7 +222,8 @@ func (s *State) signal(now time.Time, sig Signal) {
 		a.Earlier = append(a.Earlier[max(0, len(a.Earlier)+1-maxEarlier):], Occurrence{a.LastProblem(), a.earlierDetail(), a.Repeats, a.Hold != "", a.ChangedAt})
 		a.Repeats++
 	}
-	worse := sig.Priority.Rank() > a.Priority.Rank()
+	s.label(a, sig)
+	raised, worse := a.Priority == OK, sig.Priority.Rank() > a.Priority.Rank()
 	if worse || sig.Priority != a.Priority && !sig.NoData && (!a.Flapping || again) {
 		s.notePeak(a, sig.Priority)
 		if !worse && s.v3() && a.Priority.Rank() > a.Worst.Rank() {
@@ -235,6 +242,12 @@ func (s *State) signal(now time.Time, sig Signal) {
 		s.logSignal(a, now, "no data", sig)
 	} else if a.NoData && !sig.NoData {
 		s.logSignal(a, now, string(sig.Priority), sig)
+	}
+	if raised {
+		s.continueEscalation(a, now)
+	}
+	if !worse && sig.NoData != a.NoData {
+		s.noteData(a, now, sig.NoData)
 	}
 	if worse {
 		s.countFlap(a, now)
@@ -259,6 +272,28 @@ func (a *Alert) say(sig Signal) {
 	a.Message, a.Fact, a.Session = clip(sig.Message, MaxText), fact.Bounded(sig.Fact), sig.Session
 }
 
+// label gives an alert a signal's labels. They change only if it was stored without any, or its rule was edited.
+func (s *State) label(a *Alert, sig Signal) {
+	if sig.Labels == nil || maps.Equal(a.Labels, sig.Labels) {
+		return
+	}
+	a.Labels = sig.Labels
+	s.policy.forget(a)
+	s.policy.fileCause(a)
+}
+
+// noteData records that an open problem has lost or regained its data, which its channels must hear.
+// Below version 4, a new leader would not know whether they have.
+func (s *State) noteData(a *Alert, now time.Time, lost bool) {
+	if s.Version < clusterversion.V4 || a.Priority == Unknown {
+		return
+	}
+	a.DataChangedAt = now
+	if lost {
+		s.countFlap(a, now)
+	}
+}
+
 // Quiet reports whether the subject is healthy, and its alert only stays open because it flaps.
 func (a *Alert) Quiet() bool {
 	// Below version 3, Healthy is not stored. A monitor's alert expires for no other reason.
@@ -268,34 +303,16 @@ func (a *Alert) Quiet() bool {
 // v3 reports whether the fields and values of cluster version 3 may be stored.
 func (s *State) v3() bool { return s.Version >= clusterversion.V3 }
 
-func (s *State) drop(now time.Time, sig Signal) {
-	s.signal(now, Signal{Subject: overflow, Priority: Critical, Expire: time.Hour}.Saying(alertfact.Overflow.New(len(s.live), sig.Title())))
-}
-
-// inform records an Info signal as an alert that is never open.
+// inform records an Info signal as an alert that is never open. Below version 3, no route can select it.
 func (s *State) inform(now time.Time, sig Signal) {
-	switch {
-	case !s.v3(): // no route can select it
-	case len(s.live) >= Capacity(FromRule):
-		s.drop(now, sig)
-	default:
-		a := s.raise(now, sig.Subject)
-		a.say(sig)
-		a.Priority, a.Detail, a.Unit, a.Event, a.ChangedAt = Info, sig.Detail, sig.Unit, sig.Event, now
-		s.logSignal(a, now, string(Info), sig)
+	if !s.v3() || !s.admit(now, sig) {
+		return
 	}
-}
-
-// Capacity is the number of live alerts from which a source raises no more. It keeps a flood of events from crowding out monitors and Futago's own alerts.
-func Capacity(source Source) int {
-	switch source {
-	case FromRule, FromPrometheus:
-		return MaxLive / 2
-	case FromMonitor:
-		return MaxLive - 1000
-	default:
-		return MaxLive
-	}
+	a := s.raise(now, sig.Subject)
+	a.say(sig)
+	a.Priority, a.Detail, a.Unit, a.Event, a.ChangedAt = Info, sig.Detail, sig.Unit, sig.Event, now
+	s.index(a)
+	s.logSignal(a, now, string(Info), sig)
 }
 
 func (s *State) raise(now time.Time, subject Subject) *Alert {
@@ -331,6 +348,9 @@ func (s *State) close(a *Alert, now time.Time, ending string, sig Signal) {
 		as = Removed
 	}
 	s.notePeak(a, as)
+	if ending == Resolved {
+		s.noteRecovery(a, now)
+	}
 	a.Exceeded, a.Clocks, a.Healthy, a.Ending = nil, nil, false, ending
 	a.Problem = new(a.measured())
 	a.say(sig)
@@ -359,6 +379,7 @@ func (a *Alert) measured() Problem {
 
 // index updates the look-up tables for a subject's newest alert.
 func (s *State) index(a *Alert) {
+	s.capacity.charge(a)
 	if a.Priority == Info {
 		return
 	}
@@ -366,14 +387,15 @@ func (s *State) index(a *Alert) {
 	if !a.Open() {
 		delete(s.open, a.Subject)
 	}
-	if s.critical[a.Node][a.Subject] != (a.Priority == Critical) {
-		s.policy.dependencies.changed(&s.policy, a.Node)
+	if (s.critical[a.Node][a.Subject] != nil) != (a.Priority == Critical) {
+		s.policy.nodeChanged(a.Node)
 	}
+	s.policy.fileCause(a)
 	if a.Priority == Critical {
 		if s.critical[a.Node] == nil {
-			s.critical[a.Node] = map[Subject]bool{}
+			s.critical[a.Node] = map[Subject]*Alert{}
 		}
-		s.critical[a.Node][a.Subject] = true
+		s.critical[a.Node][a.Subject] = a
 	} else {
 		delete(s.critical[a.Node], a.Subject)
 		if len(s.critical[a.Node]) == 0 {
@@ -400,10 +422,7 @@ func (s *State) logFact(a *Alert, now time.Time, text string, f *futago.Fact) *E
 	a.History = append(a.History, Entry{At: now, Text: text, Fact: f})
 	size := 0
 	for i := len(a.History) - 1; i > 0; i-- {
-		for _, r := range a.History[i].Text {
-			size += jsonSize(r)
-		}
-		size += 80 + fact.Size(a.History[i].Fact)
+		size += textSize(a.History[i].Text) + 80 + fact.Size(a.History[i].Fact)
 		if size > maxHistory && i < len(a.History)-1 {
 			a.History = slices.Delete(a.History, 1, i+1)
 			break
@@ -420,6 +439,7 @@ func (s *State) Sweep(now time.Time) {
 		s.sweep = slices.Sorted(maps.Keys(s.live))
 	}
 	s.sweepWork = 0
+	s.expireRecoveries(now)
 	maps.DeleteFunc(s.raised, func(_ Subject, times []time.Time) bool { return len(since(times, now.Add(-flapWindow))) == 0 })
 	for lane, u := range s.usage {
 		if len(since(u.Sent, now.Add(-maxWindow))) == 0 {
@@ -429,9 +449,6 @@ func (s *State) Sweep(now time.Time) {
 		}
 	}
 }
-
-// LiveCount returns the number of alerts that [Capacity] limits.
-func (s *State) LiveCount() int { return len(s.live) }
 
 // Stats returns the numbers of open alerts and of queued messages.
 func (s *State) Stats() (open, queued int) {

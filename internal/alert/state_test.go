@@ -140,7 +140,7 @@ func TestNotifications(t *testing.T) {
 	for name, c := range map[string]struct{ config, script string }{
 		"once":            {atOnce, "a=ok; a=warning > ops:a=warning; a=warning; 9h; a=critical > ops:a=critical; a=ok > ops:a=ok; a=ok"},
 		"in order":        {atOnce, "a=critical a=ok a=warning > ops:a=critical ops:a=ok ops:a=warning"},
-		"no data":         {atOnce, "a=nodata > ops:a=unknown; a=critical > ops:a=critical; a=nodata; 9h; a=ok > ops:a=ok"},
+		"no data":         {atOnce, "a=nodata > ops:a=unknown; a=critical > ops:a=critical; a=nodata > ops:a=critical; 9h; a=ok > ops:a=ok"},
 		"manual":          {atOnce, "a=critical > ops:a=critical; resolve > ops:a=removed"},
 		"grouping":        {"routes: [{name: r, channels: ops}]", "a=warning; 29s b=critical; 1s > ops:b=critical,a=warning; a=ok b=ok; 30s > ops:a=ok,b=ok"},
 		"group by":        {"routes: [{name: r, channels: ops, group_by: node}]", "a=warning b=warning; 30s > ops:a=warning ops:b=warning"},
@@ -250,7 +250,7 @@ func TestNotifications(t *testing.T) {
 		},
 		"dependency cycle": {
 			atOnce + "dependencies: [{name: d, on: a, parents: b}, {name: e, on: b, parents: a}]",
-			"a=critical b=critical; 1m > ops:a=critical ops:b=critical",
+			"a=critical b=critical; 1m > ops:a=critical; 1h; a=ok > ops:a=ok; b=confirm; 1m > ops:b=critical",
 		},
 	} {
 		for _, failover := range []bool{false, true} {

@@ -20,16 +20,19 @@ type PromQL struct {
 	Labels        map[string]string `json:"labels,omitzero" since:"3" doc:"Added to each series. In an alert they are templates, and severity sets the priority."`
 	Annotations   map[string]string `json:"annotations,omitzero" since:"3" doc:"Templates with $labels and $value, which form the alert's message."`
 	Record        string            `json:"record,omitzero" since:"3" doc:"Store the result under this metric name instead of raising alerts."`
+
+	DefaultLabels map[string]string `json:"default_labels,omitzero" since:"4" doc:"Labels for the alerts that lack them, such as alertname or Prometheus's external labels. They are not part of the key."`
 }
 
 // Alerting reports whether the check is an alerting rule in the manner of Prometheus.
 func (p *PromQL) Alerting() bool {
-	return p != nil && p.Record == "" && (p.For != 0 || p.KeepFiringFor != 0 || len(p.Labels)+len(p.Annotations) > 0)
+	return p != nil && p.Record == "" && (p.For != 0 || p.KeepFiringFor != 0 || len(p.Labels)+len(p.Annotations)+len(p.DefaultLabels) > 0)
 }
 
 func (p *PromQL) validate() error {
 	const longest = 30 * 24 * time.Hour
 	return cmp.Or(validateLabels("labels", p.Labels, maxLabelBytes), validateLabels("annotations", p.Annotations, maxAnnotationBytes),
+		validateLabels("default_labels", p.DefaultLabels, maxLabelBytes),
 		require(p.For >= 0 && p.For.D() <= longest && p.KeepFiringFor >= 0 && p.KeepFiringFor.D() <= longest, "for and keep_firing_for: must be between 0 and 30 days"),
 		require(p.Record == "" || exposition.PlainName(p.Record) && len(p.Record) <= maxName, "record: is not a valid metric name"),
 		require(p.Record == "" || p.For == 0 && p.KeepFiringFor == 0 && len(p.Annotations) == 0, "record: cannot be combined with for, keep_firing_for or annotations"))

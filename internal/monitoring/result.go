@@ -126,6 +126,8 @@ type Item struct {
 	Inventory *futago.Inventory `json:"inventory,omitempty"`
 	// Author says who wrote Message, if that is not what the type of check implies. An older agent omits it.
 	Author Author `json:"author,omitempty"`
+	// Labels are those of a series that a query on the leader has returned, for its alert.
+	Labels map[string]string `json:"-"`
 
 	// vanished is set for a part that the device no longer reports.
 	vanished *fact.Kind

@@ -2,6 +2,7 @@ package monitoring
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/futago/futago/internal/alert"
@@ -19,13 +20,14 @@ type State struct {
 
 type itemState struct {
 	last     Verdict
-	longName string         // see [Item.LongName]
-	priority alert.Priority // as signalled
-	message  string         // as signalled
-	exceeded []string       // metrics that keep the alert open until they recover
-	streak   int            // consecutive results that were worse than signalled
-	bad      uint8          // those of them that had data
-	noData   bool           // as signalled
+	longName string            // see [Item.LongName]
+	priority alert.Priority    // as signalled
+	message  string            // as signalled
+	labels   map[string]string // as signalled
+	exceeded []string          // metrics that keep the alert open until they recover
+	streak   int               // consecutive results that were worse than signalled
+	bad      uint8             // those of them that had data
+	noData   bool              // as signalled
 	resend   bool
 	pending  bool // the last result
 	missed   bool // the latest check failed before it reached this item
@@ -56,7 +58,7 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	if a.Exceeded == nil {
 		i.exceeded = exceededInMessage(p, a)
 	}
-	i.exact = a.Exact
+	i.exact, i.labels = a.Exact, a.Labels
 }
 
 // Used returns the keys of the items that have been seen other than Down. The empty key
@@ -105,6 +107,9 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 		if exceeded, noData := i.exceeded, i.noData; i.observe(p, item) {
 			v := i.last
 			v.Exact = i.exact
+			if v.Labels != nil {
+				i.labels = v.Labels
+			}
 			v.Exceeded, i.message = append([]string{}, i.exceeded...), v.Message // never nil
 			switch metric := p.unjudged(item, exceeded); {
 			case v.Priority != alert.OK:
@@ -166,7 +171,7 @@ func (p *Policy) lists(i *itemState) bool {
 func (s *State) Problems() (list []Verdict) {
 	for _, i := range s.items {
 		if i.priority == alert.Warning || i.priority == alert.Critical {
-			list = append(list, Verdict{Key: i.last.Key, Priority: i.priority, Message: i.message})
+			list = append(list, Verdict{Key: i.last.Key, Priority: i.priority, Message: i.message, Labels: i.labels})
 		}
 	}
 	return list
@@ -183,12 +188,16 @@ func (s *State) Retire() (keys []string) {
 	return keys
 }
 
-// Refresh returns the open problems whose messages have changed since they were signalled.
+// Refresh returns the open problems whose messages or labels have changed since they were signalled.
 func (s *State) Refresh() (changed []Verdict) {
 	for k := range s.items {
 		i := &s.items[k]
-		if i.priority != alert.OK && i.last.Priority != alert.OK && i.last.NoData == i.noData && !i.pending && i.last.Message != i.message {
+		relabelled := i.last.Labels != nil && !maps.Equal(i.last.Labels, i.labels)
+		if i.priority != alert.OK && i.last.Priority != alert.OK && i.last.NoData == i.noData && !i.pending && (i.last.Message != i.message || relabelled) {
 			i.message, changed = i.last.Message, append(changed, i.last)
+			if relabelled {
+				i.labels = i.last.Labels
+			}
 		}
 	}
 	return changed

@@ -136,12 +136,20 @@ type survey struct {
 	patterns []string
 }
 
+// addPattern collects the expression of a string whose type is a [Pattern], unless it has none.
+func (s *survey) addPattern(v reflect.Value) {
+	p, _ := reflect.TypeAssert[Pattern](reflect.ValueOf(v.String()).Convert(v.Type())) // v may come from an unexported field
+	if p.Expression() != "" {
+		s.patterns = append(s.patterns, p.Expression())
+	}
+}
+
 func (s *survey) walk(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:
 		s.bytes += int64(v.Len()+15) &^ 15
 		if v.Len() > 0 && v.Type().Implements(reflect.TypeFor[Pattern]()) {
-			s.patterns = append(s.patterns, v.String())
+			s.addPattern(v)
 		}
 	case reflect.Pointer, reflect.Interface:
 		if !v.IsNil() {

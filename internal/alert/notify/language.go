@@ -2,6 +2,7 @@ package notify
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -101,6 +102,10 @@ func escaped(m alert.Message, escape func(string) string) alert.Message {
 	for i, n := range m.Alerts {
 		for _, s := range []*string{&n.Name, &n.Node, &n.Key, &n.Message, &n.Detail, &n.NodeName, &n.Address, &n.Description, &n.Runbook} {
 			*s = escape(*s)
+		}
+		n.Labels = maps.Clone(n.Labels)
+		for name, value := range n.Labels {
+			n.Labels[name] = escape(value)
 		}
 		n.Fact = fact.EditArgs(n.Fact, escape)
 		list[i] = n

@@ -136,7 +136,7 @@ func pads(format string, args []any) bool {
 
 func (l *letter) render(name, text string) (string, error) {
 	in, words := l.zone(), l.language()
-	t, err := template.New(name).Funcs(templateFuncs()).Funcs(template.FuncMap{
+	t, err := template.New(name).Option("missingkey=zero").Funcs(templateFuncs()).Funcs(template.FuncMap{
 		"time": func(t time.Time) string { return t.In(in).Format("2006-01-02 15:04:05 MST") }, "duration": words.duration, "word": words.word,
 		"local": func(t time.Time) time.Time { return t.In(in) },
 	}).Parse(text)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/lazy"
 )
@@ -17,7 +18,7 @@ import (
 // Webhook posts JSON: the message itself, a preset, or a body of the user's.
 type Webhook struct {
 	Endpoint
-	Preset     string          `json:"preset,omitempty" enum:"slack,teams,pagerduty"`
+	Preset     string          `json:"preset,omitempty" enum:"slack,teams,pagerduty,alertmanager"`
 	RoutingKey resource.Secret `json:"routing_key,omitempty" doc:"PagerDuty's integration key."`
 	Body       string          `json:"body,omitempty" doc:"A JSON document whose strings are Go templates."`
 }
@@ -41,6 +42,14 @@ const (
 // slackEscaper keeps an alert's values from making links and mentions. A template may make them.
 var slackEscaper = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;")
 
+// MinVersion implements [clusterversion.Gated].
+func (w Webhook) MinVersion() clusterversion.Version {
+	if w.Preset == amPreset {
+		return clusterversion.V4
+	}
+	return clusterversion.V1
+}
+
 func (w *Webhook) validate() error {
 	switch {
 	case (w.Preset == pagerDuty) != (w.RoutingKey != ""):
@@ -61,6 +70,8 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 	switch w.Preset {
 	case pagerDuty:
 		return w.page(ctx, l)
+	case amPreset:
+		return post(ctx, w.Endpoint, l, amMessageOf(&l.Message))
 	case "teams":
 		body, l.Text = fmt.Sprintf(teamsBody, ""), cut(l.Text, maxChatText)
 		if l.Alert.Link != "" {

@@ -48,9 +48,14 @@ var (
 		Japanese: "{cause}。通知していない以前の発生: {count} 件。futago alert why {alert} で確認してください",
 	})
 	Overflow = fact.Declare(fact.Kind{
-		Code: "too-many-alerts", Params: "count last",
-		English:  "{count} alerts are open, so new ones are dropped; the last was {last}",
-		Japanese: "未解決のアラートが {count} 件あるため、新しいものは破棄します。最後に破棄したのは {last} です",
+		Code: "too-many-alerts", Params: "count source most",
+		English:  "{count} alerts are open, so the least important are dropped; {source} has the most, {most}",
+		Japanese: "未解決のアラートが {count} 件あるため、重要度の低いものから破棄します。最も多いのは {source} の {most} 件です",
+	})
+	Displaced = fact.Declare(fact.Kind{
+		Code:     "alert-displaced",
+		English:  "a more important alert took its place at the limit; no recovery was observed",
+		Japanese: "上限に達したため、より重要なアラートに置き換えられました。復旧は確認されていません",
 	})
 	Test = fact.Declare(fact.Kind{
 		Code:     "channel-test",

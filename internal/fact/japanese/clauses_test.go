@@ -29,7 +29,7 @@ groups/host/stray.go
 internal/failover/fence/status.go
 internal/failover/fence/rule/*.go
 internal/failover/fence/agent.go Call
-internal/alert/*.go withheld dependency ownDependency
+internal/alert/*.go withheld causeWithholding parentCause ownCause labelCause displace continueEscalation
 internal/monitoring/policy.go
 internal/monitoring/state.go
 jobs/life.go
@@ -63,6 +63,7 @@ manager/internal/monitors/signals.go
 manager/internal/monitors/status.go
 manager/internal/monitors/relay*.go
 manager/internal/monitors/promql.go
+manager/internal/monitors/rulestate.go
 internal/alert/state.go
 jobs/verb.go
 controller/child.go

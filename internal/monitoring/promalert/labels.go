@@ -10,7 +10,6 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/futago/futago"
@@ -78,10 +77,7 @@ func NodeInKey(key string) string {
 func keyOf(labels []exposition.Label) string {
 	pairs := make([]string, len(labels))
 	for i, l := range labels {
-		if strings.ContainsAny(l.Value, `,"`) {
-			l.Value = strconv.Quote(l.Value)
-		}
-		pairs[i] = l.Name + "=" + l.Value
+		pairs[i] = alert.LabelPair(l.Name, l.Value)
 	}
 	whole := strings.Join(pairs, ",")
 	key, sum := whole, sha256.Sum256([]byte(whole))

@@ -31,6 +31,37 @@ type Posted struct {
 	GeneratorURL string            `json:"generatorURL"`
 }
 
+// UnmarshalJSON reads times as Alertmanager does.
+func (p *Posted) UnmarshalJSON(data []byte) error {
+	type plain Posted
+	lenient := struct {
+		*plain
+		StartsAt lenientTime `json:"startsAt"`
+		EndsAt   lenientTime `json:"endsAt"`
+	}{plain: (*plain)(p)}
+	err := json.Unmarshal(data, &lenient)
+	p.StartsAt, p.EndsAt = time.Time(lenient.StartsAt), time.Time(lenient.EndsAt)
+	return err
+}
+
+// lenientTime may be empty, or lack its seconds, its zone or the colon in that. Without a zone it is UTC.
+type lenientTime time.Time
+
+// UnmarshalText implements [encoding.TextUnmarshaler].
+func (t *lenientTime) UnmarshalText(text []byte) error {
+	if len(text) == 0 {
+		return nil
+	}
+	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05", "2006-01-02T15:04Z07:00", "2006-01-02T15:04", time.DateTime, time.DateOnly} {
+		parsed, err := time.Parse(layout, string(text))
+		if err == nil {
+			*t = lenientTime(parsed)
+			return nil
+		}
+	}
+	return futago.Errorf(futago.CodeInvalid, "%.40q is not a valid time", text)
+}
+
 // ParsePosted reads the body of a request. As Alertmanager does, it returns the valid alerts
 // even if it returns an error about others.
 func ParsePosted(body []byte) (valid []Posted, err error) {
@@ -59,7 +90,7 @@ func (p *Posted) Signal(nodes *repository.Index, now time.Time) alert.Signal {
 	labels := exposition.FromMap(p.Labels).Without(labelAlertName)
 	s := alert.Signal{
 		Subject:  alert.Subject{Source: alert.FromPrometheus, Name: p.Labels[labelAlertName], Key: keyOf(labels)},
-		Priority: alert.Critical, Message: cmp.Or(messageOf(p.Annotations), "firing in Prometheus"), Expire: resolveTimeout,
+		Priority: alert.Critical, Message: cmp.Or(messageOf(p.Annotations), "firing in Prometheus"), Expire: resolveTimeout, Labels: p.Labels,
 	}
 	s.Node = cmp.Or(string(Registered(nodes, labels)), HostOf(labels.Get(exposition.Instance)))
 	s.Detail = strings.Join(slices.DeleteFunc([]string{p.GeneratorURL, string(labels.Append(nil))}, func(s string) bool { return s == "" }), "\n")

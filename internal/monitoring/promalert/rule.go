@@ -17,13 +17,14 @@ import (
 // Rule has the compiled labels and annotations of an alerting rule. It is for one goroutine.
 type Rule struct {
 	labels, annotations map[string]*Template
+	defaults            map[string]string
 	// usesAlias says that a template names exported_node.
 	usesAlias bool
 }
 
 // Compile names the first template that is not valid. A recording rule has none.
 func Compile(c *monitoring.PromQL) (_ *Rule, err error) {
-	r := &Rule{usesAlias: strings.Contains(fmt.Sprint(c.Labels, c.Annotations), exposition.ExportedNode)}
+	r := &Rule{defaults: c.DefaultLabels, usesAlias: strings.Contains(fmt.Sprint(c.Labels, c.Annotations), exposition.ExportedNode)}
 	if c.Record != "" {
 		return r, nil
 	}
@@ -47,6 +48,8 @@ func compileAll(field string, texts map[string]string) (_ map[string]*Template, 
 type Firing struct {
 	Key, Message string
 	Warning      bool
+	// Labels lack alertname, unless the rule sets it.
+	Labels map[string]string
 }
 
 // Expand fills in the templates for one series. The key starts with the series' node, if nodeOf
@@ -83,7 +86,19 @@ func (r *Rule) Expand(series exposition.Labels, value float64, nodeOf func(expos
 	for name, t := range r.annotations {
 		annotations[name] = t.expand(data)
 	}
-	return Firing{keyOf(key), cmp.Or(messageOf(annotations), "the query matches: "+monitoring.Value{Metric: "value", Value: value}.String()), IsWarning(all.Get(labelSeverity))}
+	return Firing{keyOf(key), cmp.Or(messageOf(annotations), "the query matches: "+monitoring.Value{Metric: "value", Value: value}.String()), IsWarning(all.Get(labelSeverity)), r.alertLabels(all)}
+}
+
+// alertLabels adds the rule's defaults. As in Prometheus, a series' own alertname does not name the alert.
+func (r *Rule) alertLabels(all exposition.Labels) map[string]string {
+	labels := map[string]string{}
+	maps.Copy(labels, r.defaults)
+	for _, l := range all {
+		if l.Value != "" && (l.Name != labelAlertName || r.labels[l.Name] != nil) {
+			labels[l.Name] = l.Value
+		}
+	}
+	return labels
 }
 
 // Active has the series of a rule that are pending or firing, by key.
@@ -99,7 +114,7 @@ type activeSeries struct {
 func Resume(open []monitoring.Verdict, seen time.Time) Active {
 	a := Active{}
 	for _, v := range open {
-		a[v.Key] = activeSeries{Firing: Firing{v.Key, v.Message, v.Priority == alert.Warning}, seen: seen, firing: true}
+		a[v.Key] = activeSeries{Firing: Firing{v.Key, v.Message, v.Priority == alert.Warning, v.Labels}, seen: seen, firing: true}
 	}
 	return a
 }
@@ -116,7 +131,7 @@ func (a Active) Update(c *monitoring.PromQL, found []Firing, now time.Time, inte
 		a[f.Key] = s
 	}
 	for key, s := range a {
-		item := monitoring.Item{Key: key, Outcome: monitoring.Failed, Message: s.Message}
+		item := monitoring.Item{Key: key, Outcome: monitoring.Failed, Message: s.Message, Labels: s.Labels}
 		switch {
 		case !s.seen.Equal(now) && (!s.firing || now.Sub(s.seen)+jitter >= interval+c.KeepFiringFor.D() || c.KeepFiringFor == 0):
 			delete(a, key)

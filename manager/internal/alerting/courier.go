@@ -79,6 +79,7 @@ func describe(ctx context.Context, replica *task.Replica, m *alert.Message, thre
 			known[source] = help{runbook: shorten(u.Runbook)}
 		}
 		n.Description, n.Runbook = shorten(known[source].description), known[source].runbook
+		n.Labels = n.AllLabels(nodes)
 		if node, found := nodes.Node(futago.FacilityID(n.Node)); found {
 			n.NodeName = node.Name
 			if len(node.Addresses) > 0 {

@@ -33,8 +33,8 @@ type Engine struct {
 	wake    chan struct{}
 	// Open and Queued count open alerts and queued messages.
 	Open, Queued atomic.Int64
-	// Live counts the alerts that [alert.Capacity] limits.
-	Live atomic.Int64
+	// RefusedPosts changes whenever an alert of a Prometheus server finds no space.
+	RefusedPosts atomic.Int64
 
 	// The rest belongs to Run. It outlives a reload of the state.
 	senders  sync.WaitGroup
@@ -190,7 +190,7 @@ func (e *Engine) commit(ctx context.Context, log record.Log, state *alert.State)
 		e.doubtful = err != nil
 	}
 	open, queued := state.Stats()
-	e.Live.Store(int64(state.LiveCount()))
+	e.RefusedPosts.Add(state.TakeRefusedPosts())
 	e.Open.Store(int64(open))
 	e.Queued.Store(int64(queued))
 	return err

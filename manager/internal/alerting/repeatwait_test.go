@@ -53,7 +53,7 @@ func TestSimOvertakenRecoveryIsNotCalledOK(t *testing.T) {
 }
 
 func TestSimRelapseIsEscalatedAtOnce(t *testing.T) {
-	for healthy, want := range map[time.Duration]alert.Priority{2 * time.Second: alert.Critical, 25 * time.Second: alert.Critical, 32 * time.Second: alert.OK} {
+	for healthy, want := range map[time.Duration]alert.Priority{2 * time.Second: alert.Critical, 32 * time.Second: alert.Critical, 6 * time.Minute: alert.OK} {
 		t.Run(healthy.String(), func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
 				s.Channel("ops")
@@ -64,7 +64,7 @@ func TestSimRelapseIsEscalatedAtOnce(t *testing.T) {
 				raise(s, problem("1", alert.OK))
 				time.Sleep(healthy)
 				raise(s, problem("1", alert.Critical))
-				time.Sleep(35*time.Second - healthy)
+				time.Sleep(max(35*time.Second-healthy, 3*time.Second))
 				if got := pager.Notices("port"); len(got) < 2 || got[len(got)-1].Priority != want {
 					s.Errorf("the pager got %+v", got)
 				}

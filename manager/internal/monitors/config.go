@@ -164,6 +164,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 		in.stop()
 		if next := c.find(in.target); next != nil {
 			next.state, next.at, next.ports = in.state, in.at, in.ports
+			next.sampling = in.sampling
 			next.inheritDemand(in)
 			e.succeed(in, next)
 		} else {

@@ -48,11 +48,12 @@ type instance struct {
 	doubted   time.Time // the end of the relay's outage during which the check failed
 	demand    *demand   // for a fresh result, if any
 	sources   []string  // that have reported its labelled series
+	sampling  sampling
 	stopped   bool
 }
 
 func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {
-	in := &instance{target: target{d.Name, n.ID}, definition: d, policy: p, host: n, awaited: time.Now()}
+	in := &instance{target: target{d.Name, n.ID}, definition: d, policy: p, host: n, awaited: time.Now(), sampling: sampling{began: time.Now()}}
 	if in.onOwnAgent() && d.err == nil {
 		if check, err := d.For(n); err == nil { // otherwise the leader reports the error
 			in.assignment = &monitoring.Assignment{
@@ -159,10 +160,10 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 		return e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection)
 	}
 	if check.PromQL != nil && (check.PromQL.Record != "" || check.PromQL.Alerting()) {
-		return e.afterFirstSamples(in, e.unlessLost(in, e.ruleChecker(check.PromQL, in)))
+		return e.afterFirstSamples(in, e.needingSamples(in, e.unlessLost(in, e.ruleChecker(check.PromQL, in))))
 	}
 	if check.PromQL != nil {
-		return e.afterFirstSamples(in, e.unlessLost(in, e.promQLChecker(check.PromQL, in)))
+		return e.afterFirstSamples(in, e.needingSamples(in, e.unlessLost(in, e.promQLChecker(check.PromQL, in))))
 	}
 	if check.Scrape != nil && check.Scrape.Targets != nil {
 		return e.targetsChecker(check.Scrape, in)

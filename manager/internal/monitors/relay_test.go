@@ -24,6 +24,8 @@ type branch struct {
 	mu     sync.Mutex
 	agents map[futago.FacilityID]*simAgent
 	down   map[futago.FacilityID]bool
+	// healthy, if set, is the JSON of the result of a host that is up.
+	healthy []byte
 }
 
 type simAgent struct {
@@ -89,6 +91,9 @@ func (b *branch) step(id futago.FacilityID, a *simAgent) {
 	now, engine := time.Now().Truncate(time.Second), b.Leader().Monitors
 	for _, check := range a.plan.Relayed {
 		r := monitoring.Result{{}}
+		if b.healthy != nil {
+			b.Must(json.Unmarshal(b.healthy, &r))
+		}
 		if a.isolated || b.down[check.Node] {
 			r = monitoring.Result{{Outcome: monitoring.Failed, Message: "no reply"}}
 		}

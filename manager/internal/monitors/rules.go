@@ -44,7 +44,7 @@ func (e *Engine) ruleChecker(c *monitoring.PromQL, in *instance) monitoring.Chec
 	if err != nil {
 		return monitoring.Constant(err)
 	}
-	var active promalert.Active
+	state := &ruleState{engine: e, in: in}
 	return func(ctx context.Context) monitoring.Result {
 		var unfed bool
 		now := time.Now()
@@ -69,13 +69,11 @@ func (e *Engine) ruleChecker(c *monitoring.PromQL, in *instance) monitoring.Chec
 				}
 				return nodeOfAlert(nodes, el, labels)
 			})
+			if el.Own.Get(exposition.Node)+c.Labels[exposition.Node] == "" {
+				delete(found[i].Labels, exposition.Node) // only Futago has added it
+			}
 		}
-		if active == nil {
-			e.mu.Lock()
-			active = promalert.Resume(in.state.Problems(), now.Add(-in.policy.Interval()))
-			e.mu.Unlock()
-		}
-		r := active.Update(c, found, now, in.policy.Interval())
+		r := state.update(ctx, c, found, now)
 		if len(r) == 0 && unfed {
 			return r.OrUnknown("the query's selectors found no samples")
 		} else if len(in.policy.Select(append(monitoring.Result{}, r...))) == 0 { //nolint:contextcheck // it has its own time limit

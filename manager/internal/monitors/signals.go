@@ -46,9 +46,11 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 // from a check, the instance stays overdue.
 func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, checked bool) (changed bool) {
 	if slices.ContainsFunc(r, func(item monitoring.Item) bool { return item.Samples != nil }) {
+		e.noteSamples(in)
 		return e.storeSeries(in, at, r)
 	}
 	if len(r) == 0 { // the last target is gone
+		e.noteSamples(in)
 		e.mu.Lock()
 		e.endSeries(in)
 		e.mu.Unlock()
@@ -69,7 +71,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	changes := in.state.Observe(in.policy, r)
 	for _, v := range changes {
 		v.Message = cmp.Or(v.Message, strings.TrimSuffix("healthy: "+v.Measurements(), ": "))
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(), Exceeded: v.Exceeded, Exact: v.Exact})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(), Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels})
 		e.notify()
 	}
 	e.satisfy(in, at, r)
@@ -115,7 +117,7 @@ func (e *Engine) refresh(in *instance) {
 		return
 	}
 	for _, v := range in.state.Refresh() {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Fact: v.Said(), Kind: alert.Refresh})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Fact: v.Said(), Kind: alert.Refresh, Labels: v.Labels})
 		in.refreshed = time.Now()
 	}
 }
@@ -140,6 +142,7 @@ func (e *Engine) retire(in *instance) {
 	}
 	e.storePorts(in, nil)
 	e.endSeries(in)
+	e.forgetWaits(in)
 }
 
 // flush commits the changes that are queued now. After an error they stay queued.
@@ -237,7 +240,7 @@ func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error 
 			e.writes = append(e.writes, record.Doc{Class: usedPorts, Name: d.Name})
 		}
 	}
-	return cmp.Or(err, eachProblem(ctx, r, func(t target, a *alert.Alert) {
+	return cmp.Or(err, e.pruneWaits(ctx, r, c), eachProblem(ctx, r, func(t target, a *alert.Alert) {
 		if in := c.owner(t); in != nil {
 			in.state.Adopt(in.policy, a)
 		} else {

@@ -88,9 +88,9 @@ func (c *converter) note(effect, where, format string, args ...any) {
 
 // advice says what replaces a setting.
 var advice = map[string]string{
-	"alerting":        "Futago sends notifications itself; create a channel and a route",
+	"alerting":        "Futago sends notifications itself; see futago import alertmanager",
 	"remote_write":    "create a destination instead",
-	"external_labels": "set them as the labels of a destination; alerts get them only where a rule names them",
+	"external_labels": "alerts get them; for series, set them as the labels of a destination",
 	"storage":         "see the retention policy",
 	"server_name":     "the certificate must be valid for the target's address",
 }

@@ -74,8 +74,28 @@ func (c *converter) ruleGroups(path string, groups []ruleGroup) {
 		} else if r.PromQL.Record == "" && given != r.name {
 			c.note(Approximated, r.where, "its monitor and alerts are named %s, because the name is taken or not valid", given)
 		}
+		if r.PromQL.Record == "" {
+			r.PromQL.DefaultLabels = c.defaultLabels(r.name, given)
+		}
 		c.addNode(futago.Node{ID: rulesNode, Platform: futago.PlatformOther, Description: "Runs the rules that were imported from Prometheus."})
 	}
+}
+
+// defaultLabels returns what Prometheus adds to an alert: the external labels, and its rule's name if the monitor has another.
+func (c *converter) defaultLabels(name, monitor string) map[string]string {
+	var labels map[string]string
+	node := c.global.Other["external_labels"]
+	if node.IsZero() || node.Decode(&labels) != nil || labels == nil {
+		labels = map[string]string{}
+	}
+	maps.DeleteFunc(labels, func(_, value string) bool { return strings.Contains(value, "$") }) // filled in from Prometheus's environment
+	if name != monitor {
+		labels[alert.LabelName] = name
+	}
+	if len(labels) == 0 {
+		return nil
+	}
+	return labels
 }
 
 // findEarlier pairs the rules of one name with the most similar monitors first. A monitor from

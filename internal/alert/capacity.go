@@ -1,0 +1,156 @@
+package alert
+
+import (
+	"slices"
+	"time"
+
+	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/limits/share"
+)
+
+const (
+	// ownAlerts is the part of MaxLive that built-in alerts can always have.
+	ownAlerts = 1000
+	// ownMessages is the same for the messages of a channel.
+	ownMessages = 20
+)
+
+var overflow = Subject{Source: FromSystem, Name: "too-many-alerts"}
+
+// holderOf returns who uses a limit for an alert: a monitor, a rule or a kind of built-in alert.
+// Senders choose the names of their alerts, so all of them together are one source.
+func holderOf(s Subject, p Priority) share.Holder {
+	h := share.Holder{Source: string(s.Source) + " " + s.Name, Priority: p.Rank(), Own: s.Source == FromSystem}
+	if s.Source == FromPrometheus {
+		h.Source = string(s.Source)
+	}
+	return h
+}
+
+// capacity divides MaxLive among the sources.
+type capacity struct {
+	pool    share.Pool
+	holders map[uint64]share.Holder
+	// alerts has the IDs of each holder, the newest last. It may still have some that have left.
+	alerts map[share.Holder][]uint64
+	// lost counts the alerts that were refused or displaced since the last report.
+	lost uint64
+	// refusedPosts counts the alerts of Prometheus servers that were refused.
+	refusedPosts int64
+}
+
+func newCapacity() capacity {
+	return capacity{pool: share.Pool{Limit: MaxLive, Reserve: ownAlerts}, holders: map[uint64]share.Holder{}, alerts: map[share.Holder][]uint64{}}
+}
+
+// charge counts a live alert at the priority of its problem.
+func (c *capacity) charge(a *Alert) {
+	h := holderOf(a.Subject, a.LastProblem().Priority)
+	if a.Subject == overflow || a.Hold == holdDisplaced || c.holders[a.ID] == h {
+		return
+	}
+	c.release(a.ID)
+	c.holders[a.ID], c.alerts[h] = h, append(c.alerts[h], a.ID)
+	c.pool.Add(h, 1)
+}
+
+func (c *capacity) release(id uint64) {
+	h, found := c.holders[id]
+	if !found {
+		return
+	}
+	delete(c.holders, id)
+	c.pool.Remove(h, 1)
+	switch held := int(c.pool.Held(h)); {
+	case held == 0:
+		delete(c.alerts, h)
+	case len(c.alerts[h]) > 2*held:
+		slices.Sort(c.alerts[h])
+		c.alerts[h] = slices.DeleteFunc(slices.Compact(c.alerts[h]), func(id uint64) bool { return c.holders[id] != h })
+	}
+}
+
+// newest returns the last alert of a holder that has any. It is the least likely to have been notified.
+func (c *capacity) newest(h share.Holder) uint64 {
+	list := c.alerts[h]
+	for c.holders[list[len(list)-1]] != h {
+		list = list[:len(list)-1]
+	}
+	c.alerts[h] = list
+	return list[len(list)-1]
+}
+
+// admit reports whether a signal may raise an alert. At the limit, it displaces a less important one.
+func (s *State) admit(now time.Time, sig Signal) bool {
+	c := &s.capacity
+	verdict, victim := c.pool.Admit(holderOf(sig.Subject, sig.Priority))
+	if verdict == share.Fits || sig.Subject == overflow {
+		return true
+	}
+	c.lost++
+	// Below version 3, a displaced alert would close as ok.
+	if verdict == share.Displaces && s.v3() {
+		s.displace(s.live[c.newest(victim)], now)
+		return true
+	}
+	if sig.Source == FromPrometheus {
+		c.refusedPosts++
+	}
+	return false
+}
+
+// displace ends an alert for good. Only the channels that were told of it hear more.
+func (s *State) displace(a *Alert, now time.Time) {
+	if a.Open() {
+		s.close(a, now, string(Removed), Signal{}.Saying(alertfact.Displaced.New()))
+	}
+	a.Earlier, a.Peak = nil, nil
+	s.withhold(a, now, withholding{hold: holdDisplaced, reason: "too many alerts are open"})
+	s.capacity.release(a.ID)
+}
+
+// reportOverflow raises too-many-alerts, whose count is that of the alerts which were lost.
+func (s *State) reportOverflow(now time.Time) {
+	c := &s.capacity
+	if c.lost == 0 {
+		return
+	}
+	largest := c.pool.Largest()
+	why := alertfact.Overflow.New(c.pool.Total(), largest.Source, largest.Amount)
+	s.signal(now, Signal{Subject: overflow, Priority: Critical, Expire: time.Hour}.Saying(why))
+	s.open[overflow].Count += c.lost - 1
+	c.lost = 0
+}
+
+// TakeRefusedPosts returns how many alerts of Prometheus servers have found no space since the last call.
+func (s *State) TakeRefusedPosts() (n int64) {
+	n, s.capacity.refusedPosts = s.capacity.refusedPosts, 0
+	return n
+}
+
+// admitted returns the notifications for which a channel's outbox has space. Its last part is for
+// critical alerts, and there each source leaves space for the next. A queued message is never evicted.
+func (q *queue) admitted(list []due) (accepted, refused []due) {
+	if q.backlog() < maxQueued-criticalReserve {
+		return list, nil
+	}
+	pool := share.Pool{Limit: maxQueued, Reserve: ownMessages}
+	for _, d := range q.list {
+		if d.recipients() == nil {
+			pool.Add(holderOf(d.Alerts[0].Subject, d.Alerts[0].Priority), 1)
+		}
+	}
+	accepts := map[share.Holder]bool{}
+	for _, d := range list {
+		h := holderOf(d.alert.Subject, Critical)
+		if _, known := accepts[h]; !known {
+			accepts[h] = pool.Accepts(h, 1)
+		}
+		if d.critical() && accepts[h] {
+			accepted = append(accepted, d)
+		} else {
+			refused = append(refused, d)
+		}
+	}
+	return accepted, refused
+}

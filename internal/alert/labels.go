@@ -1,0 +1,135 @@
+package alert
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/credential"
+	"github.com/futago/futago/repository"
+)
+
+// The labels that Futago gives an alert which has none from Prometheus.
+const (
+	LabelName     = "alertname"
+	LabelNode     = "node"
+	LabelSeverity = "severity"
+)
+
+// MaxLabelBytes limits the labels of an alert, so that a full batch fits into one log entry.
+const MaxLabelBytes = 4096
+
+// boundLabels returns the labels that fit into MaxLabelBytes. The short ones, which routes select
+// by, are taken first. As in Prometheus, an empty value is no label.
+func boundLabels(labels map[string]string) map[string]string {
+	if labels == nil {
+		return nil
+	}
+	names := slices.SortedFunc(maps.Keys(labels), func(a, b string) int {
+		return cmp.Or(len(a)+len(labels[a])-len(b)-len(labels[b]), strings.Compare(a, b))
+	})
+	kept, free := make(map[string]string, len(labels)), MaxLabelBytes
+	for _, name := range names {
+		if labels[name] == "" {
+			continue
+		}
+		free -= textSize(name) + len(`"":"",`)
+		if free <= 0 {
+			break
+		}
+		value := clip(labels[name], free)
+		kept[strings.ToValidUTF8(name, "\uFFFD")] = value
+		free -= textSize(value)
+	}
+	return kept
+}
+
+func textSize(s string) (size int) {
+	for _, r := range s {
+		size += jsonSize(r)
+	}
+	return size
+}
+
+// nodeLabels returns the labels of an alert that has none of its own: its name, node and priority,
+// and its node's variables. Labels leave the site in messages, so credentials are left out.
+func nodeLabels(nodes *repository.Index, s Subject, p Priority) map[string]string {
+	labels := map[string]string{}
+	node, _ := nodes.Node(futago.FacilityID(s.Node))
+	for name, value := range node.Variables {
+		secret := credential.Named(name) || len(credential.In("url", name, value))+len(credential.In("env", name, value)) > 0
+		if !secret {
+			labels[name] = value
+		}
+	}
+	labels[LabelName], labels[LabelNode], labels[LabelSeverity] = s.Name, s.Node, string(p)
+	return boundLabels(labels)
+}
+
+// AllLabels returns the alert's labels from Prometheus, or else those that its node gives it.
+// Callers must not change them.
+func (a *Alert) AllLabels(nodes *repository.Index) map[string]string {
+	if a.Labels != nil {
+		return a.Labels
+	}
+	return nodeLabels(nodes, a.Subject, a.LastProblem().Priority)
+}
+
+// AllLabels is [Alert.AllLabels] for a notice. An end has the severity that its channel last heard.
+func (n Notice) AllLabels(nodes *repository.Index) map[string]string {
+	switch {
+	case n.Labels != nil:
+		return n.Labels
+	case n.Priority.Closes():
+		return nodeLabels(nodes, n.Subject, n.Previous)
+	}
+	return nodeLabels(nodes, n.Subject, n.Priority)
+}
+
+// labelsOf is [Alert.AllLabels]. Many selectors ask for the same alert in a row, so it keeps the last answer.
+func (p *policy) labelsOf(a *Alert) map[string]string {
+	if a.Labels != nil {
+		return a.Labels
+	}
+	last, priority := &p.lastLabels, a.LastProblem().Priority
+	if last.labels == nil || last.subject != a.Subject || last.priority != priority {
+		*last = derivedLabels{a.Subject, priority, a.AllLabels(p.Nodes)}
+		p.work += 8 * int64(len(last.labels))
+	}
+	return last.labels
+}
+
+type derivedLabels struct {
+	subject  Subject
+	priority Priority
+	labels   map[string]string
+}
+
+// LabelPair writes a label as the key of an alert has it.
+func LabelPair(name, value string) string {
+	if strings.ContainsAny(value, `,"`) {
+		value = strconv.Quote(value)
+	}
+	return name + "=" + value
+}
+
+// uncutKey returns the key with the labels that its hash has replaced, or "" if it has lost none.
+func (a *Alert) uncutKey() string {
+	const hashLength = len("~0123456789abcdef")
+	end := len(a.Key) - hashLength
+	if a.Labels == nil || end < 0 || a.Key[end] != '~' {
+		return ""
+	}
+	whole := a.Key[:strings.LastIndexByte(a.Key[:end], ',')+1]
+	var lost []string
+	for _, name := range slices.Sorted(maps.Keys(a.Labels)) {
+		pair := LabelPair(name, a.Labels[name])
+		if name != LabelName && !strings.Contains(","+whole, ","+pair+",") {
+			lost = append(lost, pair)
+		}
+	}
+	return whole + strings.Join(lost, ",")
+}
