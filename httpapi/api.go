@@ -93,6 +93,7 @@ func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*ht
 		r.Handle("/join/v1", a.o.Join)
 	}
 	a.agentRoutes(r)
+	a.ackRoutes(r)
 	r.Group(func(r chi.Router) {
 		r.Use(a.audit, authenticate)
 		r.With(a.viewer).Method(http.MethodGet, "/metrics", promhttp.HandlerFor(

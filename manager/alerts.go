@@ -12,8 +12,11 @@ import (
 	"github.com/futago/futago/manager/internal/task"
 )
 
+// sessionKeyPurpose derives the key of the console's sessions, which also signs the links in messages.
+const sessionKeyPurpose = "console sessions"
+
 func (m *Manager) courier() alerting.Courier {
-	return alerting.Courier{Keys: m.dir.Keys(), Sender: m.sender(), Replica: m.taskEnv().Replica, Console: func() string {
+	return alerting.Courier{Keys: m.dir.Keys(), Sender: m.sender(), Replica: m.taskEnv().Replica, LinkKey: m.dir.Keys().Derive(sessionKeyPurpose), Now: m.now, Console: func() string {
 		return consoleURL(&m.cfg, m.dir.Node().Members[m.node.Member].API, m.acting())
 	}}
 }

@@ -46,7 +46,7 @@ const (
 
 func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	api, err := httpapi.New(httpapi.Options{ //nolint:contextcheck // requests bring their own
-		Backend: httpapi.Complete(private.Key{}, backend{batchService{service{m}}, scanService{service{m}}, fleetService{service{m}}}), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive("console sessions"),
+		Backend: httpapi.Complete(private.Key{}, backend{batchService{service{m}}, scanService{service{m}}, fleetService{service{m}}}), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive(sessionKeyPurpose),
 		Version: version.String(), Logger: m.log, Now: m.now,
 	})
 	if err != nil {

@@ -371,6 +371,12 @@ components:
       type: object
     AlertAck:
       properties:
+        at:
+          format: date-time
+          type: string
+        by_link:
+          description: It came from the link in a message.
+          type: boolean
         comment:
           type: string
         owner:
@@ -407,6 +413,10 @@ components:
           format: int64
           minimum: 0
           type: integer
+        data_changed_at:
+          description: When it last lost or regained its data without a change of priority.
+          format: date-time
+          type: string
         delayed:
           description: Why a notification that is due waits, such as a route's limit.
           type: string
@@ -468,6 +478,8 @@ components:
             - parent-down
             - parent-check
             - parent-recovery
+            - cause-open
+            - displaced
           type: string
         hold_until:
           format: date-time
@@ -478,6 +490,11 @@ components:
           type: integer
         key:
           type: string
+        labels:
+          additionalProperties:
+            type: string
+          description: Prometheus's labels, or else alertname, node, severity and the node's variables.
+          type: object
         message:
           type: string
         name:
@@ -526,6 +543,11 @@ components:
         registered:
           description: Its node is a registered one, whose removal closes the alert.
           type: boolean
+        relapse:
+          description: The alert whose escalation it continues.
+          format: int64
+          minimum: 0
+          type: integer
         repeats:
           description: Further occurrences that are each notified, such as failed sessions.
           format: int64
@@ -555,6 +577,13 @@ components:
         withheld_by:
           description: The silence, or the parent that is down, if hold is one of those.
           type: string
+        withheld_from:
+          description: The channels from which a dependency withholds it, because they know its cause.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         work:
           description: The piece of work that a job alert is about.
           type: string
@@ -598,6 +627,26 @@ components:
           type:
             - array
             - "null"
+        cause:
+          additionalProperties:
+            type: string
+          description: "Instead of parents: the labels of the alerts that are the cause."
+          type: object
+        equal:
+          description: Labels that the cause and the withheld alert must both have, with the same values.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        inhibit:
+          description: "As in Alertmanager: applies only to Prometheus's alerts, withholds from all channels, and takes missing labels as equal."
+          type: boolean
+        labels:
+          additionalProperties:
+            type: string
+          description: Only the alerts with these labels are withheld.
+          type: object
         name:
           type: string
         "on":
@@ -636,8 +685,6 @@ components:
           type: string
       required:
         - name
-        - "on"
-        - parents
       type: object
     AlertEntry:
       properties:
@@ -675,6 +722,10 @@ components:
           type:
             - array
             - "null"
+        labels:
+          additionalProperties:
+            type: string
+          type: object
         "on":
           items:
             description: Id of a node or a scope.
@@ -729,6 +780,11 @@ components:
           type: integer
         lost:
           $ref: "#/components/schemas/AlertLoss"
+        no_data:
+          type: boolean
+        owner:
+          description: Who had acknowledged the alert by then.
+          type: string
         priority:
           type: string
         repeats:
@@ -824,6 +880,7 @@ components:
           enum:
             - notified
             - did not run
+            - withheld
             - pending
             - queued
             - partly notified
@@ -961,6 +1018,13 @@ components:
           type:
             - array
             - "null"
+        group_by_labels:
+          description: Alerts share a message only if these labels are equal. The name ... stands for all labels.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         group_wait:
           description: How long to collect alerts for one message. Default 30s; 0s turns grouping off.
           examples:
@@ -975,6 +1039,11 @@ components:
           type:
             - array
             - "null"
+        labels:
+          additionalProperties:
+            type: string
+          description: "Labels that the alert must all have: a value with * and ? as wildcards, or =, !=, =~ or !~ and its operand."
+          type: object
         limit:
           $ref: "#/components/schemas/AlertRateLimit"
         name:
@@ -1060,6 +1129,9 @@ components:
           type:
             - array
             - "null"
+        author:
+          description: Who asked for it, as its creator states.
+          type: string
         calendar:
           description: Applies only while this calendar operates.
           type: string
@@ -1082,6 +1154,11 @@ components:
           type:
             - array
             - "null"
+        labels:
+          additionalProperties:
+            type: string
+          description: "Labels that the alert must all have: a value with * and ? as wildcards, or =, !=, =~ or !~ and its operand."
+          type: object
         name:
           type: string
         "on":
@@ -6055,6 +6132,11 @@ components:
             type: string
           description: Templates with $labels and $value, which form the alert's message.
           type: object
+        default_labels:
+          additionalProperties:
+            type: string
+          description: Labels for the alerts that lack them, such as alertname or Prometheus's external labels. They are not part of the key.
+          type: object
         for:
           description: A series fails only after it has been in the result for this long.
           examples:
@@ -7069,6 +7151,9 @@ components:
     NotifyChannel:
       additionalProperties: false
       properties:
+        acknowledge:
+          description: Messages have a link with which any reader can acknowledge the alert, without a sign-in.
+          type: boolean
         alertmanager:
           $ref: "#/components/schemas/NotifyAlertmanager"
         ca:
@@ -7294,6 +7379,7 @@ components:
             - slack
             - teams
             - pagerduty
+            - alertmanager
           type: string
         routing_key:
           description: PagerDuty's integration key.

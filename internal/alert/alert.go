@@ -281,6 +281,7 @@ type Ack struct {
 	Owner   string    `json:"owner"`
 	Comment string    `json:"comment,omitempty"`
 	At      time.Time `json:"at,omitzero" since:"4"`
+	ByLink  bool      `json:"by_link,omitzero" since:"4" doc:"It came from the link in a message."`
 	Until   time.Time `json:"until,omitzero"`
 }
 
@@ -291,6 +292,7 @@ type Notified struct {
 	Priority Priority  `json:"priority"`
 	At       time.Time `json:"at"`
 	NoData   bool      `json:"no_data,omitzero" since:"4"`
+	Owner    string    `json:"owner,omitzero" since:"4" doc:"Who had acknowledged the alert by then."`
 	// Repeats says which occurrence it was about.
 	Repeats uint64 `json:"repeats,omitzero" since:"3"`
 	// Delivery is the number of its message.
@@ -423,6 +425,9 @@ const (
 	Closed = "closed"
 )
 
+// Acknowledged is the reason of a notice that only says who has taken an alert.
+const Acknowledged = "acknowledged"
+
 // Notice is an alert as a message reports it. The priority of a recovery is OK.
 type Notice struct {
 	ID uint64 `json:"id"`
@@ -434,13 +439,14 @@ type Notice struct {
 	Fact     *futago.Fact `json:"fact,omitzero" since:"4" doc:"What the message says, for programs."`
 	Session  string       `json:"session,omitzero" since:"4" doc:"The job session that the message is about."`
 	Since    time.Time    `json:"since"`
-	Reason   string       `json:"reason" enum:"new,changed,again,reminder,escalation,resolved,expired,closed,removed,info"`
+	Reason   string       `json:"reason" enum:"new,changed,again,reminder,escalation,acknowledged,resolved,expired,closed,removed,info"`
 	NoData   bool         `json:"no_data,omitempty"`
 	Flapping bool         `json:"flapping,omitempty"`
 	Detail   string       `json:"detail,omitzero" since:"3"`
 	Unit     string       `json:"unit,omitzero" since:"3"`
 	// Labels are stored only if they are Prometheus's; see [Notice.AllLabels].
 	Labels map[string]string `json:"labels,omitzero" since:"4"`
+	Owner  string            `json:"owner,omitzero" since:"4" doc:"Who has acknowledged it."`
 	// ChangedAt is when the reported occurrence, change of priority or end took place; see [Notice.At].
 	ChangedAt time.Time `json:"changed_at,omitzero" since:"3"`
 	// EndedAt is set in a recovery or removal, and if the problem is already over.
@@ -470,9 +476,9 @@ const SessionPointer = "; see futago session show "
 // saying replaces the notice's message.
 func (n *Notice) saying(f *futago.Fact) { n.Message, n.Fact = fact.Text(f), fact.Bounded(f) }
 
-// Label is the priority as people read it: an alert that expired or was closed by hand says so.
+// Label is the priority as people read it: an alert that expired, or was acknowledged or closed by hand, says so.
 func (n Notice) Label() Priority {
-	if n.Reason == Expired || n.Reason == Closed {
+	if n.Reason == Expired || n.Reason == Closed || n.Reason == Acknowledged {
 		return Priority(n.Reason)
 	}
 	if n.Priority == OK && fact.Is(n.Fact, alertfact.FailedAgain) {

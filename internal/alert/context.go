@@ -11,6 +11,8 @@ import (
 type Context struct {
 	// Link is the alert's page in the console.
 	Link string `json:"link,omitempty"`
+	// AckLink acknowledges the alert without a sign-in, if the channel has such links.
+	AckLink string `json:"ack_link,omitempty"`
 	// NodeName and Address are the display name and the first address or host name of the node.
 	NodeName string `json:"node_name,omitempty"`
 	Address  string `json:"address,omitempty"`

@@ -65,10 +65,12 @@ func (x *dependencies) update(list []Dependency) {
 	}
 	*x = dependencies{list: list, on: byPlace{}, parents: byPlace{}, horizons: map[horizonKey]time.Time{}, outdated: true}
 	for i, d := range list {
-		x.on.add(i, d.On)
-		if d.Cause != nil {
+		switch {
+		case d.Cause != nil:
+			x.on.add(i, d.On)
 			x.byLabels = append(x.byLabels, i)
-		} else {
+		case len(d.On) > 0: // without a cause, an empty list selects no node
+			x.on.add(i, d.On)
 			x.parents.add(i, d.Parents)
 		}
 	}

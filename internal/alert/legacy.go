@@ -150,7 +150,7 @@ func (a *Alert) belowV4() Alert {
 	c := *a
 	c.Labels, c.WithheldFrom, c.Relapse, c.Notified = nil, nil, 0, slices.Clone(a.Notified)
 	for i := range c.Notified {
-		c.Notified[i].NoData = false
+		c.Notified[i].NoData, c.Notified[i].Owner = false, ""
 	}
 	if a.Ack != nil {
 		c.Ack = &Ack{Owner: a.Ack.Owner, Comment: a.Ack.Comment, Until: a.Ack.Until}
@@ -178,7 +178,7 @@ func (a *Alert) belowV4() Alert {
 func noticesBelowV4(list []Notice) []Notice {
 	list = slices.Clone(list)
 	for i := range list {
-		list[i].Fact, list[i].Session, list[i].Labels = nil, "", nil
+		list[i].Fact, list[i].Session, list[i].Labels, list[i].Owner = nil, "", nil, ""
 	}
 	return list
 }

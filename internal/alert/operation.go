@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -47,6 +48,9 @@ func (o *Operation) Validate() error {
 	}
 	return nil
 }
+
+// LinkUser and a channel's name stand for whoever has used the link in one of its messages. No user's name has a space.
+const LinkUser = "link "
 
 // Request is an operation on its way from either manager to the leader's engine.
 type Request struct {
@@ -95,7 +99,7 @@ func (s *State) Operate(now time.Time, r Request) {
 		text := "comment by " + r.By
 		switch r.Action {
 		case ActionAck:
-			a.Ack, text = &Ack{Owner: cmp.Or(r.Owner, r.By), Comment: r.Comment, At: now}, "acknowledged by "+r.By
+			a.Ack, text = &Ack{Owner: cmp.Or(r.Owner, r.By), Comment: r.Comment, At: now, ByLink: strings.HasPrefix(r.By, LinkUser)}, "acknowledged by "+r.By
 			if r.Owner != "" {
 				text += " for " + r.Owner
 			}

@@ -7,7 +7,7 @@ import "slices"
 func (s *State) notePending(a *Alert, owed []due) {
 	var channels []string
 	for _, d := range owed {
-		if d.reason != "reminder" && d.reason != "changed" && !d.ends() {
+		if d.reason != "reminder" && d.reason != "changed" && d.reason != Acknowledged && !d.ends() {
 			channels = append(channels, d.channel)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // maxChanges is how many alerts a batch may change before Plan leaves the rest for the next.
@@ -235,6 +236,20 @@ func (p *policy) dataNotices(a *Alert, n Notified, routes []*Route) (list []due)
 	return list
 }
 
+// ownerNotices tells people who has taken an alert. Receivers that were set up without links expect
+// no such message, so they get it only if a link was used.
+func (s *State) ownerNotices(p *policy, a *Alert, n Notified, routes []*Route) (list []due) {
+	traits := p.Traits[n.Channel]
+	outdated := a.Open() && a.Ack != nil && a.Ack.Owner != n.Owner && n.Lost == nil && s.Version >= clusterversion.V4
+	if !outdated || !a.Ack.ByLink && !traits.Acknowledges || traits.Job || traits.Renew {
+		return nil
+	}
+	for _, r := range p.routesTo(a, n, routes, true) {
+		list = append(list, due{alert: a, route: r, channel: n.Channel, reason: Acknowledged, at: p.now})
+	}
+	return list
+}
+
 // followUps returns what an alert owes a channel that it has notified, by each route that may send it.
 func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, withheld bool) (list []due) {
 	last, traits := p.route(n.Route), p.Traits[n.Channel]
@@ -243,7 +258,7 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 		reason = s.news(p, a, n)
 	}
 	if !withheld && reason == "" {
-		list = p.dataNotices(a, n, routes)
+		list = append(p.dataNotices(a, n, routes), s.ownerNotices(p, a, n, routes)...)
 	}
 	routes = p.routesTo(a, n, routes, reason != "")
 	if (traits.Job || last.Strict && a.Peak == nil) && reason != "" && len(routes) == 0 && p.operates(last.Calendar) {

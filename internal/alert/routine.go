@@ -21,6 +21,8 @@ type Traits struct {
 	PerAlert bool
 	// Job says that it starts jobs, rather than telling people.
 	Job bool
+	// Acknowledges says that its messages have links to acknowledge.
+	Acknowledges bool
 	// Renew says that its receiver needs the open alerts again at intervals.
 	Renew bool
 	// Heartbeat is the interval of a channel that only reports that alerting works.

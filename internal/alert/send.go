@@ -193,6 +193,9 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			next = 0
 		}
 		n.Unit, n.Fact, n.Session, n.Labels = a.Unit, a.Fact, a.Session, a.Labels
+		if a.Ack != nil && a.Open() {
+			n.Owner = a.Ack.Owner
+		}
 		if a.Priority.Closes() && s.v3() {
 			n.EndedAt = a.ChangedAt
 		}
@@ -230,7 +233,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			if o.Repeats > next && !job && !d.route.Strict {
 				n.saying(alertfact.Unnotified.New(Said(n.Source, n.Message, n.Fact), o.Repeats-next, a.ID))
 			}
-			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, NoData: n.NoData, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
+			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, NoData: n.NoData, Owner: n.Owner, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
 		}
 		if s.v3() && !at.Equal(a.Since) {
 			n.ChangedAt = at

@@ -118,6 +118,21 @@ func TestAlertShowsWhereItIsWithheld(t *testing.T) {
 	}
 }
 
+func TestChannelsLearnWhoTookAnAlert(t *testing.T) {
+	for by, want := range map[string]string{"ann": "phone:ping=critical", alert.LinkUser + "phone": "chat:ping=critical phone:ping=critical"} {
+		w := newWorld(t, "routes: [{name: r, channels: [chat, phone, fix]}]")
+		w.config.Traits = map[string]alert.Traits{"chat": {}, "phone": {Acknowledges: true}, "fix": {Job: true}}
+		w.step("a=critical")
+		w.step("30s")
+		w.Operate(w.now, alert.Request{ID: "1", By: by, Operation: alert.Operation{Action: alert.ActionAck, IDs: []uint64{1}}})
+		got := w.names("")
+		w.failover()
+		if later := w.names("1h"); got != want || later != "" {
+			t.Errorf("by %s: sent %q, and then %q", by, got, later)
+		}
+	}
+}
+
 func TestLostCauseWithholdsNothing(t *testing.T) {
 	w := newWorld(t, atOnce+"dependencies: [{name: d, on: a, parents: gw}]")
 	w.reply = func(d alert.Delivery) (a alert.Attempt) {

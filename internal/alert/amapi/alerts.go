@@ -41,6 +41,8 @@ type AlertQuery struct {
 	Active    bool     `query:"active" default:"true"`
 	Silenced  bool     `query:"silenced" default:"true"`
 	Inhibited bool     `query:"inhibited" default:"true"`
+	// Unprocessed is accepted, but every alert has been processed.
+	Unprocessed bool `query:"unprocessed"`
 }
 
 // Lister returns a page of Futago's alerts, with all their labels.

@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -35,6 +36,7 @@ type Channel struct {
 	Language    string          `json:"language,omitzero" since:"3" enum:"en,ja" doc:"Of the default subject and text. Default en."`
 	TimeZone    string          `json:"time_zone,omitzero" since:"3" doc:"Of the times in the text, such as Asia/Tokyo. Default: the manager's."`
 	ConsoleURL  string          `json:"console_url,omitzero" since:"3" doc:"The start of links. Default: the floating address, or the manager's own."`
+	Acknowledge bool            `json:"acknowledge,omitzero" since:"4" doc:"Messages have a link with which any reader can acknowledge the alert, without a sign-in."`
 
 	Mail         *Mail         `json:"mail,omitempty"`
 	Webhook      *Webhook      `json:"webhook,omitempty"`
@@ -83,6 +85,8 @@ func (c *Channel) validate() error {
 		return errTransport
 	case max(len(c.Subject), len(c.Text)) > maxTemplate:
 		return fmt.Errorf("subject and text: are limited to %d bytes each", maxTemplate)
+	case c.Acknowledge && c.Mail == nil && c.Webhook == nil && c.Command == nil:
+		return errors.New("acknowledge: needs mail, webhook or command")
 	case c.Timeout < 0 || c.Timeout.D() > 5*time.Minute:
 		return errors.New("timeout: must be between 0s and 5m")
 	case c.CA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(c.CA)):
@@ -111,6 +115,14 @@ func (c *Channel) tlsConfig(host string) *tls.Config {
 		config.RootCAs.AppendCertsFromPEM([]byte(c.CA))
 	}
 	return config
+}
+
+// Recipients names who gets the channel's messages, for the audit trail.
+func (c *Channel) Recipients() string {
+	if c.Mail == nil {
+		return "channel " + c.Name
+	}
+	return cut(strings.Join(slices.Concat(c.Mail.To, c.Mail.CC), ", "), maxSubject)
 }
 
 func (c *Channel) timeout() time.Duration { return cmp.Or(c.Timeout.D(), 30*time.Second) }
@@ -184,7 +196,14 @@ func (s *Sender) Send(ctx context.Context, c *Channel, m alert.Message) error {
 	l.sender = s
 	ctx, cancel := context.WithTimeout(ctx, c.timeout())
 	defer cancel()
-	return c.masker().Err(t.send(ctx, s, l))
+	var links []string // a receiver may quote one in its refusal, which viewers read
+	for _, n := range m.Alerts {
+		_, token, found := strings.Cut(n.AckLink, "=")
+		if found {
+			links = append(links, token)
+		}
+	}
+	return c.masker(links...).Err(t.send(ctx, s, l))
 }
 
 // masker masks the channel's open secrets, and the parts of them that a receiver may repeat.

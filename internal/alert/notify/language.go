@@ -33,6 +33,8 @@ var languages = map[string]language{
 {{end}}{{if not .EndedAt.IsZero}}Ended: {{time .EndedAt}}, after {{duration .Lasted}}
 {{end}}{{with .Description}}About: {{.}}
 {{end}}{{with .Runbook}}Runbook: {{.}}
+{{end}}{{with .Owner}}Acknowledged by: {{.}}
+{{end}}{{with .AckLink}}Acknowledge: {{.}}
 {{end}}{{if .ID}}Alert {{.ID}}, {{.Reason}}{{else if .Link}}Console{{end}}{{with .Link}}: {{.}}{{end}}
 
 {{end}}`,
@@ -50,6 +52,8 @@ var languages = map[string]language{
 {{end}}{{if not .EndedAt.IsZero}}終了: {{time .EndedAt}}（継続時間 {{duration .Lasted}}）
 {{end}}{{with .Description}}説明: {{.}}
 {{end}}{{with .Runbook}}対応手順: {{.}}
+{{end}}{{with .Owner}}対応者: {{.}}
+{{end}}{{with .AckLink}}対応を引き受ける: {{.}}
 {{end}}{{if .ID}}アラート {{.ID}}、{{word .Reason}}{{else if .Link}}コンソール{{end}}{{with .Link}}: {{.}}{{end}}
 
 {{end}}`,
@@ -57,7 +61,7 @@ var languages = map[string]language{
 			"critical": "危険", "warning": "警告", "unknown": "不明", "info": "情報", "ok": "復旧", "removed": "監視終了",
 			"new": "新規", "changed": "重要度の変更", "reminder": "再通知", "escalation": "エスカレーション", "resolved": "復旧", "again": "再発",
 			"expired": "期限切れ", "closed": "手動で終了", "partly ok": "一部復旧", "failed again": "復旧後に再発",
-			openLink: "Futago で開く",
+			"acknowledged": "対応中", openLink: "Futago で開く", ackLink: "対応を引き受ける",
 		},
 		facts: japanese.Language,
 		units: [4]string{"日", "時間", "分", "秒"},
@@ -100,7 +104,7 @@ func (l language) duration(d time.Duration) string {
 func escaped(m alert.Message, escape func(string) string) alert.Message {
 	list := make([]alert.Notice, len(m.Alerts))
 	for i, n := range m.Alerts {
-		for _, s := range []*string{&n.Name, &n.Node, &n.Key, &n.Message, &n.Detail, &n.NodeName, &n.Address, &n.Description, &n.Runbook} {
+		for _, s := range []*string{&n.Name, &n.Node, &n.Key, &n.Message, &n.Detail, &n.NodeName, &n.Address, &n.Description, &n.Runbook, &n.Owner} {
 			*s = escape(*s)
 		}
 		n.Labels = maps.Clone(n.Labels)

@@ -34,7 +34,8 @@ const (
 		"$schema":"http://adaptivecards.io/schemas/adaptive-card.json","type":"AdaptiveCard","version":"1.2","body":[
 		{"type":"RichTextBlock","inlines":[{"type":"TextRun","weight":"Bolder","text":"{{.Subject}}"}]},
 		{"type":"RichTextBlock","inlines":[{"type":"TextRun","text":"{{.Text}}"}]}]%s}}]}`
-	teamsLink = `,"actions":[{"type":"Action.OpenUrl","title":"%s","url":"{{.Alert.Link}}"}]`
+	teamsLink = `{"type":"Action.OpenUrl","title":"%s","url":"{{.Alert.%s}}"}`
+	ackLink   = "Acknowledge"
 	openLink  = "Open in Futago"
 	slackBody = `{"text":"{{.Text}}","mrkdwn":%t,"unfurl_links":false}`
 )
@@ -75,7 +76,11 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 	case "teams":
 		body, l.Text = fmt.Sprintf(teamsBody, ""), cut(l.Text, maxChatText)
 		if l.Alert.Link != "" {
-			body = fmt.Sprintf(teamsBody, fmt.Sprintf(teamsLink, l.language().word(openLink)))
+			actions := fmt.Sprintf(teamsLink, l.language().word(openLink), "Link")
+			if l.Alert.AckLink != "" {
+				actions += "," + fmt.Sprintf(teamsLink, l.language().word(ackLink), "AckLink")
+			}
+			body = fmt.Sprintf(teamsBody, `,"actions":[`+actions+`]`)
 		}
 	case slack:
 		body, l.Text = fmt.Sprintf(slackBody, l.channel.Subject+l.channel.Text != ""), cut(l.Subject+"\n"+l.Text, maxChatText)
@@ -140,7 +145,10 @@ func (w *Webhook) page(ctx context.Context, l *letter) error {
 	return l.eachAlert(func(n alert.Notice) error {
 		e := event{RoutingKey: string(w.RoutingKey), Action: "resolve", DedupKey: dedupKey(n.Subject)}
 		to, summary := w.Endpoint, n.Title()+": "+n.Message
-		if n.Priority.Closes() {
+		if n.Reason == alert.Acknowledged {
+			e.Action = "acknowledge"
+		}
+		if n.Priority.Closes() || n.Reason == alert.Acknowledged {
 			return post(ctx, to, l, e)
 		}
 		if !n.EndedAt.IsZero() {

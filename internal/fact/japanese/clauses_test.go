@@ -63,7 +63,7 @@ manager/internal/monitors/signals.go
 manager/internal/monitors/status.go
 manager/internal/monitors/relay*.go
 manager/internal/monitors/promql.go
-manager/internal/monitors/rulestate.go
+manager/internal/monitors/rulestate.go needingSamples
 internal/alert/state.go
 jobs/verb.go
 controller/child.go

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/acklink"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/monitoring"
@@ -29,6 +31,9 @@ type Courier struct {
 	Replica func() (*task.Replica, error)
 	// Console returns the console's URL, for channels without their own.
 	Console func() string
+	// LinkKey signs the links that acknowledge an alert, and Now dates them.
+	LinkKey acklink.Key
+	Now     func() time.Time
 }
 
 func (c Courier) send(ctx context.Context, stored []byte, m alert.Message) error {
@@ -42,6 +47,7 @@ func (c Courier) send(ctx context.Context, stored []byte, m alert.Message) error
 	m.Alerts = slices.Clone(m.Alerts)
 	for i := range m.Alerts {
 		m.Alerts[i].Link = c.link(&channel, m.Alerts[i].ID)
+		m.Alerts[i].AckLink = c.ackLink(&channel, &m.Alerts[i])
 	}
 	if replica, err := c.Replica(); err == nil {
 		describe(ctx, replica, &m, channel.Mail != nil)
@@ -60,6 +66,16 @@ func (c Courier) link(channel *notify.Channel, id uint64) string {
 		return base
 	}
 	return fmt.Sprintf("%s/alerts/%d", base, id)
+}
+
+// ackLink is empty unless the channel has such links, and the notice is of a problem that nobody has taken.
+func (c Courier) ackLink(channel *notify.Channel, n *alert.Notice) string {
+	open := n.Priority.Rank() > 0 && !n.Over() && n.Owner == ""
+	if !channel.Acknowledge || !open || n.Link == "" || n.ID == 0 {
+		return ""
+	}
+	link := acklink.Link{Alert: n.ID, Since: n.Since.Unix(), Expires: c.Now().Add(acklink.Life).Unix(), Channel: channel.Name}
+	return c.link(channel, 0) + c.LinkKey.Sign(link)
 }
 
 func describe(ctx context.Context, replica *task.Replica, m *alert.Message, threads bool) {

@@ -91,7 +91,7 @@ func (p *process) scheduler() *scheduler.Scheduler {
 func (p *process) courier() alerting.Courier {
 	return alerting.Courier{
 		Keys: replicatest.Keys{}, Sender: &notify.Sender{StartJob: p.scheduler().StartOnce, Dial: p.dial},
-		Replica: p.env.Replica, Console: func() string { return "https://futago.example" },
+		Replica: p.env.Replica, Now: p.env.Now, Console: func() string { return "https://futago.example" },
 	}
 }
 

@@ -1,0 +1,149 @@
+package httpapi
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"html/template"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/acklink"
+	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/fact/japanese"
+)
+
+// ackPage shows what the message has shown, and nothing of the console.
+var ackPage = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("").Parse(`<!doctype html>
+<html lang="{{.Language}}"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark"><meta name="robots" content="noindex"><title>Futago</title>
+<main>{{with .Title}}<h1>{{.}}</h1>{{end}}{{with .Message}}<p>{{.}}</p>{{end}}
+{{with .Result}}<p role="status"><strong>{{.}}</strong></p>{{else}}<form method="post">
+<p><label>{{.Name}} <input name="owner" maxlength="40" autocomplete="name"></label></p>
+<p><button>{{.Button}}</button></p></form>{{end}}</main></html>
+`))
+})
+
+type ackView struct{ Language, Title, Message, Result, Name, Button string }
+
+// maxAckForm limits the body of the form, in bytes.
+const maxAckForm = 1024
+
+// ackRoutes adds the page of acknowledgement links. A GET changes nothing, because mail scanners follow links.
+func (a *API) ackRoutes(r chi.Router) {
+	r.With(a.audit).Get(acklink.Path, a.serveAckLink)
+	r.With(a.audit).Post(acklink.Path, a.serveAckLink)
+}
+
+// ackVisit is a request with a link.
+type ackVisit struct {
+	backend alertBackend
+	channel notify.Channel
+	alert   alert.Alert
+}
+
+var errAckLink = futago.Errorf(futago.CodeForbidden, "the link is not valid")
+
+// openAckLink refuses a link whose channel is gone or no longer has links, which is how they are revoked.
+func (a *API) openAckLink(ctx context.Context, token string) (v ackVisit, err error) {
+	key := acklink.Key(a.o.SessionKey)
+	link, valid := key.Verify(token, a.o.Now())
+	if !valid {
+		return v, errAckLink
+	}
+	v.backend, err = optional[alertBackend](a)
+	objects, errObjects := optional[objectBackend](a)
+	if err = cmp.Or(err, errObjects); err != nil {
+		return v, err
+	}
+	stored, err := objects.GetObject(ctx, notify.Channels, link.Channel)
+	if err == nil {
+		err = json.Unmarshal(stored.Value, &v.channel)
+	}
+	if err == nil {
+		v.alert, err = v.backend.Alert(ctx, link.Alert)
+	}
+	outdated := !v.channel.Acknowledge || v.alert.Since.Unix() != link.Since
+	if futago.CodeOf(err) == futago.CodeNotFound || err == nil && outdated {
+		return ackVisit{}, errAckLink
+	}
+	return v, err
+}
+
+func (a *API) serveAckLink(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
+	defer cancel()
+	v, err := a.openAckLink(ctx, r.URL.Query().Get(acklink.Param))
+	if err == nil && r.Method == http.MethodPost {
+		var answered bool
+		answered, err = a.forwardForm(w, r, caller{})
+		if answered {
+			return
+		}
+		if err == nil {
+			err = v.acknowledge(ctx, w, r)
+		}
+	}
+	language, view := fact.English, ackView{Language: "en"}
+	if v.channel.Language == "ja" || v.channel.Name == "" && strings.HasPrefix(r.Header.Get("Accept-Language"), "ja") {
+		language, view.Language = japanese.Language, "ja"
+	}
+	status := http.StatusOK
+	var result *futago.Fact
+	switch {
+	case futago.CodeOf(err) == futago.CodeForbidden:
+		status, result = http.StatusForbidden, alertfact.LinkInvalid.New()
+	case err != nil:
+		status, result = a.problem(ctx, err).Status, alertfact.LinkFailed.New()
+	case !v.alert.Open():
+		result = alertfact.LinkEnded.New()
+	case v.alert.Ack != nil:
+		result = alertfact.LinkTaken.New(v.alert.Ack.Owner)
+	}
+	if err == nil {
+		view.Title, view.Message = v.alert.Title(), language.Text(alert.Said(v.alert.Source, v.alert.Message, v.alert.Fact))
+	}
+	if result != nil {
+		view.Result = language.Text(result)
+	}
+	view.Name, view.Button = language.Text(alertfact.LinkName.New()), language.Text(alertfact.LinkButton.New())
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(status)
+	_ = ackPage().Execute(w, view) // the reader has gone
+}
+
+// acknowledge takes an alert that is open and has no owner, and reads it again.
+func (v *ackVisit) acknowledge(ctx context.Context, w http.ResponseWriter, r *http.Request) (err error) {
+	if !v.alert.Open() || v.alert.Ack != nil {
+		return nil
+	}
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(requestTimeout)) // every real connection has deadlines
+	r.Body = http.MaxBytesReader(w, r.Body, maxAckForm)
+	if err := r.ParseForm(); err != nil {
+		return futago.Errorf(futago.CodeInvalid, "the form cannot be read").Wrap(err)
+	}
+	owner := strings.Join(strings.Fields(r.PostForm.Get("owner")), " ")
+	who := Actor{Name: alert.LinkUser + v.channel.Name}
+	_, _ = rand.Read(who.Proposal[:]) // never fails
+	entry := draftOf(ctx)
+	entry.Who, entry.Detail = who.Name, fmt.Sprintf("alert %d, sent to %s, for %q", v.alert.ID, v.channel.Recipients(), owner)
+	err = v.backend.OperateAlerts(ctx, who, alert.Operation{Action: alert.ActionAck, IDs: []uint64{v.alert.ID}, Owner: owner})
+	if err == nil {
+		v.alert, err = v.backend.Alert(ctx, v.alert.ID)
+	}
+	if err == nil && v.alert.Open() && v.alert.Ack == nil {
+		return futago.Errorf(futago.CodeUnknown, "the acknowledgement has not taken effect yet")
+	}
+	return err
+}
