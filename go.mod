@@ -2,6 +2,9 @@ module github.com/futago/futago
 
 go 1.26.7
 
+// Many devices have certificates with a negative serial number.
+godebug x509negativeserial=1
+
 require (
 	github.com/Azure/go-ntlmssp v0.1.2-0.20260824092057-1c8077778c2c
 	github.com/agnivade/levenshtein v1.2.2

@@ -77,6 +77,11 @@ type Inventory struct {
 	Model    string `json:"model,omitempty"`
 	Serial   string `json:"serial,omitempty"`
 	Firmware string `json:"firmware,omitempty"`
+	// SystemName is sysName, Engine the SNMP engine's ID, and HostKey the fingerprint of the SSH
+	// server's key. With Serial, they tell the device from another at its address.
+	SystemName string `json:"system_name,omitzero" since:"4"`
+	Engine     string `json:"engine,omitzero" since:"4"`
+	HostKey    string `json:"host_key,omitzero" since:"4"`
 }
 
 // WithSecrets returns a copy of the node in which f has replaced each secret that is set;

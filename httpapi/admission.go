@@ -19,8 +19,9 @@ const (
 
 // requestClass limits how many expensive requests of one kind run concurrently.
 type requestClass struct {
-	name         string
-	slots, queue chan struct{}
+	name  string
+	slots chan struct{}
+	queue *sharedSlots
 }
 
 // admission maps operation IDs to their classes.
@@ -29,7 +30,7 @@ type admission map[string]*requestClass
 func newAdmission() admission {
 	a := admission{}
 	class := func(name string, slots int, operations ...string) {
-		c := &requestClass{name, make(chan struct{}, slots), make(chan struct{}, admissionQueue)}
+		c := &requestClass{name, make(chan struct{}, slots), newSharedSlots(admissionQueue)}
 		for _, op := range operations {
 			a[op] = c
 		}
@@ -49,17 +50,16 @@ func newAdmission() admission {
 }
 
 // enter takes a slot, which leave returns. Its error becomes a 503 with Retry-After.
-func (c *requestClass) enter(ctx context.Context) error {
-	select {
-	case c.queue <- struct{}{}:
-		defer func() { <-c.queue }()
+func (c *requestClass) enter(ctx context.Context, who caller) error {
+	release := c.queue.take(who)
+	if release != nil {
+		defer release()
 		select {
 		case c.slots <- struct{}{}:
 			return nil
 		case <-time.After(admissionWait):
 		case <-ctx.Done():
 		}
-	default:
 	}
 	return futago.Errorf(futago.CodeUnavailable, "too many %s are in progress (limit %d)", c.name, cap(c.slots)).WithAction("retry in a few seconds")
 }
@@ -69,7 +69,7 @@ func (c *requestClass) leave() { <-c.slots }
 // admit runs before the body is read, so a waiting request holds little memory.
 func (a *API) admit(ctx huma.Context, next func(huma.Context)) {
 	if c := a.admission[ctx.Operation().OperationID]; c != nil {
-		if err := c.enter(ctx.Context()); err != nil {
+		if err := c.enter(ctx.Context(), callerOf(ctx.Context())); err != nil {
 			a.refuse(ctx, err)
 			return
 		}
@@ -109,7 +109,8 @@ func (a *API) admitPage(r *http.Request) error {
 	if c == nil || !ok || slot.class != nil || r.Method == http.MethodPost && r.URL.Path != previewPath {
 		return nil
 	}
-	err := c.enter(r.Context())
+	v, _ := r.Context().Value(visitorKey{}).(visitor)
+	err := c.enter(r.Context(), v.caller)
 	if err == nil {
 		slot.class = c
 	}

@@ -25,14 +25,12 @@ const (
 
 // API answers for one manager. Its methods are safe for concurrent use.
 type API struct {
-	roleStreams roleStreams
-
 	o       Options
 	log     *slog.Logger
 	auth    *authenticator
 	metrics *metrics
 	spec    lazyDocument
-	streams chan struct{} // one element for each that is open
+	streams *sharedSlots
 	files   chan struct{} // one for each part on its way
 	closing chan struct{}
 	once    sync.Once
@@ -53,7 +51,7 @@ func New(o Options) (*API, error) {
 	}
 	a := &API{
 		o: o, log: o.Logger.With("component", "httpapi"), auth: newAuthenticator(o), metrics: newMetrics(),
-		streams: make(chan struct{}, maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(turns, maxTurns),
+		streams: newSharedSlots(maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(turns, maxTurns),
 		admission: newAdmission(),
 	}
 	a.spec = sync.OnceValues(func() (document, error) { return describe(a) })

@@ -40,7 +40,7 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 			}
 			if err == nil && r.URL.Path == consoleLive {
 				var release func()
-				if release, err = a.takeViewerShare(c); err == nil {
+				if release, err = a.openStream(c); err == nil {
 					defer release()
 				}
 			}
@@ -66,7 +66,6 @@ func (a *API) mountPages(r chi.Router, b Backend) {
 		v, _ := r.Context().Value(visitorKey{}).(visitor)
 		return v.caller, v.err
 	}
-	view, _ := b.(*roleView)
 	o := console.Options{
 		Backend: b, SignIn: a.auth.signIn, SignOut: a.auth.signOut,
 		Caller: func(r *http.Request) (console.Caller, error) {
@@ -89,7 +88,8 @@ func (a *API) mountPages(r chi.Router, b Backend) {
 			}
 			return a.formOf(r, c, key)
 		},
-		Stream: func() (func(), error) { return a.openStreamFor(view) }, Closing: a.closing,
+		// The route has taken the stream, because it knows the caller.
+		Stream: func() (func(), error) { return func() {}, nil }, Closing: a.closing,
 		Logger: a.o.Logger, Version: a.o.Version, Now: a.o.Now,
 	}
 	console.Mount(r.With(withPageSlot), o)

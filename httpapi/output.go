@@ -32,7 +32,7 @@ func (a *API) outputOperation(api huma.API) {
 		Stderr uint64 `query:"stderr" doc:"Number of bytes of standard error already received."`
 	},
 	) (*streamOutput, error) {
-		release, err := a.openStreamAs(callerOf(ctx))
+		release, err := a.openStream(callerOf(ctx))
 		if err != nil {
 			return nil, err
 		}

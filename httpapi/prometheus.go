@@ -47,7 +47,7 @@ func (a *API) serveQuery(w http.ResponseWriter, r *http.Request, endpoint timese
 		return err
 	}
 	class := a.admission[promQLRoute]
-	if err := class.enter(r.Context()); err != nil {
+	if err := class.enter(r.Context(), callerOf(r.Context())); err != nil {
 		return err
 	}
 	defer class.leave()

@@ -104,7 +104,7 @@ func (a *API) admitBody(ctx context.Context, w http.ResponseWriter, r *http.Requ
 		return err
 	}
 	class := a.admission[route]
-	if err := class.enter(ctx); err != nil {
+	if err := class.enter(ctx, callerOf(ctx)); err != nil {
 		return err
 	}
 	defer class.leave()

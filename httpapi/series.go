@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 
@@ -13,8 +14,9 @@ import (
 func (a *API) seriesOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "top-series", Path: timeseries.UsagePath, Tags: []string{"events"}, Summary: "List who has the most series",
-	}, futago.RoleViewer, func(ctx context.Context, _ *struct{}) (*body[timeseries.Usage], error) {
+	}, futago.RoleViewer, func(ctx context.Context, in *Consistent) (*body[timeseries.Usage], error) {
 		source, err := a.allSeries(ctx)
+		err = cmp.Or(a.verify(ctx, *in), err)
 		if err != nil {
 			return nil, err
 		}

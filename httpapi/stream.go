@@ -38,23 +38,22 @@ func live(route string) bool {
 }
 
 // openStream takes one of the places for live streams; release gives it back.
-func (a *API) openStream() (release func(), err error) {
+func (a *API) openStream(c caller) (release func(), err error) {
 	select {
 	case <-a.closing:
 		return nil, futago.Errorf(futago.CodeUnavailable, "this manager is shutting down").WithAction("follow the other manager")
 	default:
 	}
-	select {
-	case a.streams <- struct{}{}:
-		a.metrics.streams.Inc()
-		return func() {
-			<-a.streams
-			a.metrics.streams.Dec()
-		}, nil
-	default:
-		return nil, futago.Errorf(futago.CodeUnavailable, "%d live streams are already open", maxStreams).
+	free := a.streams.take(c)
+	if free == nil {
+		return nil, futago.Errorf(futago.CodeUnavailable, "nearly all %d live streams are open, and this caller has its share", maxStreams).
 			WithAction("follow the other manager, or close unused streams")
 	}
+	a.metrics.streams.Inc()
+	return func() {
+		free()
+		a.metrics.streams.Dec()
+	}, nil
 }
 
 type streamInput struct {
@@ -87,7 +86,7 @@ func (a *API) streamOperation(api huma.API) {
 			return nil, err
 		}
 		q.Before, q.Limit, q.Ascending = 0, streamPage, true
-		release, err := a.openStreamAs(callerOf(ctx))
+		release, err := a.openStream(callerOf(ctx))
 		if err != nil {
 			return nil, err
 		}

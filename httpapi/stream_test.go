@@ -221,24 +221,19 @@ func TestHeadOfAStream(t *testing.T) {
 func TestTooManyStreams(t *testing.T) {
 	s := newServer(t)
 	var readers []*reader
-	for range 64 {
+	for range 167 { // without the reserve and the last tenth
 		readers = append(readers, s.follow(t, "", nil))
 	}
-	if p := wantProblem(t, s.get(t, streamURL), 503, futago.CodeUnavailable); !strings.Contains(p.Detail, "a viewer may have 64") {
-		t.Errorf("got %q", p.Detail)
-	}
-	viewer := s.tokens["viewer"]
-	s.tokens["viewer"] = s.tokens["operator"] // follow uses this entry
-	for range 192 {
-		readers = append(readers, s.follow(t, "", nil))
-	}
-	s.tokens["viewer"] = viewer
 	if p := wantProblem(t, s.get(t, streamURL), 503, futago.CodeUnavailable); !strings.Contains(p.Detail, "256") {
 		t.Errorf("got %q", p.Detail)
 	}
-	if a := s.with(t, s.session(t), "GET", "/live", nil); a.status != 503 {
-		t.Errorf("the console's stream gets %d", a.status)
+	viewer, session := s.tokens["viewer"], s.session(t)
+	s.tokens["viewer"] = s.tokens["operator"] // follow uses this entry
+	for range 64 {
+		readers = append(readers, s.follow(t, "", nil))
 	}
+	s.tokens["viewer"] = viewer
+	wantStatus(t, s.with(t, session, http.MethodHead, "/live", nil), 200)
 	readers[0].cancel()
 	waitFor(t, "a place", func() bool {
 		status, _ := s.status(t, "GET", streamURL, s.tokens["viewer"])

@@ -72,8 +72,8 @@ func (s *session) unlisted(i int, nodes []*futago.Node) ([]*futago.Node, error) 
 		return nodes, nil
 	}
 	j := &s.jobs[i]
-	if j.runs == nil && len(nodes) > resultBudget && s.e.countRuns()+len(nodes) > limits.OpenJobRuns {
-		return nil, fmt.Errorf("open job sessions would exceed the limit of %d runs", limits.OpenJobRuns)
+	if j.runs == nil && len(nodes) > resultBudget && !s.mayAddRuns(len(nodes), limits.OpenJobRuns) {
+		return nil, fmt.Errorf("open job sessions would exceed the limit of %d runs%s", limits.OpenJobRuns, s.largestUser())
 	}
 	if t := j.def.Transfer; t != nil && t.Step == futago.JobSend {
 		return nodes, nil // stores at most one run
@@ -99,15 +99,6 @@ func (s *session) unlisted(i int, nodes []*futago.Node) ([]*futago.Node, error) 
 		next = append(next, n)
 	}
 	return next, nil
-}
-
-func (e *Engine) countRuns() (n int) {
-	for _, s := range e.sessions {
-		for i := range s.jobs {
-			n += len(s.jobs[i].runs)
-		}
-	}
-	return n
 }
 
 // nextAffordable returns the runs that this input orders.

@@ -99,7 +99,8 @@ func checkInventory(i *futago.Inventory) error {
 	if i == nil {
 		return nil
 	}
-	return cmp.Or(checkLine("inventory.model", i.Model), checkLine("inventory.serial", i.Serial), checkLine("inventory.firmware", i.Firmware))
+	return cmp.Or(checkLine("inventory.model", i.Model), checkLine("inventory.serial", i.Serial), checkLine("inventory.firmware", i.Firmware),
+		checkLine("inventory.system_name", i.SystemName), checkLine("inventory.engine", i.Engine), checkLine("inventory.host_key", i.HostKey))
 }
 
 func checkVia(via futago.FacilityID) error {

@@ -4373,11 +4373,17 @@ components:
     Inventory:
       additionalProperties: false
       properties:
+        engine:
+          type: string
         firmware:
+          type: string
+        host_key:
           type: string
         model:
           type: string
         serial:
+          type: string
+        system_name:
           type: string
       type: object
     Job:
@@ -5839,6 +5845,9 @@ components:
         method:
           description: Default GET, or POST with a body.
           type: string
+        no_redirects:
+          description: A redirect is a failure, unless status lists it.
+          type: boolean
         password:
           description: Shown as ********; if sent back masked, it stays unchanged.
           format: password
@@ -6592,6 +6601,9 @@ components:
           type: integer
         send:
           type: string
+        ssh:
+          description: The server must greet as SSH does. On port 22, it must have the host key that the node had.
+          type: boolean
         starttls:
           description: "Upgrade to TLS as this protocol does: smtp, lmtp, imap, pop3, ftp, nntp, sieve, ldap or postgres."
           type: string
@@ -10192,7 +10204,7 @@ components:
     TimeseriesUsage:
       properties:
         metrics:
-          description: The 3 largest metrics of each of the 20 largest sources.
+          description: Up to 3 large metrics of each of the 20 largest sources.
           items:
             $ref: "#/components/schemas/TimeseriesMetricUsage"
           type:
@@ -24064,6 +24076,18 @@ paths:
     get:
       description: " Requires the role viewer."
       operationId: top-series
+      parameters:
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
       responses:
         "200":
           content:

@@ -95,11 +95,13 @@ type TCP struct {
 	Banner   Pattern `json:"banner,omitempty" doc:"Must match the first 4 KiB that the server sends."`
 	TLS      bool    `json:"tls,omitempty"`
 	StartTLS string  `json:"starttls,omitzero" since:"3" doc:"Upgrade to TLS as this protocol does: smtp, lmtp, imap, pop3, ftp, nntp, sieve, ldap or postgres."`
+	SSH      bool    `json:"ssh,omitzero" since:"4" doc:"The server must greet as SSH does. On port 22, it must have the host key that the node had."`
 	Trust
 }
 
 func (t *TCP) validateStartTLS() error {
 	return cmp.Or(oneOf("starttls", t.StartTLS, "smtp", "lmtp", "imap", "pop3", "ftp", "nntp", "sieve", "ldap", "postgres"),
+		require(!t.SSH || (t.Host+t.Send+t.StartTLS == "" && t.Banner == "" && !t.TLS), "ssh: cannot be combined with host, send, banner, tls or starttls"),
 		require(t.StartTLS == "" || !t.TLS, "starttls: cannot be combined with tls, which encrypts from the start"))
 }
 
@@ -123,7 +125,8 @@ type HTTP struct {
 	Login
 	Trust
 	Client
-	Secrets map[string]resource.Secret `json:"secrets,omitempty" doc:"Sealed variables for URLs, headers and bodies."`
+	Secrets     map[string]resource.Secret `json:"secrets,omitempty" doc:"Sealed variables for URLs, headers and bodies."`
+	NoRedirects bool                       `json:"no_redirects,omitzero" since:"4" doc:"A redirect is a failure, unless status lists it."`
 }
 
 // Step is one HTTP request and what its response must be.

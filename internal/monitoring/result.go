@@ -115,15 +115,18 @@ type Item struct {
 	Incomplete []string `json:"incomplete,omitempty"`
 	// Unread says that a sensor has no reading to compare with its device's limits.
 	Unread bool `json:"unread,omitempty"`
-	// Estimated says that the values can show a problem, but cannot rule one out. Within its
-	// thresholds, the item shows as unknown and has no alert.
+	// Estimated says that the values rest on an assumption, so they end no problem that was measured.
 	Estimated bool `json:"estimated,omitempty"`
 	// MountPoint says whether the path of a disk check is one, if the agent knows.
 	MountPoint *bool `json:"mount_point,omitempty"`
 	// Samples is set in the only item of a scrape or a recording rule.
 	Samples *Samples `json:"samples,omitempty"`
-	// Inventory is set in the only item of the SNMP table system.
+	// ReadOnly says that a file system is mounted so.
+	ReadOnly bool `json:"read_only,omitempty"`
+	// Inventory is set in the only item of the SNMP table system, and of a TCP check with host_key.
 	Inventory *futago.Inventory `json:"inventory,omitempty"`
+	// Restarted says that the SNMP agent has just started. Some then have a new engine ID.
+	Restarted bool `json:"restarted,omitempty"`
 	// Author says who wrote Message, if that is not what the type of check implies. An older agent omits it.
 	Author Author `json:"author,omitempty"`
 	// Labels are those of a series that a query on the leader has returned, for its alert.
@@ -259,17 +262,6 @@ func Clip(s string, limit int) string {
 // OneLine returns a device's text as one line of at most limit bytes.
 func OneLine(s string, limit int) string {
 	return strings.TrimSpace(Clip(strings.Join(strings.FieldsFunc(s, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " "), limit))
-}
-
-// BoundedInventory returns what a node can store of a reported inventory, or nil if that is nothing.
-func BoundedInventory(i *futago.Inventory) *futago.Inventory {
-	const limit = 100
-	if i != nil {
-		if b := (futago.Inventory{Model: OneLine(i.Model, limit), Serial: OneLine(i.Serial, limit), Firmware: OneLine(i.Firmware, limit)}); b != (futago.Inventory{}) {
-			return &b
-		}
-	}
-	return nil
 }
 
 // Checker runs one check until its context ends. It may remember the previous call, so

@@ -33,7 +33,7 @@ type itemState struct {
 	missed   bool // the latest check failed before it reached this item
 	used     bool // it has been seen other than Down; a path, as a mount point
 	idle     bool // it is Down, and has never been used; or it stands for an empty table of a device
-	estimate bool // the last result
+	writable bool // a file system has been seen so
 	exact    bool // see [alert.Alert.Exact]
 	listed   bool // by the current result
 }
@@ -58,7 +58,7 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	if a.Exceeded == nil {
 		i.exceeded = exceededInMessage(p, a)
 	}
-	i.exact, i.labels = a.Exact, a.Labels
+	i.exact, i.labels, i.writable = a.Exact, a.Labels, a.NoData
 }
 
 // Used returns the keys of the items that have been seen other than Down. The empty key
@@ -99,7 +99,7 @@ func (s *State) Reconcile(open func(key string) bool) {
 func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	renumbered := s.renumbered(r)
 	r = s.withUnmounted(p, s.withVanishedParts(p, s.withVanishedUsage(p, r)))
-	r = p.orEmpty(r)
+	r = p.orEmpty(s.withRemounted(r))
 	complete := r.complete()
 	for _, item := range r {
 		i := s.item(item.Key)
@@ -119,11 +119,6 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 				v.replace(alert.Removed, "the device has no such values, as allow_empty permits")
 			case metric != "":
 				v.replace(alert.Removed, metric+" is no longer measured, or has no threshold")
-			case item.Estimated && len(exceeded) > 0:
-				v.Priority = alert.Removed
-				v.say(fact.Sentence("the estimate is within its thresholds: "+v.Measurements()), v.Said())
-			case item.Estimated:
-				v.say(fact.Sentence("it is reported again: "+v.Measurements()), v.Said())
 			}
 			changes = append(changes, v)
 		}
@@ -215,7 +210,7 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	}
 	i.last, i.listed, i.used = v, true, i.used || inUse
 	i.idle = item.Outcome == Down && !i.used || item.Empty && p.profiled()
-	i.estimate = item.Estimated
+	i.writable = i.writable || (!item.ReadOnly && item.Outcome == "")
 	i.pending = item.Outcome == Pending
 	if i.pending {
 		return false
@@ -268,8 +263,6 @@ func (s *State) Verdicts() []Verdict {
 			list[i].say(list[i].Said(), fact.Sentence("the latest check did not reach it"))
 		} else if s.items[i].idle && list[i].Priority == alert.OK {
 			list[i].Priority = alert.NotMonitored
-		} else if s.items[i].estimate && list[i].Priority == alert.OK {
-			list[i].Priority = alert.Unknown
 		}
 	}
 	return list

@@ -82,3 +82,22 @@ func (s *State) withUnmountedPath(r Result) Result {
 func unmountedItem(key string) Item {
 	return Item{Key: key, Outcome: NoData, Message: "file system " + key + unmounted}
 }
+
+// withRemounted gives no data to the file systems that were writable and are read-only now, as
+// after a disk error. Resolving that alert accepts it.
+func (s *State) withRemounted(r Result) Result {
+	for n, item := range r {
+		if !item.ReadOnly {
+			continue
+		}
+		i := s.item(item.Key)
+		if i.noData && i.resend {
+			i.writable = false
+		}
+		if i.writable {
+			r = slices.Clone(r)
+			r[n].Outcome, r[n].Message = NoData, "file system "+item.Key+" has become read-only; check the kernel's log, or resolve the alert if that is intended"
+		}
+	}
+	return r
+}

@@ -61,6 +61,8 @@ type Catalog struct {
 	Now time.Time
 	// Contains reports whether a node is in a scope. It is optional.
 	Contains func(scope, node string) bool
+	// Empty reports whether a scope has no node. It is optional.
+	Empty func(scope futago.FacilityID) bool
 	// Version is the cluster's.
 	Version clusterversion.Version
 }
@@ -192,7 +194,8 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		} else if !active && before[name] == nil {
 			out.Notes = append(out.Notes, fmt.Sprintf("%s %q has already ended", info.Name, name))
 		}
-		if warning := k.warning(doc); warning != "" {
+		warning := cmp.Or(k.warning(doc), k.idle(ctx, c, doc))
+		if warning != "" {
 			out.Notes = append(out.Notes, fmt.Sprintf("%s %q: %s", info.Name, name, warning))
 		}
 		writes, out.Objects = append(writes, record.Doc{Class: info.Class, Name: name, Value: doc}), append(out.Objects, o)

@@ -132,6 +132,8 @@ type Declaration[T any] struct {
 	Ended func(v *T, now time.Time) bool
 	// Warn returns a warning about an object that is valid but probably mistaken, or "".
 	Warn func(*T) string
+	// Idle says why a valid object has no effect in the stored configuration, or returns "".
+	Idle func(context.Context, Catalog, *T) string
 	// FixedTarget reports whether an object sends its secrets to the same place whatever its
 	// field "on" is. Otherwise a masked secret is not kept for other nodes.
 	FixedTarget func(*T) bool
@@ -156,6 +158,7 @@ type Kind interface {
 	checkPatterns(doc, stored json.RawMessage, used *PatternBudget) error
 	counts(doc json.RawMessage, now time.Time) bool
 	warning(doc json.RawMessage) string
+	idle(ctx context.Context, c Catalog, doc json.RawMessage) string
 	prepare(doc, stored json.RawMessage, x vault) (json.RawMessage, error)
 	sealStored(doc json.RawMessage, x vault) (json.RawMessage, error)
 	validateAll(docs []record.Doc) error
@@ -243,6 +246,14 @@ func (d *Declaration[T]) validateAll(docs []record.Doc) error {
 }
 
 func (d *Declaration[T]) validatesAll() bool { return d.ValidateAll != nil }
+
+func (d *Declaration[T]) idle(ctx context.Context, c Catalog, doc json.RawMessage) string {
+	var v T
+	if d.Idle == nil || json.Unmarshal(doc, &v) != nil {
+		return ""
+	}
+	return d.Idle(ctx, c, &v)
+}
 
 func (d *Declaration[T]) warning(doc json.RawMessage) string {
 	if d.Warn == nil {

@@ -25,6 +25,10 @@ func (c *call) redirect(next *http.Request, before []*http.Request) error {
 	if slices.Contains(c.Status, next.Response.StatusCode) {
 		return http.ErrUseLastResponse
 	}
+	if c.NoRedirects {
+		c.Response.Status = next.Response.StatusCode
+		return redirectError(fmt.Sprintf("it redirects with status %d, and no_redirects is set", next.Response.StatusCode))
+	}
 	if len(before) > maxRedirects {
 		c.Response.Status = next.Response.StatusCode
 		return redirectError(fmt.Sprintf("the redirects did not end after %d", maxRedirects))

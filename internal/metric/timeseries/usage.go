@@ -24,6 +24,8 @@ const (
 	// usageSources and usageMetrics are how many of the largest a [Usage] lists.
 	usageSources = 20
 	usageMetrics = 3
+	// A metric after the first is listed from a tenth of its source, and from minNotable series.
+	minNotable = 100
 	// maxCounted bounds the names and values that one pass tells apart.
 	maxCounted = 500_000
 )
@@ -31,7 +33,7 @@ const (
 // Usage says who has the series with samples today or yesterday.
 type Usage struct {
 	Series  int           `json:"series" doc:"Of all sources."`
-	Metrics []MetricUsage `json:"metrics" doc:"The 3 largest metrics of each of the 20 largest sources."`
+	Metrics []MetricUsage `json:"metrics" doc:"Up to 3 large metrics of each of the 20 largest sources."`
 }
 
 // MetricUsage is one metric of one source.
@@ -68,7 +70,8 @@ func (s Source) Usage(ctx context.Context, now time.Time) (Usage, error) {
 	listed := map[string]int{}
 	for _, key := range keys {
 		listed[key.source]++
-		if len(listed) <= usageSources && listed[key.source] <= usageMetrics {
+		notable := listed[key.source] == 1 || (listed[key.source] <= usageMetrics && 10*metrics[key] >= sources[key.source] && metrics[key] >= minNotable)
+		if len(listed) <= usageSources && notable {
 			u.Metrics = append(u.Metrics, MetricUsage{Source: key.source, SourceSeries: sources[key.source], Metric: key.metric, Series: metrics[key]})
 		}
 	}

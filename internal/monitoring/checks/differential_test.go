@@ -47,7 +47,8 @@ func succeeds(p *monitoringtest.Peer, line string) bool {
 }
 
 // site is a target with Futago's verdict. Differ lists the tools that disagree, and either
-// those whose verdict depends on their build. docs/monitors.md explains each.
+// those whose verdict depends on their build. Futago decodes the text, compares
+// the length of a body, verifies certificates, and has no data for a search that it could not finish.
 type site struct {
 	url, contains, reject string
 	insecure              bool

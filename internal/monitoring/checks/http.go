@@ -65,7 +65,7 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 	if err != nil {
 		return monitoring.Constant(err)
 	}
-	options.Drain = maxDrain
+	options.Drain, options.NoRedirects = maxDrain, c.NoRedirects
 	return func(ctx context.Context) monitoring.Result {
 		jar, _ := cookiejar.New(nil) // never fails
 		vars := monitoring.Variables{Node: n, Extra: map[string]string{}}

@@ -58,7 +58,8 @@ func TestHTTPVerdicts(t *testing.T) {
 		mux.Handle(path, h)
 	}
 	for fields, want := range map[string]string{
-		`/loop"`: `^critical .*redirects did not end`, `/loop", status: [302]`: `^ok`, `/nowhere"`: `^critical .*no valid Location`,
+		`/loop"`: `^critical .*redirects did not end`, `/loop", status: [302]`: `^ok`,
+		`/named", no_redirects: true`: `^critical .*status 302, and no_redirects`, `/loop", no_redirects: true, status: [302]`: `^ok`, `/nowhere"`: `^critical .*no valid Location`,
 		`/www", reject: x`: `^critical status=404 .*redirected to localhost`, `/away", body: secret`: `^critical .*not followed`,
 		`/away", headers: {X-Key: k}, contains: "key= accept=*/*"`:                          `^ok`,
 		`/named", headers: {X-Key: k, Host: shop.invalid}, contains: "shop.invalid key=k "`: `^ok`,

@@ -46,8 +46,6 @@ const (
 	hrStorageUnits    = "1.3.6.1.2.1.25.2.3.1.4"
 	hrStorageSize     = "1.3.6.1.2.1.25.2.3.1.5"
 	hrStorageUsed     = "1.3.6.1.2.1.25.2.3.1.6"
-	hrFSMountPoint    = "1.3.6.1.2.1.25.3.8.1.2"
-	hrFSType          = "1.3.6.1.2.1.25.3.8.1.4"
 	hrSWRunName       = "1.3.6.1.2.1.25.4.2.1.2"
 	hrSWRunParameters = "1.3.6.1.2.1.25.4.2.1.5"
 
@@ -61,7 +59,7 @@ const (
 
 // snmpTables lists the columns to walk. The first one defines the rows.
 var snmpTables = map[string][]string{
-	"storage":   {hrStorageDescr, hrStorageType, hrStorageUnits, hrStorageSize, hrStorageUsed, hrFSMountPoint, hrFSType, dskPath, dskAvail, dskAvailLow, dskAvailHigh, dskUsedLow, dskUsedHigh},
+	"storage":   {hrStorageDescr, hrStorageType, hrStorageUnits, hrStorageSize, hrStorageUsed, dskPath, dskAvail, dskAvailLow, dskAvailHigh, dskUsedLow, dskUsedHigh},
 	"processes": {hrSWRunName, hrSWRunParameters},
 	"interfaces": {
 		ifOperStatus, ifAdminStatus, ifDescr, ifName, ifAlias, ifType, ifSpeed, ifHighSpeed, ifInErrors, ifOutErrors, ifInOctets, ifOutOctets, ifHCInOctets, ifHCOutOctets,
@@ -100,7 +98,7 @@ func newSNMP(c *monitoring.SNMP, n *futago.Node, keys resource.Keys) monitoring.
 // outside the known objects, only those count that do not look like an address or a date.
 func snmpText(labels, setting string) func(oid string, b []byte) (string, bool) {
 	const system = "1.3.6.1.2.1.1"
-	known := []string{system, ifDescr, ifName, ifAlias, hrStorageDescr, hrFSMountPoint, dskPath, hrSWRunName, hrSWRunParameters}
+	known := []string{system, ifDescr, ifName, ifAlias, hrStorageDescr, dskPath, hrSWRunName, hrSWRunParameters}
 	return func(oid string, b []byte) (string, bool) {
 		below := func(column string) bool { return strings.HasPrefix(oid, "."+strings.TrimPrefix(column, ".")+".") }
 		text, _ := charset.Decode(b, setting)
@@ -145,7 +143,7 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 		column = snmpTables[s.Table][0]
 	}
 	indexes, processes := slices.Sorted(maps.Keys(reading[column])), 0
-	available, reserves := diskSpaces(reading), usualReserves(reading)
+	available := diskSpaces(reading)
 	for _, index := range indexes {
 		switch row := (snmpRow{reading, index}); s.Table {
 		case "processes":
@@ -153,7 +151,7 @@ func (s *snmpCheck) evaluate(search *compiled.Search, now time.Time, reading snm
 				processes++
 			}
 		case "storage":
-			r = s.appendStorage(r, row, available, reserves)
+			r = s.appendStorage(r, row, available)
 		case "interfaces":
 			r = s.appendInterface(r, row)
 		default:

@@ -133,50 +133,42 @@ func TestSNMPStorage(t *testing.T) {
 		return d
 	}
 	root := func(used int) *fakeDevice { return new(fakeDevice).storage("/", disk, 100, used) }
-	typed := func(fsType string, used int) *fakeDevice {
-		d := linux().storage("/", disk, 100, used)
-		d.set(hrFSMountPoint, 3, "/")
-		d.set(hrFSType, 3, hrFSTypes+fsType)
-		return d
-	}
+	netSNMP := func(used int) *fakeDevice { return linux().storage("/", disk, 100, used) }
 	large := root(25)
 	large.variables = slices.DeleteFunc(large.variables, func(v gosnmp.SnmpPDU) bool { return v.Value == 1024 || v.Value == 100 })
 	large.set(hrStorageUnits, 1, 1<<30)
 	large.set(hrStorageSize, 1, 5000)
 	for want, d := range map[string]*fakeDevice{
-		`^/ critical used_percent=100 free_bytes=0 `:                   reserved(root(95), map[string]int{dskAvail: 0}),
-		`^/ ok used_percent=50 free_bytes=20480$`:                      reserved(root(20), map[string]int{dskAvailLow: 20, dskAvailHigh: 0}),
-		`^/ ok \S+ free_bytes=4398046511104$`:                          reserved(large, map[string]int{dskAvail: 1<<31 - 1, dskAvailLow: 0, dskAvailHigh: 1}),
-		`^/ ok used_percent=40 `:                                       reserved(root(95), map[string]int{dskAvail: 60, dskUsedLow: 40, dskUsedHigh: 0}),
-		`^/ ok used_percent=20 `:                                       reserved(root(20), nil),
-		`/ unknown used_percent=20 .*includeAllDisks.*reserve_percent`: linux().storage("/", disk, 100, 20),
-		`^Physical memory ok used_percent=22 \S+$`:                     linux(),
-		`^Physical memory critical used_percent=95`:                    linux().storage("Available memory", other, 400, 0),
-		`/ critical used_percent=100 free_bytes=0 .*of 5 percent`:      typed("23", 95),
-		`/ critical used_percent=100 free_bytes=0 .*of 8 percent`:      typed("3", 97),
-		`/ unknown used_percent=20 .*estimated.*includeAllDisks 10% `:  typed("23", 19),
-		`/ unknown used_percent=79 .*estimated with a reserve of 0 `:   typed("1", 79),
-		`(?m)/ ok used_percent=79 free_bytes=21504 *$`:                 reserved(typed("23", 79), map[string]int{dskAvail: 21}),
-		`^/var critical`:      new(fakeDevice).storage("/var", hrFSTypes+"3", 100, 99),
-		`^/srv critical`:      new(fakeDevice).storage("/srv", other, 100, 99),
-		`^/var unknown`:       new(fakeDevice).storage("/var", disk, 100, -1),
-		`^unknown .*no items`: new(fakeDevice).storage("/cd", hrStorageTypes+"7", 100, 100),
-		`^D:\\ Label:データ ok`:  new(fakeDevice).storage("D:\\ Label:\x83\x66\x81\x5b\x83\x5e", disk, 100, 20),
+		`^/ critical used_percent=100 free_bytes=0 `:              reserved(root(95), map[string]int{dskAvail: 0}),
+		`^/ ok used_percent=50 free_bytes=20480$`:                 reserved(root(20), map[string]int{dskAvailLow: 20, dskAvailHigh: 0}),
+		`^/ ok \S+ free_bytes=4398046511104$`:                     reserved(large, map[string]int{dskAvail: 1<<31 - 1, dskAvailLow: 0, dskAvailHigh: 1}),
+		`^/ ok used_percent=40 `:                                  reserved(root(95), map[string]int{dskAvail: 60, dskUsedLow: 40, dskUsedHigh: 0}),
+		`^/ ok used_percent=20 `:                                  reserved(root(20), nil),
+		`^Physical memory ok used_percent=22 \S+$`:                linux(),
+		`^Physical memory critical used_percent=95`:               linux().storage("Available memory", other, 400, 0),
+		`/ critical used_percent=100 free_bytes=0 .*of 5 percent`: netSNMP(95),
+		`/ ok used_percent=20 .*estimated.*includeAllDisks 10% `:  netSNMP(19),
+		`(?m)/ ok used_percent=79 free_bytes=21504 *$`:            reserved(netSNMP(79), map[string]int{dskAvail: 21}),
+		`^/var critical`:                                          new(fakeDevice).storage("/var", hrFSTypes+"3", 100, 99),
+		`^/srv critical`:                                          new(fakeDevice).storage("/srv", other, 100, 99),
+		`^/var unknown`:                                           new(fakeDevice).storage("/var", disk, 100, -1),
+		`^unknown .*no items`:                                     new(fakeDevice).storage("/cd", hrStorageTypes+"7", 100, 100),
+		`^D:\\ Label:データ ok`:                                      new(fakeDevice).storage("D:\\ Label:\x83\x66\x81\x5b\x83\x5e", disk, 100, 20),
 		`^/dev/md1, mounted on: /data critical [^\n]*$`: new(fakeDevice).storage("devfs: dev file system, mounted on: /dev", disk, 1, 1).
 			storage("/dev/md0, mounted on: /packages/mnt/base", disk, 9, 9).storage("/snap/core/1", disk, 9, 9).storage("/dev/md1, mounted on: /data", disk, 9, 9),
 	} {
 		expectOn(t, d.serve(t), want, "snmp: {table: storage}, thresholds: {used_percent: {warning: 80, critical: 90}}")
 	}
-	n := typed("23", 19).storage("/dev/shm", disk, 100, 1).storage("/run", disk, 100, 1).storage("/runner", disk, 100, 1).serve(t)
+	n := netSNMP(19).storage("/dev/shm", disk, 100, 1).storage("/run", disk, 100, 1).storage("/runner", disk, 100, 1).serve(t)
 	const inMemory = `\n/dev/shm ok used_percent=1 \S+\n/run ok used_percent=1 \S+\n`
 	for field, want := range map[string]string{
-		"":                    `^/ unknown used_percent=20 .*` + inMemory + `/runner unknown`,
+		"":                    `^/ ok used_percent=20 .*` + inMemory + `/runner ok`,
 		"reserve_percent: 0":  `^/ ok used_percent=19 free_bytes=82944` + inMemory + `/runner ok`,
 		"reserve_percent: 80": `^/ critical used_percent=95 free_bytes=1024 [^;\n]*` + inMemory + `/runner ok used_percent=5 `,
 	} {
 		expectOn(t, n, want, "snmp: {table: storage, %s}, thresholds: {used_percent: {critical: 90}}", field)
 	}
-	exact := reserved(typed("23", 79), map[string]int{dskAvail: 21})
+	exact := reserved(netSNMP(79), map[string]int{dskAvail: 21})
 	expectOn(t, exact.serve(t), `^/ ok used_percent=79 `, "snmp: {table: storage, reserve_percent: 50}")
 }
 

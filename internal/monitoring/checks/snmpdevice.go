@@ -35,7 +35,13 @@ func visitSNMP(n *futago.Node, keys resource.Keys, ask func(context.Context, snm
 	if err != nil {
 		return monitoring.Constant(err)
 	}
-	decode := snmpText("", charset.OfNode(n.Variables))
+	text := snmpText("", charset.OfNode(n.Variables))
+	decode := func(oid string, b []byte) (string, bool) {
+		if oid == "."+device.SNMPEngineID {
+			return "", false
+		}
+		return text(oid, b)
+	}
 	return at(monitoring.Endpoint{}, n, 0, func(ctx context.Context, to netip.AddrPort) (r monitoring.Result, _ error) {
 		err := snmp.Probe{Address: to.Addr(), Access: access}.Visit(ctx, private.Key{}, decode, func(agent snmpagent.Agent) (err error) {
 			r, err = ask(ctx, agent)

@@ -56,21 +56,10 @@ func diskSpaces(reading snmp.Reading) map[string]diskSpace {
 	return spaces
 }
 
-// usualReserves returns the percentage that each file system's type reserves for root by default, by mount point.
-func usualReserves(reading snmp.Reading) map[string]float64 {
-	reserves := map[string]float64{}
-	for index, path := range reading[hrFSMountPoint] {
-		switch reading[hrFSType][index].Text {
-		case hrFSTypes + "23": // ext2, ext3 and ext4
-			reserves[path.Text] = 5
-		case hrFSTypes + "3": // FFS and UFS, as on FreeBSD
-			reserves[path.Text] = 8
-		}
-	}
-	return reserves
-}
+// usualReserve is the percentage that ext4 keeps for root by default.
+const usualReserve = 5.0
 
-func (s *snmpCheck) appendStorage(r monitoring.Result, row snmpRow, available map[string]diskSpace, reserves map[string]float64) monitoring.Result {
+func (s *snmpCheck) appendStorage(r monitoring.Result, row snmpRow, available map[string]diskSpace) monitoring.Result {
 	name, kind := row.text(hrStorageDescr), row.text(hrStorageType)
 	size, used, unit := row.blocks(hrStorageSize), row.blocks(hrStorageUsed), row.number(hrStorageUnits)
 	item := monitoring.Item{Key: cmp.Or(name, row.index)}
@@ -90,14 +79,15 @@ func (s *snmpCheck) appendStorage(r monitoring.Result, row snmpRow, available ma
 		}
 		size = used + space.free/unit // as df does
 	case !known && strings.HasPrefix(name, "/") && row.Reading[hrStorageDescr]["1"].Text == "Physical memory": // Net-SNMP
-		reserve := reserves[name]
+		reserve := usualReserve
 		switch {
-		case reserve == 0 && monitoring.InMemory(name):
+		case monitoring.InMemory(name):
+			reserve = 0
 		case s.ReservePercent != nil:
 			reserve = *s.ReservePercent
 		default:
 			item.Estimated = true
-			item.Message = fmt.Sprintf("estimated with a reserve of %v percent, so df may show more; add includeAllDisks 10%% to snmpd.conf and restart snmpd, or set reserve_percent", reserve)
+			item.Message = fmt.Sprintf("estimated with a reserve of %v percent; for the figure of df, add includeAllDisks 10%% to snmpd.conf", reserve)
 		}
 		size = max(used, math.Ceil(size*(100-reserve)/100))
 	}

@@ -24,6 +24,18 @@ func (i *Inventory) fill(s *source, r row) {
 	}
 }
 
+// SNMPEngineID is binary, so an agent must return it in hexadecimal.
+const SNMPEngineID = "1.3.6.1.6.3.10.2.1.1.0"
+
+const sysName = "1.3.6.1.2.1.1.5.0"
+
+func (i *Inventory) identify(agent snmpagent.Agent) (err error) {
+	if i.SystemName, err = agent.Get(sysName); err == nil {
+		i.Engine, err = agent.Get(SNMPEngineID)
+	}
+	return err
+}
+
 // String lists the fields that are known.
 func (i Inventory) String() string {
 	var parts []string
@@ -57,18 +69,22 @@ type uptime struct {
 }
 
 func (u *uptime) read(agent snmpagent.Agent, now time.Time, inventory Inventory) (monitoring.Result, error) {
-	up := time.Duration(-1)
+	up, restarted := time.Duration(-1), false
 	for _, source := range uptimes {
 		text, err := agent.Get(source.oid)
 		if err != nil {
 			return nil, err
 		}
 		if v := textValue(text); v.numeric && v.number < 1<<32 {
-			up = max(up, time.Duration(v.number)*source.unit)
+			age := time.Duration(v.number) * source.unit
+			up, restarted = max(up, age), restarted || age < rebootWarning
 		}
 	}
 	if up < 0 {
 		return monitoring.Unknown("the SNMP agent has no value for sysUpTime"), nil
+	}
+	if err := inventory.identify(agent); err != nil {
+		return nil, err
 	}
 	if !u.at.IsZero() {
 		expected := u.last + now.Sub(u.at)
@@ -82,7 +98,7 @@ func (u *uptime) read(agent snmpagent.Agent, now time.Time, inventory Inventory)
 		}
 	}
 	u.last, u.at = up, now
-	item := monitoring.Item{Message: inventory.String(), Inventory: (*futago.Inventory)(&inventory)}.With("uptime_seconds", up.Truncate(time.Second).Seconds())
+	item := monitoring.Item{Message: inventory.String(), Inventory: (*futago.Inventory)(&inventory), Restarted: restarted}.With("uptime_seconds", up.Truncate(time.Second).Seconds())
 	if up < rebootWarning || now.Sub(u.noticed) < rebootWarning {
 		item.Outcome = monitoring.Degraded
 		item.Message = strings.TrimSuffix(fmt.Sprintf("the device restarted %s ago; %s", up.Truncate(time.Second), item.Message), "; ")

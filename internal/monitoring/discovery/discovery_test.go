@@ -175,23 +175,70 @@ func TestTopology(t *testing.T) {
 func TestRestrictedViewIsNoted(t *testing.T) {
 	h := host(1, "srv")
 	h.Platform, h.Credential, h.Traits = futago.PlatformLinux, "campus", []string{"ping", "snmp", "port-5432"}
-	notes := fmt.Sprint(newSite(t, nil).accept("srv[ping snmp-health]", h).Notes)
+	notes := fmt.Sprint(newSite(t, nil).accept("srv[ping postgresql-port snmp-health]", h).Notes)
 	if !strings.Contains(notes, "widen the view") || !strings.Contains(notes, "a scope with an SQL credential") {
 		t.Error(notes)
 	}
 }
 
-func TestHiddenReserveIsNoted(t *testing.T) {
-	hides, exact := host(1, "a"), host(2, "b")
-	hides.Traits, exact.Traits, hides.HidesReserve = []string{"storage"}, []string{"storage"}, true
-	s := newSite(t, nil)
-	for _, want := range []string{"a[snmp-disks]; b[snmp-disks]", ""} {
-		if notes := s.accept(want, hides, exact).Notes; len(notes) == 0 || !strings.HasSuffix(notes[0], "add includeAllDisks 10% to snmpd.conf and restart snmpd, or set reserve_percent: a") {
-			t.Error(notes)
-		}
+func named(n byte, name string, reports ...byte) sweep.FoundHost {
+	h := host(n, name)
+	h.Inventory, h.Addresses = &futago.Inventory{SystemName: name}, addresses(reports...)
+	return h
+}
+
+func (s *testSite) expectAddresses(id futago.FacilityID, want ...byte) {
+	s.Helper()
+	if n, _ := s.Index.Node(id); !slices.Equal(n.Addresses, addresses(want...)) {
+		s.Errorf("%s has %v, want %v", id, n.Addresses, want)
 	}
-	s.Monitors[0].SNMP.ReservePercent = new(5.0)
-	if notes := fmt.Sprint(s.accept("", hides, exact).Notes); strings.Contains(notes, "reserve") {
+}
+
+func TestNodeIsNotWhateverAnswers(t *testing.T) {
+	s := newSite(t, nil)
+	s.accept("gw1[ping]; gw2[ping]; files[ping]; app1[ping]", named(1, "gw1", 1, 2), named(2, "gw1", 1, 2), named(3, "gw2", 3), named(5, "files"), named(10, "app1"))
+	twin := []sweep.FoundHost{named(1, "gw2", 1, 3), named(3, "gw2", 1, 3)}
+	p := s.accept("app1[]", append(twin, named(5, "mover"), named(50, "app1"))...)
+	if !strings.HasSuffix(p.Notes[0], "gw1 (gw2 at 192.0.2.1), files (mover at 192.0.2.5)") || p.Unchanged != 1 || p.Silent != nil {
+		t.Errorf("got %+v", p)
+	}
+	s.expectAddresses("app1", 50)
+
+	s.accept("gw1[]", append(twin, named(2, "gw1", 2))...)
+	s.expectAddresses("gw1", 2)
+
+	s.scan.Settings.Ranges = []string{"192.0.2.60"} // nothing says that it has left its address
+	if notes := s.accept("app1-192-0-2-60[ping]", named(60, "app1")).Notes; !strings.Contains(notes[0], "may be one") {
 		t.Error(notes)
 	}
+}
+
+func TestSharedAddressComesLast(t *testing.T) {
+	s := newSite(t, nil)
+	s.accept("gw1[ping]; gw2[ping]", named(1, "gw1", 1, 2), named(2, "gw1", 1, 2), named(3, "gw2", 1, 3))
+	s.expectAddresses("gw1", 2, 1)
+}
+
+func TestOneHostKeyIsOneNode(t *testing.T) {
+	a, b, clone := named(22, "stock"), named(23, "stock"), named(24, "clone")
+	a.Inventory.HostKey, b.Inventory.HostKey, clone.Inventory.HostKey = "k", "k", "k"
+	s := newSite(t, nil)
+	if notes := s.accept("stock[ping]; clone[ping]", a, b, clone).Notes; !strings.HasSuffix(notes[0], "clone (stock)") {
+		t.Error(notes)
+	}
+	s.expectAddresses("stock", 22, 23)
+}
+
+func TestRelayKnowsItsAddresses(t *testing.T) {
+	s := newSite(t, []futago.Node{{ID: "relay", Platform: futago.PlatformLinux, Addresses: addresses(1)}})
+	s.Agents = []futago.AgentStatus{{Serves: []futago.FacilityID{"relay"}, Addresses: addresses(1, 2)}}
+	second := host(2, "")
+	second.Via = "relay"
+	s.accept("", second)
+}
+
+func TestImportedNodeGetsItsPlatformAndServices(t *testing.T) {
+	h := host(1, "web")
+	h.Traits = []string{"http", "ping", "port-22", "port-80", "storage"}
+	newSite(t, []futago.Node{{ID: "target", Platform: futago.PlatformOther, Addresses: addresses(1)}}).accept("target[snmp-disks http ping ssh]", h)
 }

@@ -13,6 +13,9 @@ import (
 	"github.com/futago/futago/repository"
 )
 
+// maxAddresses bounds those of a proposed node.
+const maxAddresses = 16
+
 // candidate is one device, with the node that it is or would be.
 type candidate struct {
 	sweep.FoundHost
@@ -22,6 +25,8 @@ type candidate struct {
 	// elsewhere says that the node's checks take another way than the scan did.
 	elsewhere bool
 	omitted   bool // by the selection
+	// changes are those of its node that are not about SNMP.
+	changes []string
 	// readsSystem says that a monitor keeps the inventory current.
 	readsSystem bool
 }
@@ -34,33 +39,72 @@ func (c *candidate) is(text string) bool {
 	return text == string(c.node.ID) || err == nil && slices.ContainsFunc(c.answered, r.contains)
 }
 
-// merge joins the addresses of one device. Each must report the other, because cloned and
-// unconfigured devices share names and even serial numbers.
+// merge joins the addresses of one device. Cloned and unconfigured devices share names, keys and even
+// serial numbers, so each address must report the other. Where they report none, name and host key must agree.
 func merge(hosts []sweep.FoundHost) (list []*candidate) {
-	first := map[Target]*candidate{}
+	type keyed struct {
+		via       futago.FacilityID
+		name, key string
+	}
+	first, byKey := map[Target]*candidate{}, map[keyed]*candidate{}
 	for _, h := range hosts {
-		i := slices.IndexFunc(h.Addresses, func(a netip.Addr) bool {
-			c := first[Target{a, h.Via}]
-			return c != nil && c.Name == h.Name && slices.Contains(c.Addresses, h.Address)
-		})
-		if i >= 0 {
-			c := first[Target{h.Addresses[i], h.Via}]
-			c.answered = append(c.answered, h.Address)
+		key := keyed{h.Via, monitoring.ShortName(h.Name), hostKeyOf(h.Inventory)}
+		same := byKey[key]
+		for _, a := range h.Addresses {
+			if c := first[Target{a, h.Via}]; c != nil && c.Name == h.Name && slices.Contains(c.Addresses, h.Address) {
+				same = cmp.Or(same, c)
+			}
+		}
+		if same != nil {
+			same.answered = append(same.answered, h.Address)
 			continue
 		}
 		c := &candidate{FoundHost: h, answered: []netip.Addr{h.Address}}
 		list, first[Target{h.Address, h.Via}] = append(list, c), c
+		if key.name != "" && key.key != "" && len(h.Addresses) == 0 {
+			byKey[key] = c
+		}
 	}
+	putSharedLast(list)
 	return list
 }
 
-// shortName returns the first label of a host name, or "" if the name identifies nothing.
-func shortName(name string) string {
-	short, _, _ := strings.Cut(strings.ToLower(name), ".")
-	if _, err := netip.ParseAddr(name); err == nil || slices.Contains([]string{"localhost", "unknown", "(none)", "<private>"}, short) {
-		return ""
+// putSharedLast keeps checks, which use a node's first address, off those that several devices report.
+func putSharedLast(list []*candidate) {
+	reporters := map[Target]int{}
+	for _, c := range list {
+		for _, a := range c.Addresses {
+			reporters[Target{a, c.Via}]++
+		}
 	}
-	return short
+	for _, c := range list {
+		slices.SortStableFunc(c.answered, func(a, b netip.Addr) int {
+			return max(reporters[Target{a, c.Via}], 1) - max(reporters[Target{b, c.Via}], 1)
+		})
+		c.Address = c.answered[0]
+	}
+}
+
+func hostKeyOf(i *futago.Inventory) string { return cmp.Or(i, &futago.Inventory{}).HostKey }
+
+// differsFrom reports whether the node had another device. A scan cannot tell whether an agent has restarted.
+func (c *candidate) differsFrom(n *futago.Node) bool {
+	_, differs := monitoring.OtherDevice(n.Inventory, c.Inventory, true)
+	return differs
+}
+
+// marks are what may identify a device, each with its kind.
+func marks(i *futago.Inventory) (list []string) {
+	if i == nil {
+		return nil
+	}
+	for kind, value := range map[string]string{"serial ": i.Serial, "name ": monitoring.ShortName(i.SystemName), "engine ": i.Engine, "key ": i.HostKey} {
+		if value != "" {
+			list = append(list, kind+value)
+		}
+	}
+	slices.Sort(list)
+	return list
 }
 
 func serialOf(i *futago.Inventory) string { return cmp.Or(i, &futago.Inventory{}).Serial }
@@ -70,27 +114,42 @@ type matcher struct {
 	x         *repository.Index
 	byAddress map[netip.Addr][]*futago.Node
 	byName    map[string][]*futago.Node
+	byMark    map[string][]*futago.Node
 }
 
-func newMatcher(x *repository.Index) matcher {
-	m := matcher{x, map[netip.Addr][]*futago.Node{}, map[string][]*futago.Node{}}
+func newMatcher(x *repository.Index, agents []futago.AgentStatus) matcher {
+	m := matcher{x, map[netip.Addr][]*futago.Node{}, map[string][]*futago.Node{}, map[string][]*futago.Node{}}
 	for _, n := range x.Members(futago.ScopeAll) {
+		for _, mark := range marks(n.Inventory) {
+			m.byMark[mark] = append(m.byMark[mark], n)
+		}
 		for _, a := range n.Addresses {
 			m.byAddress[a] = append(m.byAddress[a], n)
 		}
 		for _, name := range append([]string{string(n.ID)}, n.HostNames...) {
-			if short := shortName(name); short != "" {
+			if short := monitoring.ShortName(name); short != "" {
 				m.byName[short] = append(m.byName[short], n)
+			}
+		}
+	}
+	for _, agent := range agents { // an agent knows all addresses of its host
+		for _, a := range agent.Addresses {
+			if len(agent.Serves) == 1 && !a.IsLoopback() {
+				m.byAddress[a] = append(m.byAddress[a], x.Members(agent.Serves[0])...)
 			}
 		}
 	}
 	return m
 }
 
+// match returns the node whose address or name the device has, unless that had another device.
 func (m matcher) match(c *candidate) (found *futago.Node) {
-	named := m.byName[shortName(c.Name)]
+	named := m.byName[monitoring.ShortName(c.Name)]
 	for _, a := range c.answered {
 		for _, n := range m.byAddress[a] {
+			if c.differsFrom(n) {
+				continue
+			}
 			if monitoring.ViaOf(m.x, n) == c.Via {
 				return n
 			}
@@ -102,7 +161,8 @@ func (m matcher) match(c *candidate) (found *futago.Node) {
 		}
 	}
 	for _, n := range named {
-		if len(n.Addresses) == 0 || slices.Contains(c.Addresses, n.Addresses[0]) && monitoring.ViaOf(m.x, n) == c.Via {
+		reported := len(n.Addresses) == 0 || slices.Contains(c.Addresses, n.Addresses[0]) && monitoring.ViaOf(m.x, n) == c.Via
+		if reported && !c.differsFrom(n) {
 			found = cmp.Or(found, n)
 		}
 	}
@@ -111,7 +171,7 @@ func (m matcher) match(c *candidate) (found *futago.Node) {
 
 // Unknown returns the devices that are not nodes.
 func Unknown(x *repository.Index, hosts []sweep.FoundHost) (list []sweep.FoundHost) {
-	m := newMatcher(x)
+	m := newMatcher(x, nil)
 	for _, c := range merge(hosts) {
 		if m.match(c) == nil {
 			list = append(list, c.FoundHost)
@@ -122,20 +182,27 @@ func Unknown(x *repository.Index, hosts []sweep.FoundHost) (list []sweep.FoundHo
 
 // identify gives each device its node, or a new one with a free ID.
 func (p *proposer) identify(hosts []sweep.FoundHost) {
-	m, devices, namesakes := newMatcher(p.Index), merge(hosts), map[string]int{}
+	m, devices, namesakes := newMatcher(p.Index, p.Agents), merge(hosts), map[string]int{}
 	taken := map[futago.FacilityID]bool{p.scan.Settings.Scope: true}
 	for _, t := range p.Templates {
 		taken[futago.FacilityID(t.Name)] = true
 	}
+	nodes := p.locate(m, devices)
 	for _, c := range devices {
-		namesakes[shortName(c.Name)]++
+		namesakes[monitoring.ShortName(c.Name)]++
 	}
 	for _, c := range devices {
-		if n := m.match(c); n != nil {
+		n := nodes[c]
+		displaces := p.noteDisplaced(m, c, n)
+		switch {
+		case n != nil:
 			c.node, c.known = *n, true
-			c.elsewhere = monitoring.ViaOf(p.Index, n) != c.Via || len(n.Addresses) == 0 || !slices.Contains(c.answered, n.Addresses[0])
-		} else {
-			short := shortName(c.Name)
+			p.settleAddresses(c, hosts)
+			c.elsewhere = monitoring.ViaOf(p.Index, n) != c.Via || len(n.Addresses) == 0 || !slices.Contains(c.answered, c.node.Addresses[0])
+		case displaces: // it may be a replacement, which must keep the node's monitors and history
+			continue
+		default:
+			short := monitoring.ShortName(c.Name)
 			c.node = p.newNode(c, namesakes[short] == 1 && m.byName[short] == nil, taken)
 			p.noteTwins(c, m)
 		}
@@ -151,10 +218,14 @@ func (p *proposer) noteTwins(c *candidate, m matcher) {
 	for _, n := range m.byAddress[c.Address] {
 		p.note("have the address of a node with another relay; if that is the same host, skip them and correct its via", fmt.Sprintf("%s (%s)", c.node.ID, n.ID))
 	}
-	for _, n := range slices.Compact(slices.Clone(m.byName[shortName(c.Name)])) {
-		if serial := serialOf(n.Inventory); serial != "" && serial == serialOf(c.Inventory) {
-			p.note("have the name and serial number of a node; if that has moved, skip them and correct its address", fmt.Sprintf("%s (%s)", c.node.ID, n.ID))
+	for _, n := range slices.Compact(slices.Clone(m.byName[monitoring.ShortName(c.Name)])) {
+		if !c.differsFrom(n) {
+			p.note("have the name of a node, so the two may be one; if so, skip them and correct its address", fmt.Sprintf("%s (%s)", c.node.ID, n.ID))
 		}
+	}
+	key := hostKeyOf(c.Inventory)
+	if i := slices.IndexFunc(p.devices, func(other *candidate) bool { return key != "" && hostKeyOf(other.Inventory) == key }); i >= 0 {
+		p.note("have the SSH host key of another, so the two are one host or clones; if one, skip them", fmt.Sprintf("%s (%s)", c.node.ID, p.devices[i].node.ID))
 	}
 }
 
@@ -164,8 +235,8 @@ func slug(text string, limit int) string {
 }
 
 func (p *proposer) newNode(c *candidate, uniqueName bool, taken map[futago.FacilityID]bool) futago.Node {
-	const maxID, maxAddresses = 58, 16 // which leaves room for a number
-	short, address := shortName(c.Name), slug(c.Address.String(), maxID)
+	const maxID = 58 // which leaves room for a number
+	short, address := monitoring.ShortName(c.Name), slug(c.Address.String(), maxID)
 	n := futago.Node{
 		ID: futago.FacilityID(slug(short, maxID)), Description: c.Description, Platform: c.Platform, Addresses: c.answered[:min(len(c.answered), maxAddresses)], Via: c.Via,
 	}

@@ -67,7 +67,9 @@ type Writes struct {
 // proposer's Site includes what it has proposed so far.
 type proposer struct {
 	Site
-	scan    *Scan
+	scan *Scan
+	// targets are the addresses of a complete scan. An incomplete one shows of none that it is silent.
+	targets map[Target]bool
 	devices []*candidate
 	byID    map[futago.FacilityID]*candidate
 	rows    map[futago.FacilityID]*ProposedNode
@@ -82,6 +84,13 @@ func Propose(site Site, scan *Scan, hosts []sweep.FoundHost, selection ScanSelec
 	p := &proposer{
 		Site: site, scan: scan, byID: map[futago.FacilityID]*candidate{}, rows: map[futago.FacilityID]*ProposedNode{},
 		scopes: map[futago.FacilityID]futago.Scope{}, notes: map[string][]string{}, out: ScanProposal{Scan: *scan, Nodes: []ProposedNode{}},
+	}
+	if scan.State == Complete {
+		all, _ := scan.Settings.Targets() // a stored scan is valid
+		p.targets = make(map[Target]bool, len(all))
+		for _, t := range all {
+			p.targets[t] = true
+		}
 	}
 	p.identify(hosts)
 	if err := p.narrow(selection); err != nil {
@@ -154,19 +163,12 @@ func (p *proposer) narrow(s ScanSelection) error {
 }
 
 func (p *proposer) findSilent(hosts []sweep.FoundHost) {
-	if p.scan.State != Complete {
-		return
-	}
-	targets, _ := p.scan.Settings.Targets() // a stored scan is valid
-	silent := map[Target]bool{}
-	for _, t := range targets {
-		silent[t] = true
-	}
+	silent := maps.Clone(p.targets)
 	for i := range hosts {
 		delete(silent, Target{hosts[i].Address, hosts[i].Via})
 	}
 	for _, n := range p.Index.Members(futago.ScopeAll) {
-		if len(n.Addresses) > 0 && !n.Unmanaged && silent[Target{n.Addresses[0], monitoring.ViaOf(p.Index, n)}] {
+		if len(n.Addresses) > 0 && !n.Unmanaged && p.byID[n.ID] == nil && silent[Target{n.Addresses[0], monitoring.ViaOf(p.Index, n)}] {
 			p.out.Silent = append(p.out.Silent, n.ID)
 		}
 	}
@@ -190,15 +192,28 @@ func (p *proposer) addNodes() {
 		}
 	}
 	p.change(added)
+	p.change(p.settlePlatforms())
 	if scope.ID != "" && len(added) > 0 {
 		slices.Sort(scope.Nodes)
 		p.change(nil, scope)
 	}
 	for _, c := range p.devices {
 		if n := &c.node; !c.omitted && !n.Unmanaged {
-			p.rows[n.ID] = &ProposedNode{ID: n.ID, New: !c.known, Address: c.Address, Via: c.Via, Platform: n.Platform, Inventory: c.Inventory, Traits: c.Traits}
+			p.rows[n.ID] = &ProposedNode{ID: n.ID, New: !c.known, Address: c.Address, Via: c.Via, Platform: n.Platform, Inventory: c.Inventory, Traits: c.Traits, Changes: c.changes}
 		}
 	}
+}
+
+// settlePlatforms gives the nodes that had no platform the one that the scan found, and returns them.
+func (p *proposer) settlePlatforms() (changed []futago.Node) {
+	for _, c := range p.devices {
+		checked := c.known && !c.omitted && !c.elsewhere && !c.node.Unmanaged
+		if checked && c.node.Platform == futago.PlatformOther && c.Platform != futago.PlatformOther {
+			c.node.Platform, c.changes = c.Platform, append(c.changes, "platform "+string(c.Platform))
+			changed = append(changed, c.node)
+		}
+	}
+	return changed
 }
 
 // settleNodes gives the nodes what they do not inherit from their scopes, which include those of templates.
@@ -219,8 +234,9 @@ func (p *proposer) settleNodes() {
 			}
 		}
 		// A monitor of the table system knows better than a scan, which may be old.
-		if c.Inventory != nil && (n.Inventory == nil || *n.Inventory != *c.Inventory && !c.readsSystem) {
-			n.Inventory = c.Inventory
+		inventory := monitoring.UpdatedInventory(n.Inventory, c.Inventory)
+		if inventory != nil && (n.Inventory == nil || *n.Inventory != *inventory && !c.readsSystem) {
+			n.Inventory = inventory
 			if c.known {
 				row.Changes = append(row.Changes, "inventory")
 			}

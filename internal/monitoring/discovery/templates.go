@@ -126,14 +126,6 @@ func (p *proposer) apply(t *templates.Template, nodes []futago.FacilityID) bool 
 
 func (p *proposer) noteUnwatched(w watched) {
 	const credential = "a scope with an SQL credential" // on the node, --credential would replace that for SNMP
-	stated := map[futago.FacilityID]bool{}
-	for i := range p.Monitors {
-		if m := &p.Monitors[i]; m.SNMP != nil && m.SNMP.ReservePercent != nil {
-			for _, id := range p.Index.Nodes(m.On) {
-				stated[id] = true
-			}
-		}
-	}
 	for _, c := range p.devices {
 		id := c.node.ID
 		switch {
@@ -146,9 +138,6 @@ func (p *proposer) noteUnwatched(w watched) {
 		}
 		if c.has("snmp") && c.Platform == futago.PlatformLinux && !c.has("interfaces") && !c.has("storage") {
 			p.note("show no disks or interfaces by SNMP; widen the view in snmpd.conf, and scan again", string(id))
-		}
-		if c.HidesReserve && w[id]["snmp storage"] && !stated[id] {
-			p.note("hide reserved disk space from SNMP, so their disks show as unknown; add includeAllDisks 10% to snmpd.conf and restart snmpd, or set reserve_percent", string(id))
 		}
 		for _, needs := range [][3]string{{"5432", "postgresql", credential}, {"3306", "mariadb", credential}, {"5985", "windows-host", "WinRM settings"}} {
 			if c.has("port-"+needs[0]) && !w[id]["template "+needs[1]] && !slices.Contains(p.rows[id].Templates, needs[1]) {

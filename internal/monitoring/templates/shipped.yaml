@@ -140,23 +140,49 @@ monitors:
     loss_percent: {warning: 20}
 ---
 name: ssh
-description: The SSH port accepts connections.
-discover: [port-22, no-ping, no-snmp]
+description: The SSH server answers with its usual host key.
+discover: [port-22]
 parameters:
 - {name: port, sets: [ssh-port.tcp.port]}
 monitors:
 - name: ssh-port
-  tcp: {port: 22}
+  tcp: {port: 22, ssh: true}
   confirm: 2
 ---
 name: rdp
 description: The Remote Desktop port accepts connections.
-discover: [port-3389, no-ping, no-snmp]
+discover: [port-3389]
 parameters:
 - {name: port, sets: [rdp-port.tcp.port]}
 monitors:
 - name: rdp-port
   tcp: {port: 3389}
+  confirm: 2
+---
+name: http
+description: The web server answers without a server error.
+discover: [http, no-nginx]
+parameters:
+- {name: page, description: The URL to request., sets: [http-page.http.url]}
+monitors:
+- name: http-page
+  http: {url: "http://{{node.address}}/", status: [200, 204, 301, 302, 303, 307, 308, 401, 403, 404]}
+  confirm: 2
+---
+name: smb
+description: The file sharing port accepts connections.
+discover: [port-445]
+monitors:
+- name: smb-port
+  tcp: {port: 445}
+  confirm: 2
+---
+name: postgresql-port
+description: PostgreSQL's port accepts connections. It needs no password.
+discover: [port-5432]
+monitors:
+- name: postgresql-port
+  tcp: {port: 5432}
   confirm: 2
 ---
 name: snmp-health

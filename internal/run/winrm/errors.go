@@ -86,7 +86,7 @@ func faultError(fault *element) error {
 	detail, subcode := fault.find("Detail", "WSManFault"), fault.find("Code", "Subcode", "Value").value()
 	code, _ := strconv.ParseUint(detail.attribute("Code"), 10, 32) // optional
 	f := &failure{step: stepRequest, subcode: subcode[strings.IndexByte(subcode, ':')+1:], code: uint32(code)}
-	f.problem = fmt.Sprintf("%.1000s (%s, 0x%08X)", cmp.Or(fault.find("Reason", "Text").value(), detail.find("Message").value()), f.subcode, code)
+	f.problem = fmt.Sprintf("%.1000s (%s, 0x%08X)", cmp.Or(fault.find("Reason", "Text").value(), detail.find("Message").innerText()), f.subcode, code)
 	switch {
 	case f.subcode == "AccessDenied" || code == codeAccessDenied:
 		f.step, f.fix = stepAccess, fixTokenFilter

@@ -79,6 +79,21 @@ func (e *element) value() string {
 	return string(bytes.TrimSpace(e.text))
 }
 
+// innerText returns an element's text, or else that of its first descendant named Message, or else
+// of any. Providers nest their own faults in that of WinRM.
+func (e *element) innerText() (text string) {
+	if e.value() != "" {
+		return e.value()
+	}
+	for _, child := range e.all() {
+		inner := child.innerText()
+		if inner != "" && (text == "" || strings.EqualFold(child.Name.Local, "Message")) {
+			text = inner
+		}
+	}
+	return text
+}
+
 func (e *element) attribute(name string) string {
 	if e != nil {
 		for _, a := range e.Attr {

@@ -28,6 +28,8 @@ type Options struct {
 	Proxy *url.URL
 	// Follow allows redirects to other hosts.
 	Follow bool
+	// NoRedirects makes each redirect a failure, unless its status is listed as healthy.
+	NoRedirects bool
 	// Text asks for [Page.Text].
 	Text bool
 	// Drain is how many bytes are read and discarded after the part that is kept, to see

@@ -33,6 +33,11 @@ func Of(r *task.Replica, keys resource.Keys) resource.Catalog {
 		Contains: func(scope, node string) bool {
 			return slices.Contains(r.Machine.Index(private.Key{}).Nodes(futago.FacilityID(scope)), futago.FacilityID(node))
 		},
+		Empty: func(id futago.FacilityID) bool {
+			x := r.Machine.Index(private.Key{})
+			_, scope := x.Scope(id)
+			return scope && len(x.Nodes(id)) == 0
+		},
 		Facility: func(_ context.Context, id futago.FacilityID) (bool, error) {
 			x := r.Machine.Index(private.Key{})
 			_, node := x.Node(id)

@@ -33,20 +33,20 @@ func disks(s *tasktest.Sim, first ...monitoring.Item) (report func(...monitoring
 	return func(items ...monitoring.Item) { current.Store(&items) }
 }
 
-func TestSimEstimateIsUnknownWithoutAnAlert(t *testing.T) {
+func TestSimEstimateIsJudged(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		root := monitoring.Item{Key: "/", Estimated: true, Message: "estimated"}
-		expectUnknown := func() {
+		expectOK := func() {
 			s.Helper()
 			page, err := s.Leader().Monitors.Status(s.Context(), monitoring.Query{Limit: 1})
 			s.Must(err)
-			if v := page.Statuses[0].Items[0]; v.Priority != alert.Unknown || v.Measurements() != "used_percent=20" {
+			if v := page.Statuses[0].Items[0]; v.Priority != alert.OK || v.Message != "estimated" {
 				s.Errorf("got %+v", v)
 			}
 			awaitAlerts(s, false)
 		}
 		report := disks(s, root.With("used_percent", 20))
-		expectUnknown()
+		expectOK()
 		awaitAlerts(s, true)
 		expectSeries(s, `sum(min_over_time(monitor_up[1m])) + sum(snmp_used_percent)`, " 21")
 
@@ -58,10 +58,10 @@ func TestSimEstimateIsUnknownWithoutAnAlert(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		s.Kill(tasktest.A)
 		report(root.With("used_percent", 20))
-		if a := awaitAlerts(s, true, "disks")[0]; a.Priority != alert.Removed || !strings.HasSuffix(a.Message, "used_percent=20; estimated") {
+		if a := awaitAlerts(s, true, "disks")[0]; a.Priority != alert.OK || !strings.HasSuffix(a.Message, "estimated") {
 			s.Errorf("got %+v", a)
 		}
-		expectUnknown()
+		expectOK()
 	})
 }
 
@@ -148,4 +148,23 @@ func TestSimUnmountedDisk(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSimRemountedReadOnly(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		image := monitoring.Item{Key: "/image", ReadOnly: true}.With("used_percent", 1)
+		report := disks(s, monitoring.Item{Key: "/"}.With("used_percent", 1), image)
+		awaitAlerts(s, false)
+		report(monitoring.Item{Key: "/", ReadOnly: true}.With("used_percent", 1), image)
+		awaitAlerts(s, false, "disks")
+		s.Transfer()
+		time.Sleep(10 * time.Second)
+		a := awaitAlerts(s, false, "disks")[0]
+		if a.Key != "/" || !strings.Contains(a.Message, "read-only") {
+			s.Errorf("got %+v", a)
+		}
+		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{a.ID}})
+		time.Sleep(20 * time.Second)
+		awaitAlerts(s, false)
+	})
 }

@@ -73,6 +73,8 @@ type Engine struct {
 	writes   []record.Doc
 	// inventories are those that differ from what their nodes have.
 	inventories map[futago.FacilityID]*futago.Inventory
+	// strangers has the monitors of each node that last found another device at its address.
+	strangers map[futago.FacilityID]map[string]bool
 }
 
 // New creates the engine of a leadership term.
@@ -81,7 +83,7 @@ func New(term context.Context, env task.Env, o Options) *Engine {
 	return &Engine{
 		env: env, o: o, term: term, views: newViews(o.Keys, names), names: names, profiles: watchProfiles(names),
 		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), slowQueries: make(chan struct{}, 1), committing: task.NewMutex(),
-		inventories: map[futago.FacilityID]*futago.Inventory{},
+		inventories: map[futago.FacilityID]*futago.Inventory{}, strangers: map[futago.FacilityID]map[string]bool{},
 	}
 }
 

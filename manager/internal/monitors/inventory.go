@@ -1,15 +1,17 @@
 package monitors
 
 import (
+	"cmp"
 	"context"
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -20,15 +22,13 @@ const (
 	maxInventories    = 200
 )
 
-// noteInventory queues what the table system has read, if the node has something else. The caller holds mu.
-func (e *Engine) noteInventory(in *instance, r monitoring.Result) {
-	if s := in.policy.SNMP; s == nil || s.Table != device.System || len(r) != 1 || r[0].Inventory == nil {
-		return
-	}
-	if n, _ := e.config.Load().nodes.Node(in.node); n.Inventory != nil && *n.Inventory == *r[0].Inventory {
-		delete(e.inventories, in.node)
+// noteInventory queues what a device has reported, if its node lacks some of it. The caller holds mu.
+func (e *Engine) noteInventory(n *futago.Node, reported *futago.Inventory) {
+	updated := monitoring.UpdatedInventory(cmp.Or(e.inventories[n.ID], n.Inventory), reported)
+	if n.Inventory != nil && *n.Inventory == *updated {
+		delete(e.inventories, n.ID)
 	} else {
-		e.inventories[in.node] = r[0].Inventory
+		e.inventories[n.ID] = updated
 	}
 }
 
@@ -39,8 +39,12 @@ func (e *Engine) storeInventories(ctx context.Context, replica *task.Replica) {
 	e.mu.Lock()
 	ids := slices.Sorted(maps.Keys(e.inventories))
 	for _, id := range ids[:min(len(ids), maxInventories)] {
-		if n, found := x.Node(id); found {
-			n.Inventory = e.inventories[id]
+		inventory := e.inventories[id]
+		if replica.Machine.Version(private.Key{}) < clusterversion.V4 {
+			inventory = monitoring.WithoutIdentity(inventory)
+		}
+		if n, found := x.Node(id); found && !reflect.DeepEqual(n.Inventory, inventory) {
+			n.Inventory = inventory
 			change.Nodes = append(change.Nodes, n)
 		}
 		delete(e.inventories, id)

@@ -55,6 +55,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		e.endSeries(in)
 		e.mu.Unlock()
 	}
+	r = e.verifyIdentity(in, r)
 	e.o.Metrics.results.Inc()
 	e.record(in, at, r)
 	e.mu.Lock()
@@ -76,7 +77,6 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	}
 	e.satisfy(in, at, r)
 	e.refresh(in)
-	e.noteInventory(in, r)
 	if s, w := in.policy.SNMP, in.policy.WindowsService; s != nil && (s.Table == "interfaces" || s.Profiled() && s.Table != device.System) || w != nil && w.Name == "" {
 		e.storePorts(in, in.state.Used())
 	} else if in.policy.DiskSource() != "" {

@@ -51,12 +51,17 @@ func (e *Engine) status(in *instance) monitoring.Status {
 	s := monitoring.Status{Monitor: in.monitor, Node: in.node, Via: cmp.Or(e.relay.current()[in.via].node, in.via), At: in.at.UTC(), Items: in.state.Verdicts()}
 	// This also holds if the sweep is blocked, or results are not evaluated.
 	late := time.Since(in.awaited) >= in.patience()
+	stranger := e.reachesStranger(in)
 	e.mu.Unlock()
 	var relayProblem string
 	if in.via != "" && in.assignment != nil {
 		_, relayProblem = e.relayFor(e.config.Load(), in.via)
 	}
 	switch {
+	case !e.config.Load().operates(in.policy.Calendar, e.env.Now()) && (len(s.Items) == 0 || s.Worst() == alert.OK):
+		s.Items = []monitoring.Verdict{{Priority: alert.NotMonitored, Message: "its calendar does not operate now"}}
+	case stranger && s.Worst() == alert.OK:
+		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "another device answers at this address"}}
 	case relayProblem != "":
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: relayProblem}}
 	case in.assignment != nil && in.via == "" && !e.o.Agents.Presence(in.node).Connected:
@@ -69,7 +74,7 @@ func (e *Engine) status(in *instance) monitoring.Status {
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: stalled}}
 	case late: // problems stay, but the other items are no longer known to be healthy
 		for i, v := range s.Items {
-			if estimate := v.Priority == alert.Unknown && !v.NoData; estimate || v.Priority == alert.OK {
+			if v.Priority == alert.OK {
 				s.Items[i] = monitoring.Verdict{Key: v.Key, Priority: alert.Unknown, NoData: true, Message: "no check has completed for more than two intervals"}
 			}
 		}

@@ -15,6 +15,8 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
@@ -169,6 +171,11 @@ func (s session) sweep(ctx context.Context, scan *discovery.Scan, left []discove
 		return s.update(ctx, scan, nil, func() {
 			scan.Skip(len(left), fmt.Sprintf("%s to %s: %s", left[0].Address, left[len(left)-1].Address, err))
 		})
+	}
+	if s.replica.Machine.Version(private.Key{}) < clusterversion.V4 {
+		for i := range reply.Hosts {
+			reply.Hosts[i].Inventory = monitoring.WithoutIdentity(reply.Hosts[i].Inventory)
+		}
 	}
 	return s.update(ctx, scan, reply.Hosts, func() {
 		scan.Probed += reply.Done

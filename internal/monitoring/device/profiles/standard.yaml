@@ -60,7 +60,7 @@ sensors:
   values: {celsius: "only(value * pow(10, 3 * (scale - 9) - precision), kind == 8 && state != 3)", humidity_percent: "only(value * pow(10, 3 * (scale - 9) - precision), kind == 9 && state != 3)", rpm: "only(value * pow(10, 3 * (scale - 9) - precision), kind == 10 && state != 3)"}
   state:
     ok: {1: ok}
-    absent: {3: not operational}
+    warning: {3: not operational}
 - key: "{name} state"
   columns: {state: 1.3.6.1.2.1.131.1.1.1.3, class: 1.3.6.1.2.1.47.1.1.1.1.5, name: 1.3.6.1.2.1.47.1.1.1.1.7}
   when: (class == 6 || class == 7) && state != 1

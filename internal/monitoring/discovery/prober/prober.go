@@ -65,8 +65,8 @@ func Run(ctx context.Context, q *sweep.Request, profiles *device.Set) (r sweep.R
 // host collects the answers of one address. Apart from Traits, only SNMP writes FoundHost.
 type host struct {
 	sweep.FoundHost
-	greeting string // of SSH
-	forwards bool   // it bridges or routes
+	greeting, hostKey string // of SSH
+	forwards          bool   // it bridges or routes
 
 	mu       sync.Mutex // guards Traits and problems
 	problems []string
@@ -112,6 +112,7 @@ func (h *host) probe(ctx context.Context, q *sweep.Request, profiles *device.Set
 	if h.Description == "" {
 		h.Description = h.greeting
 	}
+	h.Inventory = monitoring.BoundedInventory(monitoring.UpdatedInventory(h.Inventory, &futago.Inventory{HostKey: h.hostKey}))
 	h.Platform = h.platform()
 	if h.Name == "" && !q.NoDNS && !h.Address.IsLoopback() {
 		h.Name = nameInDNS(ctx, h.Address)

@@ -23,7 +23,7 @@ import (
 	"github.com/futago/futago/probes/snmp"
 )
 
-// Objects of SNMPv2-MIB, IF-MIB, IP-MIB, BRIDGE-MIB, HOST-RESOURCES-MIB, UCD-SNMP-MIB and LLDP-MIB.
+// Objects of SNMPv2-MIB, IF-MIB, IP-MIB, BRIDGE-MIB, HOST-RESOURCES-MIB and LLDP-MIB.
 const (
 	sysDescr          = "1.3.6.1.2.1.1.1.0"
 	sysObjectID       = "1.3.6.1.2.1.1.2.0"
@@ -33,18 +33,16 @@ const (
 	ipForwarding      = "1.3.6.1.2.1.4.1.0"
 	ipAdEntIfIndex    = "1.3.6.1.2.1.4.20.1.2"
 	dot1dBaseNumPorts = "1.3.6.1.2.1.17.1.2.0"
-	hrStorageDescr    = "1.3.6.1.2.1.25.2.3.1.3"
 	hrStorageSize     = "1.3.6.1.2.1.25.2.3.1.5"
-	dskPath           = "1.3.6.1.4.1.2021.9.1.2"
 	lldpLocChassisID  = "1.0.8802.1.1.2.1.3.2.0"
 	lldpRemChassisID  = "1.0.8802.1.1.2.1.4.1.1.5"
 	lldpRemSysName    = "1.0.8802.1.1.2.1.4.1.1.9"
 )
 
-// decode leaves chassis IDs, which are mostly MAC addresses, in hexadecimal.
+// decode leaves engine and chassis IDs in hexadecimal.
 func decode(oid string, b []byte) (string, bool) {
 	text, _ := charset.Decode(b, "")
-	return text, oid != "."+lldpLocChassisID && !strings.HasPrefix(oid, "."+lldpRemChassisID+".")
+	return text, oid != "."+device.SNMPEngineID && oid != "."+lldpLocChassisID && !strings.HasPrefix(oid, "."+lldpRemChassisID+".")
 }
 
 // trySNMP identifies the host with the first login that it answers.
@@ -125,7 +123,6 @@ func (h *host) identify(ctx context.Context, r *reader, profiles *device.Set) er
 			h.add(trait)
 		}
 	}
-	h.HidesReserve = hidesReserve(r)
 	system, err := (&device.Reader{Table: device.System}).Read(ctx, profiles, r.Agent, time.Now())
 	if len(system) == 1 {
 		h.Inventory = monitoring.BoundedInventory(system[0].Inventory)
@@ -146,23 +143,6 @@ func ofNetworkVendor(object string) bool {
 		"890", "1182", "1916", "1991", "2636", // Zyxel, Yamaha, Extreme, Foundry, Juniper
 		"12356.101", "14823", "14988", "25461", "25506", "30065", // FortiGate, Aruba, MikroTik, Palo Alto, H3C, Arista
 	}, func(tree string) bool { return strings.HasPrefix(object+".", "1.3.6.1.4.1."+tree+".") })
-}
-
-// hidesReserve reports whether Net-SNMP has a file system that is not in dskTable, its only source of available space.
-func hidesReserve(r *reader) bool {
-	if r.get(hrStorageDescr+".1") != "Physical memory" {
-		return false
-	}
-	exact := map[string]bool{}
-	for _, path := range r.walk(dskPath) {
-		exact[path] = true
-	}
-	for _, name := range r.walk(hrStorageDescr) {
-		if strings.HasPrefix(name, "/") && !exact[name] && !monitoring.InMemory(name) {
-			return true
-		}
-	}
-	return false
 }
 
 func (h *host) readNeighbours(r *reader) {

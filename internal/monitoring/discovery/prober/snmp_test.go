@@ -43,16 +43,3 @@ func TestPlatformWithoutSysServices(t *testing.T) {
 		}
 	}
 }
-
-func TestHidesReserve(t *testing.T) {
-	v := variables{hrStorageDescr + ".1": "Physical memory", hrStorageDescr + ".31": "/", hrStorageDescr + ".32": "/var"}
-	for index, path := range map[string]string{".1": "/", ".2": "/var"} {
-		if !identified(t, v).HidesReserve {
-			t.Errorf("not noticed in %v", v)
-		}
-		v[dskPath+index] = path
-	}
-	if identified(t, v).HidesReserve {
-		t.Error("dskTable has every disk")
-	}
-}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago/internal/host/legacytls"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/hostkey"
 )
 
 // connect ignores a refusal, because firewalls send those for addresses that no host has.
@@ -31,8 +32,8 @@ func (h *host) connect(ctx context.Context, port uint16) {
 	const ssh, web, secureWeb, maxRead = 22, 80, 443, 16 << 10
 	switch in := bufio.NewReader(io.LimitReader(c, maxRead)); port {
 	case ssh:
-		line, _ := in.ReadString('\n') // a silent server has no description
-		h.greeting = monitoring.OneLine(line, maxText)
+		greeting, key, _ := hostkey.Read(c) // a silent server has neither
+		h.greeting, h.hostKey = monitoring.OneLine(greeting, maxText), key
 	case web:
 		fmt.Fprintf(c, "HEAD / HTTP/1.0\r\nHost: %s\r\nUser-Agent: futago\r\n\r\n", to)
 		if r, err := http.ReadResponse(in, &http.Request{Method: http.MethodHead}); err == nil {
@@ -41,6 +42,9 @@ func (h *host) connect(ctx context.Context, port uint16) {
 			direct := []int{http.StatusOK, http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound}
 			if strings.HasPrefix(r.Header.Get("Server"), "nginx") && slices.Contains(direct, r.StatusCode) {
 				h.add("nginx")
+			}
+			if slices.Contains(direct, r.StatusCode) || r.StatusCode == http.StatusMovedPermanently || r.StatusCode == http.StatusFound {
+				h.add("http")
 			}
 		}
 	case secureWeb:

@@ -66,8 +66,6 @@ type FoundHost struct {
 	Addresses   []netip.Addr      `json:"addresses,omitempty" doc:"All that it reports for itself."`
 	Chassis     string            `json:"chassis,omitempty" doc:"Its ID in LLDP."`
 	Neighbours  []Neighbour       `json:"neighbours,omitempty"`
-	// HidesReserve says that Net-SNMP does not report the available space of some disk.
-	HidesReserve bool `json:"hides_reserve,omitempty"`
 }
 
 // Neighbour is a device that LLDP shows on a port.

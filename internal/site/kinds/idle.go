@@ -1,0 +1,35 @@
+package kinds
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+)
+
+func init() { monitoring.Monitors.Idle = idleMonitor }
+
+// idleMonitor warns of a monitor that looks healthy and can raise nothing.
+func idleMonitor(ctx context.Context, c resource.Catalog, m *monitoring.Monitor) string {
+	switch {
+	case m.Disabled:
+		return ""
+	case c.Empty != nil && c.Empty(m.On):
+		return fmt.Sprintf("scope %s has no node, so nothing is checked", m.On)
+	case m.Log == nil && m.EventLog == nil:
+		return ""
+	}
+	rules, err := eventrule.Rules.All(ctx, c.Reader)
+	selects := func(r eventrule.Rule) bool {
+		ofLogs := r.Event.Trap == "" && (len(r.Event.Kinds) == 0 || slices.Contains(r.Event.Kinds, futago.KindCustomTrap))
+		return ofLogs && !r.Disabled && !r.Ignore && (r.Event.Tag == "" || r.Event.Tag == m.Name)
+	}
+	if err != nil || slices.ContainsFunc(rules, selects) {
+		return ""
+	}
+	return fmt.Sprintf("no rule selects its records, so they raise no alert; add one with event: {tag: %s}", m.Name)
+}
