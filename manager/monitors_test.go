@@ -79,7 +79,7 @@ func TestMonitors_Leader(t *testing.T) {
 	s.setMonitor(at, "hang", `"timeout":"5m","http":{"url":"%s/hang"}`, web.URL)
 	s.setMonitor(at, "shop", `"http":{"url":%q,"user":"u","password":"s3cret"}`, web.URL)
 	s.monitorAlerts(at, false, "shop")
-	s.awaitReply(at.Peer(), "/monitor-status?limit=1", `"not checked yet".*"next":"closed/n1"`)
+	s.awaitReply(at.Peer(), "/monitor-status?limit=1", `"not monitored".*"next":"closed/n1"`)
 	s.awaitReply(at.Peer(), "/monitor-status?limit=1&after=hang/n1", `status 418`)
 	shown, _ := s.rest(at, 200, "GET", "/monitors/shop", "")
 	if result, _ := s.rest(at, 200, "POST", "/monitor-tests", shown); strings.Contains(shown, "s3cret") || !strings.Contains(result, "status 418") {
