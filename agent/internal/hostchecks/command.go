@@ -157,6 +157,9 @@ func subtract(r monitoring.Result, previous map[string]float64) map[string]float
 	current, seen := map[string]float64{}, map[string]int{}
 	for i, item := range r {
 		seen[item.Key]++
+		if item.Outcome == monitoring.NoData {
+			continue
+		}
 		name := fmt.Sprint(seen[item.Key], " ", item.Key) // a name may repeat
 		current[name] = item.Values[0].Value
 		if before, known := previous[name]; known {

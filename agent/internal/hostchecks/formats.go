@@ -9,19 +9,33 @@ import (
 	"github.com/futago/futago/internal/text/lazy"
 )
 
-// parseValues reads lines of name,value.
+// parseValues reads lines of name,value. Among readable lines, one that is not is an item without
+// data, so that it hides no other item's problem.
 func parseValues(text string) (r monitoring.Result, _ error) {
+	var firstFault error
+	readable := false
 	for n, line := range strings.Split(text, "\n") {
 		line = strings.TrimSpace(line)
 		if line == "" {
 			continue
 		}
 		comma := strings.LastIndexByte(line, ',')
+		item := monitoring.Item{Key: strings.TrimSpace(line[:max(comma, 0)])}
 		v, numeric := monitoring.ParseNumber(line[comma+1:])
-		if comma < 1 || !numeric {
-			return nil, fmt.Errorf("line %d of the output is not name,number: %.100q", n+1, line)
+		if comma > 0 && numeric {
+			r, readable = append(r, item.With("value", v)), true
+			continue
 		}
-		r = append(r, monitoring.Item{Key: strings.TrimSpace(line[:comma])}.With("value", v))
+		fault := fmt.Sprintf("line %d of the output is not name,number", n+1)
+		if firstFault == nil {
+			firstFault = fmt.Errorf("%s: %.100q", fault, line)
+		}
+		item.Key = cmp.Or(item.Key, fmt.Sprint("line ", n+1))
+		item.Outcome, item.Message, item.Author = monitoring.NoData, fault, monitoring.ByFutago
+		r = append(r, item)
+	}
+	if !readable {
+		return nil, firstFault
 	}
 	return r, nil
 }

@@ -53,7 +53,7 @@ func TestCommands(t *testing.T) {
 
 		`command: {run: [/absent]}`:                                   `^unknown .*no such file`,
 		`command: {run: [printf, "a,b,1\r\n\nc, 2"], format: values}`: `^a,b ok value=1\nc ok value=2$`,
-		`command: {run: [printf, "a,1\nb,NaN"], format: values}`:      `^unknown +line 2`,
+		`command: {run: [printf, "a,1\nb,NaN"], format: values}`:      `^a ok value=1\nb unknown +line 2`,
 		`command: {run: ["true"], format: values}`:                    `^unknown .*no values`,
 		`command: {run: ["false"], format: values}`:                   `^critical .*exited with 1`,
 		`command: {run: [seq, "100000"], format: values}`:             `^unknown .*more than`,

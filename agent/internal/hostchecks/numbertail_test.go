@@ -38,3 +38,17 @@ func TestStrayTokenMakesAValueUnreadable(t *testing.T) {
 		}
 	}
 }
+
+func TestUnreadableLineHidesNoOtherItem(t *testing.T) {
+	r, err := parseValues("orders,9000\nrefunds,\nwarning: slow")
+	var got []string
+	for _, item := range r {
+		got = append(got, fmt.Sprint(item.Key, " ", item.Outcome, item.Values))
+	}
+	if err != nil || fmt.Sprint(got) != "[orders [value=9000] refunds no-data[] line 3 no-data[]]" {
+		t.Errorf("got %q, %v", got, err)
+	}
+	if previous := subtract(r, nil); len(previous) != 1 || r[1].Outcome != "no-data" {
+		t.Errorf("with delta: %v and %+v", previous, r)
+	}
+}
