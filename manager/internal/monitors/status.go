@@ -58,7 +58,7 @@ func (e *Engine) status(in *instance) monitoring.Status {
 		_, relayProblem = e.relayFor(e.config.Load(), in.via)
 	}
 	switch {
-	case !e.config.Load().operates(in.policy.Calendar, e.env.Now()) && (len(s.Items) == 0 || s.Worst() == alert.OK):
+	case in.policy.Calendar != "" && !e.config.Load().operates(in.policy.Calendar, e.env.Now()) && (len(s.Items) == 0 || s.Worst() == alert.OK):
 		s.Items = []monitoring.Verdict{{Priority: alert.NotMonitored, Message: "its calendar does not operate now"}}
 	case stranger && s.Worst() == alert.OK:
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "another device answers at this address"}}
