@@ -105,8 +105,8 @@ test-sim: deps ## the simulated tests under the race detector
 
 .PHONY: test-console
 test-console: deps build ## a shift in Chromium with axe-core (needs npm); screenshots go to build/console
-	npm install --silent --no-save --prefix build/console axe-core@4
-	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago FUTAGO_AXE=$(CURDIR)/build/console/node_modules/axe-core/axe.min.js FUTAGO_SCREENSHOTS=$(CURDIR)/build/console $(GO) test ./manager ./httpapi -count=1 -timeout 30m -run TestConsole
+	npm install --silent --no-save --prefix build/console axe-core@4 oidc-provider@9
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago FUTAGO_AXE=$(CURDIR)/build/console/node_modules/axe-core/axe.min.js FUTAGO_NODE_MODULES=$(CURDIR)/build/console/node_modules FUTAGO_SCREENSHOTS=$(CURDIR)/build/console $(GO) test ./manager ./httpapi -count=1 -timeout 30m -run TestConsole
 
 .PHONY: console-vendor
 console-vendor: ## refresh the console's pinned libraries and icons (needs npm)

@@ -9,6 +9,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/slots"
 )
 
 // A request that finds all slots of its class taken waits in a short queue.
@@ -21,7 +22,7 @@ const (
 type requestClass struct {
 	name  string
 	slots chan struct{}
-	queue *sharedSlots
+	queue *slots.Pool
 }
 
 // admission maps operation IDs to their classes.
@@ -29,8 +30,8 @@ type admission map[string]*requestClass
 
 func newAdmission() admission {
 	a := admission{}
-	class := func(name string, slots int, operations ...string) {
-		c := &requestClass{name, make(chan struct{}, slots), newSharedSlots(admissionQueue)}
+	class := func(name string, width int, operations ...string) {
+		c := &requestClass{name, make(chan struct{}, width), slots.New(admissionQueue)}
 		for _, op := range operations {
 			a[op] = c
 		}
@@ -51,7 +52,7 @@ func newAdmission() admission {
 
 // enter takes a slot, which leave returns. Its error becomes a 503 with Retry-After.
 func (c *requestClass) enter(ctx context.Context, who caller) error {
-	release := c.queue.take(who)
+	release := c.queue.Take(who.sharing())
 	if release != nil {
 		defer release()
 		select {

@@ -66,7 +66,7 @@ func agentCall[I any](a *API, limit int64, serve func(w http.ResponseWriter, r *
 
 // inTurn answers with the outcome of a change, see [turns].
 func (a *API) inTurn(w http.ResponseWriter, r *http.Request, change func() (any, error)) {
-	done, err := a.turns.take(r.Context())
+	done, err := a.turns.Take(r.Context())
 	if err != nil {
 		return // nobody is there any more
 	}
@@ -98,7 +98,7 @@ func (a *API) known(serve func(w http.ResponseWriter, r *http.Request, who futag
 			return
 		}
 		r = withCaller(r, caller{name: "agent " + who.Name})
-		leave, err := a.gate.enter(r.Context(), who.ID+chi.RouteContext(r.Context()).RoutePattern()) //nolint:contextcheck // it is the request's
+		leave, err := a.gate.Enter(r.Context(), who.ID+chi.RouteContext(r.Context()).RoutePattern()) //nolint:contextcheck // it is the request's
 		if err != nil {
 			a.reply(w, r, nil, err)
 			return
@@ -153,7 +153,7 @@ func (a *API) reply(w http.ResponseWriter, r *http.Request, out any, err error) 
 
 // enrol needs a token, or the certificate that is to be replaced.
 func (a *API) enrol(w http.ResponseWriter, r *http.Request) {
-	leave, err := a.gate.enter(r.Context(), clientOf(r.RemoteAddr).String())
+	leave, err := a.gate.Enter(r.Context(), clientOf(r.RemoteAddr).String())
 	if err != nil {
 		a.reply(w, r, nil, err)
 		return

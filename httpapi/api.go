@@ -14,6 +14,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/queue"
+	"github.com/futago/futago/httpapi/internal/slots"
 	"github.com/futago/futago/httpapi/park"
 )
 
@@ -30,13 +32,13 @@ type API struct {
 	auth    *authenticator
 	metrics *metrics
 	spec    lazyDocument
-	streams *sharedSlots
+	streams *slots.Pool
 	files   chan struct{} // one for each part on its way
 	closing chan struct{}
 	once    sync.Once
-	held    *park.Lot // polls of agents
-	gate    gate      // of agents
-	turns   turns     // of changes of runs
+	held    *park.Lot   // polls of agents
+	gate    queue.Gate  // of agents
+	turns   queue.Turns // of changes of runs
 
 	admission admission
 	// foreignWrites makes a precondition and its change atomic for another program's Backend.
@@ -51,7 +53,7 @@ func New(o Options) (*API, error) {
 	}
 	a := &API{
 		o: o, log: o.Logger.With("component", "httpapi"), auth: newAuthenticator(o), metrics: newMetrics(),
-		streams: newSharedSlots(maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(turns, maxTurns),
+		streams: slots.New(maxStreams), files: make(chan struct{}, maxFiles), closing: make(chan struct{}), held: park.New(), turns: make(queue.Turns, queue.MaxTurns),
 		admission: newAdmission(),
 	}
 	a.spec = sync.OnceValues(func() (document, error) { return describe(a) })
@@ -92,6 +94,7 @@ func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*ht
 	}
 	a.agentRoutes(r)
 	a.ackRoutes(r)
+	a.deviceRoutes(r)
 	r.Group(func(r chi.Router) {
 		r.Use(a.audit, authenticate)
 		r.With(a.viewer).Method(http.MethodGet, "/metrics", promhttp.HandlerFor(
@@ -135,6 +138,7 @@ func (a *API) operations(api huma.API) {
 	a.ownAccountOperations(api)
 	a.channelTestOperation(api)
 	a.directoryOperation(api)
+	a.providerTestOperation(api)
 	a.auditOperation(api)
 	a.secretKeyOperations(api)
 	a.tokenOperations(api)

@@ -70,7 +70,7 @@ func (d *auditDraft) outcome(r *http.Request) string {
 		return access.Refused
 	case r.URL.Path == tokensPath+"/"+drillProbe: // hundreds of them would crowd out real failures
 		return ""
-	case d.Who == "" || reads && !download || r.URL.Path == "/sign-in":
+	case d.Who == "" || reads && !download || strings.HasPrefix(r.URL.Path, "/sign-in"):
 		return d.Outcome
 	case d.Status == 0 || d.Status == http.StatusGatewayTimeout:
 		return access.Unknown

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/account"
+	"github.com/futago/futago/httpapi/internal/slots"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/quiet"
 )
@@ -26,6 +27,15 @@ type caller struct {
 	// check tells whether the credentials still hold, for streams that outlive
 	// them. Nil for the local operator.
 	check func(context.Context) error
+}
+
+// sharing returns the caller as a pool of slots knows it.
+func (c caller) sharing() slots.Caller {
+	who := slots.Caller{Name: c.name, Role: c.role}
+	if c.custom != nil {
+		who.Custom = c.custom.role.Name
+	}
+	return who
 }
 
 type callerKey struct{}
@@ -114,6 +124,7 @@ type authenticator struct {
 	o           Options
 	throttle    *throttle
 	directories directoryCache
+	sso         singleSignOn
 	quiet       *quiet.Log
 	// known are passwords that were right, by their keyed hash, so that a client
 	// which sends one with each request does not cost 64 MiB of hashing each time.
@@ -130,10 +141,12 @@ const (
 )
 
 func newAuthenticator(o Options) *authenticator {
-	return &authenticator{
+	a := &authenticator{
 		o: o, throttle: newThrottle(o.Now), known: map[[32]byte]time.Time{},
 		directories: directoryCache{throttle: newThrottle(o.Now), lookups: make(chan struct{}, maxLookups)}, quiet: quiet.New(o.Now),
 	}
+	a.sso = singleSignOn{a: a, throttle: newThrottle(o.Now), devices: newThrottle(o.Now)}
+	return a
 }
 
 func (a *authenticator) authenticate(r *http.Request) (caller, error) {
@@ -196,17 +209,36 @@ func (a *authenticator) user(ctx context.Context, name string) (futago.User, err
 	return u, err
 }
 
+var (
+	errRoleChanged error = futago.Errorf(futago.CodeUnauthorized, "the user's role was changed").WithAction("reconnect")
+	errSSORequired error = futago.Errorf(futago.CodeUnauthorized, "only emergency users can sign in with a password").
+			WithAction("use single sign-on, or futago login --sso")
+)
+
+// allowPassword refuses a user who must use single sign-on. The answer is the same for a name
+// that does not exist.
+func (a *authenticator) allowPassword(ctx context.Context, name string) error {
+	p, err := a.sso.provider(ctx)
+	if err == nil && !p.AllowsPassword(name) {
+		return errSSORequired
+	}
+	return err
+}
+
 // unchanged is the check of a caller who gave u's password.
 func (a *authenticator) unchanged(u futago.User) func(context.Context) error {
 	return func(ctx context.Context) error {
+		if err := a.allowPassword(ctx, u.Name); err != nil {
+			return err
+		}
 		now, err := a.user(ctx, u.Name)
 		if u.PasswordHash == directoryHash {
 			now, err = a.directoryUser(ctx, u.Name, nil)
 		}
 		if err == nil && now.PasswordHash == u.PasswordHash && now.Role != u.Role {
-			return futago.Errorf(futago.CodeUnauthorized, "the user's role was changed").WithAction("reconnect")
+			return errRoleChanged
 		}
-		if err == nil && now.PasswordHash != u.PasswordHash {
+		if err == nil && (now.PasswordHash != u.PasswordHash || now.Name != u.Name) {
 			return futago.Errorf(futago.CodeUnauthorized, "the password was changed or the user removed").WithAction("sign in again")
 		}
 		return err
@@ -236,7 +268,11 @@ func (a *authenticator) password(r *http.Request, name, password string) (futago
 	sum := [32]byte(mac.Sum(nil))
 	// An unknown name is not recorded, because it may be a mistyped password.
 	draft := draftOf(r.Context())
-	if draft.Who = u.Name; u.Name == "" {
+	draft.Who = u.Name
+	if err := a.allowPassword(r.Context(), u.Name); err != nil {
+		return futago.User{}, err
+	}
+	if u.Name == "" {
 		if d, _, err := a.directoryOf(r.Context(), name); err != nil {
 			return u, err
 		} else if d != nil {

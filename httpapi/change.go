@@ -15,6 +15,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/compact"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -74,11 +75,11 @@ func (a *API) prepare(ctx huma.Context, next func(huma.Context)) {
 			writeFramed(p.hash, s)
 			writeFramed(p.compact, s)
 		}
-		compact := io.Writer(p.compact)
+		tokens := io.Writer(p.compact)
 		if kind := ctx.Header("Content-Type"); kind == "" || strings.Contains(kind, "json") {
-			compact = &compactWriter{to: p.compact}
+			tokens = &compact.Writer{To: p.compact}
 		}
-		r.Body = hashingBody{r.Body, io.MultiWriter(p.hash, compact)}
+		r.Body = hashingBody{r.Body, io.MultiWriter(p.hash, tokens)}
 	}
 	next(huma.WithValue(ctx, pendingKey{}, p))
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/console"
+	"github.com/futago/futago/internal/access/sso"
 )
 
 // previewPath takes a POST that changes nothing, so either manager answers it without an audit entry.
@@ -20,7 +21,8 @@ const previewPath = "/editor/preview"
 func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)) {
 	byRole := func(next http.Handler) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if strings.HasPrefix(r.URL.Path, "/static/") || r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, "/sign-") {
+			signsInOrOut := r.Method == http.MethodPost && strings.HasPrefix(r.URL.Path, "/sign-") || strings.HasPrefix(r.URL.Path, sso.StartPath)
+			if strings.HasPrefix(r.URL.Path, "/static/") || signsInOrOut {
 				next.ServeHTTP(w, r)
 				return
 			}
@@ -67,7 +69,7 @@ func (a *API) mountPages(r chi.Router, b Backend) {
 		return v.caller, v.err
 	}
 	o := console.Options{
-		Backend: b, SignIn: a.auth.signIn, SignOut: a.auth.signOut,
+		Backend: b, SignIn: a.auth.signIn, SignOut: a.auth.signOut, SSO: a.auth.sso,
 		Caller: func(r *http.Request) (console.Caller, error) {
 			c, err := who(r)
 			if err == nil {

@@ -2,19 +2,17 @@ package httpapi
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 	"sync"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/resource"
 )
 
 type directoryBackend interface {
-	// Directory returns the directory of a name, or nil, and the user's name there.
-	Directory(ctx context.Context, name string) (*access.Directory, string, error)
+	// Directory returns the directory of a name, or nil, and what to look for there.
+	Directory(ctx context.Context, name string) (*access.Directory, access.Login, error)
 }
 
 // directoryHash stands in for the password hash of a directory user. No real hash equals it.
@@ -23,81 +21,89 @@ const directoryHash = "directory"
 // maxLookups bounds the concurrent requests to directories.
 const maxLookups = 16
 
-// directoryCache remembers the roles of directory users for knownFor.
+// directoryCache remembers directory users for knownFor.
 type directoryCache struct {
 	// throttle is separate, so that a hanging directory cannot occupy local users' slots.
 	throttle *throttle
 	lookups  chan struct{}
 	mu       sync.Mutex
-	roles    map[string]cachedRole
+	members  map[memberKey]cachedMember
 }
 
-type cachedRole struct {
-	role  futago.Role
+type memberKey struct {
+	settings string
+	login    access.Login
+}
+
+type cachedMember struct {
+	access.Member
 	until time.Time
 }
 
-func (a *authenticator) directoryOf(ctx context.Context, name string) (*access.Directory, string, error) {
+func (a *authenticator) directoryOf(ctx context.Context, name string) (*access.Directory, access.Login, error) {
 	if b, ok := a.o.Backend.(directoryBackend); ok {
 		return b.Directory(ctx, name)
 	}
-	return nil, "", nil
+	return nil, access.Login{}, nil
 }
 
 // directoryUser looks a user up, and verifies the password unless it is nil.
 func (a *authenticator) directoryUser(ctx context.Context, name string, password *string) (futago.User, error) {
-	d, user, err := a.directoryOf(ctx, name)
+	d, login, err := a.directoryOf(ctx, name)
 	if err != nil {
 		return futago.User{}, err
 	} else if d == nil {
 		return futago.User{}, access.ErrCredentials
 	}
-	u := futago.User{Name: user + "@" + d.Name, PasswordHash: directoryHash}
-	// Approvals and the audit trail identify people by name, so a local user's is taken.
-	if local, err := a.user(ctx, u.Name); err != nil {
+	m, err := a.directoryMember(ctx, d, login, password)
+	if err != nil {
 		return futago.User{}, err
-	} else if local.Name != "" {
+	}
+	// Approvals and the audit trail identify people by name, so a local user's is taken.
+	local, err := a.user(ctx, m.Name)
+	if err != nil {
+		return futago.User{}, err
+	}
+	if local.Name != "" {
 		return futago.User{}, access.ErrCredentials
 	}
-	u.Role, err = a.directoryRole(ctx, d, user, password)
-	return u, err
+	return futago.User{Name: m.Name, Role: m.Role, PasswordHash: directoryHash}, nil
 }
 
-func (a *authenticator) directoryRole(ctx context.Context, d *access.Directory, user string, password *string) (futago.Role, error) {
-	settings, _ := json.Marshal(d) // strings always encode
-	c, key := &a.directories, resource.Revision(settings)+user
+func (a *authenticator) directoryMember(ctx context.Context, d *access.Directory, login access.Login, password *string) (access.Member, error) {
+	c, key := &a.directories, memberKey{d.Revision(), login}
 	c.mu.Lock()
-	cached := c.roles[key]
+	cached := c.members[key]
 	c.mu.Unlock()
 	if password == nil && a.o.Now().Before(cached.until) {
-		return cached.role, nil
+		return cached.Member, nil
 	}
 	unavailable := futago.Errorf(futago.CodeUnavailable, "the directory is unavailable").WithAction("try again, or sign in as a local user; the manager's log has the cause")
 	select {
 	case c.lookups <- struct{}{}:
 		defer func() { <-c.lookups }()
 	case <-time.After(hashTimeout):
-		return "", unavailable
+		return access.Member{}, unavailable
 	}
-	role, err := d.RoleOf(ctx, user, password)
+	m, err := d.Lookup(ctx, login, password)
 	if futago.CodeOf(err) == futago.CodeUnauthorized {
-		if role != "" {
-			draftOf(ctx).Who = user + "@" + d.Name
-		}
-		return "", err
+		draftOf(ctx).Who = m.Name
+		return access.Member{}, err
 	} else if err != nil {
 		if repeated, due := a.quiet.Due(d.Name); due {
 			a.o.Logger.Warn("directory lookup failed", "directory", d.Name, "err", err, "repeated", repeated)
 		}
-		return "", unavailable
+		return access.Member{}, unavailable
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.roles == nil || len(c.roles) >= knownLimit {
-		c.roles = map[string]cachedRole{}
+	if c.members == nil || len(c.members) >= knownLimit {
+		c.members = map[memberKey]cachedMember{}
 	}
-	c.roles[key] = cachedRole{role, a.o.Now().Add(knownFor)}
-	return role, nil
+	c.members[key] = cachedMember{m, a.o.Now().Add(knownFor)}
+	_, own := access.FindDirectory([]access.Directory{*d}, m.Name) // as the user's session will ask
+	c.members[memberKey{key.settings, own}] = c.members[key]
+	return m, nil
 }
 
 // directoryPassword is [authenticator.password] for a directory user.

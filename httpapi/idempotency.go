@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"context"
-	"io"
 
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
@@ -22,29 +21,4 @@ func (a *API) proposalID(ctx context.Context, p *pending) command.ID {
 		return exact
 	}
 	return compact
-}
-
-// compactWriter drops the whitespace between JSON tokens.
-type compactWriter struct {
-	to                io.Writer
-	inString, escaped bool
-}
-
-func (c *compactWriter) Write(p []byte) (int, error) {
-	kept := make([]byte, 0, len(p))
-	for _, b := range p {
-		switch {
-		case c.escaped:
-			c.escaped = false
-		case b == '"':
-			c.inString = !c.inString
-		case c.inString:
-			c.escaped = b == '\\'
-		case b == ' ' || b == '\t' || b == '\r' || b == '\n':
-			continue
-		}
-		kept = append(kept, b)
-	}
-	_, err := c.to.Write(kept)
-	return len(p), err
 }

@@ -137,7 +137,7 @@ func TestStandbyRefusesChanges(t *testing.T) {
 	s := newServer(t)
 	s.fake.leader = "b"
 	for _, o := range operations(t, s) {
-		if !o.changes() || o.ID == "create-join-token" || o.ID == "create-agent-token" || o.ID == "test-directory" || o.ID == "create-login" {
+		if !o.changes() || o.ID == "create-join-token" || o.ID == "create-agent-token" || o.ID == "test-directory" || o.ID == "test-oidc" || o.ID == "create-login" {
 			continue // any manager serves these: they write nothing to the log
 		}
 		t.Run(o.ID, func(t *testing.T) {

@@ -34,6 +34,7 @@ type completeBackend interface {
 	safeguardBackend
 	scanBackend
 	secretKeyBackend
+	ssoBackend
 	winrmBackend
 }
 

@@ -4,11 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/redact"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/job/batch"
 )
@@ -68,7 +67,7 @@ func (v *roleView) Sessions(ctx context.Context, q futago.SessionQuery) (futago.
 		return p.Sessions, p.Next, err
 	}, func(s futago.SessionHead) bool { return v.role.HasUnit(s.Unit) })
 	for i := range list {
-		list[i].SessionStart = v.withoutInputs(list[i].SessionStart, list[i].Whole.Job)
+		list[i].SessionStart = redact.Inputs(v.role, list[i].SessionStart, list[i].Whole.Job)
 	}
 	return futago.SessionPage{Sessions: list, Next: q.Before}, err
 }
@@ -82,51 +81,9 @@ func (v *roleView) Session(ctx context.Context, id string) (futago.SessionDetail
 		return s, err
 	}
 	r, err := v.reach(ctx)
-	s.SessionStart = v.withoutInputs(s.SessionStart, s.Whole.Job)
-	s.Whole = withoutCaptures(s.Whole, func(node futago.FacilityID) bool { return err == nil && v.reads("runs") && r.Covers(node) })
+	s.SessionStart = redact.Inputs(v.role, s.SessionStart, s.Whole.Job)
+	s.Whole = redact.Captures(s.Whole, func(node futago.FacilityID) bool { return err == nil && v.reads("runs") && r.Covers(node) })
 	return s, err
-}
-
-// withoutInputs leaves out what a session took from an event or from another session's runs,
-// unless the role may read all of those. whole is the job that the session runs.
-func (v *roleView) withoutInputs(s futago.SessionStart, whole futago.JobID) futago.SessionStart {
-	var sources []string
-	switch {
-	case s.Trigger.Run != "":
-		sources = []string{"runs"}
-	case s.Trigger.Kind == "event":
-		sources = []string{"events"}
-	case s.Trigger.Kind == "manual" && s.Work != "" && s.Work != s.ID && s.Trigger.Values["due"] == "":
-		sources = []string{"runs", "events"} // it continues work that either may have started
-	case s.Trigger.Kind == "manual" && s.Work != "" && s.Work != s.ID && whole != s.Unit:
-		sources = []string{"runs"} // a part is given what the other jobs of its work have found
-	}
-	hidden := func(source string) bool { return !v.reads(source) || len(v.role.Scopes) > 0 }
-	if !slices.ContainsFunc(sources, hidden) {
-		return s
-	}
-	s.Trigger.Values, s.Given = nil, maps.Clone(s.Given)
-	for name := range s.Given {
-		s.Given[name] = futago.Masked
-	}
-	return s
-}
-
-// withoutCaptures leaves out the values that were taken from the output of runs on other nodes than the visible ones.
-func withoutCaptures(j futago.SessionTree, visible func(futago.FacilityID) bool) futago.SessionTree {
-	j.Runs, j.Jobs = slices.Clone(j.Runs), slices.Clone(j.Jobs)
-	for i := range j.Runs {
-		if !visible(j.Runs[i].Node) {
-			j.Runs[i].Output = nil
-		}
-		if start := j.Runs[i].Start; start != nil { // the nested session has its variables
-			j.Runs[i].Start = &futago.JobStart{Unit: start.Unit, Job: start.Job}
-		}
-	}
-	for i := range j.Jobs {
-		j.Jobs[i] = withoutCaptures(j.Jobs[i], visible)
-	}
-	return j
 }
 
 func (v *roleView) StartSession(ctx context.Context, a Actor, s futago.JobStart) (string, error) {

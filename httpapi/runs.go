@@ -123,7 +123,7 @@ func (a *API) runOperations(api huma.API) {
 		if err != nil {
 			return nil, err
 		}
-		done, err := a.turns.take(ctx)
+		done, err := a.turns.Take(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -27,7 +27,10 @@ const (
 // present password hash, so that a new password ends it on both managers, and
 // nothing is kept on the server.
 func (a *authenticator) session(ctx context.Context, value string) (caller, error) {
-	bad := futago.Errorf(futago.CodeUnauthorized, "the session has ended").WithAction("sign in again")
+	if strings.HasPrefix(value, ssoPrefix) {
+		return a.sso.caller(ctx, value)
+	}
+	bad := access.ErrSessionEnded
 	parts := strings.Split(value, "|")
 	if len(parts) != 3 {
 		return caller{}, bad
@@ -39,6 +42,9 @@ func (a *authenticator) session(ctx context.Context, value string) (caller, erro
 	end, err := strconv.ParseInt(parts[1], 10, 64)
 	if err != nil || a.o.Now().Unix() >= end {
 		return caller{}, bad
+	}
+	if err := a.allowPassword(ctx, string(name)); err != nil {
+		return caller{}, err
 	}
 	u, err := a.user(ctx, string(name))
 	if hmac.Equal([]byte(parts[2]), []byte(a.sign(futago.User{Name: string(name), PasswordHash: directoryHash}, end))) {
@@ -87,9 +93,13 @@ func (a *authenticator) signIn(w http.ResponseWriter, r *http.Request, name, pas
 }
 
 func (a *authenticator) startSession(w http.ResponseWriter, u futago.User) {
+	setSession(w, a.sessionOf(u, a.o.Now().Add(sessionFor)))
+}
+
+func setSession(w http.ResponseWriter, value string) {
 	http.SetCookie(w, &http.Cookie{
 		Name: cookieName, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode, MaxAge: int(sessionFor / time.Second),
-		Value: a.sessionOf(u, a.o.Now().Add(sessionFor)),
+		Value: value,
 	})
 }
 

@@ -44,7 +44,7 @@ func (a *API) openStream(c caller) (release func(), err error) {
 		return nil, futago.Errorf(futago.CodeUnavailable, "this manager is shutting down").WithAction("follow the other manager")
 	default:
 	}
-	free := a.streams.take(c)
+	free := a.streams.Take(c.sharing())
 	if free == nil {
 		return nil, futago.Errorf(futago.CodeUnavailable, "nearly all %d live streams are open, and this caller has its share", maxStreams).
 			WithAction("follow the other manager, or close unused streams")

@@ -104,12 +104,13 @@ func (a *API) userOperations(api huma.API) {
 	})
 	change(a, api, huma.Operation{
 		OperationID: "delete-user", Method: http.MethodDelete, Path: usersPath + "/{name}", Tags: tags, Summary: "Remove a user",
-		Description: "The last admin cannot be removed.",
+		Description: "The last admin cannot be removed. A warning names each API token that the user created.",
 	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct {
-		Name string `path:"name" maxLength:"64"`
+		Name   string `path:"name" maxLength:"64"`
+		Revoke bool   `query:"revoke_tokens" doc:"Also remove the API tokens that the user created."`
 	},
 	) (*nothing, error) {
-		return nil, a.o.Backend.DeleteUser(ctx, who, in.Name)
+		return nil, a.removeUser(ctx, who, in.Name, in.Revoke)
 	})
 }
 

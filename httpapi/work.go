@@ -9,6 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/redact"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
@@ -59,7 +60,7 @@ func (v *roleView) UnfinishedWork(ctx context.Context, unit futago.JobID) ([]wor
 	list = slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return !v.role.HasUnit(w.Unit) })
 	for i := range list {
 		w := &list[i]
-		w.Inputs = v.withoutInputs(futago.SessionStart{Trigger: w.Cause, Given: maps.Clone(w.Inputs)}, "").Given
+		w.Inputs = redact.Inputs(v.role, futago.SessionStart{Trigger: w.Cause, Given: maps.Clone(w.Inputs)}, "").Given
 	}
 	return list, err
 }

@@ -2,7 +2,9 @@ package manager_test
 
 import (
 	"encoding/base64"
+	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +21,8 @@ import (
 
 const slapdConfig = `include /etc/ldap/schema/core.schema
 include /etc/ldap/schema/cosine.schema
+include /etc/ldap/schema/nis.schema
+attributetype ( 1.2.840.113556.1.4.656 NAME 'userPrincipalName' EQUALITY caseIgnoreMatch SYNTAX 1.3.6.1.4.1.1466.115.121.1.15 )
 modulepath /usr/lib/ldap
 moduleload back_mdb
 TLSCertificateFile cert.pem
@@ -36,6 +40,13 @@ func (s *site) slapd() (ca string, stop func()) {
 	for user := range strings.FieldsSeq("search alice bob carol") {
 		entries = append(entries, fmt.Sprintf("dn: uid=%s,o=test\nobjectClass: account\nobjectClass: simpleSecurityObject\nuid: %[1]s\nuserPassword: pw-%[1]s", user))
 	}
+	for _, user := range []string{"Mixed", "_svc", "ann"} {
+		entries = append(entries, fmt.Sprintf("dn: uid=%s,o=test\nobjectClass: account\nobjectClass: extensibleObject\nuid: %[1]s\nuserPassword: pw-%[1]s\n"+
+			"mail: %[1]s.Smith@example.test\nuserPrincipalName: %[1]s.smith@corp.example.test", user))
+	}
+	entries = append(entries, "dn: cn=unix,o=test\nobjectClass: posixGroup\ncn: unix\ngidNumber: 1\nmemberUid: Mixed\nmemberUid: _svc",
+		"dn: cn=mail,o=test\nobjectClass: groupOfNames\ncn: mail\nmember: uid=ann,o=test",
+		"dn: ou=far,o=test\nobjectClass: referral\nobjectClass: extensibleObject\nou: far\nref: ldap://"+host+":1/ou=far,o=test")
 	entries = append(entries, "dn: cn=ops,o=test\nobjectClass: groupOfNames\ncn: ops\nmember: uid=alice,o=test",
 		"dn: cn=staff,o=test\nobjectClass: groupOfNames\ncn: staff\nmember: uid=alice,o=test\nmember: uid=bob,o=test\n")
 	ca, key := s.selfSigned(time.Hour, host)
@@ -123,4 +134,46 @@ func TestDirectorySignIn(t *testing.T) {
 		return nil
 	})
 	as("local:a long password").do(200, "GET", "users", "")
+}
+
+func TestDirectoryNamesAndAlerts(t *testing.T) {
+	tier.Lab(t)
+	if _, err := os.Stat("/usr/sbin/slapd"); err != nil {
+		t.Skip("needs the Debian package slapd")
+	}
+	admin := newAdmin(t)
+	s := admin.s
+	ca, _ := s.slapd()
+	const farGroup = `{"dn":"cn=x,ou=far,o=test","role":"admin"},`
+	configure := func(attribute, password, first string) {
+		admin.do(200, "PUT", "directories/corp", fmt.Sprintf(`{"name":"corp","urls":["ldaps://%s:3636"],"ca":%q,"bind_dn":"uid=search,o=test","bind_password":%q,
+			"base_dn":"o=test","user_attribute":%q,"groups":[%s{"dn":"cn=unix,o=test","role":"operator"},{"dn":"cn=mail,o=test","role":"viewer"}]}`,
+			s.hosts[futago.MemberW], ca, password, attribute, first))
+	}
+	configure("uid", "stale", "")
+	admin.await("alerts", "rejects the password of uid=search,o=test")
+	for _, c := range [][4]string{
+		{"mail", "ann.smith@example.test", "pw-ann", "ann.smith@example.test@corp"},
+		{"userPrincipalName", "ann.smith@corp.example.test", "pw-ann", "ann.smith@corp.example.test@corp"},
+		{"uid", "ann.smith@corp.example.test", "pw-ann", "ann@corp"},
+		{"uid", "ANN.smith@example.test", "pw-ann", "ann@corp"},
+		{"uid", " ann", "pw-ann", "ann@corp"},
+		{"uid", "mixed", "pw-Mixed", "mixed@corp"},
+		{"uid", "_svc", "pw-_svc", "_svc@corp"},
+	} {
+		configure(c[0], "pw-search", farGroup)
+		_, h := remote{s: s, at: admin.at}.do(303, "POST", "/sign-in", url.Values{"name": {c[1]}, "password": {c[2]}}.Encode(), "Content-Type", formType)
+		other := remote{s, admin.at.Peer(), "Bearer fgs_" + strings.TrimPrefix(cookieOf(h, "__Host-futago"), "__Host-futago=")}
+		other.awaitStatus(200, "whoami")
+		other.await("whoami", `"name":"`+c[3]+`"`)
+	}
+	remote{s, admin.at, "Basic " + base64.StdEncoding.EncodeToString([]byte("ann@elsewhere.test:pw-ann"))}.do(401, "GET", "whoami", "")
+	admin.await("alerts", "group cn=x,ou=far,o=test of directory corp gives no role")
+	configure("uid", "pw-search", "")
+	s.eventually("the end of the alert", func() error {
+		if open, _ := admin.do(200, "GET", "alerts", ""); strings.Contains(open, "gives no role") {
+			return errors.New(open)
+		}
+		return nil
+	})
 }

@@ -122,12 +122,41 @@ func askAgain(e *env, first string) error {
 
 type userRemoveCmd struct {
 	dryRunFlag
-	Name string `arg:"" help:"Name of the user."`
+	Name         string `arg:"" help:"Name of the user."`
+	RevokeTokens bool   `help:"Also remove the API tokens that the user created. Otherwise they are listed, and a terminal asks."`
 }
 
 // Run removes the user.
 func (c *userRemoveCmd) Run(e *env) error {
-	return removeFlags{DryRun: c.DryRun}.remove(e, "/api/v1/users/"+url.PathEscape(c.Name), "User "+c.Name, "removed")
+	if !c.RevokeTokens && !c.DryRun && term.IsTerminal(int(os.Stdin.Fd())) {
+		names, err := tokensOf(e, c.Name)
+		if err != nil {
+			return err
+		}
+		c.RevokeTokens = names != nil && agrees(e, c.Name+" created the API tokens "+printable(strings.Join(names, ", "))+". Revoke them?")
+	}
+	q := url.Values{}
+	if c.RevokeTokens {
+		q.Set("revoke_tokens", "true")
+	}
+	return removeFlags{DryRun: c.DryRun}.removeWith(e, "/api/v1/users/"+url.PathEscape(c.Name), q, "User "+c.Name, "removed")
+}
+
+// tokensOf returns the names of the API tokens that a user created.
+func tokensOf(e *env, user string) (names []string, _ error) {
+	cl, err := e.client()
+	if err != nil {
+		return nil, err
+	}
+	defer cl.Close()
+	var all []httpapi.TokenView
+	err = cl.Get(e.ctx, "/api/v1/tokens", nil, &all)
+	for _, t := range all {
+		if t.CreatedBy == user {
+			names = append(names, t.Name)
+		}
+	}
+	return names, err
 }
 
 type tokenCmd struct {

@@ -37,7 +37,12 @@ type removal struct {
 
 // remove deletes the object at path and prints its title, followed by done and the effects.
 func (f removeFlags) remove(e *env, path, title, done string) error {
-	dry, q := dryRunFlag{f.DryRun}, url.Values{}
+	return f.removeWith(e, path, url.Values{}, title, done)
+}
+
+// removeWith is remove with further query parameters.
+func (f removeFlags) removeWith(e *env, path string, q url.Values, title, done string) error {
+	dry := dryRunFlag{f.DryRun}
 	return call(e, func(cl *client.Client, out *removal) error {
 		if f.Force {
 			q.Set("force", "true")

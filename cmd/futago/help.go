@@ -24,7 +24,7 @@ var helpGroups = [][2]string{
 	{"Notify", "alert route channel silence dependency"},
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
 	{"Fail over", "group lb fence fence-device sambamon nfsmon"},
-	{"Access", "user token role directory certificate key audit"},
+	{"Access", "user token role directory oidc certificate key audit"},
 	{"Operate", "status why what-if switch maintenance drill purge clock"},
 	{"Back up", "backup backup-schedule restore retention"},
 	{"Repair", "diag references safe-mode recover verify seize replay"},

@@ -45,6 +45,7 @@ type savedLogin struct {
 	API       []string  `json:"api"`
 	CA        string    `json:"ca,omitempty"`
 	User      string    `json:"user"`
+	SSO       bool      `json:"sso,omitempty"`
 	Token     string    `json:"token,omitempty"`
 	ExpiresAt time.Time `json:"expires_at"`
 }
@@ -106,14 +107,15 @@ func (l *savedLogin) explain(err error) error {
 
 type loginCmd struct {
 	Managers    []string    `arg:"" optional:"" help:"The floating address, or both managers. Default: those of the last login."`
-	User        string      `short:"u" help:"Your name in Futago. Default: that of the last login, or admin."`
+	User        string      `short:"u" xor:"method" help:"Your name in Futago. Default: that of the last login, or admin."`
+	SSO         bool        `name:"sso" xor:"method" help:"Approve the login in a browser, with single sign-on. Default: as at the last login."`
 	Fingerprint fingerprint `help:"Trust the cluster with this fingerprint, instead of --ca or a question." placeholder:"STRING"`
 }
 
 // Help says where the login applies.
 func (*loginCmd) Help() string {
 	return "The password is asked for, or read from standard input. The login lasts 12 hours. --dir, --api-token and a manager on this host take precedence.\n\n" +
-		examples("futago login 192.0.2.11 192.0.2.12 -u admin --ca ca.crt", "futago login    again, the next day")
+		examples("futago login 192.0.2.11 192.0.2.12 -u admin --ca ca.crt", "futago login futago.example.com --sso", "futago login    again, the next day")
 }
 
 // Run signs in and saves the token.
@@ -126,6 +128,29 @@ func (c *loginCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	if l.SSO {
+		err = l.signInBySSO(e)
+	} else {
+		err = l.signInByPassword(e)
+	}
+	if err != nil {
+		return err
+	}
+	text, err := json.Marshal(l)
+	if err = cmp.Or(err, os.MkdirAll(filepath.Dir(path), 0o700)); err != nil {
+		return err
+	}
+	if err := atomicfile.Write(path, text, 0o600); err != nil {
+		return err
+	}
+	if dir := e.global.Dir; dir != config.Default().DataDir || hasManager(dir) {
+		fmt.Fprintf(e.err, "Warning: commands still use the manager in %s, unless you pass --api %s.\n", dir, l.API[0])
+	}
+	l.Token, l.CA = "", ""
+	return e.print(l, func(t *tabwriter.Writer) { row(t, "Signed in as "+l.User+" until "+shortly(l.ExpiresAt)+".") })
+}
+
+func (l *savedLogin) signInByPassword(e *env) (err error) {
 	var password string
 	if term.IsTerminal(int(os.Stdin.Fd())) {
 		fmt.Fprintf(e.err, "Password of %s: ", l.User)
@@ -147,18 +172,7 @@ func (c *loginCmd) Run(e *env) error {
 		return err
 	}
 	l.Token, l.ExpiresAt = issued.Token, issued.ExpiresAt
-	text, err := json.Marshal(l)
-	if err = cmp.Or(err, os.MkdirAll(filepath.Dir(path), 0o700)); err != nil {
-		return err
-	}
-	if err := atomicfile.Write(path, text, 0o600); err != nil {
-		return err
-	}
-	if dir := e.global.Dir; dir != config.Default().DataDir || hasManager(dir) {
-		fmt.Fprintf(e.err, "Warning: commands still use the manager in %s, unless you pass --api %s.\n", dir, l.API[0])
-	}
-	l.Token, l.CA = "", ""
-	return e.print(l, func(t *tabwriter.Writer) { row(t, "Signed in as "+l.User+" until "+shortly(l.ExpiresAt)+".") })
+	return nil
 }
 
 // target returns the managers, the user and the CA of the new login.
@@ -176,6 +190,7 @@ func (c *loginCmd) target(e *env) (savedLogin, error) {
 		addresses = append(addresses, a)
 	}
 	known := l.covers(addresses)
+	l.SSO = c.SSO || l.SSO && known && c.User == ""
 	l.User = cmp.Or(c.User, l.User, "admin")
 	if addresses != nil {
 		l.API = addresses

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -32,6 +33,9 @@ type kindCmd[T any] struct {
 func objectPath(k resource.Info, name string) string { return k.Path() + "/" + url.PathEscape(name) }
 
 func objectTitle(k resource.Info, name string) string {
+	if k.Name == sso.Providers.Name { // an abbreviation
+		return "OIDC provider " + name
+	}
 	return strings.ToUpper(k.Name[:1]) + k.Name[1:] + " " + name
 }
 
@@ -130,7 +134,10 @@ func readObjects[T any](path string) (f objectFile[T], err error) {
 }
 
 // Run sets all objects of the files, or none.
-func (c *kindSetCmd[T]) Run(e *env) error {
+func (c *kindSetCmd[T]) Run(e *env) error { return c.set(e, nil) }
+
+// set is Run with a last check of each object, which may be nil.
+func (c *kindSetCmd[T]) set(e *env, check func(*client.Client, T) error) error {
 	k := kinds.Of[T]().Info
 	var list []T
 	var set []resource.Object
@@ -147,6 +154,11 @@ func (c *kindSetCmd[T]) Run(e *env) error {
 		return err
 	}
 	defer cl.Close()
+	for i := 0; check != nil && i < len(list); i++ {
+		if err := check(cl, list[i]); err != nil {
+			return withPlace(err, c.File, texts)
+		}
+	}
 	if len(list) == 1 && !c.DryRun {
 		err = cl.Do(e.ctx, http.MethodPut, objectPath(k, set[0].Name), newKey(), list[0], &set[0].Value)
 	} else {

@@ -17,6 +17,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/repository"
@@ -66,12 +67,14 @@ type Caller struct {
 	Check func(context.Context) error
 }
 
-// Options are what Mount needs. All fields are needed.
+// Options are what Mount needs. All fields are needed but SSO.
 type Options struct {
 	Backend Backend
 	// SignIn checks a password and sets the session's cookie; SignOut removes it.
 	SignIn  func(w http.ResponseWriter, r *http.Request, name, password string) error
 	SignOut func(w http.ResponseWriter)
+	// SSO is single sign-on.
+	SSO sso.Browser
 	// Caller authenticates a request.
 	Caller func(r *http.Request) (Caller, error)
 	// Changes admits whoever sent a form, which has been parsed, if they may change something
@@ -123,6 +126,10 @@ func Mount(r chi.Router, o Options) {
 		r.Get("/sign-in", c.signInPage)
 		r.Post("/sign-in", c.signIn)
 		r.Post("/sign-out", c.signOut)
+		if o.SSO != nil {
+			r.Get(sso.StartPath, c.startSSO)
+			r.Get(sso.CallbackPath, c.finishSSO)
+		}
 		r.Get("/", c.member(c.home))
 		c.mountMonitoring(r)
 		r.Get("/alerts", c.member(c.alertsPage))

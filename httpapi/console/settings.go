@@ -17,6 +17,7 @@ var settings = []setting{
 	{"Access", "users", "Users", "Who may sign in, and with which role.", ""},
 	{"Access", "roles", "Roles", "Custom permissions, within scopes and job units.", ""},
 	{"Access", "directories", "Directories", "Sign-in through LDAP or Active Directory.", ""},
+	{"Access", "oidc-providers", "Single sign-on", "Sign-in through an OpenID Connect provider.", ""},
 	{"Access", "certificates", "Certificates", "Further DNS names and certificates of the console and the API.", ""},
 	{"System", "fence-devices", "Fence devices", "BMCs, hypervisors and cloud APIs that can power off a manager's host.", ""},
 	{"System", "backup-schedules", "Backup schedules", "Regular backups to a directory of the leader's host.", ""},

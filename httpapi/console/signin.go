@@ -20,6 +20,8 @@ type signInForm struct {
 	Name    string
 	Message string
 	Action  string
+	// SSO offers single sign-on, and Done says that it has succeeded.
+	SSO, SSORequired, Done bool
 }
 
 func (c *console) toSignIn(w http.ResponseWriter, r *http.Request) {
@@ -42,7 +44,15 @@ func (c *console) signInPage(w http.ResponseWriter, r *http.Request) {
 	if r.Header.Get("Sec-Fetch-Site") == "cross-site" && !r.URL.Query().Has("again") && isPage(next) {
 		w.Header().Set("Refresh", "0; url=/sign-in?again&next="+url.QueryEscape(next))
 	}
-	c.render(w, http.StatusOK, "sign-in", page{Title: "Sign in", Body: signInForm{Next: next}})
+	c.showSignIn(w, r, http.StatusOK, signInForm{Next: next})
+}
+
+func (c *console) showSignIn(w http.ResponseWriter, r *http.Request, status int, form signInForm) {
+	if c.o.SSO != nil {
+		p := c.o.SSO.Offer(r)
+		form.SSO, form.SSORequired = p != nil, p != nil && p.Required
+	}
+	c.render(w, status, "sign-in", page{Title: "Sign in", Body: form})
 }
 
 // isPage reports whether a local address belongs to a page in the navigation.
@@ -77,6 +87,10 @@ func (c *console) signIn(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, form.Next, http.StatusSeeOther)
 		return
 	}
+	c.refuseSignIn(w, r, form, err)
+}
+
+func (c *console) refuseSignIn(w http.ResponseWriter, r *http.Request, form signInForm, err error) {
 	status, ok := statusOf[futago.CodeOf(err)]
 	e, isOurs := errors.AsType[*futago.Error](err)
 	if !ok || !isOurs {
@@ -84,10 +98,15 @@ func (c *console) signIn(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	form.Message, form.Action = e.Message, e.Action
-	c.render(w, status, "sign-in", page{Title: "Sign in", Body: form})
+	c.showSignIn(w, r, status, form)
 }
 
 func (c *console) signOut(w http.ResponseWriter, r *http.Request) {
 	c.o.SignOut(w)
+	if c.o.SSO != nil {
+		if err := c.o.SSO.End(r); err != nil {
+			c.log.Warn("a session was only removed from its browser", "err", err)
+		}
+	}
 	http.Redirect(w, r, "/sign-in", http.StatusSeeOther)
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -16,6 +16,7 @@ import (
 	"github.com/go-ldap/ldap/v3"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/trust"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -76,10 +77,11 @@ func (d *Directory) validate() error {
 		return fmt.Errorf("domains: list at most %d names", maxListed)
 	case d.BindDN == "" || d.BindPassword == "" || d.BaseDN == "":
 		return errors.New("bind_dn, bind_password and base_dn are required")
-	case d.CA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(d.CA)):
-		return errors.New("ca: contains no PEM certificate")
 	case d.groupFilter("a", "a") == d.groupFilter("b", "b"):
 		return errors.New("group_filter: must contain {dn} or {user}")
+	}
+	if err := trust.Check(d.CA); err != nil {
+		return fmt.Errorf("ca: %w", err)
 	}
 	for i, s := range d.URLs {
 		if u, err := url.Parse(s); err != nil || defaultPorts[u.Scheme] == "" || u.Hostname() == "" || u.User != nil {
@@ -91,7 +93,7 @@ func (d *Directory) validate() error {
 			return fmt.Errorf("groups[%d]: needs a valid dn and a role", i)
 		}
 	}
-	for field, filter := range map[string]string{"user_filter": d.userFilter("u"), "group_filter": d.groupFilter("u", "u")} {
+	for field, filter := range map[string]string{"user_filter": d.userFilter(d.userAttribute(), "u"), "group_filter": d.groupFilter("u", "u")} {
 		if _, err := ldap.CompileFilter(filter); err != nil {
 			return fmt.Errorf("%s: %w", field, err)
 		}
@@ -99,8 +101,10 @@ func (d *Directory) validate() error {
 	return nil
 }
 
-func (d *Directory) userFilter(user string) string {
-	return fmt.Sprintf("(&(%s=%s)%s)", cmp.Or(d.UserAttribute, "uid"), ldap.EscapeFilter(user), d.UserFilter)
+func (d *Directory) userAttribute() string { return cmp.Or(d.UserAttribute, "uid") }
+
+func (d *Directory) userFilter(attribute, value string) string {
+	return fmt.Sprintf("(&(%s=%s)%s)", attribute, ldap.EscapeFilter(value), d.UserFilter)
 }
 
 func (d *Directory) groupFilter(user, dn string) string {
@@ -111,104 +115,81 @@ func (d *Directory) groupFilter(user, dn string) string {
 // ErrCredentials does not reveal whether the user exists.
 var ErrCredentials error = futago.Errorf(futago.CodeUnauthorized, "wrong user or password")
 
-// domains returns the other names of the directory: the DNS domain in its base, that
-// domain's first label, which is the usual NetBIOS name, and the configured ones.
-func (d *Directory) domains() (names []string) {
-	if base, err := ldap.ParseDN(d.BaseDN); err == nil {
-		for _, rdn := range base.RDNs {
-			if len(rdn.Attributes) == 1 && strings.EqualFold(rdn.Attributes[0].Type, "dc") {
-				names = append(names, rdn.Attributes[0].Value)
-			}
-		}
-	}
-	if len(names) > 1 {
-		names = []string{strings.Join(names, "."), names[0]}
-	}
-	return append(names, d.Domains...)
+// Revision identifies the settings.
+func (d *Directory) Revision() string {
+	settings, _ := json.Marshal(d) // strings always encode
+	return resource.Revision(settings)
 }
 
-// FindDirectory splits USER@DOMAIN or DOMAIN\USER. The domain is a directory's name, or one of
-// the domains of exactly one directory. It is optional if there is only one directory.
-func FindDirectory(all []Directory, name string) (d *Directory, user string) {
-	user, domain, qualified := strings.Cut(strings.ToLower(name), "@")
-	if before, after, ok := strings.Cut(user, `\`); ok && !qualified {
-		user, domain, qualified = after, before, true
-	}
-	is := func(s string) bool { return strings.EqualFold(s, domain) }
-	i := slices.IndexFunc(all, func(d Directory) bool { return is(d.Name) || !qualified && len(all) == 1 })
-	if has := func(d Directory) bool { return slices.ContainsFunc(d.domains(), is) }; i < 0 && qualified {
-		i = slices.IndexFunc(all, has)
-		if slices.ContainsFunc(all[i+1:], has) {
-			return nil, ""
-		}
-	}
-	// Directories ignore some characters when they compare, which would give one user many names.
-	if i < 0 || !futago.FacilityID(user).Valid() {
-		return nil, ""
-	}
-	return &all[i], user
+// Member is a user of a directory.
+type Member struct {
+	// Name is USER@DIRECTORY, with the entry's user attribute in lower case.
+	Name string
+	Role futago.Role
 }
 
-// RoleOf returns a user's role, after verifying the password unless that is nil.
-// If only the password is wrong, the role accompanies the error. BindPassword must be in plain text.
-func (d *Directory) RoleOf(ctx context.Context, user string, password *string) (futago.Role, error) {
+// Lookup returns a user, after verifying the password unless that is nil.
+// If only the password is wrong, the user accompanies the error. BindPassword must be in plain text.
+func (d *Directory) Lookup(ctx context.Context, l Login, password *string) (Member, error) {
 	if password != nil && *password == "" { // servers treat it as an anonymous bind
-		return "", ErrCredentials
+		return Member{}, ErrCredentials
 	}
 	var failures []error
 	for _, server := range d.URLs {
-		role, err := d.ask(ctx, server, user, password)
+		m, err := d.ask(ctx, server, l, password)
 		if err == nil || futago.CodeOf(err) == futago.CodeUnauthorized {
-			return role, err
+			return m, err
 		}
 		failures = append(failures, fmt.Errorf("%s: %w", server, err))
 	}
-	return "", errors.Join(failures...)
+	return Member{}, errors.Join(failures...)
 }
 
-func (d *Directory) ask(ctx context.Context, server, user string, password *string) (futago.Role, error) {
+func (d *Directory) ask(ctx context.Context, server string, l Login, password *string) (m Member, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, serverTimeout)
 	defer cancel()
 	c, err := d.connect(ctx, server)
 	if err != nil {
-		return "", err
+		return m, err
 	}
 	defer c.Close()
 	if err := c.Bind(d.BindDN, string(d.BindPassword)); err != nil {
-		return "", fmt.Errorf("bind as %s: %w", d.BindDN, err)
+		return m, fmt.Errorf("bind as %s: %w", d.BindDN, err)
 	}
 	var g GroupRole
-	dn, err := d.findUser(c, user)
+	user, err := d.findUser(c, l)
 	if err == nil {
-		g, err = d.findGroup(c, user, dn)
+		g, err = d.findGroup(c, user)
+	}
+	if err == nil {
+		m = Member{strings.ToLower(user.name) + "@" + d.Name, g.Role}
 	}
 	if err == nil && password != nil {
-		err = c.Bind(dn, *password)
+		err = c.Bind(user.dn, *password)
 	}
 	if futago.CodeOf(err) == futago.CodeUnauthorized || ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials) {
 		err = ErrCredentials
 	}
-	return g.Role, err
+	return m, err
 }
 
-func search(c *ldap.Conn, base string, scope int, filter string) (*ldap.SearchResult, error) {
-	return c.Search(&ldap.SearchRequest{BaseDN: base, Scope: scope, SizeLimit: 2, Filter: filter, Attributes: []string{"1.1"}})
+// noAttribute asks a search for the entries' names only.
+const noAttribute = "1.1"
+
+func search(c *ldap.Conn, base string, scope int, filter, attribute string) (*ldap.SearchResult, error) {
+	return c.Search(&ldap.SearchRequest{BaseDN: base, Scope: scope, SizeLimit: 2, Filter: filter, Attributes: []string{attribute}})
 }
 
-func (d *Directory) findUser(c *ldap.Conn, user string) (dn string, _ error) {
-	found, err := search(c, d.BaseDN, ldap.ScopeWholeSubtree, d.userFilter(user))
-	if err != nil {
-		return "", err
-	} else if len(found.Entries) != 1 {
-		return "", futago.Errorf(futago.CodeUnauthorized, "%d entries match, not one", len(found.Entries))
-	}
-	return found.Entries[0].DN, nil
+// absent reports whether the base of a search is not on this server. Referrals are not followed,
+// because the other server would get the bind password.
+func absent(err error) bool {
+	return ldap.IsErrorAnyOf(err, ldap.LDAPResultNoSuchObject, ldap.LDAPResultReferral)
 }
 
-func (d *Directory) findGroup(c *ldap.Conn, user, dn string) (GroupRole, error) {
+func (d *Directory) findGroup(c *ldap.Conn, user entry) (GroupRole, error) {
 	for _, g := range d.Groups {
-		group, err := search(c, g.DN, ldap.ScopeBaseObject, d.groupFilter(user, dn))
-		if !ldap.IsErrorWithCode(err, ldap.LDAPResultNoSuchObject) && (err != nil || len(group.Entries) > 0) {
+		group, err := search(c, g.DN, ldap.ScopeBaseObject, d.groupFilter(user.name, user.dn), noAttribute)
+		if !absent(err) && (err != nil || len(group.Entries) > 0) {
 			return g, err
 		}
 	}
@@ -222,11 +203,7 @@ func (d *Directory) connect(ctx context.Context, server string) (*ldap.Conn, err
 	if err != nil {
 		return nil, err
 	}
-	trust := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: u.Hostname()}
-	if d.CA != "" {
-		trust.RootCAs = x509.NewCertPool()
-		trust.RootCAs.AppendCertsFromPEM([]byte(d.CA))
-	}
+	config := trust.Config(d.CA, u.Hostname())
 	tcp, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), defaultPorts[u.Scheme])))
 	if err != nil {
 		return nil, err
@@ -234,7 +211,7 @@ func (d *Directory) connect(ctx context.Context, server string) (*ldap.Conn, err
 	context.AfterFunc(ctx, func() { _ = tcp.Close() })
 	conn, implicit := tcp, u.Scheme == "ldaps"
 	if implicit {
-		secure := tls.Client(tcp, trust)
+		secure := tls.Client(tcp, config)
 		if err := secure.HandshakeContext(ctx); err != nil {
 			return nil, err
 		}
@@ -244,7 +221,7 @@ func (d *Directory) connect(ctx context.Context, server string) (*ldap.Conn, err
 	c.SetTimeout(serverTimeout)
 	c.Start()
 	if !implicit {
-		if err := c.StartTLS(trust); err != nil {
+		if err := c.StartTLS(config); err != nil {
 			_ = c.Close()
 			return nil, err
 		}

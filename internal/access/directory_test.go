@@ -10,12 +10,13 @@ func TestFindDirectory(t *testing.T) {
 	}
 	for name, want := range map[string]string{
 		"Ann@ad": "ann@ad", "ann@corp.example.test": "ann@ad", `CORP\Ann`: "ann@ad", `example\ann`: "ann@ad", "ann@MAIL.example": "ann@ad",
-		"ann@lab": "ann@lab", `lab2\ann`: "ann@lab2",
+		"ann@lab": "ann@lab", "_svc@lab": "_svc@lab", "ann@x.test@lab": "ann@x.test@lab", "a\nb@lab": "", `lab2\ann`: "ann@lab2",
 		"ann@lab.test": "", "ann": "", "ann@example.test": "", `other\ann`: "", `corp\ann@ad`: "", `corp\`: "", `\ann`: "", "ann@": "",
 	} {
 		got := ""
-		if d, user := FindDirectory(all, name); d != nil {
-			got = user + "@" + d.Name
+		d, login := FindDirectory(all, name)
+		if d != nil {
+			got = login.User + "@" + d.Name
 		}
 		if got != want {
 			t.Errorf("%s is %q, want %q", name, got, want)

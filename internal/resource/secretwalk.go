@@ -26,7 +26,7 @@ type slot struct {
 type target struct{ name, value string }
 
 // targetFields are the JSON fields that are targets, besides URLs, "on", "tls" and "insecure".
-var targetFields = []string{"host", "port", "server", "servers", "address", "device", "driver", "run", "ca", "security", "via", "targets"}
+var targetFields = []string{"host", "port", "server", "servers", "address", "device", "driver", "run", "ca", "security", "via", "issuer", "targets"}
 
 // replacer gets each non-empty secret. After an error the secret stays as it is.
 type replacer func(at slot, s string) (string, error)

@@ -10,7 +10,7 @@ import (
 	"github.com/futago/futago/internal/resource"
 )
 
-const classUser record.Class[futago.User] = "user"
+const classUser record.Class[futago.User] = access.ClassUser
 
 // Users declares local users.
 var Users = &resource.Declaration[futago.User]{

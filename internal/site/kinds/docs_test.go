@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/failover/fence"
@@ -51,6 +52,7 @@ func TestExamples(t *testing.T) {
 	examples(t, alert.Routes)
 	examples(t, access.Roles)
 	examples(t, access.Directories)
+	examples(t, sso.Providers)
 	examples(t, access.Certificates)
 	examples(t, alert.Silences)
 	examples(t, alert.Dependencies)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/notify"
@@ -30,6 +31,7 @@ var All = []resource.Kind{
 	Users,
 	Tokens,
 	access.Directories,
+	sso.Providers,
 	access.Certificates,
 	tzdata.Releases,
 	retention.Policies,

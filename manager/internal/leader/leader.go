@@ -31,6 +31,7 @@ import (
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/scans"
 	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/manager/internal/signins"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/triggerrunner"
 )
@@ -148,6 +149,8 @@ func (t *Term) tasks() []func(context.Context) {
 		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups}.Run,
 		h.ResealStarts,
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,
+		signins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Directories,
+		signins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Sessions,
 		h.Backups.Run,
 		env.Unless(safemode.Retention, t.Enforcer().Run),
 		env.StoreClock,

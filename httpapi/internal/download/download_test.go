@@ -1,4 +1,4 @@
-package httpapi
+package download
 
 import (
 	"context"
@@ -30,11 +30,11 @@ func (w *finishedWriter) SetWriteDeadline(deadline time.Time) error {
 func TestDownloaderLeavesTheWriterAloneAfterStop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := &finishedWriter{ResponseWriter: httptest.NewRecorder()}
-		d := &downloader{w: w, rc: http.NewResponseController(w)}
+		d := New(w)
 		ctx, cancel := context.WithCancel(t.Context())
-		d.begin(ctx, "backup")
+		d.Begin(ctx, "backup")
 		cancel()
-		d.stop()
+		d.Stop()
 		w.finished.Store(true)
 		time.Sleep(time.Second)
 		if w.late.Load() != 0 {

@@ -1,4 +1,4 @@
-package httpapi
+package redact
 
 import (
 	"testing"
@@ -7,35 +7,35 @@ import (
 	"github.com/futago/futago/internal/access"
 )
 
-func TestWithoutCaptures(t *testing.T) {
+func TestCaptures(t *testing.T) {
 	value := map[string]string{"V": "x"}
 	whole := futago.SessionTree{Jobs: []futago.SessionTree{{Runs: []futago.SessionRun{{Node: "web1", Output: value}, {Node: "db2", Output: value}}}}}
-	got := withoutCaptures(whole, func(node futago.FacilityID) bool { return node == "web1" }).Jobs[0].Runs
+	got := Captures(whole, func(node futago.FacilityID) bool { return node == "web1" }).Jobs[0].Runs
 	if got[0].Output == nil || got[1].Output != nil || whole.Jobs[0].Runs[1].Output == nil {
 		t.Errorf("got %+v from %+v", got, whole)
 	}
 }
 
-func TestWithoutInputs(t *testing.T) {
+func TestInputs(t *testing.T) {
 	value := map[string]string{"message": "of another scope"}
-	v := &roleView{role: &access.Role{Scopes: []futago.FacilityID{"WEB"}}}
+	role := &access.Role{Scopes: []futago.FacilityID{"WEB"}}
 	for _, c := range []struct {
 		trigger futago.JobTrigger
 		shown   bool
 	}{{futago.JobTrigger{Kind: "event"}, false}, {futago.JobTrigger{Run: "a~b~1"}, false}, {futago.JobTrigger{Kind: "manual"}, true}} {
 		c.trigger.Values = value
-		got := v.withoutInputs(futago.SessionStart{Trigger: c.trigger, Given: value}, "")
+		got := Inputs(role, futago.SessionStart{Trigger: c.trigger, Given: value}, "")
 		if (got.Given["message"] != futago.Masked) != c.shown || (got.Trigger.Values != nil) != c.shown || value["message"] == futago.Masked {
 			t.Errorf("%+v: got %+v", c, got)
 		}
 	}
 	continued := futago.SessionStart{ID: "second", Work: "first", Trigger: futago.JobTrigger{Kind: "manual", Values: value}, Given: value}
-	if got := v.withoutInputs(continued, ""); got.Given["message"] != futago.Masked || got.Trigger.Values != nil {
+	if got := Inputs(role, continued, ""); got.Given["message"] != futago.Masked || got.Trigger.Values != nil {
 		t.Errorf("got %+v, want a continuation without the values of its event", got)
 	}
 	day := futago.SessionStart{ID: "s", Work: "w", Unit: "u", Given: map[string]string{"V": "42"}}
 	day.Trigger = futago.JobTrigger{Kind: "manual", Values: map[string]string{"due": "2027-01-05T17:00:00Z"}}
-	whole, part := v.withoutInputs(day, "u"), v.withoutInputs(day, "c")
+	whole, part := Inputs(role, day, "u"), Inputs(role, day, "c")
 	if whole.Given["V"] != "42" || part.Given["V"] != futago.Masked {
 		t.Errorf("got %v for a day and %v for a part, which may have a value of another run", whole.Given, part.Given)
 	}

@@ -1,4 +1,5 @@
-package httpapi
+// Package queue makes requests wait for their turn.
+package queue
 
 import (
 	"context"
@@ -9,10 +10,10 @@ import (
 // honest one that has more to say notices nothing.
 const gateWidth = 4
 
-// gate bounds what one caller can have in this manager's memory: a host that was taken over
+// Gate bounds what one caller can have in this manager's memory: a host that was taken over
 // can open any number of connections. Who has to wait has sent no body yet. It is safe for
 // concurrent use; the zero value is open.
-type gate struct {
+type Gate struct {
 	mu    sync.Mutex // guards lines, and the number of those who stand in each
 	lines map[string]*line
 }
@@ -22,8 +23,8 @@ type line struct {
 	all    int           // those who wait, too
 }
 
-// enter waits for a caller's turn. leave must be called when there is no error.
-func (g *gate) enter(ctx context.Context, caller string) (leave func(), err error) {
+// Enter waits for a caller's turn. leave must be called when there is no error.
+func (g *Gate) Enter(ctx context.Context, caller string) (leave func(), err error) {
 	g.mu.Lock()
 	l := g.lines[caller]
 	if l == nil {

@@ -1,4 +1,4 @@
-package httpapi
+package queue
 
 import (
 	"context"
@@ -10,11 +10,11 @@ import (
 
 func TestTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		all := make(turns, 2)
+		all := make(Turns, 2)
 		take := func(patience time.Duration) (func(), error) {
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
 			defer cancel()
-			return all.take(ctx)
+			return all.Take(ctx)
 		}
 		first, err := take(time.Second)
 		if err != nil {

@@ -1,4 +1,4 @@
-package httpapi
+package compact
 
 import (
 	"bytes"
@@ -10,7 +10,7 @@ func FuzzCompactWriter(f *testing.F) {
 	f.Add([]byte("{ \"a b\" :\t[1, \"\\\" \\\\\" ]\r\n}"))
 	f.Fuzz(func(t *testing.T, doc []byte) {
 		var got, want bytes.Buffer
-		w := compactWriter{to: &got}
+		w := Writer{To: &got}
 		for i := range doc {
 			_, _ = w.Write(doc[i : i+1])
 		}

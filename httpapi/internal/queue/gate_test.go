@@ -1,4 +1,4 @@
-package httpapi
+package queue
 
 import (
 	"context"
@@ -11,12 +11,12 @@ import (
 
 func TestGate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var g gate
+		var g Gate
 		var all sync.WaitGroup
 		began := time.Now()
 		for range 3 * gateWidth {
 			all.Go(func() {
-				leave, err := g.enter(t.Context(), "greedy")
+				leave, err := g.Enter(t.Context(), "greedy")
 				if err != nil {
 					t.Error(err)
 					return
@@ -28,10 +28,10 @@ func TestGate(t *testing.T) {
 		synctest.Wait()
 		impatient, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 		defer cancel()
-		if _, err := g.enter(impatient, "greedy"); !errors.Is(err, context.DeadlineExceeded) {
+		if _, err := g.Enter(impatient, "greedy"); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("one too many: %v", err)
 		}
-		leave, err := g.enter(t.Context(), "other")
+		leave, err := g.Enter(t.Context(), "other")
 		if err != nil || time.Since(began) >= time.Second {
 			t.Fatalf("another had to wait for %s, %v", time.Since(began), err)
 		}

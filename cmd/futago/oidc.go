@@ -1,0 +1,112 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/access/sso"
+)
+
+type oidcCmd struct {
+	List   kindListCmd[sso.Provider]   `cmd:"" default:"1" help:"List the provider."`
+	Show   kindShowCmd[sso.Provider]   `cmd:"" help:"Show the provider as YAML."`
+	Set    oidcSetCmd                  `cmd:"" help:"Test the provider in a YAML or JSON file, then save it."`
+	Edit   kindEditCmd[sso.Provider]   `cmd:"" help:"Change the provider in your editor."`
+	Remove kindRemoveCmd[sso.Provider] `cmd:"" help:"Remove the provider, which ends its sessions."`
+	Test   oidcTestCmd                 `cmd:"" help:"Test the saved provider, and show which step fails."`
+}
+
+type oidcSetCmd struct {
+	kindSetCmd[sso.Provider]
+	SkipTest bool `help:"Save it without the test."`
+}
+
+// Run saves the provider if it passes its test.
+func (c *oidcSetCmd) Run(e *env) error {
+	if c.SkipTest {
+		return c.set(e, nil)
+	}
+	return c.set(e, func(cl *client.Client, p sso.Provider) error {
+		var steps []sso.Step
+		err := cl.Do(e.ctx, http.MethodPost, oidcTestPath, "", p, &steps)
+		for _, s := range steps {
+			if !s.OK {
+				return futago.Errorf(futago.CodeConflict, "the step %q of the test failed, so nothing was saved: %s", s.Step, printable(s.Detail)).
+					WithAction("correct the file, or pass --skip-test")
+			}
+		}
+		return err
+	})
+}
+
+const oidcTestPath = "/api/v1/oidc-tests"
+
+type oidcTestCmd struct {
+	Name string `arg:"" help:"Name of the provider."`
+}
+
+// Run prints each step, and fails if one did.
+func (c *oidcTestCmd) Run(e *env) error {
+	var steps []sso.Step
+	err := call(e, func(cl *client.Client, out *[]sso.Step) error {
+		var p sso.Provider
+		if err := cl.Get(e.ctx, objectPath(sso.Providers.Info, c.Name), nil, &p); err != nil {
+			return err
+		}
+		err := cl.Do(e.ctx, http.MethodPost, oidcTestPath, "", p, out)
+		steps = *out
+		return err
+	}, func(t *tabwriter.Writer, steps []sso.Step) {
+		row(t, "STEP", "RESULT", "DETAIL")
+		for _, s := range steps {
+			row(t, s.Step, map[bool]string{true: "ok", false: "FAILED"}[s.OK], printable(s.Detail))
+		}
+	})
+	for _, s := range steps {
+		if err == nil && !s.OK {
+			return futago.Errorf(futago.CodeConflict, "the step %q failed", s.Step)
+		}
+	}
+	return err
+}
+
+// signInBySSO waits until the user has approved the login in a browser.
+func (l *savedLogin) signInBySSO(e *env) error {
+	cl, err := client.New(client.Config{Addresses: l.API, CA: []byte(l.CA)})
+	if err != nil {
+		return err
+	}
+	defer cl.Close()
+	var code sso.DeviceCode
+	if err := cl.Do(e.ctx, http.MethodPost, sso.DevicePath, "", nil, &code); err != nil {
+		return err
+	}
+	fmt.Fprintf(e.err, "Open %s and confirm the code %s.\n", printable(code.URL), printable(code.UserCode))
+	const maxOutage = time.Minute // longer than a failover
+	for wait, answered := code.Interval.D(), time.Now(); ; {
+		select {
+		case <-time.After(wait):
+		case <-e.ctx.Done():
+			return e.ctx.Err()
+		}
+		var login sso.DeviceLogin
+		err := cl.Do(e.ctx, http.MethodPost, sso.DevicePollPath, "", sso.DeviceCode{DeviceCode: code.DeviceCode}, &login)
+		passing := futago.CodeOf(err) == futago.CodeUnavailable || futago.CodeOf(err) == futago.CodeUnknown
+		switch {
+		case passing && time.Since(answered) < maxOutage:
+			continue
+		case err != nil:
+			return err
+		case login.Token != "":
+			l.User, l.Token, l.ExpiresAt = login.User, login.Token, login.ExpiresAt
+			return nil
+		case login.SlowDown:
+			wait += sso.DefaultInterval
+		}
+		answered = time.Now()
+	}
+}

@@ -1,0 +1,42 @@
+package httpapi
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
+)
+
+// removeUser removes a user, and reports or revokes the API tokens that the user created.
+func (a *API) removeUser(ctx context.Context, who Actor, name string, revoke bool) error {
+	if err := a.o.Backend.DeleteUser(ctx, who, name); err != nil {
+		return err
+	}
+	tokens, err := a.o.Backend.Tokens(ctx)
+	if err != nil {
+		return futago.Errorf(futago.CodeUnknown, "the user was removed, but the API tokens could not be read").Wrap(err)
+	}
+	request := resource.RequestOf(ctx)
+	request.Precondition = nil // it was the user's
+	for _, t := range tokens {
+		if t.CreatedBy != name {
+			continue
+		}
+		outcome := "stays valid until futago token remove " + t.ID
+		switch {
+		case revoke && request.DryRun:
+			outcome = "would be revoked"
+		case revoke:
+			outcome = "is revoked"
+			part, sum := who, sha256.Sum256(append(who.Proposal[:], t.ID...))
+			copy(part.Proposal[:], sum[:])
+			if err := a.o.Backend.DeleteToken(ctx, part, t.ID); err != nil {
+				return futago.Errorf(futago.CodeUnknown, "the user was removed, but API token %s may still be valid", t.ID).Wrap(err)
+			}
+		}
+		request.Notes = append(request.Notes, fmt.Sprintf("the user's API token %q with the role %s %s", t.Name, t.Role, outcome))
+	}
+	return nil
+}

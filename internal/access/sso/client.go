@@ -1,0 +1,139 @@
+package sso
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/coreos/go-oidc/v3/oidc"
+	"golang.org/x/oauth2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/trust"
+)
+
+// Limits of one request to the provider.
+const (
+	requestTimeout = 5 * time.Second
+	maxReplyBytes  = 1 << 20
+	maxCauseLength = 300
+)
+
+// client talks to a provider for one sign-in, or one round of checks. Nothing is cached beyond
+// that, so new and withdrawn signing keys apply at once.
+type client struct {
+	*Provider
+	http     *http.Client
+	remote   *oidc.Provider
+	oauth    oauth2.Config
+	verifier *oidc.IDTokenVerifier
+	keysURL  string
+}
+
+// connect reads the provider's discovery document. The secret must be in plain text.
+func connect(ctx context.Context, p *Provider, now func() time.Time) (*client, error) {
+	t := &transport{provider: p}
+	c := &client{Provider: p, http: &http.Client{
+		Transport: t, Timeout: requestTimeout,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}}
+	var err error
+	c.remote, err = oidc.NewProvider(c.context(ctx), p.Issuer)
+	if err != nil {
+		return nil, err
+	}
+	var offers struct {
+		Scopes  []string `json:"scopes_supported"`
+		Methods []string `json:"token_endpoint_auth_methods_supported"`
+		KeysURL string   `json:"jwks_uri"`
+	}
+	if err := c.remote.Claims(&offers); err != nil {
+		return nil, err
+	}
+	scopes := p.Scopes
+	if scopes == nil {
+		scopes = slices.DeleteFunc([]string{"profile", "email", "groups", oidc.ScopeOfflineAccess}, func(s string) bool { return !slices.Contains(offers.Scopes, s) })
+	}
+	endpoint := c.remote.Endpoint()
+	if !strings.HasPrefix(endpoint.AuthURL, "https://") {
+		return nil, errors.New("the authorization endpoint is not an https URL")
+	}
+	// The library would try both styles, and so send each refused request twice.
+	endpoint.AuthStyle = oauth2.AuthStyleInParams
+	if p.ClientSecret != "" && (offers.Methods == nil || slices.Contains(offers.Methods, "client_secret_basic")) {
+		endpoint.AuthStyle, t.basicAt = oauth2.AuthStyleInHeader, endpoint.DeviceAuthURL
+	}
+	c.oauth = oauth2.Config{ClientID: p.ClientID, ClientSecret: string(p.ClientSecret), Endpoint: endpoint, Scopes: append([]string{oidc.ScopeOpenID}, scopes...)}
+	c.verifier, c.keysURL = c.remote.Verifier(&oidc.Config{ClientID: p.ClientID, Now: now}), offers.KeysURL
+	return c, nil
+}
+
+func (c *client) context(ctx context.Context) context.Context { return oidc.ClientContext(ctx, c.http) }
+
+// startDevice begins the device flow of RFC 8628.
+func (c *client) startDevice(ctx context.Context) (*oauth2.DeviceAuthResponse, error) {
+	var options []oauth2.AuthCodeOption
+	if c.ClientSecret != "" && c.oauth.Endpoint.AuthStyle == oauth2.AuthStyleInParams {
+		options = append(options, oauth2.SetAuthURLParam("client_secret", c.oauth.ClientSecret))
+	}
+	return c.oauth.DeviceAuth(c.context(ctx), options...)
+}
+
+// pollDevice asks once. The library's own method waits until the user has answered.
+func (c *client) pollDevice(ctx context.Context, code string) (*oauth2.Token, error) {
+	return c.oauth.Exchange(c.context(ctx), "",
+		oauth2.SetAuthURLParam("grant_type", "urn:ietf:params:oauth:grant-type:device_code"), oauth2.SetAuthURLParam("device_code", code))
+}
+
+// transport makes bounded requests over TLS, each on its own connection.
+type transport struct {
+	provider *Provider
+	// basicAt is the device endpoint, to which the library does not send the client's credentials.
+	basicAt string
+}
+
+// RoundTrip implements [http.RoundTripper].
+func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.URL.Scheme != "https" {
+		return nil, errors.New("not an https URL")
+	}
+	if r.URL.String() == t.basicAt {
+		r = r.Clone(r.Context())
+		r.SetBasicAuth(url.QueryEscape(t.provider.ClientID), url.QueryEscape(string(t.provider.ClientSecret)))
+	}
+	config := trust.Config(t.provider.CA, r.URL.Hostname())
+	res, err := (&http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config, DisableKeepAlives: true}).RoundTrip(r)
+	if err != nil {
+		return nil, err
+	}
+	res.Body = http.MaxBytesReader(nil, res.Body, maxReplyBytes)
+	return res, nil
+}
+
+// errorCode returns the OAuth error code of a refused request, or "".
+func errorCode(err error) string {
+	refusal, ok := errors.AsType[*oauth2.RetrieveError](err)
+	if !ok {
+		return ""
+	}
+	return refusal.ErrorCode
+}
+
+// cause describes a failure on one short line, without the client's secret.
+func (p *Provider) cause(err error) string {
+	text := err.Error()
+	refusal, ok := errors.AsType[*oauth2.RetrieveError](err)
+	if ok { // its body may quote the request
+		text = fmt.Sprintf("%s %s %s", refusal.Response.Status, refusal.ErrorCode, refusal.ErrorDescription)
+	}
+	if p.ClientSecret != "" {
+		secret := string(p.ClientSecret)
+		text = strings.NewReplacer(secret, futago.Masked, url.QueryEscape(secret), futago.Masked).Replace(text)
+	}
+	return fmt.Sprintf("%.*s", maxCauseLength, strings.Join(strings.Fields(strings.ToValidUTF8(text, "?")), " "))
+}

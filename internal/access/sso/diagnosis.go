@@ -1,0 +1,73 @@
+package sso
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"golang.org/x/oauth2"
+)
+
+// Step is the result of one step of a provider's test.
+type Step struct {
+	Step   string `json:"step" enum:"discovery,keys,client"`
+	OK     bool   `json:"ok"`
+	Detail string `json:"detail"`
+}
+
+// Diagnose tests what can be tested without a user. The secret must be in plain text.
+func (p *Provider) Diagnose(ctx context.Context) []Step {
+	step := func(name, detail string, err error) Step {
+		if err != nil {
+			detail = p.cause(err)
+		}
+		return Step{name, err == nil, detail}
+	}
+	c, err := connect(ctx, p, time.Now)
+	if err != nil {
+		return []Step{step("discovery", "", err)}
+	}
+	offer := "scopes " + strings.Join(c.oauth.Scopes, " ")
+	if c.oauth.Endpoint.DeviceAuthURL == "" {
+		offer += "; no device flow, so futago login --sso cannot work"
+	}
+	return []Step{step("discovery", offer, nil), step("keys", c.keysURL, c.checkKeys(ctx)), step("client", "the token endpoint does not refuse "+p.ClientID, c.checkClient(ctx))}
+}
+
+func (c *client) checkKeys(ctx context.Context) error {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.keysURL, http.NoBody)
+	if err != nil {
+		return err
+	}
+	res, err := c.http.Do(req)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	var set struct {
+		Keys []json.RawMessage `json:"keys"`
+	}
+	if json.NewDecoder(res.Body).Decode(&set) != nil || len(set.Keys) == 0 {
+		return fmt.Errorf("%s returned no signing key (%s)", c.keysURL, res.Status)
+	}
+	return nil
+}
+
+// checkClient redeems a code that does not exist. A provider that authenticates the client
+// first refuses a wrong ID or secret with another error than the code.
+func (c *client) checkClient(ctx context.Context) error {
+	c.oauth.RedirectURL = "https://futago.invalid" + CallbackPath
+	_, err := c.oauth.Exchange(c.context(ctx), rand.Text(), oauth2.VerifierOption(oauth2.GenerateVerifier()))
+	switch {
+	case err == nil:
+		return errors.New("the provider accepted a code that it never issued")
+	case errorCode(err) == "invalid_grant":
+		return nil
+	}
+	return err
+}

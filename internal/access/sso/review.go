@@ -1,0 +1,142 @@
+package sso
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"golang.org/x/oauth2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/record"
+)
+
+// reviewInterval is how long a user who was removed at the provider can keep a session.
+const reviewInterval = 5 * time.Minute
+
+// Reviewer asks the provider whether the users of sessions still exist and have their groups.
+// Only the leader has one, because a refresh token may be valid for a single use.
+type Reviewer struct {
+	Service
+	asked map[string]time.Time // by session
+}
+
+// Review is the outcome of one round.
+type Review struct {
+	// Sessions counts those that depend on the provider's answers.
+	Sessions int
+	// Answered counts the sessions that the provider has confirmed or refused.
+	Answered int
+	// Failure is why a session could not be checked. Such a session continues.
+	Failure string
+}
+
+// Round deletes the sessions that have ended as of expiry, and checks those that are due.
+func (r *Reviewer) Round(ctx context.Context, expiry time.Time) (review Review, _ error) {
+	all, err := sessions.Scan(ctx, r.Records, record.Range{})
+	if len(all) == 0 || err != nil {
+		return review, err
+	}
+	p, err := r.OpenProvider(ctx)
+	if err != nil {
+		return review, err
+	}
+	var due []session
+	asked := map[string]time.Time{}
+	for _, s := range all {
+		switch {
+		case s.ended(p, expiry):
+			if err := r.End(ctx, s.ID); err != nil {
+				return review, err
+			}
+		case s.RefreshToken != "":
+			review.Sessions++
+			last, known := r.asked[s.ID]
+			if !known {
+				last = s.Started
+			}
+			if r.Now().Sub(last).Abs() >= reviewInterval {
+				last, due = r.Now(), append(due, s)
+			}
+			asked[s.ID] = last
+		}
+	}
+	r.asked = asked
+	if due == nil {
+		return review, nil
+	}
+	return review, r.checkAll(ctx, p, due, &review)
+}
+
+func (r *Reviewer) checkAll(ctx context.Context, p *Provider, due []session, review *Review) error {
+	c, failure := connect(ctx, p, r.Now)
+	if failure != nil {
+		review.Failure = p.cause(failure)
+		return ctx.Err()
+	}
+	for _, s := range due {
+		next, failure := r.renew(ctx, c, s)
+		if failure != nil {
+			review.Failure = p.cause(failure)
+		} else {
+			review.Answered++
+		}
+		if err := r.store(ctx, s, next); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// renew returns a session as it is now. One that has ended has no groups. Even after a
+// failure, it may have a new refresh token.
+func (r *Reviewer) renew(ctx context.Context, c *client, s session) (session, error) {
+	old, err := r.Keys.Open(futago.Secret(s.RefreshToken))
+	if err != nil {
+		return session{}, err
+	}
+	t, err := c.oauth.TokenSource(c.context(ctx), &oauth2.Token{RefreshToken: old}).Token()
+	if slices.Contains([]string{"invalid_grant", "access_denied"}, errorCode(err)) {
+		return session{}, nil
+	}
+	if err != nil {
+		return s, err
+	}
+	if t.RefreshToken != old && usable(t.RefreshToken) {
+		if err := r.seal(&s, t.RefreshToken); err != nil {
+			return session{}, err
+		}
+	}
+	who, err := c.identify(ctx, t, s.Subject)
+	if err == nil {
+		s.Groups = who.groups
+	}
+	return s, err
+}
+
+var errSignedOut = errors.New("the session no longer exists")
+
+// store writes a renewed session, unless its user has signed out meanwhile.
+func (r *Reviewer) store(ctx context.Context, old, next session) error {
+	if len(next.Groups) == 0 {
+		return r.End(ctx, old.ID)
+	}
+	if next.RefreshToken == old.RefreshToken && slices.Equal(next.Groups, old.Groups) {
+		return nil
+	}
+	err := r.Write(ctx, func(b *record.Batch) error {
+		_, found, err := sessions.Get(ctx, r.Records, next.ID)
+		switch {
+		case err != nil:
+			return err
+		case !found:
+			return errSignedOut
+		}
+		return sessions.Put(b, next.ID, next)
+	})
+	if errors.Is(err, errSignedOut) {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,41 @@
+package manager_test
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/test/tier"
+)
+
+func TestTokensOfARemovedUser(t *testing.T) {
+	tier.Lab(t)
+	admin := newAdmin(t)
+	tokens := map[string]remote{}
+	for _, user := range []string{"ann", "bob", "eve"} {
+		admin.do(201, "POST", "users", `{"name":"`+user+`","role":"admin","password":"a long password"}`)
+		as := remote{admin.s, admin.at, "Basic " + base64.StdEncoding.EncodeToString([]byte(user+":a long password"))}
+		as.do(201, "POST", "tokens", `{"name":"first","role":"viewer"}`)
+		var created struct{ Token string }
+		reply, _ := as.do(201, "POST", "tokens", `{"name":"ci","role":"viewer"}`)
+		admin.s.must(json.Unmarshal([]byte(reply), &created))
+		tokens[user] = remote{admin.s, admin.at, "Bearer " + created.Token}
+	}
+	for _, c := range []struct {
+		user, query, note string
+		status            int
+	}{
+		{"ann", "", "stays valid", 200},
+		{"bob", "?revoke_tokens=true&dry_run=true", "would be revoked", 200},
+		{"bob", "?revoke_tokens=true", "is revoked", 401},
+	} {
+		_, h := admin.do(204, "DELETE", "users/"+c.user+c.query, "", "If-Match", "*")
+		if notes := strings.Join(h.Values(warning.Header), "\n"); strings.Count(notes, c.note) != 2 {
+			t.Errorf("%+v: %s", c, notes)
+		}
+		tokens[c.user].do(c.status, "GET", "whoami", "")
+	}
+	tokens["eve"].do(200, "GET", "whoami", "")
+}
