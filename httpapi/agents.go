@@ -23,7 +23,7 @@ type AgentBackend interface {
 	// RemoveAgent shuts an agent out at once.
 	RemoveAgent(ctx context.Context, a Actor, id string) error
 	// IssueAgentToken makes a token that is good at both managers; on a standby too. Its
-	// ID is filled in.
+	// ID is filled in, unless the request can be repeated.
 	IssueAgentToken(ctx context.Context, t futago.AgentToken) (string, error)
 
 	// EnrolAgent makes an agent of whoever has a token; RenewAgent gives one a new
@@ -84,6 +84,7 @@ func (a *API) agentOperations(api huma.API) {
 	register(a, api, huma.Operation{
 		OperationID: "create-agent-token", Method: http.MethodPost, Path: "/api/v1/agent-tokens", Tags: tags, Summary: "Create an agent enrolment token",
 		Description: "A token for futago agent enrol, valid at both managers.", DefaultStatus: http.StatusCreated,
+		Parameters: []*huma.Param{keyParameter()}, Middlewares: huma.Middlewares{a.takeKey},
 	}, futago.RoleOperator, a.createAgentToken)
 }
 
@@ -103,6 +104,12 @@ func (a *API) createAgentToken(ctx context.Context, in *struct{ Body NewAgentTok
 	t := futago.AgentToken{
 		Agents: max(in.Body.Agents, 1), Facilities: in.Body.Facilities,
 		CreatedBy: callerOf(ctx).name, ExpiresAt: a.o.Now().Add(valid).UTC().Truncate(time.Second),
+	}
+	if keyed(ctx) {
+		t, err = a.repeatableAgentToken(ctx, t)
+		if err != nil {
+			return nil, err
+		}
 	}
 	token, err := a.o.Backend.IssueAgentToken(ctx, t)
 	issued := JoinToken{Token: token, ExpiresAt: t.ExpiresAt}

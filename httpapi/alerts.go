@@ -21,7 +21,7 @@ type alertBackend interface {
 
 func (a *API) alertOperations(api huma.API) {
 	const path = "/api/v1/alerts"
-	tags := []string{"events"}
+	tags := []string{"alerts"}
 	backend := func(ctx context.Context, c Consistent) (alertBackend, error) {
 		if err := a.verify(ctx, c); err != nil {
 			return nil, err

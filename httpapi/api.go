@@ -117,7 +117,6 @@ func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*ht
 func (a *API) operations(api huma.API) {
 	a.statusOperations(api)
 	a.eventOperations(api)
-	a.settingsOperations(api)
 	a.resourceOperations(api)
 	a.referenceOperation(api)
 	a.monitorOperations(api)
@@ -151,8 +150,7 @@ func (a *API) operations(api huma.API) {
 	a.replayOperations(api)
 	a.runOperations(api)
 	a.repositoryOperations(api)
-	a.defineOperations(api)
-	a.jobOperations(api)
+	a.planOperation(api)
 	a.sessionOperations(api)
 	a.triggerOperations(api)
 	a.groupOperations(api)

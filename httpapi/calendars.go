@@ -17,17 +17,7 @@ type Named struct {
 }
 
 func (a *API) calendarOperations(api huma.API) {
-	tags := []string{"settings"}
-	read(a, api, huma.Operation{
-		OperationID: "list-calendars", Path: calendarsPath, Tags: tags, Summary: "Calendars",
-		Description: "All calendars, each with whether it is in its operating hours and when that changes.",
-	}, futago.RoleViewer, func(ctx context.Context, in *pageInput) (*pageOutput[futago.CalendarState], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		list, err := a.o.Backend.Calendars(ctx)
-		return pageOf(calendarsPath, in, list, func(c futago.CalendarState) (string, futago.CalendarState) { return c.Name, c }), err
-	})
+	tags := []string{"jobs"}
 	type daysInput struct {
 		Named
 		Consistent

@@ -41,12 +41,16 @@ func (b hashingBody) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// change registers an operation that changes something through the log.
-func change[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, Actor, *I) (*O, error)) {
-	op.Parameters = append(op.Parameters, &huma.Param{
+func keyParameter() *huma.Param {
+	return &huma.Param{
 		Name: keyHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeString, Examples: []any{"6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c"}},
 		Description: "32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.",
-	})
+	}
+}
+
+// change registers an operation that changes something through the log.
+func change[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, Actor, *I) (*O, error)) {
+	op.Parameters = append(op.Parameters, keyParameter(), forwardParameter())
 	errorsOf(&op, http.StatusNotFound, http.StatusConflict, http.StatusMisdirectedRequest, http.StatusGatewayTimeout, http.StatusInsufficientStorage)
 	op.Middlewares = append(huma.Middlewares{a.prepare}, op.Middlewares...)
 	register(a, api, op, role, func(ctx context.Context, in *I) (*O, error) {
@@ -57,10 +61,14 @@ func change[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role,
 // prepare refuses a change early where it cannot be made, before its password
 // costs anything, and takes its idempotency key.
 func (a *API) prepare(ctx huma.Context, next func(huma.Context)) {
-	c := callerOf(ctx.Context())
-	if a.forwarded(ctx) {
-		return
+	if !a.forwarded(ctx) {
+		a.takeKey(ctx, next)
 	}
+}
+
+// takeKey prepares the proposal ID of a request with an idempotency key.
+func (a *API) takeKey(ctx huma.Context, next func(huma.Context)) {
+	c := callerOf(ctx.Context())
 	p := &pending{}
 	if key := ctx.Header(keyHeader); key != "" {
 		raw, err := hex.DecodeString(strings.ReplaceAll(key, "-", ""))

@@ -13,8 +13,8 @@ import (
 )
 
 func (a *API) channelTestOperation(api huma.API) {
-	routes := kindRoutes{a, api, notify.Channels, notify.Channels.Describe()}
-	op := routes.operation("test-draft-channel", http.MethodPost, "", "Send a test message through a channel without storing it",
+	routes := kindRoutes{Info: notify.Channels.Describe(), api: api}
+	op := routes.operation("test-draft-channel", http.MethodPost, "Send a test message through a channel without storing it",
 		"Masked secrets are those of the stored channel. A failed delivery is a 409 with the cause.", notify.Channels.Type(), nil)
 	op.Path = "/api/v1/channel-tests"
 	change(a, api, op, routes.Write, func(ctx context.Context, who Actor, in *struct{ Body json.RawMessage }) (*nothing, error) {
@@ -24,7 +24,7 @@ func (a *API) channelTestOperation(api huma.API) {
 		}
 		// Only a caller who could store the channel may test it.
 		dry := resource.WithRequest(ctx, &resource.Request{DryRun: true, MayWrite: callerOf(ctx).mayWrite})
-		masked, err := routes.apply(dry, who, resource.Change{Set: []json.RawMessage{in.Body}})
+		masked, err := write{API: a, to: a.backend(ctx), who: who}.apply(dry, notify.Channels, resource.Change{Set: []json.RawMessage{in.Body}})
 		if err != nil {
 			return nil, err
 		}

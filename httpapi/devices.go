@@ -16,7 +16,7 @@ type deviceBackend interface {
 
 func (a *API) deviceOperations(api huma.API) {
 	op := huma.Operation{
-		OperationID: "walk-snmp", Method: http.MethodPost, Path: device.WalkPath, Tags: []string{"events"}, Summary: "Read a node's SNMP variables",
+		OperationID: "walk-snmp", Method: http.MethodPost, Path: device.WalkPath, Tags: []string{"monitoring"}, Summary: "Read a node's SNMP variables",
 		Description: "The leader reads them with the node's SNMP settings. A device that does not answer gives 409.",
 	}
 	errorsOf(&op, http.StatusNotFound)

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"net/http"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -24,7 +25,7 @@ func (a *API) directoryOperation(api huma.API) {
 		d, _, err := a.auth.directoryOf(ctx, "any@"+in.Name)
 		if err != nil {
 			return nil, err
-		} else if d == nil {
+		} else if d == nil || !strings.EqualFold(d.Name, in.Name) {
 			return nil, futago.Errorf(futago.CodeNotFound, "directory %q does not exist", in.Name)
 		}
 		return &body[[]access.Step]{d.Diagnose(ctx, in.Body)}, nil

@@ -1,28 +1,101 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
+	"reflect"
+	"slices"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/kinds/forms"
 )
 
 var documentTags = []*huma.Tag{
 	{Name: "status", Description: "Redundancy and diagnostics."},
-	{Name: "events", Description: "Events, alerts and monitor results."},
-	{Name: "repository", Description: "Nodes and scopes."},
-	{Name: "settings", Description: "Configuration objects."},
-	{Name: "accounts", Description: "Users, tokens and the audit trail."},
+	{Name: "events", Description: "Events, their intake and event rules."},
+	{Name: "alerts", Description: "Alerts, routes, channels and silences."},
+	{Name: "monitoring", Description: "Monitors, their results and metrics."},
+	{Name: "repository", Description: "Nodes, scopes, credentials and discovery."},
+	{Name: "settings", Description: "References, and objects of no other subject."},
+	{Name: "accounts", Description: "Users, roles, sign-in, certificates and the audit trail."},
 	{Name: "agents", Description: "Agents and their enrolment."},
 	{Name: "cluster", Description: "Membership, switchovers and backups."},
 	{Name: "runs", Description: "Commands on nodes."},
-	{Name: "jobs", Description: "Job units, job sessions and triggers."},
+	{Name: "jobs", Description: "Job units, job sessions, triggers and calendars."},
 	{Name: "groups", Description: "Failover groups."},
+	{Name: "guests", Description: "Probes in virtual machines."},
+}
+
+// kindsByTag has the plurals of the kinds of each subject.
+var kindsByTag = map[string]string{
+	"events":     "rules mibs settings/intake",
+	"alerts":     "channels routes silences dependencies",
+	"monitoring": "monitors templates profiles dashboards destinations",
+	"repository": "nodes scopes credentials discoveries",
+	"accounts":   "users tokens roles directories oidc-providers certificates",
+	"agents":     "settings/registration",
+	"cluster":    "fence-devices backup-schedules retention-policies",
+	"jobs":       "jobs job-queues triggers calendars tzdata-releases",
+	"groups":     "groups",
+	"guests":     "guests",
+}
+
+func tagOf(k resource.Info) string {
+	for tag, plurals := range kindsByTag {
+		if slices.Contains(strings.Fields(plurals), k.Plural) {
+			return tag
+		}
+	}
+	return "settings"
+}
+
+// describeKinds completes the schemas of all kinds: it describes each field, and marks those that
+// no request of the kind can set.
+func describeKinds(doc *huma.OpenAPI) {
+	registry := doc.Components.Schemas
+	schemaOf := func(t reflect.Type) *huma.Schema { return registry.SchemaFromRef(registry.Schema(t, true, "").Ref) }
+	described := map[reflect.Type]bool{}
+	var describe func(reflect.Type)
+	describe = func(t reflect.Type) {
+		for t.Kind() == reflect.Pointer || t.Kind() == reflect.Slice || t.Kind() == reflect.Map {
+			t = t.Elem()
+		}
+		if t.Kind() != reflect.Struct || described[t] {
+			return
+		}
+		described[t] = true
+		schema := schemaOf(t)
+		if schema == nil { // it is written as a string
+			return
+		}
+		for field := range forms.Fields(t) {
+			p := schema.Properties[field.Key]
+			p.Description = cmp.Or(field.Description, p.Description)
+			describe(field.Type)
+		}
+	}
+	created := map[resource.Kind]reflect.Type{kinds.Users: reflect.TypeFor[NewUser](), kinds.Tokens: reflect.TypeFor[NewToken]()}
+	for _, k := range kinds.All {
+		c := collectionFor(k)
+		request := cmp.Or(created[k], c.put.request)
+		describe(request)
+		describe(c.get.object)
+		for _, reply := range []reflect.Type{c.get.object, cmp.Or(c.list.item, c.get.object)} {
+			for key, p := range schemaOf(reply).Properties {
+				p.ReadOnly = schemaOf(request).Properties[key] == nil
+			}
+		}
+	}
 }
 
 // complete adds the responses and headers that the framework cannot infer from a handler.
 func complete(doc *huma.OpenAPI) {
 	header := func(op *huma.Operation, name, description string) {
-		ok := op.Responses["200"]
+		ok := cmp.Or(op.Responses["200"], op.Responses["204"])
 		if ok.Headers == nil {
 			ok.Headers = map[string]*huma.Param{}
 		}
@@ -43,6 +116,9 @@ func complete(doc *huma.OpenAPI) {
 		errorsOf(item.Get, http.StatusMisdirectedRequest) // a strong read on the standby
 		if singleObject(path) {
 			header(item.Get, "ETag", "The revision, for If-Match.")
+		}
+		if singleObject(path) && item.Put != nil {
+			header(item.Put, "ETag", "The revision, for If-Match. A dry run has none.")
 		}
 		if pagedBy[item.Get.OperationID] != "" {
 			header(item.Get, "Link", "The next page (rel=next), if there is one.")

@@ -23,6 +23,24 @@ type fleetBackend interface {
 	RevokeEnrolmentToken(ctx context.Context, a Actor, id string) error
 }
 
+// repeatableAgentToken gives a token the ID of its request. If an earlier request has stored that
+// token, it returns the stored one, whose signature is the same.
+func (a *API) repeatableAgentToken(ctx context.Context, t futago.AgentToken) (futago.AgentToken, error) {
+	b, ok := a.o.Backend.(fleetBackend)
+	if !ok {
+		return t, nil
+	}
+	proposal := a.actor(ctx).Proposal
+	t.ID = fleet.TokenIDOf(proposal[:])
+	stored, err := b.EnrolmentTokens(ctx)
+	for _, earlier := range stored {
+		if earlier.ID == t.ID {
+			return earlier.AgentToken, nil
+		}
+	}
+	return t, err
+}
+
 // downloadTimeout lets the agent arrive over 100 kbit/s.
 const downloadTimeout = 30 * time.Minute
 

@@ -17,6 +17,14 @@ import (
 // forwardHeader chooses between forwarding (true) and 421 (false) on a standby.
 const forwardHeader = "Futago-Forward"
 
+func forwardParameter() *huma.Param {
+	return &huma.Param{
+		Name: forwardHeader, In: "header", Schema: &huma.Schema{Type: huma.TypeBoolean},
+		Description: "With true a standby forwards the request to the leader, and with false it returns 421. " +
+			"The default is true for changes, except from Go's standard HTTP client.",
+	}
+}
+
 type forwardBackend interface {
 	// ForwardChange relays a request to the leader. It writes nothing if it fails.
 	ForwardChange(ctx context.Context, w http.ResponseWriter, r *http.Request, local bool) error

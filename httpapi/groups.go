@@ -36,50 +36,6 @@ type GroupName struct {
 
 func (a *API) groupOperations(api huma.API) {
 	tags := []string{"groups"}
-	read(a, api, huma.Operation{
-		OperationID: "list-groups", Path: groupsPath, Tags: tags, Summary: "Failover groups",
-		Description: "All groups, each with its state, its status on each host, and its problems. The first one, " + futago.ManagersGroup + ", is built in: " +
-			"the managers' service with its floating addresses, which runs with the leader.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.GroupStatus], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		list, err := a.o.Backend.Groups(ctx)
-		return &body[[]futago.GroupStatus]{orEmpty(list)}, err
-	})
-	get := huma.Operation{OperationID: "get-group", Path: groupsPath + "/{name}", Tags: tags, Summary: "The definition of a group", Description: "The definition as it was stored."}
-	errorsOf(&get, http.StatusNotFound)
-	read(a, api, get, futago.RoleViewer, func(ctx context.Context, in *struct {
-		GroupName
-		Consistent
-	},
-	) (*body[futago.Group], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		g, err := a.o.Backend.Group(ctx, in.Name)
-		return &body[futago.Group]{g}, err
-	})
-	change(a, api, huma.Operation{
-		OperationID: "put-group", Method: http.MethodPut, Path: groupsPath + "/{name}", Tags: tags, Summary: "Create a group, or replace its definition",
-		Description: "A new group starts automatically unless it is manual. A running group continues, and its host applies the changes. The revision works as for job units. " +
-			"Only an admin may do this, because the managers' hosts run the group's commands as root.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct {
-		GroupName
-		Body futago.Group
-	},
-	) (*nothing, error) {
-		if in.Body.Name != in.Name {
-			return nil, futago.Errorf(futago.CodeInvalid, "body.name: %q differs from %q in the path", in.Body.Name, in.Name).WithAction("use the same value in both")
-		}
-		return nil, a.o.Backend.PutGroup(ctx, who, in.Body)
-	})
-	change(a, api, huma.Operation{
-		OperationID: "delete-group", Method: http.MethodDelete, Path: groupsPath + "/{name}", Tags: tags, Summary: "Remove a group",
-		Description: "It must be stopped first.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *GroupName) (*nothing, error) {
-		return nil, a.o.Backend.DeleteGroup(ctx, who, in.Name)
-	})
 	change(a, api, huma.Operation{
 		OperationID: "operate-group", Method: http.MethodPost, Path: groupsPath + "/{name}/operations", Tags: tags, Summary: "Start, stop or move a group, or clear its failures",
 		Description: "The operation is asynchronous: the group's state shows its progress. 409 means that there is nothing to do. " +

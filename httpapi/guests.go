@@ -22,7 +22,7 @@ type guestBackend interface {
 }
 
 func (a *API) guestOperations(api huma.API) {
-	tags, path := []string{"settings"}, kinds.Guests.Path()+"/{name}/probes/{probe}"
+	tags, path := []string{"guests"}, kinds.Guests.Path()+"/{name}/probes/{probe}"
 	status := huma.Operation{
 		OperationID: "list-guest-status", Path: guest.StatusPath, Tags: tags, Summary: "List guests and the state of their probes",
 		Description: "The leader keeps it in memory; a standby asks it.",

@@ -36,10 +36,7 @@ type JobBackend interface {
 	OperateSession(ctx context.Context, a Actor, op futago.JobOperation) error
 }
 
-const (
-	jobsPath   = "/api/v1/jobs"
-	queuesPath = "/api/v1/job-queues"
-)
+const jobsPath = "/api/v1/jobs"
 
 // maxUnitBytes bounds a unit: it stands in an entry of the log, and in each session of it.
 const maxUnitBytes = 8 << 20
@@ -56,58 +53,12 @@ type PutUnit struct {
 
 // QueuePlaces is the body that makes a queue.
 type QueuePlaces struct {
-	Places int `json:"places" minimum:"0" maximum:"1000000" doc:"Number of slots: concurrent jobs across all sessions; 0 is unlimited."`
+	Places int    `json:"places" minimum:"0" maximum:"1000000" doc:"Number of slots: concurrent jobs across all sessions; 0 is unlimited."`
+	Name   string `json:"name,omitempty" doc:"The name in the path."`
 }
 
-func (a *API) jobOperations(api huma.API) {
+func (a *API) planOperation(api huma.API) {
 	tags := []string{"jobs"}
-	read(a, api, huma.Operation{
-		OperationID: "list-jobs", Path: jobsPath, Tags: tags, Summary: "List job units", Description: "All units, without their jobs.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.JobUnitHead], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		list, err := a.backend(ctx).JobUnits(ctx)
-		return &body[[]futago.JobUnitHead]{orEmpty(list)}, err
-	})
-	get := huma.Operation{OperationID: "get-jobs", Path: jobsPath + "/{id}", Tags: tags, Summary: "Get a job unit", Description: "The definition as it was stored."}
-	errorsOf(&get, http.StatusNotFound)
-	read(a, api, get, futago.RoleViewer, func(ctx context.Context, in *struct {
-		UnitID
-		Consistent
-	},
-	) (*body[futago.JobUnit], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		u, err := a.backend(ctx).JobUnit(ctx, in.ID)
-		return &body[futago.JobUnit]{u}, err
-	})
-	change(a, api, huma.Operation{
-		OperationID: "put-jobs", Method: http.MethodPut, Path: jobsPath + "/{id}", Tags: tags, Summary: "Create or replace a job unit", MaxBodyBytes: maxUnitBytes,
-		Description: "Running sessions keep the previous definition. If the request has a revision, the change is rejected when the unit has changed since; without one, the unit is always replaced.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
-		UnitID
-		Body futago.JobUnit
-	},
-	) (*body[PutUnit], error) {
-		if in.Body.ID != in.ID {
-			return nil, futago.Errorf(futago.CodeInvalid, "body.id: %q differs from %q in the path", in.Body.ID, in.ID).WithAction("use the same value in both")
-		}
-		doubts, err := a.backend(ctx).PutJobUnit(ctx, who, in.Body)
-		return &body[PutUnit]{PutUnit{orEmpty(doubts)}}, err
-	})
-	change(a, api, huma.Operation{
-		OperationID: "delete-jobs", Method: http.MethodDelete, Path: jobsPath + "/{id}", Tags: tags, Summary: "Remove a job unit",
-		Description: "Its sessions continue, and stay in the history.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *UnitID) (*nothing, error) {
-		return nil, a.backend(ctx).DeleteJobUnit(ctx, who, in.ID)
-	})
-	a.planOperation(api, tags)
-	a.queueOperations(api, tags)
-}
-
-func (a *API) planOperation(api huma.API, tags []string) {
 	plan := huma.Operation{
 		OperationID: "plan-jobs", Path: jobsPath + "/{id}/plan", Tags: tags, Summary: "What a session would do",
 		Description: "A simulation in which every run succeeds instantly and every approval is given immediately.",
@@ -138,37 +89,6 @@ func (a *API) planOperation(api huma.API, tags []string) {
 		}
 		steps, err := a.backend(ctx).PlanJobs(ctx, futago.JobStart{Unit: in.ID, Job: in.Job, Variables: given}, at)
 		return &body[[]futago.JobStep]{orEmpty(steps)}, err
-	})
-}
-
-func (a *API) queueOperations(api huma.API, tags []string) {
-	getOne(a, api, "job-queue", queuesPath+"/{name}", "jobs", futago.RoleViewer, func(ctx context.Context, in *namedRead) (futago.JobQueue, error) {
-		return findQueue(ctx, a.backend(ctx), in.Name)
-	})
-	read(a, api, huma.Operation{
-		OperationID: "list-job-queues", Path: queuesPath, Tags: tags, Summary: "List job queues", Description: "A queue limits how many of its jobs run concurrently.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.JobQueue], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		list, err := a.backend(ctx).JobQueues(ctx)
-		return &body[[]futago.JobQueue]{orEmpty(list)}, err
-	})
-	change(a, api, huma.Operation{
-		OperationID: "put-job-queue", Method: http.MethodPut, Path: queuesPath + "/{name}", Tags: tags, Summary: "Create a job queue, or change its slots",
-		Description: "Running jobs continue.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
-		Named
-		Body QueuePlaces
-	},
-	) (*nothing, error) {
-		return nil, a.backend(ctx).PutJobQueue(ctx, who, futago.JobQueue{Name: in.Name, Places: in.Body.Places})
-	})
-	change(a, api, huma.Operation{
-		OperationID: "delete-job-queue", Method: http.MethodDelete, Path: queuesPath + "/{name}", Tags: tags, Summary: "Remove a job queue",
-		Description: "Rejected while a unit uses it.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *Named) (*nothing, error) {
-		return nil, a.backend(ctx).DeleteJobQueue(ctx, who, in.Name)
 	})
 }
 

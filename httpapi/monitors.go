@@ -21,7 +21,7 @@ type monitorBackend interface {
 }
 
 func (a *API) monitorOperations(api huma.API) {
-	tags := []string{"events"}
+	tags := []string{"monitoring"}
 	status := huma.Operation{
 		OperationID: "list-monitor-status", Path: monitoring.StatusPath, Tags: tags, Summary: "List the latest results of monitors",
 		Description: "The leader keeps them in memory; a standby asks it.",

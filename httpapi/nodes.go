@@ -2,7 +2,6 @@ package httpapi
 
 import (
 	"context"
-	"net/http"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -50,47 +49,20 @@ func (a *API) nodeOperations(api huma.API) {
 		OperationID: "list-nodes", Path: nodesPath, Tags: tags, Summary: "Nodes",
 		Description: "All nodes in the order of their ids, or those of a scope and of the scopes below it. Secrets are shown as " + futago.Masked + ".",
 	}, futago.RoleViewer, a.listNodes)
-	op := huma.Operation{OperationID: "get-node", Path: nodesPath + "/{id}", Tags: tags, Summary: "One node", Description: "Secrets are shown as " + futago.Masked + "."}
-	errorsOf(&op, http.StatusNotFound)
-	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {
-		FacilityPath
-		Consistent
-	},
-	) (*body[NodeView], error) {
-		x, err := a.repository(ctx, in.Consistent)
-		if err != nil {
-			return nil, err
-		}
-		n, ok := x.Node(futago.FacilityID(in.ID))
-		if !ok {
-			return nil, futago.Errorf(futago.CodeNotFound, "node %q does not exist", in.ID).WithAction("see futago nodes")
-		}
-		return &body[NodeView]{viewOfNode(x, n)}, nil
-	})
-	type putInput struct {
-		FacilityPath
-		Body NodeView
+}
+
+// findNode returns a node with masked secrets, and as it is stored.
+func findNode(ctx context.Context, b Backend, id string) (masked, stored NodeView, _ error) {
+	x, err := b.Repository(ctx)
+	if err != nil {
+		return masked, stored, err
 	}
-	change(a, api, huma.Operation{
-		OperationID: "put-node", Method: http.MethodPut, Path: nodesPath + "/{id}", Tags: tags, Summary: "Create or replace a node",
-		Description: "Secrets that are sent back masked stay unchanged.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *putInput) (*body[Imported], error) {
-		if err := sameID(in.ID, in.Body.ID); err != nil {
-			return nil, err
-		}
-		return a.edit(ctx, who, func(e *repository.Edit) error {
-			if err := e.PutNode(in.Body.Node); err != nil || in.Body.Scopes == nil {
-				return err
-			}
-			return e.Join(in.Body.ID, *in.Body.Scopes)
-		})
-	})
-	change(a, api, huma.Operation{
-		OperationID: "delete-node", Method: http.MethodDelete, Path: nodesPath + "/{id}", Tags: tags, Summary: "Remove a node",
-		Description: "It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *FacilityPath) (*nothing, error) {
-		return nil, a.remove(ctx, who, in.ID, false)
-	})
+	n, ok := x.Node(futago.FacilityID(id))
+	if !ok {
+		return masked, stored, futago.Errorf(futago.CodeNotFound, "node %q does not exist", id).WithAction("see futago nodes")
+	}
+	masked = viewOfNode(x, n)
+	return masked, NodeView{n, masked.Scopes}, nil
 }
 
 func (a *API) listNodes(ctx context.Context, in *struct {
@@ -119,59 +91,29 @@ func (a *API) listNodes(ctx context.Context, in *struct {
 	return &body[[]NodeView]{out}, nil
 }
 
-func (a *API) scopeOperations(api huma.API) {
-	tags := []string{"repository"}
-	read(a, api, huma.Operation{
-		OperationID: "list-scopes", Path: scopesPath, Tags: tags, Summary: "Scopes", Description: "All scopes in the order of their ids, built-in ones too, without their members.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]ScopeView], error) {
-		x, err := a.repository(ctx, in.Consistent)
-		if err != nil {
-			return nil, err
-		}
-		out := []ScopeView{}
-		for _, s := range x.Scopes() {
-			out = append(out, ScopeView{
-				ID: s.ID, Name: s.Name, Description: s.Description, Parent: s.Parent, BuiltIn: repository.BuiltIn(s.ID), Count: len(x.Nodes(s.ID)),
-			})
-		}
-		return &body[[]ScopeView]{out}, nil
-	})
-	op := huma.Operation{OperationID: "get-scope", Path: scopesPath + "/{id}", Tags: tags, Summary: "One scope", Description: "With its own members, as it can be sent back."}
-	errorsOf(&op, http.StatusNotFound)
-	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {
-		FacilityPath
-		Consistent
-	},
-	) (*body[futago.Scope], error) {
-		x, err := a.repository(ctx, in.Consistent)
-		if err != nil {
-			return nil, err
-		}
-		s, ok := x.Scope(futago.FacilityID(in.ID))
-		if !ok {
-			return nil, futago.Errorf(futago.CodeNotFound, "scope %q does not exist", in.ID).WithAction("see futago scopes")
-		}
-		return &body[futago.Scope]{s}, nil
-	})
-	type putInput struct {
-		FacilityPath
-		Body futago.Scope
+func listScopes(ctx context.Context, b Backend) (list []ScopeView, _ error) {
+	x, err := b.Repository(ctx)
+	if err != nil {
+		return nil, err
 	}
-	change(a, api, huma.Operation{
-		OperationID: "put-scope", Method: http.MethodPut, Path: scopesPath + "/{id}", Tags: tags, Summary: "Create or replace a scope", MaxBodyBytes: maxScopeBytes,
-		Description: "Its nodes are its own members, without those of the scopes below it.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *putInput) (*body[Imported], error) {
-		if err := sameID(in.ID, in.Body.ID); err != nil {
-			return nil, err
-		}
-		return a.edit(ctx, who, func(e *repository.Edit) error { return e.PutScope(in.Body) })
-	})
-	change(a, api, huma.Operation{
-		OperationID: "delete-scope", Method: http.MethodDelete, Path: scopesPath + "/{id}", Tags: tags, Summary: "Remove a scope",
-		Description: "Its nodes stay. It must have no scopes below it.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *FacilityPath) (*nothing, error) {
-		return nil, a.remove(ctx, who, in.ID, true)
-	})
+	for _, s := range x.Scopes() {
+		list = append(list, ScopeView{
+			ID: s.ID, Name: s.Name, Description: s.Description, Parent: s.Parent, BuiltIn: repository.BuiltIn(s.ID), Count: len(x.Nodes(s.ID)),
+		})
+	}
+	return list, nil
+}
+
+func findScope(ctx context.Context, b Backend, id string) (futago.Scope, error) {
+	x, err := b.Repository(ctx)
+	if err != nil {
+		return futago.Scope{}, err
+	}
+	s, ok := x.Scope(futago.FacilityID(id))
+	if !ok {
+		return s, futago.Errorf(futago.CodeNotFound, "scope %q does not exist", id).WithAction("see futago scopes")
+	}
+	return s, nil
 }
 
 // remove removes a node or a scope, and not what the other kind has under that id.
@@ -207,11 +149,4 @@ func (a *API) edit(ctx context.Context, who Actor, f func(*repository.Edit) erro
 	done, err := change(ctx, who, f)
 	out.Differences = done
 	return &body[Imported]{out}, err
-}
-
-func sameID(path string, id futago.FacilityID) error {
-	if futago.FacilityID(path) != id {
-		return futago.Errorf(futago.CodeInvalid, "body.id: %q differs from %q in the path", id, path).WithAction("an ID cannot be changed: create a new one and remove the old one")
-	}
-	return nil
 }

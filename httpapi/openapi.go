@@ -9,12 +9,14 @@ import (
 	"net/http"
 	"reflect"
 	"strconv"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/encoding"
 	"github.com/futago/futago/internal/access"
 )
 
@@ -22,16 +24,25 @@ import (
 const roleExtension = "x-futago-role"
 
 // document is the OpenAPI description, made once.
-type document struct{ json, yaml []byte }
+type document struct{ json, yaml, gzipJSON, gzipYAML []byte }
 
-func (d document) serveJSON(w http.ResponseWriter, _ *http.Request) {
-	w.Header().Set("Content-Type", "application/openapi+json")
-	_, _ = w.Write(d.json) // the client is gone if this fails
+func (d document) serveJSON(w http.ResponseWriter, r *http.Request) {
+	sendDocument(w, r, "application/openapi+json", d.json, d.gzipJSON)
 }
 
-func (d document) serveYAML(w http.ResponseWriter, _ *http.Request) {
-	w.Header().Set("Content-Type", "application/openapi+yaml")
-	_, _ = w.Write(d.yaml) // the client is gone if this fails
+func (d document) serveYAML(w http.ResponseWriter, r *http.Request) {
+	sendDocument(w, r, "application/openapi+yaml", d.yaml, d.gzipYAML)
+}
+
+func sendDocument(w http.ResponseWriter, r *http.Request, contentType string, plain, packed []byte) {
+	w.Header().Set("Content-Type", contentType)
+	w.Header().Set("Vary", "Accept-Encoding")
+	content := plain
+	if encoding.AcceptsGzip(r) {
+		w.Header().Set("Content-Encoding", "gzip")
+		content = packed
+	}
+	_, _ = w.Write(content) // the client is gone if this fails
 }
 
 // lazyDocument builds the document on first use, so that it does not delay a restart.
@@ -57,6 +68,7 @@ func describe(a *API) (d document, err error) {
 	delete(doc.Components.Schemas.Map(), "ErrorDetail")
 	open(doc)
 	complete(doc)
+	describeKinds(doc)
 	if d.json, err = json.MarshalIndent(doc, "", "  "); err != nil {
 		return d, fmt.Errorf("describe the API: %w", err)
 	}
@@ -66,6 +78,7 @@ func describe(a *API) (d document, err error) {
 	// The framework's own keyword is only valid as an extension.
 	d.json = bytes.ReplaceAll(d.json, []byte(`"patternDescription":`), []byte(`"x-pattern-description":`))
 	d.yaml = bytes.ReplaceAll(d.yaml, []byte(" patternDescription:"), []byte(" x-pattern-description:"))
+	d.gzipJSON, d.gzipYAML = encoding.Gzip(d.json), encoding.Gzip(d.yaml)
 	return d, nil
 }
 
@@ -116,7 +129,7 @@ func open(doc *huma.OpenAPI) {
 // load scripts from other hosts) and its links in each answer.
 func humaConfig() huma.Config {
 	cfg := huma.DefaultConfig("Futago", "1")
-	cfg.Info.Description = "Two managers that lose no trap. A standby serves reads and forwards changes to the leader; with Futago-Forward: false it returns 421 and the leader's address. " +
+	cfg.Info.Description = "Two managers that lose no trap. A standby serves reads and forwards changes to the leader; with Futago-Forward: false it returns 421 and the leader's address. Go clients must send Futago-Forward: true. " +
 		"Repeat a change whose outcome is unknown (504) with the same Idempotency-Key. Errors are problem documents (RFC 9457)."
 	cfg.Info.License = nil
 	cfg.OpenAPIPath, cfg.DocsPath, cfg.SchemasPath = "", "", ""
@@ -166,6 +179,10 @@ type nothing struct{}
 // read registers an operation that changes nothing.
 func read[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, *I) (*O, error)) {
 	op.Method, op.Middlewares = http.MethodGet, append(huma.Middlewares{a.forwardStrongRead}, op.Middlewares...)
+	_, canBeStrong := reflect.TypeFor[I]().FieldByName("Consistency")
+	if canBeStrong {
+		op.Parameters = append(op.Parameters, forwardParameter())
+	}
 	register(a, api, op, role, f)
 }
 
@@ -183,7 +200,7 @@ func exchangeOf(ctx context.Context) huma.Context {
 // register adds an operation that needs a role. The role is judged before the
 // request is looked at any further.
 func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, *I) (*O, error)) {
-	op.Description += " Requires the role " + string(role) + "."
+	op.Description = strings.TrimSpace(op.Description + " Requires the role " + string(role) + ".")
 	op.Extensions = map[string]any{roleExtension: string(role)}
 	if p := permissions[op.OperationID]; access.Grantable(p.kind) {
 		op.Extensions["x-futago-permission"] = p.kind + ":" + string(p.level)

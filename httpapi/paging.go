@@ -19,8 +19,7 @@ const maxPageSize = 10_000
 
 // pagedBy names the unique field of the lists that their handlers return whole.
 var pagedBy = map[string]string{
-	"list-agents": "ID", "list-groups": "Name", "list-group-hosts": "Host", "list-job-queues": "Name", "list-jobs": "ID", "list-nodes": "ID",
-	"list-replays": "History", "list-scopes": "ID", "list-tokens": "ID", "list-triggers": "Name", "list-users": "Name",
+	"list-agents": "ID", "list-group-hosts": "Host", "list-nodes": "ID", "list-replays": "History",
 	"list-guest-status": "Guest", "list-virtual-services": "Name",
 }
 

@@ -105,6 +105,10 @@ func (b *busyError) Unwrap() error { return b.err }
 // problem turns an error into what the client sees. Faults of Futago itself are
 // logged in full and shown as a fixed phrase.
 func (a *API) problem(ctx context.Context, err error) *Problem {
+	ready, isReady := errors.AsType[*Problem](err)
+	if isReady {
+		return ready
+	}
 	code := futago.CodeOf(err)
 	if code == futago.CodeInternal && ctx.Err() != nil {
 		// The client has gone, or the request took too long; nothing is broken.
@@ -183,6 +187,14 @@ func fromHuma(_ huma.Context, _ string, v any) (any, error) {
 		p.Detail = strings.Join(all, "; ")
 	}
 	return p, nil
+}
+
+// fieldProblem is a wrong field as the framework reports one.
+func fieldProblem(field, message string) *Problem {
+	return &Problem{
+		Title: http.StatusText(http.StatusUnprocessableEntity), Status: http.StatusUnprocessableEntity, Code: futago.CodeInvalid,
+		Detail: field + ": " + message, Action: "correct the request; /openapi.yaml describes it", Errors: []FieldError{{field, message}},
+	}
 }
 
 // invalid is a wrong field that the schema cannot tell.

@@ -26,7 +26,7 @@ type jobReportInput struct {
 
 func (a *API) reportOperations(api huma.API) {
 	reportRoutes(a, api, huma.Operation{
-		OperationID: "report-availability", Path: report.AvailabilityPath, Tags: []string{"events"}, Summary: "Report availability",
+		OperationID: "report-availability", Path: report.AvailabilityPath, Tags: []string{"monitoring"}, Summary: "Report availability",
 		Description: "Time is up, down, in maintenance or without data. A node is down while any of its monitors fails.",
 	}, func(ctx context.Context, in *availabilityInput) (none report.Availability, _ error) {
 		period, errPeriod := a.period(in.When)

@@ -42,7 +42,6 @@ type file struct {
 
 func (a *API) repositoryOperations(api huma.API) {
 	a.nodeOperations(api)
-	a.scopeOperations(api)
 	tags := []string{"repository"}
 	read(a, api, huma.Operation{
 		OperationID: "get-repository", Path: repositoryPath, Tags: tags, Summary: "Export nodes and scopes",
@@ -56,12 +55,14 @@ func (a *API) repositoryOperations(api huma.API) {
 		Prune       bool   `query:"prune" doc:"Remove nodes and scopes that are not in the body. Not for CSV."`
 		RawBody     []byte `contentType:"application/yaml"`
 	}
-	change(a, api, huma.Operation{
+	put := huma.Operation{
 		OperationID: "put-repository", Method: http.MethodPut, Path: repositoryPath, Tags: tags, Summary: "Import nodes and scopes",
 		Description: "Entries replace those with the same ID; the rest are kept, unless prune is set. The import is atomic. " +
 			"If the body has a revision that is not the current one, the response is 409. Secrets that are sent back masked stay unchanged.",
 		MaxBodyBytes: maxRepositoryBytes, BodyReadTimeout: requestTimeout,
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *input) (*body[Imported], error) {
+	}
+	addPreconditions(&put)
+	change(a, api, put, futago.RoleOperator, func(ctx context.Context, who Actor, in *input) (*body[Imported], error) {
 		edit, err := importer(in.ContentType, in.RawBody, in.Prune)
 		if err != nil {
 			return nil, err
@@ -82,7 +83,6 @@ func (a *API) repositoryOperations(api huma.API) {
 			return err
 		})
 	})
-	a.registrationOperations(api)
 }
 
 func (a *API) export(ctx context.Context, in *struct {
@@ -137,28 +137,4 @@ func (a *API) foresee(ctx context.Context, _ Actor, edit func(*repository.Edit) 
 	}
 	c, err := e.Change()
 	return x.Differences(c), err
-}
-
-func (a *API) registrationOperations(api huma.API) {
-	tags := []string{"settings"}
-	read(a, api, huma.Operation{
-		OperationID: "get-registration", Path: registrationPath, Tags: tags, Summary: "Get the registration rules",
-		Description: "These rules create nodes for agent hosts that match no node.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[futago.Registration], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		r, err := a.o.Backend.Registration(ctx)
-		if r.Rules == nil {
-			r.Rules = []futago.RegistrationRule{}
-		}
-		return &body[futago.Registration]{r}, err
-	})
-	change(a, api, huma.Operation{
-		OperationID: "put-registration", Method: http.MethodPut, Path: registrationPath, Tags: tags, Summary: "Replace the registration rules",
-		Description: "Send the revision that you read: if the rules have changed since, the response is 409.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct{ Body futago.Registration }) (*body[futago.Registration], error) {
-		r, err := a.o.Backend.PutRegistration(ctx, who, in.Body)
-		return &body[futago.Registration]{r}, err
-	})
 }

@@ -90,12 +90,14 @@ func (a *API) addOptions(op *huma.Operation) {
 	if op.Method != http.MethodDelete && op.Path != repositoryPath {
 		query("assume", &huma.Schema{Type: huma.TypeArray, Items: text("")}, "CLASS:NAME of an object that the body may refer to although it does not exist.")
 	}
-	if singleObject(op.Path) {
-		errorsOf(op, http.StatusPreconditionFailed)
-		op.Parameters = append(op.Parameters,
-			&huma.Param{Name: "If-Match", In: "header", Schema: text(""), Description: "Change only the object with this ETag."},
-			&huma.Param{Name: "If-None-Match", In: "header", Schema: text(""), Description: "With *, create but never replace."})
-	}
+}
+
+// addPreconditions documents the headers of a change of one object.
+func addPreconditions(op *huma.Operation) {
+	errorsOf(op, http.StatusPreconditionFailed)
+	op.Parameters = append(op.Parameters,
+		&huma.Param{Name: "If-Match", In: "header", Schema: text(""), Description: "Change only the object with this ETag."},
+		&huma.Param{Name: "If-None-Match", In: "header", Schema: text(""), Description: "With *, create but never replace."})
 }
 
 func requestOf(q url.Values) (*resource.Request, error) {
@@ -138,19 +140,38 @@ func singleObject(route string) bool {
 	return snapshots[c] != nil && (c != route || slices.Contains([]string{settingsPath, registrationPath, repositoryPath}, c))
 }
 
-// withETag adds the ETag to a GET of one object of snapshots.
+// withETag adds the ETag to a GET or PUT of one object of snapshots. A tag that is newer than
+// what the client knows could lose an update, so it is read before a GET, and after a PUT
+// before the next change begins.
 func withETag[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I, O] {
-	if op.Method != http.MethodGet || !singleObject(op.Path) {
+	if op.Method != http.MethodGet && op.Method != http.MethodPut || !singleObject(op.Path) {
 		return f
 	}
-	current := snapshots[collectionOf(op.Path)]
+	current, reads := snapshots[collectionOf(op.Path)], op.Method == http.MethodGet
 	return func(ctx context.Context, in *I) (*O, error) {
-		o, failure := current(ctx, a.o.Backend, objectName(exchangeOf(ctx))) // first, because a tag newer than the body could lose an update
-		out, err := f(ctx, in)
-		if err == nil && failure == nil && o.Value != nil {
-			exchangeOf(ctx).SetHeader("ETag", strconv.Quote(o.Revision))
+		x, request, revision := exchangeOf(ctx), resource.RequestOf(ctx), ""
+		note := func(ctx context.Context) {
+			o, err := current(ctx, a.o.Backend, objectName(x))
+			if err == nil {
+				revision = o.Revision
+			}
 		}
-		return out, err
+		if reads {
+			note(ctx)
+		} else {
+			request.Committed = note
+		}
+		out, err := f(ctx, in)
+		if err != nil || request.DryRun {
+			return out, err
+		}
+		if !reads && revision == "" { // a repeated request, or another program's Backend
+			note(ctx)
+		}
+		if revision != "" {
+			x.SetHeader("ETag", strconv.Quote(revision))
+		}
+		return out, nil
 	}
 }
 

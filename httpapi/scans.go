@@ -48,7 +48,7 @@ type (
 // scanOperations are closed to custom roles, because a scan sends credentials to any address.
 func (a *API) scanOperations(api huma.API) {
 	operation := func(id, path, summary, description string) huma.Operation {
-		op := huma.Operation{OperationID: id, Method: http.MethodPost, Path: discovery.ScansPath + path, Tags: []string{"settings"}, Summary: summary, Description: description}
+		op := huma.Operation{OperationID: id, Method: http.MethodPost, Path: discovery.ScansPath + path, Tags: []string{"repository"}, Summary: summary, Description: description}
 		errorsOf(&op, http.StatusNotFound)
 		return op
 	}

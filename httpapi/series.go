@@ -13,7 +13,7 @@ import (
 
 func (a *API) seriesOperations(api huma.API) {
 	read(a, api, huma.Operation{
-		OperationID: "top-series", Path: timeseries.UsagePath, Tags: []string{"events"}, Summary: "List who has the most series",
+		OperationID: "top-series", Path: timeseries.UsagePath, Tags: []string{"monitoring"}, Summary: "List who has the most series",
 	}, futago.RoleViewer, func(ctx context.Context, in *Consistent) (*body[timeseries.Usage], error) {
 		source, err := a.allSeries(ctx)
 		err = cmp.Or(a.verify(ctx, *in), err)
@@ -24,7 +24,7 @@ func (a *API) seriesOperations(api huma.API) {
 		return &body[timeseries.Usage]{usage}, err
 	})
 	change(a, api, huma.Operation{
-		OperationID: "delete-series", Method: http.MethodPost, Path: timeseries.DeletePath, Tags: []string{"events"}, Summary: "Delete series with their samples",
+		OperationID: "delete-series", Method: http.MethodPost, Path: timeseries.DeletePath, Tags: []string{"monitoring"}, Summary: "Delete series with their samples",
 		Description: "A series that is still reported begins again.",
 	}, futago.RoleAdmin, func(ctx context.Context, _ Actor, in *body[timeseries.Deletion]) (*body[timeseries.Deleted], error) {
 		deleted, err := a.deleteSeries(ctx, in.Body)

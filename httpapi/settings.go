@@ -2,47 +2,12 @@ package httpapi
 
 import (
 	"context"
-	"errors"
-	"net/http"
 	"slices"
 
-	"github.com/danielgtaylor/huma/v2"
-
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/community"
 )
 
 const settingsPath = "/api/v1/settings/intake"
-
-func (a *API) settingsOperations(api huma.API) {
-	read(a, api, huma.Operation{
-		OperationID: "get-intake-settings", Path: settingsPath, Tags: []string{"settings"}, Summary: "Settings of trap intake",
-		Description: "Secrets are shown as " + futago.Masked + ".",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[futago.IntakeSettings], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		s, err := a.o.Backend.IntakeSettings(ctx)
-		return &body[futago.IntakeSettings]{community.Settings(callerOf(ctx).role, masked(s))}, err
-	})
-	type input struct {
-		Body futago.IntakeSettings
-	}
-	change(a, api, huma.Operation{
-		OperationID: "put-intake-settings", Method: http.MethodPut, Path: settingsPath, Tags: []string{"settings"}, Summary: "Replace the settings of trap intake",
-		Description: "Send the revision that you read: if the settings have changed since, the response is 409. Secrets that are sent back masked stay unchanged.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *input) (*body[futago.IntakeSettings], error) {
-		if err := a.checkSecrets(ctx, in.Body); err != nil {
-			return nil, err
-		}
-		s, err := a.o.Backend.PutIntakeSettings(ctx, who, in.Body)
-		if e, ok := errors.AsType[*futago.Error](err); ok && e.Code == futago.CodeConflict {
-			return nil, futago.Errorf(futago.CodeConflict, "the settings have changed since revision %d", in.Body.Revision).
-				WithAction("read them again (GET %s), make your change there, and send that", settingsPath).Wrap(err)
-		}
-		return &body[futago.IntakeSettings]{masked(s)}, err
-	})
-}
 
 // masked hides the secrets. Sealed ones are of no use without the cluster's
 // key, and yet nobody's business.

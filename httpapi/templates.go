@@ -25,7 +25,7 @@ type templatePlanInput struct {
 }
 
 func (a *API) templateOperations(api huma.API) {
-	tags := []string{"settings"}
+	tags := []string{"monitoring"}
 	read(a, api, huma.Operation{
 		OperationID: "list-available-templates", Path: templates.AvailablePath, Tags: tags, Summary: "List the site's and the shipped templates",
 		Description: "Sorted by name.",

@@ -21,12 +21,12 @@ const tokensPath = "/api/v1/tokens"
 
 // TokenView is a token without the hash of its secret.
 type TokenView struct {
-	ID        string      `json:"id"`
+	ID        string      `json:"id" doc:"Identifies it in paths."`
 	Name      string      `json:"name"`
 	Role      futago.Role `json:"role"`
-	CreatedBy string      `json:"created_by"`
-	CreatedAt time.Time   `json:"created_at,omitzero"`
-	ExpiresAt time.Time   `json:"expires_at,omitzero"`
+	CreatedBy string      `json:"created_by" doc:"The user or token that created it."`
+	CreatedAt time.Time   `json:"created_at,omitzero" doc:"When it was created."`
+	ExpiresAt time.Time   `json:"expires_at,omitzero" doc:"Missing if it never expires."`
 }
 
 // NewToken is the body that makes an API token.
@@ -66,39 +66,10 @@ const (
 
 func (a *API) tokenOperations(api huma.API) {
 	tags := []string{"accounts"}
-	read(a, api, huma.Operation{
-		OperationID: "list-tokens", Path: tokensPath, Tags: tags, Summary: "API tokens", Description: "All tokens, without their secrets.",
-	}, futago.RoleAdmin, func(ctx context.Context, in *struct{ Consistent }) (*body[[]TokenView], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		ts, err := a.o.Backend.Tokens(ctx)
-		out := make([]TokenView, len(ts))
-		for i, t := range ts {
-			out[i] = viewOfToken(t)
-		}
-		return &body[[]TokenView]{out}, err
-	})
-	type tokenID struct {
-		Consistent
-		ID string `path:"id" maxLength:"64"`
-	}
-	getOne(a, api, "token", tokensPath+"/{id}", "accounts", futago.RoleAdmin, func(ctx context.Context, in *tokenID) (TokenView, error) {
-		return findToken(ctx, a.o.Backend, in.ID)
-	})
 	change(a, api, huma.Operation{
 		OperationID: "create-token", Method: http.MethodPost, Path: tokensPath, Tags: tags, Summary: "Create an API token", DefaultStatus: http.StatusCreated,
 		Description: "The token is shown once.",
 	}, futago.RoleAdmin, a.createToken)
-	change(a, api, huma.Operation{
-		OperationID: "delete-token", Method: http.MethodDelete, Path: tokensPath + "/{id}", Tags: tags, Summary: "Remove an API token",
-		Description: "It is refused from then on, and its live streams end within seconds.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct {
-		ID string `path:"id" maxLength:"64"`
-	},
-	) (*nothing, error) {
-		return nil, a.o.Backend.DeleteToken(ctx, who, in.ID)
-	})
 	op := huma.Operation{
 		OperationID: "create-join-token", Method: http.MethodPost, Path: "/api/v1/join-tokens", Tags: []string{"cluster"}, Summary: "Create a join token",
 		Description: "A one-time token for futago join, valid at the manager that issued it, whether leader or standby.", DefaultStatus: http.StatusCreated,
@@ -163,6 +134,15 @@ func tokenLife(d futago.Duration, longest time.Duration) (time.Duration, error) 
 		return 0, futago.Errorf(futago.CodeInvalid, "body.valid: %s is out of range", valid).WithAction("use %s to %s", joinMin, longest)
 	}
 	return valid, nil
+}
+
+func listTokens(ctx context.Context, b Backend) ([]TokenView, error) {
+	tokens, err := b.Tokens(ctx)
+	list := make([]TokenView, len(tokens))
+	for i, t := range tokens {
+		list[i] = viewOfToken(t)
+	}
+	return list, err
 }
 
 func viewOfToken(t futago.Token) TokenView {

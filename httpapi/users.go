@@ -36,23 +36,6 @@ type UserChange struct {
 
 func (a *API) userOperations(api huma.API) {
 	tags := []string{"accounts"}
-	read(a, api, huma.Operation{
-		OperationID: "list-users", Path: usersPath, Tags: tags, Summary: "Users", Description: "All users, without passwords.",
-	}, futago.RoleAdmin, func(ctx context.Context, in *struct{ Consistent }) (*body[[]UserView], error) {
-		if err := a.verify(ctx, in.Consistent); err != nil {
-			return nil, err
-		}
-		us, err := a.o.Backend.Users(ctx)
-		out := make([]UserView, len(us))
-		for i, u := range us {
-			out[i] = viewOf(u)
-		}
-		return &body[[]UserView]{out}, err
-	})
-	getOne(a, api, "user", usersPath+"/{name}", "accounts", futago.RoleAdmin, func(ctx context.Context, in *namedRead) (UserView, error) {
-		u, err := a.o.Backend.User(ctx, in.Name)
-		return viewOf(u), err
-	})
 	type created struct {
 		Location string `header:"Location"`
 		Body     UserView
@@ -74,44 +57,57 @@ func (a *API) userOperations(api huma.API) {
 		}
 		return &created{Location: usersPath + "/" + url.PathEscape(u.Name), Body: viewOf(u)}, nil
 	})
-	type changeInput struct {
-		Name string `path:"name" maxLength:"64"`
-		Body UserChange
-	}
-	change(a, api, huma.Operation{
-		OperationID: "change-user", Method: http.MethodPut, Path: usersPath + "/{name}", Tags: tags, Summary: "Change a user's role or password",
-		Description: "A new password ends the user's sessions.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *changeInput) (*body[UserView], error) {
-		u, err := a.o.Backend.User(ctx, in.Name)
-		if err != nil {
-			return nil, err
-		}
-		if in.Body == (UserChange{}) {
-			return nil, futago.Errorf(futago.CodeInvalid, "body: neither role nor password is given").WithAction("send the fields to change")
-		}
-		if in.Body.Role != "" {
-			if err := a.checkRoleExists(ctx, in.Body.Role); err != nil {
-				return nil, err
-			}
-			u.Role = in.Body.Role
-		}
-		if in.Body.Password != "" {
-			if u.PasswordHash, err = hashPassword(ctx, in.Body.Password); err != nil {
-				return nil, err
-			}
-		}
-		return &body[UserView]{viewOf(u)}, a.o.Backend.PutUser(ctx, who, u, false)
-	})
-	change(a, api, huma.Operation{
+	remove := huma.Operation{
 		OperationID: "delete-user", Method: http.MethodDelete, Path: usersPath + "/{name}", Tags: tags, Summary: "Remove a user",
 		Description: "The last admin cannot be removed. A warning names each API token that the user created.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct {
+	}
+	addPreconditions(&remove)
+	change(a, api, remove, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct {
 		Name   string `path:"name" maxLength:"64"`
 		Revoke bool   `query:"revoke_tokens" doc:"Also remove the API tokens that the user created."`
 	},
 	) (*nothing, error) {
 		return nil, a.removeUser(ctx, who, in.Name, in.Revoke)
 	})
+}
+
+func listUsers(ctx context.Context, b Backend) ([]UserView, error) {
+	users, err := b.Users(ctx)
+	list := make([]UserView, len(users))
+	for i, u := range users {
+		list[i] = viewOf(u)
+	}
+	return list, err
+}
+
+func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
+	u, err := w.to.User(ctx, w.name)
+	if err != nil {
+		return UserView{}, err
+	}
+	if c == (UserChange{}) {
+		return UserView{}, futago.Errorf(futago.CodeInvalid, "body: neither role nor password is given").WithAction("send the fields to change")
+	}
+	if c.Role != "" {
+		if err := w.checkRoleExists(ctx, c.Role); err != nil {
+			return UserView{}, err
+		}
+		u.Role = c.Role
+	}
+	if c.Password != "" && !hasPassword(ctx, u, c.Password) {
+		u.PasswordHash, err = hashPassword(ctx, c.Password)
+		if err != nil {
+			return UserView{}, err
+		}
+	}
+	return viewOf(u), w.to.PutUser(ctx, w.who, u, false)
+}
+
+// hasPassword keeps a repeated change from ending the user's sessions.
+func hasPassword(ctx context.Context, u futago.User, password string) bool {
+	ctx, cancel := context.WithTimeout(ctx, hashTimeout)
+	defer cancel()
+	return account.CheckPassword(ctx, u.PasswordHash, password) == nil
 }
 
 func viewOf(u futago.User) UserView {

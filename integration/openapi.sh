@@ -1,6 +1,6 @@
 #!/bin/bash
 # Lints the demo's OpenAPI document with Redocly, generates a TypeScript client from it,
-# and drives the demo through manager b. Needs Node.js 20, npm and bin/futago.
+# and drives the demo through manager b. Then a generated Go client uses both managers. Needs Node.js 20, npm and bin/futago.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 futago=$PWD/bin/futago
@@ -24,3 +24,10 @@ redocly lint --format summary openapi.json
 openapi-typescript openapi.json -o api.d.ts
 tsc --strict --skipLibCheck --module nodenext --target es2022 demo.ts
 timeout 120 node demo.js
+
+mkdir -p goclient/api && cp ../../integration/testdata/goclient/main.go goclient && cd goclient
+[ -e go.mod ] || go mod init goclient
+go run github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0 -generate types,client -package api -o api/api.go ../openapi.json
+go mod tidy
+go build -o goclient .
+SSL_CERT_FILE=$NODE_EXTRA_CA_CERTS NO_PROXY='*' ./goclient "https://$net.11:7700" "$API"

@@ -151,6 +151,7 @@ func TestDirectoryNamesAndAlerts(t *testing.T) {
 			s.hosts[futago.MemberW], ca, password, attribute, first))
 	}
 	configure("uid", "stale", "")
+	admin.do(404, "POST", "directories/another/test", "{}")
 	admin.await("alerts", "rejects the password of uid=search,o=test")
 	for _, c := range [][4]string{
 		{"mail", "ann.smith@example.test", "pw-ann", "ann.smith@example.test@corp"},

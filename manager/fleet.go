@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"time"
 
 	"github.com/futago/futago"
@@ -31,7 +32,7 @@ func (s fleetService) EnrolmentTokens(ctx context.Context) ([]fleet.EnrolmentTok
 	return fleet.ListTokens(ctx, c.Reader, s.base.m.now())
 }
 
-// storeToken returns the ID of a new token. Below cluster version 3 it stores nothing, because
+// storeToken returns the ID of a new token, which a request that can be repeated has chosen. Below cluster version 3 it stores nothing, because
 // the other manager would ignore a revocation.
 func (s fleetService) storeToken(ctx context.Context, t futago.AgentToken) (string, error) {
 	const maxIrrevocable = 7 * 24 * time.Hour
@@ -46,9 +47,12 @@ func (s fleetService) storeToken(ctx context.Context, t futago.AgentToken) (stri
 	if err := m.requireVersion(ctx, clusterversion.V3); err != nil {
 		return "", err
 	}
-	t.ID = fleet.NewTokenID()
-	actor := httpapi.Actor{Name: t.CreatedBy, Proposal: newProposalID(), Local: true} // so a standby issues tokens too
-	return t.ID, s.base.writeRecords(ctx, actor, tokenSequence, func(b *record.Batch) error {
+	t.ID = cmp.Or(t.ID, fleet.NewTokenID())
+	actor := httpapi.Actor{Name: t.CreatedBy, Local: true} // so a standby issues tokens too
+	sum := sha256.Sum256([]byte(t.ID))
+	copy(actor.Proposal[:], sum[:])
+	// Apply remembers the proposals of this sequence, so a repeated request cannot undo a revocation.
+	return t.ID, s.base.writeRecords(ctx, actor, record.Configuration, func(b *record.Batch) error {
 		return fleet.AddToken(ctx, ses.replica.Records(), b, t, m.taskEnv().Expiry())
 	})
 }

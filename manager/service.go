@@ -257,7 +257,10 @@ func (s service) User(ctx context.Context, name string) (futago.User, error) {
 func (s service) PutUser(ctx context.Context, a httpapi.Actor, u futago.User, create bool) error {
 	u.CreatedAt = s.m.now().UTC()
 	return setObjects(ctx, s, a, kinds.Users, func(ctx context.Context) ([]futago.User, error) {
-		_, err := s.User(ctx, u.Name)
+		stored, err := s.User(ctx, u.Name)
+		if err == nil && stored.Role == u.Role && stored.PasswordHash == u.PasswordHash {
+			u = stored
+		}
 		if create && err == nil {
 			err = futago.Errorf(futago.CodeConflict, "user %q exists already", u.Name)
 		} else if create && futago.CodeOf(err) == futago.CodeNotFound {

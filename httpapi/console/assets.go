@@ -12,6 +12,8 @@ import (
 	"path"
 	"sync"
 	"time"
+
+	"github.com/futago/futago/httpapi/internal/encoding"
 )
 
 //go:embed static
@@ -83,7 +85,7 @@ func serveAsset(w http.ResponseWriter, r *http.Request) {
 	h.Set("ETag", `W/"`+a.hash+`"`)
 	h.Set("Vary", "Accept-Encoding")
 	body := a.plain
-	if acceptsGzip(r) {
+	if encoding.AcceptsGzip(r) {
 		body = a.compressed
 		h.Set("Content-Encoding", "gzip")
 	}

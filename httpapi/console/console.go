@@ -17,6 +17,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/encoding"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
@@ -221,7 +222,7 @@ type handler func(w http.ResponseWriter, r *http.Request, who Caller) error
 func (c *console) member(h handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		chooseLanguage(w, r)
-		if r.Method == http.MethodGet && acceptsGzip(r) {
+		if r.Method == http.MethodGet && encoding.AcceptsGzip(r) {
 			w = compressible{w}
 		}
 		who, err := c.o.Caller(r)

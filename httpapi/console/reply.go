@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"net/http"
 	"strconv"
-	"strings"
 	"sync"
 )
 
@@ -14,15 +13,6 @@ import (
 const minCompressed = 1 << 10
 
 var compressors sync.Pool
-
-func acceptsGzip(r *http.Request) bool {
-	for coding := range strings.SplitSeq(r.Header.Get("Accept-Encoding"), ",") {
-		if name, weight, weighted := strings.Cut(strings.ReplaceAll(coding, " ", ""), ";q="); name == "gzip" {
-			return !weighted || strings.Trim(weight, "0.") != ""
-		}
-	}
-	return false
-}
 
 // compressible marks the writer of a client that accepts gzip.
 type compressible struct{ http.ResponseWriter }

@@ -21,10 +21,11 @@ components:
             - array
             - "null"
         key:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The unencrypted private key, as PEM.
           format: password
           type: string
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
       required:
         - name
@@ -51,7 +52,7 @@ components:
           description: The account that searches.
           type: string
         bind_password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The password of bind_dn.
           format: password
           type: string
         ca:
@@ -153,9 +154,10 @@ components:
       additionalProperties: false
       properties:
         dn:
+          description: The group's distinguished name.
           type: string
         role:
-          description: admin, operator, viewer, or the names of custom roles, separated by commas.
+          description: admin, operator, viewer, or custom roles separated by commas.
           type: string
       required:
         - dn
@@ -181,8 +183,10 @@ components:
       additionalProperties: false
       properties:
         description:
+          description: Free text for people.
           type: string
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         permissions:
           additionalProperties:
@@ -648,6 +652,7 @@ components:
           description: Only the alerts with these labels are withheld.
           type: object
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         "on":
           description: The dependent nodes and scopes.
@@ -711,12 +716,14 @@ components:
       additionalProperties: false
       properties:
         alerts:
+          description: Names of alerts.
           items:
             type: string
           type:
             - array
             - "null"
         keys:
+          description: Keys of alerts.
           items:
             type: string
           type:
@@ -725,8 +732,10 @@ components:
         labels:
           additionalProperties:
             type: string
+          description: Labels of alerts.
           type: object
         "on":
+          description: Nodes or scopes.
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -736,6 +745,7 @@ components:
             - array
             - "null"
         priorities:
+          description: Priorities of alerts.
           items:
             enum:
               - critical
@@ -747,6 +757,7 @@ components:
             - array
             - "null"
         units:
+          description: Job units.
           items:
             type: string
           type:
@@ -755,6 +766,7 @@ components:
         variables:
           additionalProperties:
             type: string
+          description: Values of variables, by name.
           type: object
       type: object
     AlertLoss:
@@ -953,10 +965,11 @@ components:
       additionalProperties: false
       properties:
         messages:
+          description: The number of messages.
           format: int64
           type: integer
         within:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: The period in which they are counted.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -980,12 +993,14 @@ components:
           description: Applies only while this calendar operates.
           type: string
         channels:
+          description: The channels that are notified.
           items:
             type: string
           type:
             - array
             - "null"
         description:
+          description: Free text for people.
           type: string
         ends:
           description: "Which ends of alerts are sent: all (the default), only recoveries, or none."
@@ -995,6 +1010,7 @@ components:
             - none
           type: string
         escalate:
+          description: Further channels for alerts that stay unacknowledged.
           items:
             $ref: "#/components/schemas/AlertStep"
           type:
@@ -1046,7 +1062,9 @@ components:
           type: object
         limit:
           $ref: "#/components/schemas/AlertRateLimit"
+          description: Bounds the messages on each channel. The excess is sent as a digest.
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         "on":
           description: Nodes and scopes.
@@ -1136,6 +1154,7 @@ components:
           description: Applies only while this calendar operates.
           type: string
         comment:
+          description: Why notifications are withheld.
           type: string
         except:
           description: Leaves out the alerts that any of these selects.
@@ -1145,6 +1164,7 @@ components:
             - array
             - "null"
         from:
+          description: "When it begins. Default: now."
           format: date-time
           type: string
         keys:
@@ -1160,6 +1180,7 @@ components:
           description: "Labels that the alert must all have: a value with * and ? as wildcards, or =, !=, =~ or !~ and its operand."
           type: object
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         "on":
           description: Nodes and scopes.
@@ -1194,6 +1215,7 @@ components:
             - array
             - "null"
         until:
+          description: When it ends.
           format: date-time
           type: string
         variables:
@@ -1208,15 +1230,17 @@ components:
       additionalProperties: false
       properties:
         after:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long the alert must have been open and unacknowledged.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         calendar:
+          description: The step applies only while this calendar operates.
           type: string
         channels:
+          description: The channels that this step adds.
           items:
             type: string
           type:
@@ -1230,12 +1254,16 @@ components:
       additionalProperties: false
       properties:
         key:
+          description: Tells apart the alerts of one name and node.
           type: string
         name:
+          description: The name of the alert.
           type: string
         node:
+          description: The node that it is about.
           type: string
         source:
+          description: What raises the alert, such as a monitor or rule.
           enum:
             - monitor
             - rule
@@ -1417,36 +1445,42 @@ components:
       additionalProperties: false
       properties:
         description:
+          description: Free text for people.
           type: string
         from:
-          description: A day of a calendar.
+          description: The first day on which it can operate.
           examples:
             - "2027-01-31"
           format: date
           type: string
         holidays:
+          description: Calendars whose operating days are holidays here.
           items:
             type: string
           type:
             - array
             - "null"
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         rules:
+          description: The first rule that covers a time decides. Without one, the calendar does not operate.
           items:
             $ref: "#/components/schemas/CalendarRule"
           type:
             - array
             - "null"
         time_zone:
+          description: "An IANA name such as Asia/Tokyo. Default: UTC."
           type: string
         until:
-          description: A day of a calendar.
+          description: The last day on which it can operate.
           examples:
             - "2027-01-31"
           format: date
           type: string
         workweek:
+          description: The days of the week that can be business days. Default mon-fri.
           type: string
       required:
         - name
@@ -1483,26 +1517,31 @@ components:
       additionalProperties: false
       properties:
         closed:
+          description: The calendar does not operate at these times.
           type: boolean
         days:
+          description: "Such as mon-fri, business day, 2nd tue or 2027-05-03. Default: every day."
           items:
             type: string
           type:
             - array
             - "null"
         hours:
+          description: "Such as 09:00-17:30, or 22:00-26:00 for a night. Default: the whole day."
           items:
             type: string
           type:
             - array
             - "null"
         note:
+          description: Shown with the days, such as the name of a holiday.
           type: string
       type: object
     CalendarState:
       properties:
         changes_at:
           format: date-time
+          readOnly: true
           type: string
         description:
           type: string
@@ -1521,6 +1560,7 @@ components:
         name:
           type: string
         operates:
+          readOnly: true
           type: boolean
         rules:
           items:
@@ -1727,9 +1767,11 @@ components:
       additionalProperties: false
       properties:
         id:
+          description: Tells this pair of directors from others.
           format: int64
           type: integer
         interface:
+          description: The network interface for the synchronisation.
           type: string
       required:
         - interface
@@ -1799,10 +1841,13 @@ components:
       additionalProperties: false
       properties:
         description:
+          description: Free text for people.
           type: string
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         panels:
+          description: The panels, in order.
           items:
             $ref: "#/components/schemas/DashboardPanel"
           type:
@@ -1829,6 +1874,7 @@ components:
           description: PromQL, instead of a metric.
           type: string
         title:
+          description: The panel's heading.
           type: string
         top:
           description: How many series to show, up to 100. Default 10.
@@ -1845,23 +1891,24 @@ components:
       additionalProperties: false
       properties:
         fold:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: In exact mode, repeats within this time raise an event's count. Default 1s.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         mode:
+          description: How copies are recognised.
           type: string
         pair_within:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: In exact mode, the two managers' copies arrive at most this far apart. Default 30s.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         window:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: In window mode, copies this close are duplicates. Default 30s.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -1881,17 +1928,20 @@ components:
             description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
+          description: Further HTTP headers, by name.
           type: object
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         table:
           description: TABLE or DATABASE.TABLE. Default futago_events.
           type: string
         url:
+          description: The URL to send the request to.
           type: string
         user:
+          description: The account to sign in as.
           type: string
       required:
         - url
@@ -1909,11 +1959,13 @@ components:
           $ref: "#/components/schemas/DestinationClickHouse"
           description: Events, by ClickHouse's HTTP interface.
         description:
+          description: Free text for people.
           type: string
         insecure:
           description: Accept any certificate, and old protocol versions and ciphers.
           type: boolean
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         remote_write:
           $ref: "#/components/schemas/DestinationRemoteWrite"
@@ -1932,6 +1984,7 @@ components:
             description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
+          description: Further HTTP headers, by name.
           type: object
         labels:
           additionalProperties:
@@ -1939,12 +1992,14 @@ components:
           description: Added to every series.
           type: object
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         url:
+          description: The URL to send the request to.
           type: string
         user:
+          description: The account to sign in as.
           type: string
       required:
         - url
@@ -1965,6 +2020,7 @@ components:
           description: Forward syslog events with their own facility, time, host, application and structured data.
           type: boolean
         tls:
+          description: Connect with TLS.
           type: boolean
       required:
         - address
@@ -1973,12 +2029,16 @@ components:
       additionalProperties: false
       properties:
         critical:
+          description: The limit of a critical problem.
           type: string
         low_critical:
+          description: The lower limit of a critical problem.
           type: string
         low_warning:
+          description: The lower limit of a warning.
           type: string
         warning:
+          description: The limit of a warning.
           type: string
       type: object
     DeviceProfile:
@@ -1992,6 +2052,7 @@ components:
             - array
             - "null"
         description:
+          description: Free text for people.
           type: string
         disabled:
           description: Turns off the shipped profile of this name.
@@ -2007,6 +2068,7 @@ components:
             - array
             - "null"
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         objects:
           description: "Applies only to devices whose sysObjectID is at or below one of these. Default: any device that answers."
@@ -2048,6 +2110,7 @@ components:
           description: The device's own limits of the only value.
         state:
           $ref: "#/components/schemas/DeviceState"
+          description: Gives labels to the values of an expression.
         under:
           description: An OID that numeric columns continue, unless they start with 1.3.6.1. {product} is the device's sysObjectID, and {family} is that without its last number.
           type: string
@@ -2073,6 +2136,7 @@ components:
         critical:
           additionalProperties:
             type: string
+          description: The labels of critical values.
           type: object
         of:
           description: "An expression. Default: the column named state."
@@ -2080,10 +2144,12 @@ components:
         ok:
           additionalProperties:
             type: string
+          description: The labels of healthy values.
           type: object
         warning:
           additionalProperties:
             type: string
+          description: The labels of values that are a warning.
           type: object
       type: object
     DeviceWalkPage:
@@ -2166,8 +2232,10 @@ components:
             - array
             - "null"
         description:
+          description: Free text for people.
           type: string
         disabled:
+          description: Keeps the definition, but does not use it.
           type: boolean
         every:
           description: At least 1m.
@@ -2184,6 +2252,7 @@ components:
             - array
             - "null"
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         no_dns:
           description: Do not look up the names of hosts.
@@ -2719,11 +2788,12 @@ components:
       additionalProperties: false
       properties:
         events:
+          description: The number of events.
           format: int64
           minimum: 0
           type: integer
         within:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: The sliding window in which they are counted.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -2886,15 +2956,19 @@ components:
           description: The event that resolves the alert of the same node and key.
         count:
           $ref: "#/components/schemas/EventruleCount"
+          description: Raises the alert only after several events.
         description:
+          description: Free text for people.
           type: string
         detail:
           description: A template for text below the message, such as the original line.
           type: string
         disabled:
+          description: Keeps the definition, but does not use it.
           type: boolean
         event:
           $ref: "#/components/schemas/EventruleMatch"
+          description: The events that raise the alert.
         expire:
           description: Resolve this long after the last match.
           examples:
@@ -2912,6 +2986,7 @@ components:
           description: "A template. Default: the event's text."
           type: string
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         "on":
           description: "A node or scope. Default: every sender."
@@ -2938,6 +3013,7 @@ components:
           type: string
         threshold:
           $ref: "#/components/schemas/EventruleThreshold"
+          description: Derives the priority from a number in the event.
       required:
         - name
         - event
@@ -2949,12 +3025,14 @@ components:
           description: Low values are the problem.
           type: boolean
         critical:
+          description: The limit of a critical problem.
           format: double
           type: number
         value:
           description: "A template. Default: the capture named value, or a custom trap's value."
           type: string
         warning:
+          description: The limit of a warning.
           format: double
           type: number
       type: object
@@ -3035,6 +3113,7 @@ components:
             - b
           type: string
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         order:
           description: A host's devices are tried by ascending order, then by name.
@@ -3046,7 +3125,7 @@ components:
           description: Further parameters from the agent's manual page.
           type: object
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         plug:
@@ -3070,6 +3149,7 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         user:
+          description: The account to sign in as.
           type: string
       required:
         - name
@@ -3339,16 +3419,20 @@ components:
       additionalProperties: false
       properties:
         apart:
+          description: Groups that never run on the same host.
           items:
             type: string
           type:
             - array
             - "null"
         description:
+          description: Free text for people.
           type: string
         failback:
+          description: Return to the preferred host once that can run it.
           type: boolean
         hosts:
+          description: The hosts that may run it, the preferred one first. Default a, b.
           items:
             description: "Member of the cluster: managers a and b, third vote w."
             enum:
@@ -3360,27 +3444,32 @@ components:
             - array
             - "null"
         manual:
+          description: Wait for an operator instead of starting or failing over automatically.
           type: boolean
         monitors:
+          description: The checks that restart or move it.
           items:
             $ref: "#/components/schemas/GroupMonitor"
           type:
             - array
             - "null"
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         resources:
+          description: What the group starts and stops.
           items:
             $ref: "#/components/schemas/GroupResource"
           type:
             - array
             - "null"
         revision:
+          description: Rises with each change. In a request, the revision that the change was made from.
           format: int64
           minimum: 0
           type: integer
         stop_within:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: "How long an isolated host has to stop it before it is reset: 2s to 10m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -3394,8 +3483,10 @@ components:
       additionalProperties: false
       properties:
         address:
+          description: In CIDR notation, such as 192.0.2.20/24.
           type: string
         interface:
+          description: "Default: the one with an address in that network."
           type: string
       required:
         - address
@@ -3404,14 +3495,19 @@ components:
       additionalProperties: false
       properties:
         async:
+          description: The resource runs as long as the process of start does.
           type: boolean
         log:
+          description: "A file for the output. Default: the journal."
           type: string
         start:
+          description: A command line for /bin/sh.
           type: string
         stop:
+          description: "Default: kill the processes of start."
           type: string
         user:
+          description: The OS user. Default root.
           type: string
       required:
         - start
@@ -3512,11 +3608,14 @@ components:
       additionalProperties: false
       properties:
         always:
+          description: Also check on a host that does not run the group, and do not start it there after a failure.
           type: boolean
         command:
           $ref: "#/components/schemas/MonitorCommand"
+          description: Runs a command.
         disk:
           $ref: "#/components/schemas/MonitorDisk"
+          description: Checks a directory's file system.
         final:
           description: "Final action when restarts and moves have not helped; by default the failure is only reported. All actions but stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
           enum:
@@ -3528,44 +3627,58 @@ components:
           type: string
         guest_probe:
           $ref: "#/components/schemas/MonitorGuestProbe"
+          description: Checks probes in virtual machines.
         http:
           $ref: "#/components/schemas/MonitorHTTP"
+          description: Requests a URL.
         interface:
           $ref: "#/components/schemas/MonitorInterface"
+          description: Checks a network link.
         interval:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: "The time between two checks: 100ms to 24h."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         moves:
+          description: How often the group then moves to the other host. Default 1.
           format: int64
           type: integer
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         nfs:
           $ref: "#/components/schemas/MonitorNFS"
+          description: Reads an exported directory.
         ping:
           $ref: "#/components/schemas/MonitorPing"
+          description: Sends ICMP echo requests.
         process:
           $ref: "#/components/schemas/MonitorProcess"
+          description: Checks that a process runs.
         resource:
           $ref: "#/components/schemas/MonitorResource"
+          description: Checks a resource of the group.
         restarts:
+          description: How often the target is restarted on the same host.
           format: int64
           type: integer
         retries:
+          description: Consecutive checks that may fail before the monitor does.
           format: int64
           type: integer
         samba:
           $ref: "#/components/schemas/MonitorSamba"
+          description: Connects to an SMB share.
         target:
+          description: "The resource that is restarted when the monitor fails. Default: the whole group."
           type: string
         tcp:
           $ref: "#/components/schemas/MonitorTCP"
+          description: Connects to a port.
         timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: "The limit of one check: 100ms to 1h. Default: interval."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -3578,12 +3691,16 @@ components:
       additionalProperties: false
       properties:
         device:
+          description: What to mount.
           type: string
         options:
+          description: As for mount -o.
           type: string
         path:
+          description: The mount point.
           type: string
         type:
+          description: "As for mount -t. Default: detect it."
           type: string
       required:
         - device
@@ -3696,7 +3813,9 @@ components:
       properties:
         address:
           $ref: "#/components/schemas/GroupAddress"
+          description: A floating address.
         after:
+          description: Resources that start before this one, and stop after it.
           items:
             type: string
           type:
@@ -3704,6 +3823,7 @@ components:
             - "null"
         exec:
           $ref: "#/components/schemas/GroupExec"
+          description: Commands that start and stop a service.
         final:
           description: "Final action when restarts and moves have not helped; by default the failure is only reported. All actions but stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
           enum:
@@ -3715,25 +3835,29 @@ components:
           type: string
         mount:
           $ref: "#/components/schemas/GroupMount"
+          description: A file system.
         moves:
+          description: How often the group then moves to the other host.
           format: int64
           type:
             - integer
             - "null"
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         start_retries:
+          description: How often a failed start is retried on the same host.
           format: int64
           type: integer
         start_timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: "The limit of a start: 1s to 1h."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         stop_timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: "The limit of a stop, which is then forced: 1s to 1h."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -3741,10 +3865,13 @@ components:
           type: string
         unit:
           $ref: "#/components/schemas/GroupUnit"
+          description: A systemd unit.
         virtual_service:
           $ref: "#/components/schemas/GroupVirtualService"
+          description: A load balancer's service.
         vm:
           $ref: "#/components/schemas/GroupVM"
+          description: A libvirt domain.
       required:
         - name
       type: object
@@ -3832,6 +3959,7 @@ components:
             - array
             - "null"
         built_in:
+          readOnly: true
           type: boolean
         description:
           type: string
@@ -3859,19 +3987,24 @@ components:
         name:
           type: string
         need:
+          readOnly: true
           type: string
         need_fact:
           $ref: "#/components/schemas/Fact"
+          readOnly: true
         "on":
           items:
             $ref: "#/components/schemas/GroupOnHostStatus"
+          readOnly: true
           type:
             - array
             - "null"
         problem:
+          readOnly: true
           type: string
         problem_fact:
           $ref: "#/components/schemas/Fact"
+          readOnly: true
         resources:
           items:
             $ref: "#/components/schemas/GroupResource"
@@ -3884,6 +4017,7 @@ components:
           type: integer
         state:
           $ref: "#/components/schemas/GroupState"
+          readOnly: true
         stop_within:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
@@ -3900,6 +4034,7 @@ components:
       additionalProperties: false
       properties:
         unit:
+          description: The systemd unit.
           type: string
       required:
         - unit
@@ -3908,8 +4043,10 @@ components:
       additionalProperties: false
       properties:
         domain:
+          description: The libvirt domain.
           type: string
         uri:
+          description: Default qemu:///system.
           type: string
       required:
         - domain
@@ -3918,13 +4055,17 @@ components:
       additionalProperties: false
       properties:
         address:
+          description: The address to which clients connect.
           format: ip
           type: string
         check:
           $ref: "#/components/schemas/RealServerCheck"
+          description: The health check of each real server.
         fallback:
           $ref: "#/components/schemas/RealServer"
+          description: Receives new connections while no real server does.
         firewall_mark:
+          description: Selects packets by their mark instead of address, port and protocol.
           format: int32
           minimum: 0
           type: integer
@@ -3936,13 +4077,14 @@ components:
             - tun
           type: string
         persistence_timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long a client returns to the same real server.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         port:
+          description: The port to which clients connect.
           format: int64
           type: integer
         protocol:
@@ -3952,6 +4094,7 @@ components:
             - udp
           type: string
         real_servers:
+          description: The servers that receive the connections.
           items:
             $ref: "#/components/schemas/RealServer"
           type:
@@ -3972,17 +4115,20 @@ components:
             - nq
           type: string
         scope:
-          description: Id of a node or a scope.
+          description: Adds its nodes as real servers.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         scope_port:
+          description: Their port, with NAT.
           format: int64
           type: integer
         setup:
+          description: The real servers' agents configure their hosts for the forwarding method.
           type: boolean
         sync:
           $ref: "#/components/schemas/ConnectionSync"
+          description: Replicates connections to the other director.
       required:
         - address
         - port
@@ -4034,6 +4180,7 @@ components:
           description: The guest's node.
           type: string
         probes:
+          description: The probes that should be loaded.
           items:
             $ref: "#/components/schemas/GuestProbe"
           type:
@@ -4059,6 +4206,7 @@ components:
           description: Probe the return instead of the entry.
           type: boolean
         symbol:
+          description: The kernel function.
           type: string
       required:
         - symbol
@@ -4095,6 +4243,7 @@ components:
       properties:
         bpf:
           $ref: "#/components/schemas/GuestBPF"
+          description: Loads a BPF program.
         disk:
           $ref: "#/components/schemas/GuestNoOptions"
           description: I/O and file system errors.
@@ -4103,22 +4252,28 @@ components:
           description: Oopses, hung tasks, lockups and hardware errors.
         kprobe:
           $ref: "#/components/schemas/GuestKprobe"
+          description: Reports calls of a kernel function.
         memory:
           $ref: "#/components/schemas/GuestNoOptions"
           description: OOM kills.
         module:
           $ref: "#/components/schemas/GuestModule"
+          description: Loads a kernel module.
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         network:
           $ref: "#/components/schemas/GuestNetwork"
+          description: Watches the network.
         process:
           $ref: "#/components/schemas/GuestProcess"
+          description: Watches processes.
         severity:
           description: "Of the records of a kprobe, tracepoint, BPF object or module. Default: info."
           type: string
         tracepoint:
           $ref: "#/components/schemas/GuestTracepoint"
+          description: Reports a kernel tracepoint.
       required:
         - name
       type: object
@@ -4313,12 +4468,14 @@ components:
       additionalProperties: false
       properties:
         communities:
+          description: "The accepted SNMP communities. Default: all."
           items:
             type: string
           type:
             - array
             - "null"
         custom_trap_tokens:
+          description: SHA-256 hashes of the bearer tokens that custom traps must carry.
           items:
             type: string
           type:
@@ -4327,26 +4484,32 @@ components:
         dedup:
           additionalProperties:
             $ref: "#/components/schemas/DedupRule"
+          description: The deduplication rule of each kind of trap.
           type: object
         revision:
+          description: Rises with each change. In a request, the revision that the change was made from.
           format: int64
           minimum: 0
           type: integer
         snmp_timeliness:
+          description: Refuse SNMPv3 traps outside the time window of RFC 3414.
           type: boolean
         snmp_users:
+          description: The users of SNMPv3 traps.
           items:
             $ref: "#/components/schemas/SNMPUser"
           type:
             - array
             - "null"
         sources:
+          description: Rules for senders. The first that matches applies.
           items:
             $ref: "#/components/schemas/SourceRule"
           type:
             - array
             - "null"
         time_zone:
+          description: "An IANA name such as Asia/Tokyo. Default: UTC."
           type: string
       required:
         - revision
@@ -4374,16 +4537,22 @@ components:
       additionalProperties: false
       properties:
         engine:
+          description: Its SNMP engine ID.
           type: string
         firmware:
+          description: Its firmware version.
           type: string
         host_key:
+          description: The fingerprint of its SSH host key.
           type: string
         model:
+          description: The device's model.
           type: string
         serial:
+          description: Its serial number.
           type: string
         system_name:
+          description: The name that it reports by SNMP.
           type: string
       type: object
     Job:
@@ -4391,15 +4560,19 @@ components:
       properties:
         approval:
           $ref: "#/components/schemas/JobApproval"
+          description: Asks a person.
         calendar:
+          description: Skip it unless this calendar operates when the session starts.
           type: string
         deadlines:
+          description: When it must have started or ended.
           items:
             $ref: "#/components/schemas/JobDeadline"
           type:
             - array
             - "null"
         decided_by:
+          description: "The jobs of a net whose worst end is the net's. Default: those that no other job waits for."
           items:
             description: ID of a job or a job unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
@@ -4409,30 +4582,39 @@ components:
             - array
             - "null"
         description:
+          description: Free text for people.
           type: string
         ends:
           $ref: "#/components/schemas/JobEnds"
+          description: Which end values are normal or a warning.
         file:
           $ref: "#/components/schemas/JobFile"
+          description: Waits for a file.
         hold:
+          description: Wait until an operator releases it.
           type: boolean
         http:
           $ref: "#/components/schemas/JobHTTP"
+          description: Sends an HTTP request.
         id:
           description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         if_skipped:
+          description: The end value if it is skipped.
           format: int64
           type: integer
         if_unknown:
+          description: "The end value of a run whose outcome is unknown. Default: wait for an operator."
           format: int64
           type: integer
         if_unmet:
+          description: The end value if its conditions can never be met.
           format: int64
           type: integer
         jobs:
+          description: The jobs of a net.
           items:
             $ref: "#/components/schemas/Job"
           type:
@@ -4440,13 +4622,18 @@ components:
             - "null"
         lb:
           $ref: "#/components/schemas/JobBalancer"
+          description: Drains or enables a real server.
         monitor:
           $ref: "#/components/schemas/JobMonitor"
+          description: Runs a monitor once.
         name:
+          description: A title for people.
           type: string
         nodes:
+          description: How it is spread over the nodes of a scope.
           type: string
         notify:
+          description: Any of start, end, failure and late.
           items:
             enum:
               - start
@@ -4458,19 +4645,25 @@ components:
             - array
             - "null"
         "on":
+          description: The node or scope where it runs.
           type: string
         queue:
+          description: A job queue, which bounds how many jobs run at once.
           type: string
         repeat:
           $ref: "#/components/schemas/JobRepeat"
+          description: Runs it several times.
         run:
           $ref: "#/components/schemas/JobCommand"
+          description: Runs a command or script.
         skip:
+          description: Skip it at its turn.
           type: boolean
         start:
           $ref: "#/components/schemas/JobStart"
+          description: Starts a session of another unit.
         start_within:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long an agent has to begin the run.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -4478,8 +4671,10 @@ components:
           type: string
         transfer:
           $ref: "#/components/schemas/JobTransfer"
+          description: Copies files between nodes.
         when:
           $ref: "#/components/schemas/JobCondition"
+          description: What it waits for.
       required:
         - id
       type: object
@@ -4487,10 +4682,13 @@ components:
       additionalProperties: false
       properties:
         binding:
+          description: Only these users can skip or bypass it.
           type: boolean
         question:
+          description: What the person is asked.
           type: string
         users:
+          description: "Who may answer. Default: everybody who may operate jobs."
           items:
             type: string
           type:
@@ -4503,11 +4701,13 @@ components:
       additionalProperties: false
       properties:
         drain:
+          description: The virtual service, as GROUP or GROUP/RESOURCE, in which to drain the job's node.
           type: string
         enable:
+          description: The virtual service in which to enable the job's node.
           type: string
         timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: "Default: half of start_within."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -4518,59 +4718,72 @@ components:
       additionalProperties: false
       properties:
         append_file:
+          description: Append to output_file.
           type: boolean
         command:
+          description: The command line.
           type: string
         directory:
+          description: The working directory.
           type: string
         env:
           additionalProperties:
             type: string
+          description: Environment variables, by name.
           type: object
         grace:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long a stopped run has before it is killed.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         keep_output:
+          description: How many bytes of output are kept.
           format: int64
           type: integer
         login:
+          description: Run it in the user's login environment.
           type: boolean
         output_file:
+          description: A file on the node that gets the output.
           type: string
         script:
+          description: A script to run on the node.
           type: string
         stop_command:
+          description: Stops the run, instead of a signal.
           type: string
         user:
+          description: The OS user.
           type: string
       type: object
     JobCondition:
       additionalProperties: false
       properties:
         all:
+          description: Conditions that must all be met.
           items:
             $ref: "#/components/schemas/JobCondition"
           type:
             - array
             - "null"
         any:
+          description: Conditions of which one must be met.
           items:
             $ref: "#/components/schemas/JobCondition"
           type:
             - array
             - "null"
         elapsed:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: A time since the session's start.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         ended:
+          description: The end statuses that count.
           items:
             description: End status; any is valid only in conditions.
             enum:
@@ -4583,29 +4796,35 @@ components:
             - array
             - "null"
         is:
+          description: The value that it must have.
           type: string
         job:
-          description: ID of a job or a job unit.
+          description: A job that must have ended; by default as normal.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         not:
+          description: A value that it must not have.
           type: string
         time:
+          description: A time of day.
           type: string
         unit:
-          description: ID of a job or a job unit.
+          description: Wait for a session of this unit instead.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         unless_stopped:
+          description: Keep the condition open while its job is stopped.
           type: boolean
         values:
+          description: The end values, or numbers in the variable, that count.
           type: string
         variable:
+          description: The variable to compare.
           type: string
         within:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: An end up to this long before the session's start also counts.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -4616,14 +4835,14 @@ components:
       additionalProperties: false
       properties:
         elapsed:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: By this time after the session's start.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         else:
-          description: Operation on a job.
+          description: "start, hold, skip or stop. Default: only report it."
           enum:
             - start
             - hold
@@ -4636,15 +4855,17 @@ components:
             - resume
           type: string
         must:
+          description: start or end.
           type: string
         running:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: By this time after the job's own start.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         time:
+          description: By this time of day.
           type: string
       required:
         - must
@@ -4653,26 +4874,30 @@ components:
       additionalProperties: false
       properties:
         normal:
+          description: Default 0, and 200..299 for HTTP.
           type: string
         warning:
+          description: "Default: none, and 1 for a net or session."
           type: string
       type: object
     JobFile:
       additionalProperties: false
       properties:
         event:
+          description: exists (default), created, changed or deleted.
           type: string
         path:
+          description: The name may have * and ?.
           type: string
         settled:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long it must not have been written to.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: "Default: none."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -4685,21 +4910,25 @@ components:
       additionalProperties: false
       properties:
         body:
+          description: The body of the request.
           type: string
         headers:
           additionalProperties:
             type: string
+          description: Further HTTP headers, by name.
           type: object
         method:
+          description: Default GET.
           type: string
         timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: Default 30s.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         url:
+          description: The URL to send the request to.
           type: string
       required:
         - url
@@ -4708,6 +4937,7 @@ components:
       additionalProperties: false
       properties:
         name:
+          description: The monitor.
           type: string
       required:
         - name
@@ -4715,8 +4945,10 @@ components:
     JobQueue:
       properties:
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         places:
+          description: The number of jobs that may run at once; 0 is unlimited.
           format: int64
           type: integer
       required:
@@ -4727,16 +4959,18 @@ components:
       additionalProperties: false
       properties:
         interval:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: The pause between two runs.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         times:
+          description: "The most runs, including the first: 2 to 1000."
           format: int64
           type: integer
         until:
+          description: The end statuses that stop the repetition.
           items:
             description: End status; any is valid only in conditions.
             enum:
@@ -4755,18 +4989,19 @@ components:
       additionalProperties: false
       properties:
         job:
-          description: ID of a job or a job unit.
+          description: "A job or net of it. Default: the whole unit."
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         unit:
-          description: ID of a job or a job unit.
+          description: The job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         variables:
           additionalProperties:
             type: string
+          description: Values of its variables, by name.
           type: object
       required:
         - unit
@@ -4812,21 +5047,27 @@ components:
       additionalProperties: false
       properties:
         directory:
+          description: Where they are put.
           type: string
         from:
-          description: Id of a node or a scope.
+          description: The sending node, or a scope of which one node sends.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         mode:
+          description: "Such as 0644. Default: that of the source."
           type: string
         path:
+          description: The files. The name may have * and ?.
           type: string
         sender:
+          description: "Set in sessions: the run that has sent the files."
           type: string
         step:
+          description: "Set in sessions: send or receive."
           type: string
         user:
+          description: "Their owner. Default: the agent's user."
           type: string
       required:
         - from
@@ -4855,18 +5096,23 @@ components:
       additionalProperties: false
       properties:
         alone:
+          description: Refuse a session while another one of this unit is open.
           type: boolean
         approval:
           $ref: "#/components/schemas/JobApproval"
+          description: Asks a person.
         calendar:
+          description: Skip it unless this calendar operates when the session starts.
           type: string
         deadlines:
+          description: When it must have started or ended.
           items:
             $ref: "#/components/schemas/JobDeadline"
           type:
             - array
             - "null"
         decided_by:
+          description: "The jobs of a net whose worst end is the net's. Default: those that no other job waits for."
           items:
             description: ID of a job or a job unit.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
@@ -4876,36 +5122,47 @@ components:
             - array
             - "null"
         description:
+          description: Free text for people.
           type: string
         ends:
           $ref: "#/components/schemas/JobEnds"
+          description: Which end values are normal or a warning.
         every_run:
+          description: Each due time, file and event counts, so a later success settles no earlier failure.
           type: boolean
         file:
           $ref: "#/components/schemas/JobFile"
+          description: Waits for a file.
         hold:
+          description: Wait until an operator releases it.
           type: boolean
         http:
           $ref: "#/components/schemas/JobHTTP"
+          description: Sends an HTTP request.
         id:
           description: ID of a job or a job unit.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         if_busy:
+          description: With wait, such a session waits for its turn instead.
           enum:
             - wait
           type: string
         if_skipped:
+          description: The end value if it is skipped.
           format: int64
           type: integer
         if_unknown:
+          description: "The end value of a run whose outcome is unknown. Default: wait for an operator."
           format: int64
           type: integer
         if_unmet:
+          description: The end value if its conditions can never be met.
           format: int64
           type: integer
         jobs:
+          description: The jobs of a net.
           items:
             $ref: "#/components/schemas/Job"
           type:
@@ -4913,13 +5170,18 @@ components:
             - "null"
         lb:
           $ref: "#/components/schemas/JobBalancer"
+          description: Drains or enables a real server.
         monitor:
           $ref: "#/components/schemas/JobMonitor"
+          description: Runs a monitor once.
         name:
+          description: A title for people.
           type: string
         nodes:
+          description: How it is spread over the nodes of a scope.
           type: string
         notify:
+          description: Any of start, end, failure and late.
           items:
             enum:
               - start
@@ -4931,35 +5193,46 @@ components:
             - array
             - "null"
         "on":
+          description: The node or scope where it runs.
           type: string
         queue:
+          description: A job queue, which bounds how many jobs run at once.
           type: string
         repeat:
           $ref: "#/components/schemas/JobRepeat"
+          description: Runs it several times.
         revision:
+          description: Rises with each change. In a request, the revision that the change was made from.
           format: int64
           minimum: 0
           type: integer
         run:
           $ref: "#/components/schemas/JobCommand"
+          description: Runs a command or script.
         runbook:
+          description: What to do if it fails, or a link to that.
           type: string
         skip:
+          description: Skip it at its turn.
           type: boolean
         start:
           $ref: "#/components/schemas/JobStart"
+          description: Starts a session of another unit.
         start_within:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long an agent has to begin the run.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         time_zone:
+          description: "An IANA name such as Asia/Tokyo. Default: UTC."
           type: string
         transfer:
           $ref: "#/components/schemas/JobTransfer"
+          description: Copies files between nodes.
         variables:
+          description: The variables of its sessions.
           items:
             $ref: "#/components/schemas/JobVariable"
           type:
@@ -4967,6 +5240,7 @@ components:
             - "null"
         when:
           $ref: "#/components/schemas/JobCondition"
+          description: What it waits for.
       required:
         - id
       type: object
@@ -4997,25 +5271,31 @@ components:
       additionalProperties: false
       properties:
         ask:
+          description: The question to whoever starts a session.
           type: string
         choices:
+          description: The allowed answers.
           items:
             type: string
           type:
             - array
             - "null"
         job:
-          description: ID of a job or a job unit.
+          description: Take the value from this job's standard output.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         name:
+          description: Letters, digits and _, a letter first.
           type: string
         pattern:
+          description: A regular expression, whose first group is the value.
           type: string
         type:
+          description: The type of the value.
           type: string
         value:
+          description: The default.
           type: string
       required:
         - name
@@ -5452,8 +5732,10 @@ components:
       additionalProperties: false
       properties:
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         objects:
+          description: The module's named OIDs.
           items:
             $ref: "#/components/schemas/MibObject"
           type:
@@ -5475,12 +5757,16 @@ components:
         labels:
           additionalProperties:
             type: string
+          description: The names of enumerated values.
           type: object
         name:
+          description: The object's name in the module.
           type: string
         oid:
+          description: The numeric OID.
           type: string
         trap:
+          description: It is a notification.
           type: boolean
       required:
         - name
@@ -5538,8 +5824,10 @@ components:
       additionalProperties: false
       properties:
         command:
+          description: The command line.
           type: string
         user:
+          description: The OS user. Default root.
           type: string
       required:
         - command
@@ -5548,8 +5836,10 @@ components:
       additionalProperties: false
       properties:
         directory:
+          description: A directory on the file system.
           type: string
         min_free:
+          description: The free bytes that it must have.
           format: int64
           minimum: 0
           type: integer
@@ -5560,19 +5850,21 @@ components:
       additionalProperties: false
       properties:
         boot_timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long a guest may take to start its processes. Default 3m.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         guests:
+          description: Nodes, of which at least one must run on the host.
           items:
             type: string
           type:
             - array
             - "null"
         probes:
+          description: The probes to check.
           items:
             type: string
           type:
@@ -5585,10 +5877,13 @@ components:
       additionalProperties: false
       properties:
         contains:
+          description: A string that must be in the first 64 KiB of the response.
           type: string
         insecure:
+          description: Accept any certificate.
           type: boolean
         url:
+          description: The URL to send the request to.
           type: string
       required:
         - url
@@ -5597,6 +5892,7 @@ components:
       additionalProperties: false
       properties:
         name:
+          description: The network interface.
           type: string
       required:
         - name
@@ -5605,11 +5901,14 @@ components:
       additionalProperties: false
       properties:
         directory:
+          description: The exported directory.
           type: string
         port:
+          description: "Default: ask the port mapper."
           format: int64
           type: integer
         server:
+          description: "Default: the host's own address."
           type: string
       required:
         - directory
@@ -5618,6 +5917,7 @@ components:
       additionalProperties: false
       properties:
         addresses:
+          description: The addresses to ping.
           items:
             format: ip
             type: string
@@ -5625,6 +5925,7 @@ components:
             - array
             - "null"
         quorum:
+          description: How many of them must answer.
           format: int64
           type: integer
       required:
@@ -5634,16 +5935,20 @@ components:
       additionalProperties: false
       properties:
         name:
+          description: The name of a program.
           type: string
         pid_file:
+          description: A file with the process ID.
           type: string
         resource:
+          description: An asynchronous exec resource, or a unit resource.
           type: string
       type: object
     MonitorResource:
       additionalProperties: false
       properties:
         name:
+          description: The resource.
           type: string
       required:
         - name
@@ -5652,14 +5957,19 @@ components:
       additionalProperties: false
       properties:
         password_file:
+          description: A file on the host that only root can read.
           type: string
         printer:
+          description: The share is a printer, not a disk.
           type: boolean
         server:
+          description: ADDRESS or ADDRESS:PORT. Default 127.0.0.1.
           type: string
         share:
+          description: The name of the share.
           type: string
         user:
+          description: The account to sign in as.
           type: string
       required:
         - share
@@ -5668,6 +5978,7 @@ components:
       additionalProperties: false
       properties:
         address:
+          description: ADDRESS:PORT.
           type: string
       required:
         - address
@@ -5683,6 +5994,7 @@ components:
             description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
+          description: Environment variables, by name.
           type: object
         format:
           description: nagios (default), number for one bare number, or values for lines of name,value.
@@ -5704,8 +6016,10 @@ components:
       additionalProperties: false
       properties:
         description:
+          description: Free text for people.
           type: string
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         snmp:
           $ref: "#/components/schemas/MonitoringSNMPCredential"
@@ -5732,8 +6046,10 @@ components:
           description: "Default: the node's address."
           type: string
         name:
+          description: The name to resolve.
           type: string
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
@@ -5747,6 +6063,7 @@ components:
       additionalProperties: false
       properties:
         name:
+          description: The name to resolve.
           type: string
         port:
           description: Required for A and AAAA.
@@ -5777,6 +6094,7 @@ components:
           description: "Default: the node's address."
           type: string
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
@@ -5814,6 +6132,7 @@ components:
       additionalProperties: false
       properties:
         body:
+          description: The body of the request.
           type: string
         ca:
           description: PEM certificates to trust instead of the system's.
@@ -5826,6 +6145,7 @@ components:
           format: password
           type: string
         contains:
+          description: A string that the response must contain.
           type: string
         expect:
           description: Must match the body. Named groups are variables of later steps.
@@ -5833,6 +6153,7 @@ components:
         headers:
           additionalProperties:
             type: string
+          description: Further HTTP headers, by name.
           type: object
         insecure:
           description: Accept any certificate, and old protocol versions and ciphers.
@@ -5849,17 +6170,18 @@ components:
           description: A redirect is a failure, unless status lists it.
           type: boolean
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         proxy:
           description: An http:// or socks5:// URL.
           type: string
         proxy_password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The password at the proxy.
           format: password
           type: string
         proxy_user:
+          description: The account at the proxy.
           type: string
         reject:
           description: Must not match the body.
@@ -5887,8 +6209,10 @@ components:
             - array
             - "null"
         url:
+          description: The URL to send the request to.
           type: string
         user:
+          description: The account to sign in as.
           type: string
       type: object
     MonitoringLog:
@@ -5919,9 +6243,11 @@ components:
       additionalProperties: false
       properties:
         critical:
+          description: The limit of a critical problem.
           format: double
           type: number
         warning:
+          description: The limit of a warning.
           format: double
           type: number
       type: object
@@ -5930,6 +6256,7 @@ components:
       properties:
         agent:
           $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Checks that the node's agent is connected.
         allow_empty:
           description: Finding no items, rows, processes or log files is healthy.
           type: boolean
@@ -5938,25 +6265,32 @@ components:
           type: string
         command:
           $ref: "#/components/schemas/MonitoringCommand"
+          description: Runs a command or Nagios plugin.
         confirm:
           description: Consecutive bad results before an alert is raised or gets worse. Default 1.
           format: int64
           type: integer
         cpu:
           $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Measures CPU use.
         description:
+          description: Free text for people.
           type: string
         disabled:
           description: Only jobs and tests run a disabled monitor.
           type: boolean
         disk:
           $ref: "#/components/schemas/MonitoringDisk"
+          description: Measures the use of file systems.
         disk_io:
           $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Measures disk I/O.
         dns:
           $ref: "#/components/schemas/MonitoringDNS"
+          description: Resolves a name.
         event_log:
           $ref: "#/components/schemas/MonitoringEventLog"
+          description: Reads a Windows event log.
         every:
           description: 1s to 24h. Default 1m; 1s for log files.
           examples:
@@ -5976,21 +6310,28 @@ components:
           type: string
         http:
           $ref: "#/components/schemas/MonitoringHTTP"
+          description: Sends HTTP requests.
         include:
           description: Only discovered items whose key matches.
           type: string
         log:
           $ref: "#/components/schemas/MonitoringLog"
+          description: Reads log files.
         memory:
           $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Measures memory use.
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         network:
           $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Measures network interfaces.
         nfs:
           $ref: "#/components/schemas/MonitoringNFS"
+          description: Reads the attributes of an exported directory.
         ntp:
           $ref: "#/components/schemas/MonitoringEndpoint"
+          description: Asks a time server.
         "on":
           description: A node or scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -6005,27 +6346,37 @@ components:
             - "null"
         ping:
           $ref: "#/components/schemas/MonitoringPing"
+          description: Sends ICMP echo requests.
         process:
           $ref: "#/components/schemas/MonitoringProcess"
+          description: Counts processes.
         prometheus:
           $ref: "#/components/schemas/MonitoringPrometheus"
+          description: Reads one metric from an exporter.
         promql:
           $ref: "#/components/schemas/MonitoringPromQL"
+          description: Evaluates a query on the metric history.
         runbook:
           description: What to do, or a link to it. Messages show it.
           type: string
         samba:
           $ref: "#/components/schemas/MonitoringSamba"
+          description: Connects to an SMB share.
         scrape:
           $ref: "#/components/schemas/MonitoringScrape"
+          description: Stores all metrics of an exporter.
         snmp:
           $ref: "#/components/schemas/MonitoringSNMP"
+          description: Reads SNMP variables.
         sql:
           $ref: "#/components/schemas/MonitoringSQL"
+          description: Runs a query, whose numeric columns are the metrics.
         systemd:
           $ref: "#/components/schemas/MonitoringSystemd"
+          description: Checks that a unit is active.
         tcp:
           $ref: "#/components/schemas/MonitoringTCP"
+          description: Connects to a port.
         thresholds:
           additionalProperties:
             $ref: "#/components/schemas/MonitoringThreshold"
@@ -6045,12 +6396,16 @@ components:
           type: string
         windows_counter:
           $ref: "#/components/schemas/MonitoringWindowsCounter"
+          description: Reads a Windows performance counter.
         windows_resource:
           $ref: "#/components/schemas/MonitoringWindowsResource"
+          description: Measures a resource of a Windows host.
         windows_service:
           $ref: "#/components/schemas/MonitoringWindowsService"
+          description: Checks a Windows service.
         wql:
           $ref: "#/components/schemas/MonitoringWQL"
+          description: Runs a WMI query.
       required:
         - name
         - "on"
@@ -6059,15 +6414,18 @@ components:
       additionalProperties: false
       properties:
         directory:
+          description: The exported directory.
           type: string
         host:
           description: "Default: the node's address."
           type: string
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
         version:
+          description: The NFS version.
           format: int64
           type: integer
       required:
@@ -6080,6 +6438,7 @@ components:
       additionalProperties: false
       properties:
         disabled:
+          description: Turns the monitor off for these nodes or items.
           type: boolean
         key:
           description: "One item, such as a mount point. Default: all."
@@ -6092,6 +6451,7 @@ components:
         thresholds:
           additionalProperties:
             $ref: "#/components/schemas/MonitoringThreshold"
+          description: Replace those of the monitor, by metric.
           type: object
       type: object
     MonitoringPage:
@@ -6128,6 +6488,7 @@ components:
           description: Must match the command line.
           type: string
         user:
+          description: Only the processes of this OS user.
           type: string
       type: object
     MonitoringPromQL:
@@ -6196,27 +6557,31 @@ components:
           description: Only series with these label values.
           type: object
         metric:
+          description: The metric. Each of its series is an item.
           type: string
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         proxy:
           description: An http:// or socks5:// URL.
           type: string
         proxy_password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The password at the proxy.
           format: password
           type: string
         proxy_user:
+          description: The account at the proxy.
           type: string
         token:
           description: A bearer token.
           format: password
           type: string
         url:
+          description: The URL to send the request to.
           type: string
         user:
+          description: The account to sign in as.
           type: string
       required:
         - url
@@ -6226,24 +6591,31 @@ components:
       additionalProperties: false
       properties:
         action:
+          description: As in Prometheus. Default replace.
           type: string
         modulus:
+          description: The modulus of hashmod.
           format: int64
           minimum: 0
           type: integer
         regex:
+          description: Must match the joined value. Default (.*).
           type: string
         replacement:
+          description: The result, with the groups of regex. Default $1.
           type: string
         separator:
+          description: Joins the values. Default ;.
           type: string
         source_labels:
+          description: The labels whose values are joined.
           items:
             type: string
           type:
             - array
             - "null"
         target_label:
+          description: The label that gets the result.
           type: string
       type: object
     MonitoringSNMP:
@@ -6278,7 +6650,7 @@ components:
       additionalProperties: false
       properties:
         community:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The community, for SNMP versions 1 and 2c.
           format: password
           type: string
         port:
@@ -6287,10 +6659,11 @@ components:
           minimum: 0
           type: integer
         retries:
+          description: How often a request without an answer is repeated.
           format: int64
           type: integer
         timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long to wait for an answer.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -6298,6 +6671,7 @@ components:
           type: string
         user:
           $ref: "#/components/schemas/MonitoringSNMPLogin"
+          description: The user, for SNMP version 3.
         version:
           description: "1, 2c or 3. Default: 2c, or 3 with a user."
           type: string
@@ -6309,16 +6683,17 @@ components:
           description: MD5, SHA, SHA-224, SHA-256, SHA-384 or SHA-512.
           type: string
         auth_pass:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The authentication passphrase.
           format: password
           type: string
         name:
+          description: The user's name.
           type: string
         priv:
           description: DES, AES, AES-192, AES-256, AES-192-C or AES-256-C.
           type: string
         priv_pass:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The privacy passphrase.
           format: password
           type: string
       required:
@@ -6338,6 +6713,7 @@ components:
           description: PEM certificates to trust instead of the system's.
           type: string
         database:
+          description: The database to connect to.
           type: string
         driver:
           description: postgres, mysql or sqlserver.
@@ -6358,10 +6734,11 @@ components:
           description: The column that names each row. Without it, the query must return one row.
           type: string
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
@@ -6369,8 +6746,10 @@ components:
           description: "Default: SELECT 1 AS value."
           type: string
         tls:
+          description: Connect with TLS.
           type: boolean
         user:
+          description: The account to sign in as.
           type: string
       required:
         - driver
@@ -6382,10 +6761,11 @@ components:
           description: "Only for checks of this driver: postgres, mysql or sqlserver."
           type: string
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         user:
+          description: The account to sign in as.
           type: string
       required:
         - user
@@ -6394,22 +6774,24 @@ components:
       additionalProperties: false
       properties:
         passphrase:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The passphrase of the private key.
           format: password
           type: string
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
         private_key:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The private key, as PEM.
           format: password
           type: string
         user:
+          description: The account to sign in as.
           type: string
       required:
         - user
@@ -6421,16 +6803,19 @@ components:
           description: "Default: the node's address."
           type: string
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
         share:
+          description: The name of the share.
           type: string
         user:
+          description: The account to sign in as.
           type: string
       required:
         - share
@@ -6454,6 +6839,7 @@ components:
         headers:
           additionalProperties:
             type: string
+          description: Further HTTP headers, by name.
           type: object
         honor_labels:
           description: The exporter's labels win a collision.
@@ -6479,17 +6865,18 @@ components:
           description: Added to every series. Values may contain node variables.
           type: object
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         proxy:
           description: An http:// or socks5:// URL.
           type: string
         proxy_password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The password at the proxy.
           format: password
           type: string
         proxy_user:
+          description: The account at the proxy.
           type: string
         sample_limit:
           description: "A scrape with more samples fails. Default and maximum: 200000."
@@ -6503,8 +6890,10 @@ components:
           format: password
           type: string
         url:
+          description: The URL to send the request to.
           type: string
         user:
+          description: The account to sign in as.
           type: string
       type: object
     MonitoringStatus:
@@ -6540,8 +6929,10 @@ components:
       additionalProperties: false
       properties:
         body:
+          description: The body of the request.
           type: string
         contains:
+          description: A string that the response must contain.
           type: string
         expect:
           description: Must match the body. Named groups are variables of later steps.
@@ -6549,6 +6940,7 @@ components:
         headers:
           additionalProperties:
             type: string
+          description: Further HTTP headers, by name.
           type: object
         json:
           additionalProperties:
@@ -6570,12 +6962,14 @@ components:
             - array
             - "null"
         url:
+          description: The URL to send the request to.
           type: string
       type: object
     MonitoringSystemd:
       additionalProperties: false
       properties:
         unit:
+          description: The systemd unit.
           type: string
       required:
         - unit
@@ -6596,10 +6990,12 @@ components:
           description: Accept any certificate, and old protocol versions and ciphers.
           type: boolean
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
         send:
+          description: A string to send after connecting.
           type: string
         ssh:
           description: The server must greet as SSH does. On port 22, it must have the host key that the node had.
@@ -6608,12 +7004,14 @@ components:
           description: "Upgrade to TLS as this protocol does: smtp, lmtp, imap, pop3, ftp, nntp, sieve, ldap or postgres."
           type: string
         tls:
+          description: Connect with TLS.
           type: boolean
       type: object
     MonitoringTargets:
       additionalProperties: false
       properties:
         dns:
+          description: Finds the exporters in DNS.
           items:
             $ref: "#/components/schemas/MonitoringDNSTarget"
           type:
@@ -6650,6 +7048,7 @@ components:
           description: Values below the limits are the problem.
           type: boolean
         critical:
+          description: The limit of a critical problem.
           format: double
           type: number
         inclusive:
@@ -6663,6 +7062,7 @@ components:
           format: double
           type: number
         warning:
+          description: The limit of a warning.
           format: double
           type: number
       type: object
@@ -6733,22 +7133,28 @@ components:
       additionalProperties: false
       properties:
         auth:
+          description: ntlm (default), kerberos or basic.
           type: string
         ca:
+          description: Certificates to trust instead of the system's, as PEM.
           type: string
         kdc:
+          description: A domain controller for Kerberos. By default DNS names one.
           type: string
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
         tls:
+          description: Connect with TLS.
           type: boolean
         user:
+          description: The account to sign in as.
           type: string
       required:
         - user
@@ -6960,7 +7366,7 @@ components:
           x-pattern-description: printable
           type: string
         role:
-          description: admin, operator, viewer, or the names of custom roles, separated by commas.
+          description: admin, operator, viewer, or custom roles separated by commas.
           type: string
       required:
         - name
@@ -6970,19 +7376,21 @@ components:
       additionalProperties: false
       properties:
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           maxLength: 64
           minLength: 1
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first
           type: string
         password:
+          description: The account's password.
           format: password
           maxLength: 1024
           minLength: 12
           type: string
           writeOnly: true
         role:
-          description: admin, operator, viewer, or the names of custom roles, separated by commas.
+          description: admin, operator, viewer, or custom roles separated by commas.
           type: string
       required:
         - name
@@ -7066,6 +7474,7 @@ components:
       additionalProperties: false
       properties:
         addresses:
+          description: Its IP addresses.
           items:
             format: ip
             type: string
@@ -7073,18 +7482,22 @@ components:
             - array
             - "null"
         awake_port:
+          description: The UDP port at which its agent is woken.
           format: int32
           minimum: 0
           type: integer
         credentials:
+          description: Names of shared credentials. They precede those of the enclosing scopes.
           items:
             type: string
           type:
             - array
             - "null"
         description:
+          description: Free text for people.
           type: string
         host_names:
+          description: "The host's own name, then others. Default: the ID."
           items:
             type: string
           type:
@@ -7097,15 +7510,20 @@ components:
           type: string
         inventory:
           $ref: "#/components/schemas/Inventory"
+          description: What the device last reported. A change without it keeps the stored one.
         job_priority:
+          description: Orders the nodes of a job that runs on one after another, highest first.
           format: int64
           type: integer
         job_slots:
+          description: How many jobs may run there at once; 0 is unlimited.
           format: int64
           type: integer
         name:
+          description: A title for people.
           type: string
         notes:
+          description: Free text for people.
           type: string
         platform:
           description: Kind of system.
@@ -7125,21 +7543,26 @@ components:
           type: array
         snmp:
           $ref: "#/components/schemas/SNMPAccess"
+          description: Its own SNMP settings.
         ssh:
           $ref: "#/components/schemas/SSHAccess"
+          description: Its own SSH settings.
         unmanaged:
+          description: No job runs there, and nothing is monitored.
           type: boolean
         variables:
           additionalProperties:
             type: string
+          description: Values for jobs and monitors, by name.
           type: object
         via:
-          description: Id of a node or a scope.
+          description: The node or scope whose agent runs the network checks.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         winrm:
           $ref: "#/components/schemas/WinRMAccess"
+          description: Its own WinRM settings.
       required:
         - id
         - platform
@@ -7152,9 +7575,10 @@ components:
             description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
+          description: Further HTTP headers, by name.
           type: object
         url:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The URL to send the request to.
           format: password
           type: string
       required:
@@ -7168,20 +7592,25 @@ components:
           type: boolean
         alertmanager:
           $ref: "#/components/schemas/NotifyAlertmanager"
+          description: Posts to Prometheus Alertmanager.
         ca:
           description: PEM certificates to trust besides the system's.
           type: string
         command:
           $ref: "#/components/schemas/NotifyCommand"
+          description: Runs a shell command on the leader.
         console_url:
           description: "The start of links. Default: the floating address, or the manager's own."
           type: string
         description:
+          description: Free text for people.
           type: string
         heartbeat:
           $ref: "#/components/schemas/NotifyHeartbeat"
+          description: Calls a URL at intervals, so that an outside service notices an outage.
         job:
           $ref: "#/components/schemas/NotifyJob"
+          description: Starts a job session for each alert.
         language:
           description: Of the default subject and text. Default en.
           enum:
@@ -7190,13 +7619,16 @@ components:
           type: string
         mail:
           $ref: "#/components/schemas/NotifyMail"
+          description: Sends by SMTP.
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         subject:
           description: Go template of the subject line.
           type: string
         syslog:
           $ref: "#/components/schemas/NotifySyslog"
+          description: Sends a syslog message.
         text:
           description: Go template of the text.
           type: string
@@ -7212,6 +7644,7 @@ components:
           type: string
         webhook:
           $ref: "#/components/schemas/NotifyWebhook"
+          description: Posts JSON.
       required:
         - name
       type: object
@@ -7223,8 +7656,10 @@ components:
             description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
+          description: Environment variables, by name.
           type: object
         run:
+          description: The shell command. The message is on its standard input.
           type: string
       required:
         - run
@@ -7244,9 +7679,10 @@ components:
             description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
+          description: Further HTTP headers, by name.
           type: object
         url:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The URL to send the request to.
           format: password
           type: string
       required:
@@ -7269,7 +7705,7 @@ components:
           description: Go templates that add or replace trigger variables, by name.
           type: object
         unit:
-          description: ID of a job or a job unit.
+          description: The job unit to start.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -7280,20 +7716,23 @@ components:
       additionalProperties: false
       properties:
         cc:
+          description: The recipients of copies.
           items:
             type: string
           type:
             - array
             - "null"
         from:
+          description: The sender's address.
           type: string
         helo:
           description: "The name in the SMTP greeting. Default: the host's name, completed with the sender's domain."
           type: string
         oauth2:
           $ref: "#/components/schemas/NotifyOAuth2"
+          description: Signs in with an access token instead of a password.
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         security:
@@ -7311,12 +7750,14 @@ components:
             - array
             - "null"
         to:
+          description: The recipients.
           items:
             type: string
           type:
             - array
             - "null"
         user:
+          description: The account to sign in as.
           type: string
       required:
         - servers
@@ -7327,22 +7768,25 @@ components:
       additionalProperties: false
       properties:
         client_id:
+          description: The client's ID at the provider.
           type: string
         client_secret:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The client's secret.
           format: password
           type: string
         refresh_token:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: Replaces the client credentials grant.
           format: password
           type: string
         scopes:
+          description: The OAuth scopes to ask for.
           items:
             type: string
           type:
             - array
             - "null"
         token_url:
+          description: The provider's token endpoint.
           type: string
       required:
         - token_url
@@ -7385,8 +7829,10 @@ components:
             description: Shown as ********; if sent back masked, it stays unchanged.
             format: password
             type: string
+          description: Further HTTP headers, by name.
           type: object
         preset:
+          description: The format of a known service.
           enum:
             - slack
             - teams
@@ -7398,7 +7844,7 @@ components:
           format: password
           type: string
         url:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The URL to send the request to.
           format: password
           type: string
       required:
@@ -7803,6 +8249,9 @@ components:
     QueuePlaces:
       additionalProperties: false
       properties:
+        name:
+          description: The name in the path.
+          type: string
         places:
           description: "Number of slots: concurrent jobs across all sessions; 0 is unlimited."
           format: int64
@@ -7838,12 +8287,15 @@ components:
       additionalProperties: false
       properties:
         address:
+          description: Of the same family as the service's.
           format: ip
           type: string
         port:
+          description: "Default: the service's. It can differ only with NAT."
           format: int64
           type: integer
         weight:
+          description: Its share of new connections. Default 1.
           format: int64
           type: integer
       required:
@@ -7853,31 +8305,40 @@ components:
       additionalProperties: false
       properties:
         command:
+          description: The command of a command check.
           type: string
         contains:
+          description: A string that the response must contain.
           type: string
         host:
+          description: The Host header of an HTTP request, or the name in a DNS query.
           type: string
         interval:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: The time between two checks.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         path:
+          description: The path of an HTTP request.
           type: string
         port:
+          description: "Default: the real server's."
           format: int64
           type: integer
         process:
+          description: A program whose exit, as the server's agent reports it, triggers a check.
           type: string
         quiesce:
+          description: Give an unhealthy server the weight 0 instead of removing it.
           type: boolean
         retries:
+          description: Consecutive checks that may fail before the server does.
           format: int64
           type: integer
         status:
+          description: The accepted HTTP statuses.
           items:
             format: int64
             type: integer
@@ -7885,13 +8346,14 @@ components:
             - array
             - "null"
         timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long to wait for an answer.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         type:
+          description: The kind of check.
           enum:
             - tcp
             - http
@@ -8008,10 +8470,12 @@ components:
       additionalProperties: false
       properties:
         revision:
+          description: Rises with each change. In a request, the revision that the change was made from.
           format: int64
           minimum: 0
           type: integer
         rules:
+          description: The first rule that fits a host applies.
           items:
             $ref: "#/components/schemas/RegistrationRule"
           type:
@@ -8025,8 +8489,10 @@ components:
       additionalProperties: false
       properties:
         host_name:
+          description: "A pattern such as web*. Default: all."
           type: string
         id:
+          description: The node's ID, with {host}, {n} or {nnn}. Default {host}.
           type: string
         platform:
           description: Kind of system.
@@ -8037,6 +8503,7 @@ components:
             - other
           type: string
         scopes:
+          description: The scopes that the node joins.
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -8046,6 +8513,7 @@ components:
             - array
             - "null"
         subnet:
+          description: The host must have an address in it.
           type: string
       required:
         - subnet
@@ -8548,6 +9016,7 @@ components:
           format: int64
           type: integer
         kinds:
+          description: Only events of these kinds.
           items:
             description: Kind of trap.
             enum:
@@ -8560,6 +9029,7 @@ components:
             - array
             - "null"
         severities:
+          description: Only events of these severities.
           items:
             type: string
           type:
@@ -8590,6 +9060,7 @@ components:
           description: Must exist on both managers' hosts. The leader writes to its own.
           type: string
         disabled:
+          description: Keeps the definition, but does not use it.
           type: boolean
         every:
           description: 1m to 744h. Default 24h.
@@ -8603,6 +9074,7 @@ components:
           format: int64
           type: integer
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         passphrase:
           description: Encrypts the cluster's keys in each file. Keep a copy elsewhere.
@@ -8640,17 +9112,22 @@ components:
       properties:
         alerts:
           $ref: "#/components/schemas/RetentionAlertLimits"
+          description: The limits of closed alerts.
         archive:
           description: Directory on the managers that receives events, alerts and messages before they are deleted.
           type: string
         events:
           $ref: "#/components/schemas/RetentionEventLimits"
+          description: The limits of events.
         metrics:
           $ref: "#/components/schemas/RetentionMetricLimits"
+          description: The limits of samples.
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         runs:
           $ref: "#/components/schemas/RetentionRunLimits"
+          description: The limits of runs and job sessions.
       required:
         - name
       type: object
@@ -8978,18 +9455,20 @@ components:
       additionalProperties: false
       properties:
         community:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The community, for SNMP versions 1 and 2c.
           format: password
           type: string
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
         retries:
+          description: How often a request without an answer is repeated.
           format: int64
           type: integer
         timeout:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long to wait for an answer.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -8997,7 +9476,9 @@ components:
           type: string
         user:
           $ref: "#/components/schemas/SNMPUser"
+          description: The user, for version 3.
         version:
+          description: 1, 2c (default) or 3.
           type: string
       type: object
     SNMPFields:
@@ -9051,17 +9532,20 @@ components:
       additionalProperties: false
       properties:
         auth:
+          description: MD5, SHA, SHA-224, SHA-256, SHA-384 or SHA-512.
           type: string
         auth_pass:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The authentication passphrase.
           format: password
           type: string
         name:
+          description: The user's name.
           type: string
         priv:
+          description: DES, AES, AES-192, AES-256, AES-192-C or AES-256-C.
           type: string
         priv_pass:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The privacy passphrase.
           format: password
           type: string
       required:
@@ -9071,24 +9555,27 @@ components:
       additionalProperties: false
       properties:
         host_key:
+          description: The accepted fingerprints, separated by spaces.
           type: string
         passphrase:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The passphrase of the private key.
           format: password
           type: string
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
         private_key:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The private key, as PEM.
           format: password
           type: string
         user:
+          description: The account to sign in as.
           type: string
       required:
         - user
@@ -9109,31 +9596,37 @@ components:
       additionalProperties: false
       properties:
         calendar:
+          description: A time is due only while this calendar operates.
           type: string
         cron:
+          description: Five columns as in a crontab, or @hourly, @daily, @weekly, @monthly or @yearly.
           type: string
         every:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: An interval in whole minutes, up to 24h.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         from:
+          description: The time of day from which every is counted. Default 00:00.
           type: string
         time_zone:
+          description: "An IANA name. Default: the calendar's, or UTC."
           type: string
       type: object
     Scope:
       additionalProperties: false
       properties:
         credentials:
+          description: Names of shared credentials. They precede those of the enclosing scopes.
           items:
             type: string
           type:
             - array
             - "null"
         description:
+          description: Free text for people.
           type: string
         id:
           description: Id of a node or a scope.
@@ -9141,8 +9634,10 @@ components:
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         name:
+          description: A title for people.
           type: string
         nodes:
+          description: Its own members, without those of the scopes below it.
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -9152,12 +9647,12 @@ components:
             - array
             - "null"
         parent:
-          description: Id of a node or a scope.
+          description: The enclosing scope.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         via:
-          description: Id of a node or a scope.
+          description: The node or scope whose agent runs the network checks.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
@@ -9168,10 +9663,12 @@ components:
       properties:
         built_in:
           description: Its members are computed.
+          readOnly: true
           type: boolean
         count:
           description: Nodes in it and in the scopes below it.
           format: int64
+          readOnly: true
           type: integer
         description:
           type: string
@@ -9625,10 +10122,13 @@ components:
       additionalProperties: false
       properties:
         charset:
+          description: "shift_jis, euc-jp or iso-8859-1, for messages that are not UTF-8. Default: detect it."
           type: string
         dedup:
           $ref: "#/components/schemas/DedupRule"
+          description: Replaces the rule of the kind.
         kinds:
+          description: "Only these kinds of traps. Default: all."
           items:
             description: Kind of trap.
             enum:
@@ -9641,6 +10141,7 @@ components:
             - array
             - "null"
         source:
+          description: An address prefix.
           type: string
       required:
         - source
@@ -9676,6 +10177,91 @@ components:
         - limit_bytes
         - appended
         - overflowed
+      type: object
+    SsoGroupRole:
+      additionalProperties: false
+      properties:
+        name:
+          description: A value of the groups claim.
+          type: string
+        role:
+          description: admin, operator, viewer, or custom roles separated by commas.
+          type: string
+      required:
+        - name
+        - role
+      type: object
+    SsoProvider:
+      additionalProperties: false
+      properties:
+        ca:
+          description: "PEM. Default: the system's CAs."
+          type: string
+        client_id:
+          description: Register it with the redirect URI https://HOST:PORT/sign-in/oidc/callback for each address of the console.
+          type: string
+        client_secret:
+          description: Omit it for a public client.
+          format: password
+          type: string
+        emergency_users:
+          description: Local users who may always sign in with a password.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        groups:
+          description: The first group that has the user decides the role.
+          items:
+            $ref: "#/components/schemas/SsoGroupRole"
+          type:
+            - array
+            - "null"
+        groups_claim:
+          description: Default groups. Dots select a nested claim, such as realm_access.roles.
+          type: string
+        issuer:
+          description: The provider's https URL, exactly as in its tokens.
+          type: string
+        name:
+          description: Its users are called USER@NAME.
+          type: string
+        oauth_scopes:
+          description: "Besides openid. Default: those of profile, email, groups and offline_access that the provider offers."
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        required:
+          description: Refuse passwords, except those of the emergency users.
+          type: boolean
+        user_claim:
+          description: Default preferred_username. Users must not be able to change it.
+          type: string
+      required:
+        - name
+        - issuer
+        - client_id
+        - groups
+      type: object
+    SsoStep:
+      properties:
+        detail:
+          type: string
+        ok:
+          type: boolean
+        step:
+          enum:
+            - discovery
+            - keys
+            - credentials
+          type: string
+      required:
+        - step
+        - ok
+        - detail
       type: object
     StartedSession:
       properties:
@@ -9856,6 +10442,7 @@ components:
       properties:
         agent:
           $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Checks that the node's agent is connected.
         allow_empty:
           description: Finding no items, rows, processes or log files is healthy.
           type: boolean
@@ -9864,25 +10451,32 @@ components:
           type: string
         command:
           $ref: "#/components/schemas/MonitoringCommand"
+          description: Runs a command or Nagios plugin.
         confirm:
           description: Consecutive bad results before an alert is raised or gets worse. Default 1.
           format: int64
           type: integer
         cpu:
           $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Measures CPU use.
         description:
+          description: Free text for people.
           type: string
         disabled:
           description: Only jobs and tests run a disabled monitor.
           type: boolean
         disk:
           $ref: "#/components/schemas/MonitoringDisk"
+          description: Measures the use of file systems.
         disk_io:
           $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Measures disk I/O.
         dns:
           $ref: "#/components/schemas/MonitoringDNS"
+          description: Resolves a name.
         event_log:
           $ref: "#/components/schemas/MonitoringEventLog"
+          description: Reads a Windows event log.
         every:
           description: 1s to 24h. Default 1m; 1s for log files.
           examples:
@@ -9902,21 +10496,28 @@ components:
           type: string
         http:
           $ref: "#/components/schemas/MonitoringHTTP"
+          description: Sends HTTP requests.
         include:
           description: Only discovered items whose key matches.
           type: string
         log:
           $ref: "#/components/schemas/MonitoringLog"
+          description: Reads log files.
         memory:
           $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Measures memory use.
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         network:
           $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Measures network interfaces.
         nfs:
           $ref: "#/components/schemas/MonitoringNFS"
+          description: Reads the attributes of an exported directory.
         ntp:
           $ref: "#/components/schemas/MonitoringEndpoint"
+          description: Asks a time server.
         "on":
           description: Must be empty.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -9931,27 +10532,37 @@ components:
             - "null"
         ping:
           $ref: "#/components/schemas/MonitoringPing"
+          description: Sends ICMP echo requests.
         process:
           $ref: "#/components/schemas/MonitoringProcess"
+          description: Counts processes.
         prometheus:
           $ref: "#/components/schemas/MonitoringPrometheus"
+          description: Reads one metric from an exporter.
         promql:
           $ref: "#/components/schemas/MonitoringPromQL"
+          description: Evaluates a query on the metric history.
         runbook:
           description: What to do, or a link to it. Messages show it.
           type: string
         samba:
           $ref: "#/components/schemas/MonitoringSamba"
+          description: Connects to an SMB share.
         scrape:
           $ref: "#/components/schemas/MonitoringScrape"
+          description: Stores all metrics of an exporter.
         snmp:
           $ref: "#/components/schemas/MonitoringSNMP"
+          description: Reads SNMP variables.
         sql:
           $ref: "#/components/schemas/MonitoringSQL"
+          description: Runs a query, whose numeric columns are the metrics.
         systemd:
           $ref: "#/components/schemas/MonitoringSystemd"
+          description: Checks that a unit is active.
         tcp:
           $ref: "#/components/schemas/MonitoringTCP"
+          description: Connects to a port.
         thresholds:
           additionalProperties:
             $ref: "#/components/schemas/MonitoringThreshold"
@@ -9971,12 +10582,16 @@ components:
           type: string
         windows_counter:
           $ref: "#/components/schemas/MonitoringWindowsCounter"
+          description: Reads a Windows performance counter.
         windows_resource:
           $ref: "#/components/schemas/MonitoringWindowsResource"
+          description: Measures a resource of a Windows host.
         windows_service:
           $ref: "#/components/schemas/MonitoringWindowsService"
+          description: Checks a Windows service.
         wql:
           $ref: "#/components/schemas/MonitoringWQL"
+          description: Runs a WMI query.
       required:
         - name
       type: object
@@ -9984,8 +10599,10 @@ components:
       additionalProperties: false
       properties:
         description:
+          description: Free text for people.
           type: string
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         sets:
           description: Fields, as MONITOR.FIELD.FIELD. The monitor * means all of them.
@@ -10038,6 +10655,7 @@ components:
       additionalProperties: false
       properties:
         description:
+          description: Free text for people.
           type: string
         discover:
           description: Discovery proposes the template for hosts with all these traits, such as snmp or port-6379. no- negates one.
@@ -10057,6 +10675,7 @@ components:
             - array
             - "null"
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         parameters:
           description: What may be chosen when the template is applied.
@@ -10221,19 +10840,28 @@ components:
     TokenView:
       properties:
         created_at:
+          description: When it was created.
           format: date-time
+          readOnly: true
           type: string
         created_by:
+          description: The user or token that created it.
+          readOnly: true
           type: string
         expires_at:
+          description: Missing if it never expires.
           format: date-time
+          readOnly: true
           type: string
         id:
+          description: Identifies it in paths.
+          readOnly: true
           type: string
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         role:
-          description: admin, operator, viewer, or the names of custom roles, separated by commas.
+          description: admin, operator, viewer, or custom roles separated by commas.
           type: string
       required:
         - id
@@ -10330,23 +10958,30 @@ components:
       additionalProperties: false
       properties:
         alone:
+          description: Start no session while the last one runs.
           type: boolean
         description:
+          description: Free text for people.
           type: string
         disabled:
+          description: Keeps the definition, but does not use it.
           type: boolean
         each:
+          description: Each late due time starts its own session.
           type: boolean
         event:
           $ref: "#/components/schemas/TriggerEvent"
+          description: Starts for events.
         file:
           $ref: "#/components/schemas/TriggerFile"
+          description: Starts for files.
         if_busy:
+          description: With wait, a start that alone would skip waits for its turn.
           enum:
             - wait
           type: string
         late:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How late a start may be.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -10354,16 +10989,21 @@ components:
           type: string
         limit:
           $ref: "#/components/schemas/TriggerLimit"
+          description: Bounds how many sessions it starts.
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         revision:
+          description: Rises with each change. In a request, the revision that the change was made from.
           format: int64
           minimum: 0
           type: integer
         schedule:
           $ref: "#/components/schemas/Schedule"
+          description: Starts at times.
         start:
           $ref: "#/components/schemas/JobStart"
+          description: What it starts.
       required:
         - name
         - start
@@ -10372,6 +11012,7 @@ components:
       additionalProperties: false
       properties:
         from:
+          description: Nodes and scopes.
           items:
             description: Id of a node or a scope.
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
@@ -10381,6 +11022,7 @@ components:
             - array
             - "null"
         kinds:
+          description: "Default: all but internal."
           items:
             description: Kind of trap.
             enum:
@@ -10393,26 +11035,31 @@ components:
             - array
             - "null"
         pattern:
+          description: A regular expression for the message. Its named groups become trigger.NAME.
           type: string
         severity:
+          description: The least severity that counts.
           type: string
         source:
+          description: An address or prefix.
           type: string
       type: object
     TriggerFile:
       additionalProperties: false
       properties:
         changed:
+          description: A file counts again each time that it changes.
           type: boolean
         "on":
-          description: Id of a node or a scope.
+          description: A node, or a scope for each of its nodes.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         path:
+          description: The name may have * and ?.
           type: string
         settled:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How long its size and time must have stayed the same.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -10442,10 +11089,11 @@ components:
       additionalProperties: false
       properties:
         sessions:
+          description: 1 to 1000.
           format: int64
           type: integer
         within:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: 1s to 24h.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -10496,14 +11144,17 @@ components:
           type: string
         left_out:
           $ref: "#/components/schemas/TriggerLeftOut"
+          readOnly: true
         limit:
           $ref: "#/components/schemas/TriggerLimit"
         name:
           type: string
         next:
           format: date-time
+          readOnly: true
           type: string
         problem:
+          readOnly: true
           type: string
         revision:
           format: int64
@@ -10512,12 +11163,14 @@ components:
         schedule:
           $ref: "#/components/schemas/Schedule"
         session:
+          readOnly: true
           type: string
         start:
           $ref: "#/components/schemas/JobStart"
         warnings:
           items:
             type: string
+          readOnly: true
           type:
             - array
             - "null"
@@ -10529,10 +11182,12 @@ components:
       additionalProperties: false
       properties:
         name:
+          description: Always iana.
           enum:
             - iana
           type: string
         version:
+          description: The IANA release, such as 2026f.
           pattern: ^[0-9]{4}[a-z]+$
           type: string
         zones:
@@ -10562,11 +11217,13 @@ components:
         created_at:
           description: When it was created or last changed.
           format: date-time
+          readOnly: true
           type: string
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         role:
-          description: admin, operator, viewer, or the names of custom roles, separated by commas.
+          description: admin, operator, viewer, or custom roles separated by commas.
           type: string
       required:
         - name
@@ -10589,27 +11246,35 @@ components:
       additionalProperties: false
       properties:
         auth:
+          description: ntlm (default), kerberos or basic.
           type: string
         ca:
+          description: Certificates to trust instead of the system's, as PEM.
           type: string
         code_page:
+          description: That of remote shells. Default 65001.
           format: int64
           type: integer
         fingerprint:
+          description: The SHA-256 of the one accepted certificate.
           type: string
         kdc:
+          description: A domain controller for Kerberos. By default DNS names one.
           type: string
         password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
+          description: The account's password.
           format: password
           type: string
         port:
+          description: "The server's port. Default: that of the protocol."
           format: int32
           minimum: 0
           type: integer
         tls:
+          description: Connect with TLS.
           type: boolean
         user:
+          description: The account to sign in as.
           type: string
       required:
         - user
@@ -10947,7 +11612,7 @@ components:
       scheme: bearer
       type: http
 info:
-  description: "Two managers that lose no trap. A standby serves reads and forwards changes to the leader; with Futago-Forward: false it returns 421 and the leader's address. Repeat a change whose outcome is unknown (504) with the same Idempotency-Key. Errors are problem documents (RFC 9457)."
+  description: "Two managers that lose no trap. A standby serves reads and forwards changes to the leader; with Futago-Forward: false it returns 421 and the leader's address. Go clients must send Futago-Forward: true. Repeat a change whose outcome is unknown (504) with the same Idempotency-Key. Errors are problem documents (RFC 9457)."
   title: Futago
   version: "1"
 openapi: 3.1.0
@@ -10957,6 +11622,11 @@ paths:
       description: The packages are those that this manager serves below /agent/v1/install. Requires the role operator.
       operationId: get-agent-setup
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -10998,6 +11668,14 @@ paths:
     post:
       description: A token for futago agent enrol, valid at both managers. Requires the role operator.
       operationId: create-agent-token
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
       requestBody:
         content:
           application/json:
@@ -11048,6 +11726,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: id
           required: true
@@ -11089,6 +11772,11 @@ paths:
       description: All enrolled agents, with their nodes and problems. The leader tracks their connections; a standby asks the leader. Requires the role viewer.
       operationId: list-agents
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Start after this name or ID.
           in: query
           name: after
@@ -11159,6 +11847,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: id
           required: true
@@ -11200,6 +11893,11 @@ paths:
       description: Open alerts, worst first, with the status of each scope. Requires the role viewer.
       operationId: list-alerts
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -11285,7 +11983,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List alerts
       tags:
-        - events
+        - alerts
       x-futago-permission: alerts:read
       x-futago-role: viewer
   /api/v1/alerts/operations:
@@ -11300,6 +11998,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -11341,7 +12044,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Acknowledge, comment on, silence or resolve alerts
       tags:
-        - events
+        - alerts
       x-futago-permission: alerts:operate
       x-futago-role: operator
   /api/v1/alerts/{id}:
@@ -11349,6 +12052,11 @@ paths:
       description: Its history lists who was notified and when, or what withheld the notification. Requires the role viewer.
       operationId: get-alert
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -11392,7 +12100,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one alert
       tags:
-        - events
+        - alerts
       x-futago-permission: alerts:read
       x-futago-role: viewer
   /api/v1/audit:
@@ -11400,6 +12108,11 @@ paths:
       description: Changes, sign-ins and refused requests, newest first. Requires the role admin.
       operationId: list-audit
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -11487,6 +12200,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-available-templates
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -11525,7 +12243,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List the site's and the shipped templates
       tags:
-        - settings
+        - monitoring
       x-futago-permission: monitors:write
       x-futago-role: viewer
   /api/v1/backup:
@@ -11533,6 +12251,11 @@ paths:
       description: "A gzip-compressed tar archive of a consistent snapshot of this manager's database; intake continues meanwhile. It is complete only if it ends with SHA256SUMS (futago backup --verify). If the backup is aborted, the connection is closed, or, for clients that send TE: trailers, the trailer Futago-Problem gives the reason. Requires the role admin."
       operationId: backup
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -11586,6 +12309,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-backup-schedules
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -11597,13 +12325,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -11649,7 +12376,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List backup-schedules
       tags:
-        - settings
+        - cluster
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Requires the role admin.
@@ -11662,6 +12389,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -11680,6 +12412,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/RetentionBackupSchedule"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -11725,15 +12459,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several backup-schedules
+      summary: Set several backup-schedules
       tags:
-        - settings
+        - cluster
       x-futago-role: admin
   /api/v1/backup-schedules/{name}:
     delete:
       description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-backup-schedule
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -11741,6 +12493,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -11751,20 +12508,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -11794,7 +12537,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one backup-schedule
       tags:
-        - settings
+        - cluster
       x-futago-role: admin
     get:
       description: As it was set, with secrets masked. Requires the role viewer.
@@ -11808,6 +12551,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -11849,12 +12597,30 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one backup-schedule
       tags:
-        - settings
+        - cluster
       x-futago-role: viewer
     put:
       description: A backup schedule has the leader write backups into a directory of its host, and delete the oldest. Requires the role admin.
       operationId: put-backup-schedule
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -11862,6 +12628,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -11874,26 +12645,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -11944,9 +12695,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one backup-schedule
+      summary: Set one backup-schedule
       tags:
-        - settings
+        - cluster
       x-futago-role: admin
   /api/v1/business-days:
     post:
@@ -11960,6 +12711,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -12010,9 +12766,14 @@ paths:
       x-futago-role: operator
   /api/v1/calendars:
     get:
-      description: All calendars, each with whether it is in its operating hours and when that changes. Requires the role viewer.
+      description: Each with whether it is in its operating hours, and when that changes. Requires the role viewer.
       operationId: list-calendars
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -12024,13 +12785,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -12062,6 +12822,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -12072,9 +12834,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Calendars
+      summary: List calendars
       tags:
-        - settings
+        - jobs
       x-futago-permission: calendars:read
       x-futago-role: viewer
     post:
@@ -12088,6 +12850,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -12106,6 +12873,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/Calendar"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -12151,9 +12920,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several calendars
+      summary: Set several calendars
       tags:
-        - settings
+        - jobs
       x-futago-permission: calendars:write
       x-futago-role: operator
   /api/v1/calendars/{name}:
@@ -12161,6 +12930,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-calendar
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -12168,6 +12955,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -12178,20 +12970,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -12221,7 +12999,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one calendar
       tags:
-        - settings
+        - jobs
       x-futago-permission: calendars:write
       x-futago-role: operator
     get:
@@ -12236,6 +13014,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -12277,13 +13060,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one calendar
       tags:
-        - settings
+        - jobs
       x-futago-permission: calendars:read
       x-futago-role: viewer
     put:
       description: Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". The calendars that it names must exist. Requires the role operator.
       operationId: put-calendar
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -12291,6 +13092,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -12303,26 +13109,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -12373,9 +13159,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one calendar
+      summary: Set one calendar
       tags:
-        - settings
+        - jobs
       x-futago-permission: calendars:write
       x-futago-role: operator
   /api/v1/calendars/{name}/days:
@@ -12383,6 +13169,11 @@ paths:
       description: Operating hours, business days and holidays for each day of the month. Requires the role viewer.
       operationId: list-calendar-days
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -12443,7 +13234,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: The days of a month in a calendar
       tags:
-        - settings
+        - jobs
       x-futago-permission: calendars:read
       x-futago-role: viewer
   /api/v1/certificates:
@@ -12451,6 +13242,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-certificates
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -12462,13 +13258,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -12514,7 +13309,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List certificates
       tags:
-        - settings
+        - accounts
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Requires the role admin.
@@ -12527,6 +13322,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -12545,6 +13345,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/AccessCertificate"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -12590,15 +13392,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several certificates
+      summary: Set several certificates
       tags:
-        - settings
+        - accounts
       x-futago-role: admin
   /api/v1/certificates/{name}:
     delete:
       description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-certificate
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -12606,6 +13426,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -12616,20 +13441,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -12659,7 +13470,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one certificate
       tags:
-        - settings
+        - accounts
       x-futago-role: admin
     get:
       description: As it was set, with secrets masked. Requires the role viewer.
@@ -12673,6 +13484,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -12714,12 +13530,30 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one certificate
       tags:
-        - settings
+        - accounts
       x-futago-role: viewer
     put:
       description: Serves the console and API under further DNS names, with the site's certificate or one from the cluster's CA. Requires the role admin.
       operationId: put-certificate
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -12727,6 +13561,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -12739,26 +13578,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -12809,9 +13628,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one certificate
+      summary: Set one certificate
       tags:
-        - settings
+        - accounts
       x-futago-role: admin
   /api/v1/channel-tests:
     post:
@@ -12825,6 +13644,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -12866,7 +13690,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Send a test message through a channel without storing it
       tags:
-        - settings
+        - alerts
       x-futago-permission: channels:write
       x-futago-role: operator
   /api/v1/channels:
@@ -12874,6 +13698,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-channels
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -12885,13 +13714,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -12937,7 +13765,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List channels
       tags:
-        - settings
+        - alerts
       x-futago-permission: channels:read
       x-futago-role: viewer
     post:
@@ -12951,6 +13779,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -12969,6 +13802,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/NotifyChannel"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -13014,9 +13849,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several channels
+      summary: Set several channels
       tags:
-        - settings
+        - alerts
       x-futago-permission: channels:write
       x-futago-role: operator
   /api/v1/channels/{name}:
@@ -13024,6 +13859,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-channel
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -13031,6 +13884,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -13041,20 +13899,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -13084,7 +13928,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one channel
       tags:
-        - settings
+        - alerts
       x-futago-permission: channels:write
       x-futago-role: operator
     get:
@@ -13099,6 +13943,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -13140,13 +13989,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one channel
       tags:
-        - settings
+        - alerts
       x-futago-permission: channels:read
       x-futago-role: viewer
     put:
       description: A channel is a destination of notifications. Only admins may set a command. Requires the role operator.
       operationId: put-channel
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -13154,6 +14021,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -13166,26 +14038,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -13236,9 +14088,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one channel
+      summary: Set one channel
       tags:
-        - settings
+        - alerts
       x-futago-permission: channels:write
       x-futago-role: operator
   /api/v1/channels/{name}/test:
@@ -13253,6 +14105,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -13288,7 +14145,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Send a test message
       tags:
-        - events
+        - alerts
       x-futago-permission: channels:operate
       x-futago-role: operator
   /api/v1/clock/confirm:
@@ -13303,6 +14160,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -13355,6 +14217,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-credentials
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -13366,13 +14233,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -13418,7 +14284,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List credentials
       tags:
-        - settings
+        - repository
       x-futago-permission: credentials:read
       x-futago-role: viewer
     post:
@@ -13432,6 +14298,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -13450,6 +14321,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/MonitoringCredential"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -13495,9 +14368,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several credentials
+      summary: Set several credentials
       tags:
-        - settings
+        - repository
       x-futago-permission: credentials:write
       x-futago-role: operator
   /api/v1/credentials/{name}:
@@ -13505,6 +14378,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-credential
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -13512,6 +14403,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -13522,20 +14418,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -13565,7 +14447,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one credential
       tags:
-        - settings
+        - repository
       x-futago-permission: credentials:write
       x-futago-role: operator
     get:
@@ -13580,6 +14462,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -13621,13 +14508,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one credential
       tags:
-        - settings
+        - repository
       x-futago-permission: credentials:read
       x-futago-role: viewer
     put:
       description: A credential is a sealed SNMP community, or a user for SNMP, SQL, WinRM or SSH, that nodes, scopes and discoveries name. Requires the role operator.
       operationId: put-credential
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -13635,6 +14540,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -13647,26 +14557,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -13717,9 +14607,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one credential
+      summary: Set one credential
       tags:
-        - settings
+        - repository
       x-futago-permission: credentials:write
       x-futago-role: operator
   /api/v1/dashboards:
@@ -13727,6 +14617,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-dashboards
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -13738,13 +14633,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -13790,7 +14684,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List dashboards
       tags:
-        - settings
+        - monitoring
       x-futago-permission: dashboards:read
       x-futago-role: viewer
     post:
@@ -13804,6 +14698,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -13822,6 +14721,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/DashboardDashboard"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -13867,9 +14768,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several dashboards
+      summary: Set several dashboards
       tags:
-        - settings
+        - monitoring
       x-futago-permission: dashboards:write
       x-futago-role: operator
   /api/v1/dashboards/{name}:
@@ -13877,6 +14778,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-dashboard
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -13884,6 +14803,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -13894,20 +14818,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -13937,7 +14847,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one dashboard
       tags:
-        - settings
+        - monitoring
       x-futago-permission: dashboards:write
       x-futago-role: operator
     get:
@@ -13952,6 +14862,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -13993,13 +14908,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one dashboard
       tags:
-        - settings
+        - monitoring
       x-futago-permission: dashboards:read
       x-futago-role: viewer
     put:
       description: A dashboard is a saved set of graphs and tables in the console. Requires the role operator.
       operationId: put-dashboard
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -14007,6 +14940,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -14019,26 +14957,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -14089,9 +15007,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one dashboard
+      summary: Set one dashboard
       tags:
-        - settings
+        - monitoring
       x-futago-permission: dashboards:write
       x-futago-role: operator
   /api/v1/dependencies:
@@ -14099,6 +15017,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-dependencies
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -14110,13 +15033,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -14162,7 +15084,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List dependencies
       tags:
-        - settings
+        - alerts
       x-futago-permission: dependencies:read
       x-futago-role: viewer
     post:
@@ -14176,6 +15098,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -14194,6 +15121,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/AlertDependency"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -14239,9 +15168,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several dependencies
+      summary: Set several dependencies
       tags:
-        - settings
+        - alerts
       x-futago-permission: dependencies:write
       x-futago-role: operator
   /api/v1/dependencies/{name}:
@@ -14249,6 +15178,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-dependency
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -14256,6 +15203,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -14266,20 +15218,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -14309,7 +15247,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one dependency
       tags:
-        - settings
+        - alerts
       x-futago-permission: dependencies:write
       x-futago-role: operator
     get:
@@ -14324,6 +15262,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -14365,13 +15308,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one dependency
       tags:
-        - settings
+        - alerts
       x-futago-permission: dependencies:read
       x-futago-role: viewer
     put:
       description: A dependency withholds the notifications of nodes while all their parents are down. Requires the role operator.
       operationId: put-dependency
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -14379,6 +15340,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -14391,26 +15357,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -14461,9 +15407,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one dependency
+      summary: Set one dependency
       tags:
-        - settings
+        - alerts
       x-futago-permission: dependencies:write
       x-futago-role: operator
   /api/v1/destinations:
@@ -14471,6 +15417,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-destinations
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -14482,13 +15433,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -14534,7 +15484,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List destinations
       tags:
-        - settings
+        - monitoring
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Requires the role admin.
@@ -14547,6 +15497,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -14565,6 +15520,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/DestinationDestination"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -14610,15 +15567,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several destinations
+      summary: Set several destinations
       tags:
-        - settings
+        - monitoring
       x-futago-role: admin
   /api/v1/destinations/{name}:
     delete:
       description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-destination
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -14626,6 +15601,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -14636,20 +15616,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -14679,7 +15645,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one destination
       tags:
-        - settings
+        - monitoring
       x-futago-role: admin
     get:
       description: As it was set, with secrets masked. Requires the role viewer.
@@ -14693,6 +15659,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -14734,12 +15705,30 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one destination
       tags:
-        - settings
+        - monitoring
       x-futago-role: viewer
     put:
       description: A destination is an external store that receives a copy of all samples or of all events. Requires the role admin.
       operationId: put-destination
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -14747,6 +15736,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -14759,26 +15753,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -14829,9 +15803,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one destination
+      summary: Set one destination
       tags:
-        - settings
+        - monitoring
       x-futago-role: admin
   /api/v1/diag:
     get:
@@ -14920,6 +15894,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-directories
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -14931,13 +15910,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -14983,7 +15961,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List directories
       tags:
-        - settings
+        - accounts
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Requires the role admin.
@@ -14996,6 +15974,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -15014,6 +15997,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/AccessDirectory"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -15059,15 +16044,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several directories
+      summary: Set several directories
       tags:
-        - settings
+        - accounts
       x-futago-role: admin
   /api/v1/directories/{name}:
     delete:
       description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-directory
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -15075,6 +16078,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -15085,20 +16093,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -15128,7 +16122,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one directory
       tags:
-        - settings
+        - accounts
       x-futago-role: admin
     get:
       description: As it was set, with secrets masked. Requires the role viewer.
@@ -15142,6 +16136,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -15183,12 +16182,30 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one directory
       tags:
-        - settings
+        - accounts
       x-futago-role: viewer
     put:
       description: An LDAP or Active Directory service whose users may sign in. Requires the role admin.
       operationId: put-directory
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -15196,6 +16213,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -15208,26 +16230,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -15278,9 +16280,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one directory
+      summary: Set one directory
       tags:
-        - settings
+        - accounts
       x-futago-role: admin
   /api/v1/directories/{name}/test:
     post:
@@ -15343,6 +16345,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-discoveries
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -15354,13 +16361,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -15406,7 +16412,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List discoveries
       tags:
-        - settings
+        - repository
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Requires the role operator.
@@ -15419,6 +16425,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -15437,6 +16448,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/DiscoveryDiscovery"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -15482,15 +16495,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several discoveries
+      summary: Set several discoveries
       tags:
-        - settings
+        - repository
       x-futago-role: operator
   /api/v1/discoveries/{name}:
     delete:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-discovery
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -15498,6 +16529,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -15508,20 +16544,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -15551,7 +16573,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one discovery
       tags:
-        - settings
+        - repository
       x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Requires the role viewer.
@@ -15565,6 +16587,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -15606,12 +16633,30 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one discovery
       tags:
-        - settings
+        - repository
       x-futago-role: viewer
     put:
       description: A discovery scans ranges at an interval, and reports new hosts. It changes no configuration. Requires the role operator.
       operationId: put-discovery
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -15619,6 +16664,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -15631,26 +16681,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -15701,9 +16731,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one discovery
+      summary: Set one discovery
       tags:
-        - settings
+        - repository
       x-futago-role: operator
   /api/v1/drill:
     post:
@@ -15717,6 +16747,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -15769,6 +16804,11 @@ paths:
       description: Events that do not exist are left out. Requires the role viewer.
       operationId: list-event-notes
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -15835,6 +16875,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -15884,6 +16929,11 @@ paths:
       description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. When complete is false the search timed out, and next continues from there. Requires the role viewer."
       operationId: list-events
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Arrived at this time or later (RFC 3339).
           explode: false
           in: query
@@ -16219,6 +17269,11 @@ paths:
       description: The complete event, with its receipts and the raw bytes (base64). Requires the role viewer.
       operationId: get-event
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: id
           required: true
@@ -16299,6 +17354,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-fence-devices
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -16310,13 +17370,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -16362,7 +17421,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List fence-devices
       tags:
-        - settings
+        - cluster
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Requires the role admin.
@@ -16375,6 +17434,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -16393,6 +17457,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/FenceDevice"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -16438,15 +17504,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several fence-devices
+      summary: Set several fence-devices
       tags:
-        - settings
+        - cluster
       x-futago-role: admin
   /api/v1/fence-devices/{name}:
     delete:
       description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-fence-device
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -16454,6 +17538,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -16464,20 +17553,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -16507,7 +17582,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one fence-device
       tags:
-        - settings
+        - cluster
       x-futago-role: admin
     get:
       description: As it was set, with secrets masked. Requires the role viewer.
@@ -16521,6 +17596,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -16562,12 +17642,30 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one fence-device
       tags:
-        - settings
+        - cluster
       x-futago-role: viewer
     put:
       description: A fence device lets a manager power off the other manager's host. Requires the role admin.
       operationId: put-fence-device
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -16575,6 +17673,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -16587,26 +17690,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -16657,9 +17740,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one fence-device
+      summary: Set one fence-device
       tags:
-        - settings
+        - cluster
       x-futago-role: admin
   /api/v1/fence/confirm:
     post:
@@ -16673,6 +17756,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -16728,6 +17816,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -16780,6 +17873,11 @@ paths:
       description: Both managers' hosts, with whether they are barred. Requires the role viewer.
       operationId: list-group-hosts
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Start after this name or ID.
           in: query
           name: after
@@ -16850,6 +17948,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: host
           required: true
@@ -16904,21 +18007,14 @@ paths:
       x-futago-role: operator
   /api/v1/groups:
     get:
-      description: "All groups, each with its state, its status on each host, and its problems. The first one, managers, is built in: the managers' service with its floating addresses, which runs with the leader. Requires the role viewer."
+      description: "Each with its state, its status on each host, and its problems. The first one, managers, is built in: the managers' service with its floating addresses, which runs with the leader. Requires the role viewer."
       operationId: list-groups
       parameters:
-        - description: Start after this name or ID.
-          in: query
-          name: after
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
           schema:
-            type: string
-        - description: Page size. The default is all objects.
-          in: query
-          name: limit
-          schema:
-            maximum: 10000
-            minimum: 1
-            type: integer
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -16930,6 +18026,23 @@ paths:
               - local
               - strong
             type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -16950,6 +18063,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -16960,7 +18075,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Failover groups
+      summary: List groups
       tags:
         - groups
       x-futago-permission: groups:read
@@ -16976,6 +18091,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -17037,32 +18157,15 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several groups
+      summary: Set several groups
       tags:
-        - jobs
+        - groups
       x-futago-role: admin
   /api/v1/groups/{name}:
     delete:
       description: It must be stopped first. Requires the role admin.
       operationId: delete-group
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
-          in: query
-          name: force
-          schema:
-            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -17081,6 +18184,28 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "204":
           description: No Content
@@ -17108,12 +18233,12 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove a group
+      summary: Remove one group
       tags:
         - groups
       x-futago-role: admin
     get:
-      description: The definition as it was stored. Requires the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-group
       parameters:
         - in: path
@@ -17124,6 +18249,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -17163,34 +18293,15 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: The definition of a group
+      summary: Get one group
       tags:
         - groups
       x-futago-permission: groups:read
       x-futago-role: viewer
     put:
-      description: A new group starts automatically unless it is manual. A running group continues, and its host applies the changes. The revision works as for job units. Only an admin may do this, because the managers' hosts run the group's commands as root. Requires the role admin.
+      description: A new group starts automatically unless it is manual. A running group continues, and its host applies the changes. Only an admin may do this, because the managers' hosts run the group's commands as root. With a revision in the body, the response is 409 if the object has changed since. Requires the role admin.
       operationId: put-group
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
-          in: query
-          name: assume
-          schema:
-            items:
-              type: string
-            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -17209,6 +18320,30 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -17218,6 +18353,11 @@ paths:
       responses:
         "204":
           description: No Content
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match. A dry run has none.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -17250,7 +18390,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create a group, or replace its definition
+      summary: Set one group
       tags:
         - groups
       x-futago-role: admin
@@ -17266,6 +18406,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -17323,6 +18468,11 @@ paths:
       description: The leader keeps it in memory; a standby asks it. Requires the role viewer.
       operationId: list-guest-status
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Start after this name or ID.
           in: query
           name: after
@@ -17388,13 +18538,18 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List guests and the state of their probes
       tags:
-        - settings
+        - guests
       x-futago-role: viewer
   /api/v1/guests:
     get:
       description: Sorted by name. Requires the role viewer.
       operationId: list-guests
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -17406,13 +18561,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -17458,7 +18612,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List guests
       tags:
-        - settings
+        - guests
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Requires the role admin.
@@ -17471,6 +18625,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -17489,6 +18648,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/GuestGuest"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -17534,15 +18695,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several guests
+      summary: Set several guests
       tags:
-        - settings
+        - guests
       x-futago-role: admin
   /api/v1/guests/{name}:
     delete:
       description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-guest
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -17550,6 +18729,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -17560,20 +18744,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -17603,7 +18773,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one guest
       tags:
-        - settings
+        - guests
       x-futago-role: admin
     get:
       description: As it was set, with secrets masked. Requires the role viewer.
@@ -17617,6 +18787,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -17658,12 +18833,30 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one guest
       tags:
-        - settings
+        - guests
       x-futago-role: viewer
     put:
       description: The probes that a virtual machine's host keeps loaded in it. The name is that of the machine's node. Requires the role admin.
       operationId: put-guest
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -17671,6 +18864,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -17683,26 +18881,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -17753,9 +18931,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one guest
+      summary: Set one guest
       tags:
-        - settings
+        - guests
       x-futago-role: admin
   /api/v1/guests/{name}/probes/{probe}:
     delete:
@@ -17769,6 +18947,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -17810,7 +18993,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one probe of a guest
       tags:
-        - settings
+        - guests
       x-futago-role: admin
     put:
       description: Creates the guest if necessary. Its host then loads the probe, and the guest status shows the result. Requires the role admin.
@@ -17823,6 +19006,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -17886,25 +19074,18 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Add or replace one probe of a guest
       tags:
-        - settings
+        - guests
       x-futago-role: admin
   /api/v1/job-queues:
     get:
       description: A queue limits how many of its jobs run concurrently. Requires the role viewer.
       operationId: list-job-queues
       parameters:
-        - description: Start after this name or ID.
-          in: query
-          name: after
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
           schema:
-            type: string
-        - description: Page size. The default is all objects.
-          in: query
-          name: limit
-          schema:
-            maximum: 10000
-            minimum: 1
-            type: integer
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -17916,6 +19097,23 @@ paths:
               - local
               - strong
             type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -17936,6 +19134,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -17946,7 +19146,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: List job queues
+      summary: List job-queues
       tags:
         - jobs
       x-futago-permission: job-queues:read
@@ -17956,23 +19156,6 @@ paths:
       description: Rejected while a unit uses it. Requires the role operator.
       operationId: delete-job-queue
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
-          in: query
-          name: force
-          schema:
-            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -17991,6 +19174,28 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "204":
           description: No Content
@@ -18018,13 +19223,13 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove a job queue
+      summary: Remove one job queue
       tags:
         - jobs
       x-futago-permission: job-queues:write
       x-futago-role: operator
     get:
-      description: As in the list. Requires the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-job-queue
       parameters:
         - in: path
@@ -18035,6 +19240,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -18074,7 +19284,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Get one job-queue
+      summary: Get one job queue
       tags:
         - jobs
       x-futago-permission: job-queues:read
@@ -18083,25 +19293,6 @@ paths:
       description: Running jobs continue. Requires the role operator.
       operationId: put-job-queue
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
-          in: query
-          name: assume
-          schema:
-            items:
-              type: string
-            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -18120,6 +19311,30 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -18129,6 +19344,11 @@ paths:
       responses:
         "204":
           description: No Content
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match. A dry run has none.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -18161,28 +19381,21 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create a job queue, or change its slots
+      summary: Set one job queue
       tags:
         - jobs
       x-futago-permission: job-queues:write
       x-futago-role: operator
   /api/v1/jobs:
     get:
-      description: All units, without their jobs. Requires the role viewer.
+      description: Without their jobs. Requires the role viewer.
       operationId: list-jobs
       parameters:
-        - description: Start after this name or ID.
-          in: query
-          name: after
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
           schema:
-            type: string
-        - description: Page size. The default is all objects.
-          in: query
-          name: limit
-          schema:
-            maximum: 10000
-            minimum: 1
-            type: integer
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -18194,6 +19407,23 @@ paths:
               - local
               - strong
             type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -18214,6 +19444,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -18224,7 +19456,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: List job units
+      summary: List jobs
       tags:
         - jobs
       x-futago-permission: jobs:read
@@ -18240,6 +19472,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -18301,7 +19538,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several units
+      summary: Set several jobs
       tags:
         - jobs
       x-futago-permission: jobs:write
@@ -18311,23 +19548,6 @@ paths:
       description: Its sessions continue, and stay in the history. Requires the role operator.
       operationId: delete-jobs
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
-          in: query
-          name: force
-          schema:
-            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -18338,8 +19558,7 @@ paths:
           name: If-None-Match
           schema:
             type: string
-        - description: ID of a job or a job unit.
-          in: path
+        - in: path
           name: id
           required: true
           schema:
@@ -18347,6 +19566,28 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "204":
           description: No Content
@@ -18374,17 +19615,16 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove a job unit
+      summary: Remove one job unit
       tags:
         - jobs
       x-futago-permission: jobs:write
       x-futago-role: operator
     get:
-      description: The definition as it was stored. Requires the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-jobs
       parameters:
-        - description: ID of a job or a job unit.
-          in: path
+        - in: path
           name: id
           required: true
           schema:
@@ -18392,6 +19632,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -18431,15 +19676,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Get a job unit
+      summary: Get one job unit
       tags:
         - jobs
       x-futago-permission: jobs:read
       x-futago-role: viewer
     put:
-      description: Running sessions keep the previous definition. If the request has a revision, the change is rejected when the unit has changed since; without one, the unit is always replaced. Requires the role operator.
+      description: Running sessions keep the previous definition. With a revision in the body, the response is 409 if the object has changed since. Requires the role operator.
       operationId: put-jobs
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            description: ID of a job or a job unit.
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -18447,6 +19710,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -18459,25 +19727,6 @@ paths:
             items:
               type: string
             type: array
-        - description: Change only the object with this ETag.
-          in: header
-          name: If-Match
-          schema:
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            type: string
-        - description: ID of a job or a job unit.
-          in: path
-          name: id
-          required: true
-          schema:
-            description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
-            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
-            type: string
       requestBody:
         content:
           application/json:
@@ -18491,6 +19740,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/PutUnit"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match. A dry run has none.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -18523,7 +19777,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace a job unit
+      summary: Set one job unit
       tags:
         - jobs
       x-futago-permission: jobs:write
@@ -18533,6 +19787,11 @@ paths:
       description: A simulation in which every run succeeds instantly and every approval is given immediately. Requires the role viewer.
       operationId: plan-jobs
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: ID of a job or a job unit.
           in: path
           name: id
@@ -18695,6 +19954,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: member
           required: true
@@ -18743,6 +20007,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: member
           required: true
@@ -18810,6 +20079,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Compile without storing anything.
           explode: false
           in: query
@@ -18880,6 +20154,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-mibs
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -18891,13 +20170,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -18943,7 +20221,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List mibs
       tags:
-        - settings
+        - events
       x-futago-permission: mibs:read
       x-futago-role: viewer
     post:
@@ -18957,6 +20235,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -18975,6 +20258,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/MibModule"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -19020,9 +20305,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several mibs
+      summary: Set several mibs
       tags:
-        - settings
+        - events
       x-futago-permission: mibs:write
       x-futago-role: operator
   /api/v1/mibs/{name}:
@@ -19030,6 +20315,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-mib
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -19037,6 +20340,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -19047,20 +20355,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -19090,7 +20384,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one mib
       tags:
-        - settings
+        - events
       x-futago-permission: mibs:write
       x-futago-role: operator
     get:
@@ -19105,6 +20399,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -19146,13 +20445,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one mib
       tags:
-        - settings
+        - events
       x-futago-permission: mibs:read
       x-futago-role: viewer
     put:
       description: A compiled MIB module names SNMP traps and their bindings. Requires the role operator.
       operationId: put-mib
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -19160,6 +20477,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -19172,26 +20494,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -19242,9 +20544,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one mib
+      summary: Set one mib
       tags:
-        - settings
+        - events
       x-futago-permission: mibs:write
       x-futago-role: operator
   /api/v1/milestones/{entry}:
@@ -19252,6 +20554,11 @@ paths:
       description: The running hash is stored for configuration changes, reports and every few thousand entries. Two histories with the same hash are identical up to that entry. Requires the role viewer.
       operationId: get-milestone
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: entry
           required: true
@@ -19302,6 +20609,11 @@ paths:
       description: The leader keeps them in memory; a standby asks it. Requires the role viewer.
       operationId: list-monitor-status
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -19369,7 +20681,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List the latest results of monitors
       tags:
-        - events
+        - monitoring
       x-futago-permission: monitors:read
       x-futago-role: viewer
   /api/v1/monitor-tests:
@@ -19384,6 +20696,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -19433,7 +20750,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Run a monitor once
       tags:
-        - events
+        - monitoring
       x-futago-permission: monitors:write
       x-futago-role: operator
   /api/v1/monitors:
@@ -19441,6 +20758,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-monitors
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -19452,13 +20774,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -19504,7 +20825,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List monitors
       tags:
-        - settings
+        - monitoring
       x-futago-permission: monitors:read
       x-futago-role: viewer
     post:
@@ -19518,6 +20839,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -19536,6 +20862,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/MonitoringMonitor"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -19581,9 +20909,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several monitors
+      summary: Set several monitors
       tags:
-        - settings
+        - monitoring
       x-futago-permission: monitors:write
       x-futago-role: operator
   /api/v1/monitors/{name}:
@@ -19591,6 +20919,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-monitor
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -19598,6 +20944,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -19608,20 +20959,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -19651,7 +20988,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one monitor
       tags:
-        - settings
+        - monitoring
       x-futago-permission: monitors:write
       x-futago-role: operator
     get:
@@ -19666,6 +21003,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -19707,13 +21049,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one monitor
       tags:
-        - settings
+        - monitoring
       x-futago-permission: monitors:read
       x-futago-role: viewer
     put:
       description: A monitor runs one check at an interval on a node or on each node of a scope. Requires the role operator.
       operationId: put-monitor
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -19721,6 +21081,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -19733,26 +21098,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -19803,9 +21148,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one monitor
+      summary: Set one monitor
       tags:
-        - settings
+        - monitoring
       x-futago-permission: monitors:write
       x-futago-role: operator
   /api/v1/nodes:
@@ -19813,6 +21158,11 @@ paths:
       description: All nodes in the order of their ids, or those of a scope and of the scopes below it. Secrets are shown as ********. Requires the role viewer.
       operationId: list-nodes
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Start after this name or ID.
           in: query
           name: after
@@ -19884,23 +21234,6 @@ paths:
       description: It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay. Requires the role operator.
       operationId: delete-node
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
-          in: query
-          name: force
-          schema:
-            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -19917,6 +21250,28 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "204":
           description: No Content
@@ -19944,13 +21299,13 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove a node
+      summary: Remove one node
       tags:
         - repository
       x-futago-permission: nodes:write
       x-futago-role: operator
     get:
-      description: Secrets are shown as ********. Requires the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-node
       parameters:
         - in: path
@@ -19959,6 +21314,11 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -19998,34 +21358,15 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: One node
+      summary: Get one node
       tags:
         - repository
       x-futago-permission: nodes:read
       x-futago-role: viewer
     put:
-      description: Secrets that are sent back masked stay unchanged. Requires the role operator.
+      description: Requires the role operator.
       operationId: put-node
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
-          in: query
-          name: assume
-          schema:
-            items:
-              type: string
-            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -20042,6 +21383,30 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -20055,6 +21420,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/Imported"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match. A dry run has none.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -20087,11 +21457,455 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace a node
+      summary: Set one node
       tags:
         - repository
       x-futago-permission: nodes:write
       x-futago-role: operator
+  /api/v1/oidc-providers:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-oidc-providers
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/SsoProvider"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List oidc-providers
+      tags:
+        - accounts
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Requires the role admin.
+      operationId: set-oidc-providers
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/SsoProvider"
+              maxItems: 2000
+              minItems: 1
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Set several oidc-providers
+      tags:
+        - accounts
+      x-futago-role: admin
+  /api/v1/oidc-providers/{name}:
+    delete:
+      description: Refused while another object refers to it, unless it is forced. Requires the role admin.
+      operationId: delete-oidc
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one oidc
+      tags:
+        - accounts
+      x-futago-role: admin
+    get:
+      description: As it was set, with secrets masked. Requires the role viewer.
+      operationId: get-oidc
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SsoProvider"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one oidc
+      tags:
+        - accounts
+      x-futago-role: viewer
+    put:
+      description: The OpenID Connect provider for single sign-on. A cluster has at most one. Requires the role admin.
+      operationId: put-oidc
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SsoProvider"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SsoProvider"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Set one oidc
+      tags:
+        - accounts
+      x-futago-role: admin
+  /api/v1/oidc-tests:
+    post:
+      description: Tests the settings in the body from this manager, without saving them, and returns the result of each step. Requires the role admin.
+      operationId: test-oidc
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SsoProvider"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/SsoStep"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Test an OpenID Connect provider
+      tags:
+        - accounts
+      x-futago-role: admin
   /api/v1/password:
     put:
       description: Ends the user's other sessions and logins. Requires the role viewer.
@@ -20104,6 +21918,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -20152,6 +21971,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-profiles
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -20163,13 +21987,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -20215,7 +22038,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List profiles
       tags:
-        - settings
+        - monitoring
       x-futago-permission: profiles:read
       x-futago-role: viewer
     post:
@@ -20229,6 +22052,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -20247,6 +22075,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/DeviceProfile"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -20292,9 +22122,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several profiles
+      summary: Set several profiles
       tags:
-        - settings
+        - monitoring
       x-futago-permission: profiles:write
       x-futago-role: operator
   /api/v1/profiles/{name}:
@@ -20302,6 +22132,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-profile
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -20309,6 +22157,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -20319,20 +22172,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -20362,7 +22201,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one profile
       tags:
-        - settings
+        - monitoring
       x-futago-permission: profiles:write
       x-futago-role: operator
     get:
@@ -20377,6 +22216,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -20418,13 +22262,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one profile
       tags:
-        - settings
+        - monitoring
       x-futago-permission: profiles:read
       x-futago-role: viewer
     put:
       description: A device profile says which SNMP variables hold a device's CPU, memory, sensors and inventory. It replaces a shipped profile of the same name. Requires the role operator.
       operationId: put-profile
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -20432,6 +22294,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -20444,26 +22311,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -20514,9 +22361,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one profile
+      summary: Set one profile
       tags:
-        - settings
+        - monitoring
       x-futago-permission: profiles:write
       x-futago-role: operator
   /api/v1/purge:
@@ -20531,6 +22378,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -20583,6 +22435,11 @@ paths:
       description: The references to one object, or without one all references whose target does not exist. Requires the role viewer.
       operationId: list-references
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -20638,6 +22495,11 @@ paths:
       description: How far futago replay has imported each one, and what it added. Requires the role viewer.
       operationId: list-replays
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Start after this name or ID.
           in: query
           name: after
@@ -20706,6 +22568,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -20754,6 +22621,11 @@ paths:
       description: Time is up, down, in maintenance or without data. A node is down while any of its monitors fails. Requires the role viewer.
       operationId: report-availability
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -20853,7 +22725,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Report availability
       tags:
-        - events
+        - monitoring
       x-futago-permission: monitors:read
       x-futago-role: viewer
   /api/v1/reports/availability.csv:
@@ -20861,6 +22733,11 @@ paths:
       description: Time is up, down, in maintenance or without data. A node is down while any of its monitors fails. Requires the role viewer.
       operationId: report-availability-csv
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -20964,7 +22841,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Report availability as CSV
       tags:
-        - events
+        - monitoring
       x-futago-permission: monitors:read
       x-futago-role: viewer
   /api/v1/reports/jobs:
@@ -20972,6 +22849,11 @@ paths:
       description: It counts the stored sessions that started in the period. Requires the role viewer.
       operationId: report-jobs
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -21058,6 +22940,11 @@ paths:
       description: It counts the stored sessions that started in the period. Requires the role viewer.
       operationId: report-jobs-csv
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -21148,6 +23035,11 @@ paths:
       description: All nodes and scopes as JSON or YAML, or the nodes as a table. Secrets are shown as ********. Requires the role viewer.
       operationId: get-repository
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: csv contains only the nodes.
           explode: false
           in: query
@@ -21215,23 +23107,6 @@ paths:
       description: Entries replace those with the same ID; the rest are kept, unless prune is set. The import is atomic. If the body has a revision that is not the current one, the response is 409. Secrets that are sent back masked stay unchanged. Requires the role operator.
       operationId: put-repository
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
-          in: query
-          name: force
-          schema:
-            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -21242,6 +23117,28 @@ paths:
           name: If-None-Match
           schema:
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - description: application/json, application/yaml or text/csv.
           in: header
           name: Content-Type
@@ -21270,6 +23167,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/Imported"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match. A dry run has none.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -21319,6 +23221,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -21398,6 +23305,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-retention-policies
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -21409,13 +23321,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -21461,7 +23372,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List retention-policies
       tags:
-        - settings
+        - cluster
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Requires the role admin.
@@ -21474,6 +23385,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -21492,6 +23408,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/RetentionHistoryPolicy"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -21537,15 +23455,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several retention-policies
+      summary: Set several retention-policies
       tags:
-        - settings
+        - cluster
       x-futago-role: admin
   /api/v1/retention-policies/{name}:
     delete:
       description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-retention
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -21553,6 +23489,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -21563,20 +23504,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -21606,7 +23533,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one retention
       tags:
-        - settings
+        - cluster
       x-futago-role: admin
     get:
       description: As it was set, with secrets masked. Requires the role viewer.
@@ -21620,6 +23547,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -21661,12 +23593,30 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one retention
       tags:
-        - settings
+        - cluster
       x-futago-role: viewer
     put:
       description: The retention policy, named default, limits the age and size of the history. Requires the role admin.
       operationId: put-retention
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -21674,6 +23624,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -21686,26 +23641,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -21756,15 +23691,20 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one retention
+      summary: Set one retention
       tags:
-        - settings
+        - cluster
       x-futago-role: admin
   /api/v1/roles:
     get:
       description: Sorted by name. Requires the role viewer.
       operationId: list-roles
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -21776,13 +23716,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -21828,7 +23767,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List roles
       tags:
-        - settings
+        - accounts
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Requires the role admin.
@@ -21841,6 +23780,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -21859,6 +23803,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/AccessRole"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -21904,15 +23850,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several roles
+      summary: Set several roles
       tags:
-        - settings
+        - accounts
       x-futago-role: admin
   /api/v1/roles/{name}:
     delete:
       description: Refused while another object refers to it, unless it is forced. Requires the role admin.
       operationId: delete-role
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -21920,6 +23884,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -21930,20 +23899,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -21973,7 +23928,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one role
       tags:
-        - settings
+        - accounts
       x-futago-role: admin
     get:
       description: As it was set, with secrets masked. Requires the role viewer.
@@ -21987,6 +23942,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -22028,12 +23988,30 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one role
       tags:
-        - settings
+        - accounts
       x-futago-role: viewer
     put:
       description: A custom role grants permissions by kind of object, within scopes and job units. Requires the role admin.
       operationId: put-role
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -22041,6 +24019,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -22053,26 +24036,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -22123,15 +24086,20 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one role
+      summary: Set one role
       tags:
-        - settings
+        - accounts
       x-futago-role: admin
   /api/v1/routes:
     get:
       description: Sorted by name. Requires the role viewer.
       operationId: list-routes
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -22143,13 +24111,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -22195,7 +24162,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List routes
       tags:
-        - settings
+        - alerts
       x-futago-permission: routes:read
       x-futago-role: viewer
     post:
@@ -22209,6 +24176,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -22227,6 +24199,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/AlertRoute"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -22272,9 +24246,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several routes
+      summary: Set several routes
       tags:
-        - settings
+        - alerts
       x-futago-permission: routes:write
       x-futago-role: operator
   /api/v1/routes/{name}:
@@ -22282,6 +24256,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-route
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -22289,6 +24281,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -22299,20 +24296,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -22342,7 +24325,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one route
       tags:
-        - settings
+        - alerts
       x-futago-permission: routes:write
       x-futago-role: operator
     get:
@@ -22357,6 +24340,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -22398,13 +24386,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one route
       tags:
-        - settings
+        - alerts
       x-futago-permission: routes:read
       x-futago-role: viewer
     put:
       description: A route sends the alerts that it selects to channels. Requires the role operator.
       operationId: put-route
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -22412,6 +24418,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -22424,26 +24435,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -22494,9 +24485,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one route
+      summary: Set one route
       tags:
-        - settings
+        - alerts
       x-futago-permission: routes:write
       x-futago-role: operator
   /api/v1/rule-tests:
@@ -22511,6 +24502,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -22564,6 +24560,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-rules
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -22575,13 +24576,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -22627,7 +24627,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List rules
       tags:
-        - settings
+        - events
       x-futago-permission: rules:read
       x-futago-role: viewer
     post:
@@ -22641,6 +24641,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -22659,6 +24664,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/EventruleRule"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -22704,9 +24711,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several rules
+      summary: Set several rules
       tags:
-        - settings
+        - events
       x-futago-permission: rules:write
       x-futago-role: operator
   /api/v1/rules/{name}:
@@ -22714,6 +24721,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-rule
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -22721,6 +24746,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -22731,20 +24761,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -22774,7 +24790,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one rule
       tags:
-        - settings
+        - events
       x-futago-permission: rules:write
       x-futago-role: operator
     get:
@@ -22789,6 +24805,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -22830,13 +24851,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one rule
       tags:
-        - settings
+        - events
       x-futago-permission: rules:read
       x-futago-role: viewer
     put:
       description: An event rule raises and clears alerts from syslog messages, traps and log lines. Requires the role operator.
       operationId: put-rule
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -22844,6 +24883,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -22856,26 +24900,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -22926,9 +24950,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one rule
+      summary: Set one rule
       tags:
-        - settings
+        - events
       x-futago-permission: rules:write
       x-futago-role: operator
   /api/v1/runs:
@@ -22936,6 +24960,11 @@ paths:
       description: The newest first, without scripts and output. When next is set, it is the cursor of the next page. Requires the role viewer.
       operationId: list-runs
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Only runs of this batch.
           explode: false
           in: query
@@ -23036,6 +25065,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -23093,6 +25127,11 @@ paths:
       description: The stored tail of each stream is base64-encoded, because it may contain any bytes. Requires the role viewer.
       operationId: get-run
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -23207,6 +25246,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -23269,6 +25313,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       responses:
         "200":
           content:
@@ -23307,6 +25356,11 @@ paths:
       description: The oldest first. Requires the role viewer.
       operationId: list-scans
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -23347,7 +25401,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List the scans of discovery
       tags:
-        - settings
+        - repository
       x-futago-role: viewer
     post:
       description: Returns at once, and changes no configuration. Requires the role operator.
@@ -23360,6 +25414,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -23405,13 +25464,18 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Start a scan
       tags:
-        - settings
+        - repository
       x-futago-role: operator
   /api/v1/scans/{id}:
     get:
       description: Poll it until its state is complete or incomplete. Requires the role viewer.
       operationId: get-scan
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -23455,7 +25519,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get a scan
       tags:
-        - settings
+        - repository
       x-futago-role: viewer
   /api/v1/scans/{id}/accept:
     post:
@@ -23469,6 +25533,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: id
           required: true
@@ -23520,13 +25589,18 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Accept what a scan proposes
       tags:
-        - settings
+        - repository
       x-futago-role: operator
   /api/v1/scans/{id}/proposal:
     get:
       description: Compares its findings with the current configuration. Requires the role viewer.
       operationId: get-scan-proposal
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -23609,7 +25683,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get what a scan proposes
       tags:
-        - settings
+        - repository
       x-futago-role: viewer
   /api/v1/scans/{id}/stop:
     post:
@@ -23623,6 +25697,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: id
           required: true
@@ -23661,25 +25740,18 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Stop a scan
       tags:
-        - settings
+        - repository
       x-futago-role: operator
   /api/v1/scopes:
     get:
-      description: All scopes in the order of their ids, built-in ones too, without their members. Requires the role viewer.
+      description: Built-in ones too, without their members. Requires the role viewer.
       operationId: list-scopes
       parameters:
-        - description: Start after this name or ID.
-          in: query
-          name: after
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
           schema:
-            type: string
-        - description: Page size. The default is all objects.
-          in: query
-          name: limit
-          schema:
-            maximum: 10000
-            minimum: 1
-            type: integer
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -23691,6 +25763,23 @@ paths:
               - local
               - strong
             type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -23711,6 +25800,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -23721,7 +25812,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Scopes
+      summary: List scopes
       tags:
         - repository
       x-futago-permission: nodes:read
@@ -23731,23 +25822,6 @@ paths:
       description: Its nodes stay. It must have no scopes below it. Requires the role operator.
       operationId: delete-scope
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
-          in: query
-          name: force
-          schema:
-            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -23764,6 +25838,28 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "204":
           description: No Content
@@ -23791,7 +25887,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove a scope
+      summary: Remove one scope
       tags:
         - repository
       x-futago-permission: nodes:write
@@ -23806,6 +25902,11 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -23845,7 +25946,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: One scope
+      summary: Get one scope
       tags:
         - repository
       x-futago-permission: nodes:read
@@ -23854,25 +25955,6 @@ paths:
       description: Its nodes are its own members, without those of the scopes below it. Requires the role operator.
       operationId: put-scope
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
-          in: query
-          name: assume
-          schema:
-            items:
-              type: string
-            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -23889,6 +25971,30 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -23902,6 +26008,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/Imported"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match. A dry run has none.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -23934,14 +26045,14 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace a scope
+      summary: Set one scope
       tags:
         - repository
       x-futago-permission: nodes:write
       x-futago-role: operator
   /api/v1/secret-key:
     get:
-      description: " Requires the role admin."
+      description: Requires the role admin.
       operationId: get-secret-key
       responses:
         "200":
@@ -23980,6 +26091,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       responses:
         "200":
           content:
@@ -24025,6 +26141,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -24070,13 +26191,18 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Delete series with their samples
       tags:
-        - events
+        - monitoring
       x-futago-role: admin
   /api/v1/series/top:
     get:
-      description: " Requires the role viewer."
+      description: Requires the role viewer.
       operationId: top-series
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -24111,13 +26237,18 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List who has the most series
       tags:
-        - events
+        - monitoring
       x-futago-role: viewer
   /api/v1/sessions:
     get:
       description: The newest first. When next is set, it is the cursor of the next page. Requires the role viewer.
       operationId: list-sessions
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Only sessions of this unit.
           explode: false
           in: query
@@ -24237,6 +26368,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -24294,6 +26430,11 @@ paths:
       description: The filters are those of the list. Times are in UTC. More than 16 MiB are refused. Requires the role viewer.
       operationId: export-sessions
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Only sessions of this unit.
           explode: false
           in: query
@@ -24398,6 +26539,11 @@ paths:
       description: As a tree, with what each job waits for. The output of a run is under /api/v1/runs, by the name shown here. Requires the role viewer.
       operationId: get-session
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: id
           required: true
@@ -24455,6 +26601,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: id
           required: true
@@ -24507,9 +26658,14 @@ paths:
       x-futago-role: operator
   /api/v1/settings/intake:
     get:
-      description: Secrets are shown as ********. Requires the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-intake-settings
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -24537,6 +26693,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -24547,15 +26705,25 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Settings of trap intake
+      summary: Get the intake settings
       tags:
-        - settings
+        - events
       x-futago-permission: settings:read
       x-futago-role: viewer
     put:
-      description: "Send the revision that you read: if the settings have changed since, the response is 409. Secrets that are sent back masked stay unchanged. Requires the role operator."
+      description: "Send the revision that you read: if it is not the current one, the response is 409. Each change advances it. Requires the role operator."
       operationId: put-intake-settings
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -24563,6 +26731,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -24575,16 +26748,6 @@ paths:
             items:
               type: string
             type: array
-        - description: Change only the object with this ETag.
-          in: header
-          name: If-Match
-          schema:
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            type: string
       requestBody:
         content:
           application/json:
@@ -24598,6 +26761,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/IntakeSettings"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match. A dry run has none.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -24630,9 +26798,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Replace the settings of trap intake
+      summary: Set the intake settings
       tags:
-        - settings
+        - events
       x-futago-permission: settings:write
       x-futago-role: operator
   /api/v1/settings/registration:
@@ -24640,6 +26808,11 @@ paths:
       description: These rules create nodes for agent hosts that match no node. Requires the role viewer.
       operationId: get-registration
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -24667,6 +26840,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -24677,15 +26852,25 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Get the registration rules
+      summary: Get the registration settings
       tags:
-        - settings
+        - agents
       x-futago-permission: settings:read
       x-futago-role: viewer
     put:
-      description: "Send the revision that you read: if the rules have changed since, the response is 409. Requires the role operator."
+      description: "Send the revision that you read: if it is not the current one, the response is 409. Each change advances it. Requires the role operator."
       operationId: put-registration
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -24693,6 +26878,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -24705,16 +26895,6 @@ paths:
             items:
               type: string
             type: array
-        - description: Change only the object with this ETag.
-          in: header
-          name: If-Match
-          schema:
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            type: string
       requestBody:
         content:
           application/json:
@@ -24728,6 +26908,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/Registration"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match. A dry run has none.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -24760,9 +26945,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Replace the registration rules
+      summary: Set the registration settings
       tags:
-        - settings
+        - agents
       x-futago-permission: settings:write
       x-futago-role: operator
   /api/v1/silences:
@@ -24770,6 +26955,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-silences
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -24781,13 +26971,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -24833,7 +27022,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List silences
       tags:
-        - settings
+        - alerts
       x-futago-permission: silences:read
       x-futago-role: viewer
     post:
@@ -24847,6 +27036,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -24865,6 +27059,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/AlertSilence"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -24910,9 +27106,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several silences
+      summary: Set several silences
       tags:
-        - settings
+        - alerts
       x-futago-permission: silences:write
       x-futago-role: operator
   /api/v1/silences/{name}:
@@ -24920,6 +27116,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-silence
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -24927,6 +27141,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -24937,20 +27156,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -24980,7 +27185,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one silence
       tags:
-        - settings
+        - alerts
       x-futago-permission: silences:write
       x-futago-role: operator
     get:
@@ -24995,6 +27200,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -25036,13 +27246,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one silence
       tags:
-        - settings
+        - alerts
       x-futago-permission: silences:read
       x-futago-role: viewer
     put:
       description: A silence withholds notifications for a period, or whenever a calendar operates. Requires the role operator.
       operationId: put-silence
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -25050,6 +27278,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -25062,26 +27295,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -25132,9 +27345,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one silence
+      summary: Set one silence
       tags:
-        - settings
+        - alerts
       x-futago-permission: silences:write
       x-futago-role: operator
   /api/v1/snmp/walk:
@@ -25149,6 +27362,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -25194,7 +27412,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Read a node's SNMP variables
       tags:
-        - events
+        - monitoring
       x-futago-permission: monitors:write
       x-futago-role: operator
   /api/v1/status:
@@ -25239,6 +27457,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       responses:
         "204":
           description: No Content
@@ -25273,6 +27496,11 @@ paths:
       description: Newest first, with the duration of each step. The newest 10,000 are kept. Requires the role viewer.
       operationId: list-switches
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: "Cursor: switches of terms below this one."
           explode: false
           in: query
@@ -25339,6 +27567,11 @@ paths:
       description: Each term has one leader, so it has one record. Requires the role viewer.
       operationId: get-switch
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: term
           required: true
@@ -25390,6 +27623,11 @@ paths:
       description: Changes nothing. To apply the template, send the reply's repository, monitors and dependencies to their own paths, in this order. Requires the role operator.
       operationId: plan-template
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -25467,7 +27705,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Plan the use of a template
       tags:
-        - settings
+        - monitoring
       x-futago-permission: monitors:write
       x-futago-role: operator
   /api/v1/templates:
@@ -25475,6 +27713,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-templates
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -25486,13 +27729,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -25538,7 +27780,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List templates
       tags:
-        - settings
+        - monitoring
       x-futago-permission: templates:read
       x-futago-role: viewer
     post:
@@ -25552,6 +27794,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -25570,6 +27817,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/TemplatesTemplate"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -25615,9 +27864,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several templates
+      summary: Set several templates
       tags:
-        - settings
+        - monitoring
       x-futago-permission: templates:write
       x-futago-role: operator
   /api/v1/templates/{name}:
@@ -25625,6 +27874,24 @@ paths:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-template
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -25632,6 +27899,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -25642,20 +27914,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -25685,7 +27943,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one template
       tags:
-        - settings
+        - monitoring
       x-futago-permission: templates:write
       x-futago-role: operator
     get:
@@ -25700,6 +27958,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -25741,13 +28004,31 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one template
       tags:
-        - settings
+        - monitoring
       x-futago-permission: templates:read
       x-futago-role: viewer
     put:
       description: A template is a set of monitors with parameters, for futago monitor add. It replaces a shipped template of the same name. Requires the role operator.
       operationId: put-template
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -25755,6 +28036,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -25767,26 +28053,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -25837,9 +28103,9 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one template
+      summary: Set one template
       tags:
-        - settings
+        - monitoring
       x-futago-permission: templates:write
       x-futago-role: operator
   /api/v1/third-vote:
@@ -25854,6 +28120,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -25899,21 +28170,14 @@ paths:
       x-futago-role: admin
   /api/v1/tokens:
     get:
-      description: All tokens, without their secrets. Requires the role admin.
+      description: Without their secrets. Requires the role admin.
       operationId: list-tokens
       parameters:
-        - description: Start after this name or ID.
-          in: query
-          name: after
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
           schema:
-            type: string
-        - description: Page size. The default is all objects.
-          in: query
-          name: limit
-          schema:
-            maximum: 10000
-            minimum: 1
-            type: integer
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -25925,6 +28189,23 @@ paths:
               - local
               - strong
             type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -25945,6 +28226,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -25955,7 +28238,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: API tokens
+      summary: List tokens
       tags:
         - accounts
       x-futago-role: admin
@@ -25970,6 +28253,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -26034,23 +28322,6 @@ paths:
       description: It is refused from then on, and its live streams end within seconds. Requires the role admin.
       operationId: delete-token
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
-          in: query
-          name: force
-          schema:
-            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -26067,6 +28338,28 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "204":
           description: No Content
@@ -26094,14 +28387,25 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove an API token
+      summary: Remove one token
       tags:
         - accounts
       x-futago-role: admin
     get:
-      description: As in the list. Requires the role admin.
+      description: Without its secret. Requires the role admin.
       operationId: get-token
       parameters:
+        - in: path
+          name: id
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -26112,12 +28416,6 @@ paths:
             enum:
               - local
               - strong
-            type: string
-        - in: path
-          name: id
-          required: true
-          schema:
-            maxLength: 64
             type: string
       responses:
         "200":
@@ -26156,6 +28454,11 @@ paths:
       description: In time order. When next is set, the plan continues from there. Requires the role viewer.
       operationId: plan-triggers
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: The default is now.
           explode: false
           in: query
@@ -26211,21 +28514,14 @@ paths:
       x-futago-role: viewer
   /api/v1/triggers:
     get:
-      description: All triggers, each with when it is due next, the last session that it started, and what prevents it from starting any. Requires the role viewer.
+      description: Each with when it is due next, the last session that it started, and what prevents it from starting any. Requires the role viewer.
       operationId: list-triggers
       parameters:
-        - description: Start after this name or ID.
-          in: query
-          name: after
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
           schema:
-            type: string
-        - description: Page size. The default is all objects.
-          in: query
-          name: limit
-          schema:
-            maximum: 10000
-            minimum: 1
-            type: integer
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -26237,6 +28533,23 @@ paths:
               - local
               - strong
             type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -26256,6 +28569,8 @@ paths:
         "401":
           $ref: "#/components/responses/Problem"
         "403":
+          $ref: "#/components/responses/Problem"
+        "404":
           $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
@@ -26283,6 +28598,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -26344,7 +28664,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several triggers
+      summary: Set several triggers
       tags:
         - jobs
       x-futago-permission: triggers:write
@@ -26354,23 +28674,6 @@ paths:
       description: Sessions that it has started continue. Requires the role operator.
       operationId: delete-trigger
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
-          in: query
-          name: force
-          schema:
-            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -26389,6 +28692,28 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
       responses:
         "204":
           description: No Content
@@ -26416,13 +28741,13 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove a trigger
+      summary: Remove one trigger
       tags:
         - jobs
       x-futago-permission: triggers:write
       x-futago-role: operator
     get:
-      description: The definition as it was stored. Requires the role viewer.
+      description: As it was set, with secrets masked. Requires the role viewer.
       operationId: get-trigger
       parameters:
         - in: path
@@ -26433,6 +28758,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -26472,34 +28802,15 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: A trigger
+      summary: Get one trigger
       tags:
         - jobs
       x-futago-permission: triggers:read
       x-futago-role: viewer
     put:
-      description: It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. The revision works as for job units. Requires the role operator.
+      description: It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. With a revision in the body, the response is 409 if the object has changed since. Requires the role operator.
       operationId: put-trigger
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
-          in: query
-          name: assume
-          schema:
-            items:
-              type: string
-            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -26518,6 +28829,30 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -26527,6 +28862,11 @@ paths:
       responses:
         "204":
           description: No Content
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match. A dry run has none.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -26559,7 +28899,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace a trigger
+      summary: Set one trigger
       tags:
         - jobs
       x-futago-permission: triggers:write
@@ -26576,6 +28916,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
@@ -26637,6 +28982,11 @@ paths:
       description: Sorted by name. Requires the role viewer.
       operationId: list-tzdata-releases
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -26648,13 +28998,12 @@ paths:
               - local
               - strong
             type: string
-        - description: Start after this name.
+        - description: Start after this name or ID.
           explode: false
           in: query
           name: after
           schema:
-            description: Start after this name.
-            maxLength: 64
+            description: Start after this name or ID.
             type: string
         - description: Page size. The default is all objects.
           explode: false
@@ -26700,7 +29049,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: List tzdata-releases
       tags:
-        - settings
+        - jobs
       x-futago-role: viewer
     post:
       description: Sets all of them or none. Requires the role operator.
@@ -26713,6 +29062,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -26731,6 +29085,8 @@ paths:
             schema:
               items:
                 $ref: "#/components/schemas/TzdataRelease"
+              maxItems: 2000
+              minItems: 1
               type:
                 - array
                 - "null"
@@ -26776,15 +29132,33 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace several tzdata-releases
+      summary: Set several tzdata-releases
       tags:
-        - settings
+        - jobs
       x-futago-role: operator
   /api/v1/tzdata-releases/{name}:
     delete:
       description: Refused while another object refers to it, unless it is forced. Requires the role operator.
       operationId: delete-tzdata-release
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -26792,6 +29166,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -26802,20 +29181,6 @@ paths:
           name: force
           schema:
             type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Remove only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Remove only this revision.
-            type: string
       responses:
         "204":
           description: No Content
@@ -26845,7 +29210,7 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Remove one tzdata-release
       tags:
-        - settings
+        - jobs
       x-futago-role: operator
     get:
       description: As it was set, with secrets masked. Requires the role viewer.
@@ -26859,6 +29224,11 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -26900,12 +29270,30 @@ paths:
           $ref: "#/components/responses/Problem"
       summary: Get one tzdata-release
       tags:
-        - settings
+        - jobs
       x-futago-role: viewer
     put:
       description: Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this. Requires the role operator.
       operationId: put-tzdata-release
       parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -26913,6 +29301,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -26925,26 +29318,6 @@ paths:
             items:
               type: string
             type: array
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
-            type: string
-        - description: Replace only this revision.
-          in: header
-          name: If-Match
-          schema:
-            description: Replace only this revision.
-            type: string
-        - description: With *, create but never replace.
-          in: header
-          name: If-None-Match
-          schema:
-            description: With *, create but never replace.
-            type: string
       requestBody:
         content:
           application/json:
@@ -26995,27 +29368,20 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create or replace one tzdata-release
+      summary: Set one tzdata-release
       tags:
-        - settings
+        - jobs
       x-futago-role: operator
   /api/v1/users:
     get:
-      description: All users, without passwords. Requires the role admin.
+      description: Without passwords. Requires the role admin.
       operationId: list-users
       parameters:
-        - description: Start after this name or ID.
-          in: query
-          name: after
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
           schema:
-            type: string
-        - description: Page size. The default is all objects.
-          in: query
-          name: limit
-          schema:
-            maximum: 10000
-            minimum: 1
-            type: integer
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -27027,6 +29393,23 @@ paths:
               - local
               - strong
             type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -27047,6 +29430,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -27057,7 +29442,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Users
+      summary: List users
       tags:
         - accounts
       x-futago-role: admin
@@ -27072,6 +29457,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Validate without changing anything.
           in: query
           name: dry_run
@@ -27137,26 +29527,9 @@ paths:
       x-futago-role: admin
   /api/v1/users/{name}:
     delete:
-      description: The last admin cannot be removed. Requires the role admin.
+      description: The last admin cannot be removed. A warning names each API token that the user created. Requires the role admin.
       operationId: delete-user
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
-          in: query
-          name: force
-          schema:
-            type: boolean
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -27167,12 +29540,41 @@ paths:
           name: If-None-Match
           schema:
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
         - in: path
           name: name
           required: true
           schema:
             maxLength: 64
             type: string
+        - description: Also remove the API tokens that the user created.
+          explode: false
+          in: query
+          name: revoke_tokens
+          schema:
+            description: Also remove the API tokens that the user created.
+            type: boolean
       responses:
         "204":
           description: No Content
@@ -27205,7 +29607,7 @@ paths:
         - accounts
       x-futago-role: admin
     get:
-      description: As in the list. Requires the role admin.
+      description: Without the password. Requires the role admin.
       operationId: get-user
       parameters:
         - in: path
@@ -27213,9 +29615,12 @@ paths:
           required: true
           schema:
             maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
-            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -27260,28 +29665,9 @@ paths:
         - accounts
       x-futago-role: admin
     put:
-      description: A new password ends the user's sessions. Requires the role admin.
+      description: The user must exist, and what is left out stays. A new password ends the user's sessions. Requires the role admin.
       operationId: change-user
       parameters:
-        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
-          in: header
-          name: Idempotency-Key
-          schema:
-            examples:
-              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
-            type: string
-        - description: Validate without changing anything.
-          in: query
-          name: dry_run
-          schema:
-            type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
-          in: query
-          name: assume
-          schema:
-            items:
-              type: string
-            type: array
         - description: Change only the object with this ETag.
           in: header
           name: If-Match
@@ -27298,6 +29684,30 @@ paths:
           schema:
             maxLength: 64
             type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
       requestBody:
         content:
           application/json:
@@ -27311,6 +29721,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/UserView"
           description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match. A dry run has none.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -27343,7 +29758,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Change a user's role or password
+      summary: Set one user
       tags:
         - accounts
       x-futago-role: admin
@@ -27352,6 +29767,11 @@ paths:
       description: Directors report states, connections and rates to the leader; a standby asks it. Requires the role viewer.
       operationId: list-virtual-services
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Start after this name or ID.
           in: query
           name: after
@@ -27425,6 +29845,11 @@ paths:
       description: The agents of the real servers inspect their hosts. The request waits up to 6 s for them. Requires the role operator.
       operationId: diagnose-virtual-services
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -27488,6 +29913,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -27603,6 +30033,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
       requestBody:
         content:
           application/json:
@@ -27655,6 +30090,11 @@ paths:
       description: Each due time, file, event or start by hand that has failed or was missed, and is neither complete nor waived. The oldest comes first. Requires the role viewer.
       operationId: list-work
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Only the work of this unit.
           explode: false
           in: query
@@ -27717,6 +30157,11 @@ paths:
             examples:
               - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
             type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
         - description: Of the work, or of one of its sessions.
           in: path
           name: id
@@ -27782,13 +30227,17 @@ servers:
 tags:
   - description: Redundancy and diagnostics.
     name: status
-  - description: Events, alerts and monitor results.
+  - description: Events, their intake and event rules.
     name: events
-  - description: Nodes and scopes.
+  - description: Alerts, routes, channels and silences.
+    name: alerts
+  - description: Monitors, their results and metrics.
+    name: monitoring
+  - description: Nodes, scopes, credentials and discovery.
     name: repository
-  - description: Configuration objects.
+  - description: References, and objects of no other subject.
     name: settings
-  - description: Users, tokens and the audit trail.
+  - description: Users, roles, sign-in, certificates and the audit trail.
     name: accounts
   - description: Agents and their enrolment.
     name: agents
@@ -27796,7 +30245,9 @@ tags:
     name: cluster
   - description: Commands on nodes.
     name: runs
-  - description: Job units, job sessions and triggers.
+  - description: Job units, job sessions, triggers and calendars.
     name: jobs
   - description: Failover groups.
     name: groups
+  - description: Probes in virtual machines.
+    name: guests

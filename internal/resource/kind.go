@@ -51,7 +51,7 @@ type Info struct {
 	// Alias is a second class under which references find the objects, or their Parts.
 	Alias string
 
-	// OwnRoutes marks a kind of the first release. It has its own routes, commands and log
+	// OwnRoutes marks a kind of the first release. It has its own replies, commands and log
 	// entries, and masks its own secrets.
 	OwnRoutes bool
 	// Key is the JSON field with the name, if that is not "name".

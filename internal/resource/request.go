@@ -17,6 +17,8 @@ type Request struct {
 	Precondition func(context.Context) error
 	// Writing is called for each object before it is written.
 	Writing func(ctx context.Context, k Kind, name string)
+	// Committed is called after the change, while no other change is in progress.
+	Committed func(context.Context)
 
 	// Notes are the warnings and side effects of the change.
 	Notes []string

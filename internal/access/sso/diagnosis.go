@@ -15,7 +15,7 @@ import (
 
 // Step is the result of one step of a provider's test.
 type Step struct {
-	Step   string `json:"step" enum:"discovery,keys,client"`
+	Step   string `json:"step" enum:"discovery,keys,credentials"`
 	OK     bool   `json:"ok"`
 	Detail string `json:"detail"`
 }
@@ -36,7 +36,7 @@ func (p *Provider) Diagnose(ctx context.Context) []Step {
 	if c.oauth.Endpoint.DeviceAuthURL == "" {
 		offer += "; no device flow, so futago login --sso cannot work"
 	}
-	return []Step{step("discovery", offer, nil), step("keys", c.keysURL, c.checkKeys(ctx)), step("client", "the token endpoint does not refuse "+p.ClientID, c.checkClient(ctx))}
+	return []Step{step("discovery", offer, nil), step("keys", c.keysURL, c.checkKeys(ctx)), step("credentials", "the token endpoint does not refuse "+p.ClientID, c.checkClient(ctx))}
 }
 
 func (c *client) checkKeys(ctx context.Context) error {

@@ -235,9 +235,9 @@ func TestDeviceFlow(t *testing.T) {
 func TestDiagnose(t *testing.T) {
 	s := newSite(t)
 	for want, edit := range map[string]func(*sso.Provider){
-		"":          func(*sso.Provider) {},
-		"client":    func(p *sso.Provider) { p.ClientSecret = "a stale secret" },
-		"discovery": func(p *sso.Provider) { p.CA = "" },
+		"":            func(*sso.Provider) {},
+		"credentials": func(p *sso.Provider) { p.ClientSecret = "a stale secret" },
+		"discovery":   func(p *sso.Provider) { p.CA = "" },
 	} {
 		p, err := s.OpenProvider(t.Context())
 		s.must(err)

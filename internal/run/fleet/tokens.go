@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"encoding/base32"
 	"strings"
 	"time"
 
@@ -28,6 +29,11 @@ func Stored(t futago.AgentToken) bool { return len(t.ID) == storedIDLength }
 
 // NewTokenID returns the ID of a token that will be stored.
 func NewTokenID() string { return strings.ToLower(rand.Text()[:storedIDLength]) }
+
+// TokenIDOf is NewTokenID for a request that can be repeated. It takes 8 or more random bytes.
+func TokenIDOf(random []byte) string {
+	return strings.ToLower(base32.StdEncoding.EncodeToString(random)[:storedIDLength])
+}
 
 // AddToken stores a token, and deletes some that expired before a time.
 func AddToken(ctx context.Context, r record.Reader, b *record.Batch, t futago.AgentToken, expiry time.Time) error {

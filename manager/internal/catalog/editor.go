@@ -89,6 +89,9 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		if err == nil && !p.removal {
 			err = cmp.Or(checkRelayedMonitors(p.batch.Writes, request.MayWrite), e.checkCredentialUsers(ctx, p.batch.Writes))
 		}
+		if err == nil && !p.removal {
+			p.batch.Writes, err = e.withoutUnchanged(ctx, k, p.batch.Writes)
+		}
 		return p, err
 	})
 	return out, err
@@ -156,6 +159,9 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 		}
 		if err = e.Budget.spend(ctx, e.Replica, p, func() error { return e.commit(ctx, p, try) }); err == nil {
 			request.Notes = append(request.Notes, p.notes...)
+		}
+		if err == nil && request.Committed != nil {
+			request.Committed(ctx)
 		}
 		if futago.CodeOf(err) != futago.CodeConflict {
 			return err

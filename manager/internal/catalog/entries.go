@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/binary"
 	"encoding/json"
-	"reflect"
 	"slices"
 
 	"github.com/futago/futago"
@@ -69,18 +68,6 @@ func either[T any](d record.Doc, put command.Proposal, object *T, remove command
 	return put, json.Unmarshal(d.Value, object)
 }
 
-// unchangedGroup reports whether an entry would only advance a group's revision. That would make
-// its host retry a failed start, and clear its failures.
-func (e Editor) unchangedGroup(ctx context.Context, part command.Proposal) (bool, error) {
-	p, ok := part.(*command.PutGroup)
-	if !ok {
-		return false, nil
-	}
-	stored, found, err := kinds.Groups.Records().Get(ctx, e.Replica.Records(), p.Group.Name)
-	stored.Revision = p.Group.Revision
-	return found && reflect.DeepEqual(stored, p.Group), err
-}
-
 // introduceGroups lets new groups be apart from each other: apply wants the other one to
 // exist, so a group that is named too early is first set without its own list.
 func (e Editor) introduceGroups(ctx context.Context, parts []command.Proposal) ([]command.Proposal, error) {
@@ -121,11 +108,7 @@ func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 		if err != nil {
 			return err
 		}
-		if same, err := e.unchangedGroup(ctx, part); err != nil {
-			return err
-		} else if same {
-			continue
-		} else if part != nil {
+		if part != nil {
 			parts = append(parts, part)
 		} else {
 			b.Writes = append(b.Writes, w)

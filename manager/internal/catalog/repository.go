@@ -28,6 +28,7 @@ func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit
 			return p, err
 		}
 		c, err := draft.Change()
+		c.Nodes = e.withoutUnchangedNodes(x, c)
 		differences = x.Differences(c)
 		if err != nil || c.Empty() {
 			return p, err

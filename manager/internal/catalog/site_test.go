@@ -26,8 +26,7 @@ var objects = map[string]string{
 	"tokens": `[{"id":"x-token","role":"x-team"}]`,
 	"directories": `[{"name":"x-corp","urls":["ldaps://ldap.example.com"],"bind_dn":"cn=a","bind_password":"p","base_dn":"dc=a",
 		"groups":[{"dn":"cn=ops","role":"x-wide"}]}]`,
-	"oidc-providers": `[{"name":"x-sso","issuer":"https://login.example.com","client_id":"a","groups":[{"name":"ops","role":"x-wide"}],"emergency_users":["x-user"]}]`,
-	"calendars":      `[{"name":"x-office","time_zone":"UTC","holidays":["x-closed"],"rules":[{}]}, {"name":"x-closed","time_zone":"UTC","rules":[{}]}]`,
+	"calendars": `[{"name":"x-office","time_zone":"UTC","holidays":["x-closed"],"rules":[{}]}, {"name":"x-closed","time_zone":"UTC","rules":[{}]}]`,
 	"monitors": `[{"name":"x-ping","on":"x-WEB","calendar":"x-office","ping":{},"overrides":[{"on":"x-old","disabled":true},{"on":"x-LAB","disabled":true}]},
 		{"name":"x-own","on":"x-old","ping":{}}, {"name":"x-uplink","on":"x-router","ping":{}}]`,
 	"job-queues": `[{"name":"x-tapes","places":1}]`,
@@ -55,14 +54,15 @@ var objects = map[string]string{
 	"settings/registration": `[{"revision":0,"rules":[{"subnet":"192.0.2.0/24","scopes":["x-LAB"]}]}]`,
 }
 
-// sinceV3 are further objects, with fields of cluster version 3.
+// sinceV3 are further objects, with fields of cluster version 3, or of later kinds.
 var sinceV3 = map[string]string{
-	"credentials": `[{"name":"x-campus","snmp":{"community":"c"}}]`,
-	"dashboards":  `[{"name":"x-board","panels":[{"metric":"cpu_used_percent","on":"x-web2"}]}]`,
-	"discoveries": `[{"name":"x-sweep","every":"24h","ranges":["192.0.2.1@x-host"],"via":"x-host","scope":"x-web2","calendar":"x-office","credentials":["x-campus"],"disabled":true}]`,
-	"monitors":    `[{"name":"x-remote","on":"x-web2","via":"x-host","disabled":true,"ping":{}}]`,
-	"routes":      `[{"name":"x-owners","units":["x-other"],"channels":["x-hook"],"except":[{"on":["x-web1","x-web2"],"alerts":["x-link"]}]}]`,
-	"silences":    `[{"name":"x-rerun","units":["x-other"],"calendar":"x-office"}]`,
+	"credentials":    `[{"name":"x-campus","snmp":{"community":"c"}}]`,
+	"dashboards":     `[{"name":"x-board","panels":[{"metric":"cpu_used_percent","on":"x-web2"}]}]`,
+	"discoveries":    `[{"name":"x-sweep","every":"24h","ranges":["192.0.2.1@x-host"],"via":"x-host","scope":"x-web2","calendar":"x-office","credentials":["x-campus"],"disabled":true}]`,
+	"monitors":       `[{"name":"x-remote","on":"x-web2","via":"x-host","disabled":true,"ping":{}}]`,
+	"oidc-providers": `[{"name":"x-sso","issuer":"https://login.example.com","client_id":"a","groups":[{"name":"ops","role":"x-wide"}],"emergency_users":["x-user"]}]`,
+	"routes":         `[{"name":"x-owners","units":["x-other"],"channels":["x-hook"],"except":[{"on":["x-web1","x-web2"],"alerts":["x-link"]}]}]`,
+	"silences":       `[{"name":"x-rerun","units":["x-other"],"calendar":"x-office"}]`,
 }
 
 var siteTime = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -95,7 +95,7 @@ func newSite(t *testing.T, v clusterversion.Version) site {
 		s.Must(err)
 	}
 	for _, k := range kinds.All {
-		if text := sinceV3[k.Describe().Plural]; text != "" && v >= clusterversion.V3 {
+		if text := sinceV3[k.Describe().Plural]; text != "" && v >= max(clusterversion.V3, k.Describe().Since) {
 			s.Must(s.set(&resource.Request{}, k, text))
 		}
 	}

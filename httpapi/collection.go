@@ -1,0 +1,172 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"reflect"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+)
+
+// collection is how the routes of a kind reach its objects. A kind has no route whose function is nil.
+type collection struct {
+	// noun is the singular in operation IDs, if that is not the kind's name.
+	noun string
+	// reader is the role that may read, if that is not viewer.
+	reader futago.Role
+	// key is the schema of the name in a path, if that is not the one of [Named].
+	key *huma.Schema
+
+	list         lister
+	get          getter
+	put, putMany setter
+	remove       remover
+	// snapshot replaces get for ETags and the audit trail.
+	snapshot snapshotFunc
+}
+
+// shown is an object, or the reply to a change, with masked secrets.
+type shown struct {
+	name, revision string
+	value          any
+}
+
+// write is one change through a kind's routes.
+type write struct {
+	*API
+	// to is the backend within the limits of the caller's role.
+	to   Backend
+	who  Actor
+	name string
+}
+
+type lister struct {
+	doc  string
+	item reflect.Type
+	// read may return more than within selects.
+	read func(ctx context.Context, b Backend, within record.Range) ([]shown, error)
+}
+
+type getter struct {
+	doc    string
+	object reflect.Type
+	read   func(ctx context.Context, b Backend, name string) (shown, error)
+}
+
+type setter struct {
+	// id is the operation's, if that is not the usual one.
+	id, doc  string
+	maxBytes int64
+	// reply is nil for 204.
+	request, reply reflect.Type
+	write          func(ctx context.Context, w write, doc json.RawMessage) (shown, error)
+}
+
+type remover struct {
+	doc   string
+	write func(ctx context.Context, w write) error
+}
+
+func listWith[T any](doc string, read func(context.Context, Backend) ([]T, error), nameOf func(*T) string) lister {
+	return lister{doc, reflect.TypeFor[T](), func(ctx context.Context, b Backend, _ record.Range) ([]shown, error) {
+		all, err := read(ctx, b)
+		list := make([]shown, len(all))
+		for i := range all {
+			list[i] = shown{name: nameOf(&all[i]), value: &all[i]}
+		}
+		return list, err
+	}}
+}
+
+// listMethod adapts a method of Backend for listWith.
+func listMethod[T any](list func(Backend, context.Context) ([]T, error)) func(context.Context, Backend) ([]T, error) {
+	return func(ctx context.Context, b Backend) ([]T, error) { return list(b, ctx) }
+}
+
+func getWith[T any](doc string, read func(ctx context.Context, b Backend, name string) (T, error)) getter {
+	return getter{doc, reflect.TypeFor[T](), func(ctx context.Context, b Backend, name string) (shown, error) {
+		v, err := read(ctx, b, name)
+		return shown{value: v}, err
+	}}
+}
+
+// setWith completes s with a function that takes a T. Its reply is an R, or 204 if that is [nothing].
+func setWith[T, R any](s setter, set func(context.Context, write, T) (R, error)) setter {
+	s.request, s.reply = reflect.TypeFor[T](), reflect.TypeFor[R]()
+	if s.reply == reflect.TypeFor[nothing]() {
+		s.reply = nil
+	}
+	s.write = func(ctx context.Context, w write, doc json.RawMessage) (shown, error) {
+		var v T
+		if err := json.Unmarshal(doc, &v); err != nil {
+			return shown{}, fieldProblem("body", err.Error())
+		}
+		reply, err := set(ctx, w, v)
+		return shown{value: reply}, err
+	}
+	return s
+}
+
+// objectsOf returns the declared kinds of a backend.
+func objectsOf(b Backend) objectBackend {
+	objects, ok := b.(objectBackend)
+	if !ok {
+		return calendarBackend{b}
+	}
+	return objects
+}
+
+// apply changes objects of a declared kind.
+func (w write) apply(ctx context.Context, k resource.Kind, c resource.Change) ([]resource.Object, error) {
+	info := k.Describe()
+	if err := allows(callerOf(ctx), info.RoleFor(c.Set...)); err != nil {
+		return nil, fmt.Errorf("%s: %w", info.AdminField, err)
+	}
+	if w.name != "" {
+		c.IfMatch, c.IfNoneMatch = exchangeOf(ctx).Header("If-Match"), exchangeOf(ctx).Header("If-None-Match")
+	}
+	return objectsOf(w.to).ChangeObjects(ctx, w.who, k, c)
+}
+
+// declared returns the collection of a kind that needs nothing but its declaration.
+func declared(k resource.Kind) collection {
+	show := func(o resource.Object) shown { return shown{o.Name, o.Revision, o.Value} }
+	list := func(ctx context.Context, b Backend, within record.Range) ([]shown, error) {
+		objects, err := objectsOf(b).ListObjects(ctx, k, within)
+		list := make([]shown, len(objects))
+		for i, o := range objects {
+			list[i] = show(o)
+		}
+		return list, err
+	}
+	get := func(ctx context.Context, b Backend, name string) (shown, error) {
+		o, err := objectsOf(b).GetObject(ctx, k, name)
+		return show(o), err
+	}
+	put := func(ctx context.Context, w write, doc json.RawMessage) (shown, error) {
+		set, err := w.apply(ctx, k, resource.Change{Set: []json.RawMessage{doc}})
+		if err != nil {
+			return shown{}, err
+		}
+		return show(set[0]), nil
+	}
+	putMany := setWith(setter{maxBytes: record.MaxBytes}, func(ctx context.Context, w write, docs []json.RawMessage) ([]resource.Object, error) {
+		return w.apply(ctx, k, resource.Change{Set: docs})
+	})
+	putMany.request = reflect.SliceOf(k.Type())
+	return collection{
+		list:    lister{"Sorted by name.", k.Type(), list},
+		get:     getter{"", k.Type(), get},
+		put:     setter{doc: k.Describe().Doc, request: k.Type(), reply: k.Type(), write: put},
+		putMany: putMany,
+		remove: remover{"Refused while another object refers to it, unless it is forced.", func(ctx context.Context, w write) error {
+			_, err := w.apply(ctx, k, resource.Change{Remove: w.name})
+			return err
+		}},
+	}
+}

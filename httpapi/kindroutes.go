@@ -1,0 +1,247 @@
+package httpapi
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+)
+
+const maxNameLength = 64
+
+// kindRoutes registers the operations of one kind.
+type kindRoutes struct {
+	resource.Info
+	collection
+	a   *API
+	api huma.API
+}
+
+func collectionFor(k resource.Kind) collection {
+	c, isReleased := released[k]
+	if !isReleased {
+		return declared(k)
+	}
+	return c
+}
+
+func (a *API) resourceOperations(api huma.API) {
+	for _, k := range kinds.All {
+		r := kindRoutes{k.Describe(), collectionFor(k), a, api}
+		r.noun, r.reader = cmp.Or(r.noun, r.Name), cmp.Or(r.reader, futago.RoleViewer)
+		key := *cmp.Or(r.key, huma.SchemaFromField(api.OpenAPI().Components.Schemas, reflect.TypeFor[Named]().Field(0), ""))
+		key.PrecomputeMessages() // of a copy, because all routers share the collection
+		r.key = &key
+		r.registerGet()
+		if r.list.read != nil {
+			r.registerList()
+		}
+		if r.put.write != nil {
+			r.registerPut()
+		}
+		if r.putMany.write != nil {
+			r.registerPutMany()
+		}
+		if r.remove.write != nil {
+			r.registerRemove()
+		}
+	}
+}
+
+// operation documents raw JSON bodies with the schemas of in and out, which may be nil.
+func (r kindRoutes) operation(id, method, summary, description string, in, out reflect.Type) huma.Operation {
+	op := huma.Operation{OperationID: id, Method: method, Path: r.Path(), Tags: []string{tagOf(r.Info)}, Summary: summary, Description: strings.TrimSpace(description)}
+	content := func(t reflect.Type) map[string]*huma.MediaType {
+		return map[string]*huma.MediaType{"application/json": {Schema: r.api.OpenAPI().Components.Schemas.Schema(t, true, "")}}
+	}
+	errorsOf(&op, http.StatusNotFound)
+	if in != nil {
+		op.RequestBody = &huma.RequestBody{Content: content(in)}
+	}
+	if out != nil {
+		op.Responses["200"] = &huma.Response{Content: content(out)}
+	}
+	return op
+}
+
+// onOne is operation for one object. The name in the path is checked by nameOf.
+func (r kindRoutes) onOne(id, method, verb, description string, in, out reflect.Type) huma.Operation {
+	op := r.operation(id, method, verb+" one "+r.Name, description, in, out)
+	if method != http.MethodGet {
+		addPreconditions(&op)
+	}
+	if r.Only != "" {
+		op.Summary = verb + " the " + r.Only + " settings"
+		return op
+	}
+	op.Path += "/{" + r.keyField() + "}"
+	op.Parameters = append(op.Parameters, &huma.Param{Name: r.keyField(), In: "path", Required: true, Schema: r.key})
+	return op
+}
+
+func (r kindRoutes) keyField() string { return cmp.Or(r.Key, "name") }
+
+// nameOf returns the name in the request's path.
+func (r kindRoutes) nameOf(ctx context.Context) (string, error) {
+	if r.Only != "" {
+		return "", nil
+	}
+	var result huma.ValidateResult
+	name := objectName(exchangeOf(ctx))
+	huma.Validate(r.api.OpenAPI().Components.Schemas, r.key, huma.NewPathBuffer(nil, 0), huma.ModeWriteToServer, name, &result)
+	for _, failure := range result.Errors {
+		detail, ok := errors.AsType[*huma.ErrorDetail](failure)
+		if ok {
+			return "", fieldProblem("path."+r.keyField(), detail.Message)
+		}
+	}
+	return name, nil
+}
+
+type pageInput struct {
+	Consistent
+	After string `query:"after" doc:"Start after this name or ID."`
+	Limit int    `query:"limit" minimum:"1" maximum:"10000" doc:"Page size. The default is all objects."`
+}
+
+type pageOutput struct {
+	Link string `header:"Link" doc:"The next page (rel=next), if there is one."`
+	Body []any
+}
+
+func (r kindRoutes) registerList() {
+	op := r.operation("list-"+r.Plural, http.MethodGet, "List "+r.Plural, r.list.doc, nil, reflect.SliceOf(r.list.item))
+	read(r.a, r.api, op, r.reader, func(ctx context.Context, in *pageInput) (*pageOutput, error) {
+		if err := r.a.verify(ctx, in.Consistent); err != nil {
+			return nil, err
+		}
+		within := record.Range{After: in.After}
+		if in.Limit > 0 {
+			within.Limit = in.Limit + 1
+		}
+		list, err := r.list.read(ctx, r.a.backend(ctx), within)
+		if within != (record.Range{}) {
+			list = slices.DeleteFunc(list, func(s shown) bool { return s.name <= in.After })
+			slices.SortFunc(list, func(x, y shown) int { return strings.Compare(x.name, y.name) })
+		}
+		out := &pageOutput{Body: []any{}}
+		if in.Limit > 0 && len(list) > in.Limit {
+			list = list[:in.Limit]
+			next := exchangeOf(ctx).URL()
+			query := next.Query()
+			query.Set("after", list[in.Limit-1].name)
+			out.Link = fmt.Sprintf(`<%s?%s>; rel="next"`, r.Path(), query.Encode())
+		}
+		for _, s := range list {
+			out.Body = append(out.Body, s.value)
+		}
+		return out, err
+	})
+}
+
+// objectOutput has no ETag for the kinds of snapshots, which get theirs from [withETag].
+type objectOutput struct {
+	ETag string `header:"ETag" doc:"The revision, for If-Match."`
+	Body any
+}
+
+func (s shown) output() *objectOutput {
+	if s.revision == "" {
+		return &objectOutput{Body: s.value}
+	}
+	return &objectOutput{strconv.Quote(s.revision), s.value}
+}
+
+func (r kindRoutes) registerGet() {
+	op := r.onOne("get-"+r.noun, http.MethodGet, "Get", cmp.Or(r.get.doc, "As it was set, with secrets masked."), nil, r.get.object)
+	read(r.a, r.api, op, r.reader, func(ctx context.Context, in *Consistent) (*objectOutput, error) {
+		name, err := r.nameOf(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if err := r.a.verify(ctx, *in); err != nil {
+			return nil, err
+		}
+		o, err := r.get.read(ctx, r.a.backend(ctx), name)
+		return o.output(), err
+	})
+}
+
+// checkName refuses a body that names another object than the path.
+func (r kindRoutes) checkName(name string, doc json.RawMessage) error {
+	var keys struct{ ID, Name *string }
+	_ = json.Unmarshal(doc, &keys) // it has passed its schema
+	sent := keys.Name
+	if r.Key == "id" {
+		sent = keys.ID
+	}
+	if sent == nil || *sent == name {
+		return nil
+	}
+	return futago.Errorf(futago.CodeInvalid, "body.%s: %q differs from %q in the path", r.keyField(), *sent, name).WithAction("send the same name in both")
+}
+
+func (r kindRoutes) registerPut() {
+	put := func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*objectOutput, error) {
+		name, err := r.nameOf(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if err := r.checkName(name, in.Body); err != nil {
+			return nil, err
+		}
+		reply, err := r.put.write(ctx, write{r.a, r.a.backend(ctx), who, name}, in.Body)
+		return reply.output(), err
+	}
+	op := r.onOne(cmp.Or(r.put.id, "put-"+r.noun), http.MethodPut, "Set", r.put.doc, r.put.request, r.put.reply)
+	op.MaxBodyBytes = r.put.maxBytes
+	if r.put.reply != nil {
+		change(r.a, r.api, op, r.Write, put)
+		return
+	}
+	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*nothing, error) {
+		_, err := put(ctx, who, in)
+		return nil, err
+	})
+}
+
+func (r kindRoutes) registerPutMany() {
+	s := r.putMany
+	op := r.operation(cmp.Or(s.id, "set-"+r.Plural), http.MethodPost, "Set several "+r.Plural, "Sets all of them or none.", s.request, s.reply)
+	op.MaxBodyBytes = s.maxBytes
+	schema := op.RequestBody.Content["application/json"].Schema
+	schema.MinItems, schema.MaxItems = new(1), new(record.MaxWrites)
+	schema.PrecomputeMessages()
+	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*body[any], error) {
+		if !bytes.HasPrefix(in.Body, []byte("[")) { // the schema of a list allows null
+			return nil, fieldProblem("body", "expected array")
+		}
+		reply, err := s.write(ctx, write{API: r.a, to: r.a.backend(ctx), who: who}, in.Body)
+		return &body[any]{reply.value}, err
+	})
+}
+
+func (r kindRoutes) registerRemove() {
+	op := r.onOne("delete-"+r.noun, http.MethodDelete, "Remove", r.remove.doc, nil, nil)
+	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, _ *struct{}) (*nothing, error) {
+		name, err := r.nameOf(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return nil, r.remove.write(ctx, write{r.a, r.a.backend(ctx), who, name})
+	})
+}

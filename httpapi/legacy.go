@@ -1,0 +1,230 @@
+package httpapi
+
+import (
+	"context"
+	"errors"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/trap/community"
+	"github.com/futago/futago/repository"
+)
+
+// released has the kinds of the first release. They differ from the others in what was released:
+// the methods of [Backend] that reach them, their operation IDs, and the types of their replies.
+var released = map[resource.Kind]collection{
+	kinds.Nodes: nodeCollection(), kinds.Scopes: scopeCollection(),
+	kinds.Users: userCollection(), kinds.Tokens: tokenCollection(),
+	kinds.JobQueues: queueCollection(), kinds.JobUnits: unitCollection(), kinds.Triggers: triggerCollection(),
+	kinds.Groups: groupCollection(), kinds.Calendars: calendarCollection(),
+	kinds.IntakeSettings: intakeCollection(), kinds.Registration: registrationCollection(),
+}
+
+// anyKey is the key of kinds that answer 404, not 422, for a name that none can have.
+func anyKey() *huma.Schema {
+	return &huma.Schema{Type: huma.TypeString, MaxLength: new(maxNameLength)}
+}
+
+// defineBackend sets several objects, all or none. The first result are warnings.
+type defineBackend interface {
+	SetJobUnits(ctx context.Context, a Actor, list []futago.JobUnit) ([]string, error)
+	SetTriggers(ctx context.Context, a Actor, list []futago.Trigger) ([]string, error)
+	SetGroups(ctx context.Context, a Actor, list []futago.Group) ([]string, error)
+}
+
+func defineMany[T any](id string, set func(defineBackend, context.Context, Actor, []T) ([]string, error)) setter {
+	return setWith(setter{id: id, maxBytes: maxUnitBytes}, func(ctx context.Context, w write, list []T) (PutUnit, error) {
+		b, ok := w.to.(defineBackend)
+		if !ok {
+			return PutUnit{}, errUnsupported
+		}
+		warnings, err := set(b, ctx, w.who, list)
+		return PutUnit{orEmpty(warnings)}, err
+	})
+}
+
+// nodeCollection has no list, because that of nodes is a search.
+func nodeCollection() collection {
+	return collection{
+		key: anyKey(),
+		get: getWith("", func(ctx context.Context, b Backend, id string) (NodeView, error) {
+			masked, _, err := findNode(ctx, b, id)
+			return masked, err
+		}),
+		snapshot: func(ctx context.Context, b Backend, id string) (resource.Object, error) {
+			return maskedSnapshot(findNode(ctx, b, id))
+		},
+		put: setWith(setter{}, func(ctx context.Context, w write, n NodeView) (Imported, error) {
+			out, err := w.edit(ctx, w.who, func(e *repository.Edit) error {
+				if err := e.PutNode(n.Node); err != nil || n.Scopes == nil {
+					return err
+				}
+				return e.Join(n.ID, *n.Scopes)
+			})
+			return out.Body, err
+		}),
+		remove: remover{
+			"It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay.",
+			func(ctx context.Context, w write) error { return w.remove(ctx, w.who, w.name, false) },
+		},
+	}
+}
+
+func scopeCollection() collection {
+	return collection{
+		key:  anyKey(),
+		list: listWith("Built-in ones too, without their members.", listScopes, func(s *ScopeView) string { return string(s.ID) }),
+		get:  getWith("With its own members, as it can be sent back.", findScope),
+		put: setWith(setter{doc: "Its nodes are its own members, without those of the scopes below it.", maxBytes: maxScopeBytes},
+			func(ctx context.Context, w write, s futago.Scope) (Imported, error) {
+				out, err := w.edit(ctx, w.who, func(e *repository.Edit) error { return e.PutScope(s) })
+				return out.Body, err
+			}),
+		remove: remover{"Its nodes stay. It must have no scopes below it.", func(ctx context.Context, w write) error { return w.remove(ctx, w.who, w.name, true) }},
+	}
+}
+
+// userCollection neither creates nor removes, because both have operations with further inputs.
+func userCollection() collection {
+	return collection{
+		key: anyKey(), reader: futago.RoleAdmin,
+		list: listWith("Without passwords.", listUsers, func(u *UserView) string { return u.Name }),
+		get: getWith("Without the password.", func(ctx context.Context, b Backend, name string) (UserView, error) {
+			u, err := b.User(ctx, name)
+			return viewOf(u), err
+		}),
+		snapshot: func(ctx context.Context, b Backend, name string) (resource.Object, error) {
+			u, err := b.User(ctx, name)
+			return maskedSnapshot(viewOf(u), u, err)
+		},
+		put: setWith(setter{id: "change-user", doc: "The user must exist, and what is left out stays. A new password ends the user's sessions."}, changeUser),
+	}
+}
+
+func tokenCollection() collection {
+	return collection{
+		key: anyKey(), reader: futago.RoleAdmin,
+		list: listWith("Without their secrets.", listTokens, func(t *TokenView) string { return t.ID }),
+		get: getWith("Without its secret.", func(ctx context.Context, b Backend, id string) (TokenView, error) {
+			t, err := b.Token(ctx, id)
+			return viewOfToken(t), err
+		}),
+		remove: remover{"It is refused from then on, and its live streams end within seconds.", func(ctx context.Context, w write) error {
+			return w.to.DeleteToken(ctx, w.who, w.name)
+		}},
+	}
+}
+
+func queueCollection() collection {
+	return collection{
+		noun: "job-queue",
+		list: listWith("A queue limits how many of its jobs run concurrently.", listMethod(Backend.JobQueues), func(q *futago.JobQueue) string { return q.Name }),
+		get:  getWith("", findQueue),
+		put: setWith(setter{doc: "Running jobs continue."}, func(ctx context.Context, w write, q QueuePlaces) (nothing, error) {
+			return nothing{}, w.to.PutJobQueue(ctx, w.who, futago.JobQueue{Name: w.name, Places: q.Places})
+		}),
+		remove: remover{"Rejected while a unit uses it.", func(ctx context.Context, w write) error { return w.to.DeleteJobQueue(ctx, w.who, w.name) }},
+	}
+}
+
+const revisionDoc = " With a revision in the body, the response is 409 if the object has changed since."
+
+func unitCollection() collection {
+	return collection{
+		noun: "jobs", key: jobSchema{}.Schema(nil),
+		list: listWith("Without their jobs.", listMethod(Backend.JobUnits), func(u *futago.JobUnitHead) string { return string(u.ID) }),
+		get: getWith("", func(ctx context.Context, b Backend, id string) (futago.JobUnit, error) {
+			return b.JobUnit(ctx, futago.JobID(id))
+		}),
+		put: setWith(setter{doc: "Running sessions keep the previous definition." + revisionDoc, maxBytes: maxUnitBytes},
+			func(ctx context.Context, w write, u futago.JobUnit) (PutUnit, error) {
+				doubts, err := w.to.PutJobUnit(ctx, w.who, u)
+				return PutUnit{orEmpty(doubts)}, err
+			}),
+		putMany: defineMany("set-units", defineBackend.SetJobUnits),
+		remove: remover{"Its sessions continue, and stay in the history.", func(ctx context.Context, w write) error {
+			return w.to.DeleteJobUnit(ctx, w.who, futago.JobID(w.name))
+		}},
+	}
+}
+
+func triggerCollection() collection {
+	return collection{
+		list: listWith("Each with when it is due next, the last session that it started, and what prevents it from starting any.",
+			listMethod(Backend.Triggers), func(t *futago.TriggerStatus) string { return t.Name }),
+		get: getWith("", func(ctx context.Context, b Backend, name string) (futago.Trigger, error) { return b.Trigger(ctx, name) }),
+		put: setWith(setter{doc: "It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist." + revisionDoc},
+			func(ctx context.Context, w write, t futago.Trigger) (nothing, error) {
+				return nothing{}, w.to.PutTrigger(ctx, w.who, t)
+			}),
+		putMany: defineMany("", defineBackend.SetTriggers),
+		remove:  remover{"Sessions that it has started continue.", func(ctx context.Context, w write) error { return w.to.DeleteTrigger(ctx, w.who, w.name) }},
+	}
+}
+
+func groupCollection() collection {
+	const putDoc = "A new group starts automatically unless it is manual. A running group continues, and its host applies the changes. " +
+		"Only an admin may do this, because the managers' hosts run the group's commands as root." + revisionDoc
+	return collection{
+		list: listWith("Each with its state, its status on each host, and its problems. The first one, "+futago.ManagersGroup+", is built in: "+
+			"the managers' service with its floating addresses, which runs with the leader.", listMethod(Backend.Groups), func(g *futago.GroupStatus) string { return g.Name }),
+		get: getWith("", func(ctx context.Context, b Backend, name string) (futago.Group, error) { return b.Group(ctx, name) }),
+		put: setWith(setter{doc: putDoc}, func(ctx context.Context, w write, g futago.Group) (nothing, error) {
+			return nothing{}, w.to.PutGroup(ctx, w.who, g)
+		}),
+		putMany: defineMany("", defineBackend.SetGroups),
+		remove:  remover{"It must be stopped first.", func(ctx context.Context, w write) error { return w.to.DeleteGroup(ctx, w.who, w.name) }},
+	}
+}
+
+func calendarCollection() collection {
+	c := declared(kinds.Calendars)
+	c.list = listWith("Each with whether it is in its operating hours, and when that changes.", listMethod(Backend.Calendars), func(c *futago.CalendarState) string { return c.Name })
+	return c
+}
+
+const settingsDoc = "Send the revision that you read: if it is not the current one, the response is 409. Each change advances it."
+
+func intakeCollection() collection {
+	read := func(ctx context.Context, b Backend, role futago.Role) (futago.IntakeSettings, error) {
+		s, err := b.IntakeSettings(ctx)
+		return community.Settings(role, masked(s)), err
+	}
+	return collection{
+		noun: "intake-settings",
+		get: getWith("", func(ctx context.Context, b Backend, _ string) (futago.IntakeSettings, error) {
+			return read(ctx, b, callerOf(ctx).role)
+		}),
+		snapshot: func(ctx context.Context, b Backend, _ string) (resource.Object, error) {
+			return snapshot(read(ctx, b, futago.RoleViewer))
+		},
+		put: setWith(setter{doc: settingsDoc}, func(ctx context.Context, w write, want futago.IntakeSettings) (futago.IntakeSettings, error) {
+			if err := w.checkSecrets(ctx, want); err != nil {
+				return want, err
+			}
+			s, err := w.to.PutIntakeSettings(ctx, w.who, want)
+			if futago.CodeOf(err) == futago.CodeConflict && !errors.Is(err, resource.ErrPrecondition) {
+				return s, futago.Errorf(futago.CodeConflict, "the settings have changed since revision %d", want.Revision).
+					WithAction("read them again (GET %s), make your change there, and send that", settingsPath).Wrap(err)
+			}
+			return masked(s), err
+		}),
+	}
+}
+
+func registrationCollection() collection {
+	return collection{
+		noun: "registration",
+		get: getWith("These rules create nodes for agent hosts that match no node.", func(ctx context.Context, b Backend, _ string) (futago.Registration, error) {
+			r, err := b.Registration(ctx)
+			r.Rules = orEmpty(r.Rules)
+			return r, err
+		}),
+		put: setWith(setter{doc: settingsDoc}, func(ctx context.Context, w write, r futago.Registration) (futago.Registration, error) {
+			return w.to.PutRegistration(ctx, w.who, r)
+		}),
+	}
+}

@@ -1,0 +1,209 @@
+package manager_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/test/tier"
+)
+
+// conformanceSamples has an object of each kind, by its plural. Its two versions have 1 and 2 in
+// place of #. None may contact anything but the loopback interface.
+var conformanceSamples = map[string]string{
+	"credentials":        `{"name":"x","snmp":{"community":"secret#"}}`,
+	"nodes":              `{"id":"x","platform":"other","snmp":{"community":"secret#"}}`,
+	"scopes":             `{"id":"x","name":"#"}`,
+	"roles":              `{"name":"x","description":"#","permissions":{}}`,
+	"users":              `{"role":"viewer","password":"a long password #"}`,
+	"directories":        `{"name":"x","urls":["ldaps://127.0.0.1:1"],"bind_dn":"cn=a","bind_password":"secret#","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"viewer"}]}`,
+	"oidc-providers":     `{"name":"x","issuer":"https://127.0.0.1:1","client_id":"i","client_secret":"secret#","groups":[{"name":"g","role":"viewer"}]}`,
+	"certificates":       `{"name":"x","dns_names":["c#.test"]}`,
+	"tzdata-releases":    `{"name":"iana","version":"209#a","zones":"UEsFBgAAAAAAAAAAAAAAAAAAAAAAAA=="}`,
+	"retention-policies": `{"name":"default","events":{"days":40#}}`,
+	"backup-schedules":   `{"name":"x","disabled":true,"directory":"$DIR","every":"24h","passphrase":"a long passphrase #"}`,
+	"fence-devices":      `{"name":"x","host":"b","agent":"fence_absent","password":"secret#"}`,
+	"calendars":          `{"name":"x","description":"#","time_zone":"UTC","rules":[{}]}`,
+	"monitors":           `{"name":"x","on":"base","disabled":true,"every":"60s","http":{"url":"http://127.0.0.1:1/?token=secret#"}}`,
+	"templates":          `{"name":"x","description":"#","monitors":[{"name":"m","ping":{}}]}`,
+	"discoveries":        `{"name":"x","description":"#","disabled":true,"every":"24h","ranges":["127.0.0.1"]}`,
+	"dashboards":         `{"name":"x","panels":[{"title":"#","query":"up"}]}`,
+	"job-queues":         `{"name":"x","places":#}`,
+	"groups":             `{"name":"x","manual":true,"resources":[{"name":"r","mount":{"device":"//a/s","path":"/m","options":"user=u,password=secret#"}}]}`,
+	"jobs":               `{"id":"x","variables":[{"name":"V","type":"secret","value":"secret#"}],"jobs":[{"id":"j","on":"base","start_within":"60s","run":{"command":"true"}}]}`,
+	"channels":           `{"name":"x","webhook":{"url":"http://127.0.0.1:1/secret#"}}`,
+	"routes":             `{"name":"x","description":"#","on":["base"],"channels":["base"]}`,
+	"silences":           `{"name":"x","comment":"#","on":["base"],"until":"$TOMORROW"}`,
+	"dependencies":       `{"name":"x","on":["base"],"parents":["parent"],"alerts":["ping#"]}`,
+	"mibs":               `{"name":"x","objects":[{"name":"acme","oid":"1.3.6.1.4.1.32473.#"}]}`,
+	"profiles":           `{"name":"x","description":"#","sensors":[{"key":"Fan {index}","under":"1.3.6.1.4.1.32473.2.1","columns":{"speed":"3"},"values":{"rpm":"speed"}}]}`,
+	"rules":              `{"name":"x","event":{"pattern":"never#"}}`,
+	"guests":             `{"name":"base","hypervisor":"parent","probes":[{"name":"p#","memory":{}}]}`,
+	"destinations":       `{"name":"x","remote_write":{"url":"http://127.0.0.1:1/?token=secret#"}}`,
+	"triggers":           `{"name":"x","start":{"unit":"base-unit","variables":{"V":"secret#"}},"event":{"pattern":"never"}}`,
+
+	"settings/intake":       `{"revision":$REVISION,"dedup":{},"communities":["c#"]}`,
+	"settings/registration": `{"revision":$REVISION,"rules":[{"subnet":"192.0.2.0/24","id":"n#-{n}"}]}`,
+}
+
+// noContent has the kinds whose PUT was released with 204.
+var noContent = []string{"job-queues", "groups", "triggers"}
+
+// TestEveryKindConforms sends the same requests for every kind, as a Go client at the standby.
+func TestEveryKindConforms(t *testing.T) {
+	tier.Lab(t)
+	leader := newAdmin(t)
+	leader.do(200, "PUT", "nodes/base", `{"id":"base","platform":"other"}`)
+	leader.do(200, "PUT", "nodes/parent", `{"id":"parent","platform":"other"}`)
+	leader.do(200, "PUT", "channels/base", `{"name":"base","webhook":{"url":"http://127.0.0.1:1/"}}`)
+	leader.do(200, "PUT", "jobs/base-unit", `{"id":"base-unit","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"j","approval":{"question":"q"}}]}`)
+	leader.do(201, "POST", "users", `{"name":"x","role":"viewer","password":"a long password"}`)
+	fill := strings.NewReplacer("$DIR", t.TempDir(), "$TOMORROW", time.Now().Add(24*time.Hour).Format(time.RFC3339))
+	for _, k := range kinds.All {
+		if k == kinds.Tokens { // the manager chooses their IDs, so they have no PUT
+			continue
+		}
+		info := k.Describe()
+		sample, found := conformanceSamples[info.Plural]
+		if !found {
+			t.Errorf("conformanceSamples lacks %s", info.Plural)
+			continue
+		}
+		c := conformance{remote: remote{leader.s, leader.at.Peer(), leader.authorization}, Info: info, sample: fill.Replace(sample), path: info.Plural}
+		if info.Only == "" {
+			c.name, _ = info.NameOf([]byte(c.version(1)))
+			c.name = cmp.Or(c.name, "x")
+			c.path += "/" + c.name
+		}
+		c.check(t, k != kinds.Users && k != retention.Policies && info.Only == "")
+	}
+	standby := remote{leader.s, leader.at.Peer(), leader.authorization}
+	for path, body := range map[string]string{"tokens": `{"name":"t","role":"viewer"}`, "agent-tokens": `{}`} {
+		key := newKey()
+		first, _ := standby.do(201, "POST", path, body, "Idempotency-Key", key)
+		time.Sleep(time.Second) // an expiry is in whole seconds
+		if second, _ := standby.do(201, "POST", path, body, "Idempotency-Key", key); second != first {
+			t.Errorf("one key created %s and %s", first, second)
+		}
+		leader.do(201, "POST", path, body, "Idempotency-Key", key) // an agent's token lists the issuing manager first
+	}
+	if setup, _ := leader.do(200, "GET", "agent-setup", ""); strings.Count(setup, `"used"`) != 1 {
+		t.Errorf("one key stored %s", setup)
+	}
+}
+
+func TestRevokedAgentTokenStaysRevoked(t *testing.T) {
+	tier.Lab(t)
+	admin, key := newAdmin(t), newKey()
+	stored := func() []string {
+		names, err := admin.s.manager(admin.at).RecordNames(t.Context(), "enrolment token")
+		admin.s.must(err)
+		return names
+	}
+	admin.do(201, "POST", "agent-tokens", "{}", "Idempotency-Key", key)
+	admin.do(204, "DELETE", "agent-tokens/"+strings.Join(stored(), ""), "")
+	admin.do(201, "POST", "agent-tokens", "{}", "Idempotency-Key", key)
+	if left := stored(); left != nil {
+		t.Errorf("the repeated request stored %v", left)
+	}
+}
+
+type conformance struct {
+	remote
+	resource.Info
+	sample, name, path string
+}
+
+func (c conformance) version(n int) string {
+	var current struct{ Revision uint64 }
+	if c.Only != "" {
+		reply, _ := c.send(200, "GET", c.path, "")
+		c.s.must(json.Unmarshal([]byte(reply), &current))
+	}
+	return strings.NewReplacer("#", fmt.Sprint(n), "$REVISION", fmt.Sprint(current.Revision)).Replace(c.sample)
+}
+
+func (c conformance) send(want int, method, path, body string, headers ...string) (reply, tag string) {
+	c.s.t.Helper()
+	reply, h := c.do(want, method, path, body, append([]string{"User-Agent", "Go-http-client/2.0", "Futago-Forward", "true"}, headers...)...)
+	return reply, h.Get("ETag")
+}
+
+// check takes an object through its life. created says that a PUT creates it.
+func (c conformance) check(t *testing.T, created bool) {
+	ok := http.StatusOK
+	if slices.Contains(noContent, c.Plural) {
+		ok = http.StatusNoContent
+	}
+	unchanged := func(what, got, want string) {
+		t.Helper()
+		_, read := c.send(200, "GET", c.path, "")
+		if want == "" || got != want || read != want {
+			t.Errorf("%s, %s: the ETag is %s and then %s, want %s", c.path, what, got, read, want)
+		}
+	}
+	if created {
+		c.send(412, "PUT", c.path, c.version(1), "If-Match", "*")
+		c.send(ok, "PUT", c.path+"?dry_run=true", c.version(1))
+		c.send(404, "GET", c.path, "")
+		c.send(422, "PUT", c.Plural+"/another", c.version(1))
+	}
+	c.do(421, "PUT", c.path, c.version(1), "User-Agent", "Go-http-client/2.0")
+	c.send(422, "PUT", c.path, strings.Replace(c.version(1), "{", `{"unknown":1,`, 1))
+	c.send(400, "PUT", c.path, "{")
+	_, first := c.send(ok, "PUT", c.path, c.version(1))
+	unchanged("after a PUT", first, first)
+	shown, _ := c.send(200, "GET", c.path, "")
+	if strings.Contains(shown, "secret1") {
+		t.Errorf("%s shows its secret: %s", c.path, shown)
+	}
+	if c.Only == "" { // settings name their revision, and so advance it
+		_, again := c.send(ok, "PUT", c.path, c.version(1))
+		unchanged("after the same PUT", again, first)
+		_, again = c.send(ok, "PUT", c.path, strings.NewReplacer(`"60s"`, `"1m"`, `"24h"`, `"1d"`).Replace(c.version(1)))
+		unchanged("after an equal duration", again, first)
+	}
+	if created {
+		_, again := c.send(ok, "PUT", c.path, shown)
+		unchanged("after a PUT of what was read", again, first)
+	}
+	c.send(412, "PUT", c.path, c.version(2), "If-None-Match", "*")
+	c.send(ok, "PUT", c.path+"?dry_run=true", c.version(2))
+	unchanged("after a dry run", first, first)
+
+	key, next := newKey(), c.version(2)
+	_, second := c.send(ok, "PUT", c.path, next, "If-Match", first, "Idempotency-Key", key)
+	_, again := c.send(ok, "PUT", c.path, next, "If-Match", first, "Idempotency-Key", key)
+	unchanged("after a repeated request", again, second)
+	if second == first {
+		t.Errorf("%s: a change kept the ETag", c.path)
+	}
+	c.send(412, "PUT", c.path, c.version(1), "If-Match", first)
+	if c.Only == "" {
+		c.checkRemoval(t, first, second)
+	}
+}
+
+func (c conformance) checkRemoval(t *testing.T, stale, current string) {
+	listed := func(query string) bool {
+		reply, _ := c.send(200, "GET", c.Plural+query, "")
+		return strings.Contains(reply, fmt.Sprintf("%q:%q", cmp.Or(c.Key, "name"), c.name))
+	}
+	if !listed("?limit=100&consistency=strong") || listed("?after="+c.name) {
+		t.Errorf("the pages of %s are wrong", c.Plural)
+	}
+	c.send(422, "GET", c.Plural+"?limit=0", "")
+	c.send(412, "DELETE", c.path, "", "If-Match", stale)
+	c.send(204, "DELETE", c.path+"?dry_run=true", "")
+	c.send(204, "DELETE", c.path, "", "If-Match", current)
+	c.send(404, "GET", c.path, "")
+	c.send(404, "DELETE", c.path, "")
+}
