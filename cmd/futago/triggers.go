@@ -198,9 +198,6 @@ func (c *triggerArg) turn(e *env, disabled bool, done string) error {
 	if err != nil {
 		return err
 	}
-	if t.Disabled && !disabled && t.File != nil {
-		fmt.Fprintf(e.err, "Note: the files that match %s on %s now start nothing, also those that arrived while the trigger was disabled. To process one, move it away and back.\n", printable(t.File.Path), t.File.On)
-	}
 	t.Disabled = disabled
 	return putTrigger(e, t, done)
 }

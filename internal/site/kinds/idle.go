@@ -4,14 +4,28 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 )
 
-func init() { monitoring.Monitors.Idle = idleMonitor }
+func init() { monitoring.Monitors.Idle, Triggers.Idle = idleMonitor, ignoredFiles }
+
+// ignoredFiles tells the operator who enables a trigger which files it has missed.
+func ignoredFiles(ctx context.Context, c resource.Catalog, t *futago.Trigger) string {
+	ignored, found, _ := batch.IgnoredFiles.Get(ctx, c.Reader, t.Name) // a warning must not fail the change
+	if t.Disabled || !found {
+		return ""
+	}
+	if ignored.More {
+		ignored.Files = append(ignored.Files, "…")
+	}
+	return "these files arrived while it was disabled, and start nothing unless you move them away and back: " + strings.Join(ignored.Files, ", ")
+}
 
 // idleMonitor warns of a monitor that looks healthy and can raise nothing.
 func idleMonitor(ctx context.Context, c resource.Catalog, m *monitoring.Monitor) string {

@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/futago/futago/internal/limits/share"
+	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
@@ -145,8 +146,9 @@ func (d *draft) full() bool {
 type seriesKey struct {
 	samples.Identity
 	more []byte
-	// earlier, if set, returns the identities under which an earlier release may have stored it.
-	earlier func() []samples.Identity
+	// labels and scraped say how an earlier release may have stored a labelled series with a source.
+	labels  exposition.Labels
+	scraped bool
 }
 
 // resolve returns the ID of a series, or 0 if it is over the limit.
@@ -164,7 +166,7 @@ func (d *draft) resolve(ctx context.Context, key seriesKey) (_ uint32, err error
 	of, h := key.Identity, holderOf(&key.Identity)
 	of.Key += string(key.more)
 	if !active {
-		if s.id, err = d.admit(ctx, f, of, key.earlier); s.id == 0 {
+		if s.id, err = d.admit(ctx, f, of, key); s.id == 0 {
 			return 0, err
 		}
 	}
@@ -176,10 +178,10 @@ func (d *draft) resolve(ctx context.Context, key seriesKey) (_ uint32, err error
 }
 
 // admit returns the ID for a series that is not active, or 0 if it is over the limit.
-func (d *draft) admit(ctx context.Context, f fingerprint, of samples.Identity, earlier func() []samples.Identity) (id uint32, err error) {
+func (d *draft) admit(ctx context.Context, f fingerprint, of samples.Identity, key seriesKey) (id uint32, err error) {
 	c, h, forms := d.census, holderOf(&of), []samples.Identity{of}
-	if earlier != nil {
-		forms = append(forms, earlier()...)
+	if of.Labelled() && of.Monitor != "" {
+		forms = append(forms, legacyForms(of, key.labels, key.scraped)...)
 	}
 	for _, form := range forms[1:] {
 		old := d.fingerprint(&form, nil)

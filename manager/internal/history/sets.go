@@ -234,11 +234,9 @@ func (w *setWriter) addSample(ctx context.Context, s *exposition.Sample) error {
 	s.Labels = s.Labels.Merge(w.set.Target, w.set.Honor)
 	s.Labels = s.Labels.Without("")
 	w.key = s.Labels.Append(w.key[:0])
-	of := samples.Identity{Node: w.nodeOf(s.Labels), Monitor: w.set.Owner, Metric: s.Name}
-	earlier := func() []samples.Identity { return legacyForms(of, s.Labels, w.set.Report != nil) }
-	key := seriesKey{of, w.key, earlier}
+	key := seriesKey{Identity: samples.Identity{Node: w.nodeOf(s.Labels), Monitor: w.set.Owner, Metric: s.Name}, more: w.key, labels: s.Labels, scraped: w.set.Report != nil}
 	if !w.withSources {
-		key = seriesKey{Identity: earlier()[0]}
+		key = seriesKey{Identity: legacyForms(key.Identity, key.labels, key.scraped)[0]}
 	}
 	if !s.Timed {
 		s.Time = w.set.At.UnixMilli()

@@ -29,6 +29,9 @@ func (r *Runner) FileFound(ctx context.Context, f futago.FileFound) error {
 	if !slices.ContainsFunc((*r.watches.Load())[f.Facility], func(w futago.FileWatch) bool { return w.Trigger == f.Trigger }) {
 		return futago.Errorf(futago.CodeNotFound, "no trigger %q watches files on node %s", f.Trigger, f.Facility)
 	}
+	if r.disabled[f.Trigger] != nil {
+		return r.noteIgnored(ctx, &f)
+	}
 	a := r.active[f.Trigger]
 	handled, err := r.replica.Store.FileMark(ctx, f.Trigger, f.Journal)
 	if err != nil || handled >= f.Number {
@@ -56,14 +59,18 @@ type watches map[futago.FacilityID][]futago.FileWatch
 
 // updateWatches recomputes the file watches and notifies the affected agents.
 func (r *Runner) updateWatches(x *repository.Index) {
-	all := watches{}
-	for _, name := range slices.Sorted(maps.Keys(r.active)) {
-		if f := r.active[name].File; f != nil {
-			for _, node := range x.Nodes(f.On) {
-				all[node] = append(all[node], futago.FileWatch{
-					Trigger: name, Facility: node, Path: f.Path, Changed: f.Changed, Settled: cmp.Or(f.Settled, futago.DefaultFileSettled),
-				})
-			}
+	all, files := watches{}, maps.Clone(r.disabled)
+	for name, a := range r.active {
+		if a.File != nil {
+			files[name] = a.File
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		f := files[name]
+		for _, node := range x.Nodes(f.On) {
+			all[node] = append(all[node], futago.FileWatch{
+				Trigger: name, Facility: node, Path: f.Path, Changed: f.Changed, Settled: cmp.Or(f.Settled, futago.DefaultFileSettled),
+			})
 		}
 	}
 	var before watches

@@ -40,8 +40,9 @@ type Runner struct {
 	replica           *task.Replica
 	loaded            task.Revision
 	active            map[string]*activeTrigger
-	sorted, listening []*activeTrigger // all active ones, and those for events, by name
-	scanned           uint64           // ID of the last event scanned
+	disabled          map[string]*futago.TriggerFile // file triggers, which still watch
+	sorted, listening []*activeTrigger               // all active ones, and those for events, by name
+	scanned           uint64                         // ID of the last event scanned
 	checkpointed      time.Time
 	allowance         patterns.Allowance
 	skips             map[string]*skips // by trigger
@@ -175,9 +176,12 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 	for _, s := range states {
 		stateOf[s.Trigger] = s
 	}
-	r.sorted, r.listening = nil, nil
+	r.sorted, r.listening, r.disabled = nil, nil, map[string]*futago.TriggerFile{}
 	for _, t := range stored.list {
 		state, known := stateOf[t.Name]
+		if t.Disabled && t.File != nil {
+			r.disabled[t.Name] = t.File
+		}
 		if t.Disabled || !known {
 			continue
 		}
@@ -201,7 +205,7 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 	}
 	r.replica, r.loaded, r.active = replica, current, all
 	r.updateWatches(nodes)
-	return nil
+	return r.forgetIgnored(ctx, replica)
 }
 
 // resume carries uncommitted progress across a reload, so that a period in which nothing was
