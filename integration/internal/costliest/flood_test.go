@@ -76,7 +76,8 @@ func TestFloods(t *testing.T) {
 		_, err := fmt.Fprintf(c.syslog[i%2], "<15>Jan  4 08:00:00 chatty app: line %d", i/2)
 		must(t, err)
 	}
-	for path, params := range map[string]url.Values{"query": {"query": {"calls"}}, "series": {"match[]": {"calls"}}, "label/query/values": nil} {
+	params := url.Values{"query": {"calls"}, "match[]": {"calls"}}
+	for _, path := range []string{"series", "label/query/values", "query"} {
 		var readers sync.WaitGroup
 		for range 4 {
 			readers.Go(func() {
@@ -88,6 +89,7 @@ func TestFloods(t *testing.T) {
 			})
 		}
 		readers.Wait()
+		t.Logf("after %s: %s", path, c.peak(before.Leader))
 	}
 
 	c.put(t, "POST", "monitors", `[{"name":"closed","on":"n1","every":"1s","tcp":{"port":1}},

@@ -67,7 +67,7 @@ func (l *listing) add(entry string) error {
 	case len(l.found) > maxQuerySeries:
 		return errTooManySeries
 	}
-	return l.raise(2 * float64(l.size)) // reading a row leaves as much garbage
+	return l.raise(labelCopies * float64(l.size)) // the other copies are garbage, which the collector may be slow to free
 }
 
 // serveListing answers with the entries that collect adds for the series of match[], sorted.
