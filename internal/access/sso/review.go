@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
 )
 
 // reviewInterval is how long a user who was removed at the provider can keep a session.
@@ -38,7 +39,7 @@ func (r *Reviewer) Round(ctx context.Context, expiry time.Time) (review Review, 
 	if len(all) == 0 || err != nil {
 		return review, err
 	}
-	p, err := r.OpenProvider(ctx)
+	p, err := r.Provider(ctx)
 	if err != nil {
 		return review, err
 	}
@@ -70,7 +71,11 @@ func (r *Reviewer) Round(ctx context.Context, expiry time.Time) (review Review, 
 }
 
 func (r *Reviewer) checkAll(ctx context.Context, p *Provider, due []session, review *Review) error {
-	c, failure := connect(ctx, p, r.Now)
+	var c *client
+	failure := resource.Open(p, r.Keys)
+	if failure == nil {
+		c, failure = connect(ctx, p, r.Now)
+	}
 	if failure != nil {
 		review.Failure = p.cause(failure)
 		return ctx.Err()

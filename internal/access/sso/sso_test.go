@@ -216,6 +216,20 @@ func TestSessionsEnd(t *testing.T) {
 	s.expect("c", "")
 }
 
+// A restore without the passphrase leaves such a secret.
+func TestSessionsExpireWithAnUnreadableSecret(t *testing.T) {
+	s := newSite(t)
+	s.must(s.signIn("ann", "ann"))
+	s.settings.ClientSecret = "not sealed with this key"
+	s.save()
+	if got := s.reviewAfter(5 * time.Minute); !strings.Contains(got.Failure, "cannot be opened") {
+		t.Errorf("got %+v", got)
+	}
+	if got := s.reviewAfter(12 * time.Hour); got != (sso.Review{}) {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestDeviceFlow(t *testing.T) {
 	s := newSite(t)
 	code, err := s.StartDevice(t.Context())
