@@ -39,7 +39,8 @@ func (g *Gate) Enter(ctx context.Context, caller string) (leave func(), err erro
 	gone := func() {
 		g.mu.Lock()
 		defer g.mu.Unlock()
-		if l.all--; l.all == 0 {
+		l.all--
+		if l.all == 0 {
 			delete(g.lines, caller)
 		}
 	}

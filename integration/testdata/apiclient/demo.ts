@@ -58,7 +58,7 @@ for (const route of Object.keys(doc.paths).sort()) {
   if (doc.paths[route].get && !/(stream|output|backup|diag)$/.test(route)) {
     const response = await fetch(url, { headers });
     await validate("get", route, response);
-    const body = await response.json();
+    const body = response.headers.get("Content-Type")?.includes("json") ? await response.json() : await response.text();
     const first = [body, ...Object.values(body ?? {})].find(Array.isArray)?.[0];
     firstOf.set(route, route.endsWith("/runs") ? first?.name : (first?.id ?? first?.name ?? first?.term));
   }
