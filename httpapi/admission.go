@@ -37,6 +37,7 @@ func newAdmission() admission {
 		}
 	}
 	class("event searches", 4, "list-events")
+	class("timelines", 4, "get-timeline")
 	class("job session reads", 2, "get-session")
 	class("job history exports", 1, "export-sessions")
 	class("metric queries", 4, promQLRoute, "top-series", "delete-series")
@@ -82,8 +83,8 @@ func (a *API) admit(ctx huma.Context, next func(huma.Context)) {
 // pageOperations names the operation whose class an expensive console page shares.
 var pageOperations = map[string]string{
 	"/events": "list-events", "/part/events": "list-events", "/part/histogram": "list-events", "/events.csv": "list-events",
-	"/nodes/{id}/graphs": promQLRoute,
-	"/sessions/{id}":     "get-session", "/sessions/{id}/jobs/{job}": "get-session", "/jobs/{id}": "plan-jobs", "/schedule": "plan-triggers",
+	"/nodes/{id}/graphs": promQLRoute, "/timeline": "get-timeline",
+	"/sessions/{id}": "get-session", "/sessions/{id}/jobs/{job}": "get-session", "/jobs/{id}": "plan-jobs", "/schedule": "plan-triggers",
 	"/sessions/{id}/failures": "get-session", "/schedule/preview": "plan-triggers", previewPath: "plan-jobs", "/explore/top": promQLRoute,
 	"/reports": "report-availability", "/part/availability": "report-availability", "/reports/jobs": "report-jobs",
 }

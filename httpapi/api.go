@@ -44,6 +44,7 @@ type API struct {
 	// foreignWrites makes a precondition and its change atomic for another program's Backend.
 	foreignWrites sync.Mutex
 	roles         roleCache
+	visits        visitCounts
 }
 
 // New makes the API.
@@ -139,6 +140,8 @@ func (a *API) operations(api huma.API) {
 	a.directoryOperation(api)
 	a.providerTestOperation(api)
 	a.auditOperation(api)
+	a.timelineOperation(api)
+	a.displayLinkOperation(api)
 	a.secretKeyOperations(api)
 	a.tokenOperations(api)
 	a.thirdVoteOperations(api)

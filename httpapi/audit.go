@@ -83,7 +83,7 @@ func (d *auditDraft) outcome(r *http.Request) string {
 // formDetail returns the fields of a console form that cannot hold a secret.
 func formDetail(form url.Values) string {
 	kept := url.Values{}
-	for name := range strings.FieldsSeq("verb job value alert event for host") {
+	for name := range strings.FieldsSeq("verb job value alert event for owner host") {
 		kept[name] = form[name]
 	}
 	return kept.Encode()

@@ -6,12 +6,15 @@ import (
 	"crypto/sha256"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/console"
 	"github.com/futago/futago/internal/access/sso"
+	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/site/timeline"
 )
 
 // previewPath takes a POST that changes nothing, so either manager answers it without an audit entry.
@@ -25,6 +28,13 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 			if strings.HasPrefix(r.URL.Path, "/static/") || signsInOrOut {
 				next.ServeHTTP(w, r)
 				return
+			}
+			if strings.HasPrefix(r.URL.Path, display.Path) {
+				a.serveDisplay(w, r)
+				return
+			}
+			if r.Header.Get(formHeader) != "" {
+				w = scriptedForm{w}
 			}
 			c, err := who(r)
 			pages, ctx := next, r.Context()
@@ -89,6 +99,13 @@ func (a *API) mountPages(r chi.Router, b Backend) {
 				return nil, err
 			}
 			return a.formOf(r, c, key)
+		},
+		Timeline: func(r *http.Request, q timeline.Query, zone *time.Location) (timeline.Page, error) {
+			c, err := who(r)
+			if err != nil {
+				return timeline.Page{}, err
+			}
+			return a.timeline(r.Context(), c, q, zone)
 		},
 		// The route has taken the stream, because it knows the caller.
 		Stream: func() (func(), error) { return func() {}, nil }, Closing: a.closing,

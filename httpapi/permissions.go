@@ -31,6 +31,7 @@ var permissions = func() map[string]permission {
 	}
 	grant("", access.Read, "whoami GET:/ GET:/live GET:/part/alarm GET:/part/status GET:/sign-in GET:/config")
 	grant("", access.Read, "GET:/part/names POST:/part/translate GET:/docs GET:/docs/{page}")
+	grant("", access.Read, "get-timeline GET:/timeline") // each kind of entry needs its own
 	grant("status", access.Read, "status what-if list-switches get-switch GET:/cluster GET:/part/cluster")
 	grant("events", access.Read, "list-events get-event follow-events list-event-notes GET:/events GET:/events/{id} GET:/part/events GET:/part/histogram GET:/events.csv")
 	grant("events", access.Operate, "note-events POST:/events")

@@ -145,8 +145,11 @@ func (v *roleView) MonitorStatus(ctx context.Context, q monitoring.Query) (monit
 	return monitoring.Page{Statuses: list, Next: q.After}, err
 }
 
-// seesObject hides the monitors that check none of the role's nodes.
+// seesObject hides the monitors that check none of the role's nodes, and the silences of others.
 func seesObject(r access.Reach, k resource.Kind, o resource.Object) bool {
+	if k == alert.Silences {
+		return ownsSilence(r, o.Value)
+	}
 	var m struct{ On futago.FacilityID }
 	return k != monitoring.Monitors || json.Unmarshal(o.Value, &m) == nil && r.Touches(m.On)
 }

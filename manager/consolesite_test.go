@@ -15,6 +15,7 @@ import (
 // consoleSite is a browser in Tokyo, in which an admin is signed in to the standby of a
 // real pair. The site has 300 nodes in three data centres, n1 with an agent, and n2.
 type consoleSite struct {
+	hosts map[futago.MemberID]hostProcess
 	*browsertest.Browser
 	t      *testing.T
 	admin  remote
@@ -64,7 +65,7 @@ func newConsoleSite(t *testing.T) *consoleSite {
 	c.Call("Emulation.setTimezoneOverride", `{"timezoneId":"Asia/Tokyo"}`)
 	c.Call("Emulation.setFocusEmulationEnabled", `{"enabled":true}`)
 	c.Resize(1440, 900)
-	s.spawnPair()
+	c.hosts = s.spawnPair()
 	c.admin = s.awaitRecords(s.leader(futago.MemberA))
 	_, start := s.enrolMonitored(t, c.admin.at)
 	start()

@@ -31,7 +31,7 @@ func (s service) editor(a httpapi.Actor) (catalog.Editor, error) {
 		return catalog.Editor{}, err
 	}
 	return catalog.Editor{
-		Replica: ses.replica, Keys: s.m.dir.Keys(), Now: s.m.now, Turn: s.m.editing, Budget: s.m.budget, ID: a.Proposal, Require: s.m.requireVersion,
+		Replica: ses.replica, Keys: s.m.dir.Keys(), Now: s.m.now, Turn: s.m.editing, Budget: s.m.budget, By: a.Name, ID: a.Proposal, Require: s.m.requireVersion,
 		Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {
 			return s.propose(ctx, p, httpapi.Actor{Name: a.Name, Local: a.Local, Proposal: id})
 		},

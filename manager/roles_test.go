@@ -52,7 +52,7 @@ func (r remote) await(path, text string) (reply string) {
 }
 
 // builtInOnly matches the routes below admin that deliberately have no permission.
-var builtInOnly = regexp.MustCompile(`^/api/v1/(backup-schedules|certificates|destinations|directories|discoveries|fence|fence-devices|guest-status|guests|milestones|oidc-providers|references|replays|retention-policies|roles|scans|tzdata-releases|whoami|winrm-operations)(/|$)`)
+var builtInOnly = regexp.MustCompile(`^/api/v1/(backup-schedules|certificates|destinations|directories|discoveries|displays|fence|fence-devices|guest-status|guests|milestones|oidc-providers|references|replays|retention-policies|roles|scans|tzdata-releases|whoami|winrm-operations)(/|$)`)
 
 // TestEveryRouteForCustomRoles takes the routes from the OpenAPI document, so it covers new ones.
 func TestEveryRouteForCustomRoles(t *testing.T) {
@@ -77,7 +77,7 @@ func TestEveryRouteForCustomRoles(t *testing.T) {
 	for route, methods := range doc.Paths {
 		// The unknown parameter makes a permitted request fail without effect.
 		path := regexp.MustCompile(`\{\w+\}`).ReplaceAllString(route, "9") + "?unknown=1"
-		ownAccount := route == "/api/v1/whoami" || route == "/api/v1/password" || route == "/api/v1/logins"
+		ownAccount := route == "/api/v1/whoami" || route == "/api/v1/password" || route == "/api/v1/logins" || route == "/api/v1/timeline"
 		for method, op := range methods {
 			if op.Permission == "" && !ownAccount && op.Role != "admin" && op.Role != "" && !builtInOnly.MatchString(route) {
 				t.Errorf("%s %s is open to the role %s, but no custom role can be granted it", method, route, op.Role)

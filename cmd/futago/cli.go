@@ -68,6 +68,8 @@ type cli struct {
 	Query      queryCmd                       `cmd:"" help:"Evaluate a PromQL expression on the collected values."`
 	Series     seriesCmd                      `cmd:"" help:"Find out what fills the metric history, and delete series."`
 	Report     reportCmd                      `cmd:"" aliases:"reports" help:"Report availability and job results for a period."`
+	Display    displayCmd                     `cmd:"" aliases:"displays" set:"kind=display" help:"Walls and status pages that open without a sign-in."`
+	Timeline   timelineCmd                    `cmd:"" help:"Show what happened: alerts, notes, changes, jobs, failovers and log lines."`
 	Dashboard  kindCmd[dashboard.Dashboard]   `cmd:"" aliases:"dashboards" set:"kind=dashboard" help:"Saved graphs of the console."`
 	Import     importCmd                      `cmd:"" help:"Convert the configuration of another monitoring system."`
 	alertingCmds

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/site/timeline"
 )
 
 const (
@@ -94,7 +95,7 @@ func (c *console) recentJobs(ctx context.Context) *recentJobs {
 			return nil
 		}
 		for i := range page.Sessions { // a backend of an earlier release ignores the filters
-			if whole := &page.Sessions[i].Whole; resultOf(whole) == result && !whole.EndedAt.Before(since) {
+			if whole := &page.Sessions[i].Whole; timeline.SessionResult(whole) == result && !whole.EndedAt.Before(since) {
 				*count++
 				if result == "failed" && *count <= shownBusiest {
 					jobs.Failures = append(jobs.Failures, failedSession{page.Sessions[i].ID, page.Sessions[i].Unit, whole.EndedAt})

@@ -3,11 +3,11 @@ package console
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 )
@@ -15,8 +15,7 @@ import (
 // roster is all agents, the worst first, made for many pages.
 type roster struct {
 	agents []agentRow
-	text   []string // of each, to search in
-	count  [4]int   // by grade
+	count  [4]int // by grade
 	// serving has the agents that serve a node.
 	serving map[futago.FacilityID][]*agentRow
 }
@@ -64,7 +63,7 @@ func gradeOf(a *futago.AgentStatus) int {
 func callRoll(b Backend) func(context.Context) (*roster, error) {
 	return func(ctx context.Context) (*roster, error) {
 		list, err := b.Agents(ctx)
-		r := &roster{agents: make([]agentRow, len(list)), text: make([]string, len(list)), serving: make(map[futago.FacilityID][]*agentRow, len(list))}
+		r := &roster{agents: make([]agentRow, len(list)), serving: make(map[futago.FacilityID][]*agentRow, len(list))}
 		for i, a := range list {
 			r.agents[i] = agentRow{a, gradeOf(&a)}
 		}
@@ -72,7 +71,6 @@ func callRoll(b Backend) func(context.Context) (*roster, error) {
 		for i := range r.agents {
 			a := &r.agents[i]
 			r.count[a.Grade]++
-			r.text[i] = textOf(a)
 			for _, n := range a.Serves {
 				r.serving[n] = append(r.serving[n], a)
 			}
@@ -81,97 +79,53 @@ func callRoll(b Backend) func(context.Context) (*roster, error) {
 	}
 }
 
-func textOf(a *agentRow) string {
-	parts := append([]string{a.Name, a.Problem, a.Version, string(a.Platform)}, a.HostNames...)
-	for _, n := range a.Serves {
-		parts = append(parts, string(n))
-	}
-	for _, x := range a.Addresses {
-		parts = append(parts, x.String())
-	}
-	if a.Address.IsValid() {
-		parts = append(parts, a.Address.String())
-	}
-	return strings.ToLower(strings.Join(parts, "\n"))
-}
-
-// has reports whether a text in lower case has all words of a search, which is too.
-func has(text string, words []string) bool {
-	for _, w := range words {
-		if !strings.Contains(text, w) {
-			return false
-		}
-	}
-	return true
-}
-
-// pager is a part of a list of which all is known.
-type pager struct {
-	From, To, All    int // the first that is shown, from 1, the last, and how many there are
-	Earlier, Further string
-}
-
-// paged is how many entries such a page has.
-const paged = 100
-
-// turn finds the part of a list of n that a query asks for.
-func turn(path string, v url.Values, n int) (p pager) {
-	last := max(0, (n-1)/paged)
-	at, _ := strconv.Atoi(v.Get("page")) // 0 when it is none: the first
-	at = min(max(at, 0), last)
-	to := func(page int) string {
-		w := url.Values{}
-		for k := range v {
-			if s := typed(v.Get(k)); (s != "" || k == "resolved") && k != "page" {
-				w.Set(k, s)
-			}
-		}
-		if page > 0 {
-			w.Set("page", strconv.Itoa(page))
-		}
-		return link(path, w)
-	}
-	p.All, p.To = n, min(n, (at+1)*paged)
-	p.From = min(at*paged+1, p.To)
-	if at > 0 {
-		p.Earlier = to(at - 1)
-	}
-	if at < last {
-		p.Further = to(at + 1)
-	}
-	return p
-}
-
-// part returns what a page shows of a list.
-func part[T any](list []T, p pager) []T { return list[max(p.From-1, 0):p.To] }
-
 // agentsBody is the list of agents.
 type agentsBody struct {
-	Search string
 	// Away, Idle, Noted and Well are how many there are of each grade.
 	Away, Idle, Noted, Well int
-	pager
-	Agents  []*agentRow
-	Problem *futago.Error // why there are none
+	Table                   *table[*agentRow]
+	Problem                 *futago.Error // why there are none
+}
+
+func agentColumns(r *http.Request) []column[*agentRow] {
+	return []column[*agentRow]{
+		{Key: "state", Title: "State", Translated: true, Text: func(a *agentRow) string { return a.Is().Word }, Number: func(a *agentRow) float64 { return float64(agentWell - a.Grade) }},
+		{Key: "agent", Title: "Agent", Text: func(a *agentRow) string { return a.Name }},
+		{Key: "nodes", Title: "Nodes", Text: func(a *agentRow) string { return strings.Trim(fmt.Sprint(a.Serves), "[]") }},
+		timeColumn(r, "since", "Since", 1, func(a *agentRow) time.Time { return a.Since }),
+		{Key: "version", Title: "Version", Text: func(a *agentRow) string { return a.Version }},
+		{Key: "clock_offset", Title: "Clock", Class: "n", Number: func(a *agentRow) float64 { return a.ClockOffset.D().Seconds() }},
+		{Key: "from", Title: "From", Text: (*agentRow).from},
+		{Key: "problem", Title: "Problem", Translated: true, Text: func(a *agentRow) string { return a.Problem }},
+		{Key: "platform", Text: func(a *agentRow) string { return string(a.Platform) }},
+		{Key: "host_names", Text: func(a *agentRow) string { return strings.Join(a.HostNames, " ") }},
+		{Key: "addresses", Text: func(a *agentRow) string { return strings.Trim(fmt.Sprint(a.Addresses), "[]") }},
+	}
+}
+
+func (a *agentRow) from() string {
+	if !a.Address.IsValid() {
+		return ""
+	}
+	return a.Address.String()
 }
 
 func (c *console) agentsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	v := r.URL.Query()
-	b := agentsBody{Search: typed(v.Get("search"))}
 	all, err := c.agents.get(r.Context())
-	if err != nil {
-		b.Problem = asError(err)
-	}
+	b := agentsBody{Problem: shownError(err)}
+	var rows []*agentRow
 	if all != nil {
-		words := strings.Fields(strings.ToLower(b.Search))
 		for i := range all.agents {
-			if has(all.text[i], words) {
-				b.Agents = append(b.Agents, &all.agents[i])
-			}
+			rows = append(rows, &all.agents[i])
 		}
 		b.Away, b.Idle, b.Noted, b.Well = all.count[agentAway], all.count[agentIdle], all.count[agentNoted], all.count[agentWell]
 	}
-	b.pager = turn("/agents", v, len(b.Agents))
-	b.Agents = part(b.Agents, b.pager)
+	b.Table = newTable(r, rows, "", agentColumns(r)...)
+	if wantsCSV(r) {
+		if err != nil {
+			return err
+		}
+		return b.Table.writeCSV(w, "agents")
+	}
 	return c.show(w, r, "agents", page{Title: "Agents", Nav: "/agents", Caller: who, Body: b})
 }

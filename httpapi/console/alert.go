@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -15,9 +16,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/trap/community"
 	"github.com/futago/futago/internal/trap/trapview"
 )
@@ -32,6 +33,8 @@ type alertBody struct {
 	Runbook string
 	Origin  string // the page of its monitor or rule
 	Graphs  string // the query of its graphs
+	// Timeline has its history and the hour around its start, oldest first.
+	Timeline *timelineList
 }
 
 // RunbookIsLink reports whether the runbook is only a web address.
@@ -41,14 +44,6 @@ func (b *alertBody) RunbookIsLink() bool {
 
 // Said returns the message that the page leads with: the problem of an open alert, or else how it ended.
 func (b *alertBody) Said() *futago.Fact { return alert.Said(b.Source, b.Message, b.Fact) }
-
-// Line returns a line of the history that reports a message as a fact, or nil for another line.
-func (b *alertBody) Line(e alert.Entry) *futago.Fact {
-	if fact.Known(e.Fact) {
-		return e.Fact
-	}
-	return legacyLine(b.Source, e.Text)
-}
 
 func alertID(text string) (uint64, error) {
 	id, err := strconv.ParseUint(text, 10, 64)
@@ -89,6 +84,11 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		}
 	}
 	c.findOrigin(r.Context(), b)
+	if part := r.Header.Get(partHeader); part == "" || part == "timeline" {
+		b.Timeline = c.readTimeline(r, timeline.Query{Alert: id})
+		b.Timeline.On = host.ID
+		slices.Reverse(b.Timeline.Rows)
+	}
 	return c.show(w, r, "alert", page{Title: "Alert", Name: fmt.Sprint(id), Nav: "/alerts", Caller: who, Body: b})
 }
 

@@ -36,6 +36,8 @@ type alertsBody struct {
 	Newest             uint64
 	Older              string // the next page of the history
 	Problem            *futago.Error
+	// From and To are the period of the history, as it was typed.
+	From, To string
 
 	groupSizes map[string]int
 }
@@ -43,7 +45,7 @@ type alertsBody struct {
 func alertColumns(now time.Time) []column[*alertRow] {
 	return []column[*alertRow]{
 		{Key: "id", Number: func(a *alertRow) float64 { return float64(a.ID) }},
-		{Key: "priority", Title: "Priority", Text: func(a *alertRow) string { return string(a.Priority) }, Number: func(a *alertRow) float64 { return float64(a.Priority.Rank()) }},
+		{Key: "priority", Title: "Priority", Translated: true, Text: func(a *alertRow) string { return string(a.Priority) }, Number: func(a *alertRow) float64 { return float64(a.Priority.Rank()) }},
 		{
 			Key: "since", Title: "Age", Class: "n", NotSearched: true,
 			Text: func(a *alertRow) string { return a.Since.In(now.Location()).Format(time.RFC3339) }, Number: func(a *alertRow) float64 { return now.Sub(a.Since).Seconds() },
@@ -51,10 +53,10 @@ func alertColumns(now time.Time) []column[*alertRow] {
 		{Key: "node", Title: "Node", Text: func(a *alertRow) string { return a.Node }},
 		{Key: "name", Title: "Alert", Text: func(a *alertRow) string { return a.Name }},
 		{Key: "key", Text: func(a *alertRow) string { return a.Key }},
-		{Key: "message", Title: "Message", Class: "wide-only", Text: func(a *alertRow) string { return a.Message }},
-		{Key: "state", Title: "State", Text: func(a *alertRow) string { return a.Status }},
+		{Key: "message", Title: "Message", Class: "wide-only", Text: func(a *alertRow) string { return a.Message }, Said: (*alertRow).Gist},
+		{Key: "state", Title: "State", Translated: true, Text: func(a *alertRow) string { return a.Status }},
 		{Key: "owner", Text: func(a *alertRow) string { return a.Ack.Owner }},
-		{Key: "comment", Text: func(a *alertRow) string { return a.Ack.Comment }},
+		{Key: "comment", Text: func(a *alertRow) string { return a.Comment }},
 	}
 }
 
@@ -63,10 +65,14 @@ func (c *console) alertsAt(r *http.Request, u *url.URL) (b alertsBody, err error
 	v := u.Query()
 	b.Query = alert.Query{Resolved: v.Has("resolved"), On: typed(v.Get("on")), Name: typed(v.Get("name")), Priority: alert.Priority(typed(v.Get("priority")))}
 	b.Query.Cursor, _ = strconv.ParseUint(v.Get("cursor"), 10, 64) // else the first page
+	b.From, b.To = typed(v.Get("from")), typed(v.Get("to"))
+	b.Query.From, b.Query.To, err = parsePeriod(b.From, b.To, c.localNow(r))
 	var list alertList
-	if b.Query == (alert.Query{}) {
+	switch {
+	case err != nil:
+	case b.Query == (alert.Query{}):
 		list, err = c.allOpenAlerts(r)
-	} else {
+	default:
 		list, err = c.readAlerts(r.Context(), b.Query)
 	}
 	rows := list.unhandled()
@@ -80,7 +86,7 @@ func (c *console) alertsAt(r *http.Request, u *url.URL) (b alertsBody, err error
 	for _, a := range rows {
 		b.Newest = max(b.Newest, a.ID)
 	}
-	b.Table = tableAt(u, rows, "", alertColumns(c.localNow(r)))
+	b.Table = tableAt(r, u, rows, "", alertColumns(c.localNow(r)))
 	if list.next != 0 {
 		b.Older = b.Table.With("cursor", fmt.Sprint(list.next))
 	}
@@ -190,6 +196,9 @@ func (c *console) operateAlerts(w http.ResponseWriter, r *http.Request, _ Caller
 		return err
 	}
 	op := alert.Operation{Action: f.Get("verb"), Comment: f.Get("comment")}
+	if op.Action == alert.ActionAck {
+		op.Owner = typed(f.Get("owner"))
+	}
 	if d := f.Get("for"); d != "" {
 		if err := op.For.UnmarshalText([]byte(d)); err != nil {
 			return err

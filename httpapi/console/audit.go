@@ -19,6 +19,8 @@ type auditBody struct {
 	audit.Page
 	Query audit.Query
 	More  string
+	// From and To are the period, as it was typed.
+	From, To string
 }
 
 func (c *console) auditPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
@@ -29,6 +31,11 @@ func (c *console) auditPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	form := r.URL.Query()
 	b := auditBody{Query: audit.Query{Who: form.Get("who"), Object: form.Get("object")}}
 	b.Query.Before, _ = strconv.ParseUint(form.Get("before"), 10, 64) // else the first page
+	b.From, b.To = typed(form.Get("from")), typed(form.Get("to"))
+	b.Query.From, b.Query.To, err = parsePeriod(b.From, b.To, c.localNow(r))
+	if err != nil {
+		return err
+	}
 	if b.Page, err = reader.AuditTrail(r.Context(), b.Query); err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func (r shownRun) Charset() string { return r.charset }
 func (r shownRun) Decoded(raw futago.Output, o output) output {
 	if r.charset != "" {
 		text, _ := charset.Decode(raw.Tail, r.charset)
-		o.Text = lines(text)
+		o = o.with(text)
 	}
 	return o
 }

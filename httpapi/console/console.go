@@ -21,6 +21,9 @@ import (
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/site/timeline"
+	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/repository"
 )
 
@@ -81,6 +84,8 @@ type Options struct {
 	// Changes admits whoever sent a form, which has been parsed, if they may change something
 	// here. Key was made for the form: sent twice, it takes effect once.
 	Changes func(r *http.Request, key string) (Changes, error)
+	// Timeline reads a page of the timeline for whoever sent a request. It may be nil.
+	Timeline func(r *http.Request, q timeline.Query, zone *time.Location) (timeline.Page, error)
 	// Stream takes one of the places for live streams.
 	Stream func() (release func(), err error)
 	// Closing ends the live streams.
@@ -103,6 +108,7 @@ type console struct {
 	summary  *shared[monitoring.Summary]
 	recent   *shared[activity]
 	forecast *shared[futago.Forecast]
+	board    display.Board
 }
 
 // Mount adds the console's routes.
@@ -175,6 +181,8 @@ func Mount(r chi.Router, o Options) {
 		r.Post("/groups/{name}", c.member(c.operateGroup))
 		r.Get("/lb", c.member(c.balancerPage))
 		r.Get("/guests", c.member(c.guestsPage))
+		r.Get("/timeline", c.member(c.timelinePage))
+		r.Get(display.Path+"{name}", c.displayPage)
 		r.Get("/audit", c.member(c.auditPage))
 		r.Get("/docs", c.member(c.manualPage))
 		r.Get("/docs/{page}", c.member(c.manualPage))
@@ -188,8 +196,14 @@ func source(name string) string {
 	if err != nil {
 		panic(err) // it is built in
 	}
-	return strings.NewReplacer("\n<td", "<td", "\n</tr>", "</tr>").Replace(string(b))
+	return strings.NewReplacer("\n<td", "<td", "\n</tr>", "</tr>").Replace(actingForm().ReplaceAllString(string(b), "$0"+noDefault))
 }
+
+// Enter in a field presses its form's first button. A form that acts on alerts, jobs or a selection
+// therefore begins with one that does nothing.
+var actingForm = lazy.MustCompile(`<form [^>]*(method="post" action="/(?:alerts|events|sessions|work|groups|cluster)|class="[^"]*selection)[^>]*>`)
+
+const noDefault = `<button disabled hidden></button>`
 
 // page is what every page shows.
 type page struct {

@@ -18,6 +18,8 @@ import (
 type groupRow struct {
 	futago.GroupStatus
 	reader futago.Role
+	// alone says that the second manager has not joined.
+	alone bool
 }
 
 // Is tells how the group is.
@@ -63,7 +65,7 @@ func (g *groupRow) Choices() (list []groupChoice) {
 		return nil
 	}
 	if g.BuiltIn {
-		if to := g.State.Host.Peer(); to != "" {
+		if to := g.State.Host.Peer(); to != "" && !g.alone {
 			add(futago.GroupVerbMove, to, "Move to "+string(to), "Manager "+string(to)+" becomes the leader. Writes pause briefly.", true)
 		}
 		return list
@@ -110,8 +112,10 @@ func (c *console) groupsPage(w http.ResponseWriter, r *http.Request, who Caller)
 		return err
 	}
 	b := groupsBody{Barred: slices.DeleteFunc(hosts, func(h futago.GroupHostState) bool { return !h.Barred })}
+	status, _ := c.status.get(r.Context()) // without it, the move is offered and may be refused
+	alone := slices.ContainsFunc(status.Members, func(m futago.MemberStatus) bool { return m.Member.Peer() != "" && m.Address == "" })
 	for _, g := range list {
-		b.Groups = append(b.Groups, groupRow{g, who.Role})
+		b.Groups = append(b.Groups, groupRow{g, who.Role, alone})
 	}
 	return c.show(w, r, "groups", page{Title: "Groups", Nav: "/groups", Caller: who, Body: b})
 }

@@ -7,6 +7,7 @@ import (
 	"math"
 	"net/http"
 	"net/url"
+	"sync"
 	"time"
 
 	"github.com/futago/futago"
@@ -86,6 +87,8 @@ type alertRow struct {
 	Status   string
 	Ack      alert.Ack
 	Silenced bool
+	// Comment is the latest thing that a person wrote about it, or else the reason of its silence.
+	Comment string
 	// Registered says that its node has a page.
 	Registered bool
 	// Output is the page of the job session that it is about.
@@ -107,7 +110,10 @@ func (a *alertRow) Gist() *futago.Fact {
 func alertRowOf(a *alert.Alert, registered bool) *alertRow {
 	row := &alertRow{ID: a.ID, Subject: a.Subject, Problem: a.LastProblem(), Since: a.Since, Status: a.Status(), Silenced: a.Silenced(), Registered: registered}
 	if a.Ack != nil {
-		row.Ack = *a.Ack
+		row.Ack, row.Comment = *a.Ack, a.Ack.Comment
+	}
+	if a.Note != nil {
+		row.Comment = a.Note.Text
 	}
 	if row.Session != "" {
 		row.Output = "/sessions/" + url.PathEscape(row.Session)
@@ -149,9 +155,15 @@ func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList
 	}
 	page, err := reader.Alerts(ctx, q)
 	list = alertList{status: page.Nodes, scopes: page.Scopes, next: page.Next}
+	reasons := sync.OnceValue(func() map[string]string { return c.silenceReasons(ctx) })
 	for i := range page.Alerts {
-		_, registered := x.Node(futago.FacilityID(page.Alerts[i].Node))
-		list.rows = append(list.rows, alertRowOf(&page.Alerts[i], registered))
+		a := &page.Alerts[i]
+		_, registered := x.Node(futago.FacilityID(a.Node))
+		row := alertRowOf(a, registered)
+		if row.Silenced && row.Comment == "" {
+			row.Comment = reasons()[a.WithheldBy]
+		}
+		list.rows = append(list.rows, row)
 	}
 	return list, err
 }

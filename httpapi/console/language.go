@@ -55,13 +55,17 @@ const (
 
 // chooseLanguage records the reader's language in the response, where [console.write] finds it.
 func chooseLanguage(w http.ResponseWriter, r *http.Request) {
+	if chosen := languageOf(r); chosen != "" {
+		w.Header().Set(languageHeader, chosen)
+	}
+}
+
+func languageOf(r *http.Request) string {
 	wanted := r.Header.Get("Accept-Language")
 	if c, err := r.Cookie(languageCookie); err == nil {
 		wanted = c.Value
 	}
-	if chosen := ja.Choose(wanted); chosen != "" {
-		w.Header().Set(languageHeader, chosen)
-	}
+	return ja.Choose(wanted)
 }
 
 type translator struct {

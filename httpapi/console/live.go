@@ -45,6 +45,18 @@ type eventRow struct {
 	Selectable bool
 }
 
+// Around links to the lines before and after it: those of its node, or else of its sender.
+func (e eventRow) Around() string {
+	const margin = 5 * time.Minute
+	v := url.Values{"from": {e.At.Add(-margin).UTC().Format(time.RFC3339)}, "to": {e.At.Add(margin).UTC().Format(time.RFC3339)}}
+	if len(e.Facilities) > 0 && e.Facilities[0] != futago.ScopeUnregistered {
+		v.Set("facility", string(e.Facilities[0]))
+	} else if e.Trap.Source.IsValid() {
+		v.Set("source", e.Trap.Source.Addr().String())
+	}
+	return link("/events", v) + "#event-row-" + strconv.FormatUint(e.ID, 10)
+}
+
 func rowOf(e futago.Event) eventRow {
 	row := eventRow{Event: e}
 	for i := range e.Receipts {

@@ -46,13 +46,13 @@ func (c *console) monitorsPage(w http.ResponseWriter, r *http.Request, who Calle
 	columns := []column[monitorEntry]{
 		{Key: "name", Title: "Monitor", Text: func(m monitorEntry) string { return m.Name }},
 		{
-			Key: "state", Title: "Nodes by state", NotSearched: true,
+			Key: "state", Title: "Nodes by state", Translated: true,
 			Text: func(m monitorEntry) string { return string(m.Counts.Worst()) }, Number: func(m monitorEntry) float64 { return float64(m.Counts.Worst().Rank()) },
 		},
 		{Key: "check", Title: "Check type", Text: func(m monitorEntry) string { return m.Type().Name }},
 		{Key: "on", Title: "Node or scope", Text: func(m monitorEntry) string { return string(m.On) }},
 		{Key: "every_seconds", Title: "Interval", Class: "n", Number: func(m monitorEntry) float64 { return m.Interval().Seconds() }},
-		{Key: "description", Title: "Description", Class: "wide-only", Text: func(m monitorEntry) string { return m.Description }},
+		{Key: "description", Title: "Description", Translated: true, Class: "wide-only", Text: func(m monitorEntry) string { return m.Description }},
 		{Title: "Availability, 30 days"},
 	}
 	for _, p := range worstFirst {
@@ -128,7 +128,7 @@ func (b *monitorBody) columns(rows []resultRow) []column[resultRow] {
 	}
 	list := []column[resultRow]{
 		{
-			Key: "state", Title: "State", NotSearched: true,
+			Key: "state", Title: "State", Translated: true,
 			Text: func(r resultRow) string { return string(r.Priority) }, Number: func(r resultRow) float64 { return float64(r.Priority.Rank()) },
 		},
 		{Key: "node", Title: "Node", Text: func(r resultRow) string { return string(r.Node) }},
@@ -138,7 +138,7 @@ func (b *monitorBody) columns(rows []resultRow) []column[resultRow] {
 	for _, metric := range b.Metrics {
 		list = append(list, column[resultRow]{Key: metric, Title: metricLabel(metric), Class: "n", Number: func(r resultRow) float64 { return cmp.Or(r.Value(metric), missing).Value }})
 	}
-	return append(list, column[resultRow]{Key: "message", Title: "Message", Text: func(r resultRow) string { return r.Message }}, column[resultRow]{Title: "Checked", Class: "n"})
+	return append(list, column[resultRow]{Key: "message", Title: "Message", Text: func(r resultRow) string { return r.Message }, Said: func(r resultRow) *futago.Fact { return verdict(r.Message, r.Fact) }}, column[resultRow]{Title: "Checked", Class: "n"})
 }
 
 func (c *console) monitorPage(w http.ResponseWriter, r *http.Request, who Caller) error {

@@ -87,10 +87,10 @@ func (c *console) namesOf(ctx context.Context, who Caller, kind string, tr forma
 		for _, s := range (page{Caller: who, console: c}).Sections() {
 			list = append(list, suggestion{Name: tr(s.Name), URL: s.Pages[0].Path, keywords: strings.ToLower(s.Name)})
 			for _, p := range s.Pages[1:] {
-				list = append(list, suggestion{Name: tr(p.Name), Detail: tr(s.Name), URL: p.Path, keywords: strings.ToLower(p.Name)})
+				list = append(list, suggestion{Name: tr(p.Name), Detail: tr(s.Name), URL: p.Path, keywords: strings.ToLower(p.Name) + " " + keywordsOf(p.Path, tr)})
 			}
 		}
-		return list, nil
+		return append(list, c.settingNames(who, tr)...), nil
 	case "nodes", "scopes":
 		return c.facilityNames(ctx, kind)
 	case "jobs":
@@ -119,6 +119,23 @@ func (c *console) namesOf(ctx context.Context, who Caller, kind string, tr forma
 	}
 	stored, err := c.objectNames(ctx, kind)
 	return append(list, stored...), err
+}
+
+// keywordsOf returns other words under which people look for a page.
+func keywordsOf(path string, tr formatter) string {
+	english := map[string]string{"/silences": "Maintenance", "/profile": "Password"}[path]
+	return strings.ToLower(english) + " " + tr(english)
+}
+
+// settingNames returns the pages that are not in the sidebar.
+func (c *console) settingNames(who Caller, tr formatter) (list []suggestion) {
+	for _, s := range settings {
+		if s.Nav == "" && c.showsSetting(who, s) {
+			keywords := strings.ToLower(s.Title + " " + s.About + " " + tr(s.About))
+			list = append(list, suggestion{Name: tr(s.Title), Detail: tr("Settings"), URL: "/config?kind=" + s.Plural, keywords: keywords})
+		}
+	}
+	return append(list, suggestion{Name: tr("Profile and password"), URL: "/profile", keywords: "profile " + keywordsOf("/profile", tr)})
 }
 
 func (c *console) facilityNames(ctx context.Context, kind string) (list []suggestion, _ error) {

@@ -12,6 +12,7 @@ type navItem struct{ Path, Name, Section, Icon string }
 
 var nav = []navItem{
 	{"/", "Overview", "Overview", "layout-dashboard"},
+	{"/timeline", "Timeline", "Timeline", "clock"},
 	{"/alerts", "Open alerts", "Alerts", "bell"},
 	{Path: "/alerts?resolved", Name: "History"},
 	{Path: "/silences", Name: "Silences"},

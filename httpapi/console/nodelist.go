@@ -17,6 +17,7 @@ import (
 type nodesBody struct {
 	Scope        futago.Scope // the chosen one, ALL by default
 	Own, BuiltIn []*scopeRow
+	OfTemplates  []*scopeRow
 	Table        *table[*nodeRow]
 	State        alert.Priority // the filter
 	Counts       stateCounts    // of the scope
@@ -40,7 +41,7 @@ func nodeColumns() []column[*nodeRow] {
 	return []column[*nodeRow]{
 		{Key: "id", Title: "Node", Text: func(n *nodeRow) string { return string(n.ID) }},
 		{
-			Key: "state", Title: "State", NotSearched: true,
+			Key: "state", Title: "State", Translated: true,
 			Text: func(n *nodeRow) string { return string(n.Status) }, Number: func(n *nodeRow) float64 { return float64(n.Status.Rank()) },
 		},
 		{Key: "alerts", Title: "Alerts", Class: "n", Number: func(n *nodeRow) float64 { return float64(n.Alerts) }},
@@ -71,6 +72,7 @@ func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	b := &nodesBody{Scope: scope, State: alert.Priority(typed(v.Get("state"))), Counts: stateCounts{}}
 	b.Own, b.BuiltIn = scopesOf(x, id)
 	rows, err := c.nodeRows(r, x, b)
+	b.Own, b.OfTemplates = c.splitScopes(r.Context(), b.Own)
 	b.Table, b.Problem = newTable(r, rows, "-state", nodeColumns()...), shownError(err)
 	if wantsExport(r) {
 		if err != nil { // empty cells would look like nodes without monitors

@@ -2,7 +2,6 @@ package console
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -15,7 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/trap/community"
+	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/repository"
 )
 
@@ -76,8 +75,8 @@ type nodeBody struct {
 	Scopes   []futago.FacilityID // those that list it, or are above one that does
 	Agents   []*agentRow
 	NoAgents *futago.Error
-	Runs     []runBody
-	Events   []eventRow
+	Timeline *timelineList
+	Topology topology
 	Monitors *monitorsBody
 	Monitor  string // whose graphs are shown; all if empty
 	Alerts   []*alertRow
@@ -122,8 +121,8 @@ func accessOf(n *futago.Node) (list []access) {
 
 func port(n, standard uint16) string { return fmt.Sprintf(", port %d", cmp.Or(n, standard)) }
 
-// shownLatest is how many runs and events a node's page has.
-const shownLatest = 10
+// shownLatest is how many entries of the timeline a node's page has.
+const shownLatest = 50
 
 func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	x, err := c.o.Backend.Repository(r.Context())
@@ -157,26 +156,11 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	} else {
 		b.Agents = agents.serving[id]
 	}
-	if part == "" || part == "runs" || part == "latest" {
-		if err := c.latest(r.Context(), who.Role, &b); err != nil {
-			return err
-		}
+	if part == "" || part == "timeline" {
+		b.Timeline = c.readTimeline(r, timeline.Query{On: id, From: "7d", Limit: shownLatest})
+	}
+	if part == "" {
+		b.Topology = c.topologyOf(r.Context(), x, id)
 	}
 	return c.show(w, r, "node", page{Name: string(id), Nav: "/nodes", Caller: who, Body: b})
-}
-
-// latest adds what has happened on a node.
-func (c *console) latest(ctx context.Context, role futago.Role, b *nodeBody) error {
-	runs, err := c.o.Backend.Runs(ctx, futago.RunQuery{Facility: b.ID, Limit: shownLatest})
-	if err != nil {
-		return err
-	}
-	for _, run := range runs.Runs {
-		b.Runs = append(b.Runs, runBody{shownRun{Run: run}, stateOfOrder(run)})
-	}
-	events, err := c.o.Backend.Events(ctx, futago.EventQuery{Facilities: []futago.FacilityID{b.ID}, Limit: shownLatest})
-	for _, e := range events.Events {
-		b.Events = append(b.Events, rowOf(community.Event(role, e)))
-	}
-	return err
 }

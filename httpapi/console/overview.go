@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/display"
 )
 
 func (c *console) mountMonitoring(r chi.Router) {
@@ -32,6 +33,11 @@ type overviewBody struct {
 	Busiest   []usageList
 	NoResults *futago.Error
 	Activity  activity
+
+	// Display is set for a wall that was opened by its link. Managers are the origins at which it renews.
+	Display  *display.Display
+	Managers string
+	Stale    bool
 }
 
 type usageList struct {
@@ -68,14 +74,22 @@ func (c *console) home(w http.ResponseWriter, r *http.Request, who Caller) error
 }
 
 func (c *console) overviewPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	summary := c.summary.start(r.Context())
-	open, err := c.allOpenAlerts(r)
+	b, err := c.overview(r)
 	if err != nil {
 		return err
 	}
+	return c.show(w, r, "overview", page{Title: "Overview", Nav: "/", Caller: who, Body: b})
+}
+
+func (c *console) overview(r *http.Request) (*overviewBody, error) {
+	summary := c.summary.start(r.Context())
+	open, err := c.allOpenAlerts(r)
+	if err != nil {
+		return nil, err
+	}
 	x, err := c.o.Backend.Repository(r.Context())
 	if err != nil {
-		return err
+		return nil, err
 	}
 	b := &overviewBody{Wall: r.URL.Path == "/wall", Alerts: open.unhandled()}
 	b.Counts, b.Handled, b.Grid = countPriorities(b.Alerts), len(open.rows)-len(b.Alerts), newNodeGrid(x, open)
@@ -88,5 +102,5 @@ func (c *console) overviewPage(w http.ResponseWriter, r *http.Request, who Calle
 		{"Highest CPU", "cpu", busiest(&results, func(n *monitoring.NodeSummary) *monitoring.Usage { return n.CPU })},
 		{"Highest memory", "memory", busiest(&results, func(n *monitoring.NodeSummary) *monitoring.Usage { return n.Memory })},
 	}, func(l usageList) bool { return len(l.Nodes) == 0 })
-	return c.show(w, r, "overview", page{Title: "Overview", Nav: "/", Caller: who, Body: b})
+	return b, nil
 }

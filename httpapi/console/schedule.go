@@ -177,7 +177,7 @@ func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Calle
 		timeColumn(r, "next_start", "Next start", -1, func(t *triggerRow) time.Time { return t.Next }),
 		column[*triggerRow]{Title: "Timeline"},
 		column[*triggerRow]{Title: "Planned", Class: "n"},
-		column[*triggerRow]{Key: "problem", Text: func(t *triggerRow) string { return t.Problem }})
+		column[*triggerRow]{Key: "problem", Translated: true, Text: func(t *triggerRow) string { return t.Problem }})
 	if wantsCSV(r) {
 		return b.T.writeCSV(w, "triggers")
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/site/timeline"
 )
 
 // openSessions are the sessions that have not ended, those first that want somebody.
@@ -109,19 +110,6 @@ func (f sessionFilter) Any() bool { return f != sessionFilter{} }
 // ShowsOpen reports whether it includes open sessions.
 func (f sessionFilter) ShowsOpen() bool { return f.State == "" || f.State == "open" }
 
-// resultOf is the [futago.SessionQuery.Result] of a session's first job, "" while it is open.
-func resultOf(whole *futago.SessionJob) string {
-	switch {
-	case whole.State != futago.JobEnded:
-		return ""
-	case whole.Status != futago.JobNormal:
-		return "failed"
-	case whole.Reason == futago.JobSkipped:
-		return "skipped"
-	}
-	return "succeeded"
-}
-
 // sessionsBody is the list of sessions.
 type sessionsBody struct {
 	sessionFilter
@@ -171,7 +159,7 @@ func (c *console) sessionsPage(w http.ResponseWriter, r *http.Request, who Calle
 		}
 	}
 	for _, h := range p.Sessions {
-		switch resultOf(&h.Whole) { // an open one is above, or on the first page
+		switch timeline.SessionResult(&h.Whole) { // an open one is above, or on the first page
 		case "succeeded":
 			b.Well = append(b.Well, rowOfSession(h))
 		case "skipped":

@@ -19,6 +19,7 @@ var settings = []setting{
 	{"Access", "directories", "Directories", "Sign-in through LDAP or Active Directory.", ""},
 	{"Access", "oidc-providers", "Single sign-on", "Sign-in through an OpenID Connect provider.", ""},
 	{"Access", "certificates", "Certificates", "Further DNS names and certificates of the console and the API.", ""},
+	{"Access", "displays", "Displays", "Walls and status pages that open by a link, without a sign-in.", ""},
 	{"System", "fence-devices", "Fence devices", "BMCs, hypervisors and cloud APIs that can power off a manager's host.", ""},
 	{"System", "backup-schedules", "Backup schedules", "Regular backups to a directory of the leader's host.", ""},
 	{"System", "retention-policies", "Retention", "The age and size limits of the history.", ""},
@@ -37,10 +38,14 @@ var settings = []setting{
 	{"Jobs and failover", "guests", "Guests", "Kernel probes in virtual machines.", "/guests"},
 }
 
+func (c *console) showsSetting(who Caller, s setting) bool {
+	return c.reads(permissionOf(s.Plural)) && (s.Plural != "users" || who.Role == futago.RoleAdmin)
+}
+
 func (c *console) settingsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	var groups [][]setting
 	for _, s := range settings {
-		if !c.reads(permissionOf(s.Plural)) || s.Plural == "users" && who.Role != futago.RoleAdmin {
+		if !c.showsSetting(who, s) {
 			continue
 		}
 		if groups == nil || groups[len(groups)-1][0].Group != s.Group {

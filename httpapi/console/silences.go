@@ -29,6 +29,19 @@ func storedObjects[T any](ctx context.Context, b Backend, kind *resource.Declara
 	return list, err
 }
 
+// silenceReasons returns the comments of the silences that the role sees, by name.
+func (c *console) silenceReasons(ctx context.Context) map[string]string {
+	reasons := map[string]string{}
+	if !c.reads("silences") {
+		return reasons
+	}
+	silences, _ := storedObjects(ctx, c.o.Backend, alert.Silences) // their own page reports the error
+	for i := range silences {
+		reasons[silences[i].Name] = silences[i].Comment
+	}
+	return reasons
+}
+
 type silenceRow struct {
 	alert.Silence
 	Is State
@@ -96,12 +109,13 @@ func (c *console) silencesPage(w http.ResponseWriter, r *http.Request, who Calle
 	b := &silencesBody{Adding: v.Has("on") || v.Has("name"), On: typed(v.Get("on")), Name: typed(v.Get("name")), Priority: typed(v.Get("priority"))}
 	b.Table = newTable(r, rows, "-until", []column[*silenceRow]{
 		{Key: "name", Title: "Name", Text: func(s *silenceRow) string { return s.Name }},
-		{Key: "state", Title: "State", Text: func(s *silenceRow) string { return s.Is.Word }},
+		{Key: "state", Title: "State", Translated: true, Text: func(s *silenceRow) string { return s.Is.Word }},
 		{Key: "on", Title: "Node or scope", Text: func(s *silenceRow) string { return strings.Trim(fmt.Sprint(s.On), "[]") }},
 		{Key: "alerts", Title: "Alerts", Text: func(s *silenceRow) string { return strings.Join(s.Alerts, " ") }},
 		silenceTime("from", "Begins", now.Location(), func(s *silenceRow) time.Time { return s.From }),
 		silenceTime("until", "Ends", now.Location(), func(s *silenceRow) time.Time { return s.Until }),
 		{Key: "calendar", Text: func(s *silenceRow) string { return s.Calendar }},
+		{Key: "author", Title: "Author", Text: func(s *silenceRow) string { return s.Author }},
 		{Key: "comment", Title: "Comment", Text: func(s *silenceRow) string { return s.Comment }},
 		{Title: "Actions", Class: "n"},
 	}...)

@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/futago/futago"
+	ja "github.com/futago/futago/internal/fact/japanese"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -25,6 +27,10 @@ type column[T any] struct {
 	Number func(T) float64
 	// NotSearched is for text that would match by accident, such as a time.
 	NotSearched bool
+	// A filter also finds what the page shows in the reader's language: the translation of Text if that
+	// is Futago's own, or else the sentence of Said.
+	Translated bool
+	Said       func(T) *futago.Fact
 }
 
 // table is a list that the URL filters (search), sorts (sort=key or -key) and pages (page).
@@ -40,6 +46,8 @@ type table[T any] struct {
 	columns []column[T]
 	query   url.Values
 	order   string
+	// translated has the Japanese of the texts so far. It is nil for English.
+	translated map[string]string
 }
 
 // maxSearchWords bounds the work of one search. The words after it count as one phrase.
@@ -55,12 +63,15 @@ func searchWords(text string) []string {
 
 // newTable does not modify rows. Their order decides between equal ones.
 func newTable[T any](r *http.Request, rows []T, order string, columns ...column[T]) *table[T] {
-	return tableAt(r.URL, rows, order, columns)
+	return tableAt(r, r.URL, rows, order, columns)
 }
 
-func tableAt[T any](u *url.URL, rows []T, order string, columns []column[T]) *table[T] {
+func tableAt[T any](r *http.Request, u *url.URL, rows []T, order string, columns []column[T]) *table[T] {
 	v := u.Query()
 	t := &table[T]{Matching: rows, Search: typed(v.Get("search")), Path: u.Path, columns: columns, query: v, order: cmp.Or(v.Get("sort"), order)}
+	if languageOf(r) == "ja" {
+		t.translated = map[string]string{}
+	}
 	if words := searchWords(t.Search); len(words) > 0 {
 		t.Matching = slices.DeleteFunc(slices.Clone(rows), func(row T) bool { return !has(t.text(row), words) })
 	}
@@ -74,11 +85,25 @@ func (t *table[T]) text(row T) string {
 	var b strings.Builder
 	for _, c := range t.columns {
 		if c.Text != nil && !c.NotSearched {
-			b.WriteString(c.Text(row))
-			b.WriteByte('\n')
+			b.WriteString(c.Text(row) + "\n" + t.inJapanese(c, row) + "\n")
 		}
 	}
 	return strings.ToLower(b.String())
+}
+
+// inJapanese returns a cell's translation, if the reader sees one.
+func (t *table[T]) inJapanese(c column[T], row T) string {
+	if t.translated == nil || !c.Translated && c.Said == nil {
+		return ""
+	}
+	if c.Said != nil && c.Said(row) != nil {
+		return ja.Language.Text(c.Said(row))
+	}
+	text := c.Text(row)
+	if _, known := t.translated[text]; !known {
+		t.translated[text] = japanese().state(text)
+	}
+	return t.translated[text]
 }
 
 func (c column[T]) hasValues() bool { return c.Text != nil || c.Number != nil }
@@ -219,3 +244,53 @@ func writeCSV(w http.ResponseWriter, name string, records [][]string) error {
 	sendBody(w, http.StatusOK, "text/csv; charset=utf-8", file.Bytes())
 	return nil
 }
+
+// has reports whether a text in lower case has all words of a search, which is too.
+func has(text string, words []string) bool {
+	for _, w := range words {
+		if !strings.Contains(text, w) {
+			return false
+		}
+	}
+	return true
+}
+
+// pager is a part of a list of which all is known.
+type pager struct {
+	From, To, All    int // the first that is shown, from 1, the last, and how many there are
+	Earlier, Further string
+}
+
+// paged is how many entries such a page has.
+const paged = 100
+
+// turn finds the part of a list of n that a query asks for.
+func turn(path string, v url.Values, n int) (p pager) {
+	last := max(0, (n-1)/paged)
+	at, _ := strconv.Atoi(v.Get("page")) // 0 when it is none: the first
+	at = min(max(at, 0), last)
+	to := func(page int) string {
+		w := url.Values{}
+		for k := range v {
+			if s := typed(v.Get(k)); (s != "" || k == "resolved") && k != "page" {
+				w.Set(k, s)
+			}
+		}
+		if page > 0 {
+			w.Set("page", strconv.Itoa(page))
+		}
+		return link(path, w)
+	}
+	p.All, p.To = n, min(n, (at+1)*paged)
+	p.From = min(at*paged+1, p.To)
+	if at > 0 {
+		p.Earlier = to(at - 1)
+	}
+	if at < last {
+		p.Further = to(at + 1)
+	}
+	return p
+}
+
+// part returns what a page shows of a list.
+func part[T any](list []T, p pager) []T { return list[max(p.From-1, 0):p.To] }

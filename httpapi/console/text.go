@@ -2,7 +2,9 @@ package console
 
 import (
 	"crypto/rand"
+	"encoding/base64"
 	"fmt"
+	"hash/crc32"
 	"html/template"
 	"strings"
 	"time"
@@ -12,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/trap/trapview"
 )
 
@@ -40,14 +43,15 @@ var funcs = template.FuncMap{
 	"severities": func() []string {
 		return []string{"emerg", "alert", "crit", "err", "warning", "notice", "info", "debug"}
 	},
-	"managers": func() []futago.MemberID { return []futago.MemberID{futago.MemberA, futago.MemberB} },
-	"group":    group,
-	"lines":    lines,
-	"reading":  reading,
-	"metric":   metricLabel,
-	"asset":    assetURL,
-	"icon":     icon,
-	"quantity": quantity,
+	"platforms": func() []string { return []string{"linux", "windows", "network", "other"} },
+	"managers":  func() []futago.MemberID { return []futago.MemberID{futago.MemberA, futago.MemberB} },
+	"group":     group,
+	"lines":     lines,
+	"reading":   reading,
+	"metric":    metricLabel,
+	"asset":     assetURL,
+	"icon":      icon,
+	"quantity":  quantity,
 
 	"t":            func(text string) string { return text }, // see japaneseText
 	"state":        func(s any) string { return fmt.Sprint(s) },
@@ -72,6 +76,9 @@ var funcs = template.FuncMap{
 	"startedBy":    batch.StartedBy,
 
 	"scheduleWords": scheduleWords,
+	"hashOf":        hashOf,
+	"diffLook":      diffLook,
+	"diffOf":        timeline.Diff,
 }
 
 // dict gives a template more than one value.
@@ -109,11 +116,21 @@ type output struct {
 	Size uint64
 	Cut  bool // only the end of it is here
 	Text template.HTML
+	// Terminal is the text in base64, for terminal.js, which also shows live output.
+	Terminal string
 }
 
 func outputOf(name string, o futago.Output) output {
-	return output{name, o.Size, uint64(len(o.Tail)) < o.Size, lines(string(o.Tail))}
+	return output{Name: name, Size: o.Size, Cut: uint64(len(o.Tail)) < o.Size}.with(string(o.Tail))
 }
+
+func (o output) with(text string) output {
+	o.Text, o.Terminal = lines(text), base64.StdEncoding.EncodeToString([]byte(text))
+	return o
+}
+
+// hashOf gives an element an ID that changes with its content.
+func hashOf(text string) uint32 { return crc32.ChecksumIEEE([]byte(text)) }
 
 // lines shows text with the lines and tabs that its writer meant, and marks the rest.
 func lines(s string) template.HTML {

@@ -133,7 +133,7 @@ func (c *console) unitsPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	t := newTable(r, rows, "unit",
 		column[*unitRow]{Key: "unit", Title: "Unit", Text: func(u *unitRow) string { return string(u.ID) }},
 		column[*unitRow]{Key: "name", Title: "Name", Text: func(u *unitRow) string { return u.Name }},
-		column[*unitRow]{Key: "last_result", Title: "Last result", Text: func(u *unitRow) string { return u.Recent.Last().Word }},
+		column[*unitRow]{Key: "last_result", Title: "Last result", Translated: true, Text: func(u *unitRow) string { return u.Recent.Last().Word }},
 		timeColumn(r, "last_start", "Last start", 1, func(u *unitRow) time.Time { return u.Recent.Last().StartedAt }),
 		column[*unitRow]{Title: "Last 20 sessions"},
 		timeColumn(r, "next_start", "Next start", -1, (*unitRow).Next),

@@ -72,9 +72,15 @@ type Query struct {
 	Outcome string `query:"outcome" enum:"done,unknown,failed,refused,signed-in,omitted"`
 	Before  uint64 `query:"before" doc:"The previous page's next."`
 	Limit   int    `query:"limit" minimum:"1" maximum:"1000" default:"100"`
+
+	From time.Time `query:"from"`
+	To   time.Time `query:"to" doc:"Exclusive."`
 }
 
 func (q Query) selects(e *Entry) bool {
+	if e.At.Before(q.From) || !q.To.IsZero() && !e.At.Before(q.To) {
+		return false
+	}
 	return cmp.Or(q.Who, e.Who) == e.Who && cmp.Or(q.Outcome, e.Outcome) == e.Outcome && (strings.Contains(e.Request, q.Object) ||
 		slices.ContainsFunc(e.Changes, func(c Change) bool { return strings.Contains(c.Object, q.Object) }))
 }
@@ -106,7 +112,12 @@ func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
 			return Page{Entries: page.Entries}, err
 		}
 		slices.SortFunc(all, func(a, b Entry) int { return cmp.Compare(b.ID, a.ID) })
-		for _, e := range all[:min(len(all), scanStep)] {
+		all = all[:min(len(all), scanStep)]
+		// An entry may be committed late, so one old entry does not end the search.
+		if !slices.ContainsFunc(all, func(e Entry) bool { return !e.At.Before(q.From) }) {
+			return Page{Entries: page.Entries}, nil
+		}
+		for _, e := range all {
 			if len(page.Entries) == cmp.Or(q.Limit, 100) {
 				return page, nil
 			}

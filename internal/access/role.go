@@ -34,7 +34,7 @@ var ceilings = map[string]struct{ unlimited, limited Level }{
 	"jobs": {Write, Write}, "triggers": {Write, Write},
 	"nodes": {Write, Read}, "agents": {Write, Read}, "monitors": {Write, Read}, "calendars": {Write, Read}, "job-queues": {Write, Read},
 	"groups": {Operate, ""}, "settings": {Write, ""}, "channels": {Write, ""}, "routes": {Write, ""},
-	"silences": {Write, ""}, "dependencies": {Write, ""}, "rules": {Write, ""}, "mibs": {Write, ""}, "profiles": {Write, ""},
+	"silences": {Write, Write}, "dependencies": {Write, ""}, "rules": {Write, ""}, "mibs": {Write, ""}, "profiles": {Write, ""},
 	"templates": {Write, ""}, "prometheus": {Write, ""}, "credentials": {Write, ""}, "dashboards": {Write, Read},
 }
 

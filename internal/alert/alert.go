@@ -232,6 +232,8 @@ type Alert struct {
 	Partial    bool     `json:"partial,omitzero" since:"3" doc:"Of channel-failing: the channel still reaches some of its recipients."`
 	Ack        *Ack     `json:"acknowledged,omitempty"`
 	Registered bool     `json:"registered,omitzero" since:"3" doc:"Its node is a registered one, whose removal closes the alert."`
+	// Note outlasts its line of the history.
+	Note *Note `json:"note,omitzero" since:"4" doc:"The latest comment, whichever action carried it."`
 	// Withheld says why no notification is sent now.
 	Withheld     string   `json:"withheld,omitempty"`
 	Hold         Hold     `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery,cause-open,displaced" doc:"What withholds the alert for now."`
@@ -285,6 +287,13 @@ type Ack struct {
 	Until   time.Time `json:"until,omitzero"`
 }
 
+// Note is what a person wrote about an alert.
+type Note struct {
+	By   string    `json:"by"`
+	Text string    `json:"text"`
+	At   time.Time `json:"at"`
+}
+
 // Notified is the last notification of an alert on one channel.
 type Notified struct {
 	Channel  string    `json:"channel"`
@@ -317,6 +326,9 @@ type Entry struct {
 	Text string    `json:"text"`
 	// Fact is set if the line reports a message that has a fact.
 	Fact *futago.Fact `json:"fact,omitzero" since:"4"`
+	// Priority is set if the line reports a signal, and By if it reports an operator's action.
+	Priority Priority `json:"priority,omitzero" since:"4" enum:"critical,warning,unknown,ok,removed,info"`
+	By       string   `json:"by,omitzero" since:"4"`
 	// Parent is the node that a line about a dependency names.
 	Parent string `json:"parent,omitzero" since:"4"`
 	// Delivery is the number of the message that was queued.

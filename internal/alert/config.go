@@ -142,7 +142,7 @@ var Routes = &resource.Declaration[Route]{
 type Silence struct {
 	Name    string `json:"name"`
 	Comment string `json:"comment,omitempty"`
-	Author  string `json:"author,omitzero" since:"4" doc:"Who asked for it, as its creator states."`
+	Author  string `json:"author,omitzero" since:"4" doc:"Who asked for it. Default: whoever created it."`
 	Selector
 	Subject *Subject  `json:"subject,omitempty" doc:"Only exactly this subject."`
 	From    time.Time `json:"from,omitzero"`
@@ -165,12 +165,13 @@ var Silences = &resource.Declaration[Silence]{
 		}
 		return s.validate()
 	},
+	Complete:   func(next, old *Silence, by string) { next.Author = cmp.Or(next.Author, old.Author, by) },
 	Estimate:   func(s *Silence) resource.Cost { return resource.Cost{AlertSteps: s.comparisons()} },
 	Ended:      func(s *Silence, now time.Time) bool { return !s.Until.IsZero() && !now.Before(s.Until) },
 	References: func(s *Silence) []resource.Ref { return s.references(resource.Remove) },
-	Columns:    []string{"on", "alerts", "from", "until", "calendar", "comment"},
+	Columns:    []string{"on", "alerts", "from", "until", "calendar", "author", "comment"},
 	Row: func(s *Silence) []string {
-		row := []string{cell(s.On), cell(s.Alerts), "", "", s.Calendar, s.Comment}
+		row := []string{cell(s.On), cell(s.Alerts), "", "", s.Calendar, s.Author, s.Comment}
 		if s.Subject != nil {
 			row[0], row[1] = s.Subject.Node, s.Subject.Title()
 		}

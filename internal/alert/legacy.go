@@ -171,7 +171,9 @@ func (a *Alert) belowV4() Alert {
 	}
 	for i := range c.History {
 		c.History[i].Fact, c.History[i].Parent = nil, ""
+		c.History[i].Priority, c.History[i].By = "", ""
 	}
+	c.Note = nil
 	return c
 }
 

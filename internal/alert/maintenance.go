@@ -26,3 +26,11 @@ func (s *Silence) Covers(nodes *repository.Index, node futago.FacilityID, monito
 	p := policy{Config: &Config{Nodes: nodes}, scopes: map[string][]futago.FacilityID{string(node): append([]futago.FacilityID{node}, nodes.ScopesOf(node)...)}}
 	return p.selects(&s.Selector, &Alert{Subject: Subject{Source: FromMonitor, Name: monitor, Node: string(node)}})
 }
+
+// Places returns the nodes and scopes to which a silence is limited.
+func (s *Silence) Places() []futago.FacilityID {
+	if len(s.On) == 0 && s.Subject != nil && s.Subject.Node != "" {
+		return []futago.FacilityID{futago.FacilityID(s.Subject.Node)}
+	}
+	return s.On
+}

@@ -119,8 +119,10 @@ func (s *State) Operate(now time.Time, r Request) {
 		}
 		if r.Comment != "" {
 			text += ": " + r.Comment
+			a.Note = &Note{r.By, r.Comment, now}
 		}
-		s.log(a, now, text).Request = r.ID
+		line := s.log(a, now, text)
+		line.Request, line.By = r.ID, r.By
 	}
 }
 

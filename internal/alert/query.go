@@ -19,6 +19,18 @@ type Query struct {
 	Priority Priority `query:"priority" enum:"critical,warning,unknown,info" doc:"Notifications with info are listed only among resolved alerts, and only with this filter."`
 	Cursor   uint64   `query:"cursor" doc:"The previous page's next."`
 	Limit    int      `query:"limit" minimum:"1" maximum:"1000" default:"100"`
+
+	From time.Time `query:"from" doc:"Only alerts that were open at this time or later. Of resolved ones, those that began over 35 days earlier may be missing."`
+	To   time.Time `query:"to" doc:"Only alerts that began before this time."`
+	// History keeps the alerts' histories. It is for the timeline.
+	History bool
+}
+
+// lookBack is how long before a period the search for resolved alerts ends.
+const lookBack = 35 * 24 * time.Hour
+
+func (q Query) overlaps(a *Alert) bool {
+	return (q.To.IsZero() || a.Since.Before(q.To)) && (a.Open() || !a.ChangedAt.Before(q.From))
 }
 
 // Page is one page of alerts, without their history.
@@ -91,15 +103,20 @@ func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query
 	sent := deliveries{r, map[uint64]*Delivery{}}
 	for i, a := range list {
 		if len(page.Alerts) == cmp.Or(q.Limit, 100) || q.Resolved && i == maxScan {
-			page.Next = list[i-1].cursor()
+			if !q.Resolved || q.From.Sub(a.Since) < lookBack {
+				page.Next = list[i-1].cursor()
+			}
 			break
 		}
-		if p.selects(&filter, &a) && (a.Priority != Info || q.Priority == Info) {
+		if q.overlaps(&a) && p.selects(&filter, &a) && (a.Priority != Info || q.Priority == Info) {
 			a.Restore()
 			if err := sent.assess(ctx, &a); err != nil {
 				return page, err
 			}
-			a.History, a.Earlier, a.Labels = nil, nil, a.AllLabels(nodes)
+			if !q.History {
+				a.History = nil
+			}
+			a.Earlier, a.Labels = nil, a.AllLabels(nodes)
 			page.Alerts = append(page.Alerts, a)
 		}
 	}

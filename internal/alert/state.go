@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -412,7 +413,7 @@ func (s *State) logSignal(a *Alert, now time.Time, state string, sig Signal) {
 	if sig.Fact != nil {
 		f = alertfact.Line.New(fact.Sentence(state), sig.Fact)
 	}
-	s.logFact(a, now, state+": "+sig.Message, f)
+	s.logFact(a, now, state+": "+sig.Message, f).Priority = cmp.Or(sig.Priority, a.Priority)
 }
 
 // log adds a line to an alert's history, dropping the oldest but the first to make room.

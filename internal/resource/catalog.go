@@ -27,6 +27,8 @@ type Object struct {
 type Change struct {
 	Set    []json.RawMessage
 	Remove string
+	// By is who asks for it.
+	By string
 	// IfMatch and IfNoneMatch are the HTTP headers of these names.
 	IfMatch, IfNoneMatch string
 	DryRun               bool
@@ -241,6 +243,12 @@ func (c Catalog) planOne(ctx context.Context, k Kind, doc, old json.RawMessage, 
 	}
 	if doc, err = k.prepare(doc, old, c.vault(k)); err != nil {
 		return nil, err
+	}
+	if c.Version >= clusterversion.V4 {
+		doc, err = k.complete(doc, old, change.By)
+		if err != nil {
+			return nil, err
+		}
 	}
 	return doc, k.check(ctx, c.Reader, old, doc)
 }

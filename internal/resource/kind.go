@@ -114,6 +114,9 @@ type Declaration[T any] struct {
 	Info
 	// Validate checks one object, with its secrets in plain text.
 	Validate func(*T) error
+	// Complete fills in what the cluster records about an object, from cluster version 4 on.
+	// old is the zero value for a new object, and by is who sets it.
+	Complete func(next, old *T, by string)
 	// ValidateAll checks all objects of the kind as they would be after a change, the
 	// changed ones first. Secrets are sealed.
 	ValidateAll func([]T) error
@@ -160,6 +163,7 @@ type Kind interface {
 	warning(doc json.RawMessage) string
 	idle(ctx context.Context, c Catalog, doc json.RawMessage) string
 	prepare(doc, stored json.RawMessage, x vault) (json.RawMessage, error)
+	complete(doc, stored json.RawMessage, by string) (json.RawMessage, error)
 	sealStored(doc json.RawMessage, x vault) (json.RawMessage, error)
 	validateAll(docs []record.Doc) error
 	validatesAll() bool
@@ -218,6 +222,19 @@ func (d *Declaration[T]) prepare(doc, stored json.RawMessage, x vault) (json.Raw
 		return nil, err
 	}
 	return json.Marshal(v)
+}
+
+func (d *Declaration[T]) complete(doc, stored json.RawMessage, by string) (json.RawMessage, error) {
+	if d.Complete == nil {
+		return doc, nil
+	}
+	next, errNext := decode[T](doc)
+	old, errOld := decode[T](stored)
+	if err := cmp.Or(errNext, errOld); err != nil {
+		return nil, err
+	}
+	d.Complete(next, cmp.Or(old, new(T)), by)
+	return json.Marshal(next)
 }
 
 // sealStored returns nil if the object has no credential in clear.

@@ -20,6 +20,7 @@
   };
 
   async function proposed() {
+    if (query.has("copy")) return { ...await get(pathOf(query.get("copy"))), [key]: `${query.get("copy").slice(0, 59)}-copy` };
     const given = JSON.parse(query.get("new") || "{}");
     if (data.flow === "mail") given.name = await page.find(plural, "mail") ? undefined : "mail";
     return { ...{
@@ -114,7 +115,7 @@
       if (plural === "users") await call(name ? "PUT" : "POST", name ? pathOf(name) : plural, { name: name ? undefined : value.name, role: value.role.join(), password: value.password }, unchanged);
       else await (name ? call("PUT", pathOf(name), value, unchanged) : page.create(plural, key, value));
       const more = value.schedule ? await nextStarts(value.name).catch((e) => e.message) : await offer?.store(value);
-      await page.done(`${t("Saved {}.", value[key])} ${more ?? ""}`, pageOf(value[key]));
+      await page.done(`${t("Saved {}.", value[key])} ${more ?? ""}`, plural === "displays" ? `${list}&name=${encodeURIComponent(value[key])}` : pageOf(value[key]));
     }
     async function remove() {
       await call("DELETE", `${pathOf(name)}?dry_run=true`, null, unchanged);
@@ -127,6 +128,12 @@
       writes && tests[plural] && page.button("test", t("Test"), async () => page.report(...await tests[plural](await read()))),
       link(pageOf(name), t(writes ? "Cancel" : "Back"), "button quiet"), writes && name && page.button("remove", t("Remove"), remove, "quiet danger push"));
     if (!writes) page.report(note("", t("Your role may not change this.")));
+    else if (name && plural === "displays") await showLink(name);
+  }
+
+  async function showLink(name) {
+    const address = location.origin + (await get(`${pathOf(name)}/link`)).path;
+    page.root.prepend(note("", t("Anyone with this link can open it:"), " ", Object.assign(link(address, address), { id: "display-link" })));
   }
 
   // columns returns the titles and texts of the main fields that any object sets.
@@ -142,11 +149,16 @@
     ].filter(Boolean);
   }
 
+  // A template's dependency makes a node's alerts wait for its own ping.
+  const ofTemplate = (x) => plural === "dependencies" && x.parents?.length > 0 && `${x.on}` === `${x.parents}`;
+
   async function index() {
-    const [all, routes] = await Promise.all([get(plural), readRoutes()]), items = (all ?? []).filter((x) => !x.built_in), shown = columns(items, routes);
+    const [all, routes] = await Promise.all([get(plural), readRoutes()]), items = (all ?? []).filter((x) => !x.built_in && (query.has("all") || !ofTemplate(x))), shown = columns(items, routes);
     const slot = h("div"), step = 200, search = h("input", { type: "search", placeholder: t("Filter"), ariaLabel: t("Filter"), oninput: () => draw(step) });
+    const texts = new Map(items.map((x) => [x, [JSON.stringify(Object.values(x)), ...shown.map(([, cell]) => cell(x)?.textContent ?? cell(x))].join("\n").toLowerCase()]));
+    const textOf = (x) => texts.get(x);
     function draw(limit) {
-      const matching = items.filter((x) => JSON.stringify(Object.values(x)).toLowerCase().includes(search.value.trim().toLowerCase()));
+      const words = search.value.toLowerCase().split(/\s+/).filter(Boolean), matching = items.filter((x) => words.every((word) => textOf(x).includes(word)));
       const rows = matching.slice(0, limit).map((x) => [link(`${list}&name=${encodeURIComponent(x[key])}`, x[key]), ...shown.map(([, cell]) => cell(x))]);
       slot.replaceChildren(rows.length ? page.table([t("Name"), ...shown.map(([title]) => title)], rows) : h("p", { className: "empty" }, t(items.length ? "Nothing matches." : "There are none yet.")));
       if (matching.length > limit) slot.append(h("button", { className: "quiet", onclick: () => draw(limit + step) }, t("Show more of {}", matching.length)));
@@ -154,6 +166,7 @@
     if (plural === "retention-policies" && items.length) document.getElementById("new")?.remove(); // there is only one
     draw(step);
     page.root.append(items.length > 5 ? h("div", { className: "toolbar" }, search) : "", slot);
+    if (!query.has("all") && all?.some(ofTemplate)) page.root.append(h("p", {}, link(`${list}&all`, t("Show those of templates too"))));
   }
 
   (data.flow || query.has("name") || query.has("new") ? edit(query.get("name")) : index()).catch(page.fail);

@@ -67,21 +67,58 @@ const ui = (() => {
     document.body.appendChild(dialog).showModal();
   });
 
-  // submits runs work for a form, once at a time, and shows its error in the form's alert or a toast.
-  function submits(form, work) {
-    form?.addEventListener("submit", async (e) => {
-      e.preventDefault();
-      if (form.ariaBusy) return;
-      const note = form.querySelector("[role=alert]");
-      if (note) note.hidden = true;
-      form.ariaBusy = true;
-      try {
-        await work(form.elements, e.submitter?.value);
-      } catch ({ message }) {
-        note ? Object.assign(note, { hidden: false, textContent: message }) : toast(message, "bad");
-      }
-      form.ariaBusy = null;
-    });
+  // submits is the one way in which a form is sent. It runs work once at a time, and shows its error
+  // in the form's alert or a toast, unless fail does that. The page and its text stay.
+  function submits(form, work, fail) {
+    form?.addEventListener("submit", (e) => send(e, work, fail));
+    return form;
+  }
+  async function send(e, work, fail) {
+    const form = e.target, note = form.querySelector(".note[role=alert]");
+    e.preventDefault();
+    if (form.ariaBusy) return;
+    if (note) note.hidden = true;
+    form.ariaBusy = true;
+    try {
+      await work(form.elements, e.submitter?.value);
+    } catch (error) {
+      if (error.status === 401) $("signed-out").hidden = false;
+      const text = error.status === 401 ? t("Your session has ended. Sign in in another tab, then try again here.") : fail ? "" : await errorText(error.message);
+      if (fail) await fail(error);
+      else note ? Object.assign(note, { hidden: false, textContent: text }) : toast(text, "bad");
+    }
+    form.ariaBusy = null;
+  }
+  // post sends a form of the manager's own, and goes on to the page that the reply names.
+  async function post(form, submitter) {
+    const body = new URLSearchParams(new FormData(form, submitter));
+    const r = await fetch(form.getAttribute("action"), { method: "POST", body, headers: { "Futago-Form": "script" } })
+      .catch(() => { throw new Error(t("The manager did not respond.")); });
+    const next = new URL(r.headers.get("Futago-Form") ?? r.url, location);
+    if (next.pathname === "/sign-in") throw Object.assign(new Error(), { status: 401 });
+    if (!r.ok) {
+      const reply = new DOMParser().parseFromString(await r.text(), "text/html");
+      throw new Error(reply.querySelector("main .note.bad:not([hidden])")?.textContent ?? `HTTP ${r.status}`);
+    }
+    if (next.pathname + next.search !== location.pathname + location.search) return location.assign(next);
+    history.replaceState(null, "", next);
+    location.reload();
+  }
+  document.addEventListener("submit", (e) => {
+    const changes = e.target.getAttribute("method") === "post" && e.target.elements.key && !e.submitter?.hasAttribute("formaction");
+    if (changes && !e.defaultPrevented) send(e, () => post(e.target, e.submitter));
+  });
+  // Enter in a comment comments. The manager disables Enter for all else in such forms.
+  document.addEventListener("keydown", ({ key, target, isComposing }) => {
+    if (key === "Enter" && !isComposing && target.matches("input[name=comment]")) target.form?.querySelector("button[value=comment]")?.click();
+  });
+
+  // signedOut goes to the sign-in page, unless that would lose what the reader has typed.
+  let typed = false;
+  document.addEventListener("input", ({ target }) => { typed ||= !target.closest("[role=search], [type=search], .tick"); }, true);
+  function signedOut() {
+    if (typed) $("signed-out").hidden = false;
+    else location.reload();
   }
 
   // The same as quantity in quantity.go.
@@ -188,5 +225,5 @@ const ui = (() => {
   if (sessionStorage.getItem("flash")) toast(sessionStorage.getItem("flash"));
   sessionStorage.removeItem("flash");
 
-  return { h, icon, colour, api, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, confirm, exactQuantity, formatSecond, byteSteps };
+  return { h, icon, colour, api, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, exactQuantity, formatSecond, byteSteps };
 })();

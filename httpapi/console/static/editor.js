@@ -169,7 +169,7 @@
   remember();
   window.onbeforeunload = (event) => { if ($("form").inert || JSON.stringify(unit) !== untouched) event.preventDefault(); };
   yaml.oninput = () => schedule(true);
-  fields.onsubmit = (event) => event.preventDefault();
+  ui.submits(fields, () => {});
   $("choose").oninput = () => choose($("choose").value);
   $("graph").onclick = (event) => {
     const box = event.target.closest("[data-job]");

@@ -18,7 +18,7 @@
     if (promQL && panel.metric) f.query.value ||= panel.metric + (panel.on ? `{scope="${panel.on}"}` : "");
     apply();
   };
-  form.onsubmit = form.onchange = (event) => { event.preventDefault(); apply(); };
+  ui.submits(form, () => apply()).onchange = () => apply();
 
   async function pin({ dashboard, caption }) {
     const name = dashboard.value.trim(), path = `/api/v1/dashboards/${encodeURIComponent(name)}`;
@@ -28,10 +28,7 @@
     await ui.api("PUT", path, reply, etag ? { "If-Match": replaces ? query.get("revision") : etag } : { "If-None-Match": "*" });
     location.assign(`/dashboards/${encodeURIComponent(name)}`);
   }
-  $("pinning").onsubmit = (event) => {
-    event.preventDefault();
-    pin(event.target.elements).catch(async (e) => Object.assign(event.target.querySelector(".note"), { hidden: false, textContent: await errorText(e.message) }));
-  };
+  ui.submits($("pinning").querySelector("form"), pin);
   $("pinning").querySelector("[name=dashboard]").value = query.get("dashboard") ?? "";
   $("pinning").querySelector("[name=caption]").value = query.get("title") ?? "";
 

@@ -99,8 +99,8 @@ const formPage = (() => {
   page.button = (id, text, work, className = "quiet") => h("button", { type: "button", id, className, onclick: page.action(work) }, text);
 
   page.show = (content, label, submit, ...buttons) => {
-    root.replaceChildren(h("form", { className: "form", noValidate: true, onsubmit: page.action(submit) }, ...content,
-      h("div", { className: "end" }, outcome, h("div", { className: "buttons" }, label && h("button", { id: "save" }, label), ...buttons))));
+    root.replaceChildren(ui.submits(h("form", { className: "form", noValidate: true }, ...content,
+      h("div", { className: "end" }, outcome, h("div", { className: "buttons" }, label && h("button", { id: "save" }, label), ...buttons))), () => page.action(submit)()));
     root.querySelector("input:not([readonly], [type=checkbox])")?.focus({ preventScroll: true });
   };
 

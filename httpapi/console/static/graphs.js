@@ -42,6 +42,26 @@
     ctx.restore();
   }
 
+  // The timeline's entries are triangles above the axis. The pointer's tooltip names those near it.
+  function drawMarks(u, marks) {
+    const { ctx, bbox } = u, size = 4 * devicePixelRatio, y = bbox.top + bbox.height;
+    ctx.save();
+    ctx.fillStyle = colour("link");
+    for (const mark of marks) {
+      const x = u.valToPos(mark.at, "x", true);
+      if (x >= bbox.left && x <= bbox.left + bbox.width) ctx.fill(new Path2D(`M${x - size} ${y}h${2 * size}L${x} ${y - 2 * size}z`));
+    }
+    ctx.restore();
+  }
+  function nameMarks(u, marks) {
+    u.over.title = marks.filter((m) => Math.abs(u.valToPos(m.at, "x") - u.cursor.left) < 6).slice(0, 8).map((m) => m.text).join("\n");
+  }
+  async function marksOf(g) {
+    const [from, to] = [g.from, g.to + 1].map((s) => new Date(s * 1000).toISOString());
+    const { reply } = await ui.api("GET", `/api/v1/timeline?${new URLSearchParams({ on: root.dataset.node, from, to, kinds: "change,silence,job,failover" })}`);
+    return reply.entries.map((e) => ({ at: Date.parse(e.at) / 1000, text: [ui.formatSecond(new Date(e.at)), e.who, e.subject, e.text].filter(Boolean).join(" · ") }));
+  }
+
   function drawLimits(u, limits, metric, colours) {
     const { ctx, bbox } = u;
     ctx.save();
@@ -122,7 +142,8 @@
       cursor: { y: false, sync: { key: "node" }, drag: { setScale: false }, bind: { dblclick: () => null } },
       hooks: {
         drawAxes: [(u) => drawAlerts(u, alerts, colours)],
-        draw: [(u) => drawLimits(u, limits, c.metric, colours)],
+        draw: [(u) => drawLimits(u, limits, c.metric, colours), (u) => drawMarks(u, g.marks)],
+        setCursor: [(u) => nameMarks(u, g.marks)],
         setSelect: [(u) => {
           if (u.select.width > 4 && u.cursor.event) zoom(u.posToVal(u.select.left, "x"), u.posToVal(u.select.left + u.select.width, "x"));
         }],
@@ -161,6 +182,7 @@
       const r = await fetch(`/nodes/${encodeURIComponent(root.dataset.node)}/graphs?${query}`, { headers: { "Futago-Part": "graphs" } });
       if (!r.ok) throw new Error(r.status === 422 ? t("the time range is not valid") : `status ${r.status}`);
       const g = await r.json();
+      g.marks = await marksOf(g).catch(() => []); // the timeline reports its own errors
       if (mine === request) draw(g);
     } catch (e) {
       if (mine === request) note.textContent = t("The graphs could not be loaded: {}.", e.message);

@@ -35,15 +35,20 @@
     const fail = async (e) => Object.assign(problem, { hidden: false, textContent: await errorText(e.message) });
     ui.api("GET", `/api/v1/jobs/${unit}`).then(({ reply }) => job.replaceChildren(job.firstChild, ...ids(reply).map((id) => new Option(id))), fail);
     form.onchange = offer;
-    form.onsubmit = (event) => {
-      event.preventDefault();
-      const operation = { verb: verb.value, at, comment: comment.value, job: !job.disabled && job.value || undefined, to: to.disabled ? undefined : ui.parseTime(to.value) };
-      if (operation.to === null) return fail(new Error(t("Write the time like 2027-01-31 22:00.")));
-      ui.api("POST", `${triggerPath(trigger)}/operate`, operation).then(() => { $("replan").close(); ui.toast(t("The planned run was changed.")); ui.refresh(); }, fail);
-    };
+    Object.assign(form.dataset, { trigger, at });
     offer();
     $("replan").showModal();
   }
+
+  const replanning = ui.submits($("replan")?.querySelector("form"), async ({ verb, job, to, comment }) => {
+    const { trigger, at } = replanning.dataset;
+    const operation = { verb: verb.value, at, comment: comment.value, job: !job.disabled && job.value || undefined, to: to.disabled ? undefined : ui.parseTime(to.value) };
+    if (operation.to === null) throw new Error(t("Write the time like 2027-01-31 22:00."));
+    await ui.api("POST", `${triggerPath(trigger)}/operate`, operation);
+    $("replan").close();
+    ui.toast(t("The planned run was changed."));
+    ui.refresh();
+  });
 
   main.addEventListener("click", (event) => {
     const data = event.target.closest("button")?.dataset ?? {}, link = event.target.closest("#session a[href^='?job=']");
@@ -61,26 +66,12 @@
     }
   });
 
-  const keptLetters = 200_000, keptParts = 2000, followed = new Map();
-  // Colours are dropped, and other control characters are shown instead of obeyed.
-  const printable = (text) => text.replace(/\x1b\[[\d;]*m|\r(?=\n|$)/g, "").replace(/\r/g, "\n")
-    .replace(/(?![\n\t])[\p{Cc}\p{Cf}]/gu, (c) => `‹U+${c.codePointAt(0).toString(16).toUpperCase().padStart(4, "0")}›`);
-
+  const followed = new Map();
   function follow(figure) {
-    const pre = figure.querySelector("pre"), status = figure.querySelector(".is"), place = { stdout: 0, stderr: 0 };
+    const append = ui.terminal(figure), status = figure.querySelector(".is"), place = { stdout: 0, stderr: 0 };
     const decoder = () => { try { return new TextDecoder(figure.dataset.charset || "utf-8"); } catch { return new TextDecoder(); } };
     const decoders = { stdout: decoder(), stderr: decoder() };
     const say = (look, text) => Object.assign(status, { className: `is ${look}`, textContent: t(text) });
-    let letters = 0;
-    function append(className, text) {
-      const atEnd = pre.scrollHeight - pre.scrollTop - pre.clientHeight < 24;
-      pre.append(ui.h("span", { className }, text));
-      for (letters += text.length; pre.childNodes.length > (letters > keptLetters ? 1 : keptParts); pre.firstChild.remove()) {
-        letters -= pre.firstChild.textContent.length;
-        pre.dataset.cut = t("Earlier output is not shown.");
-      }
-      if (atEnd) pre.scrollTop = pre.scrollHeight;
-    }
     (function connect() {
       if (!figure.isConnected) return;
       const source = new EventSource(`/api/v1/runs/${encodeURIComponent(figure.dataset.run)}/output?${new URLSearchParams(place)}`);
@@ -92,8 +83,8 @@
         if (state && state !== "ordered" && state !== "granted") { source.close(); say("dim", "ended"); }
         if (!part) return;
         const bytes = Uint8Array.from(atob(part.data ?? ""), (c) => c.charCodeAt(0)), missed = part.offset - place[part.stream];
-        if (missed > 0) append("sub", `\n${t("[{} omitted]", ui.quantity("bytes", missed))}\n`);
-        append(part.stream, printable(decoders[part.stream].decode(bytes.subarray(Math.max(0, -missed)), { stream: !part.last })));
+        if (missed > 0) append("sub", `${t("[{} omitted]", ui.quantity("bytes", missed))}\n`);
+        append(part.stream, decoders[part.stream].decode(bytes.subarray(Math.max(0, -missed)), { stream: !part.last }));
         place[part.stream] = Math.max(place[part.stream], part.offset + bytes.length);
       };
     })();
@@ -102,7 +93,6 @@
   function outputs() {
     for (const [figure, source] of followed) if (!figure.isConnected) { source.close(); followed.delete(figure); }
     for (const figure of main.querySelectorAll("[data-run]")) if (!followed.has(figure)) follow(figure);
-    for (const pre of main.querySelectorAll("pre.tail")) if (!pre.seen) Object.assign(pre, { seen: true, scrollTop: pre.scrollHeight });
   }
   main.addEventListener("renewed", outputs);
   outputs();

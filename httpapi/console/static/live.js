@@ -115,8 +115,9 @@
     const began = performance.now(), from = part.dataset.from || location.pathname, search = location.search;
     try {
       const r = await fetch(from.includes("?") ? from : from + search, { headers: { "Futago-Part": name }, signal: AbortSignal.timeout(10000) });
-      if (r.status === 401 && streaming) { location.reload(); return; }
+      if (r.status === 401) return ui.signedOut();
       if (!r.ok) { failed(part); return; }
+      $("signed-out").hidden = true;
       const html = await r.text();
       delete part.dataset.old;
       if (search !== location.search || pressed || composing && part.contains(composing)) again[name] = true;
@@ -139,7 +140,7 @@
     renewAll();
   }
   function lost() {
-    if (gone) return;
+    if (gone || !$("signed-out").hidden) return;
     gone = Date.now();
     $("gone-since").textContent = ui.formatSecond(new Date(heard));
     $("gone").hidden = false;
@@ -150,7 +151,7 @@
     source = new EventSource("/live");
     source.addEventListener("hello", () => { alive(); renewAll(); });
     for (const what of ["events", "jobs", "status"]) source.addEventListener(what, () => { alive(); renewAll(what); });
-    source.addEventListener("sign-in", () => location.reload());
+    source.addEventListener("sign-in", () => ui.signedOut());
     source.addEventListener("bye", () => lost());
     // The stream does not say why it failed. A part's reply shows whether the sign-in has ended.
     source.onerror = () => { lost(); if ($("alarm")) renew($("alarm")); source.close(); setTimeout(connect, 2000); };
@@ -173,9 +174,10 @@
   document.addEventListener("visibilitychange", () => { if (!document.hidden) renewAll(); });
   remember(document);
   marks();
-  ui.refresh = () => renewAll();
+  ui.refresh = (what) => renewAll(what);
+  setInterval(renewAll, 15000, "slow");
   if (streaming) return connect();
-  // A form holds no stream, and is never reloaded under its user. Only its top bar updates.
+  // An editor holds no stream. Only its top bar updates.
   renewAll();
   setInterval(renewAll, 10000);
 })();

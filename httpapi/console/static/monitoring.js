@@ -11,7 +11,14 @@
     history.replaceState(null, "", location.pathname + location.search);
   }
   $("#alert-form")?.addEventListener("click", ({ target: button }) => {
-    if (button.name === "verb") button.form.elements.comment.required = button.value === "comment";
+    if (button.name !== "verb") return;
+    button.form.elements.comment.required = button.value === "comment";
+    button.form.elements.for.setCustomValidity(button.value === "silence" && !button.form.elements.for.value ? t("A silence needs a duration.") : "");
+  });
+  // An alert's timeline follows its history at once.
+  let known = $("[data-history]")?.dataset.history;
+  $("#alert")?.addEventListener("renewed", () => {
+    if (known !== (known = $("[data-history]").dataset.history)) ui.refresh("slow");
   });
 
   const tabs = [...document.querySelectorAll("#node-tabs a")];
@@ -121,7 +128,30 @@
   });
 
   const nodes = $("#node-form");
+  async function removeNodes() {
+    const ids = await selected(nodes);
+    if (!await ui.confirm(t("Remove the selected nodes ({})?", ids.length), [ids.slice(0, 20).join(", ") + (ids.length > 20 ? ", …" : "")])) return;
+    await ui.api("POST", "/api/v1/repository/removals", ids);
+    done(t("Nodes removed: {}", ids.length));
+  }
+  ui.submits($("#edit-nodes form"), async (f) => {
+    const ids = await selected(nodes), variable = f.variable.value.trim(), credentials = f.credentials.value.split(/[\s,]+/).filter(Boolean);
+    for (const [i, id] of ids.entries()) {
+      try {
+        const { reply: node, etag } = await ui.api("GET", objectPath("nodes", id));
+        if (f.platform.value) node.platform = f.platform.value;
+        if (f.unmanaged.value) node.unmanaged = f.unmanaged.value === "true";
+        if (credentials.length) node.credentials = credentials;
+        if (variable) node.variables = { ...node.variables, [variable]: f.value.value || undefined };
+        await ui.api("PUT", objectPath("nodes", id), node, { "If-Match": etag });
+      } catch (e) {
+        throw Object.assign(new Error(`${t("Nodes updated: {}", i)} / ${ids.length}. ${id}: ${await errorText(e.message)}`), { status: e.status });
+      }
+    }
+    done(t("Nodes updated: {}", ids.length));
+  });
   ui.submits(nodes, async (f, verb) => {
+    if (verb === "remove") return removeNodes();
     const query = new URLSearchParams(location.search), wholeScope = f.all.checked && !f.except && !query.get("search") && !query.get("state");
     const ids = wholeScope ? [nodes.dataset.scope] : await selected(nodes);
     if (ids.length > maxNamed) throw new Error(t("For more than {} nodes, add them to a scope first.", maxNamed));

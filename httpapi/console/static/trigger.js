@@ -77,11 +77,7 @@
   f.unit.onchange = showUnit;
   f.name.oninput = () => { named = true; };
   document.getElementById("timing").addEventListener("input", preview, true);
-  form.onsubmit = (event) => {
-    event.preventDefault();
-    f.save.disabled = true;
-    save().catch((e) => { fail(e); f.save.disabled = false; });
-  };
+  ui.submits(form, () => save(), fail);
   if (name) f.discard.onclick = async () => await ui.confirm(t("Remove {}?", name)) && ui.api("DELETE", path(name), null, { "If-Match": etag }).then(() => leave(t("Removed {}.", name), stored.start.unit), fail);
   await showUnit();
   f.save.disabled = false;

@@ -109,7 +109,7 @@ func (p Period) span() span { return span{p.From.UnixMilli(), p.To.UnixMilli()} 
 
 // Slices is the number of equal parts in the period's timeline.
 func (p Period) Slices() int {
-	if days := int(p.To.Sub(p.From).Round(day) / day); days >= 20 && days <= 62 {
+	if days := int(p.To.Sub(p.From).Round(day) / day); days >= 20 && days <= 92 {
 		return days
 	} else if days == 7 {
 		return 28

@@ -4,6 +4,7 @@ import (
 	_ "embed"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/futago/futago/yamljson"
 )
@@ -47,3 +48,11 @@ func Find(all []Available, name string) (*Template, error) {
 	}
 	return &all[i].Template, nil
 }
+
+// ShippedNames returns the names of the templates that come with Futago.
+var ShippedNames = sync.OnceValue(func() (names []string) {
+	for _, t := range All(nil) {
+		names = append(names, t.Name)
+	}
+	return names
+})

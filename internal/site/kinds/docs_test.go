@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/yamljson"
 )
@@ -64,4 +65,5 @@ func TestExamples(t *testing.T) {
 	examples(t, monitoring.Credentials)
 	examples(t, discovery.Discoveries)
 	examples(t, dashboard.Dashboards)
+	examples(t, display.Displays)
 }

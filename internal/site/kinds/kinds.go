@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/resource/tzdata"
+	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/trap/mib"
 )
 
@@ -42,6 +43,7 @@ var All = []resource.Kind{
 	templates.Templates,
 	discovery.Discoveries,
 	dashboard.Dashboards,
+	display.Displays,
 	JobQueues,
 	Groups,
 	JobUnits,

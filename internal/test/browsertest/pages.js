@@ -73,6 +73,16 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     }));
   }
 
+  // timeline compares each row with its entry. The numbers in a row are the entry's own texts.
+  async function timeline(filter, oldestFirst) {
+    const { entries } = await get(`timeline?${filter}`), shown = oldestFirst ? entries.toReversed() : entries.slice(0, 100), rows = all(".timeline tbody tr");
+    const texts = (e) => [e.kind !== "failover" && e.state?.replace("removed", ""), e.node, e.subject, e.text?.split("\n")[0].slice(0, 200), ...e.diff ?? []].filter(Boolean);
+    times(".timeline", shown.map((e) => e.at));
+    same("texts that the timeline lacks", shown.flatMap((e, i) => texts(e).filter((text) => !rows[i]?.textContent.includes(text.slice(0, 200)))), []);
+    fixed(".timeline td:not(:first-child)");
+    return entries.length;
+  }
+
   const exitOf = (j) => j.runs && j.value;
   const outputSizes = (run) => [run.result?.stdout.size || null, run.result?.stderr.size || null];
   async function jobDetail(j) {
@@ -142,8 +152,13 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       numbers(".crumbs, .facts a[href^='/events']", a.id, a.event);
       if (all("[data-closed]").length) numbers("#alert .head > .sub", between(a.since, a.changed_at));
       times("#alert, .facts", a.since, a.since);
-      times("#story table:not(.alerts)", a.history.map((h) => h.at));
+      await timeline(`alert=${id}`, true);
       if (a.source === "monitor") await graphs(a.node);
+    },
+    async "/timeline"() {
+      const [from, to] = all(".period time").map((e) => e.dateTime);
+      times(".period", from, to);
+      pager(await timeline(new URLSearchParams({ ...Object.fromEntries(query), from, to, limit: 1000 })));
     },
     async "/silences"() {
       const list = await get("silences"), on = query.get("on");
@@ -164,16 +179,14 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     },
     async "/nodes/ID"(id) {
       const checks = rowsOf(".checks .main", await statuses("node", id), "monitor"), agents = (await get("agents")).filter((a) => a.serves?.includes(id));
-      const { runs } = await get(`runs?node=${id}`), { events } = await get(`events?facility=${id}`);
       await get(`nodes/${id}`);
       numbers(".readings > span:not(.verdict)", checks.map((s) => all(`#check-${s.monitor} .readings`).map((e) => s.items.find((i) => i.key === (words("b", e)[0] ?? ""))
         .values?.filter((v) => !["up", "connected"].includes(v.metric)).map((v) => base(v.metric, v.value)))));
       times(".checks", checks.map((s) => s.at));
       times("#agent", agents.map((a) => a.since));
       numbers("#agent tr:nth-last-child(3)", agents.map((a) => seconds(a.clock_offset)));
-      times("#runs", runs.map((r) => r.batch.ordered_at));
-      numbers("#runs :is(.is, [data-label=Took])", runs.map((r) => [r.result.exit_code ?? 0, between(r.granted_at, r.ended_at)]));
-      times("#latest", events.map((e) => e.at));
+      await timeline(`on=${id}&from=7d&limit=50`);
+      fixed("#tab-timeline h2");
       await graphs(id);
     },
     async "/agents"() {
@@ -304,12 +317,14 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     async "/audit"() {
       const { entries } = await get("audit");
       times("main", entries.map((e) => e.at));
-      same("changes", fixed("main pre").map((text) => text.endsWith("…") || JSON.stringify(entries).includes(JSON.stringify(JSON.parse(text)))).includes(false), false);
+      const values = (text) => text.match(/\d+/g) ?? [], recorded = JSON.stringify(entries);
+      fixed("main pre");
+      same("numbers that no change has", all(".diff :is(.added, .removed)").flatMap((e) => values(e.textContent)).filter((n) => !recorded.includes(n)), []);
     },
     async "/cluster"() {
       const s = await get("status"), vote = s.third_vote, switches = await get("switches");
-      numbers(".meaning", s.term, s.equality.index, s.cluster_version);
-      numbers(".card :is(dd, td.n)", s.members.map(({ local: { spool, receivers, free_bytes }, ...m }) => [m.applied, m.lag, spool.depth, spool.overflowed + sum(receivers.map((r) => r.dropped)),
+      numbers(".meaning", s.cluster_version);
+      numbers(".card :is(dd, td.n)", s.members.map(({ local: { spool, receivers, free_bytes }, ...m }) => [m.lag, spool.depth, spool.overflowed + sum(receivers.map((r) => r.dropped)),
         seconds(m.clock_offset), free_bytes, receivers.map((r) => [r.received, r.dropped, r.refused, r.unparsed])]), vote.version, vote.term);
       times("#status", s.leader_since, s.members.map((m) => [s.maintenance?.find((w) => w.member === m.member)?.until, m.local.spool.oldest_at]), vote.read_at);
       numbers("#what-if td.n", (await get("what-if")).outcomes.map((o) => Math.max(seconds(o.writes?.about), seconds(o.address?.about)) || null));

@@ -56,6 +56,8 @@ type Editor struct {
 	Turn chan struct{}
 	// Budget, if set, refuses changes that exceed it.
 	Budget *Budget
+	// By is who sent the request.
+	By string
 	// ID identifies the request. A change that was applied under it is not made again.
 	ID command.ID
 	// Propose returns once the entry is applied here, also if apply refused it.
@@ -82,6 +84,7 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 			c = resource.Change{Set: c.Set, DryRun: true}
 		}
 		c.Force, c.Assumed, c.MayWrite, p.dryRun = request.Force, request.Assumed, request.MayWrite, c.DryRun
+		c.By = e.By
 		catalog := Of(e.Replica, e.Keys)
 		catalog.Now = e.Now()
 		p.batch, out, err = catalog.Plan(ctx, k, c)

@@ -63,6 +63,7 @@ var sinceV3 = map[string]string{
 	"oidc-providers": `[{"name":"x-sso","issuer":"https://login.example.com","client_id":"a","groups":[{"name":"ops","role":"x-wide"}],"emergency_users":["x-user"]}]`,
 	"routes":         `[{"name":"x-owners","units":["x-other"],"channels":["x-hook"],"except":[{"on":["x-web1","x-web2"],"alerts":["x-link"]}]}]`,
 	"silences":       `[{"name":"x-rerun","units":["x-other"],"calendar":"x-office"}]`,
+	"displays":       `[{"name":"x-wall","on":"x-web2"},{"name":"x-status","services":[{"name":"Shop","on":"x-web2"}]}]`,
 }
 
 var siteTime = time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)

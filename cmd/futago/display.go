@@ -1,0 +1,77 @@
+package main
+
+import (
+	"net/http"
+	"net/url"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/site/display"
+)
+
+type displayCmd struct {
+	kindCmd[display.Display]
+	Create displayCreateCmd `cmd:"" help:"Create a wall or a status page, and print its link."`
+	Link   displayLinkCmd   `cmd:"" help:"Print a display's link."`
+}
+
+type displayCreateCmd struct {
+	Name    string   `arg:"" help:"Its name, which is part of the link."`
+	On      string   `help:"The scope of a wall; the default is the whole site."`
+	Service []string `sep:"none" placeholder:"NAME=ON[/MONITOR]" help:"Makes it a status page: a public name, and a node or scope. Repeat it for each service."`
+	Title   string   `help:"The page's heading."`
+}
+
+// Help shows examples.
+func (*displayCreateCmd) Help() string {
+	return examples("futago display create noc --on SHOP", `futago display create shop --title "Example Shop" --service "Web shop=WEB/storefront"`)
+}
+
+// Run creates the display, unless the name is taken.
+func (c *displayCreateCmd) Run(e *env) error {
+	d := display.Display{Name: c.Name, Title: c.Title, On: futago.FacilityID(c.On)}
+	for _, text := range c.Service {
+		at := strings.LastIndex(text, "=")
+		if at < 0 {
+			return futago.Errorf(futago.CodeInvalid, "--service: %q has no node or scope", text).WithAction(`write it like "Web shop=WEB/storefront"`)
+		}
+		on, monitor, _ := strings.Cut(text[at+1:], "/")
+		d.Services = append(d.Services, display.Service{Name: text[:at], On: futago.FacilityID(on), Monitor: monitor})
+	}
+	return call(e, func(cl *client.Client, out *display.Link) error {
+		path := objectPath(display.Displays.Info, c.Name)
+		err := cl.Get(e.ctx, path, nil, new(display.Display))
+		if err == nil {
+			return futago.Errorf(futago.CodeConflict, "display %q exists already", c.Name).WithAction("see futago display link %s", c.Name)
+		}
+		if futago.CodeOf(err) != futago.CodeNotFound {
+			return err
+		}
+		if err := cl.Do(e.ctx, http.MethodPut, path, newKey(), d, nil); err != nil {
+			return err
+		}
+		return cl.Get(e.ctx, path+"/link", url.Values{"consistency": {"strong"}}, out)
+	}, printLink)
+}
+
+type displayLinkCmd struct {
+	Name string `arg:"" help:"The display's name."`
+}
+
+// Run prints the link at each manager.
+func (c *displayLinkCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *display.Link) error {
+		return cl.Get(e.ctx, objectPath(display.Displays.Info, c.Name)+"/link", nil, out)
+	}, printLink)
+}
+
+func printLink(t *tabwriter.Writer, l display.Link) {
+	for _, address := range l.URLs {
+		row(t, address)
+	}
+	if len(l.URLs) == 0 {
+		row(t, l.Path)
+	}
+}

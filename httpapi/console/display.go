@@ -1,0 +1,110 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/site/display"
+)
+
+// displayPage serves a display whose link has been verified. The console's backend has its role.
+func (c *console) displayPage(w http.ResponseWriter, r *http.Request) {
+	visit := display.VisitOf(r.Context())
+	monitors, ok := c.o.Backend.(monitorReader)
+	if visit == nil || !ok {
+		http.NotFound(w, r)
+		return
+	}
+	chooseLanguage(w, r)
+	if acceptsGzip(r) {
+		w = compressible{w}
+	}
+	if visit.Public() {
+		c.statusPage(w, r, visit, monitors)
+	} else {
+		c.wallPage(w, r, visit)
+	}
+}
+
+// wantsRenewal reports whether display.js asks for the content only.
+func wantsRenewal(r *http.Request) bool { return r.URL.Query().Has("renew") }
+
+func (c *console) wallPage(w http.ResponseWriter, r *http.Request, visit *display.Visit) {
+	r.Header.Set(partHeader, "overview") // visitors share one reading of the alerts
+	b, err := c.overview(r)
+	status := http.StatusOK
+	if err != nil || !visit.Current {
+		status, b = http.StatusServiceUnavailable, &overviewBody{}
+	}
+	b.Wall, b.Display, b.Stale = true, &visit.Display, status != http.StatusOK
+	p := page{Title: "Overview", Name: visit.Title, Body: b}
+	if wantsRenewal(r) {
+		c.write(w, status, templatesOf("overview"), "wall", p)
+		return
+	}
+	b.Managers = strings.Join(visit.Managers(), " ")
+	const policy = "Content-Security-Policy"
+	w.Header().Set(policy, w.Header().Get(policy)+"; connect-src 'self' "+b.Managers)
+	c.render(w, status, "overview", p)
+}
+
+// statusPageBody is a status page. It has nothing of the site but [display.Status].
+type statusPageBody struct {
+	display.Status
+	Title, Note string
+
+	zone *time.Location
+}
+
+// Time formats a time in the display's zone.
+func (b *statusPageBody) Time(t time.Time) string { return t.In(b.zone).Format("2006-01-02 15:04 MST") }
+
+// Look is the colour of a state.
+func (*statusPageBody) Look(s display.State) string {
+	return cmp.Or(map[display.State]string{display.Operational: "good", display.PartialOutage: "poor", display.Outage: "bad", display.Maintenance: "busy"}[s], "dim")
+}
+
+// DayLook is the colour of a part of a service's history.
+func (*statusPageBody) DayLook(state string) string {
+	return cmp.Or(map[string]string{"up": "good", "dip": "poor", "down": "bad", "maintenance": "busy"}[state], "dim")
+}
+
+// Percent formats an availability.
+func (*statusPageBody) Percent(p *float64) string { return reportForm{}.Percent(p) }
+
+// Day returns the last date of a part of a service's history.
+func (b *statusPageBody) Day(h display.History, i int) string {
+	return h.Period.Slice(i).To.In(b.zone).Format(time.DateOnly)
+}
+
+func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *display.Visit, monitors monitorReader) {
+	source := display.Source{
+		Nodes: c.o.Backend.Repository, Statuses: monitors.MonitorStatus, Now: c.o.Now,
+		Silences: func(ctx context.Context) ([]alert.Silence, error) {
+			return storedObjects(ctx, c.o.Backend, alert.Silences)
+		},
+		Availability: func(ctx context.Context, p report.Period, q report.Query) (report.Availability, error) {
+			history, err := monitors.MetricHistory(ctx)
+			if err != nil {
+				return report.Availability{}, err
+			}
+			return report.Available(ctx, history, p, q)
+		},
+	}
+	location, err := zone.Load(cmp.Or(visit.TimeZone, "UTC"))
+	if err != nil {
+		location = time.UTC // the page names the zone of each time
+	}
+	b := &statusPageBody{Status: c.board.Get(r.Context(), visit, source), Title: visit.Title, Note: visit.Note, zone: location}
+	name := "status-page"
+	if wantsRenewal(r) {
+		name = "services"
+	}
+	c.write(w, http.StatusOK, templatesOf("statuspage"), name, b)
+}

@@ -1,0 +1,63 @@
+package console
+
+import (
+	"context"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/repository"
+)
+
+// topology is a node's place among the dependencies.
+type topology struct{ Parents, Behind []futago.FacilityID }
+
+// topologyOf leaves out the dependencies by which a node's alerts wait for its own ping.
+func (c *console) topologyOf(ctx context.Context, x *repository.Index, id futago.FacilityID) (t topology) {
+	if !c.reads("dependencies") {
+		return t
+	}
+	dependencies, _ := storedObjects(ctx, c.o.Backend, alert.Dependencies) // a backend may have none
+	nodesOf := func(places []futago.FacilityID) (nodes []futago.FacilityID) {
+		for _, place := range places {
+			nodes = append(nodes, x.Nodes(place)...)
+		}
+		return nodes
+	}
+	for _, d := range dependencies {
+		if slices.Equal(d.On, d.Parents) {
+			continue
+		}
+		dependent, parents := nodesOf(d.On), nodesOf(d.Parents)
+		if slices.Contains(dependent, id) {
+			t.Parents = append(t.Parents, parents...)
+		}
+		if slices.Contains(parents, id) {
+			t.Behind = append(t.Behind, dependent...)
+		}
+	}
+	others := func(nodes []futago.FacilityID) []futago.FacilityID {
+		slices.Sort(nodes)
+		return slices.DeleteFunc(slices.Compact(nodes), func(node futago.FacilityID) bool { return node == id })
+	}
+	return topology{others(t.Parents), others(t.Behind)}
+}
+
+// splitScopes takes the scopes through which nodes share a template out of the site's own.
+func (c *console) splitScopes(ctx context.Context, scopes []*scopeRow) (own, ofTemplates []*scopeRow) {
+	var site []templates.Template
+	if c.reads("templates") {
+		site, _ = storedObjects(ctx, c.o.Backend, templates.Templates) // a backend may have none
+	}
+	for _, s := range scopes {
+		name := string(s.ID)
+		shared := slices.Contains(templates.ShippedNames(), name) || slices.ContainsFunc(site, func(t templates.Template) bool { return t.Name == name })
+		if shared && s.Scopes == nil {
+			ofTemplates = append(ofTemplates, s)
+		} else {
+			own = append(own, s)
+		}
+	}
+	return own, ofTemplates
+}

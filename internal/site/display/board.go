@@ -1,0 +1,220 @@
+package display
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/repository"
+)
+
+// State is a service's state for customers.
+type State string
+
+// The states.
+const (
+	Operational   State = "operational"
+	PartialOutage State = "partial outage"
+	Outage        State = "outage"
+	Maintenance   State = "in maintenance"
+	Unknown       State = "unknown"
+)
+
+// Status is all that a status page shows, besides the display's title and note. Its only
+// texts are the services' public names.
+type Status struct {
+	// At is when the states were read. It is zero if they never were.
+	At       time.Time
+	Stale    bool
+	Services []ServiceStatus
+	Windows  []Window
+}
+
+// ServiceStatus is one row.
+type ServiceStatus struct {
+	Name  string
+	State State
+	History
+}
+
+// History is a service's availability. It is empty if that could not be computed.
+type History struct {
+	Period    report.Period
+	Available *float64
+	Days      []string
+}
+
+// Window is maintenance that is planned or in progress. From is zero if it began when it was set.
+type Window struct {
+	From, Until time.Time
+	Services    []string
+}
+
+// Source reads the site.
+type Source struct {
+	Nodes        func(context.Context) (*repository.Index, error)
+	Statuses     func(context.Context, monitoring.Query) (monitoring.Page, error)
+	Silences     func(context.Context) ([]alert.Silence, error)
+	Availability func(context.Context, report.Period, report.Query) (report.Availability, error)
+	Now          func() time.Time
+}
+
+const (
+	statesFor    = 15 * time.Second
+	historyFor   = 10 * time.Minute
+	readLimit    = 10 * time.Second
+	historyDays  = 90
+	plannedAhead = 30 * 24 * time.Hour
+	maxChecks    = 20_000 // of one service
+)
+
+// Board caches one status page, so that its visitors cause no work. The zero value is ready.
+type Board struct {
+	mu                sync.Mutex
+	status            Status
+	history           []History
+	triedAt, summedAt time.Time
+}
+
+// Get returns the status. It is the last one that was read, marked as stale, if reading fails
+// or the manager's data is not current.
+func (b *Board) Get(ctx context.Context, v *Visit, s Source) Status {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	ctx = context.WithoutCancel(ctx) // a visitor who leaves spoils nothing for the others
+	now := s.Now()
+	if v.Current && now.Sub(b.triedAt).Abs() >= statesFor {
+		status, err := readStates(ctx, &v.Display, s)
+		b.triedAt, b.status.Stale = now, true
+		if err == nil {
+			b.status = status
+		}
+	}
+	if v.Current && now.Sub(b.summedAt).Abs() >= historyFor {
+		b.history, b.summedAt = readHistory(ctx, &v.Display, s), now
+	}
+	status := b.status
+	status.Stale = status.Stale || !v.Current
+	status.Services = make([]ServiceStatus, len(v.Services))
+	for i, service := range v.Services {
+		status.Services[i] = ServiceStatus{Name: service.Name, State: Unknown}
+		if !status.At.IsZero() {
+			status.Services[i].State = b.status.Services[i].State
+		}
+		if b.history != nil {
+			status.Services[i].History = b.history[i]
+		}
+	}
+	return status
+}
+
+func readHistory(ctx context.Context, d *Display, s Source) []History {
+	ctx, cancel := context.WithTimeout(ctx, readLimit)
+	defer cancel()
+	now := s.Now()
+	period := report.Period{From: now.Add(-historyDays * 24 * time.Hour), To: now}
+	list := make([]History, len(d.Services))
+	for i, service := range d.Services {
+		r, err := s.Availability(ctx, period, report.Query{By: report.ByMonitor, On: service.On, Monitor: service.Monitor})
+		if err == nil {
+			list[i] = History{period, r.Total.Available, r.Total.Timeline}
+		}
+	}
+	return list
+}
+
+func readStates(ctx context.Context, d *Display, s Source) (Status, error) {
+	ctx, cancel := context.WithTimeout(ctx, readLimit)
+	defer cancel()
+	status := Status{At: s.Now()}
+	nodes, errNodes := s.Nodes(ctx)
+	silences, errSilences := s.Silences(ctx)
+	if err := cmp.Or(errNodes, errSilences); err != nil {
+		return Status{}, err
+	}
+	planned := plannedMaintenance(silences, status.At)
+	windows := make([]Window, len(planned))
+	for _, service := range d.Services {
+		checks, err := checksOf(ctx, service, s)
+		if err != nil {
+			return Status{}, err
+		}
+		var current []*alert.Silence
+		for i, w := range planned {
+			if !slices.ContainsFunc(checks, func(c monitoring.Status) bool { return w.Covers(nodes, c.Node, c.Monitor) }) {
+				continue
+			}
+			windows[i] = Window{w.From, w.Until, append(windows[i].Services, service.Name)}
+			if !w.From.After(status.At) {
+				current = append(current, w)
+			}
+		}
+		excused := func(c *monitoring.Status) bool {
+			return slices.ContainsFunc(current, func(w *alert.Silence) bool { return w.Covers(nodes, c.Node, c.Monitor) })
+		}
+		status.Services = append(status.Services, ServiceStatus{State: stateOf(checks, excused)})
+	}
+	status.Windows = slices.DeleteFunc(windows, func(w Window) bool { return w.Services == nil })
+	return status, nil
+}
+
+// plannedMaintenance returns the silences that reports count as maintenance, earliest first.
+func plannedMaintenance(silences []alert.Silence, now time.Time) (list []*alert.Silence) {
+	for i := range silences {
+		w := silences[i].Maintenance()
+		if w != nil && w.Calendar == "" && w.Until.After(now) && w.From.Before(now.Add(plannedAhead)) {
+			list = append(list, w)
+		}
+	}
+	slices.SortStableFunc(list, func(x, y *alert.Silence) int { return x.From.Compare(y.From) })
+	return list
+}
+
+// checksOf returns none for a service with too many, whose state is then unknown.
+func checksOf(ctx context.Context, service Service, s Source) (checks []monitoring.Status, _ error) {
+	q := monitoring.Query{On: string(service.On), Monitor: service.Monitor, Limit: futago.MaxPage}
+	for len(checks) <= maxChecks {
+		page, err := s.Statuses(ctx, q)
+		checks, q.After = append(checks, page.Statuses...), page.Next
+		if err != nil || page.Next == "" {
+			return checks, err
+		}
+	}
+	return nil, nil
+}
+
+// stateOf counts a node as down if a check outside maintenance is critical. A service is
+// operational only if every check has a result.
+func stateOf(checks []monitoring.Status, excused func(*monitoring.Status) bool) State {
+	nodes, down := map[futago.FacilityID]bool{}, map[futago.FacilityID]bool{}
+	unknown, worked := len(checks) == 0, false
+	for i := range checks {
+		c := &checks[i]
+		nodes[c.Node] = true
+		switch worst := c.Worst(); {
+		case excused(c):
+			worked = true
+		case worst == alert.Critical:
+			down[c.Node] = true
+		case c.At.IsZero() || worst == alert.Unknown:
+			unknown = true
+		}
+	}
+	switch {
+	case len(down) > 0 && len(down) == len(nodes):
+		return Outage
+	case len(down) > 0:
+		return PartialOutage
+	case worked:
+		return Maintenance
+	case unknown:
+		return Unknown
+	}
+	return Operational
+}

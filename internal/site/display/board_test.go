@@ -1,0 +1,112 @@
+package display
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/repository"
+)
+
+// world is a site whose nodes web1 and web2 have one check each.
+type world struct {
+	now      time.Time
+	verdicts []alert.Priority
+	silences []alert.Silence
+	failure  error
+	reads    int
+}
+
+func (w *world) source() Source {
+	return Source{
+		Now:      func() time.Time { return w.now },
+		Silences: func(context.Context) ([]alert.Silence, error) { return w.silences, nil },
+		Nodes: func(context.Context) (*repository.Index, error) {
+			return repository.New([]futago.Node{{ID: "web1"}, {ID: "web2"}, {ID: "db1"}}, nil), nil
+		},
+		Statuses: func(context.Context, monitoring.Query) (page monitoring.Page, _ error) {
+			w.reads++
+			for i, p := range w.verdicts {
+				page.Statuses = append(page.Statuses, monitoring.Status{Monitor: "shop", Node: futago.FacilityID(fmt.Sprint("web", i+1)), At: w.now, Items: []monitoring.Verdict{{Priority: p}}})
+			}
+			return page, w.failure
+		},
+		Availability: func(context.Context, report.Period, report.Query) (report.Availability, error) {
+			return report.Availability{}, w.failure
+		},
+	}
+}
+
+func shop(current bool) *Visit {
+	return &Visit{Display: Display{Services: []Service{{Name: "Shop", On: "WEB"}}}, Current: current}
+}
+
+func TestStates(t *testing.T) {
+	now := time.Date(2027, 1, 31, 12, 0, 0, 0, time.UTC)
+	silence := func(node futago.FacilityID, from time.Duration) []alert.Silence {
+		return []alert.Silence{{Selector: alert.Selector{On: []futago.FacilityID{node}}, From: now.Add(from), Until: now.Add(from + time.Hour)}}
+	}
+	const ok, down = alert.OK, alert.Critical
+	for _, c := range []struct {
+		verdicts []alert.Priority
+		silences []alert.Silence
+		want     State
+		windows  int
+	}{
+		{nil, nil, Unknown, 0},
+		{[]alert.Priority{ok, alert.Warning}, nil, Operational, 0},
+		{[]alert.Priority{ok, alert.Unknown}, nil, Unknown, 0},
+		{[]alert.Priority{ok, down}, nil, PartialOutage, 0},
+		{[]alert.Priority{down, down}, silence("db1", 0), Outage, 0},
+		{[]alert.Priority{ok, down}, silence("web2", 0), Maintenance, 1},
+		{[]alert.Priority{down, ok}, silence("web2", 0), PartialOutage, 1},
+		{[]alert.Priority{ok, down}, silence("web2", time.Hour), PartialOutage, 1},
+		{[]alert.Priority{ok, ok}, silence("web2", -time.Hour), Operational, 0},
+	} {
+		w := &world{now: now, verdicts: c.verdicts, silences: c.silences}
+		got := new(Board).Get(t.Context(), shop(true), w.source())
+		if got.Services[0].State != c.want || len(got.Windows) != c.windows || got.Stale {
+			t.Errorf("%v with %+v: got %+v", c.verdicts, c.silences, got)
+		}
+	}
+}
+
+func TestCacheAndStaleness(t *testing.T) {
+	w, b := &world{now: time.Unix(1e9, 0), verdicts: []alert.Priority{alert.OK}}, &Board{}
+	expect := func(current bool, want string) {
+		t.Helper()
+		s := b.Get(t.Context(), shop(current), w.source())
+		if got := fmt.Sprint(s.Services[0].State, ", stale ", s.Stale, ", reads ", w.reads); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+	expect(false, "unknown, stale true, reads 0")
+	expect(true, "operational, stale false, reads 1")
+	expect(true, "operational, stale false, reads 1")
+	w.now, w.verdicts = w.now.Add(statesFor), []alert.Priority{alert.Critical}
+	expect(false, "operational, stale true, reads 1")
+	w.failure = errors.New("no leader")
+	expect(true, "operational, stale true, reads 2")
+	expect(true, "operational, stale true, reads 2")
+	w.now, w.failure = w.now.Add(statesFor), nil
+	expect(true, "outage, stale false, reads 3")
+}
+
+func TestKeyOpensOneDisplay(t *testing.T) {
+	signer, page := Signer{1}, Display{Name: "shop", Generation: "g", Services: []Service{{}}}
+	key := signer.key(&page)
+	if !signer.Opens(&page, key) || new(Signer).Opens(&page, key) {
+		t.Error("the key does not depend on the signer")
+	}
+	for _, other := range []Display{{Name: "shop", Generation: "g"}, {Name: "shop", Generation: "h", Services: page.Services}, {Name: "x", Generation: "g", Services: page.Services}} {
+		if signer.Opens(&other, key) {
+			t.Errorf("it opens %+v", other)
+		}
+	}
+}

@@ -1,0 +1,98 @@
+package timeline
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+)
+
+func (b *builder) readAlerts(ctx context.Context) error {
+	if b.Alerts == nil {
+		return nil
+	}
+	seen := map[uint64]bool{} // an alert may resolve between the two lists
+	if b.focus != nil {
+		seen[b.focus.ID] = true
+		for _, line := range b.focus.History {
+			b.Entries = append(b.Entries, historyEntry(b.focus, line))
+		}
+		b.Entries = slices.DeleteFunc(b.Entries, func(e Entry) bool { return !b.wants(e.Kind) })
+	}
+	open := alert.Query{On: string(b.on), From: b.From, To: b.To, History: true, Limit: futago.MaxPage}
+	resolved := open
+	resolved.Resolved = true
+	open.Cursor = math.MaxUint64 // with a cursor, no monitor is asked for its status
+	for _, q := range []alert.Query{open, resolved} {
+		err := b.pages(func() (bool, error) {
+			page, err := b.Alerts(ctx, q)
+			for i := range page.Alerts {
+				if a := &page.Alerts[i]; !seen[a.ID] {
+					seen[a.ID] = true
+					b.addAlert(a)
+				}
+			}
+			q.Cursor = page.Next
+			return page.Next != 0, err
+		}, Alert, Note)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addAlert adds an alert's changes of state and what people did, but not its notifications.
+// Below cluster version 4, lines have no priority, and so all but those are added.
+func (b *builder) addAlert(a *alert.Alert) {
+	marked := len(a.History) > 0 && a.History[0].Priority != ""
+	for _, line := range a.History {
+		if line.Priority != "" || line.Request != "" || !marked && line.Delivery == 0 {
+			b.add(historyEntry(a, line))
+		}
+	}
+}
+
+func historyEntry(a *alert.Alert, line alert.Entry) Entry {
+	e := Entry{
+		At: line.At, Kind: Alert, Node: a.Node, Who: line.By, Subject: alert.Subject{Name: a.Name, Key: a.Key}.Title(),
+		State: string(line.Priority), Text: line.Text, Fact: line.Fact, Alert: a.ID, Source: a.Source,
+	}
+	if line.Request != "" {
+		e.Kind = Note
+	}
+	return e
+}
+
+// readSilences adds when silences begin and end. Who set or removed one is among the changes.
+func (b *builder) readSilences(ctx context.Context) error {
+	if b.Silences == nil || !b.wants(Silence) {
+		return nil
+	}
+	list, err := b.Silences(ctx)
+	for i := range list {
+		s := &list[i]
+		if !b.concernsAny(s.Places()) {
+			continue
+		}
+		e := Entry{At: s.From, Kind: Silence, Who: s.Author, Subject: alert.Silences.Plural + "/" + s.Name, State: "began", Text: s.Comment}
+		if !e.At.After(b.Now) {
+			b.add(e)
+		}
+		e.At, e.State = s.Until, "ended"
+		if !e.At.After(b.Now) {
+			b.add(e)
+		}
+	}
+	return err
+}
+
+// concernsAny reports whether something that names these nodes and scopes concerns the timeline.
+// One that names none applies everywhere.
+func (b *builder) concernsAny(places []futago.FacilityID) bool {
+	return b.members == nil || len(places) == 0 || slices.ContainsFunc(places, func(id futago.FacilityID) bool {
+		return id == b.on || slices.ContainsFunc(b.Nodes.Nodes(id), func(node futago.FacilityID) bool { return b.members[node] })
+	})
+}

@@ -1,0 +1,191 @@
+// Package timeline merges what happened on a node, in a scope or at the site into one list.
+// It stores nothing: each kind of entry comes from its own record.
+package timeline
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/repository"
+)
+
+// Path is the REST path.
+const Path = "/api/v1/timeline"
+
+// Kind is the kind of an entry.
+type Kind string
+
+// The kinds.
+const (
+	Alert    Kind = "alert"
+	Note     Kind = "note"
+	Silence  Kind = "silence"
+	Change   Kind = "change"
+	Job      Kind = "job"
+	Failover Kind = "failover"
+	Log      Kind = "log"
+)
+
+// Kinds lists them all.
+var Kinds = []Kind{Alert, Note, Silence, Change, Job, Failover, Log}
+
+// Entry is one thing that happened.
+type Entry struct {
+	At      time.Time    `json:"at"`
+	Kind    Kind         `json:"kind" enum:"alert,note,silence,change,job,failover,log"`
+	Node    string       `json:"node,omitempty"`
+	Who     string       `json:"who,omitempty"`
+	Subject string       `json:"subject,omitempty" doc:"The alert's name, the object, the job unit or the new leader."`
+	State   string       `json:"state,omitempty" doc:"An alert's priority, a change's effect, a job's result or a log line's severity."`
+	Text    string       `json:"text,omitempty"`
+	Fact    *futago.Fact `json:"fact,omitempty" doc:"What the text says, for programs."`
+	Diff    []string     `json:"diff,omitempty" doc:"A unified diff of the object as YAML."`
+
+	Alert   uint64       `json:"alert,omitempty"`
+	Source  alert.Source `json:"source,omitempty" doc:"What raised the alert."`
+	Event   uint64       `json:"event,omitempty"`
+	Session string       `json:"session,omitempty"`
+	Run     string       `json:"run,omitempty"`
+}
+
+// Page is a period's entries, newest first.
+type Page struct {
+	From    time.Time `json:"from"`
+	To      time.Time `json:"to" doc:"Exclusive."`
+	Entries []Entry   `json:"entries"`
+	Older   time.Time `json:"older,omitzero" doc:"The page is full. The next one has this as its to."`
+	// Incomplete kinds do not end the page, because log lines would crowd out all else.
+	Incomplete []Kind `json:"incomplete,omitempty" doc:"The kinds of which the period may have more entries than were read."`
+}
+
+// Source is what a reader's role may see. A nil function has nothing.
+type Source struct {
+	Nodes *repository.Index
+	// Reader is the name of whoever asks.
+	Reader string
+	Now    time.Time
+
+	Alerts   func(context.Context, alert.Query) (alert.Page, error)
+	Alert    func(context.Context, uint64) (alert.Alert, error)
+	Silences func(context.Context) ([]alert.Silence, error)
+	// Audit is the whole trail. Shown returns a change as the reader may see it, if at all.
+	Audit    func(context.Context, access.Query) (access.Page, error)
+	Shown    func(access.Change) (access.Change, bool)
+	Sessions func(context.Context, futago.SessionQuery) (futago.SessionPage, error)
+	Runs     func(context.Context, futago.RunQuery) (futago.RunPage, error)
+	Switches func(ctx context.Context, before uint64, limit int) ([]futago.Switch, error)
+	Events   func(context.Context, futago.EventQuery) (futago.EventPage, error)
+}
+
+// Limits.
+const (
+	defaultLimit = 200
+	maxPages     = 10  // read from one record
+	maxLogLines  = 100 // on one page
+	maxDiffLines = 200
+)
+
+// builder collects the entries of one page.
+type builder struct {
+	Source
+	selection
+	Page
+}
+
+// Read returns a page of the timeline.
+func Read(ctx context.Context, s Source, q Query) (Page, error) {
+	b := &builder{Source: s, Page: Page{Entries: []Entry{}}}
+	if err := b.choose(ctx, q); err != nil {
+		return Page{}, err
+	}
+	for _, read := range []func(context.Context) error{b.readAlerts, b.readSilences, b.readChanges, b.readJobs, b.readFailovers, b.readLog} {
+		if err := read(ctx); err != nil {
+			return Page{}, err
+		}
+	}
+	slices.Reverse(b.Entries) // of an alert's lines with one time, the last is the newest
+	slices.SortStableFunc(b.Entries, func(x, y Entry) int { return y.At.Compare(x.At) })
+	if b.focus == nil {
+		b.cut(cmp.Or(q.Limit, defaultLimit))
+	} else {
+		b.keepNearest(cmp.Or(q.Limit, defaultLimit))
+	}
+	return b.Page, nil
+}
+
+// cut ends the page between two times.
+func (b *builder) cut(limit int) {
+	for limit < len(b.Entries) && b.Entries[limit].At.Equal(b.Entries[limit-1].At) {
+		limit++
+	}
+	if limit < len(b.Entries) {
+		b.Entries, b.Older = b.Entries[:limit], b.Entries[limit-1].At
+	}
+}
+
+// keepNearest keeps the alert's own history, and the other entries that are closest to its start.
+func (b *builder) keepNearest(limit int) {
+	if len(b.Entries) <= limit {
+		return
+	}
+	distance := func(e *Entry) time.Duration {
+		if e.Alert == b.focus.ID {
+			return 0
+		}
+		return e.At.Sub(b.focus.Since).Abs()
+	}
+	distances := make([]time.Duration, len(b.Entries))
+	for i := range b.Entries {
+		distances[i] = distance(&b.Entries[i])
+	}
+	slices.Sort(distances)
+	others := 0
+	b.Entries = slices.DeleteFunc(b.Entries, func(e Entry) bool {
+		if e.Alert == b.focus.ID {
+			return false
+		}
+		near := distance(&e) <= distances[limit-1] && others < limit
+		if near {
+			others++
+		} else {
+			b.missed(e.Kind)
+		}
+		return !near
+	})
+}
+
+func (b *builder) within(t time.Time) bool { return !t.Before(b.From) && t.Before(b.To) }
+
+func (b *builder) add(e Entry) {
+	if b.wants(e.Kind) && b.within(e.At) {
+		b.Entries = append(b.Entries, e)
+	}
+}
+
+func (b *builder) missed(kinds ...Kind) {
+	for _, k := range kinds {
+		if b.wants(k) && !slices.Contains(b.Incomplete, k) {
+			b.Incomplete = append(b.Incomplete, k)
+		}
+	}
+}
+
+// pages calls read until that reports the end, and otherwise marks the kinds as incomplete.
+func (b *builder) pages(read func() (more bool, _ error), kinds ...Kind) error {
+	if !slices.ContainsFunc(kinds, b.wants) {
+		return nil
+	}
+	for range maxPages {
+		more, err := read()
+		if err != nil || !more {
+			return err
+		}
+	}
+	b.missed(kinds...)
+	return nil
+}

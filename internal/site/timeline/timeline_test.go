@@ -1,0 +1,195 @@
+package timeline
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/repository"
+)
+
+var noon = time.Date(2027, 1, 31, 12, 0, 0, 0, time.UTC)
+
+func site() Source {
+	nodes := []futago.Node{{ID: "web1"}, {ID: "web2"}, {ID: "db1"}}
+	return Source{Nodes: repository.New(nodes, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"web1", "web2"}}}), Reader: "mai", Now: noon}
+}
+
+func read(t *testing.T, s Source, q Query) Page {
+	t.Helper()
+	page, err := Read(t.Context(), s, q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return page
+}
+
+// withRuns serves runs, which are in the order of their IDs, in short pages.
+func withRuns(s Source, runs []futago.Run) Source {
+	s.Runs = func(_ context.Context, q futago.RunQuery) (page futago.RunPage, _ error) {
+		for _, r := range slices.Backward(runs) {
+			if q.Before != 0 && r.ID >= q.Before || q.Facility != "" && r.Facility != q.Facility {
+				continue
+			}
+			if len(page.Runs) == min(q.Limit, 30) {
+				page.Next = page.Runs[len(page.Runs)-1].ID
+				break
+			}
+			page.Runs = append(page.Runs, r)
+		}
+		return page, nil
+	}
+	return s
+}
+
+// Following Older yields each entry of the period once, wherever the period lies in the history.
+func TestPagesCoverThePeriod(t *testing.T) {
+	for seed := range uint64(50) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		var runs []futago.Run
+		at, id := noon.Add(-48*time.Hour), uint64(0)
+		for i := range 1000 {
+			at, id = at.Add(time.Duration(r.IntN(3))*time.Minute), id+1+r.Uint64N(1<<20)
+			runs = append(runs, futago.Run{ID: id, Name: fmt.Sprint(i), Facility: []futago.FacilityID{"web1", "web2", "db1"}[r.IntN(3)], Batch: futago.RunBatch{OrderedAt: at}})
+		}
+		from := noon.Add(-49*time.Hour + time.Duration(r.IntN(20*60))*time.Minute)
+		to := from.Add(time.Duration(r.IntN(180)) * time.Minute)
+		q := Query{On: []futago.FacilityID{"", "WEB", "db1"}[seed%3], From: from.Format(time.RFC3339), To: to.Format(time.RFC3339), Limit: 1 + r.IntN(20)}
+		var got, want []string
+		for _, run := range slices.Backward(runs) {
+			chosen := q.On == "" || (q.On == "db1") == (run.Facility == "db1")
+			if chosen && !run.Batch.OrderedAt.Before(from) && run.Batch.OrderedAt.Before(to) {
+				want = append(want, run.Name)
+			}
+		}
+		for more := true; more; {
+			page := read(t, withRuns(site(), runs), q)
+			for _, e := range page.Entries {
+				got = append(got, e.Run)
+			}
+			more, q.To = !page.Older.IsZero(), page.Older.Format(time.RFC3339Nano)
+		}
+		slices.Sort(got)
+		slices.Sort(want)
+		if !slices.Equal(got, want) {
+			t.Fatalf("seed %d: got %q, want %q", seed, got, want)
+		}
+	}
+}
+
+func TestUnreadEntriesAreReported(t *testing.T) {
+	runs := make([]futago.Run, 30*maxPages+1)
+	for i := range runs {
+		runs[i] = futago.Run{ID: uint64(i + 1), Batch: futago.RunBatch{OrderedAt: noon.Add(-time.Hour)}}
+	}
+	if page := read(t, withRuns(site(), runs), Query{}); !slices.Equal(page.Incomplete, []Kind{Job}) {
+		t.Errorf("got %v", page.Incomplete)
+	}
+}
+
+func withAudit(s Source, newestFirst ...access.Entry) Source {
+	s.Shown = func(c access.Change) (access.Change, bool) { return c, true }
+	s.Audit = func(_ context.Context, q access.Query) (page access.Page, _ error) {
+		for i, e := range newestFirst {
+			if uint64(i) >= q.Before && e.At.Before(q.To) && (q.Who == "" || q.Who == e.Who) {
+				page.Entries, page.Next = append(page.Entries, e), uint64(i+1)
+			}
+			if len(page.Entries) == q.Limit {
+				return page, nil
+			}
+		}
+		return access.Page{Entries: page.Entries}, nil
+	}
+	return s
+}
+
+func TestChangesOfANode(t *testing.T) {
+	request := access.Entry{At: noon.Add(-time.Minute), Who: "mai"}
+	for object, sides := range map[string][2]string{
+		"nodes/web1":      {`{"id":"web1"}`, `{"id":"web1","notes":"x"}`},
+		"nodes/db1":       {"", `{"id":"db1"}`},
+		"monitors/shared": {`{"name":"shared","on":"WEB"}`, `{"name":"shared","on":"WEB","every":"5s"}`},
+		"monitors/moved":  {`{"name":"moved","on":"web1"}`, `{"name":"moved","on":"db1"}`},
+		"monitors/other":  {"", `{"name":"other","on":"db1"}`},
+		"silences/own":    {"", `{"name":"own","subject":{"node":"web1"}}`},
+		"silences/other":  {"", `{"name":"other","subject":{"node":"db1"}}`},
+		"channels/mail":   {`{"name":"mail"}`, ""},
+	} {
+		c := access.Change{Object: object}
+		for i, side := range []*json.RawMessage{&c.Before, &c.After} {
+			if sides[i] != "" {
+				*side = []byte(sides[i])
+			}
+		}
+		request.Changes = append(request.Changes, c)
+	}
+	var got []string
+	for _, e := range read(t, withAudit(site(), request), Query{On: "web1"}).Entries {
+		got = append(got, fmt.Sprint(e.Kind, " ", e.Subject, " ", e.State))
+		if e.Subject == "monitors/shared" && !slices.Contains(e.Diff, "+every: 5s") {
+			t.Errorf("the diff is %q", e.Diff)
+		}
+	}
+	slices.Sort(got)
+	want := "change channels/mail removed, change monitors/moved changed, change monitors/shared changed, change nodes/web1 changed, silence silences/own added"
+	if strings.Join(got, ", ") != want {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestLastShift(t *testing.T) {
+	ago := func(hours time.Duration, who, outcome string) access.Entry {
+		return access.Entry{At: noon.Add(-hours * time.Hour), Who: who, Outcome: outcome}
+	}
+	s := withAudit(site(), ago(3, "mai", access.SignedIn), ago(13, "ken", access.Done), ago(20, "mai", access.Refused), ago(64, "mai", access.Done), ago(70, "mai", access.SignedIn))
+	if page := read(t, s, Query{From: LastShift}); noon.Sub(page.From) != 64*time.Hour {
+		t.Errorf("it begins at %s", page.From)
+	}
+	s.Reader = "new"
+	if page := read(t, s, Query{From: LastShift}); noon.Sub(page.From) != defaultPeriod {
+		t.Errorf("a newcomer's begins at %s", page.From)
+	}
+}
+
+func TestAroundAnAlert(t *testing.T) {
+	start := noon.Add(-5 * time.Hour)
+	lines := func(at time.Time) []alert.Entry {
+		return []alert.Entry{{At: at, Text: "raised", Priority: alert.Critical}, {At: at, Text: "sent", Delivery: 1}, {At: at.Add(2 * time.Hour), Text: "taken", Request: "r"}}
+	}
+	own := alert.Alert{ID: 1, Subject: alert.Subject{Node: "web1"}, Since: start, History: lines(start)}
+	near, far := alert.Alert{ID: 2, History: lines(start.Add(-time.Minute))}, alert.Alert{ID: 3, History: lines(start.Add(-20 * time.Minute))}
+	s := site()
+	s.Alert = func(context.Context, uint64) (alert.Alert, error) { return own, nil }
+	s.Alerts = func(context.Context, alert.Query) (alert.Page, error) {
+		return alert.Page{Alerts: []alert.Alert{own, near, far}}, nil
+	}
+	for limit, want := range map[int]string{0: "1 taken, 1 sent, 1 raised, 2 raised, 3 raised []", 4: "1 taken, 1 sent, 1 raised, 2 raised [alert]"} {
+		page := read(t, s, Query{Alert: 1, Limit: limit})
+		var got []string
+		for _, e := range page.Entries {
+			got = append(got, fmt.Sprint(e.Alert, " ", e.Text))
+		}
+		if text := fmt.Sprint(strings.Join(got, ", "), " ", page.Incomplete); text != want {
+			t.Errorf("limit %d: got %s, want %s", limit, text, want)
+		}
+	}
+}
+
+func TestBadQueries(t *testing.T) {
+	for _, q := range []Query{{From: "soon"}, {From: "1h", To: "2h"}, {Kinds: []Kind{"x"}}, {Severity: "loud"}, {Alert: 1, On: "web1"}} {
+		if _, err := Read(t.Context(), site(), q); futago.CodeOf(err) != futago.CodeInvalid {
+			t.Errorf("%+v: %v", q, err)
+		}
+	}
+	if _, err := Read(t.Context(), site(), Query{On: "web9"}); futago.CodeOf(err) != futago.CodeNotFound {
+		t.Error(err)
+	}
+}
