@@ -58,6 +58,7 @@ func (c *consoleSite) checkNotes(page string) {
 	c.Type("[name=owner]", "ken")
 	c.Choose("[name=for]", "")
 	c.Click("#alert-form button", "Acknowledge")
+	c.See("#toasts", "Alerts updated: 1")
 	c.admin.awaitAlerts("name=link", 1, func(a *alert.Alert) bool { return a.Ack != nil && a.Ack.Owner == "ken" && a.Ack.Until.IsZero() })
 	c.Open(c.base + "/silences?on=OSAKA")
 	c.Click("[name=save]", "")

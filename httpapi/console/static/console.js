@@ -92,6 +92,8 @@ const ui = (() => {
   // post sends a form of the manager's own, and goes on to the page that the reply names.
   async function post(form, submitter) {
     const body = new URLSearchParams(new FormData(form, submitter));
+    let left = false; // the reader has gone on to another page meanwhile
+    addEventListener("beforeunload", () => { left = true; }, { once: true });
     const r = await fetch(form.getAttribute("action"), { method: "POST", body, headers: { "Futago-Form": "script" } })
       .catch(() => { throw new Error(t("The manager did not respond.")); });
     const next = new URL(r.headers.get("Futago-Form") ?? r.url, location);
@@ -100,6 +102,7 @@ const ui = (() => {
       const reply = new DOMParser().parseFromString(await r.text(), "text/html");
       throw new Error(reply.querySelector("main .note.bad:not([hidden])")?.textContent ?? `HTTP ${r.status}`);
     }
+    if (left) return;
     if (next.pathname + next.search !== location.pathname + location.search) return location.assign(next);
     history.replaceState(null, "", next);
     location.reload();
