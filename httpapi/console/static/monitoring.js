@@ -99,7 +99,7 @@
     const url = new URL(location);
     url.searchParams.set("format", "ids");
     const unticked = new FormData(form).getAll("except");
-    return (await ui.api("GET", url, null, { "Futago-Part": "ids" })).reply.filter((id) => !unticked.includes(id));
+    return (await ui.api("GET", url.href, null, { "Futago-Part": "ids" })).reply.filter((id) => !unticked.includes(id));
   }
   const done = (text) => { ui.flash(text); location.reload(); };
 
