@@ -37,7 +37,7 @@ func TestConsoleTeam(t *testing.T) {
 	c.checkNotes(page)
 	c.checkTeamLists()
 	c.checkOutput()
-	for name, path := range map[string]string{"alert": page, "timeline": "/timeline?from=shift", "node": "/nodes/osa-sw02#tab-timeline", "audit": "/audit?object=rules"} {
+	for name, path := range map[string]string{"alert": page, "timeline": "/timeline?from=shift", "node": "/nodes/osa-sw02", "audit": "/audit?object=rules"} {
 		c.inspectAll("team-"+name, path)
 	}
 	c.checkDisplaysAndDrafts(page)

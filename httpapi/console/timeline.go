@@ -65,7 +65,7 @@ func (e *timelineRow) Look() string {
 	case e.Kind == timeline.Log:
 		return cmp.Or(map[string]string{"emerg": "bad", "alert": "bad", "crit": "bad", "err": "bad", "warning": "poor"}[e.State], "dim")
 	case e.Kind != timeline.Job:
-		return "busy"
+		return "dim"
 	case strings.HasPrefix(e.State, "exit ") && e.State != "exit 0":
 		return "bad"
 	}

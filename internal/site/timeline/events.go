@@ -17,7 +17,8 @@ func (b *builder) readFailovers(ctx context.Context) error {
 	return b.pages(func() (bool, error) {
 		list, err := b.Switches(ctx, before, step)
 		for _, s := range list {
-			b.add(Entry{At: s.At, Kind: Failover, Subject: string(s.To), State: string(s.Cause), Text: s.String()})
+			withoutPhases := futago.Switch{From: s.From, To: s.To, Cause: s.Cause, Detail: s.Detail, Drill: s.Drill, Fenced: s.Fenced}
+			b.add(Entry{At: s.At, Kind: Failover, Subject: string(s.To), State: string(s.Cause), Text: withoutPhases.String()})
 			before = s.Term
 		}
 		return len(list) == step && !list[step-1].At.Before(b.From), err

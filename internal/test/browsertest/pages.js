@@ -334,7 +334,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     async "/groups"() {
       const onHost = (h) => [(h.problem ?? h.unfit ?? h.stray) && h.since, h.resources?.map((r) => r.since), h.monitors?.map((m) => m.since)];
       const [last] = await get("switches"), own = "[aria-label='Group managers'] > p";
-      if (all(own).length) numbers(own, inWords(last));
+      if (all(own).length) numbers(own, inWords(last)[0]); // it names the cause, and no times
       times("main", (await get("group-hosts")).map((h) => h.barred && h.since), (await get("groups")).map((g) => [g.state.since, g.state.failed?.map((f) => f.at), g.on?.map(onHost)]));
     },
     async "/groups/ID"(name) {
