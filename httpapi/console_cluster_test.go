@@ -26,7 +26,7 @@ func TestConsole_Cluster(t *testing.T) {
 		`class="diagram"`, ">Manager a<", ">leader<", ">Manager b<", ">standby<", ">Third vote<",
 		"host of manager a", "continues on b", "2.0 s", "bring the host back", "disk of manager b", "writes acknowledged by one manager",
 		"b → a", "process exited", "killed by signal 9", "3 ms", "160 ms", "12 ms", "7 ms", "182 ms", "cluster started")
-	wantContains(t, got, "41\u202f234", "syslog/udp", "1\u202f234\u202f567")
+	wantContains(t, got, "syslog/udp", "1\u202f234\u202f567")
 	wantHarmless(t, "/cluster", got)
 	if strings.Contains(got, `name="verb"`) || strings.Contains(got, "the <strong>standby</strong>") {
 		t.Error("a viewer has buttons, or the leader calls itself the standby")

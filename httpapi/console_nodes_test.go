@@ -131,6 +131,7 @@ func TestConsole_HostileTexts(t *testing.T) {
 	for _, path := range []string{
 		"/sessions", "/sessions/n1", "/sessions/n1/jobs/dump", "/sessions/n1/jobs/ask", "/sessions/n1/jobs/locks", "/sessions/n1/jobs/copy", "/runs/n1~dump~1:db1",
 		"/sessions/n1?job=dump", "/sessions/n1/failures", "/reports/jobs?on=" + q, "/jobs", "/jobs/nightly", "/nodes", "/nodes?scope=SITE", "/nodes/db1", "/agents", "/calendars", "/calendars/office", "/part/alarm",
+		"/timeline?severity=debug", "/timeline?on=db1&search=" + q,
 		"/sessions?unit=" + q, "/agents?search=" + q, "/nodes?search=" + q, "/jobs/nightly?opt.DAY=" + q + "&part=" + q + "&at=" + q, "/calendars/office?month=" + q,
 	} {
 		for _, role := range []futago.Role{futago.RoleViewer, futago.RoleOperator} {
@@ -149,7 +150,7 @@ func TestConsole_Parts(t *testing.T) {
 	s.fake.jobs.units = []futago.JobUnit{askingUnit("x")}
 	for path, parts := range map[string][]string{
 		"/sessions": {"sessions"}, "/sessions/n1": {"session"}, "/sessions/n1/jobs/dump": {"job"}, "/runs/n1~dump~1:db1": {"run"},
-		"/jobs": {"units"}, "/jobs/nightly": {"of-unit", "grid"}, "/nodes": {"nodes"}, "/nodes/db1": {"agent", "runs", "latest"}, "/agents": {"agents"},
+		"/jobs": {"units"}, "/jobs/nightly": {"of-unit", "grid"}, "/nodes": {"nodes"}, "/nodes/db1": {"agent", "timeline"}, "/timeline": {"timeline"}, "/agents": {"agents"},
 	} {
 		page := s.page(t, path)
 		for _, name := range parts {
