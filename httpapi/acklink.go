@@ -28,10 +28,10 @@ var ackPage = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Parse(`<!doctype html>
 <html lang="{{.Language}}"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark"><meta name="robots" content="noindex"><title>Futago</title>
-<main>{{with .Title}}<h1>{{.}}</h1>{{end}}{{with .Message}}<p>{{.}}</p>{{end}}
-{{with .Result}}<p role="status"><strong>{{.}}</strong></p>{{else}}<form method="post">
-<p><label>{{.Name}} <input name="owner" maxlength="40" autocomplete="name"></label></p>
-<p><button>{{.Button}}</button></p></form>{{end}}</main></html>
+<link rel="stylesheet" href="/static/console.css"><link rel="icon" href="/static/icon.svg"><main>{{with .Title}}<h1>{{.}}</h1>{{end}}{{with .Message}}<p>{{.}}</p>{{end}}
+{{with .Result}}<p class="note" role="status"><strong>{{.}}</strong></p>{{else}}<form class="sign-in" method="post">
+<label>{{.Name}} <input name="owner" maxlength="40" autocomplete="name"></label>
+<button>{{.Button}}</button></form>{{end}}</main></html>
 `))
 })
 
