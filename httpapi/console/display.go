@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/httpapi/internal/encoding"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/site/display"
@@ -22,7 +23,7 @@ func (c *console) displayPage(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	chooseLanguage(w, r)
-	if acceptsGzip(r) {
+	if encoding.AcceptsGzip(r) {
 		w = compressible{w}
 	}
 	if visit.Public() {
