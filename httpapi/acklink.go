@@ -74,7 +74,7 @@ func (a *API) openAckLink(ctx context.Context, token string) (v ackVisit, err er
 	if err == nil {
 		v.alert, err = v.backend.Alert(ctx, link.Alert)
 	}
-	outdated := !v.channel.Acknowledge || v.alert.Since.Unix() != link.Since
+	outdated := !v.channel.Acknowledge || v.channel.LinkSerial != link.Serial || v.alert.Since.Unix() != link.Since
 	if futago.CodeOf(err) == futago.CodeNotFound || err == nil && outdated {
 		return ackVisit{}, errAckLink
 	}
@@ -125,13 +125,13 @@ func (a *API) serveAckLink(w http.ResponseWriter, r *http.Request) {
 
 // acknowledge takes an alert that is open and has no owner, and reads it again.
 func (v *ackVisit) acknowledge(ctx context.Context, w http.ResponseWriter, r *http.Request) (err error) {
-	if !v.alert.Open() || v.alert.Ack != nil {
-		return nil
-	}
 	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(requestTimeout)) // every real connection has deadlines
 	r.Body = http.MaxBytesReader(w, r.Body, maxAckForm)
 	if err := r.ParseForm(); err != nil {
 		return futago.Errorf(futago.CodeInvalid, "the form cannot be read").Wrap(err)
+	}
+	if !v.alert.Open() || v.alert.Ack != nil {
+		return nil
 	}
 	owner := strings.Join(strings.Fields(r.PostForm.Get("owner")), " ")
 	who := Actor{Name: alert.LinkUser + v.channel.Name}

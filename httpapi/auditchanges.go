@@ -35,6 +35,7 @@ func withAudit[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I,
 		if b := input.FieldByName("Body"); b.IsValid() {
 			d.Detail = arguments(b)
 		}
+		ctx = resource.WithRequest(ctx, request) // also for operations that set objects on the side, such as silences
 		before := map[objectKey]resource.Object{}
 		var written []objectKey
 		request.Writing = func(ctx context.Context, k resource.Kind, name string) {

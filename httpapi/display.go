@@ -69,8 +69,8 @@ func (a *API) displayLinkOperation(api huma.API) {
 		Named
 	}
 	op := huma.Operation{
-		OperationID: "get-display-link", Path: display.Displays.Path() + "/{name}/link", Tags: []string{"events"},
-		Summary: "Get a display's link", Description: "It is valid until the display is removed or gets another generation.",
+		OperationID: "get-display-link", Path: display.Displays.Path() + "/{name}/link", Tags: []string{tagOf(display.Displays.Info)},
+		Summary: "Get a display's link", Description: "It is valid until the display is removed.",
 	}
 	errorsOf(&op, http.StatusNotFound)
 	read(a, api, op, futago.RoleOperator, func(ctx context.Context, in *input) (*body[display.Link], error) {

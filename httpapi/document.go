@@ -34,7 +34,7 @@ var documentTags = []*huma.Tag{
 var kindsByTag = map[string]string{
 	"events":     "rules mibs settings/intake",
 	"alerts":     "channels routes silences dependencies",
-	"monitoring": "monitors templates profiles dashboards destinations",
+	"monitoring": "monitors templates profiles dashboards displays destinations",
 	"repository": "nodes scopes credentials discoveries",
 	"accounts":   "users tokens roles directories oidc-providers certificates",
 	"agents":     "settings/registration",

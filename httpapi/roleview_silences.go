@@ -21,6 +21,9 @@ func ownsSilence(r access.Reach, doc json.RawMessage) bool {
 		return false
 	}
 	places := slices.Clone(s.Places())
+	if s.Subject != nil {
+		places = append(places, futago.FacilityID(s.Subject.Node))
+	}
 	for _, x := range s.Except {
 		places = append(places, x.On...)
 	}

@@ -25,7 +25,7 @@ func (a *API) timelineOperation(api huma.API) {
 		timeline.Query
 	}
 	op := huma.Operation{
-		OperationID: "get-timeline", Path: timeline.Path, Tags: []string{"events"}, Summary: "List what happened in a period",
+		OperationID: "get-timeline", Path: timeline.Path, Tags: []string{tagOf(alert.Silences.Info)}, Summary: "List what happened in a period",
 		Description: "Alerts, notes, silences, changes, jobs, failovers and log lines, newest first, each within the caller's role.",
 	}
 	errorsOf(&op, http.StatusNotFound)
@@ -92,13 +92,13 @@ func listSilences(ctx context.Context, b objectBackend) ([]alert.Silence, error)
 }
 
 // shownChange returns a change as a caller may see it: an operator or a custom role, if it may
-// read both versions of the object. Only admins see accounts and settings.
+// read both versions of the object. Only admins see accounts and settings, and viewers only silences.
 func shownChange(ctx context.Context, c caller, change access.Change) (access.Change, bool) {
 	k, name := timeline.KindOf(change)
 	adminsOnly := k == nil || k == kinds.Users || k == kinds.Tokens || k.Describe().Only != ""
 	switch {
 	case c.custom == nil:
-		return change, c.role == futago.RoleAdmin || c.role == futago.RoleOperator && !adminsOnly
+		return change, c.role == futago.RoleAdmin || c.role == futago.RoleOperator && !adminsOnly || k == alert.Silences
 	case adminsOnly:
 		return change, false
 	}

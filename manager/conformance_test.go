@@ -35,6 +35,7 @@ var conformanceSamples = map[string]string{
 	"monitors":           `{"name":"x","on":"base","disabled":true,"every":"60s","http":{"url":"http://127.0.0.1:1/?token=secret#"}}`,
 	"templates":          `{"name":"x","description":"#","monitors":[{"name":"m","ping":{}}]}`,
 	"discoveries":        `{"name":"x","description":"#","disabled":true,"every":"24h","ranges":["127.0.0.1"]}`,
+	"displays":           `{"name":"x","title":"#"}`,
 	"dashboards":         `{"name":"x","panels":[{"title":"#","query":"up"}]}`,
 	"job-queues":         `{"name":"x","places":#}`,
 	"groups":             `{"name":"x","manual":true,"resources":[{"name":"r","mount":{"device":"//a/s","path":"/m","options":"user=u,password=secret#"}}]}`,

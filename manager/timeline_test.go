@@ -66,7 +66,7 @@ func (r remote) checkTimelines(team remote) {
 	for _, path := range []string{"timeline?severity=debug", "/timeline?severity=debug", "/timeline?severity=debug&format=csv"} {
 		r.s.withToken(r.at, "operator").shows(path, append([]string{"theirs ticket", "monitors/theirs-port"}, own...), []string{"planted-secret", "tokens/"})
 		team.shows(path, own, []string{"theirs", "planted-secret", "rules/link", "roles/"})
-		r.s.withToken(r.at, "viewer").shows(path, own[:2], []string{"monitors/"})
+		r.s.withToken(r.at, "viewer").shows(path, own[:3], []string{"monitors/"})
 	}
 	r.shows("timeline", []string{`"kind":"failover"`}, nil)
 	r.shows("timeline?on=ours-host", own, []string{"theirs"})
@@ -78,6 +78,8 @@ func (r remote) checkTimelines(team remote) {
 	if page := replyOf[timeline.Page](r, "timeline?to=1h"); len(page.Entries) > 0 {
 		r.s.t.Errorf("an hour ago: %+v", page.Entries)
 	}
+	r.s.withToken(r.at, "operator").do(200, "DELETE", "/api/v2/silence/theirs-work", "")
+	r.await("timeline?kinds=silence", `"subject":"silences/theirs-work","state":"changed"`)
 	r.shows("/alerts?show=all&search=theirs+ticket", []string{"theirs-host"}, []string{"ours-host"})
 }
 
@@ -104,7 +106,7 @@ func (r remote) checkDisplays() {
 	visitor := remote{s: r.s, at: r.at.Peer()}
 	for _, suffix := range []string{"", "&renew"} {
 		visitor.shows(wall+suffix, []string{"ours port down"}, []string{"theirs", "planted-secret"})
-		visitor.shows(page+suffix, []string{"Web shop", "&lt;b&gt;on it", "in maintenance", "2099-01-01 00:00 UTC"},
+		visitor.shows(page+suffix, []string{"Web shop", "&lt;b&gt;on it", "in maintenance", "outage", "2099-01-01 00:00 UTC"},
 			[]string{"ours", "theirs", "127.", "secret", "port down", "token", "anager", "Futago"})
 	}
 	r.s.withToken(r.at, "viewer").do(403, "GET", "displays/noc/link", "")
@@ -137,7 +139,8 @@ func (r remote) checkDisplays() {
 	}
 	linkOf("public", `"title":"Now a wall"`)
 	visitor.do(404, "GET", page, "")
+	saved, _ := r.do(200, "GET", "displays/noc", "")
 	r.do(204, "DELETE", "displays/noc", "")
-	linkOf("noc", `"on":"ours-scope"`)
+	r.do(200, "PUT", "displays/noc", saved)
 	visitor.do(404, "GET", wall, "")
 }

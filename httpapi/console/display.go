@@ -14,10 +14,16 @@ import (
 	"github.com/futago/futago/internal/site/display"
 )
 
+// siteReader is what a status page reads.
+type siteReader interface {
+	alertReader
+	monitorReader
+}
+
 // displayPage serves a display whose link has been verified. The console's backend has its role.
 func (c *console) displayPage(w http.ResponseWriter, r *http.Request) {
 	visit := display.VisitOf(r.Context())
-	monitors, ok := c.o.Backend.(monitorReader)
+	site, ok := c.o.Backend.(siteReader)
 	if visit == nil || !ok {
 		http.NotFound(w, r)
 		return
@@ -27,7 +33,7 @@ func (c *console) displayPage(w http.ResponseWriter, r *http.Request) {
 		w = compressible{w}
 	}
 	if visit.Public() {
-		c.statusPage(w, r, visit, monitors)
+		c.statusPage(w, r, visit, site)
 	} else {
 		c.wallPage(w, r, visit)
 	}
@@ -68,7 +74,7 @@ func (b *statusPageBody) Time(t time.Time) string { return t.In(b.zone).Format("
 
 // Look is the colour of a state.
 func (*statusPageBody) Look(s display.State) string {
-	return cmp.Or(map[display.State]string{display.Operational: "good", display.PartialOutage: "poor", display.Outage: "bad", display.Maintenance: "busy"}[s], "dim")
+	return cmp.Or(map[display.State]string{display.Operational: "good", display.Degraded: "poor", display.PartialOutage: "poor", display.Outage: "bad", display.Maintenance: "busy"}[s], "dim")
 }
 
 // DayLook is the colour of a part of a service's history.
@@ -84,14 +90,14 @@ func (b *statusPageBody) Day(h display.History, i int) string {
 	return h.Period.Slice(i).To.In(b.zone).Format(time.DateOnly)
 }
 
-func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *display.Visit, monitors monitorReader) {
+func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *display.Visit, site siteReader) {
 	source := display.Source{
-		Nodes: c.o.Backend.Repository, Statuses: monitors.MonitorStatus, Now: c.o.Now,
+		Nodes: c.o.Backend.Repository, Statuses: site.MonitorStatus, Alerts: site.Alerts, Now: c.o.Now,
 		Silences: func(ctx context.Context) ([]alert.Silence, error) {
 			return storedObjects(ctx, c.o.Backend, alert.Silences)
 		},
 		Availability: func(ctx context.Context, p report.Period, q report.Query) (report.Availability, error) {
-			history, err := monitors.MetricHistory(ctx)
+			history, err := site.MetricHistory(ctx)
 			if err != nil {
 				return report.Availability{}, err
 			}

@@ -23,6 +23,8 @@ type Traits struct {
 	Job bool
 	// Acknowledges says that its messages have links to acknowledge.
 	Acknowledges bool
+	// Ownerless says that its format cannot name who took an alert.
+	Ownerless bool
 	// Renew says that its receiver needs the open alerts again at intervals.
 	Renew bool
 	// Heartbeat is the interval of a channel that only reports that alerting works.

@@ -21,6 +21,7 @@ type PromQL struct {
 	Annotations   map[string]string `json:"annotations,omitzero" since:"3" doc:"Templates with $labels and $value, which form the alert's message."`
 	Record        string            `json:"record,omitzero" since:"3" doc:"Store the result under this metric name instead of raising alerts."`
 
+	OwnLabels     bool              `json:"own_labels,omitzero" since:"4" doc:"As in Prometheus, the query sees only the series' own labels, and not their stored node or scope."`
 	DefaultLabels map[string]string `json:"default_labels,omitzero" since:"4" doc:"Labels for the alerts that lack them, such as alertname or Prometheus's external labels. They are not part of the key."`
 }
 

@@ -24,15 +24,15 @@ type Link struct {
 	// Since is the alert's start, in Unix seconds. A restored cluster gives the same IDs to other alerts.
 	Since   int64
 	Expires int64
-	// Channel got the link.
-	Channel string
+	// Channel got the link, while it had that serial.
+	Channel, Serial string
 }
 
 // Key signs links. It is the key of the console's sessions, from which its own is derived.
 type Key [32]byte
 
 const (
-	layout        = "%x %x %x %s"
+	layout        = "%x %x %x %s #%s"
 	signatureSize = 18
 )
 
@@ -46,7 +46,7 @@ func (k *Key) signature(claims []byte) []byte {
 
 // Sign returns the path and query of a link.
 func (k *Key) Sign(l Link) string {
-	claims := fmt.Appendf(nil, layout, l.Alert, l.Since, l.Expires, l.Channel)
+	claims := fmt.Appendf(nil, layout, l.Alert, l.Since, l.Expires, l.Channel, l.Serial)
 	return Path + "?" + Param + "=" + base64.RawURLEncoding.EncodeToString(append(k.signature(claims), claims...))
 }
 
@@ -56,6 +56,6 @@ func (k *Key) Verify(token string, now time.Time) (l Link, valid bool) {
 	if err != nil || len(data) < signatureSize || !hmac.Equal(data[:signatureSize], k.signature(data[signatureSize:])) {
 		return l, false
 	}
-	_, err = fmt.Sscanf(string(data[signatureSize:]), layout, &l.Alert, &l.Since, &l.Expires, &l.Channel)
+	_, err = fmt.Sscanf(string(data[signatureSize:]), layout, &l.Alert, &l.Since, &l.Expires, &l.Channel, &l.Serial)
 	return l, err == nil && now.Unix() < l.Expires
 }

@@ -37,6 +37,7 @@ type Channel struct {
 	TimeZone    string          `json:"time_zone,omitzero" since:"3" doc:"Of the times in the text, such as Asia/Tokyo. Default: the manager's."`
 	ConsoleURL  string          `json:"console_url,omitzero" since:"3" doc:"The start of links. Default: the floating address, or the manager's own."`
 	Acknowledge bool            `json:"acknowledge,omitzero" since:"4" doc:"Messages have a link with which any reader can acknowledge the alert, without a sign-in."`
+	LinkSerial  string          `json:"link_serial,omitzero" since:"4" doc:"Set by Futago, so that revoked links stay invalid."`
 
 	Mail         *Mail         `json:"mail,omitempty"`
 	Webhook      *Webhook      `json:"webhook,omitempty"`
@@ -135,6 +136,12 @@ var Channels = &resource.Declaration[Channel]{
 		Example: "name: ops\nmail:\n  servers: [mail.example.com:587]\n  from: futago@example.com\n  to: [ops@example.com]",
 	},
 	Validate: (*Channel).validate,
+	Complete: func(next, old *Channel, _ string) {
+		next.LinkSerial = ""
+		if next.Acknowledge {
+			next.LinkSerial = cmp.Or(old.LinkSerial, rand.Text()[:6])
+		}
+	},
 	References: func(c *Channel) []resource.Ref {
 		if c.Job == nil {
 			return nil

@@ -77,6 +77,8 @@ type Source struct {
 	// Visible, if set, limits the nodes. Only, if set, limits them to one.
 	Visible func(futago.FacilityID) bool
 	Only    futago.FacilityID
+	// OwnLabels offers no label to selectors and operators. A result still gets its node.
+	OwnLabels bool
 	// Unfed, if set, is told whether a query has selectors and they found no sample.
 	Unfed *bool
 }
@@ -150,7 +152,7 @@ func (s Source) inScope(node futago.FacilityID, m *labels.Matcher) bool {
 func (s Source) matches(sel selector, m *labels.Matcher, series *samples.Series, own labels.Labels) bool {
 	value := own.Get(m.Name)
 	switch {
-	case value != "":
+	case value != "", s.OwnLabels:
 	case m.Name == labelScope:
 		return s.inScope(series.Node, m)
 	case m.Name == labelNode:

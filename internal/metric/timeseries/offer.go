@@ -36,6 +36,8 @@ func init() {
 type offer struct {
 	*origins
 	key *parser.StringLiteral
+	// resultOnly says that no operator gets the label, even if it names it.
+	resultOnly bool
 	// result says what the query has done with the node.
 	result nodeUse
 	// computesNode says that a function sets the label, which is then the result's own.
@@ -55,8 +57,8 @@ const (
 	nodeNamed                  // and so a label
 )
 
-func newOffer(root parser.Expr) *offer {
-	o := &offer{origins: newOrigins(), key: new(parser.StringLiteral), built: map[uint64][2]labels.Labels{}}
+func newOffer(root parser.Expr, resultOnly bool) *offer {
+	o := &offer{resultOnly: resultOnly, origins: newOrigins(), key: new(parser.StringLiteral), built: map[uint64][2]labels.Labels{}}
 	o.result = o.visit(root)
 	return o
 }
@@ -83,6 +85,9 @@ func (o *offer) give(input *parser.Expr) {
 
 // names reports whether a list of labels has node. With removes, the operator discards them.
 func (o *offer) names(list []string, removes bool) bool {
+	if o.resultOnly {
+		return false
+	}
 	if slices.Contains(list, exposition.ExportedNode) {
 		o.namesAlias, o.dropsAlias = true, o.dropsAlias || removes
 	}

@@ -309,7 +309,7 @@ func (q *querier) prepare(ctx context.Context, query string, start, end time.Tim
 	}
 	if statement, ok := prepared.Statement().(*parser.EvalStmt); ok {
 		q.estimate.root, q.keepsPoints = statement.Expr, expr.Type() == parser.ValueTypeMatrix
-		q.offer = newOffer(statement.Expr)
+		q.offer = newOffer(statement.Expr, q.OwnLabels)
 	}
 	if err := q.reestimate(); err != nil {
 		prepared.Close()

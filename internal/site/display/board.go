@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
@@ -20,6 +19,7 @@ type State string
 // The states.
 const (
 	Operational   State = "operational"
+	Degraded      State = "degraded"
 	PartialOutage State = "partial outage"
 	Outage        State = "outage"
 	Maintenance   State = "in maintenance"
@@ -60,6 +60,7 @@ type Window struct {
 type Source struct {
 	Nodes        func(context.Context) (*repository.Index, error)
 	Statuses     func(context.Context, monitoring.Query) (monitoring.Page, error)
+	Alerts       func(context.Context, alert.Query) (alert.Page, error)
 	Silences     func(context.Context) ([]alert.Silence, error)
 	Availability func(context.Context, report.Period, report.Query) (report.Availability, error)
 	Now          func() time.Time
@@ -71,7 +72,6 @@ const (
 	readLimit    = 10 * time.Second
 	historyDays  = 90
 	plannedAhead = 30 * 24 * time.Hour
-	maxChecks    = 20_000 // of one service
 )
 
 // Board caches one status page, so that its visitors cause no work. The zero value is ready.
@@ -141,13 +141,13 @@ func readStates(ctx context.Context, d *Display, s Source) (Status, error) {
 	planned := plannedMaintenance(silences, status.At)
 	windows := make([]Window, len(planned))
 	for _, service := range d.Services {
-		checks, err := checksOf(ctx, service, s)
+		verdicts, err := verdictsOf(ctx, service, nodes, s)
 		if err != nil {
 			return Status{}, err
 		}
 		var current []*alert.Silence
 		for i, w := range planned {
-			if !slices.ContainsFunc(checks, func(c monitoring.Status) bool { return w.Covers(nodes, c.Node, c.Monitor) }) {
+			if !slices.ContainsFunc(verdicts, func(v verdict) bool { return w.Covers(nodes, v.node, v.name) }) {
 				continue
 			}
 			windows[i] = Window{w.From, w.Until, append(windows[i].Services, service.Name)}
@@ -155,10 +155,10 @@ func readStates(ctx context.Context, d *Display, s Source) (Status, error) {
 				current = append(current, w)
 			}
 		}
-		excused := func(c *monitoring.Status) bool {
-			return slices.ContainsFunc(current, func(w *alert.Silence) bool { return w.Covers(nodes, c.Node, c.Monitor) })
+		excused := func(v verdict) bool {
+			return slices.ContainsFunc(current, func(w *alert.Silence) bool { return w.Covers(nodes, v.node, v.name) })
 		}
-		status.Services = append(status.Services, ServiceStatus{State: stateOf(checks, excused)})
+		status.Services = append(status.Services, ServiceStatus{State: stateOf(verdicts, excused)})
 	}
 	status.Windows = slices.DeleteFunc(windows, func(w Window) bool { return w.Services == nil })
 	return status, nil
@@ -174,47 +174,4 @@ func plannedMaintenance(silences []alert.Silence, now time.Time) (list []*alert.
 	}
 	slices.SortStableFunc(list, func(x, y *alert.Silence) int { return x.From.Compare(y.From) })
 	return list
-}
-
-// checksOf returns none for a service with too many, whose state is then unknown.
-func checksOf(ctx context.Context, service Service, s Source) (checks []monitoring.Status, _ error) {
-	q := monitoring.Query{On: string(service.On), Monitor: service.Monitor, Limit: futago.MaxPage}
-	for len(checks) <= maxChecks {
-		page, err := s.Statuses(ctx, q)
-		checks, q.After = append(checks, page.Statuses...), page.Next
-		if err != nil || page.Next == "" {
-			return checks, err
-		}
-	}
-	return nil, nil
-}
-
-// stateOf counts a node as down if a check outside maintenance is critical. A service is
-// operational only if every check has a result.
-func stateOf(checks []monitoring.Status, excused func(*monitoring.Status) bool) State {
-	nodes, down := map[futago.FacilityID]bool{}, map[futago.FacilityID]bool{}
-	unknown, worked := len(checks) == 0, false
-	for i := range checks {
-		c := &checks[i]
-		nodes[c.Node] = true
-		switch worst := c.Worst(); {
-		case excused(c):
-			worked = true
-		case worst == alert.Critical:
-			down[c.Node] = true
-		case c.At.IsZero() || worst == alert.Unknown:
-			unknown = true
-		}
-	}
-	switch {
-	case len(down) > 0 && len(down) == len(nodes):
-		return Outage
-	case len(down) > 0:
-		return PartialOutage
-	case worked:
-		return Maintenance
-	case unknown:
-		return Unknown
-	}
-	return Operational
 }

@@ -19,6 +19,7 @@ type world struct {
 	now      time.Time
 	verdicts []alert.Priority
 	silences []alert.Silence
+	alerts   []alert.Alert
 	failure  error
 	reads    int
 }
@@ -27,8 +28,9 @@ func (w *world) source() Source {
 	return Source{
 		Now:      func() time.Time { return w.now },
 		Silences: func(context.Context) ([]alert.Silence, error) { return w.silences, nil },
+		Alerts:   func(context.Context, alert.Query) (alert.Page, error) { return alert.Page{Alerts: w.alerts}, nil },
 		Nodes: func(context.Context) (*repository.Index, error) {
-			return repository.New([]futago.Node{{ID: "web1"}, {ID: "web2"}, {ID: "db1"}}, nil), nil
+			return repository.New([]futago.Node{{ID: "web1"}, {ID: "web2"}, {ID: "db1"}}, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"web1", "web2"}}}), nil
 		},
 		Statuses: func(context.Context, monitoring.Query) (page monitoring.Page, _ error) {
 			w.reads++
@@ -60,7 +62,8 @@ func TestStates(t *testing.T) {
 		windows  int
 	}{
 		{nil, nil, Unknown, 0},
-		{[]alert.Priority{ok, alert.Warning}, nil, Operational, 0},
+		{[]alert.Priority{ok, alert.Warning}, nil, Degraded, 0},
+		{[]alert.Priority{ok}, nil, Unknown, 0},
 		{[]alert.Priority{ok, alert.Unknown}, nil, Unknown, 0},
 		{[]alert.Priority{ok, down}, nil, PartialOutage, 0},
 		{[]alert.Priority{down, down}, silence("db1", 0), Outage, 0},
@@ -77,8 +80,15 @@ func TestStates(t *testing.T) {
 	}
 }
 
+func TestAlertsCount(t *testing.T) {
+	w := &world{now: time.Unix(1e9, 0), verdicts: []alert.Priority{alert.OK, alert.OK}, alerts: []alert.Alert{{Subject: alert.Subject{Node: "web2"}, Priority: alert.Critical}}}
+	if got := new(Board).Get(t.Context(), shop(true), w.source()).Services[0].State; got != PartialOutage {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestCacheAndStaleness(t *testing.T) {
-	w, b := &world{now: time.Unix(1e9, 0), verdicts: []alert.Priority{alert.OK}}, &Board{}
+	w, b := &world{now: time.Unix(1e9, 0), verdicts: []alert.Priority{alert.OK, alert.OK}}, &Board{}
 	expect := func(current bool, want string) {
 		t.Helper()
 		s := b.Get(t.Context(), shop(current), w.source())
@@ -89,7 +99,7 @@ func TestCacheAndStaleness(t *testing.T) {
 	expect(false, "unknown, stale true, reads 0")
 	expect(true, "operational, stale false, reads 1")
 	expect(true, "operational, stale false, reads 1")
-	w.now, w.verdicts = w.now.Add(statesFor), []alert.Priority{alert.Critical}
+	w.now, w.verdicts = w.now.Add(statesFor), []alert.Priority{alert.Critical, alert.Critical}
 	expect(false, "operational, stale true, reads 1")
 	w.failure = errors.New("no leader")
 	expect(true, "operational, stale true, reads 2")
@@ -99,12 +109,12 @@ func TestCacheAndStaleness(t *testing.T) {
 }
 
 func TestKeyOpensOneDisplay(t *testing.T) {
-	signer, page := Signer{1}, Display{Name: "shop", Generation: "g", Services: []Service{{}}}
+	signer, page := Signer{1}, Display{Name: "shop", LinkSerial: "g", Services: []Service{{}}}
 	key := signer.key(&page)
 	if !signer.Opens(&page, key) || new(Signer).Opens(&page, key) {
 		t.Error("the key does not depend on the signer")
 	}
-	for _, other := range []Display{{Name: "shop", Generation: "g"}, {Name: "shop", Generation: "h", Services: page.Services}, {Name: "x", Generation: "g", Services: page.Services}} {
+	for _, other := range []Display{{Name: "shop", LinkSerial: "g"}, {Name: "shop", LinkSerial: "h", Services: page.Services}, {Name: "x", LinkSerial: "g", Services: page.Services}} {
 		if signer.Opens(&other, key) {
 			t.Errorf("it opens %+v", other)
 		}

@@ -35,19 +35,19 @@ const (
 
 // Display is a page for whoever has its link. It is a status page if it has services, and otherwise a wall.
 type Display struct {
-	Name       string            `json:"name"`
-	Title      string            `json:"title,omitempty"`
+	Name       string            `json:"name" doc:"It is part of the link."`
+	Title      string            `json:"title,omitempty" doc:"The heading."`
 	On         futago.FacilityID `json:"on,omitempty" doc:"The scope of a wall. Default: the whole site."`
 	Services   []Service         `json:"services,omitempty" doc:"With services, it is a status page for customers."`
 	Note       string            `json:"note,omitempty" doc:"Shown at the top."`
-	TimeZone   string            `json:"time_zone,omitempty"`
-	Generation string            `json:"generation,omitempty" doc:"Generated. Another value revokes the link."`
+	TimeZone   string            `json:"time_zone,omitempty" doc:"Of the times on a status page. Default UTC."`
+	LinkSerial string            `json:"link_serial,omitempty" doc:"Set by Futago, so that revoked links stay invalid."`
 }
 
 // Service is a row of a status page.
 type Service struct {
 	Name    string            `json:"name" doc:"The name that customers see."`
-	On      futago.FacilityID `json:"on"`
+	On      futago.FacilityID `json:"on" doc:"The node or scope that provides it."`
 	Monitor string            `json:"monitor,omitempty" doc:"Default: all monitors of its nodes."`
 }
 
@@ -60,8 +60,8 @@ func (d *Display) validate() error {
 		return errors.New("on: cannot be combined with services")
 	case len(d.Services) > maxServices:
 		return fmt.Errorf("services: has more than %d entries", maxServices)
-	case max(len(d.Title), len(d.Generation)) > maxName:
-		return fmt.Errorf("title: it and generation may each have %d bytes", maxName)
+	case len(d.Title) > maxName:
+		return fmt.Errorf("title: is longer than %d bytes", maxName)
 	case len(d.Note) > maxNote:
 		return fmt.Errorf("note: is longer than %d bytes", maxNote)
 	}
@@ -101,10 +101,8 @@ var Displays = &resource.Declaration[Display]{
 		Doc:     "A display is a wall or a status page that opens by its link, without a sign-in.",
 		Example: "name: shop\ntitle: Example Shop\nservices:\n  - {name: Web shop, on: WEB, monitor: storefront}",
 	},
-	Validate: (*Display).validate,
-	Complete: func(next, old *Display, _ string) {
-		next.Generation = cmp.Or(next.Generation, old.Generation, rand.Text()[:10])
-	},
+	Validate:   (*Display).validate,
+	Complete:   func(next, old *Display, _ string) { next.LinkSerial = cmp.Or(old.LinkSerial, rand.Text()[:10]) },
 	References: (*Display).references,
 	Columns:    []string{"type", "on", "services", "title"},
 	Row: func(d *Display) []string {
@@ -129,7 +127,7 @@ func (s *Signer) key(d *Display) string {
 	derived := hmac.New(sha256.New, s[:])
 	derived.Write([]byte("display links"))
 	mac := hmac.New(sha256.New, derived.Sum(nil))
-	fmt.Fprintf(mac, "%s %t %s", d.Name, d.Public(), d.Generation)
+	fmt.Fprintf(mac, "%s %t %s", d.Name, d.Public(), d.LinkSerial)
 	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:18])
 }
 

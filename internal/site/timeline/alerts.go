@@ -77,16 +77,25 @@ func (b *builder) readSilences(ctx context.Context) error {
 		if !b.concernsAny(s.Places()) {
 			continue
 		}
-		e := Entry{At: s.From, Kind: Silence, Who: s.Author, Subject: alert.Silences.Plural + "/" + s.Name, State: "began", Text: s.Comment}
+		e := Entry{At: s.From, Kind: Silence, Who: s.Author, Subject: alert.Silences.Plural + "/" + s.Name, State: "began", Text: s.Comment, Node: b.onlyNode(s)}
 		if !e.At.After(b.Now) {
 			b.add(e)
 		}
-		e.At, e.State = s.Until, "ended"
+		e.At, e.State, e.Who = s.Until, "ended", "" // whoever ended it early is among the changes
 		if !e.At.After(b.Now) {
 			b.add(e)
 		}
 	}
 	return err
+}
+
+// onlyNode returns the node of a silence that names no other place.
+func (b *builder) onlyNode(s *alert.Silence) string {
+	if len(s.Places()) != 1 {
+		return ""
+	}
+	n, _ := b.Nodes.Node(s.Places()[0])
+	return string(n.ID)
 }
 
 // concernsAny reports whether something that names these nodes and scopes concerns the timeline.

@@ -25,7 +25,7 @@ func (b *builder) readChanges(ctx context.Context) error {
 			for _, c := range request.Changes {
 				c, shown := b.Shown(c)
 				if shown && b.concernsAny(placesOf(c)) {
-					b.add(changeEntry(&request, c))
+					b.add(b.changeEntry(&request, c))
 				}
 			}
 		}
@@ -72,7 +72,7 @@ func placesOf(c access.Change) (places []futago.FacilityID) {
 	return places
 }
 
-func changeEntry(request *access.Entry, c access.Change) Entry {
+func (b *builder) changeEntry(request *access.Entry, c access.Change) Entry {
 	e := Entry{At: request.At, Kind: Change, Who: request.Who, Subject: c.Object, State: "changed", Diff: Diff(c)}
 	switch {
 	case c.Truncated:
@@ -87,7 +87,7 @@ func changeEntry(request *access.Entry, c access.Change) Entry {
 	case alert.Silences:
 		var s alert.Silence
 		_ = json.Unmarshal(c.After, &s) // a removed one has no comment
-		e.Kind, e.Text = Silence, s.Comment
+		e.Kind, e.Text, e.Node = Silence, s.Comment, b.onlyNode(&s)
 	}
 	return e
 }

@@ -74,7 +74,7 @@ func (c Courier) ackLink(channel *notify.Channel, n *alert.Notice) string {
 	if !channel.Acknowledge || !open || n.Link == "" || n.ID == 0 {
 		return ""
 	}
-	link := acklink.Link{Alert: n.ID, Since: n.Since.Unix(), Expires: c.Now().Add(acklink.Life).Unix(), Channel: channel.Name}
+	link := acklink.Link{Alert: n.ID, Since: n.Since.Unix(), Expires: c.Now().Add(acklink.Life).Unix(), Channel: channel.Name, Serial: channel.LinkSerial}
 	return c.link(channel, 0) + c.LinkKey.Sign(link)
 }
 

@@ -94,7 +94,7 @@ func (e *Engine) query(ctx context.Context, c *monitoring.PromQL, in *instance, 
 	if err != nil {
 		return nil, err
 	}
-	source := timeseries.Source{DB: replica.Metrics, Nodes: e.config.Load().nodes, Unfed: unfed}
+	source := timeseries.Source{DB: replica.Metrics, Nodes: e.config.Load().nodes, Unfed: unfed, OwnLabels: c.OwnLabels}
 	if !c.AllNodes {
 		source.Only = in.node
 	}

@@ -128,7 +128,7 @@ func (c *converter) rule(where string, r *rule, groupLabels map[string]string, r
 		return nil
 	}
 	p := &monitoring.PromQL{
-		Query: query, AllNodes: true, Record: r.Record, For: futago.Duration(r.For), KeepFiringFor: futago.Duration(r.KeepFiringFor),
+		Query: query, AllNodes: true, OwnLabels: true, Record: r.Record, For: futago.Duration(r.For), KeepFiringFor: futago.Duration(r.KeepFiringFor),
 		Labels: map[string]string{}, Annotations: r.Annotations,
 	}
 	maps.Copy(p.Labels, groupLabels)
@@ -161,9 +161,6 @@ func (c *converter) query(where, expr string, recorded []string) (query string, 
 		c.note(LeftOut, where, "it reads the series ALERTS, which Futago does not store")
 		return "", false
 	}
-	if scopeMatcher.MatchString(query) {
-		c.note(Approximated, where, "it uses the label scope, which selects by the node's scopes where a series lacks it")
-	}
 	if i := slices.IndexFunc(metrics, func(name string) bool { return name != "" && slices.Contains(recorded, name) }); i >= 0 {
 		c.note(Approximated, where, "rules run independently, so it may read %s one interval late", metrics[i])
 	}
@@ -175,7 +172,6 @@ var (
 	action        = lazy.MustCompile(`(?s)\{\{.*?\}\}`)
 	externalLabel = lazy.MustCompile(`(\$e|\$?\.E)xternalLabels\.\w+`)
 	external      = lazy.MustCompile(`[$.][eE]xternal(Labels|URL)`)
-	scopeMatcher  = lazy.MustCompile(`[{,]\s*scope\s*[=!]`)
 )
 
 // withExternalLabels writes the values of the configuration's external labels into a template.
