@@ -90,4 +90,6 @@ func TestAcknowledgeFromTheMessage(t *testing.T) {
 	admin.do(200, "PUT", "channels/phone", fmt.Sprintf(channel, "phone", false, hook.URL))
 	stranger.at = admin.at
 	stranger.do(403, "GET", path, "")
+	admin.do(200, "PUT", "channels/phone", fmt.Sprintf(channel, "phone", true, hook.URL))
+	stranger.do(403, "GET", path, "")
 }

@@ -241,7 +241,7 @@ func (p *policy) dataNotices(a *Alert, n Notified, routes []*Route) (list []due)
 func (s *State) ownerNotices(p *policy, a *Alert, n Notified, routes []*Route) (list []due) {
 	traits := p.Traits[n.Channel]
 	outdated := a.Open() && a.Ack != nil && a.Ack.Owner != n.Owner && n.Lost == nil && s.Version >= clusterversion.V4
-	if !outdated || !a.Ack.ByLink && !traits.Acknowledges || traits.Ownerless {
+	if !outdated || !a.Ack.ByLink && !traits.Acknowledges || traits.Job || traits.Renew || traits.Ownerless {
 		return nil
 	}
 	for _, r := range p.routesTo(a, n, routes, true) {

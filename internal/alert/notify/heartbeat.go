@@ -35,7 +35,7 @@ func (h *Heartbeat) send(ctx context.Context, _ *Sender, l *letter) error {
 func (c *Channel) Traits() alert.Traits {
 	t := alert.Traits{Job: c.Job != nil, Renew: c.Alertmanager != nil, PerAlert: c.Job != nil || c.Webhook != nil && c.Webhook.Preset == pagerDuty}
 	t.Acknowledges = c.Acknowledge
-	t.Ownerless = t.Job || t.Renew || c.Webhook != nil && c.Webhook.Preset == "alertmanager"
+	t.Ownerless = c.Webhook != nil && c.Webhook.Preset == "alertmanager"
 	if c.Heartbeat != nil {
 		t.Heartbeat = cmp.Or(c.Heartbeat.Every.D(), time.Minute)
 	}

@@ -32,7 +32,12 @@ func (r *rig) store(owner string, node futago.FacilityID, page string) (dropped 
 
 func (r *rig) expectLabelled(query, want string) {
 	r.Helper()
-	list, err := r.source().Instant(r.Context(), query, r.Clock)
+	r.expectFrom(r.source(), query, want)
+}
+
+func (r *rig) expectFrom(source timeseries.Source, query, want string) {
+	r.Helper()
+	list, err := source.Instant(r.Context(), query, r.Clock)
 	var got []string
 	for _, e := range list {
 		got = append(got, fmt.Sprint(e.Labels, " ", e.Value))
@@ -40,6 +45,24 @@ func (r *rig) expectLabelled(query, want string) {
 	slices.Sort(got)
 	if text := strings.Join(got, "; "); err != nil || text != want {
 		r.Errorf("%s: got %q (%v), want %q", query, text, err, want)
+	}
+}
+
+func TestImportedRulesSeeNoStoredNode(t *testing.T) {
+	r := newRig(t)
+	r.Must(r.store("m", "h1", `pod{instance="k:1",node="k2",pod="p2"} 1`+"\n"+`pod{instance="k:1",pod="p3"} 2`))
+	source := r.source()
+	source.OwnLabels = true
+	for query, want := range map[string]string{
+		`sum(pod{node!=""})`:         " 1",
+		`sum(pod{node=""})`:          " 2",
+		`sum by (node) (pod)`:        " 2; node=k2 1",
+		`sum(pod{exported_node=""})`: " 3",
+		`sum(pod{scope=""})`:         " 3",
+		`sum(pod and on (node) pod)`: " 3",
+		`pod{pod="p3"}`:              "instance=k:1,node=h1,pod=p3 2",
+	} {
+		r.expectFrom(source, query, want)
 	}
 }
 
