@@ -9,7 +9,7 @@ shift
 work=build/lint
 mkdir -p $work
 git ls-tree -r --name-only $release | grep '\.go$' | sort >$work/old
-git ls-files --cached --others --exclude-standard '*.go' | sort | comm -23 - $work/old >$work/new
+git ls-files --cached --others --exclude-standard '*.go' ':!*/testdata/*' | sort | comm -23 - $work/old >$work/new
 if [ $# -eq 0 ]; then
 	mapfile -t packages < <(sed 's|^|./|; s|/[^/]*$||' $work/new | sort -u)
 	[ ${#packages[@]} -gt 0 ] || exit 0

@@ -507,6 +507,9 @@ components:
           type: boolean
         node:
           type: string
+        note:
+          $ref: "#/components/schemas/AlertNote"
+          description: The latest comment, whichever action carried it.
         notified:
           items:
             $ref: "#/components/schemas/AlertNotified"
@@ -696,6 +699,8 @@ components:
         at:
           format: date-time
           type: string
+        by:
+          type: string
         delivery:
           format: int64
           minimum: 0
@@ -703,6 +708,15 @@ components:
         fact:
           $ref: "#/components/schemas/Fact"
         parent:
+          type: string
+        priority:
+          enum:
+            - critical
+            - warning
+            - unknown
+            - ok
+            - removed
+            - info
           type: string
         request:
           type: string
@@ -778,6 +792,20 @@ components:
       required:
         - error
         - revision
+      type: object
+    AlertNote:
+      properties:
+        at:
+          format: date-time
+          type: string
+        by:
+          type: string
+        text:
+          type: string
+      required:
+        - by
+        - text
+        - at
       type: object
     AlertNotified:
       properties:
@@ -1148,7 +1176,7 @@ components:
             - array
             - "null"
         author:
-          description: Who asked for it, as its creator states.
+          description: "Who asked for it. Default: whoever created it."
           type: string
         calendar:
           description: Applies only while this calendar operates.
@@ -2578,6 +2606,73 @@ components:
           type: string
       required:
         - ranges
+      type: object
+    DisplayDisplay:
+      additionalProperties: false
+      properties:
+        link_serial:
+          description: Set by Futago, so that revoked links stay invalid.
+          type: string
+        name:
+          description: It is part of the link.
+          type: string
+        note:
+          description: Shown at the top.
+          type: string
+        "on":
+          description: "The scope of a wall. Default: the whole site."
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        services:
+          description: With services, it is a status page for customers.
+          items:
+            $ref: "#/components/schemas/DisplayService"
+          type:
+            - array
+            - "null"
+        time_zone:
+          description: Of the times on a status page. Default UTC.
+          type: string
+        title:
+          description: The heading.
+          type: string
+      required:
+        - name
+      type: object
+    DisplayLink:
+      properties:
+        path:
+          description: With the key. It works at any address of either manager.
+          type: string
+        urls:
+          description: At each manager's own address.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - path
+        - urls
+      type: object
+    DisplayService:
+      additionalProperties: false
+      properties:
+        monitor:
+          description: "Default: all monitors of its nodes."
+          type: string
+        name:
+          description: The name that customers see.
+          type: string
+        "on":
+          description: The node or scope that provides it.
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+      required:
+        - name
+        - "on"
       type: object
     Drill:
       properties:
@@ -6526,6 +6621,9 @@ components:
             type: string
           description: Added to each series. In an alert they are templates, and severity sets the priority.
           type: object
+        own_labels:
+          description: As in Prometheus, the query sees only the series' own labels, and not their stored node or scope.
+          type: boolean
         query:
           description: Without thresholds, each series of the result is a failure.
           type: string
@@ -7616,6 +7714,9 @@ components:
           enum:
             - en
             - ja
+          type: string
+        link_serial:
+          description: Set by Futago, so that revoked links stay invalid.
           type: string
         mail:
           $ref: "#/components/schemas/NotifyMail"
@@ -10772,6 +10873,93 @@ components:
         - reachable
         - solo
       type: object
+    TimelineEntry:
+      properties:
+        alert:
+          format: int64
+          minimum: 0
+          type: integer
+        at:
+          format: date-time
+          type: string
+        diff:
+          description: A unified diff of the object as YAML.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        event:
+          format: int64
+          minimum: 0
+          type: integer
+        fact:
+          $ref: "#/components/schemas/Fact"
+          description: What the text says, for programs.
+        kind:
+          enum:
+            - alert
+            - note
+            - silence
+            - change
+            - job
+            - failover
+            - log
+          type: string
+        node:
+          type: string
+        run:
+          type: string
+        session:
+          type: string
+        source:
+          description: What raised the alert.
+          type: string
+        state:
+          description: An alert's priority, a change's effect, a job's result or a log line's severity.
+          type: string
+        subject:
+          description: The alert's name, the object, the job unit or the new leader.
+          type: string
+        text:
+          type: string
+        who:
+          type: string
+      required:
+        - at
+        - kind
+      type: object
+    TimelinePage:
+      properties:
+        entries:
+          items:
+            $ref: "#/components/schemas/TimelineEntry"
+          type:
+            - array
+            - "null"
+        from:
+          format: date-time
+          type: string
+        incomplete:
+          description: The kinds of which the period may have more entries than were read.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        older:
+          description: The page is full. The next one has this as its to.
+          format: date-time
+          type: string
+        to:
+          description: Exclusive.
+          format: date-time
+          type: string
+      required:
+        - from
+        - to
+        - entries
+      type: object
     TimeseriesDeleted:
       properties:
         series:
@@ -11960,6 +12148,22 @@ paths:
             maximum: 1000
             minimum: 1
             type: integer
+        - description: Only alerts that were open at this time or later. Of resolved ones, those that began over 35 days earlier may be missing.
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: Only alerts that were open at this time or later. Of resolved ones, those that began over 35 days earlier may be missing.
+            format: date-time
+            type: string
+        - description: Only alerts that began before this time.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: Only alerts that began before this time.
+            format: date-time
+            type: string
       responses:
         "200":
           content:
@@ -12170,6 +12374,20 @@ paths:
             maximum: 1000
             minimum: 1
             type: integer
+        - explode: false
+          in: query
+          name: from
+          schema:
+            format: date-time
+            type: string
+        - description: Exclusive.
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: Exclusive.
+            format: date-time
+            type: string
       responses:
         "200":
           content:
@@ -16734,6 +16952,457 @@ paths:
       summary: Set one discovery
       tags:
         - repository
+      x-futago-role: operator
+  /api/v1/displays:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-displays
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/DisplayDisplay"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List displays
+      tags:
+        - monitoring
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Requires the role operator.
+      operationId: set-displays
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/DisplayDisplay"
+              maxItems: 2000
+              minItems: 1
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Set several displays
+      tags:
+        - monitoring
+      x-futago-role: operator
+  /api/v1/displays/{name}:
+    delete:
+      description: Refused while another object refers to it, unless it is forced. Requires the role operator.
+      operationId: delete-display
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one display
+      tags:
+        - monitoring
+      x-futago-role: operator
+    get:
+      description: As it was set, with secrets masked. Requires the role viewer.
+      operationId: get-display
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DisplayDisplay"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one display
+      tags:
+        - monitoring
+      x-futago-role: viewer
+    put:
+      description: A display is a wall or a status page that opens by its link, without a sign-in. Requires the role operator.
+      operationId: put-display
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DisplayDisplay"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DisplayDisplay"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Set one display
+      tags:
+        - monitoring
+      x-futago-role: operator
+  /api/v1/displays/{name}/link:
+    get:
+      description: It is valid until the display is removed. Requires the role operator.
+      operationId: get-display-link
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DisplayLink"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get a display's link
+      tags:
+        - monitoring
       x-futago-role: operator
   /api/v1/drill:
     post:
@@ -28168,6 +28837,125 @@ paths:
       tags:
         - cluster
       x-futago-role: admin
+  /api/v1/timeline:
+    get:
+      description: Alerts, notes, silences, changes, jobs, failovers and log lines, newest first, each within the caller's role. Requires the role viewer.
+      operationId: get-timeline
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: "A node or scope. Default: the whole site."
+          explode: false
+          in: query
+          name: "on"
+          schema:
+            description: "A node or scope. Default: the whole site."
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+        - description: "A time, a duration before now, or shift for the end of the caller's last shift. Default: 24h before to."
+          explode: false
+          in: query
+          name: from
+          schema:
+            description: "A time, a duration before now, or shift for the end of the caller's last shift. Default: 24h before to."
+            maxLength: 40
+            type: string
+        - description: "A time, or a duration before now. Default: now."
+          explode: false
+          in: query
+          name: to
+          schema:
+            description: "A time, or a duration before now. Default: now."
+            maxLength: 40
+            type: string
+        - description: "Instead of on, from and to: this alert's history, and the hour around its start."
+          explode: false
+          in: query
+          name: alert
+          schema:
+            description: "Instead of on, from and to: this alert's history, and the hour around its start."
+            format: int64
+            minimum: 0
+            type: integer
+        - description: "Default: all."
+          explode: false
+          in: query
+          name: kinds
+          schema:
+            description: "Default: all."
+            items:
+              enum:
+                - alert
+                - note
+                - silence
+                - change
+                - job
+                - failover
+                - log
+              type: string
+            type:
+              - array
+              - "null"
+        - description: "Only log lines at least this severe. Default: all of a node, otherwise err."
+          explode: false
+          in: query
+          name: severity
+          schema:
+            description: "Only log lines at least this severe. Default: all of a node, otherwise err."
+            maxLength: 16
+            type: string
+        - explode: false
+          in: query
+          name: limit
+          schema:
+            default: 200
+            format: int64
+            maximum: 1000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TimelinePage"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List what happened in a period
+      tags:
+        - alerts
+      x-futago-role: viewer
   /api/v1/tokens:
     get:
       description: Without their secrets. Requires the role admin.
