@@ -124,7 +124,7 @@ func (c *consoleSite) checkDisplaysAndDrafts(page string) {
 	r := c.admin
 	r.do(200, "PUT", "displays/noc", `{"name":"noc","title":"Osaka","on":"OSAKA"}`)
 	r.do(200, "PUT", "displays/public", `{"name":"public","title":"Example Shop","note":"Orders are slow.","services":[{"name":"Web shop","on":"TOKYO"},{"name":"Reports","on":"OSAKA"}]}`)
-	r.s.awaitEqual()
+	remote{r.s, r.at.Peer(), r.authorization}.await("displays", "Web shop")
 	c.Open(c.base + "/config?kind=displays&name=noc")
 	wall := replyOf[display.Link](r, "displays/noc/link").Path
 	c.See("#display-link", wall)

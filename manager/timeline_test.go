@@ -102,7 +102,7 @@ func (r remote) checkDisplays() {
 	}
 	const services = `"note":"We are <b>on it</b>.","services":[{"name":"Web shop","on":"ours-scope","monitor":"ours-port"},{"name":"Mail","on":"theirs-host"}]`
 	wall, page := linkOf("noc", `"on":"ours-scope"`), linkOf("public", services)
-	r.s.awaitEqual()
+	remote{r.s, r.at.Peer(), r.authorization}.await("displays", "Web shop")
 	visitor := remote{s: r.s, at: r.at.Peer()}
 	for _, suffix := range []string{"", "&renew"} {
 		visitor.shows(wall+suffix, []string{"ours port down"}, []string{"theirs", "planted-secret"})

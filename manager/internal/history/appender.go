@@ -166,7 +166,8 @@ func (d *draft) resolve(ctx context.Context, key seriesKey) (_ uint32, err error
 	of, h := key.Identity, holderOf(&key.Identity)
 	of.Key += string(key.more)
 	if !active {
-		if s.id, err = d.admit(ctx, f, of, key); s.id == 0 {
+		s.id, err = d.admit(ctx, f, of, key)
+		if s.id == 0 {
 			return 0, err
 		}
 	}
