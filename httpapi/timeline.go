@@ -91,8 +91,8 @@ func listSilences(ctx context.Context, b objectBackend) ([]alert.Silence, error)
 	return list, err
 }
 
-// shownChange returns a change as a caller may see it: an operator or a custom role, if it may
-// read both versions of the object. Only admins see accounts and settings, and viewers only silences.
+// shownChange returns a change as a caller may see it: an operator or a custom role, as far as it
+// may read the object. Only admins see accounts and settings, and viewers only silences.
 func shownChange(ctx context.Context, c caller, change access.Change) (access.Change, bool) {
 	k, name := timeline.KindOf(change)
 	adminsOnly := k == nil || k == kinds.Users || k == kinds.Tokens || k.Describe().Only != ""
@@ -126,10 +126,10 @@ func shownChange(ctx context.Context, c caller, change access.Change) (access.Ch
 		}
 		o := resource.Object{Value: *side}
 		own, err := withOwnOverrides(r, k, o)
-		if err != nil || !seesObject(r, k, o) {
-			return change, false
+		*side = nil // for this role, it was added or removed
+		if err == nil && seesObject(r, k, o) {
+			*side = own.Value
 		}
-		*side = own.Value
 	}
 	return change, timeline.Diff(change) != nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
@@ -20,10 +21,7 @@ func (a *API) removeUser(ctx context.Context, who Actor, name string, revoke boo
 	}
 	request := resource.RequestOf(ctx)
 	request.Precondition = nil // it was the user's
-	for _, t := range tokens {
-		if t.CreatedBy != name {
-			continue
-		}
+	for _, t := range tokensOf(name, tokens) {
 		outcome := "stays valid until futago token remove " + t.ID
 		switch {
 		case revoke && request.DryRun:
@@ -39,4 +37,22 @@ func (a *API) removeUser(ctx context.Context, who Actor, name string, revoke boo
 		request.Notes = append(request.Notes, fmt.Sprintf("the user's API token %q with the role %s %s", t.Name, t.Role, outcome))
 	}
 	return nil
+}
+
+// tokensOf returns the tokens that a user has created, also by way of such a token. A token
+// records only its creator's name, so those of a namesake count too.
+func tokensOf(user string, all []futago.Token) (own []futago.Token) {
+	creators := []string{user}
+	for i := 0; i < len(creators); i++ {
+		for _, t := range all {
+			if t.CreatedBy != creators[i] {
+				continue
+			}
+			own = append(own, t)
+			if t.Role == futago.RoleAdmin && !slices.Contains(creators, "token "+t.Name) { // only admins create tokens
+				creators = append(creators, "token "+t.Name)
+			}
+		}
+	}
+	return own
 }

@@ -28,11 +28,15 @@ func (r remote) plantTwoTeams() {
 		put("scopes/TEAM-scope", `{"id":"TEAM-scope","nodes":["TEAM-host"]}`)
 		put("monitors/TEAM-port", `{"name":"TEAM-port","on":"TEAM-scope","tcp":{"port":1},"every":"1h"}`)
 		put("monitors/TEAM-port", `{"name":"TEAM-port","on":"TEAM-scope","tcp":{"port":9},"every":"1h"}`)
-		put("silences/TEAM-work", `{"name":"TEAM-work","comment":"TEAM reason","on":["TEAM-scope"],"alerts":["TEAM-port"],"until":"2099-01-01T00:00:00Z"}`)
+		put("silences/TEAM-work", `{"name":"TEAM-work","comment":"TEAM reason","on":["TEAM-scope"],"alerts":["TEAM-port"],"from":"2020-01-01T00:00:00Z","until":"2099-01-01T00:00:00Z"}`)
 		r.s.sendAs(team+"-host", team+" port down", r.at)
 		a := r.awaitAlerts("name=link&on="+team+"-host", 1, (*alert.Alert).Open)[0]
 		r.do(204, "POST", "alerts/operations", fmt.Sprintf(`{"action":"comment","ids":[%d],"comment":"%s ticket"}`, a.ID, team))
 	}
+	for _, on := range []string{"theirs-host", "ours-host"} {
+		r.do(200, "PUT", "monitors/moved", `{"name":"moved","on":"`+on+`","tcp":{"port":1},"disabled":true}`)
+	}
+	r.await("timeline", `"subject":"monitors/moved","state":"changed"`)
 	r.await("timeline", "theirs ticket")
 	r.await("timeline", "silences/theirs-work")
 }
@@ -62,14 +66,14 @@ func TestTimelineAndDisplays(t *testing.T) {
 }
 
 func (r remote) checkTimelines(team remote) {
-	own := []string{"ours port down", "ours ticket", "ours reason", "monitors/ours-port", "port: 9"}
+	own := []string{"ours port down", "ours ticket", "ours reason", "monitors/ours-port", "port: 9", "monitors/moved"}
 	for _, path := range []string{"timeline?severity=debug", "/timeline?severity=debug", "/timeline?severity=debug&format=csv"} {
 		r.s.withToken(r.at, "operator").shows(path, append([]string{"theirs ticket", "monitors/theirs-port"}, own...), []string{"planted-secret", "tokens/"})
 		team.shows(path, own, []string{"theirs", "planted-secret", "rules/link", "roles/"})
 		r.s.withToken(r.at, "viewer").shows(path, own[:3], []string{"monitors/"})
 	}
 	r.shows("timeline", []string{`"kind":"failover"`}, nil)
-	r.shows("timeline?on=ours-host", own, []string{"theirs"})
+	r.shows("timeline?on=ours-host", own, []string{"theirs-port", "theirs ticket", "theirs-work", "theirs port"})
 	r.shows("timeline?kinds=note,log", own[1:2], []string{"monitors/"})
 	r.withRole("nothing", `"permissions":{}`).shows("timeline?severity=debug", []string{`"entries":[]`}, nil)
 	theirs := r.awaitAlerts("name=link&on=theirs-host", 1, (*alert.Alert).Open)[0]

@@ -38,4 +38,14 @@ func TestTokensOfARemovedUser(t *testing.T) {
 		tokens[c.user].do(c.status, "GET", "whoami", "")
 	}
 	tokens["eve"].do(200, "GET", "whoami", "")
+
+	as := remote{admin.s, admin.at, "Basic " + base64.StdEncoding.EncodeToString([]byte("eve:a long password"))}
+	for _, name := range []string{"parent", "child"} {
+		var created struct{ Token string }
+		reply, _ := as.do(201, "POST", "tokens", `{"name":"`+name+`","role":"admin"}`)
+		admin.s.must(json.Unmarshal([]byte(reply), &created))
+		as.authorization = "Bearer " + created.Token
+	}
+	admin.do(204, "DELETE", "users/eve?revoke_tokens=true", "")
+	as.do(401, "GET", "whoami", "")
 }

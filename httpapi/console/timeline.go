@@ -197,8 +197,8 @@ func timelineColumns(r *http.Request) []column[*timelineRow] {
 func (c *console) timelinePage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	v := r.URL.Query()
 	q := timeline.Query{On: futago.FacilityID(typed(v.Get("on"))), From: typed(v.Get("from")), To: typed(v.Get("to")), Severity: typed(v.Get("severity")), Limit: futago.MaxPage}
-	if kind := typed(v.Get("kinds")); kind != "" {
-		q.Kinds = []timeline.Kind{timeline.Kind(kind)}
+	for kind := range strings.FieldsSeq(strings.ReplaceAll(typed(v.Get("kinds")), ",", " ")) {
+		q.Kinds = append(q.Kinds, timeline.Kind(kind))
 	}
 	b := &timelineBody{timelineList: c.readTimeline(r, q), Query: q, values: v}
 	b.Table = newTable(r, b.Rows, "", timelineColumns(r)...)

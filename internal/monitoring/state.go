@@ -172,6 +172,16 @@ func (s *State) Problems() (list []Verdict) {
 	return list
 }
 
+// Unknowns returns the items whose alert says only that they have no data.
+func (s *State) Unknowns() (list []Verdict) {
+	for _, i := range s.items {
+		if i.priority == alert.Unknown {
+			list = append(list, Verdict{Key: i.last.Key, Priority: i.priority, Message: i.message, Labels: i.labels})
+		}
+	}
+	return list
+}
+
 // Retire forgets all items, and returns the keys of those that had a problem.
 func (s *State) Retire() (keys []string) {
 	for i := range s.items {

@@ -18,7 +18,6 @@ const provider = new Provider(issuer, {
   claims: { openid: ["sub"], profile: ["preferred_username"], groups: ["groups"] },
   features: { deviceFlow: { enabled: true } },
   pkce: { required: () => true },
-  issueRefreshToken: () => true,
   rotateRefreshToken: true,
   findAccount: (_, id) => existsSync(`removed-${id}`) ? undefined : { accountId: id, claims: () => ({ sub: id, preferred_username: id, groups: ["ops"] }) },
 });

@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
@@ -125,7 +126,11 @@ func (s Service) AuthURL(ctx context.Context, a Attempt) (string, error) {
 		return "", err
 	}
 	c.oauth.RedirectURL = a.RedirectURL
-	return c.oauth.AuthCodeURL(a.derive("state"), oidc.Nonce(a.derive("nonce")), oauth2.S256ChallengeOption(a.derive("verifier"))), nil
+	options := []oauth2.AuthCodeOption{oidc.Nonce(a.derive("nonce")), oauth2.S256ChallengeOption(a.derive("verifier"))}
+	if slices.Contains(c.oauth.Scopes, oidc.ScopeOfflineAccess) { // OpenID Connect Core, section 11: otherwise there is no refresh token
+		options = append(options, oauth2.SetAuthURLParam("prompt", "consent"))
+	}
+	return c.oauth.AuthCodeURL(a.derive("state"), options...), nil
 }
 
 // Finish redeems an attempt's code, and stores a session under id.

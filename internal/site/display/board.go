@@ -50,7 +50,7 @@ type History struct {
 	Days      []string
 }
 
-// Window is maintenance that is planned or in progress. From is zero if it began when it was set.
+// Window is maintenance that is planned or in progress.
 type Window struct {
 	From, Until time.Time
 	Services    []string
@@ -117,7 +117,7 @@ func (b *Board) Get(ctx context.Context, v *Visit, s Source) Status {
 func readHistory(ctx context.Context, d *Display, s Source) []History {
 	ctx, cancel := context.WithTimeout(ctx, readLimit)
 	defer cancel()
-	now := s.Now()
+	now := s.Now().Add(-time.Minute) // the latest samples may not be stored yet, and would count as no data
 	period := report.Period{From: now.Add(-historyDays * 24 * time.Hour), To: now}
 	list := make([]History, len(d.Services))
 	for i, service := range d.Services {
@@ -156,7 +156,10 @@ func readStates(ctx context.Context, d *Display, s Source) (Status, error) {
 			}
 		}
 		excused := func(v verdict) bool {
-			return slices.ContainsFunc(current, func(w *alert.Silence) bool { return w.Covers(nodes, v.node, v.name) })
+			return slices.ContainsFunc(current, func(w *alert.Silence) bool {
+				earlier := !v.since.IsZero() && v.since.Before(w.From) // the work has not caused it
+				return !earlier && w.Covers(nodes, v.node, v.name)
+			})
 		}
 		status.Services = append(status.Services, ServiceStatus{State: stateOf(verdicts, excused)})
 	}
@@ -164,11 +167,11 @@ func readStates(ctx context.Context, d *Display, s Source) (Status, error) {
 	return status, nil
 }
 
-// plannedMaintenance returns the silences that reports count as maintenance, earliest first.
+// plannedMaintenance returns the silences with a set beginning that reports count as maintenance, earliest first.
 func plannedMaintenance(silences []alert.Silence, now time.Time) (list []*alert.Silence) {
 	for i := range silences {
 		w := silences[i].Maintenance()
-		if w != nil && w.Calendar == "" && w.Until.After(now) && w.From.Before(now.Add(plannedAhead)) {
+		if w != nil && w.Calendar == "" && !w.From.IsZero() && w.Until.After(now) && w.From.Before(now.Add(plannedAhead)) {
 			list = append(list, w)
 		}
 	}

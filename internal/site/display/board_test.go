@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -84,6 +86,39 @@ func TestAlertsCount(t *testing.T) {
 	w := &world{now: time.Unix(1e9, 0), verdicts: []alert.Priority{alert.OK, alert.OK}, alerts: []alert.Alert{{Subject: alert.Subject{Node: "web2"}, Priority: alert.Critical}}}
 	if got := new(Board).Get(t.Context(), shop(true), w.source()).Services[0].State; got != PartialOutage {
 		t.Errorf("got %s", got)
+	}
+}
+
+// Whatever is silenced, the page says no good word without evidence, and hides no outage that was not planned.
+func TestRandomSites(t *testing.T) {
+	now := time.Unix(1e9, 0)
+	for seed := range uint64(2000) {
+		r, w := rand.New(rand.NewPCG(seed, 0)), &world{now: now}
+		minutes := func() time.Duration { return time.Duration(r.IntN(5)-3) * time.Minute }
+		priorities := []alert.Priority{alert.OK, alert.OK, alert.OK, alert.Unknown, alert.Warning, alert.Critical}
+		for range r.IntN(3) {
+			w.verdicts = append(w.verdicts, priorities[r.IntN(len(priorities))])
+		}
+		for range r.IntN(3) {
+			s := alert.Silence{Selector: alert.Selector{On: []futago.FacilityID{futago.FacilityID(fmt.Sprint("web", 1+r.IntN(2)))}}, Until: now.Add(time.Hour)}
+			if r.IntN(2) == 0 {
+				s.From = now.Add(minutes())
+			}
+			w.silences = append(w.silences, s)
+		}
+		unplanned := false
+		for range r.IntN(2) {
+			a := alert.Alert{Subject: alert.Subject{Node: fmt.Sprint("web", 1+r.IntN(2)), Name: "rule"}, Priority: alert.Critical, Since: now.Add(minutes() - time.Minute)}
+			w.alerts = append(w.alerts, a)
+			unplanned = !slices.ContainsFunc(w.silences, func(s alert.Silence) bool {
+				return string(s.On[0]) == a.Node && !s.From.IsZero() && !s.From.After(a.Since)
+			})
+		}
+		healthy := slices.Equal(w.verdicts, []alert.Priority{alert.OK, alert.OK}) && w.alerts == nil
+		got := new(Board).Get(t.Context(), shop(true), w.source()).Services[0].State
+		if got == Operational && !healthy || healthy && got != Operational && got != Maintenance || unplanned && got != Outage && got != PartialOutage {
+			t.Fatalf("seed %d: %s with %+v", seed, got, w)
+		}
 	}
 }
 

@@ -3,6 +3,7 @@ package display
 import (
 	"context"
 	"math"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -18,6 +19,8 @@ type verdict struct {
 	node     futago.FacilityID
 	name     string
 	priority alert.Priority
+	// since is when an alert began. A check has none.
+	since time.Time
 }
 
 // verdictsOf has an unknown verdict for each node without a check, unless the service names a monitor.
@@ -32,7 +35,7 @@ func verdictsOf(ctx context.Context, service Service, nodes *repository.Index, s
 		}
 		for i := range page.Statuses {
 			c := &page.Statuses[i]
-			v := verdict{c.Node, c.Monitor, c.Worst()}
+			v := verdict{node: c.Node, name: c.Monitor, priority: c.Worst()}
 			if c.At.IsZero() && v.priority == alert.OK {
 				v.priority = alert.Unknown
 			}
@@ -47,14 +50,14 @@ func verdictsOf(ctx context.Context, service Service, nodes *repository.Index, s
 		}
 		for i := range page.Alerts {
 			a := &page.Alerts[i]
-			list = append(list, verdict{futago.FacilityID(a.Node), a.Name, a.Priority})
+			list = append(list, verdict{futago.FacilityID(a.Node), a.Name, a.Priority, a.Since})
 		}
 		alerts.Cursor = page.Next
 	}
 	for _, n := range nodes.Members(service.On) {
 		unread := checks.After != "" || alerts.Cursor != 0
 		if unread || !checked[n.ID] && !n.Unmanaged && service.Monitor == "" {
-			list = append(list, verdict{n.ID, "", alert.Unknown})
+			list = append(list, verdict{node: n.ID, priority: alert.Unknown})
 		}
 	}
 	return list, nil

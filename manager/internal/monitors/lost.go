@@ -13,8 +13,7 @@ import (
 // samples that it reads. What it does find still counts.
 func (e *Engine) unlessLost(in *instance, check monitoring.Checker) monitoring.Checker {
 	c := in.policy.PromQL
-	metrics, err := timeseries.Metrics(c.Query)
-	if err != nil || e.o.History == nil || c.Record != "" {
+	if e.o.History == nil {
 		return check
 	}
 	var node futago.FacilityID
@@ -23,10 +22,14 @@ func (e *Engine) unlessLost(in *instance, check monitoring.Checker) monitoring.C
 	}
 	return func(ctx context.Context) monitoring.Result {
 		r := check(ctx)
-		if !slices.ContainsFunc(metrics, func(name string) bool { return e.o.History.Lost(name, node) }) {
+		if !e.o.History.Lost("", "") || !e.readsLost(c.Query, node, map[string]bool{}) {
 			return r
 		}
 		const message = "samples that the query reads could not be stored; see futago series top"
+		if c.Record != "" { // what it has found is still recorded
+			r[0].Outcome, r[0].Empty, r[0].Message = monitoring.NoData, false, message
+			return r
+		}
 		r = slices.DeleteFunc(r, func(item monitoring.Item) bool {
 			return item.Key == "" && len(item.Values) == 0 && (item.Outcome == "" || item.Empty)
 		})
@@ -42,4 +45,25 @@ func (e *Engine) unlessLost(in *instance, check monitoring.Checker) monitoring.C
 		}
 		return r
 	}
+}
+
+// readsLost reports whether a query reads a metric with dropped samples, or one that a rule records from those.
+func (e *Engine) readsLost(query string, node futago.FacilityID, seen map[string]bool) bool {
+	metrics, _ := timeseries.Metrics(query) // the check reports an invalid query
+	for _, name := range metrics {
+		if seen[name] {
+			continue
+		}
+		seen[name] = true
+		if e.o.History.Lost(name, node) {
+			return true
+		}
+		for _, d := range e.config.Load().monitors {
+			records := name != "" && d.Policy != nil && d.PromQL != nil && d.PromQL.Record == name
+			if records && e.readsLost(d.PromQL.Query, node, seen) {
+				return true
+			}
+		}
+	}
+	return false
 }

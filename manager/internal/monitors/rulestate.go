@@ -107,6 +107,8 @@ type silentScrape struct {
 	labels exposition.Labels // of its target
 	// lost says that its samples are overdue. Otherwise it has only just begun or resumed.
 	lost bool
+	// first says that this leader has yet to learn whether it can store its samples.
+	first bool
 }
 
 // noteSamples records that a scrape has run.
@@ -138,9 +140,10 @@ func (e *Engine) silentScrapes(c *config) (list []silentScrape) {
 		// A rate needs two samples, and a recording rule may have to run after them.
 		resuming := now.Sub(in.sampling.resumed) < 2*in.policy.Interval()+time.Minute
 		lost := in.samplesOverdue(now)
-		if lost || resuming || in.sampling.last.IsZero() {
+		first := !lost && (in.sampling.last.IsZero() || in.at.IsZero())
+		if lost || resuming || first {
 			labels, _ := in.policy.Scrape.Target(in.monitor, in.host) // the scrape reports its own error
-			list = append(list, silentScrape{in.node, labels, lost})
+			list = append(list, silentScrape{in.node, labels, lost, first})
 		}
 	}
 	return list
@@ -156,7 +159,7 @@ func feeder(scrapes []silentScrape, query *instance, nodes *repository.Index, v 
 	for i, s := range scrapes {
 		sameInstance := instance != "" && instance == s.labels.Get(exposition.Instance)
 		aggregated := node == "" && instance == "" && (job == "" || job == s.labels.Get(exposition.Job))
-		if s.node == node || sameInstance || aggregated {
+		if (s.node == node || sameInstance || aggregated) && (s.first || v.Priority != alert.Unknown) {
 			return &scrapes[i]
 		}
 	}
@@ -188,7 +191,7 @@ func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitori
 			listed[item.Key] = true
 		}
 		e.mu.Lock()
-		gone := slices.DeleteFunc(in.state.Problems(), func(v monitoring.Verdict) bool {
+		gone := slices.DeleteFunc(append(in.state.Problems(), in.state.Unknowns()...), func(v monitoring.Verdict) bool {
 			return listed[v.Key] && (v.Key != "" || r[0].Outcome != "" && !r[0].Empty)
 		})
 		var silent []silentScrape

@@ -286,3 +286,28 @@ func TestSimFloodOfSeries(t *testing.T) {
 		}
 	})
 }
+
+// A rule whose samples are dropped is never ok: neither through a recording rule, nor on a new leader.
+func TestSimDroppedSamplesAreNoData(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		var page strings.Builder
+		for i := range 200 {
+			fmt.Fprintf(&page, "requests{id=\"%d\"} 1\n", i)
+		}
+		exporters(s)("n1", page.String())
+		s.AddNodes("n1")
+		s.Set(retention.Policies, `{"name":"default","metrics":{"max_series":100}}`)
+		s.Set(monitoring.Monitors, `{"name":"flood","on":"n1","every":"1m","scrape":{"url":"http://a/"}}`)
+		awaitAlerts(s, false, "flood")
+		s.Set(monitoring.Monitors, `{"name":"most","on":"n1","every":"5s","promql":{"all_nodes":true,"query":"max(requests)","record":"requests:max"}}`)
+		s.Set(monitoring.Monitors, `{"name":"Recorded","on":"n1","every":"1s","allow_empty":true,"promql":{"all_nodes":true,"query":"requests:max > 1"}}`)
+		s.Set(monitoring.Monitors, `{"name":"Direct","on":"n1","every":"1s","allow_empty":true,"promql":{"query":"requests > 1"}}`)
+		time.Sleep(2 * time.Minute)
+		before := expectAlertsOf(s, "Direct", "Recorded", "flood", "most")
+		s.Transfer()
+		time.Sleep(3 * time.Minute)
+		if after := expectAlertsOf(s, "Direct", "Recorded", "flood", "most"); !slices.EqualFunc(before, after, func(a, b alert.Alert) bool { return a.ID == b.ID }) {
+			s.Errorf("an alert was resolved meanwhile: %+v", s.Alerts(alert.Query{Resolved: true}))
+		}
+	})
+}
