@@ -9,6 +9,7 @@ type sharedReaders interface {
 	forecaster
 	monitorReader
 	noteReader
+	siteReader
 	objectLister
 	triggerReader
 	unitReader

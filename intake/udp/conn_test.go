@@ -195,10 +195,11 @@ func TestRun_HandsOverInOrder(t *testing.T) {
 func TestRun_SilentSocketStaysIdle(t *testing.T) {
 	s := &sink{}
 	start(t, listen(t, Config{}), s)
-	poll(t, "third idle", func() bool {
+	// The first wait ends at the next beat, so it can be short.
+	poll(t, "fourth idle", func() bool {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		return len(s.idles) >= 3 && s.idles[2].Sub(s.idles[0]) >= idleEvery
+		return len(s.idles) >= 4 && s.idles[3].Sub(s.idles[0]) >= idleEvery
 	})
 }
 
