@@ -107,8 +107,8 @@ func BenchmarkCapacity(b *testing.B) {
 	l := tcpLoad(b)
 	p, trees := startCluster(b, nodes, l)
 	capacity := 0.0
-	for _, seconds := range []time.Duration{30, 20, 15, 10, 8, 6, 5, 4, 3, 2, 1} {
-		l.every = seconds * time.Second
+	for _, seconds := range []int{30, 20, 15, 10, 8, 6, 5, 4, 3, 2, 1} {
+		l.every = time.Duration(seconds) * time.Second
 		l.setMonitors(b, p)
 		time.Sleep(5 * time.Second) // the change restarts every check
 		before, _ := leaderMetrics(b, socketOf(p, "a"))

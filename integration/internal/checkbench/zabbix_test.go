@@ -34,7 +34,7 @@ INSERT INTO interface (interfaceid, hostid, main, type, useip, ip, port)
   SELECT host, host, 1, CASE %[3]d WHEN 0 THEN 1 ELSE 2 END, 1, ip, CASE %[3]d WHEN 0 THEN 10050 ELSE %[3]d END FROM n;
 INSERT INTO interface_snmp (interfaceid, version, bulk, community) SELECT host, 2, 1, 'public' FROM n WHERE %[3]d > 0;
 INSERT INTO items (itemid, type, hostid, interfaceid, name, key_, snmp_oid, url, delay, value_type)
-  SELECT id, type, host, host, key, key, oid, url, '%[4].0fs', 0 FROM c;
+  SELECT id, type, host, host, key, key, oid, url, '%.0[4]fs', 0 FROM c;
 INSERT INTO item_rtdata (itemid) SELECT id FROM c;
 INSERT INTO triggers (triggerid, description, expression) SELECT id, 'high', '{' || id || '}>10000000000' FROM c;
 INSERT INTO functions (functionid, itemid, triggerid, name, parameter) SELECT id, id, id, 'last', '$' FROM c;

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -106,9 +107,7 @@ func NewJob(monitor string, s *monitoring.Scrape) (*Job, error) {
 	j := &Job{Params: path.Query(), Labels: map[string]string{
 		exposition.Job: cmp.Or(s.Job, monitor), model.SchemeLabel: cmp.Or(t.Scheme, "http"), model.MetricsPathLabel: path.Path,
 	}}
-	for name, value := range s.Labels {
-		j.Labels[name] = value
-	}
+	maps.Copy(j.Labels, s.Labels)
 	for i, r := range t.Relabel {
 		rule, err := compile(r)
 		if err != nil {

@@ -110,10 +110,11 @@ func Inner(f forms.Field, definitions map[string]forms.Field) []forms.Field {
 
 // TypeOf describes a field's type, such as "list of string, required".
 func TypeOf(f forms.Field) string {
-	text := f.Type
+	types := []string{f.Type}
 	for item := f.Item; item != nil; item = item.Item {
-		text += " of " + item.Type
+		types = append(types, item.Type)
 	}
+	text := strings.Join(types, " of ")
 	if f.Required {
 		text += ", required"
 	}

@@ -95,10 +95,10 @@ func (b *builder) chooseAlert(ctx context.Context, q Query) error {
 	if q.On != "" || q.From != "" || q.To != "" {
 		return invalidf("alert: cannot be combined with on, from or to")
 	}
-	if b.Source.Alert == nil {
+	if b.Alert == nil {
 		return futago.Errorf(futago.CodeForbidden, "the role may not read alerts")
 	}
-	a, err := b.Source.Alert(ctx, q.Alert)
+	a, err := b.Alert(ctx, q.Alert)
 	b.focus, b.From, b.To = &a, a.Since.Add(-aroundAlert), a.Since.Add(aroundAlert)
 	if n, registered := b.Nodes.Node(futago.FacilityID(a.Node)); registered {
 		b.on = n.ID

@@ -146,8 +146,8 @@ func TestChangesOfANode(t *testing.T) {
 }
 
 func TestLastShift(t *testing.T) {
-	ago := func(hours time.Duration, who, outcome string) access.Entry {
-		return access.Entry{At: noon.Add(-hours * time.Hour), Who: who, Outcome: outcome}
+	ago := func(hours int, who, outcome string) access.Entry {
+		return access.Entry{At: noon.Add(-time.Duration(hours) * time.Hour), Who: who, Outcome: outcome}
 	}
 	s := withAudit(site(), ago(3, "mai", access.SignedIn), ago(13, "ken", access.Done), ago(20, "mai", access.Refused), ago(64, "mai", access.Done), ago(70, "mai", access.SignedIn))
 	if page := read(t, s, Query{From: LastShift}); noon.Sub(page.From) != 64*time.Hour {

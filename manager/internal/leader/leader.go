@@ -25,13 +25,13 @@ import (
 	"github.com/futago/futago/manager/internal/guests"
 	"github.com/futago/futago/manager/internal/history"
 	"github.com/futago/futago/manager/internal/jobalerts"
+	"github.com/futago/futago/manager/internal/logins"
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/scans"
 	"github.com/futago/futago/manager/internal/scheduler"
-	"github.com/futago/futago/manager/internal/signins"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/triggerrunner"
 )
@@ -149,8 +149,8 @@ func (t *Term) tasks() []func(context.Context) {
 		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups}.Run,
 		h.ResealStarts,
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,
-		signins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Directories,
-		signins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Sessions,
+		logins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Directories,
+		logins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Sessions,
 		h.Backups.Run,
 		env.Unless(safemode.Retention, t.Enforcer().Run),
 		env.StoreClock,

@@ -108,9 +108,15 @@ func TestTimeIntervals(t *testing.T) {
 		name, at string
 		sends    bool
 	}{
-		{"am-office", "2027-01-04 00:00", true}, {"am-office", "2027-01-04 08:30", false}, {"am-office", "2027-01-09 01:00", false},
-		{"am-not-maintenance", "2027-02-06 21:59", true}, {"am-not-maintenance", "2027-02-06 23:59", false}, {"am-not-maintenance", "2027-02-13 23:00", true},
-		{"am-not-maintenance", "2050-12-26 12:00", false}, {"am-not-maintenance", "2027-02-28 12:00", false}, {"am-not-maintenance", "2028-02-29 12:00", true},
+		{"am-office", "2027-01-04 00:00", true},
+		{"am-office", "2027-01-04 08:30", false},
+		{"am-office", "2027-01-09 01:00", false},
+		{"am-not-maintenance", "2027-02-06 21:59", true},
+		{"am-not-maintenance", "2027-02-06 23:59", false},
+		{"am-not-maintenance", "2027-02-13 23:00", true},
+		{"am-not-maintenance", "2050-12-26 12:00", false},
+		{"am-not-maintenance", "2027-02-28 12:00", false},
+		{"am-not-maintenance", "2028-02-29 12:00", true},
 	} {
 		if calendars[c.name].Operates(must(time.Parse("2006-01-02 15:04", c.at))) != c.sends {
 			t.Errorf("%s at %s: want %t", c.name, c.at, c.sends)

@@ -1,5 +1,5 @@
-// Package signins has the leader tasks that watch the services through which users sign in.
-package signins
+// Package logins has the leader tasks that watch the services through which users sign in.
+package logins
 
 import (
 	"context"
