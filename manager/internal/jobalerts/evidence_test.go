@@ -56,7 +56,7 @@ func TestSimStoppedJobHasNodeAndOutput(t *testing.T) {
 				s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{
 					Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunExited, Stdout: futago.Output{Size: 8, Tail: []byte("working\n")},
 				}}))
-				if n := ops.Await("job-failed", alert.Critical); !strings.Contains(n.Message, "ran on n1") || n.Detail != "a on n1, stdout:\nworking" {
+				if n := ops.Await("job-failed", alert.Critical); !strings.Contains(n.Message, "ran on n1") || n.Detail != "a (n1), stdout:\nworking" {
 					s.Errorf("got %+v", n)
 				}
 			})

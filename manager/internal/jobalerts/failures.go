@@ -282,7 +282,8 @@ func (r *round) output(ctx context.Context, j *job) (text string, _ error) {
 	secrets, _ := runoutput.Take(&order)
 	for i, stream := range []futago.Output{run.Result.Stdout, run.Result.Stderr} {
 		if lines := tail(runoutput.NewMasker(secrets).Next(stream.Tail, true)); lines != "" {
-			text += fmt.Sprintf("%s on %s, %s:\n%s\n", runs[0].Job, run.Facility, []string{futago.Stdout, futago.Stderr}[i], lines)
+			// The heading has only names, so it suits a message in any language.
+			text += fmt.Sprintf("%s (%s), %s:\n%s\n", runs[0].Job, run.Facility, []string{futago.Stdout, futago.Stderr}[i], lines)
 		}
 	}
 	return text, nil
