@@ -11,8 +11,8 @@ import (
 )
 
 type directoryBackend interface {
-	// Directory returns the directory of a name, or nil, and what to look for there.
-	Directory(ctx context.Context, name string) (*access.Directory, access.Login, error)
+	// Directory returns the directory of a name, or nil, and the user's name there, which may be empty.
+	Directory(ctx context.Context, name string) (*access.Directory, string, error)
 }
 
 // directoryHash stands in for the password hash of a directory user. No real hash equals it.
@@ -41,10 +41,12 @@ type cachedMember struct {
 }
 
 func (a *authenticator) directoryOf(ctx context.Context, name string) (*access.Directory, access.Login, error) {
-	if b, ok := a.o.Backend.(directoryBackend); ok {
-		return b.Directory(ctx, name)
+	b, ok := a.o.Backend.(directoryBackend)
+	if !ok {
+		return nil, access.Login{}, nil
 	}
-	return nil, access.Login{}, nil
+	d, user, err := b.Directory(ctx, name)
+	return d, access.Login{User: user, Address: access.AddressOf(name)}, err
 }
 
 // directoryUser looks a user up, and verifies the password unless it is nil.

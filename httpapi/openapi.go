@@ -67,6 +67,7 @@ func describe(a *API) (d document, err error) {
 	delete(doc.Components.Schemas.Map(), "ErrorModel")
 	delete(doc.Components.Schemas.Map(), "ErrorDetail")
 	open(doc)
+	markAlwaysReturned(doc.Components.Schemas)
 	complete(doc)
 	describeKinds(doc)
 	if d.json, err = json.MarshalIndent(doc, "", "  "); err != nil {

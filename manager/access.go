@@ -21,17 +21,17 @@ func (s service) SessionUnit(ctx context.Context, id string) (futago.JobUnit, er
 }
 
 // Directory returns the directory of a user name, or nil, with its password in plain text.
-func (s service) Directory(ctx context.Context, name string) (*access.Directory, access.Login, error) {
+func (s service) Directory(ctx context.Context, name string) (*access.Directory, string, error) {
 	ses, err := s.m.session()
 	if err != nil {
-		return nil, access.Login{}, err
+		return nil, "", err
 	}
 	all, err := access.Directories.All(ctx, ses.replica.Records())
 	d, login := access.FindDirectory(all, name)
 	if d != nil {
 		err = resource.Open(d, s.m.dir.Keys())
 	}
-	return d, login, err
+	return d, login.User, err
 }
 
 // checkBindingEdit keeps an operator from editing a binding approval away.

@@ -693,6 +693,8 @@ components:
           type: string
       required:
         - name
+        - "on"
+        - parents
       type: object
     AlertEntry:
       properties:
@@ -6993,6 +6995,8 @@ components:
         user:
           description: The account to sign in as.
           type: string
+      required:
+        - url
       type: object
     MonitoringStatus:
       properties:

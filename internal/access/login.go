@@ -34,6 +34,14 @@ type Login struct {
 	Address string
 }
 
+// AddressOf returns the [Login.Address] of a name as typed.
+func AddressOf(name string) string {
+	if !strings.Contains(name, "@") {
+		return ""
+	}
+	return strings.ToLower(name)
+}
+
 // FindDirectory returns the directory that a name belongs to, or nil. The domain of USER@DOMAIN or
 // DOMAIN\USER is a directory's name, or one of the domains of exactly one directory. If there is
 // only one directory, it gets every name.
@@ -45,7 +53,7 @@ func FindDirectory(all []Directory, name string) (*Directory, Login) {
 	case at >= 0 && slash >= 0:
 		return nil, Login{}
 	case at >= 0:
-		login, domain = Login{User: name[:at], Address: name}, name[at+1:]
+		login, domain = Login{User: name[:at], Address: AddressOf(name)}, name[at+1:]
 	case slash >= 0:
 		login.User, domain = name[slash+1:], name[:slash]
 	default:

@@ -150,7 +150,8 @@ func (b builder) object(t reflect.Type) Field {
 			continue
 		}
 		f := b.field(declared.Type)
-		f.Key, f.Required, f.Help = key, !strings.Contains(declared.Tag.Get("json"), ",omit"), declared.Tag.Get("doc")
+		optional := strings.Contains(declared.Tag.Get("json"), ",omit") || declared.Tag.Get("required") == "false"
+		f.Key, f.Required, f.Help = key, !optional, declared.Tag.Get("doc")
 		if enum := declared.Tag.Get("enum"); enum != "" {
 			f.Choices = strings.Split(enum, ",")
 		}
