@@ -46,6 +46,7 @@ func TestTokensOfARemovedUser(t *testing.T) {
 		admin.s.must(json.Unmarshal([]byte(reply), &created))
 		as.authorization = "Bearer " + created.Token
 	}
+	admin.do(201, "POST", "users", `{"name":"joe","role":"admin","password":"a long password"}`) // the last admin cannot be removed
 	admin.do(204, "DELETE", "users/eve?revoke_tokens=true", "")
 	as.do(401, "GET", "whoami", "")
 }
