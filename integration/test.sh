@@ -67,6 +67,8 @@ sources=$({
 } | sha256sum)
 rm -rf "$logs" && mkdir -p "$logs" && touch "$logs/rerun.json" || exit
 go build -o "$report" ./integration/cmd/testreport || exit
+# Property tests draw the same inputs in every run. RAPID_SEED=0 draws new ones.
+export RAPID_SEED=${RAPID_SEED:-1}
 export FUTAGO_TEST_TIER=$tier FUTAGO_RIG_LOGS=${FUTAGO_RIG_LOGS:-$PWD/$logs}
 checks=()
 if [ "$tier" = quick ]; then

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // maker makes random units that are valid: jobs wait for earlier ones alone.
@@ -27,6 +28,12 @@ func (m *maker) one(in int) bool { return m.IntN(in) == 0 }
 func (m *maker) make(id futago.JobID, n int) futago.JobUnit {
 	m.left, m.unit = n, futago.JobUnit{Job: futago.Job{ID: id}}
 	m.unit.Jobs = m.net(0, nil)
+	units := map[futago.JobID]*futago.JobUnit{id: &m.unit}
+	for i := len(m.unit.Jobs) - 1; batch.CheckQueueSources(units, &m.unit) != nil; i-- { // heed the warning of jobs set
+		if m.unit.Jobs[i].Jobs != nil {
+			m.unit.Jobs[i].Queue = ""
+		}
+	}
 	return m.unit
 }
 

@@ -48,22 +48,52 @@ func (s batchService) checkQueues(ctx context.Context, list []futago.JobUnit) er
 	uses := func(f func(*futago.Job) bool) bool {
 		return slices.ContainsFunc(list, func(u futago.JobUnit) bool { return u.IfBusy != "" || batch.First(&u.Job, f) != nil })
 	}
-	ses, err := s.m.session()
-	if err != nil || !uses(func(j *futago.Job) bool { return j.Queue != "" || j.Start != nil }) {
-		return err
+	if !uses(func(j *futago.Job) bool { return j.Queue != "" || j.Start != nil }) {
+		return nil
 	}
-	stored, err := ses.store.JobUnits(ctx)
+	units, err := s.unitsWith(ctx, list)
 	if err != nil {
 		return err
-	}
-	units := map[futago.JobID]*futago.JobUnit{}
-	for _, u := range slices.Concat(stored, list) {
-		units[u.ID] = &u
 	}
 	if err := batch.CheckQueueOrder(units); err != nil || !uses(batch.QueuesNet) {
 		return err
 	}
 	return s.m.requireVersion(ctx, clusterversion.V3)
+}
+
+// queueDoubts warns of units that can deadlock if a queue has too few slots.
+func (s batchService) queueDoubts(ctx context.Context, list []futago.JobUnit) (doubts []string) {
+	hasQueuedNet := func(u futago.JobUnit) bool { return batch.First(&u.Job, batch.QueuesNet) != nil }
+	if !slices.ContainsFunc(list, hasQueuedNet) {
+		return nil
+	}
+	units, err := s.unitsWith(ctx, list)
+	if err != nil {
+		return []string{"cannot check its queues: " + err.Error()}
+	}
+	for i := range list {
+		if !hasQueuedNet(list[i]) {
+			continue
+		}
+		if err := batch.CheckQueueSources(units, &list[i]); err != nil {
+			doubts = append(doubts, string(list[i].ID)+": "+err.Error())
+		}
+	}
+	return doubts
+}
+
+// unitsWith returns the stored units as they are once some are set.
+func (s batchService) unitsWith(ctx context.Context, list []futago.JobUnit) (map[futago.JobID]*futago.JobUnit, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return nil, err
+	}
+	stored, err := ses.store.JobUnits(ctx)
+	units := map[futago.JobID]*futago.JobUnit{}
+	for _, u := range slices.Concat(stored, list) {
+		units[u.ID] = &u
+	}
+	return units, err
 }
 
 // ChangePlannedRun commits a change as a transition of the trigger, so it cannot race with the run's start.

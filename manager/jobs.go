@@ -83,6 +83,7 @@ func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago
 	for i := range list {
 		doubts = append(doubts, s.doubts(ctx, &list[i])...)
 	}
+	doubts = append(doubts, batchService{s}.queueDoubts(ctx, list)...)
 	if c, err := s.catalog(); err == nil {
 		unfit, err := catalog.Unfit(ctx, c.Reader, list...)
 		if err != nil {

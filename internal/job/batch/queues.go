@@ -16,15 +16,48 @@ func QueuesNet(j *futago.Job) bool {
 // CheckQueueOrder refuses units whose sessions could each hold a slot that another waits for.
 // The turn of a unit with if_busy counts as a slot.
 func CheckQueueOrder(units map[futago.JobID]*futago.JobUnit) error {
-	g := slotGraph{units: units, needs: map[string][]string{}, walked: map[heldJob]bool{}, cleared: map[string]bool{}}
+	cycle := newSlotGraph(units).cycle([]string{""})
+	if cycle == nil {
+		return nil
+	}
+	return blocked(cycle).WithAction("nest queues in the same order everywhere, also through start, and never within themselves")
+}
+
+// CheckQueueSources finds a queued net of one unit that could keep a slot from a job whose value it needs.
+// Enough slots avoid that, so it is only a warning.
+func CheckQueueSources(units map[futago.JobID]*futago.JobUnit, u *futago.JobUnit) error {
+	g := newSlotGraph(units)
+	order := newJobOrder(u)
+	var cycle []string
+	First(&u.Job, func(net *futago.Job) bool {
+		if net.Queue == "" || net.Jobs == nil {
+			return false
+		}
+		held := "queue " + net.Queue
+		for _, j := range order.awaitedBy(net) {
+			g.walk(held, &futago.Job{Queue: j.Queue, Start: j.Start})
+		}
+		clear(g.cleared)
+		cycle = g.cycle([]string{held})
+		return cycle != nil
+	})
+	if cycle == nil {
+		return nil
+	}
+	return blocked(cycle).WithAction("make a queued net wait, with when, for the jobs whose values it uses")
+}
+
+func blocked(cycle []string) *futago.Error {
+	waits := strings.Join(cycle[1:], ", whose holder waits for ")
+	return futago.Errorf(futago.CodeInvalid, "sessions could block each other forever: the holder of %s waits for %s", cycle[0], waits)
+}
+
+func newSlotGraph(units map[futago.JobID]*futago.JobUnit) *slotGraph {
+	g := &slotGraph{units: units, needs: map[string][]string{}, walked: map[heldJob]bool{}, cleared: map[string]bool{}}
 	for _, id := range slices.Sorted(maps.Keys(units)) {
 		g.enter("", units[id], "")
 	}
-	if cycle := g.cycle([]string{""}); cycle != nil {
-		return futago.Errorf(futago.CodeInvalid, "sessions could block each other forever: the holder of %s waits for %s", cycle[0], strings.Join(cycle[1:], ", whose holder waits for ")).
-			WithAction("nest queues in the same order everywhere, also through start, and never within themselves")
-	}
-	return nil
+	return g
 }
 
 // slotGraph has, for each slot, those that its holder may wait for. "" stands for holding none.

@@ -28,3 +28,28 @@ func TestQueueOrder(t *testing.T) {
 		}
 	}
 }
+
+func TestQueueSources(t *testing.T) {
+	const (
+		source = "{id: u, jobs: [{id: first, queue: q, jobs: [{id: x}]}, {id: between, when: {job: first}}, "
+		uses   = "jobs: [{id: y, run: {command: 'y {{end.x}}'}}]}]}"
+	)
+	for net, warned := range map[string]bool{
+		"{id: second, queue: q, " + uses:                                                 true,
+		"{id: second, queue: p, " + uses:                                                 false,
+		"{id: second, queue: q, when: {job: first}, " + uses:                             false,
+		"{id: second, queue: q, when: {all: [{job: between}]}, " + uses:                  false,
+		"{id: z}, {id: second, queue: q, when: {any: [{job: first}, {job: z}]}, " + uses: true,
+		"{id: second, queue: q, jobs: [{id: y, run: {command: 'y {{end.between}}'}}]}]}": true,
+		"{id: second, queue: q, run: {command: 'y {{end.x}}'}}]}":                        false,
+	} {
+		u, err := yamljson.ReadOne[futago.JobUnit]([]byte(source + net))
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = batch.CheckQueueSources(map[futago.JobID]*futago.JobUnit{"u": &u}, &u)
+		if (err != nil) != warned {
+			t.Errorf("%s: got %v", net, err)
+		}
+	}
+}
