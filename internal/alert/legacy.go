@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 )
 
@@ -158,6 +159,7 @@ func (a *Alert) belowV4() Alert {
 	if a.Hold == holdDisplaced {
 		c.Hold = ""
 	}
+	c.Message = fact.AsReleased(c.Message, c.Fact)
 	c.Fact, c.Session, c.WithheldBy = nil, "", ""
 	c.Earlier, c.History = slices.Clone(a.Earlier), slices.Clone(a.History)
 	if a.Problem != nil {
@@ -167,6 +169,7 @@ func (a *Alert) belowV4() Alert {
 		c.Peak = new(*a.Peak)
 	}
 	for _, p := range c.problems() {
+		p.Message = fact.AsReleased(p.Message, p.Fact)
 		p.Fact, p.Session = nil, ""
 	}
 	for i := range c.History {
@@ -180,6 +183,7 @@ func (a *Alert) belowV4() Alert {
 func noticesBelowV4(list []Notice) []Notice {
 	list = slices.Clone(list)
 	for i := range list {
+		list[i].Message = fact.AsReleased(list[i].Message, list[i].Fact)
 		list[i].Fact, list[i].Session, list[i].Labels, list[i].Owner = nil, "", nil, ""
 	}
 	return list

@@ -3,6 +3,8 @@ package command
 import (
 	"slices"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -11,12 +13,17 @@ import (
 func DropFacts(_ private.Key, p Proposal) {
 	switch p := p.(type) {
 	case *StepGroup:
+		p.Reports = asReleased(p.Reports, p.Facts)
+		p.State.Why = fact.AsReleased(p.State.Why, p.State.WhyFact)
 		p.Facts, p.State.WhyFact = nil, nil
 		p.State.Failed = slices.Clone(p.State.Failed)
-		for i := range p.State.Failed {
+		for i, failure := range p.State.Failed {
+			p.State.Failed[i].Why = fact.AsReleased(failure.Why, failure.WhyFact)
 			p.State.Failed[i].WhyFact = nil
 		}
 	case *StepGroupHost:
+		p.Reports = asReleased(p.Reports, p.Facts)
+		p.State.Why = fact.AsReleased(p.State.Why, p.State.WhyFact)
 		p.Facts, p.State.WhyFact = nil, nil
 	case *StepTrigger:
 		p.Facts = nil
@@ -27,4 +34,12 @@ func DropFacts(_ private.Key, p Proposal) {
 	case *EndRun:
 		p.Result.OutputIncomplete, p.Result.Forbidden = false, false
 	}
+}
+
+func asReleased(reports []string, facts []*futago.Fact) []string {
+	reports = slices.Clone(reports)
+	for i := range min(len(reports), len(facts)) {
+		reports[i] = fact.AsReleased(reports[i], facts[i])
+	}
+	return reports
 }

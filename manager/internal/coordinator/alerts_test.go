@@ -118,8 +118,9 @@ func (s *groupSim) status() []futago.GroupStatus {
 		return nil
 	}
 	g := futago.GroupStatus{Group: s.Groups[0], State: s.States[0], Problem: groups.Problems(s.World, s.now)["g"]}
-	if !s.legacy {
-		g.ProblemFact = groups.ProblemFacts(private.Key{}, s.World, s.now)["g"]
+	g.ProblemFact = groups.ProblemFacts(private.Key{}, s.World, s.now)["g"]
+	if s.legacy {
+		g.Problem, g.ProblemFact = fact.AsReleased(g.Problem, g.ProblemFact), nil
 	}
 	for _, id := range groupHosts {
 		if h := s.Heard(id); !h.At.IsZero() {
@@ -217,7 +218,7 @@ func (s *groupSim) judge(signal alert.Signal) {
 		}
 	}
 	if s.legacy {
-		signal.Fact = nil
+		signal.Message, signal.Fact = fact.AsReleased(signal.Message, signal.Fact), nil
 	}
 	s.live[signal.Subject] = alert.Alert{Subject: signal.Subject, Priority: signal.Priority, Message: signal.Message, Fact: signal.Fact, Since: s.now}
 	if signal.Priority.Closes() {
