@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/private"
@@ -65,7 +66,7 @@ func (x *Trigger) changedRun(s futago.TriggerState, i int, now Now) Step {
 		return x.dropChange(s, i, "it is no longer in the schedule")
 	case now.Sub(c.At) > x.late:
 		step.State.Problem = fmt.Sprintf("it was due at %s, but could not be started in time", clock(x.local(c.At)))
-		step.missDue(x, []time.Time{x.local(c.Due)}, 1)
+		step.missDue(x, []time.Time{x.local(c.Due)}, 1, owed.TooLate.New())
 		step.missed(x, "%s: no session was started", step.State.Problem)
 	default:
 		step.Due = x.local(c.Due)

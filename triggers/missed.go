@@ -11,17 +11,18 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-func (s *Step) miss(x *Trigger, values map[string]string, due time.Time) {
-	s.Missed = append(s.Missed, futago.JobTrigger{Kind: x.Kind(), By: x.Name, Values: values, Due: due})
+func (s *Step) miss(x *Trigger, values map[string]string, due time.Time, obstacle *futago.Fact) {
+	cause := futago.JobTrigger{Kind: x.Kind(), By: x.Name, Values: values, Due: due}
+	s.Missed = append(s.Missed, work.Miss{Cause: cause, Obstacle: obstacle})
 }
 
 // missDue notes the latest of count due times.
-func (s *Step) missDue(x *Trigger, latest []time.Time, count int) {
+func (s *Step) missDue(x *Trigger, latest []time.Time, count int, obstacle *futago.Fact) {
 	for _, due := range latest {
-		s.miss(x, x.dueValues(due), due)
+		s.miss(x, x.dueValues(due), due, obstacle)
 	}
 	if count > len(latest) {
-		s.add(owed.Unrecorded.New(x.Name))
+		s.add(owed.Unrecorded.New(x.Name, obstacle))
 	}
 }
 
@@ -49,7 +50,7 @@ func (x *Trigger) Restored(_ private.Key, s futago.TriggerState, known time.Time
 	if unknown.count > 0 {
 		step.State.Problem = fmt.Sprintf("it was due %s, between a backup and its restore, and may or may not have run", unknown)
 		step.report(x, "%s", step.State.Problem)
-		step.missDue(x, latest, unknown.count)
+		step.missDue(x, latest, unknown.count, nil)
 	}
 	return step
 }

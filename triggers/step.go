@@ -28,7 +28,7 @@ type Step struct {
 	// Facts has the fact of each report.
 	Facts []*futago.Fact
 	// Missed are the reasons that start nothing although they should. A report says if they are too many to list.
-	Missed []futago.JobTrigger
+	Missed []work.Miss
 }
 
 // Worth reports whether the log must have the step. Others only save looking again.
@@ -88,7 +88,7 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 	step := Step{State: s}
 	if lost.count > 0 {
 		step.missed(x, "it was due %s, but could not be started in time: no session was started", lost)
-		step.missDue(x, missed, lost.count)
+		step.missDue(x, missed, lost.count, owed.TooLate.New())
 	}
 	if late.count > 1 {
 		step.report(x, "it was due %s, but could not be started in time: one session covers all of them", late)
@@ -243,9 +243,9 @@ func (s *Step) leave(x *Trigger, now Now, values map[string]string, why string) 
 	}
 	l.Count++
 	if l.Count <= work.MaxSkipped {
-		s.miss(x, values, s.Due)
+		s.miss(x, values, s.Due, fact.Sentence(why))
 	} else if l.Count == work.MaxSkipped+1 {
-		s.add(owed.Unrecorded.New(x.Name))
+		s.add(owed.Unrecorded.New(x.Name, fact.Sentence(why)))
 	}
 	s.State.LeftOut, s.State.Problem, s.Left = &l, "a start was skipped: "+why, true
 }
@@ -269,7 +269,7 @@ func (x *Trigger) Tell(s futago.TriggerState, now Now) Step {
 	reasons := map[string]string{"schedule": "due times", "event": "events", "file": "files"}[x.Kind()]
 	step.report(x, "%d %s were skipped since %s: %s", l.Count, reasons, clock(l.Since), l.Why)
 	if l.Count > work.MaxSkipped+1 { // the alert may have ended since the first of them
-		step.add(owed.Unrecorded.New(x.Name))
+		step.add(owed.Unrecorded.New(x.Name, fact.Sentence(l.Why)))
 	}
 	return step
 }

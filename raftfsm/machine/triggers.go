@@ -111,11 +111,13 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 		}
 		if refused != nil {
 			p.State.Problem = refused.Message
+			var refusal *futago.Fact // only a start with a record has one
 			if p.Session.Work != nil {
-				missed = append(missed, *work.NewMissed(p.Session, work.Owed))
+				missed = append(missed, *work.NewMissed(p.Session, work.Owed, fact.Of(refused)))
+				refusal = t.refusal(name, refused)
 			}
 			reports = append(reports, "trigger "+name+" could not start a session: "+refused.Message)
-			facts = append(facts, t.refusal(name, refused))
+			facts = append(facts, refusal)
 		}
 		if err := d.follow(out); err != nil {
 			return nil, err

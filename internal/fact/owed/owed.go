@@ -23,14 +23,13 @@ var (
 	Continue   = declare("continue", "work", "continue with futago jobs continue {work}", "futago jobs continue {work} で続行できます")
 	Decide     = declare("decide", "work", "check the result, then use futago jobs waive {work}, or repeat it with futago jobs continue {work} --again", "結果を確認し、futago jobs waive {work} で免除するか、futago jobs continue {work} --again で再実行してください")
 	Complete   = declare("complete", "unit", "every job of {unit} has succeeded", "{unit} のすべてのジョブが成功しました")
-	Missed     = declare("missed", "unit due", "unit {unit} did not start for {due}", "ユニット {unit} は {due} に開始されませんでした")
+	Missed     = declare("missed", "unit due cause", "unit {unit} did not start for {due}[: {cause}]", "ユニット {unit} は {due} に開始されませんでした[: {cause}]")
+	TooLate    = declare("too-late", "", "it could not be started in time", "時間内に開始できませんでした")
 	Restored   = declare("restored", "unit due", "unit {unit} may or may not have run for {due}, between a backup and its restore", "ユニット {unit} が {due} に実行されたかは不明です (バックアップから復元までの間)")
-	Starts     = declare("starts", "unit", "see futago jobs owed {unit}", "futago jobs owed {unit} を参照してください")
-	MadeUp     = declare("starts-made-up", "trigger", "the missed starts of trigger {trigger} were made up", "トリガー {trigger} の未実行分は補完されました")
 	Unproven   = declare("unproven", "unit", "not all the failed work of {unit} has succeeded", "{unit} の失敗した作業には成功していないものがあります")
 	NotDecided = declare("not-decided", "", "the job was stopped before anyone decided", "判断される前にジョブが停止されました")
 	// Unrecorded is the report of a trigger that has missed starts which nobody can make up.
-	Unrecorded = declare("starts-unrecorded", "trigger", "trigger {trigger} has missed starts that get no record, and cannot be continued", "トリガー {trigger} には記録されず続行できない未実行分があります")
+	Unrecorded = declare("starts-unrecorded", "trigger cause", "trigger {trigger} has missed starts that get no record, and cannot be continued[: {cause}]", "トリガー {trigger} には記録されず続行できない未実行分があります[: {cause}]")
 	NotMadeUp  = declare("starts-not-made-up", "trigger", "not every missed start of trigger {trigger} was made up", "トリガー {trigger} の未実行分には補完されていないものがあります")
 )
 

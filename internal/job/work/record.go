@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/replica/record"
 )
@@ -138,6 +139,8 @@ type Record struct {
 	Exact bool `json:"exact,omitempty"`
 	// Start is [Owed] for a missed start, and [Unknown] for one between a backup and its restore.
 	Start State `json:"start,omitempty"`
+	// Obstacle is why the start was missed.
+	Obstacle *futago.Fact `json:"obstacle,omitzero" since:"4"`
 
 	// First and Latest are its own sessions.
 	First  string `json:"first,omitempty"`
@@ -165,6 +168,8 @@ type Alerts struct {
 	// Message is the alert's.
 	Message string `json:"message,omitempty"`
 	Session string `json:"session,omitempty"`
+	// NotStarted is the message of its job-not-started alert, while that is open.
+	NotStarted string `json:"not_started,omitempty"`
 	// Results has the time of the failure of each job whose job-result alert is open.
 	Results map[futago.JobID]time.Time `json:"results,omitempty"`
 	// Shared says that its alerts are those of the whole unit, as below cluster version 4.
@@ -201,10 +206,17 @@ func (r *Record) OfFile() bool {
 	return false
 }
 
+// Miss is a start that a trigger did not make, or is not known to have made.
+type Miss struct {
+	Cause    futago.JobTrigger
+	Obstacle *futago.Fact
+}
+
 // NewMissed returns the record of a session that did not start, or is not known to have started.
 // [Record.OweAll] completes it.
-func NewMissed(s *futago.JobSession, start State) *Record {
+func NewMissed(s *futago.JobSession, start State, obstacle *futago.Fact) *Record {
 	r := New(s)
+	r.Obstacle = fact.Bounded(obstacle)
 	r.Start, r.Exact, r.Troubled = start, true, true
 	return r
 }

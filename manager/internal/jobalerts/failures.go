@@ -54,7 +54,8 @@ func failedSubject(x *work.Record) alert.Subject { return subject(x, jobFailed, 
 // share decides, before a record's first alert, whether it can have alerts of its own.
 func (r *round) share(x *work.Record) {
 	if x.Alerts.Priority == "" && len(x.Alerts.Results) == 0 {
-		x.Alerts = work.Alerts{Shared: r.replica.Machine.Version(private.Key{}) < clusterversion.V4}
+		shared := r.replica.Machine.Version(private.Key{}) < clusterversion.V4
+		x.Alerts = work.Alerts{Shared: shared, NotStarted: x.Alerts.NotStarted}
 	}
 }
 
@@ -204,7 +205,7 @@ func (r *round) followFailure(x *work.Record) {
 	case !x.Unfinished() && before != "":
 		r.endFailure(x)
 		return
-	case !x.Unfinished(), before == "" && !failing: // a missed start has the alert of its trigger
+	case !x.Unfinished(), before == "" && !failing: // a missed start has job-not-started
 		return
 	case before == "":
 		r.share(x)
@@ -238,11 +239,17 @@ func (r *round) endFailure(x *work.Record) {
 		signal.Kind = alert.Refresh
 		r.sendFailure(next, signal)
 		r.changed[next.ID] = next
-	case why != nil:
-		r.alerts.Send(signalOf(x, s, alert.Removed, fact.All(why, x.Subject()), x.Latest))
 	default:
-		r.alerts.Send(signalOf(x, s, alert.OK, fact.All(owed.Complete.New(x.Unit), x.Subject()), x.Last().Session))
+		r.alerts.Send(endSignal(x, s, why))
 	}
+}
+
+// endSignal closes an alert of finished work. why is what keeps that from being a recovery, or nil.
+func endSignal(x *work.Record, s alert.Subject, why *futago.Fact) alert.Signal {
+	if why != nil {
+		return signalOf(x, s, alert.Removed, fact.All(why, x.Subject()), x.Latest)
+	}
+	return signalOf(x, s, alert.OK, fact.All(owed.Complete.New(x.Unit), x.Subject()), x.Last().Session)
 }
 
 // evidence returns the last lines of a failed job. If that started another session, they are

@@ -81,15 +81,14 @@ type jobWatch struct {
 // cursors are committed together, so a failover neither loses nor repeats a notification.
 type round struct {
 	*watch
-	batch         record.Batch
-	reviewed      map[string]*sessionNote
-	changed       map[string]*work.Record          // to be stored
-	size          int                              // of those, and of the output in their alerts
-	startsChanged bool                             // one of them is a missed start
-	more          bool                             // an inbox has more than one page
-	units         map[futago.JobID]*futago.JobUnit // see unit
-	reports       map[sessionJob][]report          // in the events that this round has read
-	outputs       int                              // job-result signals with a job's output
+	batch    record.Batch
+	reviewed map[string]*sessionNote
+	changed  map[string]*work.Record          // to be stored
+	size     int                              // of those, and of the output in their alerts
+	more     bool                             // an inbox has more than one page
+	units    map[futago.JobID]*futago.JobUnit // see unit
+	reports  map[sessionJob][]report          // in the events that this round has read
+	outputs  int                              // job-result signals with a job's output
 }
 
 // jobAlerts reports waiting, late and failed jobs, starts and ends, and missed starts.
@@ -141,7 +140,7 @@ func (r *round) run(ctx context.Context, changed bool) error {
 			return err
 		}
 	}
-	if sweep || r.startsChanged || (changed && len(r.jobs.misses) > 0) {
+	if sweep || (changed && len(r.jobs.misses) > 0) {
 		return r.checkTriggers(ctx)
 	}
 	return nil

@@ -167,19 +167,28 @@ func TestSimMissedStarts(t *testing.T) {
 				time.Sleep(2 * time.Minute)
 				s.Transfer()
 				time.Sleep(time.Minute)
-				wantNotices(s, ops, "job-not-started", "critical")
-				if n := ops.Notices("job-not-started")[0]; n.Key != "edit" || n.Unit != "edit" || !strings.Contains(n.Message, c.cause) {
-					s.Errorf("got %+v", n)
+				time.Sleep(5 * time.Second)                        // between two due times
+				blocked := name == "no node" || name == "calendar" // no start is missed
+				count := len(unfinished(s, "edit"))
+				if blocked != (count == 0) || count == 1 {
+					s.Fatalf("%d starts are owed", count)
+				}
+				raised := strings.TrimSpace(strings.Repeat("critical ", max(count, 1)))
+				wantNotices(s, ops, "job-not-started", raised)
+				for _, n := range ops.Notices("job-not-started") {
+					if n.Key != "edit" || n.Unit != "edit" || blocked != (n.Work == "") || !strings.Contains(n.Message, c.cause) {
+						s.Errorf("got %+v", n)
+					}
 				}
 				setUnit(s, quick)
 				setTrigger(s, cron+"}")
-				wantNotices(s, ops, "job-not-started", "critical") // an edit is not a start
+				wantNotices(s, ops, "job-not-started", raised) // an edit is not a start
 				time.Sleep(time.Minute)
-				if name == "no node" || name == "calendar" { // no start was missed
+				if blocked {
 					wantNotices(s, ops, "job-not-started", "critical ok")
 					return
 				}
-				wantNotices(s, ops, "job-not-started", "critical") // nor does a start make up an earlier one
+				wantNotices(s, ops, "job-not-started", raised) // nor does a start make up an earlier one
 				setUnit(s, strings.Replace(slow, "approval: {question: 'B?'}", "on: n1, run: {command: x}", 1))
 				s.AddNodes("n1")
 				for _, e := range unfinished(s, "edit") {
@@ -187,7 +196,7 @@ func TestSimMissedStarts(t *testing.T) {
 					s.Must(err)
 					play(s, id)
 				}
-				wantNotices(s, ops, "job-not-started", "critical ok")
+				wantNotices(s, ops, "job-not-started", raised+strings.Repeat(" ok", count))
 			})
 		})
 	}

@@ -83,6 +83,11 @@ func triggerReport(t *futago.Trap) *futago.Fact {
 	return nil
 }
 
+// predatesRecords reports whether an event is about a missed start below cluster version 4, which has no record.
+func predatesRecords(t *futago.Trap) bool {
+	return t.Own.Fact == nil && triggerReport(t) != nil
+}
+
 // legacyFailures is how releases up to 0.3.0 keep the reasons of a unit's one job-failed alert.
 type legacyFailures struct {
 	Failures []legacyFailure `json:"failures"`

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
@@ -52,7 +51,7 @@ func arrive(s *tasktest.Sim, start futago.JobStart) string {
 // miss records a start that a trigger has skipped, and returns its work.
 func miss(s *tasktest.Sim, start futago.JobStart) string {
 	l, cause := s.Leader(), futago.JobTrigger{Kind: "event", By: "skipping"}
-	r, err := l.Scheduler.Missed(s.Context(), l.Replica, start, cause, work.Owed)
+	r, err := l.Scheduler.Missed(s.Context(), l.Replica, start, work.Miss{Cause: cause}, work.Owed)
 	s.Must(err)
 	s.Write("missed by the test", func(b *record.Batch) error { return work.Missed.Put(b, r.ID, *r) })
 	return r.ID
@@ -230,20 +229,23 @@ func (p *piece) run(s *tasktest.Sim, id string, failing []string, asked bool) (r
 }
 
 func compareAlerts(s *tasktest.Sim, pieces []*piece, runs int) error {
-	var want, failed, alerted, listed []string
-	missed := false
+	var want, failed, alerted, listed, missed, notStarted []string
 	for _, p := range pieces {
 		if len(p.done) == runs || p.waived {
 			continue
 		}
-		want, missed = append(want, p.id), missed || p.missed
+		want = append(want, p.id)
+		if p.missed {
+			missed = append(missed, p.id)
+		}
 		if len(p.sessions) > 0 {
 			failed = append(failed, p.id)
 		}
 	}
-	notStarted := slices.ContainsFunc(openAlerts(s, "job-not-started"), func(a alert.Alert) bool { return a.Key == "u" || a.Key == "skipping" })
-	if notStarted != missed {
-		return fmt.Errorf("job-not-started is open: %t, want %t", notStarted, missed)
+	for _, a := range openAlerts(s, "job-not-started") {
+		if a.Key == "u" || a.Key == "skipping" {
+			notStarted = append(notStarted, a.Work)
+		}
 	}
 	for _, a := range openAlerts(s, "job-failed") {
 		if a.Key == "u" {
@@ -253,8 +255,11 @@ func compareAlerts(s *tasktest.Sim, pieces []*piece, runs int) error {
 	for _, e := range unfinished(s, "u") {
 		listed = append(listed, e.ID)
 	}
-	for _, list := range [][]string{want, failed, alerted, listed} {
+	for _, list := range [][]string{want, failed, alerted, listed, missed, notStarted} {
 		slices.Sort(list)
+	}
+	if !slices.Equal(notStarted, missed) {
+		return fmt.Errorf("%q have job-not-started, want %q", notStarted, missed)
 	}
 	if !slices.Equal(alerted, failed) || !slices.Equal(listed, want) {
 		return fmt.Errorf("%q have an alert and %q are listed, want %q and %q", alerted, listed, failed, want)

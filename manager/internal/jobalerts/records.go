@@ -141,7 +141,7 @@ func (r *round) catchUp(ctx context.Context, x *work.Record) error {
 }
 
 func isActive(x *work.Record) bool {
-	return x.Unfinished() || x.Alerts.Priority != "" || len(x.Alerts.Results) > 0
+	return x.Unfinished() || x.Alerts.Priority != "" || x.Alerts.NotStarted != "" || len(x.Alerts.Results) > 0
 }
 
 // update changes a record, and makes its alerts and the work around it follow. s is the session
@@ -157,6 +157,7 @@ func (r *round) update(ctx context.Context, x *work.Record, s *session, change f
 	if err != nil {
 		return err
 	}
+	r.followStart(x)
 	r.followFailure(x)
 	err = r.followResults(ctx, x, s)
 	after, _ := json.Marshal(x)
@@ -188,16 +189,9 @@ func (r *round) follow(ctx context.Context, x *work.Record, job futago.JobID) er
 // save has the round store a record.
 func (r *round) save(ctx context.Context, x *work.Record) error {
 	r.changed[x.ID] = x
-	if x.Start != "" {
-		r.startsChanged = true
-	}
 	if !isActive(x) {
-		wasActive := r.active[x.ID] != nil
 		x.Alerts = work.Alerts{}
 		delete(r.active, x.ID)
-		if wasActive && x.Start != "" {
-			return r.noteFinishedStart(x)
-		}
 		return nil
 	}
 	if r.active[x.ID] != nil {
@@ -283,7 +277,7 @@ func (r *round) takeMissed(ctx context.Context) error {
 		}
 		err = r.ledger().OweAll(ctx, &list[i])
 		if err == nil {
-			err = r.save(ctx, &list[i])
+			err = r.update(ctx, &list[i], nil, unchanged)
 		}
 	}
 	return err
@@ -333,12 +327,6 @@ func (r *round) takeClosing(ctx context.Context, c *alert.Closing) (err error) {
 			err = r.waive(ctx, x, w)
 		}
 	}
-	m, known := r.jobs.misses[c.Key]
-	if err == nil && c.Name == jobNotStarted && known && !r.full() {
-		m.Settled = true // work that remains raises it again
-		r.startsChanged = true
-		err = r.keep(m)
-	}
 	return err
 }
 
@@ -348,7 +336,7 @@ func holds(x *work.Record, s alert.Subject) bool {
 	case jobFailed:
 		return x.Alerts.Priority != "" && failedSubject(x) == s
 	case jobNotStarted:
-		return x.Start != "" && x.Unfinished() && x.Cause.By == s.Key
+		return x.Alerts.NotStarted != "" && startSubject(x) == s
 	}
 	for job := range x.Alerts.Results {
 		if resultSubject(x, job) == s {

@@ -2,6 +2,7 @@ package jobalerts_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -134,19 +135,51 @@ func TestSimEachSkippedEventHasARecord(t *testing.T) {
 					s.Syslog(fmt.Sprint("order o", i+1))
 				}
 				var orders []string
-				wantNotices(s, ops, "job-not-started", "critical")
+				want := "critical critical critical"
+				wantNotices(s, ops, "job-not-started", want)
 				for _, e := range unfinished(s, "u") {
-					wantNotices(s, ops, "job-not-started", "critical")
 					wantRuns(s, continueWork(s, e.ID), "a n1")
+					want += " ok"
+					wantNotices(s, ops, "job-not-started", want)
+					ended := ops.Notices("job-not-started")[len(orders)+3]
+					if ended.Work != e.ID || ended.Key != "t" || !strings.Contains(ended.Message, e.Inputs["trigger.order"]) {
+						s.Errorf("the work of %s has ended %+v", e.ID, ended)
+					}
 					orders = append(orders, e.Inputs["trigger.order"])
 				}
 				if !slices.Equal(orders, []string{"o2", "o3", "o4"}) {
 					s.Errorf("%q were owed", orders)
 				}
-				wantNotices(s, ops, "job-not-started", "critical ok")
 			})
 		})
 	}
+}
+
+func TestSimMissedStartsAreAcknowledgedAndResolvedSeparately(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		setUnit(s, "{id: u, jobs: [{id: a, approval: {question: '{{trigger.message}}'}}]}")
+		setTrigger(s, "{name: t, start: {unit: u}, event: {pattern: order}, alone: true}")
+		time.Sleep(time.Second)
+		s.Syslog("order 1", "order 2", "order 3", "order 4")
+		wantNotices(s, ops, "job-not-started", "critical critical critical")
+		open := openAlerts(s, "job-not-started")
+		for _, want := range []string{"has not ended", "trigger.message=order", "did not run: a", "futago jobs continue " + open[0].Work} {
+			if !strings.Contains(open[0].Message, want) {
+				s.Errorf("%q lacks %q", open[0].Message, want)
+			}
+		}
+		s.Operate(alert.Operation{Action: alert.ActionAck, IDs: []uint64{open[0].ID}})
+		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{open[1].ID}})
+		wantNotices(s, ops, "job-not-started", "critical critical critical removed")
+		left := map[string]bool{}
+		for _, a := range openAlerts(s, "job-not-started") {
+			left[a.Work] = a.Ack != nil
+		}
+		if !maps.Equal(left, map[string]bool{open[0].Work: true, open[2].Work: false}) || len(unfinished(s, "u")) != 2 {
+			s.Errorf("got the acknowledgements %v and the work %+v", left, unfinished(s, "u"))
+		}
+	})
 }
 
 func TestSimBurstOfSkippedEventsIsRecorded(t *testing.T) {
@@ -177,9 +210,18 @@ func TestSimStartWithoutARecordIsNeverMadeUp(t *testing.T) {
 			time.Sleep(2 * time.Second)
 			s.Syslog(message)
 		}
-		wantNotices(s, ops, "job-not-started", "critical")
+		wantNotices(s, ops, "job-not-started", "critical critical")
 		wantRuns(s, continueWork(s, unfinished(s, "u")[0].ID), "a n1")
-		wantNotices(s, ops, "job-not-started", "critical removed")
+		wantNotices(s, ops, "job-not-started", "critical critical ok")
+		open := openAlerts(s, "job-not-started")
+		if len(open) != 1 || open[0].Work != "" || !strings.Contains(open[0].Message, "its pattern takes too long") {
+			s.Errorf("got %+v, want the trigger's own alert", open)
+		}
+		page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Open: true})
+		s.Must(err)
+		play(s, page.Sessions[0].ID)
+		s.Syslog("again=1;")
+		wantNotices(s, ops, "job-not-started", "critical critical ok removed")
 	})
 }
 

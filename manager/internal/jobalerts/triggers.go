@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
-	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
@@ -33,7 +32,8 @@ const (
 	watchGrace = 5 * time.Minute
 )
 
-// miss is why a trigger has the alert job-not-started. It is kept until the trigger has started a session again.
+// miss is why a trigger has a job-not-started alert of its own: it cannot fire, or has missed starts
+// that have no record. It is kept until the trigger has started a session again.
 type miss struct {
 	Trigger string       `json:"trigger"`
 	Unit    futago.JobID `json:"unit"`
@@ -43,11 +43,6 @@ type miss struct {
 	Blocked bool `json:"blocked,omitempty"`
 	// OnlyBlocked says that no start is known to be missed, so the next one is a recovery.
 	OnlyBlocked bool `json:"only_blocked,omitempty"`
-	// Recorded says that its missed starts have records, which decide when the alert ends.
-	// Provable holds while each of them has a record and none was waived. Settled is set once the alert has ended.
-	Recorded bool `json:"recorded,omitempty"`
-	Provable bool `json:"provable,omitempty"`
-	Settled  bool `json:"settled,omitempty"`
 }
 
 const classMiss record.Class[miss] = "missed trigger start"
@@ -93,46 +88,29 @@ func checkNodes(t *futago.Trigger, nodes *repository.Index) (err error) {
 	return err
 }
 
-// triggerEvent raises a missed start. The trigger's state may not show it any more.
+// triggerEvent raises the missed starts that have no record. The trigger's state may not show them any more.
 func (r *round) triggerEvent(ctx context.Context, e *futago.Event) error {
 	report := triggerReport(&e.Trap)
-	if !fact.Is(report, runfact.StartMissed, runfact.SessionRefused, owed.Unrecorded) {
+	if !fact.Is(report, owed.Unrecorded) && !predatesRecords(&e.Trap) {
 		return nil
 	}
-	name, unrecorded := fact.Arg(report, "trigger"), fact.Is(report, owed.Unrecorded)
-	m, known := r.jobs.misses[name]
-	if unrecorded && known && !m.Settled { // the alert keeps its cause
-		m.Provable, m.OnlyBlocked = false, false
-		return r.keep(m)
-	}
+	name := fact.Arg(report, "trigger")
 	t, err := r.replica.Store.Trigger(ctx, name)
 	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 		return err
 	}
-	return r.missed(miss{Trigger: name, Unit: t.Start.Unit, At: e.At, Provable: !unrecorded}, e.ID, cmp.Or(e.Trap.Own.Fact, fact.Sentence(e.Trap.Message)))
+	return r.missed(miss{Trigger: name, Unit: t.Start.Unit, At: e.At}, e.ID, cmp.Or(e.Trap.Own.Fact, fact.Sentence(e.Trap.Message)))
 }
 
 func (r *round) missed(m miss, event uint64, message *futago.Fact) error {
 	if m.Unit != "" {
 		message = jobfact.NotStarted.New(m.Unit, message)
 	}
-	recordsStarts := r.replica.Machine.Version(private.Key{}) >= clusterversion.V4
-	m.Provable = m.Blocked || (m.Provable && recordsStarts)
-	if m.Unit != "" && !m.Blocked && recordsStarts {
-		message = fact.All(message, owed.Starts.New(m.Unit))
-	}
 	s := jobSignal(jobNotStarted, m.Trigger, m.Unit, alert.Critical, message)
 	s.Event = event
-	return r.raiseMiss(m, s)
-}
-
-func (r *round) raiseMiss(m miss, s alert.Signal) error {
 	before, known := r.jobs.misses[m.Trigger]
-	m.Told, m.OnlyBlocked = before.Told, m.Blocked
-	if known && !before.Settled {
-		m.OnlyBlocked = m.Blocked && before.OnlyBlocked
-		m.Recorded, m.Provable = m.Recorded || before.Recorded, m.Provable && before.Provable
-	}
+	m.Told = before.Told
+	m.OnlyBlocked = m.Blocked && (!known || before.OnlyBlocked)
 	if m.At.Sub(m.Told).Abs() >= missPause {
 		s.Kind, m.Told = alert.Again, m.At
 	}
@@ -151,61 +129,9 @@ func (r *round) closeMiss(m miss, p alert.Priority, message *futago.Fact) {
 	r.alerts.Send(jobSignal(jobNotStarted, m.Trigger, m.Unit, p, message))
 }
 
-// noteFinishedStart remembers how the work of a missed start has ended.
-func (r *round) noteFinishedStart(x *work.Record) error {
-	m, known := r.jobs.misses[x.Cause.By]
-	if !known || m.Settled {
-		return nil
-	}
-	m.Recorded, m.Provable = true, m.Provable && x.Waivers() == nil
-	return r.keep(m)
-}
-
-// followStarts keeps job-not-started open exactly while a missed start of its trigger is
-// unfinished. It returns those starts by trigger.
-func (r *round) followStarts() (byTrigger map[string][]*work.Record, err error) {
-	byTrigger = map[string][]*work.Record{}
-	for _, x := range r.where(func(x *work.Record) bool { return x.Start != "" && x.Unfinished() }) {
-		byTrigger[x.Cause.By] = append(byTrigger[x.Cause.By], x)
-	}
-	for name, list := range byTrigger {
-		m, known := r.jobs.misses[name]
-		if known && !m.Settled || r.full() {
-			continue
-		}
-		last, kind := list[len(list)-1], owed.Missed
-		if last.Start == work.Unknown {
-			kind = owed.Restored
-		}
-		var times []string
-		for _, x := range list {
-			times = append(times, x.Due.Format("2006-01-02 15:04 MST"))
-		}
-		s := jobSignal(jobNotStarted, name, last.Unit, alert.Critical, fact.All(kind.New(last.Unit, work.Names(times)), owed.Starts.New(last.Unit)))
-		err = errors.Join(err, r.raiseMiss(miss{Trigger: name, Unit: last.Unit, At: r.Env.Now().UTC(), Recorded: true, Provable: true}, s))
-	}
-	for name, m := range r.jobs.misses {
-		if !m.Recorded || m.Settled || m.Blocked || byTrigger[name] != nil || r.more || r.full() {
-			continue
-		}
-		p, why := alert.OK, owed.MadeUp
-		if !m.Provable {
-			p, why = alert.Removed, owed.NotMadeUp
-		}
-		r.alerts.Send(jobSignal(jobNotStarted, name, m.Unit, p, why.New(name)))
-		m.Settled = true
-		err = errors.Join(err, r.keep(m))
-	}
-	return byTrigger, err
-}
-
 // checkTriggers raises what no event reports, and closes the alerts of triggers that have
 // started a session or are gone.
 func (r *round) checkTriggers(ctx context.Context) error {
-	owing, err := r.followStarts()
-	if err != nil {
-		return err
-	}
 	list, err := r.jobs.triggers.Get(ctx, r.replica)
 	if err != nil || len(list)+len(r.jobs.misses) == 0 {
 		return err
@@ -224,22 +150,23 @@ func (r *round) checkTriggers(ctx context.Context) error {
 		if r.full() {
 			return nil
 		}
-		if err := r.checkTrigger(ctx, &list[i], states[list[i].Name], owing[list[i].Name] != nil); err != nil {
+		if err := r.checkTrigger(ctx, &list[i], states[list[i].Name]); err != nil {
 			return err
 		}
 	}
 	maps.DeleteFunc(r.jobs.unwatched, func(name string, _ time.Time) bool { return !enabled[name] })
 	for name, m := range r.jobs.misses {
-		if !enabled[name] && owing[name] == nil && !r.full() {
+		if !enabled[name] && !r.full() {
 			r.closeMiss(m, alert.Removed, jobfact.TriggerGone.New(name))
 		}
 	}
 	return nil
 }
 
-func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futago.TriggerState, owing bool) error {
+func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futago.TriggerState) error {
 	now := r.Env.Now().UTC()
 	m, known := r.jobs.misses[t.Name]
+	recordsStarts := r.replica.Machine.Version(private.Key{}) >= clusterversion.V4
 	obstacle, err := r.obstacle(ctx, t, now)
 	switch {
 	case err != nil, obstacle != nil && m.Blocked:
@@ -249,9 +176,9 @@ func (r *round) checkTrigger(ctx context.Context, t *watchedTrigger, state futag
 	case m.Blocked, m.At.After(now.Add(time.Minute)): // a clock that was ahead would keep it open
 		m.Blocked, m.At = false, now
 		return r.keep(m)
-	case state.Problem != "" && !known: // skipped starts are only counted for a while
-		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now, Provable: true}, 0, runfact.TriggerReport.New(t.Name, fact.Sentence(state.Problem)))
-	case state.Problem != "" || !known || state.Session == "" || owing || r.more:
+	case state.Problem != "" && !known && !recordsStarts: // skipped starts are only counted for a while
+		return r.missed(miss{Trigger: t.Name, Unit: t.Start.Unit, At: now}, 0, runfact.TriggerReport.New(t.Name, fact.Sentence(state.Problem)))
+	case state.Problem != "" || !known || state.Session == "":
 		return nil
 	}
 	s, err := r.replica.Store.Session(ctx, state.Session)

@@ -183,12 +183,12 @@ func continues(r *work.Record, plan work.Plan) *futago.Fact {
 }
 
 // Missed returns the record of a start that a trigger did not make, or is not known to have made.
-func (s *Scheduler) Missed(ctx context.Context, replica *task.Replica, start futago.JobStart, cause futago.JobTrigger, state work.State) (*work.Record, error) {
+func (s *Scheduler) Missed(ctx context.Context, replica *task.Replica, start futago.JobStart, miss work.Miss, state work.State) (*work.Record, error) {
 	u, err := replica.Store.JobUnit(ctx, start.Unit)
 	if err != nil {
 		return nil, err
 	}
-	js := futago.JobSession{ID: sessionID(task.NewID()), Unit: u, Job: start.Job, Trigger: cause, StartedAt: s.env.Now().UTC()}
+	js := futago.JobSession{ID: sessionID(task.NewID()), Unit: u, Job: start.Job, Trigger: miss.Cause, StartedAt: s.env.Now().UTC()}
 	home, errZone := zone.Load(cmp.Or(u.TimeZone, "UTC"))
 	js.Given, err = s.seal(&u, start.Variables)
 	if err != nil || errZone != nil {
@@ -199,5 +199,5 @@ func (s *Scheduler) Missed(ctx context.Context, replica *task.Replica, start fut
 	if err != nil {
 		return nil, err
 	}
-	return work.NewMissed(&js, state), nil
+	return work.NewMissed(&js, state, miss.Obstacle), nil
 }

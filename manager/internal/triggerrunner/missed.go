@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
@@ -16,20 +18,29 @@ func (r *Runner) recordsMisses() bool {
 	return r.replica.Machine.Version(private.Key{}) >= clusterversion.V4
 }
 
-// missed returns the records of the starts that a step misses.
-func (r *Runner) missed(ctx context.Context, a *activeTrigger, step triggers.Step, state work.State) (list []work.Record, _ error) {
-	for i := 0; i < len(step.Missed) && r.recordsMisses(); i++ {
-		cause := step.Missed[i]
-		start := futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(cause.Values)}
-		record, err := r.scheduler.Missed(ctx, r.replica, start, cause, state)
-		if futago.CodeOf(err) == futago.CodeNotFound { // its unit was removed
-			break
-		} else if err != nil {
-			return nil, err
-		}
-		list = append(list, *record)
+// reportMisses completes an entry with a step's reports and the records of its missed starts.
+// Reports have facts only if each of those starts has a record or is reported to have none.
+func (r *Runner) reportMisses(ctx context.Context, e *command.StepTrigger, a *activeTrigger, step triggers.Step, state work.State) error {
+	e.Reports, e.Facts, e.Missed = step.Reports, step.Facts, nil
+	if !r.recordsMisses() {
+		e.Facts = nil
+		return nil
 	}
-	return list, nil
+	for _, miss := range step.Missed {
+		start := futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(miss.Cause.Values)}
+		record, err := r.scheduler.Missed(ctx, r.replica, start, miss, state)
+		if futago.CodeOf(err) == futago.CodeNotFound { // its unit was removed
+			unrecorded := owed.Unrecorded.New(a.Name, fact.Of(err))
+			e.Reports = append(e.Reports, fact.Text(unrecorded))
+			e.Facts = append(e.Facts, unrecorded)
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		e.Missed = append(e.Missed, *record)
+	}
+	return nil
 }
 
 // noteRestore records the runs that a schedule had due between a backup and its restore. The caller holds mu.
@@ -43,9 +54,9 @@ func (r *Runner) noteRestore(ctx context.Context, a *activeTrigger) error {
 		return err
 	}
 	step := a.Restored(private.Key{}, a.state, known, triggers.Now{Time: r.clock()})
-	e := &command.StepTrigger{State: step.State, Reports: step.Reports, Facts: step.Facts}
+	e := &command.StepTrigger{State: step.State}
 	e.State.Step++
-	e.Missed, err = r.missed(ctx, a, step, work.Unknown)
+	err = r.reportMisses(ctx, e, a, step, work.Unknown)
 	if err == nil {
 		err = r.env.Propose(ctx, r.replica, task.NewID(), e)
 	}

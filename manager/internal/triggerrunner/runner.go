@@ -269,12 +269,11 @@ func (r *Runner) now(ctx context.Context, a *activeTrigger) (now triggers.Now, e
 // commit proposes a state transition and the session it starts. The caller holds mu.
 func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Step, file *command.FileMark) error {
 	id := task.NewID()
-	e := &command.StepTrigger{State: step.State, File: file, Reports: step.Reports, Facts: step.Facts}
+	e := &command.StepTrigger{State: step.State, File: file}
 	e.State.Step = a.state.Step + 1
 	cause := futago.JobTrigger{Kind: a.Kind(), By: a.Name, Values: step.Start, Due: step.Due}
-	propose := func(id command.ID) (err error) {
-		e.Missed, err = r.missed(ctx, a, step, work.Owed)
-		if err != nil {
+	propose := func(id command.ID) error {
+		if err := r.reportMisses(ctx, e, a, step, work.Owed); err != nil {
 			return err
 		}
 		return r.env.Propose(ctx, r.replica, id, e)
@@ -282,8 +281,8 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Ste
 	fail := func(err error) {
 		e.Session, e.State.Session, e.State.Problem = nil, a.state.Session, err.Error()
 		refused := runfact.SessionRefused.New(a.Name, fact.Of(err))
-		e.Reports, e.Facts = append(e.Reports, fact.Text(refused)), append(e.Facts, refused)
-		step.Missed = append(step.Missed, cause)
+		step.Reports, step.Facts = append(step.Reports, fact.Text(refused)), append(step.Facts, refused)
+		step.Missed = append(step.Missed, work.Miss{Cause: cause, Obstacle: fact.Of(err)})
 	}
 	if step.Start != nil {
 		js, err := r.scheduler.Prepare(ctx, r.replica, id, futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(step.Start)}, cause)
