@@ -218,22 +218,23 @@ func TestHalfDead(t *testing.T) {
 		for _, vote := range []string{"witness", "fence"} {
 			t.Run(fmt.Sprint(vote, "/", seed), func(t *testing.T) {
 				t.Parallel()
-				runHalfDead(t, vote == "fence", seed)
+				fault := halfDeaths[(seed-1)%len(halfDeaths)]
+				sickLeads := (seed-1)/len(halfDeaths)%2 == 0
+				runHalfDead(t, fault, vote == "fence", sickLeads, seed)
 			})
 		}
 	}
 }
 
-func runHalfDead(t *testing.T, fenced bool, seed int) {
+func runHalfDead(t *testing.T, fault halfDeath, fenced, sickLeads bool, seed int) {
 	rng := rand.New(rand.NewPCG(uint64(seed), 0))
-	fault, sickLeads := halfDeaths[(seed-1)%len(halfDeaths)], (seed-1)/len(halfDeaths)%2 == 0
 	sick := []string{"a", "b"}[rng.IntN(2)]
 	healthy := peer(sick)
 	o := halfDeadOptions{fenced: fenced}
 	switch fault.name {
 	case "slow disk":
 		o.faultyDisk = sick
-	case "small MTU":
+	case "small MTU", "tiny MTU":
 		o.fabric = lab.Switch
 	case "paused", "suspended":
 		o.stayOff = true // after a power cycle it would no longer be paused
@@ -276,4 +277,10 @@ func runHalfDead(t *testing.T, fenced bool, seed int) {
 	s.must(w.end())
 	s.audit(acks, nil)
 	s.neverHarmed(healthy)
+}
+
+// writeLarge has the leader append an entry that fills a packet. It does not wait for the outcome.
+func (s *halfDeadSite) writeLarge(leader string) {
+	node := map[string]string{"id": "large", "platform": "other", "description": strings.Repeat("large ", 160)}
+	go func() { _ = s.api[leader].Do(s.t.Context(), http.MethodPut, "/api/v1/nodes/large", "", node, nil) }()
 }

@@ -64,6 +64,26 @@ func TestHalfDead_CutOffLeaderWithTargets(t *testing.T) {
 	}
 }
 
+// The least MTU of IPv4 must carry entries as well as heartbeats, or a faulty leader would continue alone.
+func TestHalfDead_TinyMTU(t *testing.T) {
+	t.Parallel()
+	tiny := lab.Link{MTU: 576}
+	fault := halfDeath{"tiny MTU", func(s *halfDeadSite, host string) func() {
+		leader := s.leads()
+		repair := port(tiny, tiny)(s, host)
+		s.writeLarge(leader)
+		return repair
+	}, saysNetwork, saysNetwork}
+	for _, vote := range []string{"witness", "fence"} {
+		for _, sick := range []string{"leader", "standby"} {
+			t.Run(vote+"/"+sick, func(t *testing.T) {
+				t.Parallel()
+				runHalfDead(t, fault, vote == "fence", sick == "leader", 1)
+			})
+		}
+	}
+}
+
 // Each host in turn loses large packets while it leads, and is repaired.
 func TestHalfDead_InTurn(t *testing.T) {
 	t.Parallel()
@@ -106,7 +126,7 @@ func TestHalfDead_BetweenTheManagers(t *testing.T) {
 	s.AwaitFull(30 * time.Second)
 
 	t.Log("even small ones are: both managers run")
-	tiny := lab.Link{MTU: 600}
+	tiny := lab.Link{MTU: 400}
 	s.must(errors.Join(s.Lab.Shape("a", "b", tiny), s.Lab.Shape("b", "a", tiny)))
 	if out := s.firstLine("a", "manager b runs, but does not answer"); strings.Contains(out, "futago recover") {
 		t.Errorf("it advises to recover:\n%s", out)

@@ -39,6 +39,7 @@ var seeds = map[string][]string{
 	"routes":           {`{"name":"x","alerts":["rule-*"],"channels":["mailbox"],"except":[{"keys":["k"]}]}`},
 	"silences":         {`{"name":"x","on":["fleet"],"until":"2200-01-01T00:00:00Z"}`},
 	"dependencies":     {`{"name":"x","on":["fleet"],"parents":["n1"]}`},
+	"displays":         {`{"name":"x","services":[{"name":"s#","on":"fleet"}]}`},
 	"mibs":             {`{"name":"x","objects":[{"name":"o","oid":"1.3.6.1.4.1.32473.#.1","labels":{"1":"up"}}]}`},
 	"rules":            {`{"name":"x","on":"fleet","event":{"pattern":"a"}}`, `{"name":"x","event":{"tag":"t#","pattern":"a"}}`, `{"name":"x","on":"fleet","absent":"700h","event":{"tag":"t"}}`},
 	"guests":           {`{"name":"n#","hypervisor":"web1","probes":[{"name":"p","process":{"names":["nginx"]}}]}`},

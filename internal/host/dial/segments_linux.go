@@ -5,8 +5,8 @@ import (
 	"syscall"
 )
 
-// maxSegment makes packets of at most 1,280 bytes, which every tunnel carries.
-const maxSegment = 1220
+// maxSegment is TCP's default (RFC 9293). It makes IPv4 packets of 576 bytes, which every host must accept.
+const maxSegment = 536
 
 // limitSegments limits both directions, because the connection request announces the size.
 // Where larger packets are lost, heartbeats would otherwise pass while entries and handshakes do not.
