@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -98,6 +99,11 @@ type alertRow struct {
 // Handled reports whether an operator has acknowledged or silenced it.
 func (a *alertRow) Handled() bool { return a.Ack.Owner != "" || a.Silenced }
 
+// Acceptable reports whether it is about another device at its node's address.
+func (a *alertRow) Acceptable() bool {
+	return a.Registered && fact.Find(a.Fact, alertfact.OtherDevice) != nil
+}
+
 // Gist returns the message as a list shows it.
 func (a *alertRow) Gist() *futago.Fact {
 	said := alert.Said(a.Source, a.Message, a.Fact)
@@ -108,7 +114,7 @@ func (a *alertRow) Gist() *futago.Fact {
 }
 
 func alertRowOf(a *alert.Alert, registered bool) *alertRow {
-	row := &alertRow{ID: a.ID, Subject: a.Subject, Problem: a.LastProblem(), Since: a.Since, Status: a.Status(), Silenced: a.Silenced(), Registered: registered}
+	row := &alertRow{ID: a.ID, Subject: a.Shown(), Problem: a.LastProblem(), Since: a.Since, Status: a.Status(), Silenced: a.Silenced(), Registered: registered}
 	if a.Ack != nil {
 		row.Ack, row.Comment = *a.Ack, a.Ack.Comment
 	}

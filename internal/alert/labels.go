@@ -133,3 +133,35 @@ func (a *Alert) uncutKey() string {
 	}
 	return whole + strings.Join(lost, ",")
 }
+
+// shownWith returns the subject as people read it. A key has only one node, which is Futago's, so it
+// calls a series' own node exported_node. People know that label as node.
+func (s Subject) shownWith(labels map[string]string) Subject {
+	const exported = "exported_"
+	own := labels[LabelNode]
+	rest, found := strings.CutPrefix(s.Key, LabelPair(LabelNode, s.Node)+",")
+	if !found || own == "" || own == s.Node {
+		return s
+	}
+	alias := exported + LabelNode
+	for labels[alias] != "" {
+		alias = exported + alias
+	}
+	before, after, found := strings.Cut(","+rest, ","+alias+"=")
+	if found {
+		s.Key = (before + "," + LabelNode + "=" + after)[1:]
+	}
+	return s
+}
+
+// Shown returns the subject for people. Its key is not the one that routes and paging services use.
+func (a *Alert) Shown() Subject { return a.shownWith(a.Labels) }
+
+// Shown is [Alert.Shown] for a notice.
+func (n Notice) Shown() Subject { return n.shownWith(n.Labels) }
+
+// Title names the alert for people.
+func (a *Alert) Title() string { return a.Shown().Title() }
+
+// Title names the notice's alert for people.
+func (n Notice) Title() string { return n.Shown().Title() }

@@ -165,3 +165,20 @@ func TestOpenAlertGetsItsLabelsAfterTheUpgrade(t *testing.T) {
 		t.Errorf("sent %q; %+v became %+v", sent, before, after)
 	}
 }
+
+func TestTitleHasTheOwnNode(t *testing.T) {
+	for _, c := range []struct {
+		key, want string
+		labels    map[string]string
+	}{
+		{"node=n1,team=a,exported_node=w1", "team=a,node=w1", map[string]string{"node": "w1"}},
+		{"node=n1,exported_exported_node=w1,exported_node=w2", "node=w1,exported_node=w2", map[string]string{"node": "w1", "exported_node": "w2"}},
+		{"node=n1,exported_node=w2", "node=n1,exported_node=w2", map[string]string{"node": "n1", "exported_node": "w2"}},
+		{"node=n1,exported_node=w2", "node=n1,exported_node=w2", nil},
+	} {
+		n := alert.Notice{Subject: alert.Subject{Name: "A", Node: "n1", Key: c.key}, Labels: c.labels}
+		if n.Title() != "A ["+c.want+"] on n1" {
+			t.Errorf("%s with %v: got %s", c.key, c.labels, n.Title())
+		}
+	}
+}

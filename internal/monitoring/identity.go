@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 )
 
 // BoundedInventory returns what a node can store of a reported inventory, or nil if that is nothing.
@@ -55,6 +57,12 @@ func ShortName(name string) string {
 
 // Difference is a field in which a device is not the one that a node had.
 type Difference struct{ Field, Had, Now string }
+
+// Failure is the result of a check that has reached the other device instead of a node.
+func (d Difference) Failure(node futago.FacilityID) Result {
+	said := alertfact.OtherDevice.New(node, d.Field, d.Had, d.Now)
+	return Result{{Outcome: Failed, Author: ByFutago, Message: fact.Text(said), said: said}}
+}
 
 // OtherDevice compares the fields that both inventories have. Any difference counts, because clones
 // and unconfigured devices share some. An SNMP agent that may have restarted may have a new engine ID.

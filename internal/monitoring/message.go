@@ -30,8 +30,8 @@ func (v *Verdict) replace(p alert.Priority, text string) {
 func (p *Policy) itemFact(item Item) *futago.Fact {
 	quotes := p.Command != nil || p.Log != nil || p.EventLog != nil || p.PromQL != nil
 	switch {
-	case item.vanished != nil:
-		return item.vanished.New()
+	case item.said != nil:
+		return item.said
 	case item.Author == ByTarget, quotes && item.Author != ByFutago:
 		return fact.Output(item.Message)
 	}

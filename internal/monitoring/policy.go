@@ -203,11 +203,12 @@ func (p *Policy) orEmpty(r Result) Result {
 // Up returns 0 if the check or one of its items failed, and otherwise 1. It is not known if
 // nothing was checked. Thresholds, warnings and links that are down do not count.
 func (p *Policy) Up(r Result) (up float64, known bool) {
+	overAllNodes := p.PromQL.Alerting() && p.PromQL.AllNodes // what fires is no failure of the node that runs the rule
 	for _, item := range p.orEmpty(r) {
 		if item.Empty && p.profiled() {
 			continue
 		}
-		if item.Outcome == Failed {
+		if item.Outcome == Failed && !overAllNodes {
 			return 0, true
 		}
 		if item.Outcome == Absent {

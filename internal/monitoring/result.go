@@ -13,7 +13,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/internal/text/compiled"
 )
@@ -132,8 +131,8 @@ type Item struct {
 	// Labels are those of a series that a query on the leader has returned, for its alert.
 	Labels map[string]string `json:"-"`
 
-	// vanished is set for a part that the device no longer reports.
-	vanished *fact.Kind
+	// said is the fact of Message, if the leader has found the problem itself.
+	said *futago.Fact
 }
 
 // With returns the item with one more value.

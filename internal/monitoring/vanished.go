@@ -55,7 +55,7 @@ func (s *State) withVanishedParts(p *Policy, r Result) Result {
 					continue
 				}
 			}
-			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: fact.Text(part.New()), vanished: part})
+			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: fact.Text(part.New()), said: part.New()})
 		case listed && i.priority != alert.OK && all[n].Outcome == "" && len(all[n].Values) == 0 && (all[n].Unread || len(i.exceeded) > 0):
 			all[n].Outcome, all[n].Message = NoData, "the sensor has no reading"
 		}

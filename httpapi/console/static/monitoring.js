@@ -45,14 +45,24 @@
     const describe = (i) => [i.key, t(i.priority), i.message ?? (i.values?.[0] && ui.quantity(i.values[0].metric, i.values[0].value))].filter(Boolean).join(" · ");
     ui.toast(`${name}: ${(problems.length ? problems : items).slice(0, 4).map(describe).join("; ")}`, problems.length || !items.length ? "poor" : "good");
   }
+  // acceptDevice empties a node's inventory, which its next check fills.
+  async function acceptDevice(id) {
+    const { reply: node, etag } = await ui.api("GET", objectPath("nodes", id));
+    await ui.api("PUT", objectPath("nodes", id), { ...node, inventory: {} }, { "If-Match": etag });
+    ui.toast(t("Node {} is the device that its next check finds.", id));
+  }
   document.addEventListener("click", async ({ target }) => {
-    const button = target.closest("[data-test], [data-end-silence]");
+    const button = target.closest("[data-test], [data-end-silence], [data-accept]");
     if (!button) return;
-    const { test, node, endSilence } = button.dataset;
+    const { test, node, endSilence, accept } = button.dataset;
     button.disabled = true;
     try {
-      await (test ? testMonitor(test, node) : ui.api("DELETE", objectPath("silences", endSilence)));
-      if (endSilence) ui.toast(t("Removed the silence {}.", endSilence));
+      if (test) await testMonitor(test, node);
+      if (accept) await acceptDevice(accept);
+      if (endSilence) {
+        await ui.api("DELETE", objectPath("silences", endSilence));
+        ui.toast(t("Removed the silence {}.", endSilence));
+      }
     } catch (e) {
       ui.toast(e.message, "bad");
     }

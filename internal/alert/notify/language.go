@@ -42,8 +42,8 @@ var languages = map[string]language{
 		units: [4]string{"d ", "h ", "m ", "s "},
 	},
 	"ja": {
-		subject: `【{{word .Alert.Label}}{{if .Alert.Over}}・終了済み{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}・データなし{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件{{end}}`,
-		text: `{{range .Alerts}}{{word .Label}}{{if .Over}}（すでに終了）{{end}}: {{.Name}}{{with .Key}} [{{.}}]{{end}}{{if .Flapping}}（状態が不安定）{{end}}{{if .NoData}}（データなし）{{end}}
+		subject: `【{{word .Alert.Label}}{{if .Alert.Over}}・終了済み{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}・データなし{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Shown.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件{{end}}`,
+		text: `{{range .Alerts}}{{word .Label}}{{if .Over}}（すでに終了）{{end}}: {{.Name}}{{with .Shown.Key}} [{{.}}]{{end}}{{if .Flapping}}（状態が不安定）{{end}}{{if .NoData}}（データなし）{{end}}
 {{.Message}}
 {{with .Detail}}{{.}}
 {{end}}{{with .Where}}ノード: {{.}}

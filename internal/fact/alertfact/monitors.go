@@ -10,6 +10,11 @@ var (
 		English:  "the check has data again; some of its items are not healthy, and have their own alerts",
 		Japanese: "データの取得が再開しました。一部の項目は正常でなく、個別のアラートがあります",
 	})
+	OtherDevice = fact.Declare(fact.Kind{
+		Code: "other-device", Params: "node field had now",
+		English:  "another device answers at this address: its {field} is {now}, not {had}; if it replaces the node, run futago node accept {node}",
+		Japanese: "このアドレスでは別の機器が応答しています: {field} が {had} ではなく {now} です。機器を交換した場合は futago node accept {node} を実行してください",
+	})
 )
 
 // The thresholds. Each has the metric as an argument, whether its sentence names it or not.

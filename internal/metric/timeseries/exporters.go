@@ -28,7 +28,7 @@ type ExporterChart struct {
 	query string // WINDOW stands for the range of a rate
 }
 
-// mainCharts are those of known exporters, by a metric that shows their presence.
+// mainCharts are those of known exporters, by a metric that shows their presence. Of those with one title, the first applies.
 var mainCharts = []struct {
 	needs string
 	ExporterChart
@@ -39,8 +39,12 @@ var mainCharts = []struct {
 	{"node_network_receive_bytes_total", ExporterChart{Title: "Inbound", Metric: "in_bps", query: `8 * rate(node_network_receive_bytes_total{device!="lo"}[WINDOW])`}},
 	{"node_network_transmit_bytes_total", ExporterChart{Title: "Outbound", Metric: "out_bps", query: `8 * rate(node_network_transmit_bytes_total{device!="lo"}[WINDOW])`}},
 	{"windows_cpu_time_total", ExporterChart{Title: "CPU", Metric: "used_percent", query: `100 - 100 * avg by (instance) (rate(windows_cpu_time_total{mode="idle"}[WINDOW]))`}},
-	{"windows_memory_available_bytes", ExporterChart{Title: "Available memory", Metric: "available_bytes", query: `windows_memory_available_bytes`}},
-	{"windows_logical_disk_free_bytes", ExporterChart{Title: "Free", Metric: "free_bytes", query: `windows_logical_disk_free_bytes`}},
+	{"windows_memory_physical_total_bytes", ExporterChart{Title: "Memory", Metric: "used_percent", query: `100 - 100 * windows_memory_physical_free_bytes / windows_memory_physical_total_bytes`}},
+	// Before version 0.29 of the Windows exporter.
+	{"windows_os_visible_memory_bytes", ExporterChart{Title: "Memory", Metric: "used_percent", query: `100 - 100 * windows_os_physical_memory_free_bytes / windows_os_visible_memory_bytes`}},
+	{"windows_logical_disk_free_bytes", ExporterChart{Title: "Free", Metric: "free_bytes", query: `max by (volume) (windows_logical_disk_free_bytes{volume!~"HarddiskVolume.*"})`}},
+	{"windows_net_bytes_received_total", ExporterChart{Title: "Inbound", Metric: "in_bps", query: `8 * rate(windows_net_bytes_received_total[WINDOW])`}},
+	{"windows_net_bytes_sent_total", ExporterChart{Title: "Outbound", Metric: "out_bps", query: `8 * rate(windows_net_bytes_sent_total[WINDOW])`}},
 }
 
 // Of an unknown exporter, the first otherCharts metrics with at most otherLines series are drawn.
@@ -83,7 +87,8 @@ func drawable(name string) bool {
 
 func chartsOf(source string, counts map[string]int) (charts []ExporterChart) {
 	for _, main := range mainCharts {
-		if counts[main.needs] > 0 {
+		drawn := slices.ContainsFunc(charts, func(c ExporterChart) bool { return c.Title == main.Title })
+		if counts[main.needs] > 0 && !drawn {
 			main.Source = source
 			charts = append(charts, main.ExporterChart)
 		}

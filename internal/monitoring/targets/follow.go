@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"time"
 
 	"go.yaml.in/yaml/v3"
 
@@ -32,6 +34,10 @@ type Resolver interface {
 	LookupSRV(ctx context.Context, service, proto, name string) (string, []*net.SRV, error)
 	LookupNetIP(ctx context.Context, network, host string) ([]netip.Addr, error)
 }
+
+// SystemResolver uses the host's name servers. A failure ends its search through the host's domains,
+// where a later "no such name" would hide it.
+func SystemResolver() Resolver { return &net.Resolver{StrictErrors: true} }
 
 // Follower finds the current targets of a scrape. It is for one goroutine.
 type Follower struct {
@@ -55,8 +61,8 @@ type Found struct {
 	Problems map[string]error
 }
 
-// Find reads the files and records. It stops beyond [monitoring.MaxItems] targets.
-func (f *Follower) Find(ctx context.Context) Found {
+// Find reads the files and records, and waits for name servers at most for patience. It stops beyond [monitoring.MaxItems] targets.
+func (f *Follower) Find(ctx context.Context, patience time.Duration) Found {
 	found, current := Found{Problems: map[string]error{}}, map[string][]Group{}
 	take := func(source string, groups []Group, err error) {
 		if err != nil {
@@ -74,9 +80,8 @@ func (f *Follower) Find(ctx context.Context) Found {
 			take(path, groups, err)
 		}
 	}
-	for _, d := range f.shared.Targets.DNS {
-		groups, err := f.lookUp(ctx, d)
-		take(fmt.Sprint(cmp.Or(d.Type, "SRV"), " ", net.JoinHostPort(d.Name, strconv.Itoa(int(d.Port)))), groups, err)
+	for _, a := range f.lookUpAll(ctx, patience) {
+		take(a.source, a.groups, a.err)
 	}
 	f.known = current
 	seen := map[string]bool{}
@@ -143,26 +148,66 @@ func readFile(path string) ([]Group, error) {
 	return groups, nil
 }
 
-func (f *Follower) lookUp(ctx context.Context, d monitoring.DNSTarget) (groups []Group, err error) {
+// answer is the outcome of one name's lookup.
+type answer struct {
+	source string
+	groups []Group
+	err    error
+}
+
+// lookUpAll asks for all names at once, so that one silent server does not use up the time of the others.
+func (f *Follower) lookUpAll(ctx context.Context, patience time.Duration) []answer {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	answers := make([]answer, len(f.shared.Targets.DNS))
+	var lookups sync.WaitGroup
+	for i, d := range f.shared.Targets.DNS {
+		a := &answers[i]
+		a.source = cmp.Or(d.Type, "SRV") + " " + d.Name
+		if d.Port != 0 {
+			a.source += fmt.Sprint(":", d.Port)
+		}
+		lookups.Go(func() { a.groups, a.err = f.lookUp(ctx, d) })
+	}
+	lookups.Wait()
+	return answers
+}
+
+// lookUp returns no targets and no error if the last record was removed.
+func (f *Follower) lookUp(ctx context.Context, d monitoring.DNSTarget) ([]Group, error) {
+	groups, err := f.ask(ctx, d, d.Name)
+	if isNotFound(err) && !strings.HasSuffix(d.Name, ".") {
+		// That answer may be about a search domain, after the server has refused the name itself.
+		groups, err = f.ask(ctx, d, d.Name+".")
+	}
+	if isNotFound(err) {
+		return nil, nil
+	}
+	return groups, err
+}
+
+func isNotFound(err error) bool {
+	failure, ok := errors.AsType[*net.DNSError](err)
+	return ok && failure.IsNotFound
+}
+
+func (f *Follower) ask(ctx context.Context, d monitoring.DNSTarget, name string) (groups []Group, err error) {
 	add := func(host string, port uint16, labels map[string]string) {
 		labels["__meta_dns_name"] = d.Name
 		groups = append(groups, Group{[]string{net.JoinHostPort(host, strconv.Itoa(int(port)))}, labels})
 	}
 	if network, ok := map[string]string{"A": "ip4", "AAAA": "ip6"}[d.Type]; ok {
 		var addresses []netip.Addr
-		addresses, err = f.resolver.LookupNetIP(ctx, network, d.Name)
+		addresses, err = f.resolver.LookupNetIP(ctx, network, name)
 		for _, a := range addresses {
 			add(a.Unmap().String(), d.Port, map[string]string{})
 		}
 	} else {
 		var records []*net.SRV
-		_, records, err = f.resolver.LookupSRV(ctx, "", "", d.Name)
+		_, records, err = f.resolver.LookupSRV(ctx, "", "", name)
 		for _, r := range records {
 			add(strings.TrimSuffix(r.Target, "."), r.Port, map[string]string{"__meta_dns_srv_record_target": r.Target, "__meta_dns_srv_record_port": strconv.Itoa(int(r.Port))})
 		}
-	}
-	if failure, ok := errors.AsType[*net.DNSError](err); ok && failure.IsNotFound {
-		return nil, nil // the last record was removed
 	}
 	return groups, err
 }

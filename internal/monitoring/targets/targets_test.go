@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/futago/futago/internal/monitoring"
 )
@@ -50,7 +51,7 @@ func TestFollowsDNS(t *testing.T) {
 		{zone{err: &net.DNSError{IsNotFound: true}}, "[http://[2001:db8::1]:2/metrics] 0"},
 	} {
 		*z = step.zone
-		if got := describe(f.Find(t.Context())); got != step.want {
+		if got := describe(f.Find(t.Context(), time.Minute)); got != step.want {
 			t.Errorf("got %s, want %s", got, step.want)
 		}
 	}
@@ -73,7 +74,7 @@ func TestFilesAreRelabelledAndNeverQuoted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	found := f.Find(t.Context())
+	found := f.Find(t.Context(), time.Minute)
 	if got := describe(found); got != "[http://blackbox:9115/probe?module=icmp&target=shop.test shop.test] 1" || strings.Contains(fmt.Sprint(found.Problems), "s3cret") {
 		t.Errorf("got %s and %v", got, found.Problems)
 	}

@@ -196,6 +196,37 @@ func TestExporterCharts(t *testing.T) {
 		r.Must(r.store("host", "n1", fmt.Sprintf("node_cpu_seconds_total{instance=\"a\",mode=\"idle\"} 7\nnode_entropy %d\n", i)))
 		r.Must(r.store("app", "n1", "go_threads 1\nqueue{name=\"x\"} 5\nqueue{name=\"y\"} 6\n"))
 	}
+	expectCharts(t, r, "app/queue/x=5", "app/queue/y=6", "host/CPU/=100")
+}
+
+func TestWindowsExporterCharts(t *testing.T) {
+	const (
+		counters = `windows_cpu_time_total{core="0,0",mode="idle"} %[1]d
+windows_cpu_time_total{core="0,1",mode="idle"} 0
+windows_cpu_time_total{core="0,1",mode="user"} %[1]d
+windows_net_bytes_received_total{nic="Ethernet"} %[1]d00
+windows_net_bytes_sent_total{nic="Ethernet"} %[1]d0
+windows_logical_disk_free_bytes{volume="C:"} 7
+windows_logical_disk_free_bytes{volume="D:"} 8
+windows_logical_disk_free_bytes{volume="HarddiskVolume1"} 1
+`
+		older = "windows_os_physical_memory_free_bytes 2\nwindows_os_visible_memory_bytes 8\n"
+		newer = "windows_memory_physical_free_bytes 2\nwindows_memory_physical_total_bytes 8\n"
+	)
+	for _, memory := range []string{older, older + newer, newer} {
+		r := newRig(t)
+		start := r.Clock
+		for range 8 {
+			r.Clock = r.Clock.Add(time.Minute)
+			r.Must(r.store("win", "n1", fmt.Sprintf(counters, int(r.Clock.Sub(start).Seconds()))+memory))
+		}
+		expectCharts(t, r, "win/CPU/=50", "win/Memory/=75", "win/Free/C:=7", "win/Free/D:=8", "win/Inbound/=800", "win/Outbound/=80")
+	}
+}
+
+// expectCharts compares the current value of each line.
+func expectCharts(t *testing.T, r *rig, want ...string) {
+	t.Helper()
 	charts, err := r.source().ExporterCharts(t.Context(), "n1", r.Clock)
 	r.Must(err)
 	var got []string
@@ -203,10 +234,10 @@ func TestExporterCharts(t *testing.T) {
 		lines, err := r.source().Draw(t.Context(), c, "n1", r.Clock, r.Clock, time.Second)
 		r.Must(err)
 		for _, l := range lines {
-			got = append(got, fmt.Sprint(c.Source, "/", c.Title, "/", l.Key, "=", l.Points[0].V))
+			got = append(got, fmt.Sprintf("%s/%s/%s=%.0f", c.Source, c.Title, l.Key, l.Points[0].V))
 		}
 	}
-	if want := []string{"app/queue/x=5", "app/queue/y=6", "host/CPU/=100"}; !slices.Equal(got, want) {
+	if !slices.Equal(got, want) {
 		t.Errorf("got %q", got)
 	}
 }

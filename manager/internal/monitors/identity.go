@@ -1,10 +1,6 @@
 package monitors
 
-import (
-	"fmt"
-
-	"github.com/futago/futago/internal/monitoring"
-)
+import "github.com/futago/futago/internal/monitoring"
 
 // verifyIdentity fails a result that comes from another device than the node had. Otherwise it
 // queues what the device has reported about itself.
@@ -25,8 +21,7 @@ func (e *Engine) verifyIdentity(in *instance, r monitoring.Result) monitoring.Re
 		e.strangers[in.node] = map[string]bool{}
 	}
 	e.strangers[in.node][in.monitor] = true
-	return monitoring.Result{{Outcome: monitoring.Failed, Author: monitoring.ByFutago, Message: fmt.Sprintf(
-		"another device answers at this address: its %s is %s, not %s; if it replaces the node, run futago node accept %s", d.Field, d.Now, d.Had, in.node)}}
+	return d.Failure(in.node)
 }
 
 // reachesStranger reports whether a network check has probably not reached its node. The caller holds mu.

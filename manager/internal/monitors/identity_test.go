@@ -9,6 +9,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
@@ -37,7 +39,7 @@ func TestSimAnotherDeviceAtTheAddress(t *testing.T) {
 		answer("gw2", "2", false)
 		s.Transfer()
 		time.Sleep(20 * time.Second)
-		if a := awaitAlerts(s, false, "system")[0]; a.Priority != alert.Critical || !strings.Contains(a.Message, "is gw2, not gw1") {
+		if a := awaitAlerts(s, false, "system")[0]; a.Priority != alert.Critical || !fact.Is(a.Fact, alertfact.OtherDevice) || !strings.Contains(a.Message, "is gw2, not gw1") {
 			s.Errorf("got %+v", a)
 		}
 		page, err := s.Leader().Monitors.Status(s.Context(), monitoring.Query{Monitor: "ping", Limit: 1})

@@ -224,7 +224,11 @@ limit{kind="b"} 0.4`)
 			if a.Node != "n1" || a.Message != want || (a.Name == "Full" && a.Key != "node=n1,exported_node=rabbit@a,instance=shop-db,job=m") {
 				s.Errorf("got %+v", a)
 			}
+			if a.Name == "Full" && a.Title() != "Full [node=rabbit@a,instance=shop-db,job=m] on n1" {
+				s.Errorf("its title is %s", a.Title())
+			}
 		}
+		expectSeries(s, `min(min_over_time(monitor_up{monitor="Full"}[1m]))`, " 1")
 	})
 }
 

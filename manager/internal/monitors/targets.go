@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -16,14 +15,12 @@ import (
 
 // targetsChecker scrapes the exporters that files and DNS list now. Each is an item.
 func (e *Engine) targetsChecker(s *monitoring.Scrape, in *instance) monitoring.Checker {
-	follower, err := targets.Follow(in.monitor, s, net.DefaultResolver)
+	follower, err := targets.Follow(in.monitor, s, targets.SystemResolver())
 	if err != nil {
 		return monitoring.Constant(err)
 	}
 	return func(ctx context.Context) monitoring.Result {
-		lookup, cancel := context.WithTimeout(ctx, in.policy.TimeLimit()/2) // the known targets need the rest
-		found := follower.Find(lookup)
-		cancel()
+		found := follower.Find(ctx, in.policy.TimeLimit()/2) // the known targets need the rest
 		if len(found.Scrapes) > monitoring.MaxItems {
 			return monitoring.Unknown(fmt.Sprintf("there are more than %d targets; divide them among several monitors", monitoring.MaxItems))
 		}

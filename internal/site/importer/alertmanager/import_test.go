@@ -173,6 +173,21 @@ func randomRoutes(random *rand.Rand, depth int) string {
 	return "routes: [" + strings.Join(routes, ", ") + "]"
 }
 
+// amtoolReceivers returns where Alertmanager sends an alert, sorted.
+func amtoolReceivers(t *testing.T, path string, pairs []string) []string {
+	t.Helper()
+	args := []string{"config", "routes", "test", "--config.file", path}
+	for _, pair := range pairs {
+		name, value, _ := strings.Cut(pair, "=")
+		args = append(args, fmt.Sprintf("%s=%q", name, value))
+	}
+	out, err := exec.CommandContext(t.Context(), "amtool", args...).Output()
+	if err != nil {
+		t.Fatalf("amtool %q: %v\n%s", args, err, must(os.ReadFile(path)))
+	}
+	return slices.Compact(slices.Sorted(strings.SplitSeq(strings.TrimSpace(string(out)), ",")))
+}
+
 var seeds = flag.Uint64("seeds", 8, "number of route trees to compare with amtool")
 
 func TestRoutesAgreeWithAmtool(t *testing.T) {
@@ -192,18 +207,13 @@ func TestRoutesAgreeWithAmtool(t *testing.T) {
 			t.Fatalf("seed %d: %v", seed, r.Notes)
 		}
 		for range 12 {
-			pairs, args := []string{"alertname=A"}, []string{"config", "routes", "test", "--config.file", path, "alertname=A"}
+			pairs := []string{"alertname=A"}
 			for _, name := range labelNames {
 				if value := pick(random, labelValues...); value != "" {
-					pairs, args = append(pairs, name+"="+value), append(args, fmt.Sprintf("%s=%q", name, value))
+					pairs = append(pairs, name+"="+value)
 				}
 			}
-			out, err := exec.CommandContext(t.Context(), "amtool", args...).Output()
-			if err != nil {
-				t.Fatalf("amtool %q: %v\n%s", args, err, text)
-			}
-			want := slices.Compact(slices.Sorted(strings.SplitSeq(strings.TrimSpace(string(out)), ",")))
-			want = slices.DeleteFunc(want, func(name string) bool { return name == "null" })
+			want := slices.DeleteFunc(amtoolReceivers(t, path, pairs), func(name string) bool { return name == "null" })
 			if got := channels(t, r, pairs); !slices.Equal(got, want) {
 				t.Fatalf("seed %d: %q goes to %q, and in Alertmanager to %q\n%s", seed, pairs, got, want, text)
 			}
