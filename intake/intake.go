@@ -88,6 +88,7 @@ func Open(ctx context.Context, o Options) (_ *Intake, err error) {
 		Settings: o.Settings, Logger: o.Logger, Report: report, Now: o.Now,
 	})
 	in.forward.FillBatches(private.Key{})
+	in.forward.DecodeSyslog(private.Key{}, syslog.Decoder(private.Key{}))
 	for _, open := range []func() error{
 		func() error { return in.openSyslog(ctx) },
 		func() error { return in.openSNMP(ctx, snmp) },

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
 	"github.com/futago/futago/intake/syslog"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -38,7 +39,7 @@ func BenchmarkBuild(b *testing.B) {
 		for _, repeats := range []int{0, 95} {
 			b.Run(fmt.Sprintf("workers=%d/repeats=%d%%", workers, repeats), func(b *testing.B) {
 				m := testBuilder(syslogDecoders)
-				m.workers = workers
+				m.workers, m.syslog = workers, syslog.Decoder(private.Key{})
 				const size = 4096
 				batches := make([]*spool.Batch, 64)
 				n := 0

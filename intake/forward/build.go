@@ -22,6 +22,7 @@ type Decoder func(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, fu
 type builder struct {
 	member   futago.MemberID
 	decoders map[futago.Kind]Decoder
+	syslog   trapblock.Decoder // if set, it replaces the decoder of that kind
 	settings func() *futago.IntakeSettings
 	maxBytes int
 	workers  int
@@ -134,7 +135,7 @@ func (m *builder) decode(recs []futago.Received) {
 func (m *builder) run(jobs []job, s *futago.IntakeSettings) {
 	var scratch, arena []byte
 	for _, j := range jobs {
-		t, key := m.decodeOne(j.r, s)
+		t, key, recipe := m.decodeOne(j.r, s)
 		scratch = command.AppendTrap(scratch[:0], &t)
 		if len(arena) < len(scratch) && m.cache.brief { // a kept trap would keep its whole arena
 			arena = make([]byte, max(len(scratch), min(len(scratch)*len(jobs), 32<<10)))
@@ -148,24 +149,34 @@ func (m *builder) run(jobs []job, s *futago.IntakeSettings) {
 			Key: key, Kind: bodyKind(j.e.kind), Source: j.r.Source.Addr().WithZone(""),
 			Severity: min(t.Severity, futago.SeverityDebug), Trap: trap,
 		}
-		j.e.claim = trapblock.LoggedClaimOf(&t, j.e.body.Kind, j.e.body.Source, key)
+		j.e.claim = trapblock.LoggedClaimOf(&t, recipe)
 	}
 }
 
 // decodeOne decodes one message. A decoder with a fault must not stop intake
 // for ever at the message that shows it.
-func (m *builder) decodeOne(r *futago.Received, s *futago.IntakeSettings) (t futago.Trap, key futago.Key) {
+func (m *builder) decodeOne(r *futago.Received, s *futago.IntakeSettings) (t futago.Trap, key futago.Key, recipe trapblock.Recipe) {
 	defer func() {
 		if p := recover(); p != nil {
 			m.log.Error("a decoder failed; the message is recorded as received", "kind", r.Kind, "seq", r.Seq, "panic", fmt.Sprint(p))
 			t, key = unread(r, "the decoder failed on it")
+			recipe = recipeOf(r, &t, key)
 		}
 	}()
 	d := m.decoders[r.Kind]
-	if d == nil {
-		return unread(r, "there is no decoder for its kind")
+	switch {
+	case r.Kind == futago.KindSyslog && m.syslog != nil:
+		return m.syslog(r, s)
+	case d == nil:
+		t, key = unread(r, "there is no decoder for its kind")
+	default:
+		t, key = d(r, s)
 	}
-	return d(r, s)
+	return t, key, recipeOf(r, &t, key)
+}
+
+func recipeOf(r *futago.Received, t *futago.Trap, key futago.Key) trapblock.Recipe {
+	return trapblock.RecipeOf(t, bodyKind(r.Kind), r.Source.Addr(), key)
 }
 
 // bodyKind keeps a record of an unknown kind, which no receiver makes, from

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -74,6 +75,8 @@ type Forwarder struct {
 	log  *slog.Logger
 	kick chan struct{}
 	fill bool // see FillBatches
+
+	syslog trapblock.Decoder // see DecodeSyslog
 
 	mu       sync.Mutex // guards what follows
 	st       Status
@@ -141,6 +144,10 @@ func New(o Options) *Forwarder {
 // Call it before Run.
 func (f *Forwarder) FillBatches(private.Key) { f.fill = true }
 
+// DecodeSyslog replaces the decoder of syslog with one that also returns recipes, which saves a
+// hash of each message. Call it before Run.
+func (f *Forwarder) DecodeSyslog(_ private.Key, d trapblock.Decoder) { f.syslog = d }
+
 // Status returns the present state.
 func (f *Forwarder) Status() Status {
 	f.mu.Lock()
@@ -170,7 +177,7 @@ const (
 // the spool is closed. Call it once.
 func (f *Forwarder) Run(ctx context.Context) error {
 	m := &builder{
-		member: f.o.Member, decoders: f.o.Decoders, settings: f.o.Settings, maxBytes: f.o.MaxBytes,
+		member: f.o.Member, decoders: f.o.Decoders, syslog: f.syslog, settings: f.o.Settings, maxBytes: f.o.MaxBytes,
 		workers: f.o.Workers, log: f.log, cache: newCache(f.o.CacheBytes),
 	}
 	pause := pauseMin

@@ -5,6 +5,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/charset"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trap/trapblock"
 )
 
 // What a message without a valid PRI counts as: user.notice (RFC 3164 section 4.3.3).
@@ -64,10 +66,29 @@ func (p *parser) problem(s string) { p.problems = append(p.problems, s) }
 // U+2400 (␀), as many programs take a NUL for the end; all other control
 // characters are kept.
 func Decode(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.Key) {
+	var t futago.Trap
+	parts, n := decode(&t, r, s)
+	return t, futago.NewKey(futago.KindSyslog, r.Source.Addr(), parts[:n]...)
+}
+
+// Decoder returns [Decode] in a form that also finds the key's recipe, without hashing the message again.
+func Decoder(private.Key) trapblock.Decoder {
+	return func(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.Key, trapblock.Recipe) {
+		var t futago.Trap
+		parts, n := decode(&t, r, s)
+		return t, futago.NewKey(futago.KindSyslog, r.Source.Addr(), parts[:n]...), trapblock.RecipeOfParts(&t, parts[:n])
+	}
+}
+
+// keyParts are the parts of a message that its key covers.
+type keyParts [trapblock.MaxKeyParts][]byte
+
+// decode fills t, and returns the n parts of its key.
+func decode(t *futago.Trap, r *futago.Received, s *futago.IntakeSettings) (parts keyParts, n int) {
 	if s == nil {
 		s = &noSettings
 	}
-	t := futago.Trap{
+	*t = futago.Trap{
 		Kind: futago.KindSyslog, Transport: r.Transport, Source: r.Source,
 		Severity: defaultSeverity, Truncated: r.Truncated, Raw: r.Raw,
 	}
@@ -87,15 +108,15 @@ func Decode(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.K
 			t.Problem = "only line endings and NUL characters"
 			t.Message = c.string(string(r.Raw))
 		}
-		return t, futago.NewKey(futago.KindSyslog, r.Source.Addr(), r.Raw)
+		return keyParts{r.Raw}, 1
 	}
 	known := p.parse()
 	t.Severity = p.severity
 	t.Message = c.text(p.message)
 	if !known {
 		t.Problem = "no syslog header"
-		addVendorFields(&t, r.At, s.TimeZone)
-		return t, futago.NewKey(futago.KindSyslog, r.Source.Addr(), nil, raw)
+		addVendorFields(t, r.At, s.TimeZone)
+		return keyParts{nil, raw}, 2
 	}
 	if !p.pri {
 		p.problem("no PRI; assuming user.notice")
@@ -119,17 +140,15 @@ func Decode(r *futago.Received, s *futago.IntakeSettings) (futago.Trap, futago.K
 		t.Problem = strings.Join(p.problems, "; ")
 	}
 	part := func(s span) []byte { return raw[s.from:s.to] }
-	var key futago.Key
 	if p.format == formatRFC5424 {
-		p.restoreShortHeader(&t, &c)
-		key = futago.NewKey(futago.KindSyslog, r.Source.Addr(),
-			part(p.host), part(p.app), part(p.procID), part(p.msgID), part(p.sd), part(p.body))
+		p.restoreShortHeader(t, &c)
+		parts, n = keyParts{part(p.host), part(p.app), part(p.procID), part(p.msgID), part(p.sd), part(p.body)}, 6
 	} else {
-		key = futago.NewKey(futago.KindSyslog, r.Source.Addr(), part(p.host), part(p.body))
+		parts, n = keyParts{part(p.host), part(p.body)}, 2
 	}
-	refineHeader(&t)
-	addVendorFields(&t, r.At, s.TimeZone)
-	return t, key
+	refineHeader(t)
+	addVendorFields(t, r.At, s.TimeZone)
+	return parts, n
 }
 
 // noSettings stands in for settings that are not there; it is never changed.

@@ -3,6 +3,7 @@ package syslog
 import (
 	"fmt"
 	"net/netip"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -15,6 +16,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trap/trapblock"
 )
 
 func TestDecode_YearAndZone(t *testing.T) {
@@ -285,6 +288,11 @@ func FuzzDecode(f *testing.F) {
 		}
 		if _, again := Decode(r, nil); again != key {
 			t.Error("key depends on settings")
+		}
+		same, sameKey, recipe := Decoder(private.Key{})(r, s)
+		want := trapblock.RecipeOf(&trap, futago.KindSyslog, r.Source.Addr(), key)
+		if !reflect.DeepEqual(same, trap) || sameKey != key || recipe != want {
+			t.Errorf("the decoder with recipes returns %+v, key %x and recipe %d, want %+v, %x and %d", same, sameKey, recipe, trap, key, want)
 		}
 	})
 }

@@ -17,7 +17,7 @@ func AddClaims(b *command.TrapBatch) {
 		if !complete {
 			body.Trap = nil
 		} else if t, err := command.DecodeTrap(body.Trap); err == nil {
-			claims[i] = trapblock.LoggedClaimOf(&t, body.Kind, body.Source, body.Key)
+			claims[i] = trapblock.LoggedClaimOf(&t, trapblock.RecipeOf(&t, body.Kind, body.Source, body.Key))
 		}
 	}
 	b.Block = trapblock.Batch{Claims: claims}

@@ -60,9 +60,9 @@ func ClaimOf(t *futago.Trap) (c Claim) {
 	return c
 }
 
-// LoggedClaimOf returns the claim that a log entry carries from cluster version 3 on, with its
-// recipe. It also leaves out a Cisco counter that is still part of the message.
-func LoggedClaimOf(t *futago.Trap, kind futago.Kind, source netip.Addr, key futago.Key) (c Claim) {
+// LoggedClaimOf returns the claim that a log entry carries from cluster version 3 on, with the
+// recipe of its key. It also leaves out a Cisco counter that is still part of the message.
+func LoggedClaimOf(t *futago.Trap, recipe Recipe) (c Claim) {
 	rest := strings.TrimLeft(t.Message, "0123456789")
 	if s := t.Syslog; s != nil && len(rest) < len(t.Message) && s.Sequence == "" && strings.HasPrefix(rest, ": ") && strings.HasPrefix(s.App, "%") {
 		uncounted := *t
@@ -72,7 +72,7 @@ func LoggedClaimOf(t *futago.Trap, kind futago.Kind, source netip.Addr, key futa
 	} else {
 		c = ClaimOf(t)
 	}
-	c.Recipe = RecipeOf(t, kind, source, key)
+	c.Recipe = recipe
 	return c
 }
 

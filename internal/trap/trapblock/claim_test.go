@@ -49,7 +49,7 @@ func TestRecipeOf_YieldsTheKey(t *testing.T) {
 func TestLoggedClaimOf_IgnoresCounterBeforeUptime(t *testing.T) {
 	claim := func(line string) trapblock.Claim {
 		trap, key := decode("192.0.2.1", line)
-		return trapblock.LoggedClaimOf(trap, trap.Kind, trap.Source.Addr(), key)
+		return trapblock.LoggedClaimOf(trap, trapblock.RecipeOf(trap, trap.Kind, trap.Source.Addr(), key))
 	}
 	a, b := claim("<187>31: sw9: 3w2d: %LINK-3-UPDOWN: Gi4 down"), claim("<187>908: sw9: 3w2d: %LINK-3-UPDOWN: Gi4 down")
 	if a != b || a.Flags != trapblock.HasCounter {

@@ -3,6 +3,8 @@ package trapblock
 import (
 	"bytes"
 	"net/netip"
+	"slices"
+	"unsafe"
 
 	"github.com/futago/futago"
 )
@@ -21,8 +23,23 @@ const (
 	Recipes
 )
 
-// RecipeOf returns a recipe that yields the key.
+// Decoder is a decoder of messages that also returns the recipe of each key.
+type Decoder func(*futago.Received, *futago.IntakeSettings) (futago.Trap, futago.Key, Recipe)
+
+// RecipeOf returns a recipe that yields the key. It hashes the trap for each recipe that it tries.
 func RecipeOf(t *futago.Trap, kind futago.Kind, source netip.Addr, key futago.Key) Recipe {
+	return firstRecipe(t, func(r Recipe) bool { return r.Key(t, kind, source) == key })
+}
+
+// RecipeOfParts is [RecipeOf] for a caller that has the parts of the key. It hashes nothing.
+func RecipeOfParts(t *futago.Trap, parts [][]byte) Recipe {
+	return firstRecipe(t, func(r Recipe) bool {
+		own, n := r.parts(t)
+		return slices.EqualFunc(own[:n], parts, bytes.Equal)
+	})
+}
+
+func firstRecipe(t *futago.Trap, fits func(Recipe) bool) Recipe {
 	if t.SNMP != nil && t.Parsed { // its key leaves parts of the message out
 		return KeyStored
 	}
@@ -31,7 +48,7 @@ func RecipeOf(t *futago.Trap, kind futago.Kind, source netip.Addr, key futago.Ke
 		order[0], order[1] = order[1], order[0]
 	}
 	for _, r := range order {
-		if r.Key(t, kind, source) == key {
+		if fits(r) {
 			return r
 		}
 	}
@@ -40,17 +57,33 @@ func RecipeOf(t *futago.Trap, kind futago.Kind, source netip.Addr, key futago.Ke
 
 // Key follows the recipe.
 func (r Recipe) Key(t *futago.Trap, kind futago.Kind, source netip.Addr) futago.Key {
+	parts, n := r.parts(t)
+	return futago.NewKey(kind, source, parts[:n]...)
+}
+
+// MaxKeyParts is the greatest number of parts in the key of a recipe.
+const MaxKeyParts = 6
+
+// parts returns the n parts that the recipe hashes. They share the trap's memory.
+func (r Recipe) parts(t *futago.Trap) (parts [MaxKeyParts][]byte, n int) {
 	s := t.Syslog
 	if r == KeyRaw || s == nil {
-		return futago.NewKey(kind, source, t.Raw)
+		return [MaxKeyParts][]byte{t.Raw}, 1
 	}
-	space, host := []byte(" "), []byte(t.Host)
+	space, host := []byte(" "), readOnly(t.Host)
 	raw := bytes.TrimRight(t.Raw, "\r\n\x00")
 	if r == KeyRFC3164 {
 		_, rest, _ := bytes.Cut(raw, append(append(append(make([]byte, 0, 128), s.Time...), ' '), host...))
-		return futago.NewKey(kind, source, host, bytes.TrimPrefix(rest, space))
+		return [MaxKeyParts][]byte{host, bytes.TrimPrefix(rest, space)}, 2
 	}
-	fields := bytes.SplitN(raw, space, 7)
-	data := bytes.TrimSuffix(bytes.TrimSuffix(fields[len(fields)-1], []byte(t.Message)), space)
-	return futago.NewKey(kind, source, host, []byte(s.App), []byte(s.ProcID), []byte(s.MsgID), bytes.TrimPrefix(data, []byte("-")), []byte(t.Message))
+	const headerFields = 6
+	for range headerFields {
+		raw = raw[bytes.IndexByte(raw, ' ')+1:]
+	}
+	message := readOnly(t.Message)
+	data := bytes.TrimPrefix(bytes.TrimSuffix(bytes.TrimSuffix(raw, message), space), []byte("-"))
+	return [MaxKeyParts][]byte{host, readOnly(s.App), readOnly(s.ProcID), readOnly(s.MsgID), data, message}, MaxKeyParts
 }
+
+// readOnly returns the bytes of a string without copying them.
+func readOnly(s string) []byte { return unsafe.Slice(unsafe.StringData(s), len(s)) }
