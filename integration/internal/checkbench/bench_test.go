@@ -1,6 +1,7 @@
 package checkbench
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,10 +11,10 @@ import (
 	"time"
 )
 
-const (
-	nodes  = 1000
-	window = 20 * time.Second
-)
+const window = 20 * time.Second
+
+// nodes is less than its default only to try a benchmark out. The cost of an idle cluster then dominates.
+var nodes = flag.Int("nodes", 1000, "how many nodes are checked")
 
 // BenchmarkChecks has each product run each kind of check on every node, and apply a threshold
 // to its result. The target counts the checks.

@@ -85,7 +85,7 @@ func (l *load) setMonitors(b *testing.B, p *monitoringtest.Peer) {
 }
 
 func benchFutago(b *testing.B, l *load) float64 {
-	p, trees := startCluster(b, nodes, l)
+	p, trees := startCluster(b, *nodes, l)
 	l.setMonitors(b, p)
 	perCheck, arrived := l.measure(b, trees)
 	if arrived < 0.95 {
@@ -105,7 +105,7 @@ func benchFutago(b *testing.B, l *load) float64 {
 // targets and both managers share the machine.
 func BenchmarkCapacity(b *testing.B) {
 	l := tcpLoad(b)
-	p, trees := startCluster(b, nodes, l)
+	p, trees := startCluster(b, *nodes, l)
 	capacity := 0.0
 	for _, seconds := range []int{30, 20, 15, 10, 8, 6, 5, 4, 3, 2, 1} {
 		l.every = time.Duration(seconds) * time.Second

@@ -33,7 +33,7 @@ type load struct {
 }
 
 func (l *load) dueIn(period time.Duration) float64 {
-	return float64(nodes*len(l.monitors)) * period.Seconds() / l.every.Seconds()
+	return float64(*nodes*len(l.monitors)) * period.Seconds() / l.every.Seconds()
 }
 
 func (l *load) address(node int) string {

@@ -58,14 +58,14 @@ func startZabbix(b *testing.B, p *monitoringtest.Peer, items, trappers string) m
 func benchZabbix(b *testing.B, l *load) float64 {
 	p := monitoringtest.NewPeer(b)
 	var addresses []string
-	for n := range nodes {
+	for n := range *nodes {
 		addresses = append(addresses, l.address(n))
 	}
 	items := fmt.Sprintf(zabbixItems, strings.Join(addresses, "','"), strings.Join(l.items, ","), l.snmpPort, l.every.Seconds())
 	trees := startZabbix(b, p, items, "StartTrappers=0\nFpingLocation=/usr/bin/fping\nTmpDir="+p.Dir+"\n")
 	perCheck, _ := l.measure(b, trees)
 	got := p.Run("psql -Atc 'SELECT count(DISTINCT itemid) FROM history WHERE value > 0 OR " + fmt.Sprint(l.snmpPort) + " > 0'")
-	if got != fmt.Sprintln(nodes*len(l.items)) {
+	if got != fmt.Sprintln(*nodes*len(l.items)) {
 		b.Errorf("only %s items have succeeded", got)
 	}
 	return perCheck
