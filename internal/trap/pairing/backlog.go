@@ -74,6 +74,9 @@ func (l *Ledger) evict(seq uint64, b Backlog) error {
 	if o.unpaired == 0 {
 		return nil
 	}
+	if l.run.has(seq) {
+		l.endRun()
+	}
 	l.dequeue(seq)
 	bucket := bucketOf(int(o.slot), o.stamp != 0, o.wide, o.stamp, o.at)
 	delete(l.buckets, bucket)

@@ -62,6 +62,7 @@ type Ledger struct {
 	queues  map[queueKey][]uint64 // unpaired occurrences by stamp, arrival and sequence number
 	single  map[queueKey]uint64   // a queue of one, as most are
 	one     [1]uint64             // see queue
+	run     run                   // unpaired occurrences that are in no queue yet
 	latest  map[uint64]uint64     // by sender
 	storms  map[futago.Key]uint64 // the latest occurrence of each message in a storm
 	dirty   [ringSize / cellSize]bool
@@ -79,6 +80,7 @@ func (l *Ledger) search(queue []uint64, stamp, at int64, seq uint64) int {
 	return i
 }
 
+// index notes an occurrence as the latest of its sender and its message.
 func (l *Ledger) index(seq uint64) {
 	o := l.at(seq)
 	if o.forgotten {
@@ -90,16 +92,21 @@ func (l *Ledger) index(seq uint64) {
 	} else {
 		delete(l.storms, o.identity)
 	}
-	if o.unpaired > 0 {
-		k := queueKey{o.identity, o.slot}
-		q := l.queue(k)
-		if len(q) == 0 {
-			l.single[k] = seq
-			return
-		}
-		delete(l.single, k)
-		l.queues[k] = slices.Insert(q, l.search(q, o.stamp, o.at, seq), seq)
+}
+
+func (l *Ledger) enqueue(seq uint64) {
+	o := l.at(seq)
+	if o.unpaired == 0 {
+		return
 	}
+	k := queueKey{o.identity, o.slot}
+	q := l.queue(k)
+	if len(q) == 0 {
+		l.single[k] = seq
+		return
+	}
+	delete(l.single, k)
+	l.queues[k] = slices.Insert(q, l.search(q, o.stamp, o.at, seq), seq)
 }
 
 // queue returns a queue, which is valid until the next call.
@@ -148,6 +155,13 @@ func (r Range) has(t int64) bool { return r.From <= t && t <= r.To }
 
 // Pair marks the other manager's copy as paired and returns its event, or 0 if there is none.
 func (l *Ledger) Pair(c *Copy, b Backlog) (event uint64, err error) {
+	if l.run.awaits(c.Slot) {
+		event, err = l.pairInRun(c, b)
+		if event != 0 || err != nil {
+			return event, err
+		}
+		l.endRun()
+	}
 	same, near := around(c.stamp, 0), around(c.At, c.Within)
 	queue := l.queue(queueKey{c.identity, uint8(1 - c.Slot)})
 	for _, try := range [...]struct {
@@ -164,17 +178,26 @@ func (l *Ledger) Pair(c *Copy, b Backlog) (event uint64, err error) {
 		if event, err = l.takeOld(c, try.stamps, try.arrivals, b); event != 0 || err != nil {
 			return event, err
 		}
-		q := queue[l.search(queue, try.stamps.From, try.arrivals.From, 0):]
-		for i := 0; i < min(len(q), maxScan) && try.stamps.has(l.at(q[i]).stamp); i++ {
-			if try.arrivals.has(l.at(q[i]).at) {
-				return l.take(q[i]), nil
-			}
+		seq, found := l.firstIn(queue, try.stamps, try.arrivals)
+		if found {
+			return l.take(seq), nil
 		}
 	}
 	if seq, o := l.previous(c); o != nil && o.unpaired > 0 && int(o.slot) != c.Slot && near.has(o.at) && around(c.stamp, quietJitter).has(o.stamp) {
 		return l.take(seq), nil
 	}
 	return 0, nil
+}
+
+// firstIn returns the first occurrence of a queue within both ranges.
+func (l *Ledger) firstIn(queue []uint64, stamps, arrivals Range) (seq uint64, found bool) {
+	q := queue[l.search(queue, stamps.From, arrivals.From, 0):]
+	for i := 0; i < min(len(q), maxScan) && stamps.has(l.at(q[i]).stamp); i++ {
+		if arrivals.has(l.at(q[i]).at) {
+			return q[i], true
+		}
+	}
+	return 0, false
 }
 
 // previous returns the sender's latest occurrence if that is the same message.
@@ -245,6 +268,7 @@ func (l *Ledger) Add(c *Copy, event uint64, b Backlog) error {
 	}
 	*l.at(l.Next) = o
 	l.index(l.Next)
+	l.extendRun(l.Next)
 	l.touch(l.Next)
 	l.Next++
 	l.FirstEvent = cmp.Or(l.FirstEvent, event)

@@ -94,6 +94,7 @@ func Load(get func(name string) ([]byte, error)) (*Ledger, error) {
 	}
 	for seq := l.Next - size; seq < l.Next; seq++ {
 		l.index(seq)
+		l.enqueue(seq)
 	}
 	return l, nil
 }
