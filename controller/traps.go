@@ -81,12 +81,19 @@ func (s *sender) submit(ctx context.Context, b *command.TrapBatch) forward.Pendi
 	if !client.TakesClaims(private.Key{}) {
 		b.Block = trapblock.Batch{}
 	}
-	data, err := command.Encode(b)
+	buffer, _ := batchBuffers.Get().(*[]byte)
+	defer batchBuffers.Put(buffer)
+	data, err := command.EncodeBatch(private.Key{}, *buffer, b)
 	if err != nil {
 		return stream.Failed(err)
 	}
+	*buffer = data
+	command.Recycle(private.Key{}, b)
 	return &sent{client.Submit(ctx, data), s, to}
 }
+
+// batchBuffers has the memory of encoded batches, which is free again once they are written.
+var batchBuffers = sync.Pool{New: func() any { return new([]byte) }}
 
 // sent is a batch under way to a member.
 type sent struct {

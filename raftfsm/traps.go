@@ -83,7 +83,7 @@ func (n *Node) serveTraps(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		wg.Go(func() { stream.Serve(ctx, c, n.acceptBatch) })
+		wg.Go(func() { stream.ServeBorrowed(ctx, private.Key{}, c, n.acceptBatch) })
 	}
 }
 
@@ -101,5 +101,6 @@ func (n *Node) acceptBatch(data []byte) *stream.Future {
 	if !ok {
 		return stream.Failed(futago.Errorf(futago.CodeInvalid, "the trap stream takes trap batches, not %s", e.EntryType()))
 	}
+	defer command.Recycle(private.Key{}, b) // the log gets its own encoding
 	return n.SubmitBatch(b)
 }

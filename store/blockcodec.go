@@ -108,6 +108,12 @@ type blockDecoder struct {
 	events       []packedEvent
 }
 
+// detach leaves the last block's events and their traps to the caller.
+func (d *blockDecoder) detach() {
+	d.events, d.columns[colTraps] = nil, nil
+	d.traps.Detach()
+}
+
 // decode reads a block, or a chunk without its receipts.
 func (d *blockDecoder) decode(b []byte) (_ []packedEvent, err error) {
 	end := len(b) - crc32.Size

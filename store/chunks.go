@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
+	"sync"
 
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapblock"
@@ -43,13 +45,36 @@ type chunk struct {
 // Chunk returns what stores the events of a log entry with a frame of so many traps. The
 // frame must stay unchanged until the end of the transaction.
 func (tx *Tx) Chunk(_ private.Key, frame []byte, parts int) trapblock.Chunk[EventRow] {
-	return &chunk{tx: tx, frame: frame, parts: parts}
+	c := newChunk()
+	c.tx, c.frame, c.parts = tx, frame, parts
+	return c
+}
+
+// spareChunks has empty chunks with the memory of earlier transactions.
+var spareChunks = sync.Pool{New: func() any { return new(chunk) }}
+
+func newChunk() *chunk {
+	c, _ := spareChunks.Get().(*chunk)
+	return c
+}
+
+// recycleChunks is for the end of a transaction.
+func (tx *Tx) recycleChunks() {
+	for _, c := range tx.chunks {
+		empty := chunk{receipts: c.receipts[:0]}
+		for i, column := range c.heads.columns {
+			empty.heads.columns[i] = column[:0]
+		}
+		*c = empty
+		spareChunks.Put(c)
+	}
+	tx.chunks, tx.lastChunk = nil, nil
 }
 
 // Add implements [trapblock.Chunk].
 func (c *chunk) Add(e *EventRow, part int, recipe trapblock.Recipe) error {
 	if len(c.receipts) == 0 {
-		c.receipts, c.tx.chunks = make([]Receipts, 0, c.parts), append(c.tx.chunks, c)
+		c.receipts, c.tx.chunks = slices.Grow(c.receipts, c.parts), append(c.tx.chunks, c)
 	} else if last := c.receipts[len(c.receipts)-1].ID; e.ID != last+1 {
 		return fmt.Errorf("event %d does not follow %d in its chunk", e.ID, last)
 	}
@@ -104,7 +129,8 @@ func (tx *Tx) chunkOf(id uint64) (found *chunk, err error) {
 		if id > last || len(r.Bytes(2)) == 0 {
 			return nil
 		}
-		found = (&chunk{receipts: parseReceipts(nil, first, last, r.Bytes(2))})
+		found = newChunk()
+		found.receipts = parseReceipts(found.receipts, first, last, r.Bytes(2))
 		if found.receipts == nil {
 			return damagedBlock(tx.c, first, errBlock)
 		}

@@ -18,7 +18,8 @@ const (
 	decodedEvent  = 600 // bytes, besides two copies of its trap
 )
 
-// decodedBlock is a block with its traps. Nothing in it changes once it is kept.
+// decodedBlock is a block with its traps. Its traps never change, but the memory of its events is
+// reused once it is no longer kept.
 type decodedBlock struct {
 	data   []byte // as stored
 	events []packedEvent
@@ -31,18 +32,36 @@ type followed struct {
 	mu     sync.Mutex // held while decoding, which the next follower would only repeat
 	blocks []*decodedBlock
 	size   int
+	// decoder has the events of the block that was dropped last, for their memory.
+	decoder blockDecoder
 }
 
-func (f *followed) get(data []byte) (_ *decodedBlock, err error) {
+// get appends a block's events to the caller's own, and returns its shared traps.
+func (f *followed) get(own []packedEvent, data []byte) ([]packedEvent, []futago.Trap, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	b, err := f.find(data)
+	if err != nil {
+		return own, nil, err
+	}
+	own, traps := append(own, b.events...), b.traps
+	for ; f.size > followedBytes; f.blocks = slices.Delete(f.blocks, 0, 1) {
+		f.size -= f.blocks[0].size
+		f.decoder.events = f.blocks[0].events
+	}
+	return own, traps, nil
+}
+
+// find decodes and keeps a block unless it is kept already.
+func (f *followed) find(data []byte) (_ *decodedBlock, err error) {
 	for _, b := range slices.Backward(f.blocks) {
 		if bytes.Equal(b.data, data) {
 			return b, nil
 		}
 	}
 	b := &decodedBlock{data: data}
-	b.events, err = new(blockDecoder).decode(data)
+	b.events, err = f.decoder.decode(data)
+	f.decoder.detach()
 	b.traps = make([]futago.Trap, len(b.events))
 	for i := 0; i < len(b.events) && err == nil; i++ {
 		b.traps[i], err = command.DecodeTrap(b.events[i].Trap)
@@ -51,9 +70,7 @@ func (f *followed) get(data []byte) (_ *decodedBlock, err error) {
 	if err != nil {
 		return nil, err
 	}
-	for f.blocks, f.size = append(f.blocks, b), f.size+b.size; f.size > followedBytes; f.blocks = slices.Delete(f.blocks, 0, 1) {
-		f.size -= f.blocks[0].size
-	}
+	f.blocks, f.size = append(f.blocks, b), f.size+b.size
 	return b, nil
 }
 
@@ -89,21 +106,18 @@ func (s *Store) follow(ctx context.Context, fromID uint64, n int, visit func(*pa
 	}
 	cursor, _ := decoders.Get().(*blockCursor)
 	defer decoders.Put(cursor)
-	var block *decodedBlock
+	var traps []futago.Trap
 	w, d := eventsFrom(fromID), &cursor.decoder
 	w.decoder, w.decode = d, func(data []byte) (_ []packedEvent, err error) {
-		if block, err = s.followed.get(data); err != nil {
-			return nil, err
-		}
-		d.events = append(d.events[:0], block.events...) // the receipts are this reader's own
-		return d.events, nil
+		d.events, traps, err = s.followed.get(d.events[:0], data) // the receipts are this reader's own
+		return d.events, err
 	}
 	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		row := withTrap(c, func(e *EventRow, t *futago.Trap) error { return counted(&packedEvent{EventRow: *e}, t) })
 		return w.merged(ctx, c, row, func(events []packedEvent) (err error) {
 			for i := 0; i < len(events) && err == nil; i++ {
 				if events[i].ID >= fromID {
-					err = counted(&events[i], &block.traps[i])
+					err = counted(&events[i], &traps[i])
 				}
 			}
 			return err

@@ -106,6 +106,7 @@ func (tx *Tx) Rollback() {
 
 func (tx *Tx) end() {
 	tx.c = nil
+	tx.recycleChunks()
 	<-tx.s.writing
 }
 

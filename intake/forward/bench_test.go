@@ -59,7 +59,9 @@ func BenchmarkBuild(b *testing.B) {
 				b.ReportAllocs()
 				i := 0
 				for b.Loop() {
-					m.build(batches[i%len(batches)])
+					for _, t := range m.build(batches[i%len(batches)]) {
+						command.Recycle(private.Key{}, t)
+					}
 					i++
 				}
 				b.ReportMetric(float64(b.N*size)/b.Elapsed().Seconds(), "records/s")

@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/spool"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -55,7 +57,8 @@ func (m *builder) build(b *spool.Batch) []*command.TrapBatch {
 	next := b.First - b.Base
 	start := func() *command.TrapBatch {
 		m.batch++
-		t := &command.TrapBatch{Member: m.member, Spool: b.Spool, First: next, Watermark: b.Before}
+		t := command.NewBatch(private.Key{})
+		t.Member, t.Spool, t.First, t.Watermark = m.member, b.Spool, next, b.Before
 		out = append(out, t)
 		return t
 	}
@@ -72,14 +75,14 @@ func (m *builder) build(b *spool.Batch) []*command.TrapBatch {
 		if e.batch != m.batch {
 			e.batch, e.index = m.batch, uint32(len(t.Bodies))
 			block := &t.Block
-			if t.Bodies == nil {
+			if len(t.Bodies) == 0 {
 				room := min(len(m.entries)-i, len(m.todo)+1)
-				t.Bodies, block.Claims = make([]command.Body, 0, room), make([]trapblock.Claim, 0, room)
+				t.Bodies, block.Claims = slices.Grow(t.Bodies, room), slices.Grow(block.Claims, room)
 			}
 			t.Bodies, block.Claims = append(t.Bodies, e.body), append(block.Claims, e.claim)
 		}
-		if t.Copies == nil {
-			t.Copies = make([]command.Copy, 0, len(m.entries)-i)
+		if len(t.Copies) == 0 {
+			t.Copies = slices.Grow(t.Copies, len(m.entries)-i)
 		}
 		t.Copies = append(t.Copies, command.Copy{Body: e.index, At: b.Records[i].At})
 		size += cost

@@ -204,8 +204,9 @@ func (s *session) submit(fl *flight, t *command.TrapBatch) bool {
 	f.mu.Unlock()
 	t.ProposedAt = f.o.Now().UnixNano()
 	fl.acked = f.o.Spool.Acked()
-	fl.pending = f.o.Submit(s.ctx, t)
-	s.sent, s.busy = time.Now(), len(t.Copies) >= gatherFrom
+	s.busy = len(t.Copies) >= gatherFrom
+	fl.pending = f.o.Submit(s.ctx, t) // it may recycle the batch
+	s.sent = time.Now()
 	s.flights <- fl // has room for as many as there are slots
 	return true
 }

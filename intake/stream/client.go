@@ -159,7 +159,7 @@ func (c *conn) read(release func() bool) {
 
 func (c *conn) readAnswers(r io.Reader) error {
 	for {
-		b, err := readFrame(r)
+		b, err := readFrame(r, nil)
 		if err != nil {
 			return err
 		}

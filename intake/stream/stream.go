@@ -11,6 +11,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
@@ -78,7 +79,8 @@ func writeFrame(w io.Writer, b []byte) error {
 	return err
 }
 
-func readFrame(r io.Reader) ([]byte, error) {
+// readFrame overwrites spare if the frame fits.
+func readFrame(r io.Reader, spare []byte) ([]byte, error) {
 	var h [4]byte
 	if _, err := io.ReadFull(r, h[:]); err != nil {
 		return nil, err
@@ -87,7 +89,7 @@ func readFrame(r io.Reader) ([]byte, error) {
 	if size > maxFrame {
 		return nil, fmt.Errorf("trap frame of %d bytes is longer than %d", size, maxFrame)
 	}
-	b := make([]byte, size)
+	b := slices.Grow(spare[:0], int(size))[:size]
 	_, err := io.ReadFull(r, b)
 	return b, err
 }

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 )
 
 // Payload of a TrapBatch, version 1. Numbers are varints (zig-zag where they
@@ -97,15 +98,13 @@ func (t *TrapBatch) check() error {
 
 func decodeBatch(payload []byte, version uint8) (*TrapBatch, error) {
 	r := &reader{b: payload}
-	t := &TrapBatch{}
+	t := NewBatch(private.Key{})
 	t.Member = futago.MemberID(r.bytes(r.uvarint()))
 	copy(t.Spool[:], r.bytes(16))
 	t.First = r.uvarint()
 	t.Watermark = r.varint()
 	t.ProposedAt = r.varint()
-	if n := r.count(minBody); n > 0 {
-		t.Bodies = make([]Body, n)
-	}
+	t.Bodies = resized(t.Bodies, r.count(minBody))
 	for i := range t.Bodies {
 		p := &t.Bodies[i]
 		copy(p.Key[:], r.bytes(16))
@@ -114,9 +113,7 @@ func decodeBatch(payload []byte, version uint8) (*TrapBatch, error) {
 		p.Source = r.addr()
 		p.Trap = r.bytes(r.uvarint())
 	}
-	if n := r.count(minCopy); n > 0 {
-		t.Copies = make([]Copy, n)
-	}
+	t.Copies = resized(t.Copies, r.count(minCopy))
 	last := t.ProposedAt
 	for i := range t.Copies {
 		body := r.uvarint()
@@ -128,6 +125,8 @@ func decodeBatch(payload []byte, version uint8) (*TrapBatch, error) {
 	}
 	if version == blockForm.version {
 		t.readBlock(r)
+	} else {
+		t.Block.Claims = nil
 	}
 	if r.bad || r.left() != 0 {
 		return nil, corrupt("a TrapBatch of the log cannot be read (near byte %d of %d)", r.pos, len(payload))

@@ -41,7 +41,7 @@ func (t *TrapBatch) appendBlock(b []byte) ([]byte, error) {
 }
 
 func (t *TrapBatch) readBlock(r *reader) {
-	t.Block = trapblock.Batch{Claims: make([]trapblock.Claim, len(t.Bodies))}
+	t.Block.Claims = resized(t.Block.Claims, len(t.Bodies))
 	previous := &trapblock.Claim{}
 	for i := range t.Block.Claims {
 		c, flags := &t.Block.Claims[i], r.byte()

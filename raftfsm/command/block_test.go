@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapblock"
 )
 
@@ -56,4 +57,45 @@ func FuzzBlockForm(f *testing.F) {
 			t.Fatalf("%+v was read, but cannot be written: %v", b, err)
 		}
 	})
+}
+
+// A recycled batch leaves nothing in the next one, whatever the sizes and forms of both.
+func TestRecycle_DecodesAsIntoNewMemory(t *testing.T) {
+	var encoded [][]byte
+	var batches []*TrapBatch
+	for _, bodies := range []int{5, 2, 0} {
+		for _, claims := range []bool{true, false} {
+			b := &TrapBatch{Member: futago.MemberA, Spool: ID{1}, First: uint64(1 + bodies)}
+			for i := range bodies {
+				b.Bodies = append(b.Bodies, Body{Key: futago.Key{byte(bodies), byte(i)}, Kind: futago.KindSyslog})
+				b.Copies = append(b.Copies, Copy{Body: uint32(i), At: int64(bodies)})
+				if claims {
+					b.Block.Claims = append(b.Block.Claims, trapblock.Claim{Stamp: int64(bodies), Framed: bodies > 2})
+				}
+			}
+			if claims && bodies > 2 {
+				b.Block.Frame = []byte("frame")
+			}
+			data, err := EncodeBatch(private.Key{}, []byte("an earlier batch"), b)
+			if err != nil {
+				t.Fatal(err)
+			}
+			fresh, err := Decode(data)
+			if err != nil {
+				t.Fatal(err)
+			}
+			encoded, batches = append(encoded, data), append(batches, fresh.(*TrapBatch))
+		}
+	}
+	for before := range encoded {
+		for after := range encoded {
+			for _, i := range []int{before, after} {
+				got, err := Decode(encoded[i])
+				if err != nil || !reflect.DeepEqual(got, batches[i]) {
+					t.Fatalf("got %+v, %v; want %+v", got, err, batches[i])
+				}
+				Recycle(private.Key{}, got.(*TrapBatch))
+			}
+		}
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -150,11 +151,13 @@ func Encode(e Entry) ([]byte, error) {
 	return encode(f, e)
 }
 
-func encode(f form, e Entry) ([]byte, error) {
-	var b []byte
+func encode(f form, e Entry) ([]byte, error) { return encodeInto(nil, f, e) }
+
+// encodeInto overwrites b, if e is a batch.
+func encodeInto(b []byte, f form, e Entry) ([]byte, error) {
 	var err error
 	if batch, ok := e.(*TrapBatch); ok {
-		b = make([]byte, 0, batch.sizeHint())
+		b = slices.Grow(b[:0], batch.sizeHint())
 		if len(batch.Block.Claims) > 0 {
 			f = blockForm
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource/tzdata"
@@ -81,6 +82,11 @@ func (m *Machine) applyTransaction(ctx context.Context, entries []Entry) ([]Resu
 	if err != nil {
 		m.loaded = false
 		return nil, errors.Join(err, bad)
+	}
+	for _, e := range decoded {
+		if b, ok := e.(*command.TrapBatch); ok {
+			command.Recycle(private.Key{}, b)
+		}
 	}
 	return results, bad
 }

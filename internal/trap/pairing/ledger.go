@@ -67,6 +67,7 @@ type Ledger struct {
 	storms  map[futago.Key]uint64 // the latest occurrence of each message in a storm
 	dirty   [ringSize / cellSize]bool
 	packed  bool            // the stored cells are
+	cell    []byte          // see pack
 	buckets map[Bucket]bool // caches which may have rows
 }
 

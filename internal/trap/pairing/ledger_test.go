@@ -22,7 +22,7 @@ func must(t *testing.T, err error) {
 type state map[string][]byte
 
 func (s state) get(name string) ([]byte, error)     { return s[name], nil }
-func (s state) put(name string, value []byte) error { s[name] = value; return nil }
+func (s state) put(name string, value []byte) error { s[name] = bytes.Clone(value); return nil }
 
 // copyOf is a copy of message n. Pairing waits a minute for the other.
 func copyOf(n, slot int, stamp, at time.Duration) *Copy {

@@ -53,8 +53,9 @@ func (l *Ledger) savePacked(put func(name string, value []byte) error) error {
 	return nil
 }
 
+// pack returns a cell, which is valid until the next call.
 func (l *Ledger) pack(from, to uint64) []byte {
-	b, previous := make([]byte, 0, 32*(to-from)), &occurrence{}
+	b, previous := l.cell[:0], &occurrence{}
 	for i := from; i < to; i++ {
 		o := &l.ring[i]
 		if l.spent(l.Next - 1 - (l.Next-1-i)%ringSize) {
@@ -76,6 +77,7 @@ func (l *Ledger) pack(from, to uint64) []byte {
 		}
 		previous = o
 	}
+	l.cell = b
 	return b
 }
 

@@ -27,6 +27,7 @@ func cellName(n uint64) string { return stateName + "-" + strconv.FormatUint(n, 
 func (l *Ledger) touch(seq uint64) { l.dirty[seq%ringSize/cellSize] = true }
 
 // Save writes what has changed. An empty ledger writes nothing. Packed cells need cluster version 3.
+// A value is valid only during the call of put.
 func (l *Ledger) Save(put func(name string, value []byte) error, pack bool) error {
 	save := l.saveCells
 	if pack {

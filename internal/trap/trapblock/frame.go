@@ -72,6 +72,9 @@ type Frame struct {
 	bytes []byte
 }
 
+// Detach leaves the bytes of the parts to the caller: the next Read does not overwrite them.
+func (f *Frame) Detach() { f.bytes = nil }
+
 // Read is the inverse of [AppendFrame].
 func (f *Frame) Read(frame []byte) (err error) {
 	if f.bytes, err = Expand(f.bytes, frame); err != nil {
