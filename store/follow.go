@@ -52,14 +52,33 @@ func (f *followed) get(own []packedEvent, data []byte) ([]packedEvent, []futago.
 	return own, traps, nil
 }
 
-// find decodes and keeps a block unless it is kept already.
-func (f *followed) find(data []byte) (_ *decodedBlock, err error) {
+// peek is get for a block that is kept already. For another it returns no traps.
+func (f *followed) peek(own []packedEvent, data []byte) ([]packedEvent, []futago.Trap) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	b := f.kept(data)
+	if b == nil {
+		return own, nil
+	}
+	return append(own, b.events...), b.traps
+}
+
+func (f *followed) kept(data []byte) *decodedBlock {
 	for _, b := range slices.Backward(f.blocks) {
 		if bytes.Equal(b.data, data) {
-			return b, nil
+			return b
 		}
 	}
-	b := &decodedBlock{data: data}
+	return nil
+}
+
+// find decodes and keeps a block unless it is kept already.
+func (f *followed) find(data []byte) (b *decodedBlock, err error) {
+	b = f.kept(data)
+	if b != nil {
+		return b, nil
+	}
+	b = &decodedBlock{data: data}
 	b.events, err = f.decoder.decode(data)
 	f.decoder.detach()
 	b.traps = make([]futago.Trap, len(b.events))
@@ -121,6 +140,56 @@ func (s *Store) follow(ctx context.Context, fromID uint64, n int, visit func(*pa
 				}
 			}
 			return err
+		})
+	})
+}
+
+// Skim is [Store.Follow] for a visitor that keeps nothing: a trap and its strings are valid only
+// during the visit. It allocates almost nothing for an event, and finishes a block beyond the n-th.
+func (s *Store) Skim(ctx context.Context, _ private.Key, fromID uint64, n int, visit func(*EventRow, *futago.Trap) error) error {
+	cursor, _ := decoders.Get().(*blockCursor)
+	defer decoders.Put(cursor)
+	var shared []futago.Trap // of the current block, if a follower has decoded it
+	w, d := eventsFrom(fromID), &cursor.decoder
+	w.decoder, w.decode = d, func(data []byte) ([]packedEvent, error) {
+		d.events, shared = s.followed.peek(d.events[:0], data)
+		if shared == nil {
+			return d.decode(data)
+		}
+		return d.events, nil
+	}
+	var borrowed futago.Trap
+	var fields futago.SyslogFields
+	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		borrow := func(e *EventRow) (err error) {
+			borrowed, err = command.BorrowTrap(private.Key{}, e.Trap, &fields)
+			if err != nil {
+				return undecodable(c, e, err)
+			}
+			return visit(e, &borrowed)
+		}
+		visited := func(count int, err error) error {
+			n -= count
+			if err == nil && n <= 0 {
+				return litedb.ErrStop
+			}
+			return err
+		}
+		row := func(e *EventRow) error { return visited(1, borrow(e)) }
+		return w.merged(ctx, c, row, func(events []packedEvent) (err error) {
+			count := 0
+			for i := 0; i < len(events) && err == nil; i++ {
+				switch e := &events[i].EventRow; {
+				case e.ID < fromID:
+					continue
+				case shared != nil:
+					err = visit(e, &shared[i])
+				default:
+					err = borrow(e)
+				}
+				count++
+			}
+			return visited(count, err)
 		})
 	})
 }

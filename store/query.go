@@ -346,8 +346,12 @@ func withTrap(c *litedb.Conn, visit func(*EventRow, *futago.Trap) error) func(*E
 	return func(e *EventRow) error {
 		t, err := command.DecodeTrap(e.Trap)
 		if err != nil {
-			return litedb.Corrupt(c.Path(), "event %d in %s cannot be decoded", e.ID, c.Path()).Wrap(err)
+			return undecodable(c, e, err)
 		}
 		return visit(e, &t)
 	}
+}
+
+func undecodable(c *litedb.Conn, e *EventRow, err error) error {
+	return litedb.Corrupt(c.Path(), "event %d in %s cannot be decoded", e.ID, c.Path()).Wrap(err)
 }

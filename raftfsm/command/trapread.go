@@ -4,8 +4,10 @@ import (
 	"encoding/json"
 	"net/netip"
 	"time"
+	"unsafe"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/trapview"
 )
 
@@ -18,7 +20,16 @@ type trapReader struct {
 
 // DecodeTrap is the inverse of AppendTrap. Raw refers to b. It fails with
 // CodeIncompatible for a form of a later version, and with CodeCorrupt.
-func DecodeTrap(b []byte) (futago.Trap, error) {
+func DecodeTrap(b []byte) (futago.Trap, error) { return decodeTrap(b, string(b), nil) }
+
+// BorrowTrap is [DecodeTrap] without its copies. The trap's strings refer to b too, and its
+// syslog fields overwrite spare. So it is valid only while both stay unchanged.
+func BorrowTrap(_ private.Key, b []byte, spare *futago.SyslogFields) (futago.Trap, error) {
+	return decodeTrap(b, unsafe.String(unsafe.SliceData(b), len(b)), spare)
+}
+
+// decodeTrap takes its strings from text, which equals b. spare may be nil.
+func decodeTrap(b []byte, text string, spare *futago.SyslogFields) (futago.Trap, error) {
 	var t futago.Trap
 	if len(b) == 0 {
 		return t, corrupt("a stored trap is empty")
@@ -27,7 +38,7 @@ func DecodeTrap(b []byte) (futago.Trap, error) {
 		return t, futago.Errorf(futago.CodeIncompatible, "a trap is stored in form %d, and this version of Futago reads form %d", b[0], trapVersion).
 			WithAction("install the version of Futago that the other manager runs")
 	}
-	r := trapReader{reader: reader{b: b, pos: 1}, all: string(b)}
+	r := trapReader{reader: reader{b: b, pos: 1}, all: text}
 	flags := r.byte()
 	t.Kind = futago.Kind(r.byte())
 	t.Transport = futago.Transport(r.byte())
@@ -53,7 +64,11 @@ func DecodeTrap(b []byte) (futago.Trap, error) {
 	t.Charset = r.string()
 	t.Problem = r.string()
 	if flags&flagSyslog != 0 {
-		t.Syslog = &futago.SyslogFields{}
+		if spare == nil {
+			spare = new(futago.SyslogFields)
+		}
+		*spare = futago.SyslogFields{}
+		t.Syslog = spare
 		r.syslogHeader(t.Syslog)
 	}
 	t.Host = r.string()

@@ -168,6 +168,20 @@ func (x *bothPaths) compare() {
 		})
 	}
 	want := stored(x.old)
+	skimmed := func() []store.EventRow {
+		rows := rowsOf(x.T, x.busy, func(from uint64, visit func(*store.EventRow, *futago.Trap) error) error {
+			return x.busy.s.Skim(ctx, private.Key{}, from, 777, func(e *store.EventRow, t *futago.Trap) error {
+				row := *e
+				row.Trap = command.AppendTrap(nil, t)
+				return visit(&row, t)
+			})
+		})
+		for i := range min(len(rows), len(want)) {
+			rows[i].Key = want[i].Key
+		}
+		return rows
+	}
+	skimmedFirst := skimmed()
 	followed := rowsOf(x.T, x.busy, func(from uint64, visit func(*store.EventRow, *futago.Trap) error) error {
 		return x.busy.s.Follow(ctx, private.Key{}, from, 777, visit)
 	})
@@ -178,7 +192,9 @@ func (x *bothPaths) compare() {
 	if got, err2 := x.busy.s.FollowPage(ctx, private.Key{}, 0); err1 != nil || err2 != nil || !reflect.DeepEqual(got, page) {
 		x.Fatalf("a destination gets other events (%v, %v)", err1, err2)
 	}
-	for name, got := range map[string][]store.EventRow{"stored": stored(x.busy), "followed": followed} {
+	for name, got := range map[string][]store.EventRow{
+		"stored": stored(x.busy), "followed": followed, "skimmed": skimmedFirst, "skimmed after a follower": skimmed(),
+	} {
 		if len(got) != len(want) {
 			x.Fatalf("%s: %d events, want %d", name, len(got), len(want))
 		}

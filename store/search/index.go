@@ -264,7 +264,7 @@ func (x *Index) markDamaged(err error) {
 	}
 }
 
-// step indexes up to one batch and returns how many events that were.
+// step indexes about one batch and returns how many events that were.
 func (x *Index) step(ctx context.Context) (n int, err error) {
 	x.files.RLock()
 	missing := x.db == nil
@@ -285,7 +285,7 @@ func (x *Index) step(ctx context.Context) (n int, err error) {
 	if err := x.prune(ctx); err != nil {
 		return 0, err
 	}
-	err = x.o.Store.Follow(ctx, private.Key{}, x.indexed.Load()+1, batch, func(e *store.EventRow, t *futago.Trap) error {
+	err = x.o.Store.Skim(ctx, private.Key{}, x.indexed.Load()+1, batch, func(e *store.EventRow, t *futago.Trap) error {
 		if seg := e.ID >> segShift; seg != x.tail.seg || len(x.tail.lists) >= x.maxTerms && x.tail.part < maxParts-1 {
 			if err := x.seal(ctx, seg); err != nil {
 				return err

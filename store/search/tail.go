@@ -20,27 +20,30 @@ type tail struct {
 	words wordFilter
 
 	// Successive events mostly have the same terms.
-	from    sender
-	current []uint32 // its lists
-	maker   termMaker
+	from           sender
+	host, facility []byte   // copies, because a trap's strings do not last
+	current        []uint32 // its lists
+	maker          termMaker
 }
 
-// sender is all that an event's terms depend on.
+// sender is all that an event's terms depend on, besides its host and facility.
 type sender struct {
 	kind             futago.Kind
 	severity         futago.Severity
 	source, trapFrom netip.Addr
-	host, facility   string
 }
 
-// addEvent adds an event's terms and words.
+// addEvent adds an event's terms and words. It keeps nothing of the trap.
 func (t *tail) addEvent(e *store.EventRow, trap *futago.Trap) {
-	off, from := uint16(e.ID&segMask), sender{e.Kind, e.Severity, e.Source, trap.Source.Addr(), trap.Host, ""}
+	off, from := uint16(e.ID&segMask), sender{e.Kind, e.Severity, e.Source, trap.Source.Addr()}
+	facility := ""
 	if trap.Custom != nil {
-		from.facility = trap.Custom.FacilityID
+		facility = trap.Custom.FacilityID
 	}
-	if from != t.from || t.current == nil {
+	sameSender := from == t.from && string(t.host) == trap.Host && string(t.facility) == facility
+	if !sameSender || t.current == nil {
 		t.from, t.current = from, t.current[:0]
+		t.host, t.facility = append(t.host[:0], trap.Host...), append(t.facility[:0], facility...)
 		t.maker.terms(e, trap, func(term []byte) { t.current = append(t.current, t.add(off, term)) })
 	} else {
 		for _, i := range t.current {

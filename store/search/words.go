@@ -178,18 +178,21 @@ func (f *wordFilter) groups(w word) (found uint64) {
 	return found
 }
 
-// interleaved returns the pages at full size.
-func (f *wordFilter) interleaved() []page {
-	pages := make([]page, maxPages)
-	for i := range pages {
-		for group, filter := range f.filters {
-			if filter == nil {
-				continue
-			}
+// interleaved returns the filters folded to a number of pages, which is a power of two.
+func (f *wordFilter) interleaved(count int) []page {
+	pages := make([]page, count)
+	for group, filter := range f.filters {
+		if filter == nil {
+			continue
+		}
+		for i := range filter {
+			p := &pages[i&(count-1)]
 			for k, rows := range filter[i] {
-				pages[i][64*k+group] = rows
+				p[64*k+group] |= rows
 			}
 		}
+	}
+	for i := range pages {
 		for square := range slices.Chunk(pages[i][:], 64) {
 			transpose((*[64]uint64)(square))
 		}
@@ -209,26 +212,34 @@ func transpose(a *[64]uint64) {
 
 // folded returns the smallest form in which no group's filter is too full on average.
 func (f *wordFilter) folded() []page {
-	pages := f.interleaved()
-	for len(pages) > 1 {
-		low, high, ones, used := pages[:len(pages)/2], pages[len(pages)/2:], 0, uint64(0)
-		for i := range low {
-			for k := range low[i] {
-				row := low[i][k] | high[i][k]
-				ones, used = ones+bits.OnesCount64(row), used|row
-			}
+	ones, used := map[int]int{}, 0 // the set bits by number of pages, and the groups with any
+	for _, filter := range f.filters {
+		if filter == nil {
+			continue
 		}
-		if float64(ones) > maxFill*float64(len(low)*pageRows*bits.OnesCount64(used)) {
-			break
+		pages, set := *filter, 0
+		for count := maxPages / 2; count > 0; count /= 2 {
+			set = foldHalf(pages[:count], pages[count:2*count])
+			ones[count] += set
 		}
-		for i := range low {
-			for k := range low[i] {
-				low[i][k] |= high[i][k]
-			}
-		}
-		pages = low
+		used += min(set, 1)
 	}
-	return pages
+	count := maxPages
+	for count > 1 && float64(ones[count/2]) <= maxFill*float64(count/2*pageRows*used) {
+		count /= 2
+	}
+	return f.interleaved(count)
+}
+
+// foldHalf adds the bits of high to low, and returns how many that has then.
+func foldHalf(low, high []groupPage) (ones int) {
+	for i := range low {
+		for k := range low[i] {
+			low[i][k] |= high[i][k]
+			ones += bits.OnesCount64(low[i][k])
+		}
+	}
+	return ones
 }
 
 func (p *page) append(b []byte) []byte {

@@ -16,7 +16,7 @@ func TestWordFilter_StoredPagesAnswerAsMemoryDoes(t *testing.T) {
 			f.set(r.Uint64())
 		}
 	}
-	pages, folded, found := f.interleaved(), f.folded(), 0
+	pages, folded, found := f.interleaved(maxPages), f.folded(), 0
 	for range 20_000 {
 		w := wordOf(r.Uint64())
 		want := f.groups(w)
@@ -29,6 +29,23 @@ func TestWordFilter_StoredPagesAnswerAsMemoryDoes(t *testing.T) {
 	w := wordOf(hashOf([]byte("everywhere")))
 	if got, want := pages[w.page%maxPages].groups(w), uint64(1|1<<1|1<<17|1<<32|1<<63); got != want || found == 0 {
 		t.Errorf("groups %b, want %b; %d random words found", got, want, found)
+	}
+}
+
+func TestWordFilter_FoldsToTheSmallestFormThatIsNotTooFull(t *testing.T) {
+	r := rand.New(rand.NewPCG(7, 8))
+	// Half of a page's bits are set by about 50 words.
+	for words, want := range map[int]int{0: 1, 20: 1, 60: 2, 1000: 32, 30_000: maxPages} {
+		var f wordFilter
+		for _, off := range []uint16{0, 9000} {
+			f.addTrap(off, &futago.Trap{})
+			for range words {
+				f.set(r.Uint64())
+			}
+		}
+		if got := len(f.folded()); got != want {
+			t.Errorf("%d words a group have %d pages, want %d", words, got, want)
+		}
 	}
 }
 
