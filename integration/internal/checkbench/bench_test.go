@@ -13,8 +13,11 @@ import (
 
 const window = 20 * time.Second
 
-// nodes is less than its default only to try a benchmark out. The cost of an idle cluster then dominates.
-var nodes = flag.Int("nodes", 1000, "how many nodes are checked")
+// Smaller values are for trying a benchmark out. With few nodes, the cost of an idle cluster dominates.
+var (
+	nodes   = flag.Int("nodes", 1000, "how many nodes are checked")
+	longest = flag.Duration("longest", 30*time.Second, "the first interval of BenchmarkCapacity")
+)
 
 // BenchmarkChecks has each product run each kind of check on every node, and apply a threshold
 // to its result. The target counts the checks.

@@ -109,6 +109,9 @@ func BenchmarkCapacity(b *testing.B) {
 	capacity := 0.0
 	for _, seconds := range []int{30, 20, 15, 10, 8, 6, 5, 4, 3, 2, 1} {
 		l.every = time.Duration(seconds) * time.Second
+		if l.every > *longest {
+			continue
+		}
 		l.setMonitors(b, p)
 		time.Sleep(5 * time.Second) // the change restarts every check
 		before, _ := leaderMetrics(b, socketOf(p, "a"))
