@@ -309,3 +309,27 @@ func TestManager_RestoreAndOldPair(t *testing.T) {
 		t.Errorf("the record was %+v, and is %+v", before.ThirdVote, after.ThirdVote)
 	}
 }
+
+func TestRestoredFenceDeviceIsUnused(t *testing.T) {
+	tier.Lab(t)
+	const device = `{"name":"bmc","host":"b","agent":"fence_absent"}`
+	admin := newAdmin(t)
+	s := admin.s
+	admin.do(200, "PUT", "fence-devices/bmc", device)
+	file := s.backup(admin.at, passphrase)
+	for _, id := range []futago.MemberID{futago.MemberA, futago.MemberB} {
+		s.mustStop(id)
+		s.must(os.Rename(s.dir(id), s.dir(id)+".old"))
+	}
+	var named string
+	s.must(s.restore(file, func(o *manager.RestoreOptions) { o.NoteDevice = func(name string) { named += name } }))
+	if named != "bmc" {
+		t.Errorf("the restore named %q", named)
+	}
+	s.start(futago.MemberA)
+	s.eventually("the new manager works", func() error { return s.custom(futago.MemberA, "anew") })
+	admin.at = futago.MemberA
+	admin.await("fence", "it comes from a backup")
+	admin.do(200, "PUT", "fence-devices/bmc", device)
+	admin.await("fence", "fence_absent is not installed") // now its agent is called
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/isolation"
@@ -43,6 +44,9 @@ type RestoreOptions struct {
 	// Confirm, when not nil, is called once everything else seems to be in order
 	// and before anything is written.
 	Confirm func() error
+	// NoteDevice, when not nil, gets the name of each fence device in the backup. None is used
+	// until an operator has confirmed it.
+	NoteDevice func(name string)
 	// Unchecked leaves out the look at every row.
 	Unchecked bool
 	Now       time.Time
@@ -177,7 +181,8 @@ func (o *RestoreOptions) fill(ctx context.Context, d *cluster.Dir) (err error) {
 		}
 		return err
 	}
-	applied, err := store.Adopt(ctx, store.Options{Path: path, ClusterID: d.Node().ClusterID, Version: version.Number, Logger: o.Logger})
+	adoption := store.Options{Path: path, ClusterID: d.Node().ClusterID, Version: version.Number, Logger: o.Logger}
+	applied, err := store.AdoptNoting(ctx, private.Key{}, adoption, o.NoteDevice)
 	if err != nil {
 		return err
 	}

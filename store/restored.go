@@ -2,6 +2,8 @@ package store
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"time"
 
 	"github.com/futago/futago"
@@ -35,4 +37,28 @@ func (tx *Tx) noteRestored(state futago.TriggerState, backup time.Time) error {
 		known = state.Seen
 	}
 	return putDoc(tx.c, string(work.Restored), t.Name, known)
+}
+
+// classFenceDevice is that of the declared kind, whose package is above this one.
+const classFenceDevice = "fence device"
+
+// disownFenceDevices marks each device as restored, because it may control a host of the old cluster.
+func (tx *Tx) disownFenceDevices(note func(device string)) error {
+	devices, err := listDocs[map[string]json.RawMessage](context.Background(), tx.c, classFenceDevice)
+	if err != nil {
+		return err
+	}
+	for _, device := range devices {
+		var name string
+		err = json.Unmarshal(device["name"], &name)
+		device["restored"] = json.RawMessage("true")
+		err = errors.Join(err, putDoc(tx.c, classFenceDevice, name, device))
+		if err != nil {
+			return err
+		}
+		if note != nil {
+			note(name)
+		}
+	}
+	return nil
 }

@@ -216,7 +216,7 @@ func (s *Store) EachOpenSession(ctx context.Context, f func(Session)) error {
 // Triggers begin anew. Groups wait for a person, and nothing is done with their hosts.
 //
 //nolint:contextcheck // a transaction is short and is not cut off half way
-func (s *Store) disown(ctx context.Context, a Applied) error {
+func (s *Store) disown(ctx context.Context, a Applied, note func(device string)) error {
 	const why = "the managers were restored from a backup taken while it was in progress"
 	var jobs []futago.SessionJob
 	var runs []futago.SessionRun
@@ -264,7 +264,7 @@ func (s *Store) disown(ctx context.Context, a Applied) error {
 		x.Seen, x.Done, x.Event = time.Time{}, nil, a.NextEvent-1
 		err = errors.Join(err, tx.PutTriggerState(x))
 	}
-	err = errors.Join(err, s.disownGroups(ctx, tx, a))
+	err = errors.Join(err, s.disownGroups(ctx, tx, a), tx.disownFenceDevices(note))
 	if err = errors.Join(err, err2, err4, err5); err != nil {
 		return err
 	}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -95,6 +96,11 @@ func describe(ctx context.Context, c *litedb.Conn) (m Image, pages int64, err er
 // since is not known here.
 // Nobody else may use the file meanwhile.
 func Adopt(ctx context.Context, o Options) (a Applied, err error) {
+	return AdoptNoting(ctx, private.Key{}, o, nil)
+}
+
+// AdoptNoting is [Adopt], and calls note, if that is not nil, for each fence device that it takes out of use.
+func AdoptNoting(ctx context.Context, _ private.Key, o Options, note func(device string)) (a Applied, err error) {
 	id := o.ClusterID
 	o.ClusterID, o.Readers = "", 1
 	s, err := Open(ctx, o)
@@ -102,7 +108,7 @@ func Adopt(ctx context.Context, o Options) (a Applied, err error) {
 		return a, err
 	}
 	if a, err = s.Applied(ctx); err == nil {
-		err = errors.Join(setMeta(s.gen.writer, "cluster_id", id), s.disown(ctx, a))
+		err = errors.Join(setMeta(s.gen.writer, "cluster_id", id), s.disown(ctx, a, note))
 	}
 	// Closing copies the WAL back and removes it.
 	if err = errors.Join(err, s.Close()); err != nil {

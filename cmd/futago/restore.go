@@ -82,6 +82,8 @@ func (c *restoreCmd) Run(e *env) error {
 		})
 	}
 	o.Confirm = func() error { return c.confirm(e, m) }
+	var devices []string
+	o.NoteDevice = func(name string) { devices = append(devices, name) }
 	n, err := manager.Restore(e.ctx, o)
 	if err != nil {
 		return err
@@ -95,6 +97,9 @@ Next:
 `, m.ClusterName, cfg.DataDir, m.Entry, c.flag(), dir)
 	if n.ThirdVote == cluster.ThirdVoteManager {
 		fmt.Fprintf(e.out, "  futago token join --member w%s         the token for the third host; nothing is written before b or w has joined\n", dir)
+	}
+	for _, name := range devices {
+		fmt.Fprintf(e.out, "  futago fence-device edit %s%s         unused until you check which host it controls, and remove the line restored\n", printable(name), dir)
 	}
 	if passphrase == "" {
 		fmt.Fprintf(e.out, "  futago status%s         the objects whose secrets are lost: set them again, channels first, and enrol the agents again\n", dir)

@@ -43,6 +43,9 @@ const (
 
 // Call runs the agent of a device whose secrets are open. All parameters go to its standard input.
 func Call(ctx context.Context, d Device, action Action) (Result, error) {
+	if d.Restored {
+		return Result{}, d.Unconfirmed()
+	}
 	path, err := exec.LookPath(d.Agent)
 	if err != nil {
 		if path, err = exec.LookPath(filepath.Join("/usr/sbin", d.Agent)); err != nil {

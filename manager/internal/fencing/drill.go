@@ -28,6 +28,8 @@ func (f *Fencer) Drill(ctx context.Context, name, by string) (fence.DrillResult,
 		return started, futago.Errorf(futago.CodeNotFound, "the standby's host %s has no fence device", f.peer).WithAction("see futago fence-device set --help")
 	case i < 0:
 		return started, futago.Errorf(futago.CodeNotFound, "the standby's host %s has no fence device %q", f.peer, name).WithAction("to test a device of the leader's host, run futago switch first")
+	case list[i].Restored:
+		return started, futago.Errorf(futago.CodeConflict, "fence device %s: %v", list[i].Name, list[i].Unconfirmed())
 	case !f.cluster.PeerAnswers(ctx):
 		return started, futago.Errorf(futago.CodeConflict, "manager %s does not answer, so a drill would prove nothing", f.peer)
 	}
