@@ -143,6 +143,8 @@ type SpoolStatus struct {
 	Appended   uint64 `json:"appended"`
 	Overflowed uint64 `json:"overflowed"`
 	LastError  string `json:"last_error,omitempty"`
+	// Largest is the address that had the most in the spool when it last refused a trap.
+	Largest string `json:"largest,omitempty"`
 }
 
 // ReceiverStatus counts what one receiver saw since the start of the process.
@@ -167,6 +169,8 @@ type QueueStatus struct {
 	Depth   uint64 `json:"depth"`
 	Limit   uint64 `json:"limit"`
 	Dropped uint64 `json:"dropped"`
+	// Largest is who had the most of a shared queue at its last refusal, for a minute after it.
+	Largest string `json:"largest,omitempty"`
 }
 
 // TransferStatus is how much a manager keeps of the files that jobs bring from node to node.

@@ -10,6 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 )
@@ -39,10 +40,10 @@ func wantsForwarding(r *http.Request) bool {
 }
 
 // needsLeader reports whether even the local operator's change must be relayed. Raft forwards
-// proposals, but only the leader can evaluate a precondition, run a check or transfer leadership.
+// proposals, but only the leader can evaluate a precondition, count series, run a check or transfer leadership.
 func needsLeader(r *http.Request) bool {
 	switch r.URL.Path {
-	case monitoring.TestPath, device.WalkPath, "/api/v1/switch", groupsPath + "/" + futago.ManagersGroup + "/operations":
+	case timeseries.UsagePath, timeseries.DeletePath, monitoring.TestPath, device.WalkPath, "/api/v1/switch", groupsPath + "/" + futago.ManagersGroup + "/operations":
 		return true
 	}
 	return conditional(r)
@@ -65,6 +66,13 @@ func (a *API) forwarded(ctx huma.Context) bool {
 		a.refuse(ctx, err)
 	}
 	return true
+}
+
+// atLeader relays a read that only the leader can answer, as it would a change.
+func (a *API) atLeader(ctx huma.Context, next func(huma.Context)) {
+	if !a.forwarded(ctx) {
+		next(ctx)
+	}
 }
 
 // forwardStrongRead relays a strong read only on request, because scripts find the leader by its 421.

@@ -29,6 +29,7 @@ type completeBackend interface {
 	proposalBackend
 	purgeBackend
 	receiverBackend
+	censusBackend
 	referenceBackend
 	ruleBackend
 	safeguardBackend

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 
@@ -11,16 +10,21 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 )
 
+type censusBackend interface {
+	// SeriesCensus fails unless this manager leads.
+	SeriesCensus(ctx context.Context) (timeseries.Census, error)
+}
+
 func (a *API) seriesOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "top-series", Path: timeseries.UsagePath, Tags: []string{"monitoring"}, Summary: "List who has the most series",
+		Description: "The leader counts them, so a standby forwards the request.", Middlewares: huma.Middlewares{a.atLeader},
 	}, futago.RoleViewer, func(ctx context.Context, in *Consistent) (*body[timeseries.Usage], error) {
-		source, err := a.allSeries(ctx)
-		err = cmp.Or(a.verify(ctx, *in), err)
+		err := a.verify(ctx, *in)
 		if err != nil {
 			return nil, err
 		}
-		usage, err := source.Usage(ctx, a.o.Now())
+		usage, err := a.topSeries(ctx)
 		return &body[timeseries.Usage]{usage}, err
 	})
 	change(a, api, huma.Operation{
@@ -38,6 +42,22 @@ func (a *API) allSeries(ctx context.Context) (timeseries.Source, error) {
 		return timeseries.Source{}, err
 	}
 	return b.MetricHistory(ctx)
+}
+
+func (a *API) topSeries(ctx context.Context) (timeseries.Usage, error) {
+	source, err := a.allSeries(ctx)
+	if err != nil {
+		return timeseries.Usage{}, err
+	}
+	b, err := optional[censusBackend](a)
+	if err != nil {
+		return timeseries.Usage{}, err
+	}
+	census, err := b.SeriesCensus(ctx)
+	if err != nil {
+		return timeseries.Usage{}, err
+	}
+	return source.Usage(ctx, census)
 }
 
 func (a *API) deleteSeries(ctx context.Context, d timeseries.Deletion) (int, error) {

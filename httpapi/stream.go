@@ -14,6 +14,8 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/community"
 )
 
@@ -55,6 +57,9 @@ func (a *API) openStream(c caller) (release func(), err error) {
 		a.metrics.streams.Dec()
 	}, nil
 }
+
+// Streams reports the use of the live streams.
+func (a *API) Streams(private.Key) futago.QueueStatus { return a.streams.Status(limits.StreamsQueue) }
 
 type streamInput struct {
 	EventFilter

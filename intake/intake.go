@@ -281,6 +281,7 @@ func (in *Intake) Status() (st Status) {
 	s, f := in.spool.Status(), in.forward.Status()
 	st.Spool = futago.SpoolStatus{
 		Depth: s.Depth, Bytes: s.Bytes, LimitBytes: s.LimitBytes, OldestAt: s.OldestAt, Appended: s.Appended, Overflowed: s.Overflowed,
+		Largest: s.Largest,
 	}
 	switch {
 	case s.LastError != nil:

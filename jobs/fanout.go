@@ -72,7 +72,7 @@ func (s *session) unlisted(i int, nodes []*futago.Node) ([]*futago.Node, error) 
 		return nodes, nil
 	}
 	j := &s.jobs[i]
-	if j.runs == nil && len(nodes) > resultBudget && !s.mayAddRuns(len(nodes), limits.OpenJobRuns) {
+	if j.runs == nil && s.checksRuns(len(nodes)) && !s.mayAddRuns(len(nodes), limits.OpenJobRuns) {
 		return nil, fmt.Errorf("open job sessions would exceed the limit of %d runs%s", limits.OpenJobRuns, s.largestUser())
 	}
 	if t := j.def.Transfer; t != nil && t.Step == futago.JobSend {

@@ -27,7 +27,17 @@ func (s *session) otherRuns() *share.Pool {
 	return pool
 }
 
-// mayAddRuns reports whether a wide job gets its runs. One session may use the whole limit, but
+// checksRuns reports whether a job on n nodes is checked against the limit, which reads all open
+// sessions. From cluster version 4, so is a narrow job that passes another resultBudget runs of its session.
+func (s *session) checksRuns(n int) bool {
+	if s.ClusterVersion < clusterversion.V4 {
+		return n > resultBudget
+	}
+	has := s.countRuns()
+	return (has+int64(n))/(resultBudget+1) > has/(resultBudget+1)
+}
+
+// mayAddRuns reports whether a job gets its runs. One session may use the whole limit, but
 // the sessions of one unit leave space for other units.
 func (s *session) mayAddRuns(n int, limit int64) bool {
 	pool, wanted := s.otherRuns(), s.countRuns()+int64(n)

@@ -32,3 +32,20 @@ func TestOneUnitLeavesRunsForOthers(t *testing.T) {
 		t.Error("a session of cluster version 3 must have exactly the limit")
 	}
 }
+
+func TestNarrowJobsMeetTheLimit(t *testing.T) {
+	for _, c := range []struct {
+		version    clusterversion.Version
+		has, nodes int
+		want       bool
+	}{
+		{clusterversion.V4, 0, 100, false}, {clusterversion.V4, 0, 101, true}, {clusterversion.V4, 100, 1, true},
+		{clusterversion.V4, 101, 1, false}, {clusterversion.V3, 100, 100, false}, {clusterversion.V3, 0, 101, true},
+	} {
+		s := &session{jobs: []job{{runs: make([]run, c.has)}}}
+		s.ClusterVersion = c.version
+		if s.checksRuns(c.nodes) != c.want {
+			t.Errorf("%+v", c)
+		}
+	}
+}

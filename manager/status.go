@@ -34,6 +34,9 @@ func (m *Manager) localStatus() local {
 		depth, limit, dropped := m.diary.Queue()
 		l.Queues = append(l.Queues, futago.QueueStatus{Name: "diary", Depth: uint64(depth), Limit: uint64(limit), Dropped: dropped})
 	}
+	if m.api != nil {
+		l.Queues = append(l.Queues, m.api.api.Streams(private.Key{}))
+	}
 	if m.transfers != nil {
 		l.Transfers = m.transfers.Status()
 	}

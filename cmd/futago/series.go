@@ -36,7 +36,11 @@ func (*seriesTopCmd) Run(e *env) error {
 			}
 			row(t, source, total, printable(m.Metric), strconv.Itoa(m.Series), printable(cmp.Or(m.Label, "-")), values)
 		}
-		row(t, fmt.Sprintf("%d series have samples of today or yesterday.", u.Series))
+		summary := "%d series count against max_series."
+		if u.Ended {
+			summary = "%d series are stored, including those that have ended."
+		}
+		row(t, fmt.Sprintf(summary, u.Series))
 	})
 }
 

@@ -56,6 +56,8 @@ type Status struct {
 	MissedReports uint64
 	// LastError is the newest error, nil when there was none.
 	LastError error
+	// Largest is the address that had the most bytes when a record was last refused.
+	Largest string
 }
 
 // Status returns the present state. It is cheap.
@@ -68,6 +70,9 @@ func (s *Spool) Status() Status {
 		Appended: s.stat.appended, Overflowed: s.stat.overflowed,
 		Overflowing: s.full.active, Lost: s.stat.lost, Damaged: s.stat.damaged, CutBytes: s.stat.cut,
 		Renewed: s.stat.renewed, Flushes: s.stat.flushes, MissedReports: s.bg.missed.Load(), LastError: s.stat.lastError,
+	}
+	if s.guard != nil {
+		st.Largest = s.guard.shares.largest
 	}
 	if at := s.oldestLocked(); at != 0 {
 		st.OldestAt = time.Unix(0, at)

@@ -3,6 +3,7 @@ package syslog
 import (
 	"context"
 	"log/slog"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -39,7 +40,8 @@ const (
 )
 
 // door lets the connections of a stream receiver append through one Appender.
-// When it refuses, one connection at a time tries again and the others wait.
+// When it refuses, one connection of each address at a time tries again and its others
+// wait. Other addresses do not, because they may still have their share of the spool.
 type door struct {
 	log     *slog.Logger
 	to      Appender
@@ -47,14 +49,15 @@ type door struct {
 	quiet   quiet
 
 	mu     sync.Mutex
-	trying chan struct{} // closed when the one that tries again is done; nil when none does
+	trying map[netip.Addr]chan struct{} // closed when the one that tries again is done
 }
 
 // append stores recs or waits until it can. When ctx ends first it tries for a
 // last time and returns how many were not stored.
 func (d *door) append(ctx context.Context, recs []futago.Received) (lost int) {
+	source := recs[0].Source.Addr()
 	d.mu.Lock()
-	if d.trying == nil {
+	if d.trying[source] == nil {
 		var err error
 		if recs, err = d.try(recs); len(recs) == 0 {
 			d.mu.Unlock()
@@ -69,7 +72,7 @@ func (d *door) append(ctx context.Context, recs []futago.Received) (lost int) {
 	defer d.waiting.Add(-1)
 	for ctx.Err() == nil && len(recs) > 0 {
 		d.mu.Lock()
-		if other := d.trying; other != nil {
+		if other := d.trying[source]; other != nil {
 			d.mu.Unlock()
 			select {
 			case <-other:
@@ -78,11 +81,11 @@ func (d *door) append(ctx context.Context, recs []futago.Received) (lost int) {
 			continue
 		}
 		done := make(chan struct{})
-		d.trying = done
+		d.trying[source] = done
 		d.mu.Unlock()
 		recs = d.persist(ctx, recs)
 		d.mu.Lock()
-		d.trying = nil
+		delete(d.trying, source)
 		d.mu.Unlock()
 		close(done)
 	}

@@ -128,18 +128,39 @@ func (s *State) TakeRefusedPosts() (n int64) {
 	return n
 }
 
-// admitted returns the notifications for which a channel's outbox has space. Its last part is for
-// critical alerts, and there each source leaves space for the next. A queued message is never evicted.
-func (q *queue) admitted(list []due) (accepted, refused []due) {
-	if q.backlog() < maxQueued-criticalReserve {
-		return list, nil
-	}
-	pool := share.Pool{Limit: maxQueued, Reserve: ownMessages}
+// full reports whether only the outbox's last part is left.
+func (q *queue) full() bool { return q.backlog() >= maxQueued-criticalReserve }
+
+// shares counts each message that no recipient has for the source of its worst alert.
+func (q *queue) shares() *share.Pool {
+	pool := &share.Pool{Limit: maxQueued, Reserve: ownMessages}
 	for _, d := range q.list {
 		if d.recipients() == nil {
 			pool.Add(holderOf(d.Alerts[0].Subject, d.Alerts[0].Priority), 1)
 		}
 	}
+	return pool
+}
+
+// reportOutbox keeps too-many-messages open from when a channel's outbox is full until it needs no digests.
+func (s *State) reportOutbox(now time.Time, channel string, q *queue) {
+	subject := Subject{Source: FromSystem, Name: "too-many-messages", Key: channel}
+	switch open := s.open[subject] != nil; {
+	case !open && !s.Alone && q.full():
+		largest := q.shares().Largest()
+		s.signal(now, Signal{Subject: subject, Priority: Critical}.Saying(alertfact.OutboxFull.New(channel, largest.Source, largest.Amount)))
+	case open && q.backlog() < digestFrom:
+		s.signal(now, Signal{Subject: subject, Priority: OK}.Saying(alertfact.OutboxDrained.New()))
+	}
+}
+
+// admitted returns the notifications for which a channel's outbox has space. Its last part is for
+// critical alerts, and there each source leaves space for the next. A queued message is never evicted.
+func (q *queue) admitted(list []due) (accepted, refused []due) {
+	if !q.full() {
+		return list, nil
+	}
+	pool := q.shares()
 	accepts := map[share.Holder]bool{}
 	for _, d := range list {
 		h := holderOf(d.alert.Subject, Critical)

@@ -81,7 +81,11 @@ func TestFloodLeavesSpaceInTheOutbox(t *testing.T) {
 	raise("other", 0)
 	queued := must(alert.Outbox.Scan(t.Context(), &w.log, record.Range{}))
 	hasOther := slices.ContainsFunc(queued[len(queued)-1].Alerts, func(n alert.Notice) bool { return n.Name == "other" })
-	if before != 900 || len(queued) != 901 || !hasOther {
+	if before != 901 || len(queued) != 902 || !hasOther { // one is about the limit
 		t.Errorf("%d messages, and then %d", before, len(queued))
+	}
+	limit := must(alert.List(t.Context(), &w.log, w.config.Nodes, alert.Query{Name: "too-many-messages"}, nil)).Alerts
+	if len(limit) != 1 || !strings.Contains(limit[0].Message, "rule flood has the most") {
+		t.Errorf("the alert about the limit: %+v", limit)
 	}
 }

@@ -59,6 +59,7 @@ func (s *State) tend(now time.Time) (more bool) {
 	}
 	for _, channel := range slices.Sorted(maps.Keys(s.outbox)) {
 		q := s.outbox[channel]
+		s.reportOutbox(now, channel, q)
 		if _, exists := s.traits[channel]; !exists && s.traits != nil {
 			s.signal(now, Signal{Subject: failingChannel(channel), Priority: Removed, Message: "the channel was removed"})
 			s.Retry(channel)

@@ -1,6 +1,9 @@
 // Package limits holds the limits that several packages enforce. docs/limits.md lists all.
 package limits
 
+// StreamsQueue is the name of the live streams among the queues of a manager's status.
+const StreamsQueue = "live streams"
+
 const (
 	// OpenJobRuns limits the runs of all open job sessions, which the managers hold in
 	// memory. Apply depends on it: changing it needs a new cluster version.

@@ -3,6 +3,7 @@ package slots
 
 import (
 	"sync"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits/share"
@@ -13,6 +14,11 @@ import (
 type Pool struct {
 	mu   sync.Mutex
 	pool share.Pool
+
+	refusals uint64
+	// largest had the most slots at refusedAt, the last refusal.
+	largest   string
+	refusedAt time.Time
 }
 
 // New returns a pool of n slots.
@@ -42,6 +48,8 @@ func (s *Pool) Take(c Caller) (release func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.pool.Accepts(h, 1) {
+		s.refusals++
+		s.largest, s.refusedAt = s.pool.Largest().Source, time.Now()
 		return nil
 	}
 	s.pool.Add(h, 1)
@@ -50,4 +58,15 @@ func (s *Pool) Take(c Caller) (release func()) {
 		defer s.mu.Unlock()
 		s.pool.Remove(h, 1)
 	}
+}
+
+// Status describes the pool as a queue of this name.
+func (s *Pool) Status(name string) futago.QueueStatus {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	st := futago.QueueStatus{Name: name, Depth: uint64(s.pool.Total()), Limit: uint64(s.pool.Limit), Dropped: s.refusals}
+	if time.Since(s.refusedAt) < time.Minute {
+		st.Largest = s.largest
+	}
+	return st
 }

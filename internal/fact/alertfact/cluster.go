@@ -99,9 +99,14 @@ var (
 		Japanese: "マネージャーが削除されました",
 	})
 	TrapsDropped = fact.Declare(fact.Kind{
-		Code: "traps-dropped", Params: "member count spool buffers",
-		English:  "manager {member} has dropped {count} traps since its start: {spool} at the spool and {buffers} in receive buffers",
-		Japanese: "マネージャー {member} は起動後に {count} 件のトラップを破棄しました: スプールで {spool} 件、受信バッファーで {buffers} 件",
+		Code: "traps-dropped", Params: "member count spool buffers source",
+		English:  "manager {member} has dropped {count} traps since its start: {spool} at the spool and {buffers} in receive buffers[; {source} had the most in the spool]",
+		Japanese: "マネージャー {member} は起動後に {count} 件のトラップを破棄しました: スプールで {spool} 件、受信バッファーで {buffers} 件[。スプールを最も多く使用していたのは {source} です]",
+	})
+	TooManyStreams = fact.Declare(fact.Kind{
+		Code: "too-many-streams", Params: "member limit caller",
+		English:  "manager {member} refuses live streams near its limit of {limit}; {caller} has the most",
+		Japanese: "マネージャー {member} は上限の {limit} に近いためライブストリームを拒否しています。最多は {caller} です",
 	})
 )
 

@@ -76,6 +76,16 @@ var (
 		English:  "channel {channel} cannot deliver: {cause}",
 		Japanese: "チャネル {channel} で送信できません: {cause}",
 	})
+	OutboxFull = fact.Declare(fact.Kind{
+		Code: "too-many-messages", Params: "channel source count",
+		English:  "the outbox of channel {channel} is full, so notifications wait; {source} has the most messages, {count}",
+		Japanese: "チャネル {channel} の送信キューが満杯のため、通知が待機しています。メッセージの最多は {source} の {count} 件です",
+	})
+	OutboxDrained = fact.Declare(fact.Kind{
+		Code:     "outbox-drained",
+		English:  "the outbox has space again",
+		Japanese: "送信キューに空きができました",
+	})
 	ChannelWorks = fact.Declare(fact.Kind{
 		Code:     "channel-works",
 		English:  "a message was delivered",

@@ -17,7 +17,7 @@ type Holder struct {
 	Source string
 	// Priority is higher for more important data.
 	Priority int
-	// Own marks Futago's own data, which has the reserve.
+	// Own marks what has the reserve: Futago's own data, or where there is none, the important part.
 	Own bool
 }
 
@@ -36,12 +36,17 @@ type Pool struct {
 
 	total, own int64
 	held       map[Holder]int64
+	// priorities are all that holders have had. They are few, whereas sources can be many.
+	priorities []int
 }
 
 // Add counts an amount for a holder, whatever the limit.
 func (p *Pool) Add(h Holder, amount int64) {
 	if p.held == nil {
 		p.held = map[Holder]int64{}
+	}
+	if !slices.Contains(p.priorities, h.Priority) {
+		p.priorities = append(p.priorities, h.Priority)
 	}
 	amount = max(amount, -p.held[h])
 	p.held[h] += amount
@@ -134,9 +139,9 @@ func (p *Pool) Accepts(h Holder, amount int64) bool {
 		return true
 	}
 	var has int64
-	for other, held := range p.held {
-		if other.Source == h.Source && other.Own == h.Own && other.Priority >= h.Priority {
-			has += held
+	for _, priority := range p.priorities {
+		if priority >= h.Priority {
+			has += p.held[Holder{h.Source, priority, h.Own}]
 		}
 	}
 	return has <= free-amount

@@ -6,11 +6,11 @@ import (
 	"hash/maphash"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/limits/share"
 	"github.com/futago/futago/internal/replica/samples"
 )
 
@@ -30,15 +30,30 @@ const (
 	maxCounted = 500_000
 )
 
-// Usage says who has the series with samples today or yesterday.
+// VerdictSource is the source of all series of the metric with this name.
+const VerdictSource = "monitor_up"
+
+// Census is how the leader counts series against their limit. The alert about the limit names
+// its first source, and so does [Source.Usage].
+type Census struct {
+	// Sources has the largest first.
+	Sources []share.Usage
+	// Ended says that the limit which includes ended series is the nearer one.
+	Ended bool
+	// SourceOf returns a series' source, and whether the series counts.
+	SourceOf func(*samples.Series) (string, bool)
+}
+
+// Usage says who has the series that count against the limit.
 type Usage struct {
 	Series  int           `json:"series" doc:"Of all sources."`
+	Ended   bool          `json:"ended,omitempty" doc:"Series that have ended are counted too, because they are near their own limit."`
 	Metrics []MetricUsage `json:"metrics" doc:"Up to 3 large metrics of each of the 20 largest sources."`
 }
 
 // MetricUsage is one metric of one source.
 type MetricUsage struct {
-	Source       string `json:"source" doc:"A monitor, customtrap, or remote-write:SENDER. Empty if it was stored below cluster version 4."`
+	Source       string `json:"source" doc:"A monitor, customtrap, remote-write:SENDER, or monitor_up for that metric of all monitors. Empty if it was stored below cluster version 4."`
 	SourceSeries int    `json:"source_series"`
 	Metric       string `json:"metric"`
 	Series       int    `json:"series"`
@@ -48,16 +63,26 @@ type MetricUsage struct {
 
 type sourceMetric struct{ source, metric string }
 
-// Usage reads the list of series twice, so that it counts label values only for the largest metrics.
-func (s Source) Usage(ctx context.Context, now time.Time) (Usage, error) {
-	active := samples.Filter{Since: now.UnixMilli()/Day - 1}
-	u, sources, metrics := Usage{Metrics: []MetricUsage{}}, map[string]int{}, map[sourceMetric]int{}
-	err := s.DB.Series(ctx, active, func(series samples.Series) error {
-		key := sourceMetric{series.Monitor, series.Name}
-		u.Series++
-		sources[key.source]++
-		if metrics[key] > 0 || (len(metrics) < maxCounted && len(key.metric) < 256) || sources[key.source] == 1 {
+// Usage adds the largest metrics to a census. It reads the list of series twice, so that it counts
+// label values only for those.
+func (s Source) Usage(ctx context.Context, c Census) (Usage, error) {
+	u, sources := Usage{Ended: c.Ended, Metrics: []MetricUsage{}}, map[string]int{}
+	for i, source := range c.Sources {
+		u.Series += int(source.Amount)
+		if i < usageSources {
+			sources[source.Source] = int(source.Amount)
+		}
+	}
+	metrics, seen := map[sourceMetric]int{}, map[string]bool{}
+	err := s.DB.Series(ctx, samples.Filter{}, func(series samples.Series) error {
+		source, counts := c.SourceOf(&series)
+		if !counts || sources[source] == 0 {
+			return nil
+		}
+		key := sourceMetric{source, series.Name}
+		if metrics[key] > 0 || (len(metrics) < maxCounted && len(key.metric) < 256) || !seen[source] {
 			metrics[key]++
+			seen[source] = true
 		}
 		return nil
 	})
@@ -71,15 +96,15 @@ func (s Source) Usage(ctx context.Context, now time.Time) (Usage, error) {
 	for _, key := range keys {
 		listed[key.source]++
 		notable := listed[key.source] == 1 || (listed[key.source] <= usageMetrics && 10*metrics[key] >= sources[key.source] && metrics[key] >= minNotable)
-		if len(listed) <= usageSources && notable {
+		if notable {
 			u.Metrics = append(u.Metrics, MetricUsage{Source: key.source, SourceSeries: sources[key.source], Metric: key.metric, Series: metrics[key]})
 		}
 	}
-	return u, s.countValues(ctx, active, u.Metrics)
+	return u, s.countValues(ctx, c, u.Metrics)
 }
 
 // countValues finds the label with the most values in each metric.
-func (s Source) countValues(ctx context.Context, active samples.Filter, list []MetricUsage) error {
+func (s Source) countValues(ctx context.Context, census Census, list []MetricUsage) error {
 	type counter struct {
 		seen   map[uint64]bool
 		counts map[string]int
@@ -88,9 +113,10 @@ func (s Source) countValues(ctx context.Context, active samples.Filter, list []M
 	for _, m := range list {
 		counters[sourceMetric{m.Source, m.Metric}] = counter{map[uint64]bool{}, map[string]int{}}
 	}
-	err := s.DB.Series(ctx, active, func(series samples.Series) error {
-		c, listed := counters[sourceMetric{series.Monitor, series.Name}]
-		if !listed || len(c.seen) >= maxCounted {
+	err := s.DB.Series(ctx, samples.Filter{}, func(series samples.Series) error {
+		source, counts := census.SourceOf(&series)
+		c, listed := counters[sourceMetric{source, series.Name}]
+		if !counts || !listed || len(c.seen) >= maxCounted {
 			return nil
 		}
 		labelsOf(&series).Range(func(l labels.Label) {
@@ -135,7 +161,7 @@ func (s Source) ToDelete(ctx context.Context, d Deletion) (ids []uint32, _ error
 		return nil, futago.Errorf(futago.CodeInvalid, "name the series to delete with a selector or a source")
 	}
 	err := s.eachMatch(ctx, selectors, 0, func(series samples.Series, _ labels.Labels) error {
-		if d.Source == "" || d.Source == series.Monitor {
+		if d.Source == "" || d.Source == series.Monitor || d.Source == VerdictSource && series.Name == VerdictSource {
 			ids = append(ids, series.ID)
 		}
 		return nil

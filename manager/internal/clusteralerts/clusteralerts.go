@@ -111,6 +111,7 @@ func (w *watch) checkStatus(ctx context.Context, now time.Time) error {
 	w.clocks(st, now)
 	w.addresses(st)
 	w.resets(st)
+	w.streams(st)
 	return errors.Join(w.certificates(ctx), w.agentClocks(ctx))
 }
 

@@ -57,7 +57,7 @@ func (w *watch) drops(m futago.MemberID, l futago.LocalStatus) {
 	// The counters restart with the controller, so any change to a positive total is new.
 	total := l.Spool.Overflowed + kernel
 	if total > 0 && total != w.cursor.Drops[m] {
-		w.occurred("traps-dropped", string(m), alert.Current, alertfact.TrapsDropped.New(m, total, l.Spool.Overflowed, kernel))
+		w.occurred("traps-dropped", string(m), alert.Current, alertfact.TrapsDropped.New(m, total, l.Spool.Overflowed, kernel, l.Spool.Largest))
 	}
 	if w.cursor.Drops == nil {
 		w.cursor.Drops = map[futago.MemberID]uint64{}

@@ -127,8 +127,8 @@ func TestSeriesLimit(t *testing.T) {
 	r.lead()
 	add("d", "a")
 	r.expect(`count(disk_used)`, 2)
-	if r.counted(overLimit) != 2 || r.appender.census.largest().Source != "m" {
-		t.Errorf("%v samples were refused, and the largest user is %v", r.counted(overLimit), r.appender.census.largest())
+	if r.counted(overLimit) != 2 || r.appender.census.report().Sources[0].Source != "m" {
+		t.Errorf("%v samples were refused, and the largest user is %v", r.counted(overLimit), r.appender.census.report().Sources[0])
 	}
 	r.run(48, none) // ended series free their slots, and keep their IDs
 	add("c", "a", "b")

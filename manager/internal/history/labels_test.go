@@ -158,13 +158,18 @@ func TestFloodOfSeries(t *testing.T) {
 	r.add(sample("n2", "/", r.Clock, 1))
 	r.expect("count(requests) + count(free) + count(disk_used)", 102)
 
-	usage, err := r.source().Usage(t.Context(), r.Clock)
-	want := timeseries.MetricUsage{Source: "flood", SourceSeries: 100, Metric: "requests", Series: 100, Label: "id", Values: 100}
-	if err != nil || usage.Series != 102 || usage.Metrics[0] != want {
+	usage, err := r.source().Usage(t.Context(), r.appender.census.report())
+	want := timeseries.MetricUsage{Source: "flood", SourceSeries: 98, Metric: "requests", Series: 98, Label: "id", Values: 98}
+	if err != nil || usage.Series != 100 || usage.Metrics[0] != want {
 		t.Errorf("got %+v, %v", usage, err)
 	}
 
-	r.Must(r.appender.census.releaseRemoved(t.Context(), r.Records())) // no monitor is stored
+	census, err := r.appender.takeCensus(t.Context(), r.Records(), r.Clock) // no monitor is stored
+	r.Must(err)
+	usage, err = r.source().Usage(t.Context(), census)
+	if err != nil || len(usage.Metrics) != 1 || usage.Metrics[0].Source != sender || census.Sources[0].Source != sender {
+		t.Errorf("after the monitors' removal: %+v, %v", usage, err)
+	}
 	r.Must(r.store(sender, "", strings.ReplaceAll(churn(0, 99), "requests", "sent")))
 
 	ids, err := r.source().ToDelete(t.Context(), timeseries.Deletion{Match: `{code="200"}`, Source: sender})

@@ -46,6 +46,7 @@ type Recorder struct {
 	paused    atomic.Bool
 	lost      lostSamples
 	deletions chan deletion
+	censuses  chan chan timeseries.Census // each is closed after its reply, or after a failure
 
 	mu             sync.Mutex // guards the rest
 	queue          []monitoring.Sample
@@ -63,7 +64,7 @@ type Recorder struct {
 func NewRecorder(term context.Context, env task.Env, alerts alert.Sink, counter *prometheus.CounterVec) *Recorder {
 	return &Recorder{
 		env: env, alerts: alerts, counter: counter, ended: term.Done(), wake: make(chan struct{}, 1), progress: make(chan struct{}),
-		deletions: make(chan deletion), setBytes: share.Pool{Limit: maxSetBytes()},
+		deletions: make(chan deletion), censuses: make(chan chan timeseries.Census), setBytes: share.Pool{Limit: maxSetBytes()},
 	}
 }
 
@@ -162,7 +163,7 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 			err, reviewed = a.census.releaseRemoved(ctx, replica.Records()), start
 		}
 		if err == nil && a.census != nil && a.census.crowded && time.Since(alerted) > alertInterval {
-			err, alerted = r.alertLimit(ctx, a.census), start
+			err, alerted = r.alertLimit(ctx, a, replica), start
 		}
 		select {
 		case <-time.After(flushInterval - time.Since(start)):
@@ -171,6 +172,15 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 				err = a.delete(ctx, request.series)
 			}
 			request.done <- err
+		case reply := <-r.censuses:
+			var c timeseries.Census
+			if err == nil {
+				c, err = a.takeCensus(ctx, replica.Records(), r.env.Now())
+			}
+			if err == nil {
+				reply <- c
+			}
+			close(reply)
 		case <-r.wake:
 			task.Sleep(ctx, minInterval-time.Since(start))
 		case <-replica.Closed:
@@ -182,11 +192,33 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 	return err
 }
 
-func (r *Recorder) alertLimit(ctx context.Context, c *census) error {
-	c.crowded = false
-	largest := c.largest()
+// Census returns who has the series that count against the limit.
+func (r *Recorder) Census(ctx context.Context) (timeseries.Census, error) {
+	reply := make(chan timeseries.Census, 1)
+	select {
+	case r.censuses <- reply:
+		c, answered := <-reply
+		if answered {
+			return c, nil
+		}
+	case <-ctx.Done():
+	case <-r.ended:
+	}
+	return timeseries.Census{}, futago.Errorf(futago.CodeUnavailable, "the leader has not counted the series").WithAction("retry")
+}
+
+func (r *Recorder) alertLimit(ctx context.Context, a *appender, replica *task.Replica) error {
+	c, err := a.takeCensus(ctx, replica.Records(), r.env.Now())
+	if err != nil {
+		return err
+	}
+	a.census.crowded = false
+	var largest share.Usage
+	if len(c.Sources) > 0 {
+		largest = c.Sources[0]
+	}
 	signal := alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-series"}, Priority: alert.Warning, Expire: 10 * alertInterval}
-	said := alertfact.TooManySeries.New(c.counted.Limit, largest.Source, largest.Amount)
+	said := alertfact.TooManySeries.New(a.census.counted.Limit, largest.Source, largest.Amount)
 	return r.alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{signal.Saying(said)}})
 }
 

@@ -5,6 +5,8 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/futago/futago/internal/limits/share"
 	"github.com/futago/futago/internal/metric/timeseries"
@@ -25,7 +27,7 @@ const (
 
 // verdicts holds monitor_up, from which reports learn of outages. It is never refused; the limit on
 // pairs of monitor and node bounds it.
-var verdicts = share.Holder{Source: monitoring.UpType + "_" + monitoring.UpMetric, Priority: 2, Own: true}
+var verdicts = share.Holder{Source: timeseries.VerdictSource, Priority: 2, Own: true}
 
 func holderOf(of *samples.Identity) share.Holder {
 	switch {
@@ -174,10 +176,36 @@ func (c *census) releaseRemoved(ctx context.Context, r record.Reader) error {
 	return nil
 }
 
-// largest returns the source with the most series, in the limit that is nearer.
-func (c *census) largest() share.Usage {
-	if c.stored.Total() > inactiveFactor*c.counted.Total() {
-		return c.stored.Largest()
+// nearer returns the limit that is nearer. That on all stored series matters from half full.
+func (c *census) nearer() *share.Pool {
+	if c.stored.Total() > max(inactiveFactor*c.counted.Total(), c.stored.Limit/2) {
+		return &c.stored
 	}
-	return c.counted.Largest()
+	return &c.counted
+}
+
+// report returns a copy of the counts in the nearer limit.
+func (c *census) report() timeseries.Census {
+	pool := c.nearer()
+	ended := pool == &c.stored
+	active := make([]uint32, 0, len(c.active))
+	for _, s := range c.active {
+		active = append(active, s.id)
+	}
+	sorted := sync.OnceFunc(func() { slices.Sort(active) }) // by the reader, while the recorder continues
+	return timeseries.Census{Sources: pool.Top(), Ended: ended, SourceOf: func(s *samples.Series) (string, bool) {
+		sorted()
+		_, counted := slices.BinarySearch(active, s.ID)
+		return holderOf(&s.Identity).Source, ended || counted
+	}}
+}
+
+// takeCensus returns who has the series now, for the alert about the limit and for futago series top.
+func (a *appender) takeCensus(ctx context.Context, r record.Reader, now time.Time) (timeseries.Census, error) {
+	_, err := a.begin(ctx, now) // it loads the census and its limit
+	if err != nil {
+		return timeseries.Census{}, err
+	}
+	err = a.census.releaseRemoved(ctx, r)
+	return a.census.report(), err
 }
