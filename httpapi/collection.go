@@ -9,6 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
@@ -25,6 +26,7 @@ type collection struct {
 	list         lister
 	get          getter
 	put, putMany setter
+	create       creator
 	remove       remover
 	// snapshot replaces get for ETags and the audit trail.
 	snapshot snapshotFunc
@@ -50,6 +52,8 @@ type lister struct {
 	item reflect.Type
 	// read may return more than within selects.
 	read func(ctx context.Context, b Backend, within record.Range) ([]shown, error)
+	// option is a further query parameter, or nil. read gets its value from [optionOf].
+	option *huma.Param
 }
 
 type getter struct {
@@ -70,10 +74,15 @@ type setter struct {
 type remover struct {
 	doc   string
 	write func(ctx context.Context, w write) error
+	// option is as in [lister].
+	option *huma.Param
 }
 
+// creator registers the POST of a kind whose objects no PUT creates. See [createWith].
+type creator interface{ register(kindRoutes) }
+
 func listWith[T any](doc string, read func(context.Context, Backend) ([]T, error), nameOf func(*T) string) lister {
-	return lister{doc, reflect.TypeFor[T](), func(ctx context.Context, b Backend, _ record.Range) ([]shown, error) {
+	return lister{doc: doc, item: reflect.TypeFor[T](), read: func(ctx context.Context, b Backend, _ record.Range) ([]shown, error) {
 		all, err := read(ctx, b)
 		list := make([]shown, len(all))
 		for i := range all {
@@ -130,6 +139,12 @@ func (w write) apply(ctx context.Context, k resource.Kind, c resource.Change) ([
 	if w.name != "" {
 		c.IfMatch, c.IfNoneMatch = exchangeOf(ctx).Header("If-Match"), exchangeOf(ctx).Header("If-None-Match")
 	}
+	if k == sso.Providers && len(c.Set) > 0 {
+		err := w.testProvider(ctx, c)
+		if err != nil {
+			return nil, err
+		}
+	}
 	return objectsOf(w.to).ChangeObjects(ctx, w.who, k, c)
 }
 
@@ -160,11 +175,11 @@ func declared(k resource.Kind) collection {
 	})
 	putMany.request = reflect.SliceOf(k.Type())
 	return collection{
-		list:    lister{"Sorted by name.", k.Type(), list},
+		list:    lister{doc: "Sorted by name.", item: k.Type(), read: list},
 		get:     getter{"", k.Type(), get},
 		put:     setter{doc: k.Describe().Doc, request: k.Type(), reply: k.Type(), write: put},
 		putMany: putMany,
-		remove: remover{"Refused while another object refers to it, unless it is forced.", func(ctx context.Context, w write) error {
+		remove: remover{doc: "Refused while another object refers to it, unless it is forced.", write: func(ctx context.Context, w write) error {
 			_, err := w.apply(ctx, k, resource.Change{Remove: w.name})
 			return err
 		}},

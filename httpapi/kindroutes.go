@@ -8,12 +8,14 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
@@ -55,6 +57,9 @@ func (a *API) resourceOperations(api huma.API) {
 		}
 		if r.putMany.write != nil {
 			r.registerPutMany()
+		}
+		if r.create != nil {
+			r.create.register(r)
 		}
 		if r.remove.write != nil {
 			r.registerRemove()
@@ -100,16 +105,60 @@ func (r kindRoutes) nameOf(ctx context.Context) (string, error) {
 	if r.Only != "" {
 		return "", nil
 	}
-	var result huma.ValidateResult
 	name := objectName(exchangeOf(ctx))
-	huma.Validate(r.api.OpenAPI().Components.Schemas, r.key, huma.NewPathBuffer(nil, 0), huma.ModeWriteToServer, name, &result)
+	return name, r.checkText("path."+r.keyField(), r.key, name)
+}
+
+// checkText validates a parameter whose schema is that of a string or a boolean.
+func (r kindRoutes) checkText(field string, schema *huma.Schema, value string) error {
+	if schema.Type == huma.TypeBoolean {
+		_, err := strconv.ParseBool(value)
+		if err != nil {
+			return fieldProblem(field, "invalid boolean")
+		}
+		return nil
+	}
+	var result huma.ValidateResult
+	huma.Validate(r.api.OpenAPI().Components.Schemas, schema, huma.NewPathBuffer(nil, 0), huma.ModeWriteToServer, value, &result)
 	for _, failure := range result.Errors {
 		detail, ok := errors.AsType[*huma.ErrorDetail](failure)
 		if ok {
-			return "", fieldProblem("path."+r.keyField(), detail.Message)
+			return fieldProblem(field, detail.Message)
 		}
 	}
-	return name, nil
+	return nil
+}
+
+type optionKey struct{}
+
+// optionOf returns the value of an operation's own query parameter, or "".
+func optionOf(ctx context.Context) string {
+	value, _ := ctx.Value(optionKey{}).(string)
+	return value
+}
+
+// addOption documents and validates a query parameter, which may be nil. It hides it from the
+// framework, which rejects parameters that are not in the handler's input.
+func (r kindRoutes) addOption(op *huma.Operation, option *huma.Param) {
+	if option == nil {
+		return
+	}
+	schema := *option.Schema
+	schema.PrecomputeMessages()
+	op.Parameters = append(op.Parameters, &huma.Param{Name: option.Name, In: "query", Schema: &schema, Description: option.Description})
+	op.Middlewares = append(op.Middlewares, func(ctx huma.Context, next func(huma.Context)) {
+		request, _ := humachi.Unwrap(ctx)
+		query := request.URL.Query()
+		value := query.Get(option.Name)
+		err := r.checkText("query."+option.Name, &schema, value)
+		if value != "" && err != nil {
+			r.a.refuse(ctx, err)
+			return
+		}
+		query.Del(option.Name)
+		request.URL.RawQuery = query.Encode()
+		next(huma.WithValue(ctx, optionKey{}, value))
+	})
 }
 
 type pageInput struct {
@@ -125,6 +174,7 @@ type pageOutput struct {
 
 func (r kindRoutes) registerList() {
 	op := r.operation("list-"+r.Plural, http.MethodGet, "List "+r.Plural, r.list.doc, nil, reflect.SliceOf(r.list.item))
+	r.addOption(&op, r.list.option)
 	read(r.a, r.api, op, r.reader, func(ctx context.Context, in *pageInput) (*pageOutput, error) {
 		if err := r.a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -143,6 +193,9 @@ func (r kindRoutes) registerList() {
 			list = list[:in.Limit]
 			next := exchangeOf(ctx).URL()
 			query := next.Query()
+			if optionOf(ctx) != "" {
+				query.Set(r.list.option.Name, optionOf(ctx))
+			}
 			query.Set("after", list[in.Limit-1].name)
 			out.Link = fmt.Sprintf(`<%s?%s>; rel="next"`, r.Path(), query.Encode())
 		}
@@ -235,8 +288,37 @@ func (r kindRoutes) registerPutMany() {
 	})
 }
 
+type createdOutput[R any] struct {
+	Location string `header:"Location" doc:"The path of the new object."`
+	Body     R
+}
+
+// creation is a creator that takes a T, and returns the new name and the reply.
+type creation[T, R any] struct {
+	doc   string
+	write func(context.Context, write, T) (string, R, error)
+}
+
+func createWith[T, R any](doc string, create func(context.Context, write, T) (string, R, error)) creator {
+	return creation[T, R]{doc, create}
+}
+
+func (c creation[T, R]) register(r kindRoutes) {
+	op := r.operation("create-"+r.noun, http.MethodPost, "Create one "+r.Name, c.doc, nil, nil)
+	op.DefaultStatus = http.StatusCreated
+	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, in *body[T]) (*createdOutput[R], error) {
+		name, reply, err := c.write(ctx, write{API: r.a, to: r.a.backend(ctx), who: who}, in.Body)
+		out := &createdOutput[R]{Body: reply}
+		if name != "" { // a dry run may have none
+			out.Location = r.Path() + "/" + url.PathEscape(name)
+		}
+		return out, err
+	})
+}
+
 func (r kindRoutes) registerRemove() {
 	op := r.onOne("delete-"+r.noun, http.MethodDelete, "Remove", r.remove.doc, nil, nil)
+	r.addOption(&op, r.remove.option)
 	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, _ *struct{}) (*nothing, error) {
 		name, err := r.nameOf(ctx)
 		if err != nil {

@@ -3,6 +3,7 @@ package httpapi
 import (
 	"context"
 	"errors"
+	"reflect"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -46,10 +47,13 @@ func defineMany[T any](id string, set func(defineBackend, context.Context, Actor
 	})
 }
 
-// nodeCollection has no list, because that of nodes is a search.
 func nodeCollection() collection {
 	return collection{
 		key: anyKey(),
+		list: lister{
+			doc: "Sorted by ID, with secrets masked.", item: reflect.TypeFor[NodeView](), read: listNodes,
+			option: &huma.Param{Name: "scope", Schema: anyKey(), Description: "Only the nodes of this scope and of the scopes below it, or this node."},
+		},
 		get: getWith("", func(ctx context.Context, b Backend, id string) (NodeView, error) {
 			masked, _, err := findNode(ctx, b, id)
 			return masked, err
@@ -67,8 +71,8 @@ func nodeCollection() collection {
 			return out.Body, err
 		}),
 		remove: remover{
-			"It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay.",
-			func(ctx context.Context, w write) error { return w.remove(ctx, w.who, w.name, false) },
+			doc:   "It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay.",
+			write: func(ctx context.Context, w write) error { return w.remove(ctx, w.who, w.name, false) },
 		},
 	}
 }
@@ -83,11 +87,10 @@ func scopeCollection() collection {
 				out, err := w.edit(ctx, w.who, func(e *repository.Edit) error { return e.PutScope(s) })
 				return out.Body, err
 			}),
-		remove: remover{"Its nodes stay. It must have no scopes below it.", func(ctx context.Context, w write) error { return w.remove(ctx, w.who, w.name, true) }},
+		remove: remover{doc: "Its nodes stay. It must have no scopes below it.", write: func(ctx context.Context, w write) error { return w.remove(ctx, w.who, w.name, true) }},
 	}
 }
 
-// userCollection neither creates nor removes, because both have operations with further inputs.
 func userCollection() collection {
 	return collection{
 		key: anyKey(), reader: futago.RoleAdmin,
@@ -100,7 +103,12 @@ func userCollection() collection {
 			u, err := b.User(ctx, name)
 			return maskedSnapshot(viewOf(u), u, err)
 		},
-		put: setWith(setter{id: "change-user", doc: "The user must exist, and what is left out stays. A new password ends the user's sessions."}, changeUser),
+		put:    setWith(setter{id: "change-user", doc: "The user must exist, and what is left out stays. A new password ends the user's sessions."}, changeUser),
+		create: createWith("The name must be new.", createUser),
+		remove: remover{
+			doc: "The last admin cannot be removed. A warning names each API token that the user created.", write: removeUser,
+			option: &huma.Param{Name: "revoke_tokens", Schema: &huma.Schema{Type: huma.TypeBoolean}, Description: "Also remove the API tokens that the user created."},
+		},
 	}
 }
 
@@ -112,7 +120,8 @@ func tokenCollection() collection {
 			t, err := b.Token(ctx, id)
 			return viewOfToken(t), err
 		}),
-		remove: remover{"It is refused from then on, and its live streams end within seconds.", func(ctx context.Context, w write) error {
+		create: createWith("The token is shown once.", createToken),
+		remove: remover{doc: "It is refused from then on, and its live streams end within seconds.", write: func(ctx context.Context, w write) error {
 			return w.to.DeleteToken(ctx, w.who, w.name)
 		}},
 	}
@@ -126,7 +135,7 @@ func queueCollection() collection {
 		put: setWith(setter{doc: "Running jobs continue."}, func(ctx context.Context, w write, q QueuePlaces) (nothing, error) {
 			return nothing{}, w.to.PutJobQueue(ctx, w.who, futago.JobQueue{Name: w.name, Places: q.Places})
 		}),
-		remove: remover{"Rejected while a unit uses it.", func(ctx context.Context, w write) error { return w.to.DeleteJobQueue(ctx, w.who, w.name) }},
+		remove: remover{doc: "Rejected while a unit uses it.", write: func(ctx context.Context, w write) error { return w.to.DeleteJobQueue(ctx, w.who, w.name) }},
 	}
 }
 
@@ -145,7 +154,7 @@ func unitCollection() collection {
 				return PutUnit{orEmpty(doubts)}, err
 			}),
 		putMany: defineMany("set-units", defineBackend.SetJobUnits),
-		remove: remover{"Its sessions continue, and stay in the history.", func(ctx context.Context, w write) error {
+		remove: remover{doc: "Its sessions continue, and stay in the history.", write: func(ctx context.Context, w write) error {
 			return w.to.DeleteJobUnit(ctx, w.who, futago.JobID(w.name))
 		}},
 	}
@@ -161,7 +170,7 @@ func triggerCollection() collection {
 				return nothing{}, w.to.PutTrigger(ctx, w.who, t)
 			}),
 		putMany: defineMany("", defineBackend.SetTriggers),
-		remove:  remover{"Sessions that it has started continue.", func(ctx context.Context, w write) error { return w.to.DeleteTrigger(ctx, w.who, w.name) }},
+		remove:  remover{doc: "Sessions that it has started continue.", write: func(ctx context.Context, w write) error { return w.to.DeleteTrigger(ctx, w.who, w.name) }},
 	}
 }
 
@@ -176,7 +185,7 @@ func groupCollection() collection {
 			return nothing{}, w.to.PutGroup(ctx, w.who, g)
 		}),
 		putMany: defineMany("", defineBackend.SetGroups),
-		remove:  remover{"It must be stopped first.", func(ctx context.Context, w write) error { return w.to.DeleteGroup(ctx, w.who, w.name) }},
+		remove:  remover{doc: "It must be stopped first.", write: func(ctx context.Context, w write) error { return w.to.DeleteGroup(ctx, w.who, w.name) }},
 	}
 }
 

@@ -1,11 +1,12 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
-
-	"github.com/danielgtaylor/huma/v2"
+	"sort"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
 )
@@ -43,14 +44,6 @@ func viewOfNode(x *repository.Index, n futago.Node) NodeView {
 	return NodeView{Node: repository.MaskedNode(n), Scopes: &listed}
 }
 
-func (a *API) nodeOperations(api huma.API) {
-	tags := []string{"repository"}
-	read(a, api, huma.Operation{
-		OperationID: "list-nodes", Path: nodesPath, Tags: tags, Summary: "Nodes",
-		Description: "All nodes in the order of their ids, or those of a scope and of the scopes below it. Secrets are shown as " + futago.Masked + ".",
-	}, futago.RoleViewer, a.listNodes)
-}
-
 // findNode returns a node with masked secrets, and as it is stored.
 func findNode(ctx context.Context, b Backend, id string) (masked, stored NodeView, _ error) {
 	x, err := b.Repository(ctx)
@@ -65,30 +58,26 @@ func findNode(ctx context.Context, b Backend, id string) (masked, stored NodeVie
 	return masked, NodeView{n, masked.Scopes}, nil
 }
 
-func (a *API) listNodes(ctx context.Context, in *struct {
-	Scope string `query:"scope" maxLength:"64" doc:"A scope, built-in ones too, or a single node."`
-	Consistent
-},
-) (*body[[]NodeView], error) {
-	x, err := a.repository(ctx, in.Consistent)
+func listNodes(ctx context.Context, b Backend, within record.Range) ([]shown, error) {
+	x, err := b.Repository(ctx)
 	if err != nil {
 		return nil, err
 	}
-	scope := futago.FacilityID(in.Scope)
-	if scope == "" {
-		scope = futago.ScopeAll
-	}
+	scope := cmp.Or(futago.FacilityID(optionOf(ctx)), futago.ScopeAll)
 	ids := x.Nodes(scope)
 	if _, known := x.Scope(scope); !known && len(ids) == 0 {
 		return nil, futago.Errorf(futago.CodeInvalid, "query.scope: there is no node or scope %q", scope).WithAction("see futago scopes")
 	}
-	ids = nearPage(ctx, ids)
-	out := make([]NodeView, len(ids))
+	ids = ids[sort.Search(len(ids), func(i int) bool { return string(ids[i]) > within.After }):]
+	if within.Limit > 0 {
+		ids = ids[:min(len(ids), within.Limit)]
+	}
+	list := make([]shown, len(ids))
 	for i, id := range ids {
 		n, _ := x.Node(id)
-		out[i] = viewOfNode(x, n)
+		list[i] = shown{name: string(id), value: new(viewOfNode(x, n))}
 	}
-	return &body[[]NodeView]{out}, nil
+	return list, nil
 }
 
 func listScopes(ctx context.Context, b Backend) (list []ScopeView, _ error) {

@@ -19,7 +19,7 @@ const maxPageSize = 10_000
 
 // pagedBy names the unique field of the lists that their handlers return whole.
 var pagedBy = map[string]string{
-	"list-agents": "ID", "list-group-hosts": "Host", "list-nodes": "ID", "list-replays": "History",
+	"list-agents": "ID", "list-group-hosts": "Host", "list-replays": "History",
 	"list-guest-status": "Guest", "list-virtual-services": "Name",
 }
 
@@ -59,18 +59,6 @@ func withPaging[I, O any](op *huma.Operation, f handler[I, O]) handler[I, O] {
 		}
 		return out, err
 	}
-}
-
-// nearPage narrows sorted IDs to the requested page and the ID after it, which tells
-// cutPage that there is a next page. A handler then need not build the whole list.
-func nearPage(ctx context.Context, ids []futago.FacilityID) []futago.FacilityID {
-	q, _ := ctx.Value(pageQueryKey{}).(url.Values)
-	after := futago.FacilityID(q.Get("after"))
-	ids = ids[sort.Search(len(ids), func(i int) bool { return ids[i] > after }):]
-	if limit, _ := strconv.Atoi(q.Get("limit")); limit > 0 && limit < len(ids) { // cutPage rejects invalid ones
-		ids = ids[:limit+1]
-	}
-	return ids
 }
 
 func cutPage(x huma.Context, list reflect.Value, field string, q url.Values) error {

@@ -41,7 +41,6 @@ type file struct {
 }
 
 func (a *API) repositoryOperations(api huma.API) {
-	a.nodeOperations(api)
 	tags := []string{"repository"}
 	read(a, api, huma.Operation{
 		OperationID: "get-repository", Path: repositoryPath, Tags: tags, Summary: "Export nodes and scopes",

@@ -19,33 +19,49 @@ func (a *API) providerTestOperation(api huma.API) {
 	}
 	errorsOf(&op, http.StatusNotFound, http.StatusConflict)
 	register(a, api, op, futago.RoleAdmin, func(ctx context.Context, in *body[sso.Provider]) (*body[[]sso.Step], error) {
-		if err := a.openDraftProvider(ctx, &in.Body); err != nil {
+		doc, err := json.Marshal(in.Body)
+		if err != nil {
 			return nil, err
 		}
-		return &body[[]sso.Step]{in.Body.Diagnose(ctx)}, nil
+		draft, _, err := a.openDraftProvider(ctx, resource.Change{Set: []json.RawMessage{doc}})
+		if err != nil {
+			return nil, err
+		}
+		return &body[[]sso.Step]{draft.Diagnose(ctx)}, nil
 	})
 }
 
-// openDraftProvider validates a draft as a change would, and fills in a masked secret.
-func (a *API) openDraftProvider(ctx context.Context, draft *sso.Provider) error {
+// testProvider refuses a change that sets a provider which fails its test.
+func (a *API) testProvider(ctx context.Context, c resource.Change) error {
+	draft, stored, err := a.openDraftProvider(ctx, c)
+	if err != nil {
+		return err
+	}
+	return draft.TestChange(ctx, stored)
+}
+
+// openDraftProvider validates a change without making it. It returns the provider that it sets, with
+// a masked secret filled in, and the stored one, which may be nil. A cluster has at most one.
+func (a *API) openDraftProvider(ctx context.Context, c resource.Change) (draft sso.Provider, stored *sso.Provider, _ error) {
 	service, err := a.auth.sso.service()
 	if err != nil {
-		return err
+		return draft, nil, err
 	}
-	stored, err := service.OpenProvider(ctx)
-	if err != nil && draft.ClientSecret == futago.Masked {
-		return err
-	}
-	doc, err := json.Marshal(draft)
+	dry := resource.WithRequest(ctx, &resource.Request{DryRun: true, Assumed: resource.RequestOf(ctx).Assumed})
+	_, err = a.objects(ctx).ChangeObjects(dry, a.actor(ctx), sso.Providers, c)
 	if err != nil {
-		return err
+		return draft, nil, err
 	}
-	dry := resource.WithRequest(ctx, &resource.Request{DryRun: true})
-	if _, err := a.objects(ctx).ChangeObjects(dry, a.actor(ctx), sso.Providers, resource.Change{Set: []json.RawMessage{doc}}); err != nil {
-		return err
+	err = json.Unmarshal(c.Set[0], &draft)
+	if err != nil {
+		return draft, nil, err
+	}
+	stored, err = service.OpenProvider(ctx)
+	if err != nil && draft.ClientSecret == futago.Masked {
+		return draft, nil, err
 	}
 	if draft.ClientSecret == futago.Masked && stored != nil && stored.Issuer == draft.Issuer {
 		draft.ClientSecret = stored.ClientSecret
 	}
-	return nil
+	return draft, stored, nil
 }

@@ -64,12 +64,7 @@ const (
 	joinMax     = 7 * 24 * time.Hour
 )
 
-func (a *API) tokenOperations(api huma.API) {
-	tags := []string{"accounts"}
-	change(a, api, huma.Operation{
-		OperationID: "create-token", Method: http.MethodPost, Path: tokensPath, Tags: tags, Summary: "Create an API token", DefaultStatus: http.StatusCreated,
-		Description: "The token is shown once.",
-	}, futago.RoleAdmin, a.createToken)
+func (a *API) joinTokenOperation(api huma.API) {
 	op := huma.Operation{
 		OperationID: "create-join-token", Method: http.MethodPost, Path: "/api/v1/join-tokens", Tags: []string{"cluster"}, Summary: "Create a join token",
 		Description: "A one-time token for futago join, valid at the manager that issued it, whether leader or standby.", DefaultStatus: http.StatusCreated,
@@ -78,30 +73,28 @@ func (a *API) tokenOperations(api huma.API) {
 	register(a, api, op, futago.RoleAdmin, a.createJoinToken)
 }
 
-func (a *API) createToken(ctx context.Context, who Actor, in *struct{ Body NewToken }) (*body[CreatedToken], error) {
-	if err := a.checkRoleExists(ctx, in.Body.Role); err != nil {
-		return nil, err
+func createToken(ctx context.Context, w write, n NewToken) (id string, _ CreatedToken, _ error) {
+	err := w.checkRoleExists(ctx, n.Role)
+	if err != nil {
+		return "", CreatedToken{}, err
 	}
 	id, secret, hash := account.NewToken()
 	if keyed(ctx) {
 		// The repetition of a request must hand out the token that the first one
 		// recorded, which it may have lost with its answer.
-		id, secret, hash = a.deriveToken(who)
+		id, secret, hash = w.deriveToken(w.who)
 	}
-	t := futago.Token{ID: id, Name: in.Body.Name, Role: in.Body.Role, SecretHash: hash}
-	switch d := in.Body.ExpiresIn.D(); {
+	t := futago.Token{ID: id, Name: n.Name, Role: n.Role, SecretHash: hash}
+	switch d := n.ExpiresIn.D(); {
 	case d < 0:
-		return nil, futago.Errorf(futago.CodeInvalid, "body.expires_in: %s is not a positive duration", d).WithAction("use a positive duration, like 720h")
+		return "", CreatedToken{}, futago.Errorf(futago.CodeInvalid, "body.expires_in: %s is not a positive duration", d).WithAction("use a positive duration, like 720h")
 	case d > 0:
-		t.ExpiresAt = a.o.Now().Add(d).UTC().Truncate(time.Second)
-	}
-	if err := a.o.Backend.PutToken(ctx, who, t); err != nil {
-		return nil, err
+		t.ExpiresAt = w.o.Now().Add(d).UTC().Truncate(time.Second)
 	}
 	if resource.RequestOf(ctx).DryRun {
 		id, secret = "", ""
 	}
-	return &body[CreatedToken]{CreatedToken{ID: id, Token: secret, ExpiresAt: t.ExpiresAt}}, nil
+	return id, CreatedToken{ID: id, Token: secret, ExpiresAt: t.ExpiresAt}, w.to.PutToken(ctx, w.who, t)
 }
 
 // deriveToken makes a token of a proposal id under the cluster's key: the same

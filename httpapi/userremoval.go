@@ -5,32 +5,34 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
 )
 
 // removeUser removes a user, and reports or revokes the API tokens that the user created.
-func (a *API) removeUser(ctx context.Context, who Actor, name string, revoke bool) error {
-	if err := a.o.Backend.DeleteUser(ctx, who, name); err != nil {
+func removeUser(ctx context.Context, w write) error {
+	revoke, _ := strconv.ParseBool(optionOf(ctx)) // false without the option
+	if err := w.to.DeleteUser(ctx, w.who, w.name); err != nil {
 		return err
 	}
-	tokens, err := a.o.Backend.Tokens(ctx)
+	tokens, err := w.to.Tokens(ctx)
 	if err != nil {
 		return futago.Errorf(futago.CodeUnknown, "the user was removed, but the API tokens could not be read").Wrap(err)
 	}
 	request := resource.RequestOf(ctx)
 	request.Precondition = nil // it was the user's
-	for _, t := range tokensOf(name, tokens) {
+	for _, t := range tokensOf(w.name, tokens) {
 		outcome := "stays valid until futago token remove " + t.ID
 		switch {
 		case revoke && request.DryRun:
 			outcome = "would be revoked"
 		case revoke:
 			outcome = "is revoked"
-			part, sum := who, sha256.Sum256(append(who.Proposal[:], t.ID...))
+			part, sum := w.who, sha256.Sum256(append(w.who.Proposal[:], t.ID...))
 			copy(part.Proposal[:], sum[:])
-			if err := a.o.Backend.DeleteToken(ctx, part, t.ID); err != nil {
+			if err := w.to.DeleteToken(ctx, part, t.ID); err != nil {
 				return futago.Errorf(futago.CodeUnknown, "the user was removed, but API token %s may still be valid", t.ID).Wrap(err)
 			}
 		}

@@ -2,11 +2,7 @@ package httpapi
 
 import (
 	"context"
-	"net/http"
-	"net/url"
 	"time"
-
-	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/account"
@@ -34,41 +30,17 @@ type UserChange struct {
 	Password string      `json:"password,omitempty" minLength:"12" maxLength:"1024" format:"password" writeOnly:"true"`
 }
 
-func (a *API) userOperations(api huma.API) {
-	tags := []string{"accounts"}
-	type created struct {
-		Location string `header:"Location"`
-		Body     UserView
+func createUser(ctx context.Context, w write, n NewUser) (name string, _ UserView, _ error) {
+	err := w.checkRoleExists(ctx, n.Role)
+	if err != nil {
+		return "", UserView{}, err
 	}
-	change(a, api, huma.Operation{
-		OperationID: "create-user", Method: http.MethodPost, Path: usersPath, Tags: tags, Summary: "Create a user", DefaultStatus: http.StatusCreated,
-		Description: "The name must be new.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct{ Body NewUser }) (*created, error) {
-		if err := a.checkRoleExists(ctx, in.Body.Role); err != nil {
-			return nil, err
-		}
-		hash, err := hashPassword(ctx, in.Body.Password)
-		if err != nil {
-			return nil, err
-		}
-		u := futago.User{Name: in.Body.Name, Role: in.Body.Role, PasswordHash: hash}
-		if err := a.o.Backend.PutUser(ctx, who, u, true); err != nil {
-			return nil, err
-		}
-		return &created{Location: usersPath + "/" + url.PathEscape(u.Name), Body: viewOf(u)}, nil
-	})
-	remove := huma.Operation{
-		OperationID: "delete-user", Method: http.MethodDelete, Path: usersPath + "/{name}", Tags: tags, Summary: "Remove a user",
-		Description: "The last admin cannot be removed. A warning names each API token that the user created.",
+	hash, err := hashPassword(ctx, n.Password)
+	if err != nil {
+		return "", UserView{}, err
 	}
-	addPreconditions(&remove)
-	change(a, api, remove, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct {
-		Name   string `path:"name" maxLength:"64"`
-		Revoke bool   `query:"revoke_tokens" doc:"Also remove the API tokens that the user created."`
-	},
-	) (*nothing, error) {
-		return nil, a.removeUser(ctx, who, in.Name, in.Revoke)
-	})
+	u := futago.User{Name: n.Name, Role: n.Role, PasswordHash: hash}
+	return u.Name, viewOf(u), w.to.PutUser(ctx, w.who, u, true)
 }
 
 func listUsers(ctx context.Context, b Backend) ([]UserView, error) {

@@ -25,7 +25,7 @@ var conformanceSamples = map[string]string{
 	"roles":              `{"name":"x","description":"#","permissions":{}}`,
 	"users":              `{"role":"viewer","password":"a long password #"}`,
 	"directories":        `{"name":"x","urls":["ldaps://127.0.0.1:1"],"bind_dn":"cn=a","bind_password":"secret#","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"viewer"}]}`,
-	"oidc-providers":     `{"name":"x","issuer":"https://127.0.0.1:1","client_id":"i","client_secret":"secret#","groups":[{"name":"g","role":"viewer"}]}`,
+	"oidc-providers":     `{"name":"x","issuer":"https://127.0.0.1:1","skip_test":true,"client_id":"i","client_secret":"secret#","groups":[{"name":"g","role":"viewer"}]}`,
 	"certificates":       `{"name":"x","dns_names":["c#.test"]}`,
 	"tzdata-releases":    `{"name":"iana","version":"209#a","zones":"UEsFBgAAAAAAAAAAAAAAAAAAAAAAAA=="}`,
 	"retention-policies": `{"name":"default","events":{"days":40#}}`,
@@ -55,6 +55,12 @@ var conformanceSamples = map[string]string{
 	"settings/registration": `{"revision":$REVISION,"rules":[{"subnet":"192.0.2.0/24","id":"n#-{n}"}]}`,
 }
 
+// conformancePosts has the body that creates an object, for the kinds whose PUT does not.
+var conformancePosts = map[string]string{
+	"users":  `{"name":"y","role":"viewer","password":"the secret1 password"}`,
+	"tokens": `{"name":"y","role":"viewer"}`,
+}
+
 // noContent has the kinds whose PUT was released with 204.
 var noContent = []string{"job-queues", "groups", "triggers"}
 
@@ -69,16 +75,20 @@ func TestEveryKindConforms(t *testing.T) {
 	leader.do(201, "POST", "users", `{"name":"x","role":"viewer","password":"a long password"}`)
 	fill := strings.NewReplacer("$DIR", t.TempDir(), "$TOMORROW", time.Now().Add(24*time.Hour).Format(time.RFC3339))
 	for _, k := range kinds.All {
-		if k == kinds.Tokens { // the manager chooses their IDs, so they have no PUT
+		info := k.Describe()
+		c := conformance{remote: remote{leader.s, leader.at.Peer(), leader.authorization}, Info: info, path: info.Plural}
+		if conformancePosts[info.Plural] != "" {
+			c.checkCreation(t, conformancePosts[info.Plural])
+		}
+		if k == kinds.Tokens { // they cannot be changed
 			continue
 		}
-		info := k.Describe()
 		sample, found := conformanceSamples[info.Plural]
 		if !found {
 			t.Errorf("conformanceSamples lacks %s", info.Plural)
 			continue
 		}
-		c := conformance{remote: remote{leader.s, leader.at.Peer(), leader.authorization}, Info: info, sample: fill.Replace(sample), path: info.Plural}
+		c.sample = fill.Replace(sample)
 		if info.Only == "" {
 			c.name, _ = info.NameOf([]byte(c.version(1)))
 			c.name = cmp.Or(c.name, "x")
@@ -87,6 +97,13 @@ func TestEveryKindConforms(t *testing.T) {
 		c.check(t, k != kinds.Users && k != retention.Policies && info.Only == "")
 	}
 	standby := remote{leader.s, leader.at.Peer(), leader.authorization}
+	_, h := standby.do(200, "GET", "nodes?scope=other&limit=1", "")
+	if !strings.Contains(h.Get("Link"), "after=base&limit=1&scope=other") {
+		t.Errorf("the next page of a scope is %s", h.Get("Link"))
+	}
+	standby.do(422, "GET", "nodes?scope=absent", "")
+	standby.do(422, "DELETE", "users/absent?revoke_tokens=perhaps", "")
+	standby.do(200, "GET", "series/top", "", "Futago-Forward", "true")
 	for path, body := range map[string]string{"tokens": `{"name":"t","role":"viewer"}`, "agent-tokens": `{}`} {
 		key := newKey()
 		first, _ := standby.do(201, "POST", path, body, "Idempotency-Key", key)
@@ -160,7 +177,8 @@ func (c conformance) check(t *testing.T, created bool) {
 	c.do(421, "PUT", c.path, c.version(1), "User-Agent", "Go-http-client/2.0")
 	c.send(422, "PUT", c.path, strings.Replace(c.version(1), "{", `{"unknown":1,`, 1))
 	c.send(400, "PUT", c.path, "{")
-	_, first := c.send(ok, "PUT", c.path, c.version(1))
+	sent := c.version(1)
+	_, first := c.send(ok, "PUT", c.path, sent)
 	unchanged("after a PUT", first, first)
 	shown, _ := c.send(200, "GET", c.path, "")
 	if strings.Contains(shown, "secret1") {
@@ -171,6 +189,10 @@ func (c conformance) check(t *testing.T, created bool) {
 		unchanged("after the same PUT", again, first)
 		_, again = c.send(ok, "PUT", c.path, strings.NewReplacer(`"60s"`, `"1m"`, `"24h"`, `"1d"`).Replace(c.version(1)))
 		unchanged("after an equal duration", again, first)
+	}
+	if c.Only != "" {
+		c.send(409, "PUT", c.path, sent)
+		unchanged("after the same PUT", first, first)
 	}
 	if created {
 		_, again := c.send(ok, "PUT", c.path, shown)
@@ -191,6 +213,29 @@ func (c conformance) check(t *testing.T, created bool) {
 	if c.Only == "" {
 		c.checkRemoval(t, first, second)
 	}
+}
+
+// checkCreation takes an object that a POST creates through its life.
+func (c conformance) checkCreation(t *testing.T, body string) {
+	before, _ := c.send(200, "GET", c.Plural, "")
+	c.do(421, "POST", c.Plural, body, "User-Agent", "Go-http-client/2.0")
+	c.send(422, "POST", c.Plural, strings.Replace(body, "{", `{"unknown":1,`, 1))
+	c.send(400, "POST", c.Plural, "{")
+	c.send(201, "POST", c.Plural+"?dry_run=true", body)
+	after, _ := c.send(200, "GET", c.Plural, "")
+	if after != before {
+		t.Errorf("a dry run changed %s to %s", before, after)
+	}
+	key := newKey()
+	_, first := c.do(201, "POST", c.Plural, body, "Futago-Forward", "true", "Idempotency-Key", key)
+	_, again := c.do(201, "POST", c.Plural, body, "Futago-Forward", "true", "Idempotency-Key", key)
+	c.name = strings.TrimPrefix(first.Get("Location"), c.Path()+"/")
+	c.path += "/" + c.name
+	shown, tag := c.send(200, "GET", c.path, "")
+	if again.Get("Location") != first.Get("Location") || tag == "" || strings.Contains(shown, "secret") {
+		t.Errorf("%s: repeated as %s, and read with the ETag %q as %s", c.path, again.Get("Location"), tag, shown)
+	}
+	c.checkRemoval(t, `"stale"`, tag)
 }
 
 func (c conformance) checkRemoval(t *testing.T, stale, current string) {

@@ -51,7 +51,7 @@ nodes/p2 {"id":"p2","platform":"other","snmp":{"version":"3","user":{"name":"u",
 settings/intake {$INTAKE,"snmp_users":[{"name":"u","auth":"SHA","auth_pass":"$S","priv":"AES","priv_pass":"$S"}]}
 directories/d {"name":"d","urls":["ldaps://$ECHO"],"bind_dn":"cn=a","bind_password":"$S","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"viewer"}]}
 !directories/e {"name":"e","urls":["ldaps://u:$S@$ECHO"],"bind_dn":"cn=a","bind_password":"p","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"viewer"}]}
-oidc-providers/o {"name":"o","issuer":"https://$ECHO","client_id":"i","client_secret":"$S","groups":[{"name":"g","role":"viewer"}]}
+oidc-providers/o {"name":"o","issuer":"https://$ECHO","skip_test":true,"client_id":"i","client_secret":"$S","groups":[{"name":"g","role":"viewer"}]}
 certificates/c {"name":"c","chain":"$CERT","key":"$KEY"}
 fence-devices/f {"name":"f","host":"b","agent":"fence_absent","password":"$S","secrets":{"secret_key":"$S"}}
 backup-schedules/b {"name":"b","directory":"$DIR","passphrase":"$S"}

@@ -68,6 +68,16 @@ func TestSingleSignOn(t *testing.T) {
 	bob := cookieOf(h, "__Host-futago")
 	first.do(404, "GET", sso.StartPath, "")
 	admin.do(422, "PUT", "oidc-providers/sso", settings(provider.URL, ssotest.ClientSecret, `,"required":true`))
+	wrong := settings(provider.URL, "a wrong secret", "")
+	for _, r := range [][3]string{{"PUT", "oidc-providers/sso", wrong}, {"POST", "oidc-providers", "[" + wrong + "]"}, {"POST", "oidc-providers?dry_run=true", "[" + wrong + "]"}} {
+		got, _ := admin.do(422, r[0], r[1], r[2])
+		if !strings.Contains(got, "credentials") || strings.Contains(got, "a wrong secret") {
+			t.Errorf("%s %s with a wrong secret: %s", r[0], r[1], got)
+		}
+	}
+	admin.do(404, "GET", "oidc-providers/sso", "")
+	admin.do(200, "PUT", "oidc-providers/sso", settings(provider.URL, "a wrong secret", `,"skip_test":true`))
+	admin.do(422, "PUT", "oidc-providers/sso", settings(provider.URL, futago.Masked, ""))
 	admin.do(200, "PUT", "oidc-providers/sso", settings(provider.URL, ssotest.ClientSecret, ""))
 	first.do(200, "GET", "whoami", "", "Cookie", bob)
 	if got, _ := admin.do(200, "POST", "oidc-tests", settings(provider.URL, futago.Masked, "")); strings.Count(got, `"ok":true`) != 3 {

@@ -14,33 +14,10 @@ import (
 type oidcCmd struct {
 	List   kindListCmd[sso.Provider]   `cmd:"" default:"1" help:"List the provider."`
 	Show   kindShowCmd[sso.Provider]   `cmd:"" help:"Show the provider as YAML."`
-	Set    oidcSetCmd                  `cmd:"" help:"Test the provider in a YAML or JSON file, then save it."`
+	Set    kindSetCmd[sso.Provider]    `cmd:"" help:"Test the provider in a YAML or JSON file, then save it."`
 	Edit   kindEditCmd[sso.Provider]   `cmd:"" help:"Change the provider in your editor."`
 	Remove kindRemoveCmd[sso.Provider] `cmd:"" help:"Remove the provider, which ends its sessions."`
 	Test   oidcTestCmd                 `cmd:"" help:"Test the saved provider, and show which step fails."`
-}
-
-type oidcSetCmd struct {
-	kindSetCmd[sso.Provider]
-	SkipTest bool `help:"Save it without the test."`
-}
-
-// Run saves the provider if it passes its test.
-func (c *oidcSetCmd) Run(e *env) error {
-	if c.SkipTest {
-		return c.set(e, nil)
-	}
-	return c.set(e, func(cl *client.Client, p sso.Provider) error {
-		var steps []sso.Step
-		err := cl.Do(e.ctx, http.MethodPost, oidcTestPath, "", p, &steps)
-		for _, s := range steps {
-			if !s.OK {
-				return futago.Errorf(futago.CodeConflict, "the step %q of the test failed, so nothing was saved: %s", s.Step, printable(s.Detail)).
-					WithAction("correct the file, or pass --skip-test")
-			}
-		}
-		return err
-	})
 }
 
 const oidcTestPath = "/api/v1/oidc-tests"

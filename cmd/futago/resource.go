@@ -134,10 +134,7 @@ func readObjects[T any](path string) (f objectFile[T], err error) {
 }
 
 // Run sets all objects of the files, or none.
-func (c *kindSetCmd[T]) Run(e *env) error { return c.set(e, nil) }
-
-// set is Run with a last check of each object, which may be nil.
-func (c *kindSetCmd[T]) set(e *env, check func(*client.Client, T) error) error {
+func (c *kindSetCmd[T]) Run(e *env) error {
 	k := kinds.Of[T]().Info
 	var list []T
 	var set []resource.Object
@@ -154,11 +151,6 @@ func (c *kindSetCmd[T]) set(e *env, check func(*client.Client, T) error) error {
 		return err
 	}
 	defer cl.Close()
-	for i := 0; check != nil && i < len(list); i++ {
-		if err := check(cl, list[i]); err != nil {
-			return withPlace(err, c.File, texts)
-		}
-	}
 	if len(list) == 1 && !c.DryRun {
 		err = cl.Do(e.ctx, http.MethodPut, objectPath(k, set[0].Name), newKey(), list[0], &set[0].Value)
 	} else {

@@ -3228,6 +3228,9 @@ components:
         plug:
           description: The virtual machine, instance or outlet.
           type: string
+        restored:
+          description: Set by a restore. The device is not used until you have checked which host it controls, and removed this.
+          type: boolean
         secrets:
           additionalProperties:
             description: Shown as ********; if sent back masked, it stays unchanged.
@@ -8376,6 +8379,8 @@ components:
           format: int64
           minimum: 0
           type: integer
+        largest:
+          type: string
         limit:
           format: int64
           minimum: 0
@@ -10264,6 +10269,8 @@ components:
           format: int64
           minimum: 0
           type: integer
+        largest:
+          type: string
         last_error:
           type: string
         limit_bytes:
@@ -10341,6 +10348,9 @@ components:
             - "null"
         required:
           description: Refuse passwords, except those of the emergency users.
+          type: boolean
+        skip_test:
+          description: Save it even if the provider does not pass its test.
           type: boolean
         user_claim:
           description: Default preferred_username. Users must not be able to change it.
@@ -10998,7 +11008,7 @@ components:
           format: int64
           type: integer
         source:
-          description: A monitor, customtrap, or remote-write:SENDER. Empty if it was stored below cluster version 4.
+          description: A monitor, customtrap, remote-write:SENDER, or monitor_up for that metric of all monitors. Empty if it was stored below cluster version 4.
           type: string
         source_series:
           format: int64
@@ -11014,6 +11024,9 @@ components:
       type: object
     TimeseriesUsage:
       properties:
+        ended:
+          description: Series that have ended are counted too, because they are near their own limit.
+          type: boolean
         metrics:
           description: Up to 3 large metrics of each of the 20 largest sources.
           items:
@@ -21828,34 +21841,20 @@ paths:
       x-futago-role: operator
   /api/v1/nodes:
     get:
-      description: All nodes in the order of their ids, or those of a scope and of the scopes below it. Secrets are shown as ********. Requires the role viewer.
+      description: Sorted by ID, with secrets masked. Requires the role viewer.
       operationId: list-nodes
       parameters:
+        - description: Only the nodes of this scope and of the scopes below it, or this node.
+          in: query
+          name: scope
+          schema:
+            maxLength: 64
+            type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
           in: header
           name: Futago-Forward
           schema:
             type: boolean
-        - description: Start after this name or ID.
-          in: query
-          name: after
-          schema:
-            type: string
-        - description: Page size. The default is all objects.
-          in: query
-          name: limit
-          schema:
-            maximum: 10000
-            minimum: 1
-            type: integer
-        - description: A scope, built-in ones too, or a single node.
-          explode: false
-          in: query
-          name: scope
-          schema:
-            description: A scope, built-in ones too, or a single node.
-            maxLength: 64
-            type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
           explode: false
           in: query
@@ -21867,6 +21866,23 @@ paths:
               - local
               - strong
             type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
       responses:
         "200":
           content:
@@ -21887,6 +21903,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "403":
           $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
         "421":
           $ref: "#/components/responses/Problem"
         "422":
@@ -21897,7 +21915,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "503":
           $ref: "#/components/responses/Problem"
-      summary: Nodes
+      summary: List nodes
       tags:
         - repository
       x-futago-permission: nodes:read
@@ -26868,7 +26886,7 @@ paths:
       x-futago-role: admin
   /api/v1/series/top:
     get:
-      description: Requires the role viewer.
+      description: The leader counts them, so a standby forwards the request. Requires the role viewer.
       operationId: top-series
       parameters:
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
@@ -29075,6 +29093,11 @@ paths:
               schema:
                 $ref: "#/components/schemas/CreatedToken"
           description: Created
+          headers:
+            Location:
+              schema:
+                description: The path of the new object.
+                type: string
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -29105,7 +29128,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create an API token
+      summary: Create one token
       tags:
         - accounts
       x-futago-role: admin
@@ -30282,6 +30305,7 @@ paths:
           headers:
             Location:
               schema:
+                description: The path of the new object.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
@@ -30313,7 +30337,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Create a user
+      summary: Create one user
       tags:
         - accounts
       x-futago-role: admin
@@ -30332,6 +30356,17 @@ paths:
           name: If-None-Match
           schema:
             type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+        - description: Also remove the API tokens that the user created.
+          in: query
+          name: revoke_tokens
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -30353,19 +30388,6 @@ paths:
           in: query
           name: force
           schema:
-            type: boolean
-        - in: path
-          name: name
-          required: true
-          schema:
-            maxLength: 64
-            type: string
-        - description: Also remove the API tokens that the user created.
-          explode: false
-          in: query
-          name: revoke_tokens
-          schema:
-            description: Also remove the API tokens that the user created.
             type: boolean
       responses:
         "204":
@@ -30394,7 +30416,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Remove a user
+      summary: Remove one user
       tags:
         - accounts
       x-futago-role: admin

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/oauth2"
+
+	"github.com/futago/futago"
 )
 
 // Step is the result of one step of a provider's test.
@@ -18,6 +20,30 @@ type Step struct {
 	Step   string `json:"step" enum:"discovery,keys,credentials"`
 	OK     bool   `json:"ok"`
 	Detail string `json:"detail"`
+}
+
+// TestChange refuses settings that fail their test. It tests only a change that could lock users
+// out, so that the others can be saved while the provider is down. stored may be nil. Both secrets
+// must be in plain text.
+func (p *Provider) TestChange(ctx context.Context, stored *Provider) error {
+	if p.SkipTest || p.testedAs(stored) {
+		return nil
+	}
+	for _, s := range p.Diagnose(ctx) {
+		if !s.OK {
+			return futago.Errorf(futago.CodeInvalid, "the step %q of the provider's test failed, so nothing was saved: %s", s.Step, s.Detail).
+				WithAction("correct the settings, or set skip_test")
+		}
+	}
+	return nil
+}
+
+// testedAs reports whether the test of the stored settings also holds for these.
+func (p *Provider) testedAs(stored *Provider) bool {
+	if stored == nil || stored.SkipTest || p.Required && !stored.Required {
+		return false
+	}
+	return p.Issuer == stored.Issuer && p.CA == stored.CA && p.ClientID == stored.ClientID && p.ClientSecret == stored.ClientSecret
 }
 
 // Diagnose tests what can be tested without a user. The secret must be in plain text.

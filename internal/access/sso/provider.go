@@ -34,6 +34,7 @@ type Provider struct {
 	Groups         []GroupRole     `json:"groups" doc:"The first group that has the user decides the role."`
 	Required       bool            `json:"required,omitempty" doc:"Refuse passwords, except those of the emergency users."`
 	EmergencyUsers []string        `json:"emergency_users,omitzero" doc:"Local users who may always sign in with a password."`
+	SkipTest       bool            `json:"skip_test,omitempty" doc:"Save it even if the provider does not pass its test."`
 }
 
 // GroupRole gives a role to the members of one of the provider's groups.
