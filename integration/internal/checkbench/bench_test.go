@@ -51,9 +51,10 @@ func (l *load) measure(b *testing.B, trees map[string]int) (perCheck, arrived fl
 	for name, pid := range trees {
 		before[name] = cpuTime(pid)
 	}
-	checks := l.count()
+	checks, start := l.count(), time.Now()
 	time.Sleep(window)
 	checks = l.count() - checks
+	elapsed := time.Since(start) // a busy machine wakes up late
 	for name, pid := range trees {
 		each := float64((cpuTime(pid) - before[name]).Microseconds()) / checks
 		b.ReportMetric(each, name+"-µs/check")
@@ -61,8 +62,8 @@ func (l *load) measure(b *testing.B, trees map[string]int) (perCheck, arrived fl
 	}
 	b.ReportMetric(0, "ns/op")
 	b.ReportMetric(perCheck, "total-µs/check")
-	b.ReportMetric(checks/window.Minutes(), "checks/min")
-	return perCheck, checks / l.dueIn(window)
+	b.ReportMetric(checks/elapsed.Minutes(), "checks/min")
+	return perCheck, checks / l.dueIn(elapsed)
 }
 
 // cpuTime includes all descendants, also those that have exited.

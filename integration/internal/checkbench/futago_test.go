@@ -124,6 +124,9 @@ func BenchmarkCapacity(b *testing.B) {
 		}
 		capacity = l.dueIn(time.Minute)
 	}
+	if capacity == 0 {
+		b.Error("checks were late or missing at the first interval, so the capacity is unknown")
+	}
 	b.ReportMetric(capacity, "capacity-checks/min")
 }
 

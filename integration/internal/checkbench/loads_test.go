@@ -103,9 +103,10 @@ func httpLoad(b *testing.B) *load {
 	return l
 }
 
-// snmpLoad reads the state, speed, octets and errors of a switch's eight ports.
+// snmpLoad reads the state, speed, octets and errors of a switch's eight ports. A table takes
+// 15 requests to one simulator, so this load has the lowest rate.
 func snmpLoad(b *testing.B) *load {
-	l := &load{name: "snmp", every: 10 * time.Second, monitors: []string{"snmp: {table: interfaces}, thresholds: {used_percent: {warning: 99}}"}}
+	l := &load{name: "snmp", every: window, monitors: []string{"snmp: {table: interfaces}, thresholds: {used_percent: {warning: 99}}"}}
 	c, err := new(net.ListenConfig).ListenPacket(b.Context(), "udp", "127.0.0.1:0")
 	must(b, err)
 	b.Cleanup(func() { _ = c.Close() })
