@@ -46,9 +46,15 @@ func (a *API) ackRoutes(r chi.Router) {
 	r.With(a.audit).Post(acklink.Path, a.serveAckLink)
 }
 
+type linkBackend interface {
+	Alert(ctx context.Context, id uint64) (alert.Alert, error)
+	AcknowledgeByLink(ctx context.Context, a Actor, id uint64, owner string) error
+}
+
 // ackVisit is a request with a link.
 type ackVisit struct {
-	backend alertBackend
+	backend linkBackend
+	link    acklink.Link
 	channel notify.Channel
 	alert   alert.Alert
 }
@@ -62,7 +68,8 @@ func (a *API) openAckLink(ctx context.Context, token string) (v ackVisit, err er
 	if !valid {
 		return v, errAckLink
 	}
-	v.backend, err = optional[alertBackend](a)
+	v.link = link
+	v.backend, err = optional[linkBackend](a)
 	objects, errObjects := optional[objectBackend](a)
 	if err = cmp.Or(err, errObjects); err != nil {
 		return v, err
@@ -137,8 +144,8 @@ func (v *ackVisit) acknowledge(ctx context.Context, w http.ResponseWriter, r *ht
 	who := Actor{Name: alert.LinkUser + v.channel.Name}
 	_, _ = rand.Read(who.Proposal[:]) // never fails
 	entry := draftOf(ctx)
-	entry.Who, entry.Detail = who.Name, fmt.Sprintf("alert %d, sent to %s, for %q", v.alert.ID, v.channel.Recipients(), owner)
-	err = v.backend.OperateAlerts(ctx, who, alert.Operation{Action: alert.ActionAck, IDs: []uint64{v.alert.ID}, Owner: owner})
+	entry.Who, entry.Detail = who.Name, fmt.Sprintf("alert %d, sent to %s, for %q", v.alert.ID, cmp.Or(v.link.Recipient, "channel "+v.channel.Name), owner)
+	err = v.backend.AcknowledgeByLink(ctx, who, v.alert.ID, owner)
 	if err == nil {
 		v.alert, err = v.backend.Alert(ctx, v.alert.ID)
 	}

@@ -103,7 +103,7 @@ func (a *API) displayView(d *display.Display, revision string) (*roleView, error
 	return a.viewOfRoles([]resource.Object{{Value: doc}}, "display "+revision)
 }
 
-// serveDisplay answers a display's link, whoever is signed in. Its errors say nothing of the site.
+// serveDisplay answers a display's link, and ignores any sign-in. Its errors say nothing of the site.
 func (a *API) serveDisplay(w http.ResponseWriter, r *http.Request) {
 	ctx, name := r.Context(), strings.TrimPrefix(r.URL.Path, display.Path)
 	draftOf(ctx).skip = true

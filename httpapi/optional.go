@@ -22,9 +22,11 @@ type completeBackend interface {
 	forwardBackend
 	fullBackend
 	guestBackend
+	linkBackend
 	metricBackend
 	monitorBackend
 	noteBackend
+	notedBackend
 	objectBackend
 	proposalBackend
 	purgeBackend

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -36,6 +37,11 @@ func (a *API) timelineOperation(api huma.API) {
 		page, err := a.timeline(ctx, callerOf(ctx), in.Query, time.UTC)
 		return &body[timeline.Page]{page}, err
 	})
+}
+
+// notedBackend lists the notes of all events, whatever the caller's role.
+type notedBackend interface {
+	ListEventNotes(ctx context.Context, within record.Range) ([]eventnote.Note, error)
 }
 
 // readerOf returns the backend through which a caller reads a kind, or nil if it may not.
@@ -77,7 +83,11 @@ func (a *API) timeline(ctx context.Context, c caller, q timeline.Query, zone *ti
 		s.Switches = b.Switches
 	}
 	if b := a.readerOf(c, "events"); b != nil {
-		s.Events = b.Events
+		s.Events, s.Event = b.Events, b.Event
+		notes, ok := a.o.Backend.(notedBackend)
+		if ok {
+			s.Notes = notes.ListEventNotes
+		}
 	}
 	return timeline.Read(ctx, s, q)
 }

@@ -60,19 +60,29 @@ func (s service) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 
 // OperateAlerts commits a request for the leader's engine and waits briefly for its effect.
 func (s service) OperateAlerts(ctx context.Context, a httpapi.Actor, op alert.Operation) error {
+	return s.requestOfAlerts(ctx, a, alert.Request{Operation: op})
+}
+
+// AcknowledgeByLink is OperateAlerts for the link in a message.
+func (s service) AcknowledgeByLink(ctx context.Context, a httpapi.Actor, id uint64, owner string) error {
+	return s.requestOfAlerts(ctx, a, alert.Request{Operation: alert.Operation{Action: alert.ActionAck, IDs: []uint64{id}, Owner: owner}, ByLink: true})
+}
+
+func (s service) requestOfAlerts(ctx context.Context, a httpapi.Actor, req alert.Request) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
 	}
-	if err := op.Validate(); err != nil {
+	if err := req.Validate(); err != nil {
 		return err
 	}
-	records, req := ses.replica.Records(), alert.Request{Operation: op, ID: a.Proposal.String(), By: a.Name, At: s.m.now().UTC()}
+	req.ID, req.By, req.At = a.Proposal.String(), a.Name, s.m.now().UTC()
+	records := ses.replica.Records()
 	targets, err := req.Targets(ctx, records)
 	if err != nil || len(targets) == 0 {
 		return err
 	}
-	switch op.Action {
+	switch req.Action {
 	case alert.ActionSilence:
 		err = silenceAlerts(ctx, s, a, &req, targets)
 	case alert.ActionUnsilence:
@@ -95,7 +105,7 @@ func (s service) OperateAlerts(ctx context.Context, a httpapi.Actor, op alert.Op
 	for pending := true; pending && wait.Err() == nil; _, pending, _ = alert.Requests.Get(wait, records, req.DocName()) {
 		task.Sleep(wait, task.MinWait)
 	}
-	if op.Action == alert.ActionResolve { // only now, or the alerts would be notified first
+	if req.Action == alert.ActionResolve { // only now, or the alerts would be notified first
 		return endAlertSilences(ctx, s, a, records, targets)
 	}
 	return nil

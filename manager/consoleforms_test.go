@@ -66,6 +66,7 @@ func TestConsoleAdd(t *testing.T) {
 		c.Type("#form [name=contains]", "Checkout")
 		c.Click("#test", "")
 		c.seeExactly("#outcome .is", "critical")
+		c.Inspect("en-test-result")
 		c.Click("#save", "")
 		c.See(".crumbs", "web-site")
 		c.seeExactly(".checks td.main", "web-page-cart")
@@ -114,6 +115,8 @@ func TestConsoleAdd(t *testing.T) {
 	c.Click("#save", "Scan")
 	c.See("#progress", "1 of 1 addresses probed, 1 answered")
 	c.admin.stores("scans/1", `"total":1`, `"found":1`)
+	c.See("#proposal", "ip-127-0-0-1")
+	c.inspectAll("add-proposal", "/add/subnet?scan=1")
 	c.Click("#save", "Add the selected")
 	c.See(".note.good", "Nodes added or changed: 1.")
 	c.admin.stores("nodes/ip-127-0-0-1", `"127.0.0.1"`)
@@ -210,6 +213,12 @@ func TestConsoleForms(t *testing.T) {
 		c.See("#save", "Save")
 	}
 	c.inspectAll("settings", "/config")
+	for _, kind := range []string{"channels", "silences"} {
+		c.inspectAll("list-"+kind, "/config?kind="+kind)
+	}
+	c.Type("#search", "tonight")
+	c.See("#objects .pager", "1–1 of 1")
+	c.See("#objects time", "2099-12-26 23:00")
 	c.inspectAll("form-group", "/config?kind=groups&name=app")
 
 	c.Eval("document.cookie = 'futago-language=ja; path=/; secure'")

@@ -34,6 +34,15 @@ func (s service) EventNotes(ctx context.Context, events []futago.Event) ([]event
 	return views, nil
 }
 
+// ListEventNotes returns notes in the order of their events.
+func (s service) ListEventNotes(ctx context.Context, within record.Range) ([]eventnote.Note, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return nil, err
+	}
+	return eventnote.Notes.Scan(ctx, ses.replica.Records(), within)
+}
+
 func (s service) NoteEvents(ctx context.Context, a httpapi.Actor, op eventnote.Operation) error {
 	ses, err := s.m.session()
 	if err != nil {

@@ -242,7 +242,8 @@ func TestPlantedSecrets(t *testing.T) {
 	paths := append(strings.Fields(`/ /alerts /events /events.csv /nodes /nodes/n1 /nodes/p1 /jobs /jobs/u /sessions /schedule /groups /groups/g /audit /cluster /metrics
 		/prometheus/api/v1/query?query=command_value /prometheus/api/v1/label/key/values repository?format=yaml repository?format=csv jobs/u/plan`), session, "/"+session)
 	for _, route := range routes {
-		paths = append(paths, route, "/config?kind="+filepath.Dir(route)+"&name="+filepath.Base(route))
+		list := "/config?kind=" + filepath.Dir(route)
+		paths = append(paths, route, list, list+"&format=csv", list+"&name="+filepath.Base(route))
 	}
 	for route, methods := range document.Paths {
 		if methods["get"] != nil && !strings.Contains(route, "{") && !regexp.MustCompile(`stream|backup$|diag$`).MatchString(route) {

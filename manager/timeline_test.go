@@ -32,6 +32,7 @@ func (r remote) plantTwoTeams() {
 		r.s.sendAs(team+"-host", team+" port down", r.at)
 		a := r.awaitAlerts("name=link&on="+team+"-host", 1, (*alert.Alert).Open)[0]
 		r.do(204, "POST", "alerts/operations", fmt.Sprintf(`{"action":"comment","ids":[%d],"comment":"%s ticket"}`, a.ID, team))
+		r.do(204, "POST", "event-notes", fmt.Sprintf(`{"action":"comment","ids":[%d],"comment":"%s cable"}`, a.Event, team))
 	}
 	for _, on := range []string{"theirs-host", "ours-host"} {
 		r.do(200, "PUT", "monitors/moved", `{"name":"moved","on":"`+on+`","tcp":{"port":1},"disabled":true}`)
@@ -61,19 +62,20 @@ func TestTimelineAndDisplays(t *testing.T) {
 	admin.plantTwoTeams()
 	team := admin.withRole("team", `"permissions":{"alerts":"read","events":"read","nodes":"read","monitors":"read","silences":"write"},"scopes":["ours-scope"]`)
 	admin.checkTimelines(team)
+	admin.checkSettingsLists(team)
 	team.checkOwnSilences()
 	admin.checkDisplays()
 }
 
 func (r remote) checkTimelines(team remote) {
-	own := []string{"ours port down", "ours ticket", "ours reason", "monitors/ours-port", "port: 9", "monitors/moved"}
+	own := []string{"ours port down", "ours ticket", "ours reason", "monitors/ours-port", "port: 9", "monitors/moved", "ours cable"}
 	for _, path := range []string{"timeline?severity=debug", "/timeline?severity=debug", "/timeline?severity=debug&format=csv"} {
 		r.s.withToken(r.at, "operator").shows(path, append([]string{"theirs ticket", "monitors/theirs-port"}, own...), []string{"planted-secret", "tokens/"})
 		team.shows(path, own, []string{"theirs", "planted-secret", "rules/link", "roles/"})
 		r.s.withToken(r.at, "viewer").shows(path, own[:3], []string{"monitors/"})
 	}
 	r.shows("timeline", []string{`"kind":"failover"`}, nil)
-	r.shows("timeline?on=ours-host", own, []string{"theirs-port", "theirs ticket", "theirs-work", "theirs port"})
+	r.shows("timeline?on=ours-host", own, []string{"theirs-port", "theirs ticket", "theirs-work", "theirs port", "theirs cable", "tokens/"})
 	r.shows("timeline?kinds=note,log", own[1:2], []string{"monitors/"})
 	r.withRole("nothing", `"permissions":{}`).shows("timeline?severity=debug", []string{`"entries":[]`}, nil)
 	theirs := r.awaitAlerts("name=link&on=theirs-host", 1, (*alert.Alert).Open)[0]

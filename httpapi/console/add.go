@@ -54,5 +54,15 @@ func (c *console) addPage(w http.ResponseWriter, r *http.Request, who Caller) er
 	if f.Icon != "" {
 		title, b.Flows = "Add", slices.DeleteFunc(allowed, func(f flow) bool { return f.Icon == "" })
 	}
+	if f.Name == "subnet" {
+		proposal, err := c.proposalTable(r)
+		if err != nil {
+			return err
+		}
+		if proposal != nil && wantsExport(r) {
+			return proposal.export(w, r, "proposal")
+		}
+		b.Proposal = proposal
+	}
 	return c.show(w, r, "add", page{Title: title, Caller: who, Body: b})
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/kinds/forms"
 )
@@ -32,6 +33,15 @@ type formBody struct {
 	Editing        bool
 	Scripts        []string
 	Flows          []flow
+	// List replaces the form if no object is being edited.
+	List *objectList
+	// Proposal is what a scan has found.
+	Proposal *table[proposedRow]
+}
+
+// OffersNew reports whether the page has the button that creates an object. There is only one retention policy.
+func (b formBody) OffersNew() bool {
+	return b.Writes && b.List != nil && (b.List.Empty || b.Plural != retention.Policies.Plural)
 }
 
 // formData is what the scripts get.
@@ -103,6 +113,10 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 		http.Redirect(w, r, "/add/template?"+url.Values{"on": q["on"]}.Encode(), http.StatusSeeOther)
 		return nil
 	}
+	if plural == kinds.Nodes.Plural && !editing {
+		http.Redirect(w, r, "/nodes", http.StatusSeeOther)
+		return nil
+	}
 	i := slices.IndexFunc(settings, func(s setting) bool { return s.Plural == plural })
 	if i < 0 {
 		return futago.Errorf(futago.CodeNotFound, "%.64q is not a kind of configuration", plural)
@@ -111,6 +125,16 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 	b := formBody{formData: c.formOf(w, r, who, plural), Heading: cmp.Or(name, f(s.Title)), About: s.About, Editing: editing, Scripts: formScripts("config.js")}
 	if editing && name == "" {
 		b.Heading = f("New %[1]s", strings.ReplaceAll(kindOf(plural).Describe().Name, "-", " "), f(s.Title))
+	}
+	if !editing {
+		list, err := c.objectListOf(r, b.formData)
+		if err != nil {
+			return err
+		}
+		if wantsExport(r) {
+			return list.export(w, r, plural)
+		}
+		b.List, b.Scripts = list, nil
 	}
 	return c.show(w, r, "config", page{Title: s.Title, Name: name, Nav: cmp.Or(s.Nav, "/config"), Caller: who, Body: b})
 }

@@ -7,6 +7,7 @@ package console
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"net/http"
@@ -21,6 +22,8 @@ import (
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/text/lazy"
@@ -56,7 +59,7 @@ type Backend interface {
 	GroupHosts(ctx context.Context) ([]futago.GroupHostState, error)
 }
 
-// Changes is what forms can change, in the name of whoever sent one.
+// Changes is what forms can change, in the name of the caller.
 type Changes interface {
 	StartSession(ctx context.Context, s futago.JobStart) (id string, err error)
 	OperateSession(ctx context.Context, op futago.JobOperation) error
@@ -81,11 +84,15 @@ type Options struct {
 	SSO sso.Browser
 	// Caller authenticates a request.
 	Caller func(r *http.Request) (Caller, error)
-	// Changes admits whoever sent a form, which has been parsed, if they may change something
+	// Changes admits the sender of a form, which has been parsed, if they may change something
 	// here. Key was made for the form: sent twice, it takes effect once.
 	Changes func(r *http.Request, key string) (Changes, error)
-	// Timeline reads a page of the timeline for whoever sent a request. It may be nil.
+	// Timeline reads a page of the timeline for the caller of a request. It may be nil.
 	Timeline func(r *http.Request, q timeline.Query, zone *time.Location) (timeline.Page, error)
+	// Objects lists a kind as its REST route does for the caller of a request. It may be nil.
+	Objects func(r *http.Request, k resource.Kind) ([]json.RawMessage, error)
+	// Proposal returns what a scan proposes, or nil while that runs. It may be nil.
+	Proposal func(r *http.Request, scan uint64) (*discovery.ScanProposal, error)
 	// Stream takes one of the places for live streams.
 	Stream func() (release func(), err error)
 	// Closing ends the live streams.

@@ -92,7 +92,7 @@ func (b *statusPageBody) Day(h display.History, i int) string {
 
 func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *display.Visit, site siteReader) {
 	source := display.Source{
-		Nodes: c.o.Backend.Repository, Statuses: site.MonitorStatus, Alerts: site.Alerts, Now: c.o.Now,
+		Nodes: c.o.Backend.Repository, Statuses: site.MonitorStatus, Alerts: site.Alerts, Calendars: c.o.Backend.Calendars, Now: c.o.Now,
 		Silences: func(ctx context.Context) ([]alert.Silence, error) {
 			return storedObjects(ctx, c.o.Backend, alert.Silences)
 		},

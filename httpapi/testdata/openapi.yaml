@@ -1178,7 +1178,7 @@ components:
             - array
             - "null"
         author:
-          description: "Who asked for it. Default: whoever created it."
+          description: "Who asked for it. Default: the user who created it."
           type: string
         calendar:
           description: Applies only while this calendar operates.

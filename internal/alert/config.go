@@ -142,7 +142,7 @@ var Routes = &resource.Declaration[Route]{
 type Silence struct {
 	Name    string `json:"name"`
 	Comment string `json:"comment,omitempty"`
-	Author  string `json:"author,omitzero" since:"4" doc:"Who asked for it. Default: whoever created it."`
+	Author  string `json:"author,omitzero" since:"4" doc:"Who asked for it. Default: the user who created it."`
 	Selector
 	Subject *Subject  `json:"subject,omitempty" doc:"Only exactly this subject."`
 	From    time.Time `json:"from,omitzero"`

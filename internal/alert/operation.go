@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -49,7 +48,7 @@ func (o *Operation) Validate() error {
 	return nil
 }
 
-// LinkUser and a channel's name stand for whoever has used the link in one of its messages. No user's name has a space.
+// LinkUser and a channel's name stand for the reader who has used the link in one of its messages. No user's name has a space.
 const LinkUser = "link "
 
 // Request is an operation on its way from either manager to the leader's engine.
@@ -58,6 +57,8 @@ type Request struct {
 	ID string    `json:"id"`
 	By string    `json:"by"`
 	At time.Time `json:"at"`
+	// ByLink says that it came from the link in a message.
+	ByLink bool `json:"by_link,omitzero" since:"4"`
 }
 
 // Requests holds the requests that the engine has not processed yet.
@@ -99,7 +100,7 @@ func (s *State) Operate(now time.Time, r Request) {
 		text := "comment by " + r.By
 		switch r.Action {
 		case ActionAck:
-			a.Ack, text = &Ack{Owner: cmp.Or(r.Owner, r.By), Comment: r.Comment, At: now, ByLink: strings.HasPrefix(r.By, LinkUser)}, "acknowledged by "+r.By
+			a.Ack, text = &Ack{Owner: cmp.Or(r.Owner, r.By), Comment: r.Comment, At: now, ByLink: r.ByLink}, "acknowledged by "+r.By
 			if r.Owner != "" {
 				text += " for " + r.Owner
 			}

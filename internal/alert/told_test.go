@@ -119,16 +119,16 @@ func TestAlertShowsWhereItIsWithheld(t *testing.T) {
 }
 
 func TestChannelsLearnWhoTookAnAlert(t *testing.T) {
-	for by, want := range map[string]string{"ann": "phone:ping=critical", alert.LinkUser + "phone": "chat:ping=critical phone:ping=critical"} {
+	for byLink, want := range map[bool]string{false: "phone:ping=critical", true: "chat:ping=critical phone:ping=critical"} {
 		w := newWorld(t, "routes: [{name: r, channels: [chat, phone, fix]}]")
 		w.config.Traits = map[string]alert.Traits{"chat": {}, "phone": {Acknowledges: true}, "fix": {Job: true}}
 		w.step("a=critical")
 		w.step("30s")
-		w.Operate(w.now, alert.Request{ID: "1", By: by, Operation: alert.Operation{Action: alert.ActionAck, IDs: []uint64{1}}})
+		w.Operate(w.now, alert.Request{ID: "1", By: "ann", ByLink: byLink, Operation: alert.Operation{Action: alert.ActionAck, IDs: []uint64{1}}})
 		got := w.names("")
 		w.failover()
 		if later := w.names("1h"); got != want || later != "" {
-			t.Errorf("by %s: sent %q, and then %q", by, got, later)
+			t.Errorf("by link %t: sent %q, and then %q", byLink, got, later)
 		}
 	}
 }

@@ -153,24 +153,30 @@
   async function follow(path) {
     const bar = h("progress", { ariaLabel: t("Scan") }), count = h("p", { id: "progress" });
     page.show([bar, count], null, () => {}, page.button("stop", t("Stop"), () => call("POST", `${path}/stop`)));
+    let ended = false;
     await page.poll(async () => {
       const scan = await get(path);
       Object.assign(bar, { max: scan.total, value: scan.probed ?? 0 });
       count.textContent = t("{} of {} addresses probed, {} answered.", scan.probed ?? 0, scan.total, scan.found ?? 0);
-      return scan.state.endsWith("complete");
+      return ended = scan.state.endsWith("complete");
     });
-    const proposal = await get(`${path}/proposal`), nodes = proposal.nodes ?? [], boxes = nodes.map((n) => h("input", { type: "checkbox", name: "only", value: n.id, checked: true }));
-    const every = h("input", { type: "checkbox", checked: true, onchange: () => { for (const b of boxes) b.checked = every.checked; } });
-    const rows = nodes.map((n, i) => [h("label", {}, boxes[i], " ", n.id), n.address, n.inventory?.model ?? n.platform, n.templates?.join(", "), n.parents?.join(", "), n.new ? t("New node") : n.changes?.join("; ")]);
-    page.show([count, proposal.scan.state !== "complete" && note("poor", t("The scan is incomplete.")), ...(await page.messages([...proposal.scan.problems ?? [], ...proposal.notes ?? []])).map((text) => note("", text)),
-      rows.length ? page.table([h("label", {}, every, " ", t("Name")), t("Address"), t("Type"), t("What to monitor"), t("Reached through"), t("Change")], rows) : h("p", { className: "empty" }, t("There is nothing new to add.")),
-    ], rows.length > 0 && t("Add the selected"), async () => {
-      const ids = (checked) => boxes.filter((b) => b.checked === checked).map((b) => b.value), only = ids(true), skip = ids(false);
+    if (!ended) return;
+    const table = document.getElementById("proposal");
+    if (!table) return location.reload(); // the page of a scan that has ended has its proposal
+    const proposal = await get(`${path}/proposal`), nodes = proposal.nodes ?? [];
+    const notes = (await page.messages([...proposal.scan.problems ?? [], ...proposal.notes ?? []])).map((text) => note("", text));
+    table.before(count, ...proposal.scan.state === "complete" ? [] : [note("poor", t("The scan is incomplete."))], ...notes);
+    page.show([], nodes.length > 0 && t("Add the selected"), async () => {
+      const only = await ui.selected(page.root.firstChild), chosen = new Set(only), skip = nodes.map((n) => n.id).filter((id) => !chosen.has(id));
       if (!only.length) throw new Error(t("Select at least one host."));
       const { reply } = await call("POST", `${path}/accept`, only.length < skip.length ? { only } : { skip }), { scope } = proposal.scan.settings;
       page.warnings.push(...(reply.notes ?? []).filter((n) => !proposal.notes?.includes(n)));
       await page.done(t("Nodes added or changed: {}.", reply.nodes?.length ?? 0), scope && reply.nodes?.some((n) => n.new) ? `/nodes?scope=${encodeURIComponent(scope)}` : "/nodes");
     }, link("/add/subnet", t("New scan"), "button quiet"));
+    page.root.firstChild.id = "scan-form";
+    table.inert = false;
+    // Turning a page would lose what was unticked, so a longer list starts with nothing selected.
+    if (!table.querySelector(".pager a")) document.getElementById("scan-form-all")?.click();
   }
 
   const flows = {

@@ -1,5 +1,5 @@
 "use strict";
-// Lists, edits and tests the objects of one kind through the REST API.
+// Edits and tests an object of one kind through the REST API.
 (() => {
   const { h } = ui, page = formPage, { call, get, note, link, query, data } = page, { plural, key, writes } = data;
   const list = `/config?kind=${plural}`, fields = data.fields, pathOf = (name) => page.pathOf(plural, name);
@@ -136,38 +136,5 @@
     page.root.prepend(note("", t("Anyone with this link can open it:"), " ", Object.assign(link(address, address), { id: "display-link" })));
   }
 
-  // columns returns the titles and texts of the main fields that any object sets.
-  function columns(items, routes) {
-    const text = (f, v) => f.type === "time" ? ui.formatTime(new Date(v)) : f.type === "boolean" ? "✓" : f.type === "duration" ? v.replace(/(?<=m)0s$/, "").replace(/(?<=h)0m$/, "")
-      : f.type === "object" ? Object.entries(v).filter(([, x]) => typeof x !== "object").map(([k, x]) => `${f.fields.find((c) => c.key === k)?.label}: ${x}`).join(", ") : [v].flat().join(", ");
-    const plain = (f) => f.key !== key && !f.variant && !f.hidden && !f.multiline && !["secret", "map"].includes(f.type) && f.item?.type !== "object" && (f.type !== "object" || f.required);
-    const set = fields.filter((f) => plain(f) && items.some((x) => x[f.key])), always = (f) => ["disabled", "description"].includes(f.key);
-    return [
-      fields[0].variant && [t("Type"), (x) => fields.find((f) => f.variant && x[f.key])?.label],
-      routes && [t("Routes"), (x) => routesOf(routes, x.name).map((r) => r.name).join(", ") || (x.heartbeat ? "" : h("span", { className: "is poor" }, t("None: it receives no alerts")))],
-      ...[...set.filter((f) => !f.advanced && !always(f)).slice(0, 5), ...set.filter(always)].map((f) => [f.label, (x) => x[f.key] ? text(f, x[f.key]).replace(/(?<=^.{120}).+/s, "…") : ""]),
-    ].filter(Boolean);
-  }
-
-  // A template's dependency makes a node's alerts wait for its own ping.
-  const ofTemplate = (x) => plural === "dependencies" && x.parents?.length > 0 && `${x.on}` === `${x.parents}`;
-
-  async function index() {
-    const [all, routes] = await Promise.all([get(plural), readRoutes()]), items = (all ?? []).filter((x) => !x.built_in && (query.has("all") || !ofTemplate(x))), shown = columns(items, routes);
-    const slot = h("div"), step = 200, search = h("input", { type: "search", placeholder: t("Filter"), ariaLabel: t("Filter"), oninput: () => draw(step) });
-    const texts = new Map(items.map((x) => [x, [JSON.stringify(Object.values(x)), ...shown.map(([, cell]) => cell(x)?.textContent ?? cell(x))].join("\n").toLowerCase()]));
-    const textOf = (x) => texts.get(x);
-    function draw(limit) {
-      const words = search.value.toLowerCase().split(/\s+/).filter(Boolean), matching = items.filter((x) => words.every((word) => textOf(x).includes(word)));
-      const rows = matching.slice(0, limit).map((x) => [link(`${list}&name=${encodeURIComponent(x[key])}`, x[key]), ...shown.map(([, cell]) => cell(x))]);
-      slot.replaceChildren(rows.length ? page.table([t("Name"), ...shown.map(([title]) => title)], rows) : h("p", { className: "empty" }, t(items.length ? "Nothing matches." : "There are none yet.")));
-      if (matching.length > limit) slot.append(h("button", { className: "quiet", onclick: () => draw(limit + step) }, t("Show more of {}", matching.length)));
-    }
-    if (plural === "retention-policies" && items.length) document.getElementById("new")?.remove(); // there is only one
-    draw(step);
-    page.root.append(items.length > 5 ? h("div", { className: "toolbar" }, search) : "", slot);
-    if (!query.has("all") && all?.some(ofTemplate)) page.root.append(h("p", {}, link(`${list}&all`, t("Show those of templates too"))));
-  }
-
-  (data.flow || query.has("name") || query.has("new") ? edit(query.get("name")) : index()).catch(page.fail);
+  edit(query.get("name")).catch(page.fail);
 })();

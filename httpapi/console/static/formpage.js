@@ -42,12 +42,6 @@ const formPage = (() => {
   page.note = (look, ...content) => h("p", { className: `note ${look}` }, ...content);
   page.report = (...parts) => outcome.replaceChildren(...parts.filter(Boolean));
   page.link = (href, text, className = "") => h("a", { href, className }, text);
-  page.table = (titles, rows) => h("table", { className: "list" }, h("thead", {}, h("tr", {}, ...titles.map((title) => h("th", {}, title)))),
-    h("tbody", {}, ...rows.map((cells) => h("tr", {}, ...cells.map((cell, i) => {
-      const td = h("td", { className: i ? "" : "main" }, cell);
-      if (i) td.dataset.label = titles[i];
-      return td;
-    })))));
 
   // results shows the verdicts of checks.
   page.results = async (statuses) => {
@@ -57,7 +51,8 @@ const formPage = (() => {
       [s.title ?? s.node, item.key].filter(Boolean).join(" "), h("span", { className: `is ${looks[item.priority] ?? "dim"}` }, t(item.priority)),
       [await page.message(item.message ?? "", item.fact), ...values(item)].filter(Boolean).join(" · ")])));
     rows.sort((a, b) => a[1].matches(".good") - b[1].matches(".good"));
-    return h("div", {}, page.table([t("Check"), t("State"), t("Result")], rows.slice(0, most)), rows.length > most && h("p", { className: "sub" }, t("{} more are not shown.", rows.length - most)));
+    const lines = rows.slice(0, most).map(([check, state, result]) => h("li", {}, state, " ", h("b", {}, check), " ", result));
+    return h("div", {}, h("ul", { className: "results" }, ...lines), rows.length > most && h("p", { className: "sub" }, t("{} more are not shown.", rows.length - most)));
   };
 
   // locate finds the field of an error. A manager names it in a list, or before a colon.

@@ -103,14 +103,7 @@
     location.assign("/silences");
   });
 
-  // selected returns the ticked IDs or, with the box in the heading, those on all pages of the table.
-  async function selected(form) {
-    if (!form.elements.all.checked) return new FormData(form).getAll("id");
-    const url = new URL(location);
-    url.searchParams.set("format", "ids");
-    const unticked = new FormData(form).getAll("except");
-    return (await ui.api("GET", url.href, null, { "Futago-Part": "ids" })).reply.filter((id) => !unticked.includes(id));
-  }
+  const { selected } = ui;
   const done = (text) => { ui.flash(text); location.reload(); };
 
   ui.submits($("#monitor-form"), async (_, verb) => {

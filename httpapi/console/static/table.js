@@ -15,6 +15,15 @@
     if (label) label.textContent = t("{} selected", all?.checked ? (form.total ?? all.dataset.total) - exceptions(form).length : ticked);
   }
 
+  // selected returns the ticked IDs or, with the box in the heading, those on all pages of the table.
+  ui.selected = async (form) => {
+    if (!form.elements.all.checked) return new FormData(form).getAll("id");
+    const url = new URL(location);
+    url.searchParams.set("format", "ids");
+    const unticked = new FormData(form).getAll("except");
+    return (await ui.api("GET", url.href, null, { "Futago-Part": "ids" })).reply.filter((id) => !unticked.includes(id));
+  };
+
   let anchor;
   document.addEventListener("click", ({ target, shiftKey }) => {
     if (!target.matches(".tick input") || !target.form) return;

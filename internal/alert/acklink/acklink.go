@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -26,6 +27,8 @@ type Link struct {
 	Expires int64
 	// Channel got the link, while it had that serial.
 	Channel, Serial string
+	// Recipient is the mail address that got it. It is empty for other channels.
+	Recipient string
 }
 
 // Key signs links. It is the key of the console's sessions, from which its own is derived.
@@ -47,6 +50,7 @@ func (k *Key) signature(claims []byte) []byte {
 // Sign returns the path and query of a link.
 func (k *Key) Sign(l Link) string {
 	claims := fmt.Appendf(nil, layout, l.Alert, l.Since, l.Expires, l.Channel, l.Serial)
+	claims = append(claims, "\n"+l.Recipient...)
 	return Path + "?" + Param + "=" + base64.RawURLEncoding.EncodeToString(append(k.signature(claims), claims...))
 }
 
@@ -56,6 +60,8 @@ func (k *Key) Verify(token string, now time.Time) (l Link, valid bool) {
 	if err != nil || len(data) < signatureSize || !hmac.Equal(data[:signatureSize], k.signature(data[signatureSize:])) {
 		return l, false
 	}
-	_, err = fmt.Sscanf(string(data[signatureSize:]), layout, &l.Alert, &l.Since, &l.Expires, &l.Channel, &l.Serial)
+	var claims string
+	claims, l.Recipient, _ = strings.Cut(string(data[signatureSize:]), "\n")
+	_, err = fmt.Sscanf(claims, layout, &l.Alert, &l.Since, &l.Expires, &l.Channel, &l.Serial)
 	return l, err == nil && now.Unix() < l.Expires
 }

@@ -10,7 +10,7 @@ import (
 
 func TestOnlyTheSignedLinkIsValid(t *testing.T) {
 	now, key := time.Unix(1_800_000_000, 0), acklink.Key{1}
-	link := acklink.Link{Alert: 12, Since: now.Unix(), Expires: now.Add(acklink.Life).Unix(), Channel: "ops@night", Serial: "A7"}
+	link := acklink.Link{Alert: 12, Since: now.Unix(), Expires: now.Add(acklink.Life).Unix(), Channel: "ops@night", Serial: "A7", Recipient: `"night shift"@example.com`}
 	_, token, _ := strings.Cut(key.Sign(link), "=")
 	got, valid := key.Verify(token, now)
 	if !valid || got != link {

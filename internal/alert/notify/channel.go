@@ -11,7 +11,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -118,14 +117,6 @@ func (c *Channel) tlsConfig(host string) *tls.Config {
 	return config
 }
 
-// Recipients names who gets the channel's messages, for the audit trail.
-func (c *Channel) Recipients() string {
-	if c.Mail == nil {
-		return "channel " + c.Name
-	}
-	return cut(strings.Join(slices.Concat(c.Mail.To, c.Mail.CC), ", "), maxSubject)
-}
-
 func (c *Channel) timeout() time.Duration { return cmp.Or(c.Timeout.D(), 30*time.Second) }
 
 // Channels declares channels. A command runs on the managers, so only admins may set one.
@@ -188,6 +179,12 @@ type Sender struct {
 // Send makes one attempt, within the channel's timeout. The channel's secrets are open.
 // The error's text is shown to viewers, so it contains none of them.
 func (s *Sender) Send(ctx context.Context, c *Channel, m alert.Message) error {
+	return s.SendWithLinks(ctx, c, m, func(*alert.Notice, string) string { return "" })
+}
+
+// SendWithLinks is Send with the links that acknowledge alerts. A mail with links goes to each
+// recipient as a copy with their own.
+func (s *Sender) SendWithLinks(ctx context.Context, c *Channel, m alert.Message, link AckLinker) error {
 	t, _ := c.transport()
 	if t == nil {
 		return errTransport
@@ -195,22 +192,14 @@ func (s *Sender) Send(ctx context.Context, c *Channel, m alert.Message) error {
 	if c.Webhook != nil && c.Webhook.Preset == slack {
 		m = escaped(m, slackEscaper.Replace)
 	}
-	l, err := c.compose(m)
-	if err != nil { // a faulty template must not cost the alert
-		l, _ = (&Channel{Language: c.Language, TimeZone: c.TimeZone}).compose(m)
-		l.channel, l.Text = c, l.Text+"\n"+l.language().facts.Text(alertfact.TemplateFailed.New(err))
-	}
-	l.sender = s
 	ctx, cancel := context.WithTimeout(ctx, c.timeout())
 	defer cancel()
-	var links []string // a receiver may quote one in its refusal, which viewers read
-	for _, n := range m.Alerts {
-		_, token, found := strings.Cut(n.AckLink, "=")
-		if found {
-			links = append(links, token)
-		}
+	w := &letterWriter{sender: s, channel: c, message: m, link: link}
+	err := t.send(ctx, s, w.letterFor(""))
+	if err == nil {
+		return nil
 	}
-	return c.masker(links...).Err(t.send(ctx, s, l))
+	return w.masker().Err(err)
 }
 
 // masker masks the channel's open secrets, and the parts of them that a receiver may repeat.

@@ -91,6 +91,34 @@ func TestMail(t *testing.T) {
 	}
 }
 
+func TestMailHasALinkForEachRecipient(t *testing.T) {
+	tier.Lab(t)
+	issuer := httptest.NewTLSServer(nil)
+	defer issuer.Close()
+	_, ports, out := smtpd(t, issuer)
+	const recipients = "to: ['Ann <ann@example.com>', gone@example.com, full@example.com, picky@example.com], cc: bob@example.com"
+	c, m := channel(t, "{acknowledge: true, mail: {from: f@example.com, servers: "+ports[0]+", "+recipients+"}}"), message()
+	link := func(_ *alert.Notice, recipient string) string {
+		return "https://futago.example.com/acknowledge?link=" + strings.Repeat("T", 100) + recipient // the mail's encoding folds it
+	}
+	for attempt, delivered := range [][]string{{"ann@example.com", "bob@example.com"}, {"full@example.com"}} {
+		failure, failed := errors.AsType[*Failure](new(Sender).SendWithLinks(t.Context(), c, m, link))
+		if !failed || failure.Permanent || failure.Partial != (attempt == 1) || len(failure.Done) != 2+attempt {
+			t.Fatalf("attempt %d: %+v", attempt, failure)
+		}
+		for _, to := range delivered {
+			if !out.Scan() || !strings.HasPrefix(out.Text(), "none|"+to+"|<m-1@") || !strings.HasSuffix(out.Text(), "|Acknowledge: "+link(nil, to)) {
+				t.Errorf("%s got %s", to, out.Text())
+			}
+		}
+		m.Done = failure.Done
+	}
+	err := new(Sender).SendWithLinks(t.Context(), c, m, link)
+	if text := fmt.Sprint(err); !strings.Contains(text, "refused for") || strings.Contains(text, "TTT") {
+		t.Errorf("the refusal is %s", text)
+	}
+}
+
 func TestAlertmanager(t *testing.T) {
 	tier.Lab(t)
 	l := listen(t)

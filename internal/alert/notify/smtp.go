@@ -46,7 +46,7 @@ func (m *mailing) deliver(ctx context.Context) error {
 		cancel()
 		if r.err != nil {
 			failure.Err = errors.Join(failure.Err, fmt.Errorf("%s: %w", m.Servers[i], r.err))
-			cause := cut(oneLine(m.letter.channel.masker().Err(r.err).Error()), maxServerError)
+			cause := cut(oneLine(m.letter.writer.masker().Err(r.err).Error()), maxServerError)
 			report = append(report, fmt.Sprintf("mail server %s failed: %s", m.Servers[i], cause))
 		} else if report != nil {
 			report = append(report, fmt.Sprintf("mail server %s accepted the message", m.Servers[i]))
@@ -131,19 +131,52 @@ func (m *mailing) sendTo(ctx context.Context, server string, recipients []string
 		return outcome{err: err}
 	}
 	defer func() { _ = client.CloseWithSMTPClient(session) }() // the mail's fate is known by then
-	return m.transact(session, recipients, func() (inTime func() bool) {
+	limit := func() (inTime func() bool) {
 		if len(recipients) == 1 {
 			return func() bool { return true }
 		}
 		deadline, _ := ctx.Deadline()
 		return time.AfterFunc(time.Until(deadline)/3, hangUp).Stop
-	})
+	}
+	if m.letter.writer.hasLinks() {
+		return m.transactEach(session, recipients, limit)
+	}
+	return m.transact(session, m.msg, recipients, limit)
+}
+
+// transactEach sends each recipient a copy with their own links.
+func (m *mailing) transactEach(session *smtp.Client, recipients []string, limit func() (inTime func() bool)) outcome {
+	all := outcome{contentRefused: true, recipientsRefused: true}
+	for _, to := range recipients {
+		if !slices.Contains(m.pending, to) { // it got its copy before another recipient stalled
+			continue
+		}
+		msg, err := m.message(m.letter.writer.letterFor(strings.Trim(to, "<>")))
+		if err != nil {
+			return outcome{err: err}
+		}
+		r := m.transact(session, msg, []string{to}, limit)
+		if r.stalled != "" {
+			return r
+		}
+		if r.err == nil {
+			continue
+		}
+		all.err = errors.Join(all.err, r.err)
+		all.contentRefused = all.contentRefused && r.contentRefused
+		all.recipientsRefused = all.recipientsRefused && (r.recipientsRefused || r.contentRefused)
+		_ = session.Reset() // if the connection is lost, the next copy fails too
+	}
+	if all.err == nil {
+		return outcome{}
+	}
+	return all
 }
 
 // transact sends the mail to those recipients that the server takes. go-mail's own Send
 // gives up on all of them if one is refused. Limit starts the time for one recipient.
-func (m *mailing) transact(session *smtp.Client, recipients []string, limit func() (inTime func() bool)) outcome {
-	from, err := m.msg.GetSender(false)
+func (m *mailing) transact(session *smtp.Client, msg *mail.Msg, recipients []string, limit func() (inTime func() bool)) outcome {
+	from, err := msg.GetSender(false)
 	if err == nil {
 		err = session.Mail(from)
 	}
@@ -167,7 +200,7 @@ func (m *mailing) transact(session *smtp.Client, recipients []string, limit func
 	}
 	w, err := session.Data()
 	if err == nil {
-		_, err = m.msg.WriteTo(w)
+		_, err = msg.WriteTo(w)
 	}
 	if err != nil {
 		return outcome{err: err}

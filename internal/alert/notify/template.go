@@ -33,6 +33,7 @@ type letter struct {
 	Subject, Text string
 	channel       *Channel
 	sender        *Sender
+	writer        *letterWriter
 }
 
 func (c *Channel) compose(m alert.Message) (*letter, error) {

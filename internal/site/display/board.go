@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
@@ -62,16 +63,16 @@ type Source struct {
 	Statuses     func(context.Context, monitoring.Query) (monitoring.Page, error)
 	Alerts       func(context.Context, alert.Query) (alert.Page, error)
 	Silences     func(context.Context) ([]alert.Silence, error)
+	Calendars    func(context.Context) ([]futago.CalendarState, error)
 	Availability func(context.Context, report.Period, report.Query) (report.Availability, error)
 	Now          func() time.Time
 }
 
 const (
-	statesFor    = 15 * time.Second
-	historyFor   = 10 * time.Minute
-	readLimit    = 10 * time.Second
-	historyDays  = 90
-	plannedAhead = 30 * 24 * time.Hour
+	statesFor   = 15 * time.Second
+	historyFor  = 10 * time.Minute
+	readLimit   = 10 * time.Second
+	historyDays = 90
 )
 
 // Board caches one status page, so that its visitors cause no work. The zero value is ready.
@@ -135,10 +136,11 @@ func readStates(ctx context.Context, d *Display, s Source) (Status, error) {
 	status := Status{At: s.Now()}
 	nodes, errNodes := s.Nodes(ctx)
 	silences, errSilences := s.Silences(ctx)
-	if err := cmp.Or(errNodes, errSilences); err != nil {
+	calendars, errCalendars := compileCalendars(ctx, s)
+	if err := cmp.Or(errNodes, errSilences, errCalendars); err != nil {
 		return Status{}, err
 	}
-	planned := plannedMaintenance(silences, status.At)
+	planned := plannedMaintenance(silences, calendars, status.At)
 	windows := make([]Window, len(planned))
 	for _, service := range d.Services {
 		verdicts, err := verdictsOf(ctx, service, nodes, s)
@@ -165,16 +167,4 @@ func readStates(ctx context.Context, d *Display, s Source) (Status, error) {
 	}
 	status.Windows = slices.DeleteFunc(windows, func(w Window) bool { return w.Services == nil })
 	return status, nil
-}
-
-// plannedMaintenance returns the silences with a set beginning that reports count as maintenance, earliest first.
-func plannedMaintenance(silences []alert.Silence, now time.Time) (list []*alert.Silence) {
-	for i := range silences {
-		w := silences[i].Maintenance()
-		if w != nil && w.Calendar == "" && !w.From.IsZero() && w.Until.After(now) && w.From.Before(now.Add(plannedAhead)) {
-			list = append(list, w)
-		}
-	}
-	slices.SortStableFunc(list, func(x, y *alert.Silence) int { return x.From.Compare(y.From) })
-	return list
 }

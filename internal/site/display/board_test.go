@@ -30,7 +30,11 @@ func (w *world) source() Source {
 	return Source{
 		Now:      func() time.Time { return w.now },
 		Silences: func(context.Context) ([]alert.Silence, error) { return w.silences, nil },
-		Alerts:   func(context.Context, alert.Query) (alert.Page, error) { return alert.Page{Alerts: w.alerts}, nil },
+		Calendars: func(context.Context) ([]futago.CalendarState, error) {
+			nightly := futago.Calendar{Name: "nightly", TimeZone: "UTC", Rules: []futago.CalendarRule{{Hours: []string{"02:00-03:00"}}}}
+			return []futago.CalendarState{{Calendar: nightly}, {Calendar: futago.Calendar{Name: "always", TimeZone: "UTC", Rules: []futago.CalendarRule{{}}}}}, nil
+		},
+		Alerts: func(context.Context, alert.Query) (alert.Page, error) { return alert.Page{Alerts: w.alerts}, nil },
 		Nodes: func(context.Context) (*repository.Index, error) {
 			return repository.New([]futago.Node{{ID: "web1"}, {ID: "web2"}, {ID: "db1"}}, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"web1", "web2"}}}), nil
 		},
@@ -78,6 +82,39 @@ func TestStates(t *testing.T) {
 		got := new(Board).Get(t.Context(), shop(true), w.source())
 		if got.Services[0].State != c.want || len(got.Windows) != c.windows || got.Stale {
 			t.Errorf("%v with %+v: got %+v", c.verdicts, c.silences, got)
+		}
+	}
+}
+
+func TestRecurringMaintenance(t *testing.T) {
+	day := time.Date(2027, 1, 10, 0, 0, 0, 0, time.UTC)
+	for _, c := range []struct {
+		calendar        string
+		at, from, until time.Duration
+		want            string
+	}{
+		{"nightly", 150 * time.Minute, 0, 0, "in maintenance, 10 02:00-03:00, 11 02:00-03:00, 12 02:00-03:00"},
+		{"nightly", 3 * time.Hour, 0, 0, "partial outage, 11 02:00-03:00, 12 02:00-03:00, 13 02:00-03:00"},
+		{"nightly", 150 * time.Minute, 24 * time.Hour, 50*time.Hour + 30*time.Minute, "partial outage, 11 02:00-03:00, 12 02:00-02:30"},
+		{"nightly", 0, 31 * 24 * time.Hour, 0, "partial outage"},
+		{"always", 0, 0, 0, "partial outage"},
+		{"removed", 0, 0, 0, "partial outage"},
+	} {
+		s := alert.Silence{Selector: alert.Selector{On: []futago.FacilityID{"web2"}, Calendar: c.calendar}}
+		if c.from != 0 {
+			s.From = day.Add(c.from)
+		}
+		if c.until != 0 {
+			s.Until = day.Add(c.until)
+		}
+		w := &world{now: day.Add(c.at), verdicts: []alert.Priority{alert.OK, alert.Critical}, silences: []alert.Silence{s}}
+		status := new(Board).Get(t.Context(), shop(true), w.source())
+		got := string(status.Services[0].State)
+		for _, window := range status.Windows {
+			got += window.From.Format(", 02 15:04") + window.Until.Format("-15:04")
+		}
+		if got != c.want {
+			t.Errorf("%+v: got %s", c, got)
 		}
 	}
 }

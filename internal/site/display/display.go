@@ -33,7 +33,7 @@ const (
 	maxNote     = 4000 // bytes
 )
 
-// Display is a page for whoever has its link. It is a status page if it has services, and otherwise a wall.
+// Display is a page that opens by its link. It is a status page if it has services, and otherwise a wall.
 type Display struct {
 	Name       string            `json:"name" doc:"It is part of the link."`
 	Title      string            `json:"title,omitempty" doc:"The heading."`

@@ -81,7 +81,7 @@ func (b *builder) readSilences(ctx context.Context) error {
 		if !e.At.After(b.Now) {
 			b.add(e)
 		}
-		e.At, e.State, e.Who = s.Until, "ended", "" // whoever ended it early is among the changes
+		e.At, e.State, e.Who = s.Until, "ended", "" // the user who ended it early is among the changes
 		if !e.At.After(b.Now) {
 			b.add(e)
 		}

@@ -8,8 +8,16 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/metric/dashboard"
+	"github.com/futago/futago/internal/monitoring/destination"
+	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/objectdiff"
 )
@@ -24,7 +32,7 @@ func (b *builder) readChanges(ctx context.Context) error {
 		for _, request := range slices.Backward(page.Entries) {
 			for _, c := range request.Changes {
 				c, shown := b.Shown(c)
-				if shown && b.concernsAny(placesOf(c)) {
+				if shown && b.concerns(c) {
 					b.add(b.changeEntry(&request, c))
 				}
 			}
@@ -44,30 +52,54 @@ func KindOf(c access.Change) (k resource.Kind, name string) {
 	return kinds.All[i], name
 }
 
-// placesOf returns the nodes and scopes that either side of a change names.
-func placesOf(c access.Change) (places []futago.FacilityID) {
+// aside are the kinds that affect no check, alert, notification or job of a node. An object of
+// them concerns only the nodes that it names.
+var aside = []resource.Kind{
+	kinds.Users, kinds.Tokens, access.Roles, access.Directories, access.Certificates, sso.Providers,
+	retention.Policies, retention.BackupSchedules, fence.Devices, destination.Destinations,
+	templates.Templates, discovery.Discoveries, dashboard.Dashboards, display.Displays,
+}
+
+// concerns reports whether either side of a change can concern the timeline's nodes.
+func (b *builder) concerns(c access.Change) bool {
 	k, name := KindOf(c)
-	if k == nil {
-		return nil
+	unrecorded := c.Before == nil && c.After == nil // it was too large
+	switch {
+	case k == nil || b.members == nil:
+		return true
+	case k == kinds.Nodes, k == kinds.Scopes && unrecorded:
+		return b.concernsAny([]futago.FacilityID{futago.FacilityID(name)})
+	case unrecorded:
+		return !slices.Contains(aside, k)
 	}
-	if k == kinds.Nodes {
-		return []futago.FacilityID{futago.FacilityID(name)}
+	return slices.ContainsFunc([]json.RawMessage{c.Before, c.After}, func(side json.RawMessage) bool {
+		if side == nil {
+			return false
+		}
+		places := placesOf(k, name, side)
+		return (len(places) > 0 || !slices.Contains(aside, k)) && b.concernsAny(places)
+	})
+}
+
+// placesOf returns the nodes and scopes to which an object is limited.
+func placesOf(k resource.Kind, name string, object json.RawMessage) (places []futago.FacilityID) {
+	var silence alert.Silence
+	if k == alert.Silences && json.Unmarshal(object, &silence) == nil {
+		return silence.Places()
 	}
 	if k == kinds.Scopes {
 		places = []futago.FacilityID{futago.FacilityID(name)}
 	}
-	for _, side := range []json.RawMessage{c.Before, c.After} {
-		var silence alert.Silence
-		if k == alert.Silences && json.Unmarshal(side, &silence) == nil {
-			places = append(places, silence.Places()...)
-			continue
+	refs, _ := k.Refs(object) // an import records only the fields that differ, as text
+	limited := len(places) > 0
+	for _, r := range refs {
+		if r.Class == resource.ClassFacility {
+			places = append(places, futago.FacilityID(r.Name))
+			limited = limited || r.Field != "except"
 		}
-		refs, _ := k.Refs(side) // an import records only the fields that differ, as text
-		for _, r := range refs {
-			if r.Class == resource.ClassFacility {
-				places = append(places, futago.FacilityID(r.Name))
-			}
-		}
+	}
+	if !limited {
+		return nil
 	}
 	return places
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/repository"
 )
 
@@ -66,7 +68,7 @@ type Page struct {
 // Source is what a reader's role may see. A nil function has nothing.
 type Source struct {
 	Nodes *repository.Index
-	// Reader is the name of whoever asks.
+	// Reader is the caller's name.
 	Reader string
 	Now    time.Time
 
@@ -80,6 +82,9 @@ type Source struct {
 	Runs     func(context.Context, futago.RunQuery) (futago.RunPage, error)
 	Switches func(ctx context.Context, before uint64, limit int) ([]futago.Switch, error)
 	Events   func(context.Context, futago.EventQuery) (futago.EventPage, error)
+	// Notes are those of all events. Event refuses one that the reader may not see.
+	Notes func(context.Context, record.Range) ([]eventnote.Note, error)
+	Event func(context.Context, uint64) (futago.Event, error)
 }
 
 // Limits.
@@ -103,7 +108,7 @@ func Read(ctx context.Context, s Source, q Query) (Page, error) {
 	if err := b.choose(ctx, q); err != nil {
 		return Page{}, err
 	}
-	for _, read := range []func(context.Context) error{b.readAlerts, b.readSilences, b.readChanges, b.readJobs, b.readFailovers, b.readLog} {
+	for _, read := range []func(context.Context) error{b.readAlerts, b.readSilences, b.readChanges, b.readJobs, b.readFailovers, b.readLog, b.readEventComments} {
 		if err := read(ctx); err != nil {
 			return Page{}, err
 		}

@@ -13,6 +13,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/repository"
 )
 
@@ -121,6 +123,11 @@ func TestChangesOfANode(t *testing.T) {
 		"monitors/other":  {"", `{"name":"other","on":"db1"}`},
 		"silences/own":    {"", `{"name":"own","subject":{"node":"web1"}}`},
 		"silences/other":  {"", `{"name":"other","subject":{"node":"db1"}}`},
+		"routes/rest":     {"", `{"name":"rest","except":[{"on":["db1"]}]}`},
+		"routes/db":       {"", `{"name":"db","on":["db1"]}`},
+		"users/ken":       {"", `{"name":"ken"}`},
+		"dashboards/any":  {"", `{"name":"any"}`},
+		"displays/web":    {"", `{"name":"web","on":"WEB"}`},
 		"channels/mail":   {`{"name":"mail"}`, ""},
 	} {
 		c := access.Change{Object: object}
@@ -139,9 +146,44 @@ func TestChangesOfANode(t *testing.T) {
 		}
 	}
 	slices.Sort(got)
-	want := "change channels/mail removed, change monitors/moved changed, change monitors/shared changed, change nodes/web1 changed, silence silences/own added"
+	want := "change channels/mail removed, change displays/web added, change monitors/moved changed, change monitors/shared changed, change nodes/web1 changed, " +
+		"change routes/rest added, silence silences/own added"
 	if strings.Join(got, ", ") != want {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestCommentsOnEvents(t *testing.T) {
+	comment := func(ago time.Duration, text string) []eventnote.Entry {
+		return []eventnote.Entry{{At: noon.Add(-ago), By: "ken", Comment: text, Request: text}}
+	}
+	notes := []eventnote.Note{
+		{Event: 9, History: comment(time.Minute, "both")},
+		{Event: 8, History: comment(time.Minute, "both")},
+		{Event: 7, History: comment(time.Minute, "")},
+		{Event: 6, History: comment(time.Minute, "hidden")},
+		{Event: 5, History: comment(2*time.Minute, "elsewhere")},
+		{Event: 4, History: append(comment(48*time.Hour, "earlier"), comment(time.Hour, "later")...)},
+	}
+	s := site()
+	s.Notes = func(context.Context, record.Range) ([]eventnote.Note, error) { return notes, nil }
+	s.Event = func(_ context.Context, id uint64) (futago.Event, error) {
+		switch id {
+		case 6:
+			return futago.Event{}, futago.Errorf(futago.CodeForbidden, "not yours")
+		case 5:
+			return futago.Event{ID: id, Facilities: []futago.FacilityID{"db1"}}, nil
+		}
+		return futago.Event{ID: id, Facilities: []futago.FacilityID{"web1"}}, nil
+	}
+	for on, want := range map[futago.FacilityID]string{"": "9 web1 both, 5 db1 elsewhere, 4 web1 later", "WEB": "9 web1 both, 4 web1 later", "web2": ""} {
+		var got []string
+		for _, e := range read(t, s, Query{On: on, Kinds: []Kind{Note}}).Entries {
+			got = append(got, fmt.Sprint(e.Event, " ", e.Node, " ", strings.TrimPrefix(e.Text, "comment by ken: ")))
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("on %q: got %q", on, got)
+		}
 	}
 }
 

@@ -47,12 +47,11 @@ func (c Courier) send(ctx context.Context, stored []byte, m alert.Message) error
 	m.Alerts = slices.Clone(m.Alerts)
 	for i := range m.Alerts {
 		m.Alerts[i].Link = c.link(&channel, m.Alerts[i].ID)
-		m.Alerts[i].AckLink = c.ackLink(&channel, &m.Alerts[i])
 	}
 	if replica, err := c.Replica(); err == nil {
 		describe(ctx, replica, &m, channel.Mail != nil)
 	}
-	return c.Sender.Send(ctx, &channel, m)
+	return c.Sender.SendWithLinks(ctx, &channel, m, func(n *alert.Notice, recipient string) string { return c.ackLink(&channel, n, recipient) })
 }
 
 // Test sends a test message through a channel whose secrets are open.
@@ -69,12 +68,15 @@ func (c Courier) link(channel *notify.Channel, id uint64) string {
 }
 
 // ackLink is empty unless the channel has such links, and the notice is of a problem that nobody has taken.
-func (c Courier) ackLink(channel *notify.Channel, n *alert.Notice) string {
+func (c Courier) ackLink(channel *notify.Channel, n *alert.Notice, recipient string) string {
 	open := n.Priority.Rank() > 0 && !n.Over() && n.Owner == ""
 	if !channel.Acknowledge || !open || n.Link == "" || n.ID == 0 {
 		return ""
 	}
-	link := acklink.Link{Alert: n.ID, Since: n.Since.Unix(), Expires: c.Now().Add(acklink.Life).Unix(), Channel: channel.Name, Serial: channel.LinkSerial}
+	link := acklink.Link{
+		Alert: n.ID, Since: n.Since.Unix(), Expires: c.Now().Add(acklink.Life).Unix(),
+		Channel: channel.Name, Serial: channel.LinkSerial, Recipient: recipient,
+	}
 	return c.link(channel, 0) + c.LinkKey.Sign(link)
 }
 

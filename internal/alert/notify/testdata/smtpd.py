@@ -28,7 +28,10 @@ class Handler:
 
     async def handle_DATA(self, server, session, envelope):
         mail = email.message_from_bytes(envelope.content, policy=email.policy.default)
-        print(session.auth_data or "none", *envelope.rcpt_tos, mail["Message-ID"], mail["Bcc"], mail["Subject"].strip(), sep="|")
+        links = [line for line in mail.get_content().splitlines() if line.startswith("Acknowledge: ")]
+        if "picky@example.com" in envelope.rcpt_tos:
+            return "554 refused for " + " ".join(links)
+        print(session.auth_data or "none", *envelope.rcpt_tos, mail["Message-ID"], mail["Bcc"], mail["Subject"].strip(), *links, sep="|")
         return "250 OK"
 
 
