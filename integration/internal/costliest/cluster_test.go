@@ -9,13 +9,13 @@ import (
 	"crypto/x509"
 	"encoding/json"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"math/big"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"strconv"
 	"strings"
@@ -34,13 +34,12 @@ import (
 
 const fleetSize = 300
 
-var trouble = regexp.MustCompile(`.*(level=(WARN|ERROR)|fatal error|panic:).*`)
-
 // cluster is a demo with 1 GiB for each process. It has its own network namespace, so no
 // generated name or address reaches another host.
 type cluster struct {
 	*client.Client
 	dir          string
+	demo         int // the ID of a process in the namespace
 	syslog       []net.Conn
 	placeholders *strings.Replacer
 	probes       int
@@ -64,7 +63,7 @@ func await(t *testing.T, what string, done func() bool) {
 	}
 }
 
-func start(t *testing.T) *cluster {
+func start(t *testing.T, adjust ...func(*config.Config)) *cluster {
 	t.Helper()
 	bin := rig.Binary(t)
 	if os.Geteuid() != 0 {
@@ -73,8 +72,8 @@ func start(t *testing.T) *cluster {
 	dir, err := os.MkdirTemp("", "costliest") //nolint:usetesting // the path of a socket must be short
 	must(t, err)
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	writeConfig(t, dir, "a", "127.0.0.11")
-	writeConfig(t, dir, "b", "127.0.0.12")
+	writeConfig(t, dir, "a", "127.0.0.11", adjust)
+	writeConfig(t, dir, "b", "127.0.0.12", adjust)
 	must(t, os.Symlink("/bin/true", filepath.Join(dir, "fence_true"))) // a failing device would lower the redundancy
 	out, err := os.Create(filepath.Join(dir, "out"))
 	must(t, err)
@@ -82,12 +81,10 @@ func start(t *testing.T) *cluster {
 	demo := exec.CommandContext(context.Background(), "sh", "-c", `ip link set lo up && ulimit -d 1048576 && unset GOGC && PATH=$1:$PATH exec "$0" demo --rate 0 --data "$1"`, bin, dir)
 	demo.Stdout, demo.Stderr, demo.SysProcAttr = out, out, &unix.SysProcAttr{Cloneflags: unix.CLONE_NEWNET}
 	must(t, demo.Start())
+	c, memoryEvents := &cluster{dir: dir, demo: demo.Process.Pid}, oomCounters()
 	t.Cleanup(func() {
-		for _, name := range []string{"manager-a.log", "manager-b.log"} {
-			if text, _ := os.ReadFile(filepath.Join(dir, name)); t.Failed() {
-				lines := trouble.FindAll(text, -1)
-				t.Logf("%s: %s", name, bytes.Join(lines[max(0, len(lines)-12):], []byte("\n")))
-			}
+		if t.Failed() {
+			c.explain(t, memoryEvents)
 		}
 		_ = demo.Process.Signal(os.Interrupt)
 		_ = demo.Wait()
@@ -96,7 +93,7 @@ func start(t *testing.T) *cluster {
 		text, _ := os.ReadFile(out.Name())
 		return strings.Contains(string(text), "More to try")
 	})
-	c := &cluster{dir: dir, syslog: dialWithin(t, demo.Process.Pid, "127.0.0.11:5514", "127.0.0.12:5514")}
+	c.syslog = c.dialSyslog(t, "127.0.0.1")
 	c.connect(t, "a")
 	c.connect(t, string(c.status(t).Leader))
 	c.prepare(t)
@@ -104,7 +101,7 @@ func start(t *testing.T) *cluster {
 }
 
 // writeConfig gives a manager the default timing, where the demo would choose the fastest.
-func writeConfig(t *testing.T, dir, member, host string) {
+func writeConfig(t *testing.T, dir, member, host string, adjust []func(*config.Config)) {
 	t.Helper()
 	c := config.Default()
 	c.DataDir, c.APIListen, c.ClusterListen, c.MinFree = filepath.Join(dir, member), host+":7700", host+":7701", 64<<20
@@ -112,6 +109,9 @@ func writeConfig(t *testing.T, dir, member, host string) {
 	c.Syslog.UDP, c.Syslog.TCP, c.Syslog.TLS, c.SNMPTrap.UDP = host+":5514", "", "", ""
 	c.CustomTrap.HTTP, c.CustomTrap.HTTPS = "", ""
 	c.Groups.Fence, c.Groups.RunDir = config.FenceNone, c.DataDir+"-groups"
+	for _, f := range adjust {
+		f(&c)
+	}
 	text, err := toml.Marshal(c)
 	must(t, err)
 	must(t, os.WriteFile(c.DataDir+".toml", text, 0o600))
@@ -125,26 +125,34 @@ func (c *cluster) connect(t *testing.T, member string) {
 	t.Cleanup(c.Close)
 }
 
-// dialWithin opens UDP sockets in the network namespace of a process.
-func dialWithin(t *testing.T, pid int, addresses ...string) (conns []net.Conn) {
-	t.Helper()
-	ns, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", pid))
-	must(t, err)
-	defer ns.Close()
+// dial connects from an address within the cluster's network namespace.
+func (c *cluster) dial(ctx context.Context, from net.Addr, to string) (conn net.Conn, _ error) {
+	ns, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", c.demo))
+	if err != nil {
+		return nil, err
+	}
 	done := make(chan error)
 	go func() {
 		runtime.LockOSThread() // the thread ends with the goroutine
 		err := unix.Setns(int(ns.Fd()), unix.CLONE_NEWNET)
-		for i := 0; err == nil && i < len(addresses); i++ {
-			var conn net.Conn
-			if conn, err = new(net.Dialer).DialContext(t.Context(), "udp", addresses[i]); err == nil {
-				conns = append(conns, conn)
-				t.Cleanup(func() { _ = conn.Close() })
-			}
+		if err == nil {
+			conn, err = (&net.Dialer{LocalAddr: from}).DialContext(ctx, from.Network(), to)
 		}
 		done <- err
 	}()
-	must(t, <-done)
+	err = <-done
+	return conn, errors.Join(err, ns.Close())
+}
+
+// dialSyslog opens a UDP socket from a loopback address to each manager.
+func (c *cluster) dialSyslog(t *testing.T, from string) (conns []net.Conn) {
+	t.Helper()
+	for _, to := range []string{"127.0.0.11:5514", "127.0.0.12:5514"} {
+		conn, err := c.dial(t.Context(), &net.UDPAddr{IP: net.ParseIP(from)}, to)
+		must(t, err)
+		t.Cleanup(func() { _ = conn.Close() })
+		conns = append(conns, conn)
+	}
 	return conns
 }
 
@@ -239,6 +247,12 @@ func (c *cluster) probe(t *testing.T) time.Duration {
 		_, err := fmt.Fprintf(conn, "<11>Jan  4 08:00:00 elsewhere app: an unrelated trap %s from a device that has nothing to do with it", word)
 		must(t, err)
 	}
+	c.awaitMail(t, word)
+	return time.Since(begin)
+}
+
+func (c *cluster) awaitMail(t *testing.T, word string) {
+	t.Helper()
 	await(t, "the mail for "+word, func() bool {
 		mails, _ := filepath.Glob(filepath.Join(c.dir, "mailbox", "*"))
 		for _, name := range mails {
@@ -248,22 +262,4 @@ func (c *cluster) probe(t *testing.T) time.Duration {
 		}
 		return false
 	})
-	return time.Since(begin)
-}
-
-var memoryLine = regexp.MustCompile(`Vm(HWM|Data):.*`)
-
-// peak describes the memory of a host's manager.
-func (c *cluster) peak(member futago.MemberID) string {
-	pid, _ := os.ReadFile(filepath.Join(c.dir, "manager-"+string(member)+".pid"))
-	threads, _ := filepath.Glob("/proc/" + strings.TrimSpace(string(pid)) + "/task/*/children")
-	var sizes []string
-	for _, thread := range threads {
-		children, _ := os.ReadFile(thread)
-		for child := range strings.FieldsSeq(string(children)) {
-			status, _ := os.ReadFile("/proc/" + child + "/status")
-			sizes = append(sizes, memoryLine.FindAllString(string(status), -1)...)
-		}
-	}
-	return strings.Join(strings.Fields(strings.Join(sizes, " ")), " ")
 }
