@@ -37,6 +37,8 @@ type JobSession struct {
 	Work *JobWork `json:"work,omitzero" since:"4"`
 	// Kept are the runs that it takes over from earlier attempts. They are stored with its other runs.
 	Kept []SessionRun `json:"kept,omitzero" since:"4"`
+	// RunLimit is how many runs of all open sessions the managers' memory holds. 0 means the most that any may.
+	RunLimit int `json:"run_limit,omitzero" since:"4"`
 }
 
 // JobWork names a piece of work: one due time, file, event or start by hand of a unit.

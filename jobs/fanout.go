@@ -72,8 +72,9 @@ func (s *session) unlisted(i int, nodes []*futago.Node) ([]*futago.Node, error) 
 		return nodes, nil
 	}
 	j := &s.jobs[i]
-	if j.runs == nil && s.checksRuns(len(nodes)) && !s.mayAddRuns(len(nodes), limits.OpenJobRuns) {
-		return nil, fmt.Errorf("open job sessions would exceed the limit of %d runs%s", limits.OpenJobRuns, s.largestUser())
+	limit := int64(cmp.Or(s.RunLimit, limits.OpenJobRuns))
+	if j.runs == nil && s.checksRuns(len(nodes)) && !s.mayAddRuns(len(nodes), limit) {
+		return nil, fmt.Errorf("open job sessions would exceed the limit of %d runs%s", limit, s.largestUser())
 	}
 	if t := j.def.Transfer; t != nil && t.Step == futago.JobSend {
 		return nodes, nil // stores at most one run

@@ -91,6 +91,7 @@ func (m *Manager) revokeLeadership() {
 func (m *Manager) taskEnv() task.Env {
 	return task.Env{
 		Member: m.node.Member, Log: m.log, Now: m.now, Clock: m.clock, Guard: m.guard, ProposeTimeout: proposeTimeout,
+		Memory:       m.budget.Memory,
 		QuorumAdvice: func(ctx context.Context) *futago.Fact { return quorumAdvice(ctx, m) },
 		Replica: func() (*task.Replica, error) {
 			s, err := m.session()

@@ -22,7 +22,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/test/tier"
 )
 
@@ -202,13 +201,13 @@ func (c *cluster) startListed(t *testing.T, unit string) string {
 }
 
 func (c *cluster) floodRuns(t *testing.T) {
-	const jobs, group = 20, 15
+	const jobs, group, limit = 20, 5, 262_144 // of 1 GiB
 	c.put(t, "PUT", "jobs/sweep", wideUnit("sweep", jobs))
-	for runs := 0; runs <= limits.OpenJobRuns; runs += group * jobs * fleetSize {
+	for runs := 0; runs <= limit; runs += group * jobs * fleetSize {
 		for range group - 1 {
 			c.put(t, "POST", "sessions", `{"unit":"sweep"}`)
 		}
-		if strings.Contains(c.startListed(t, "sweep"), `unit \"sweep\" has the most`) {
+		if strings.Contains(c.startListed(t, "sweep"), fmt.Sprintf(`limit of %d runs; unit \"sweep\" has the most`, limit)) {
 			return
 		}
 	}

@@ -32,10 +32,7 @@ internal/failover/fence/agent.go Call
 internal/alert/*.go withheld causeWithholding parentCause ownCause labelCause displace continueEscalation
 internal/monitoring/policy.go
 internal/monitoring/state.go
-jobs/life.go
-jobs/run.go
-jobs/wait.go
-jobs/plan.go
+jobs/*.go
 triggers/step.go
 manager/judge.go
 manager/maintenance.go
@@ -65,7 +62,6 @@ manager/internal/monitors/relay*.go
 manager/internal/monitors/promql.go
 manager/internal/monitors/rulestate.go needingSamples
 internal/alert/state.go
-jobs/verb.go
 controller/child.go
 controller/outside.go
 controller/selfcheck.go

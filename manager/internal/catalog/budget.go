@@ -45,7 +45,8 @@ func NewBudget(memory int64) *Budget { return &Budget{ledger: newLedger(), own: 
 // SetPeer notes the memory of the other manager, which must be able to take over.
 func (b *Budget) SetPeer(memory int64) { b.peer.Store(memory) }
 
-func (b *Budget) memory() int64 {
+// Memory returns the memory of the smaller manager, in bytes.
+func (b *Budget) Memory() int64 {
 	if peer := b.peer.Load(); peer > 0 {
 		return min(b.own, peer)
 	}
@@ -55,7 +56,7 @@ func (b *Budget) memory() int64 {
 // use adds up the ledger, with the totals of some kinds replaced.
 func (b *Budget) use(x *repository.Index, nodeBytes int64, replaced map[resource.Kind]totals) futago.Budget {
 	u := futago.Budget{
-		Memory: futago.Allowance{Limit: b.memory() / memoryShare}, Pairs: futago.Allowance{Limit: monitoring.MaxPairs},
+		Memory: futago.Allowance{Limit: b.Memory() / memoryShare}, Pairs: futago.Allowance{Limit: monitoring.MaxPairs},
 		EventSteps: futago.Allowance{Limit: maxEventSteps}, AlertSteps: futago.Allowance{Limit: maxAlertSteps},
 		MemoryByKind: map[string]int64{},
 	}

@@ -279,6 +279,9 @@ func (l Ledger) Unfinished(ctx context.Context, unit futago.JobID) ([]*Entry, er
 			err = l.addListed(ctx, byID, &h)
 		}
 	}
+	if err != nil {
+		return nil, err
+	}
 	list := slices.Collect(maps.Values(byID))
 	for i := 0; err == nil && i < len(list); i++ {
 		err = l.waive(ctx, list[i].Record)

@@ -178,6 +178,9 @@ func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id comma
 		return js, err
 	}
 	js.Day = cmp.Or(day, js.Day)
+	if s.env.Memory != nil && replica.Machine.Version(private.Key{}) >= clusterversion.V4 {
+		js.RunLimit = runLimit(s.env.Memory(), countRuns(nodes, &u.Job, start.Job))
+	}
 	if id, _, nested := strings.Cut(trigger.Run, "~"); nested {
 		parent, err := replica.Store.Session(ctx, id)
 		if err != nil {

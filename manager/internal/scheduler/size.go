@@ -16,6 +16,18 @@ func CheckSize(nodes *repository.Index, u *futago.JobUnit, part futago.JobID) er
 	return nil
 }
 
+// memoryPerRun is how much memory a manager must have for each open run, which takes about a twelfth of that.
+const memoryPerRun = 4096
+
+// runLimit returns the [futago.JobSession.RunLimit] of a session with so many runs. It always fits alone.
+func runLimit(memory int64, own int) int {
+	limit := max(memory/memoryPerRun, int64(own))
+	if limit >= limits.OpenJobRuns {
+		return 0
+	}
+	return int(limit)
+}
+
 // countRuns counts the runs of the part of j with an ID, or of all of j for "".
 func countRuns(nodes *repository.Index, j *futago.Job, part futago.JobID) (n int) {
 	if part == "" || part == j.ID {

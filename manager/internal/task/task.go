@@ -65,6 +65,8 @@ type Env struct {
 	// Clock is the source of Now. It and Guard may be nil in tests.
 	Clock *clock.Clock
 	Guard *safemode.Guard
+	// Memory returns that of the smaller manager, in bytes. It may be nil in tests.
+	Memory func() int64
 	// QuorumAdvice says why this manager has no quorum, or returns nil. It may be nil in tests.
 	QuorumAdvice func(context.Context) *futago.Fact
 }
