@@ -130,6 +130,8 @@ type Item struct {
 	Author Author `json:"author,omitempty"`
 	// Labels are those of a series that a query on the leader has returned, for its alert.
 	Labels map[string]string `json:"-"`
+	// Unlisted says that the item is a source of other items, which could not be listed.
+	Unlisted bool `json:"-"`
 
 	// said is the fact of Message, if the leader has found the problem itself.
 	said *futago.Fact
@@ -171,7 +173,10 @@ func Unknown(message string) Result {
 }
 
 // complete reports whether the result lists every item that exists.
-func (r Result) complete() bool { return len(r) != 1 || r[0].Key != "" || r[0].Outcome == "" }
+func (r Result) complete() bool {
+	failed := len(r) == 1 && r[0].Key == "" && r[0].Outcome != ""
+	return !failed && !slices.ContainsFunc(r, func(i Item) bool { return i.Unlisted })
+}
 
 // Bounded enforces the limits in place, drops values that are not finite, and makes keys unique.
 func (r Result) Bounded() Result {

@@ -84,16 +84,51 @@ const several futago.FacilityID = "*"
 type targetNodes map[target]futago.FacilityID
 
 func (m targetNodes) add(t target, node futago.FacilityID) {
-	if known, found := m[t]; found && known != node {
-		node = several
+	switch known := m[t]; {
+	case known == "":
+		m[t] = node
+	case node != "" && node != known:
+		m[t] = several
 	}
-	m[t] = node
+}
+
+// instances has the nodes of some series by their job and instance, and by parts of those.
+type instances struct{ byTarget, byInstance, byHost targetNodes }
+
+func newInstances() instances { return instances{targetNodes{}, targetNodes{}, targetNodes{}} }
+
+func (x instances) add(t target, node futago.FacilityID) {
+	known, found := x.byTarget[t]
+	if found && known == node {
+		return
+	}
+	x.byTarget.add(t, node)
+	x.byInstance.add(target{instance: t.instance}, node)
+	host, _, err := net.SplitHostPort(t.instance)
+	if err == nil { // queries often remove the port
+		x.byHost.add(target{instance: host}, node)
+	}
+}
+
+// find returns the node of the closest match, which is "" if its series have none.
+func (x instances) find(t target) (node futago.FacilityID, found bool) {
+	anyJob := target{instance: t.instance}
+	node, found = x.byTarget[t]
+	if !found {
+		node, found = x.byInstance[anyJob]
+	}
+	if !found {
+		node, found = x.byHost[anyJob]
+	}
+	return node, found
 }
 
 // origins knows the nodes of the series that one query has selected. The engine evaluates their
 // own labels, and the node of a result follows from its instance.
 type origins struct {
-	byTarget, byInstance, byHost targetNodes
+	// labelled has the series with their own label node, and plain the others. The stored node of
+	// a labelled series may follow from that label, so it says nothing about a plain one.
+	plain, labelled instances
 	// observed has only the series that a monitor found on their node.
 	observed targetNodes
 	// own are the values that the selected series have for their own label node.
@@ -101,7 +136,7 @@ type origins struct {
 }
 
 func newOrigins() *origins {
-	return &origins{targetNodes{}, targetNodes{}, targetNodes{}, targetNodes{}, map[string]bool{}}
+	return &origins{newInstances(), newInstances(), targetNodes{}, map[string]bool{}}
 }
 
 func (o *origins) add(s *selected) {
@@ -109,23 +144,16 @@ func (o *origins) add(s *selected) {
 	if t.instance == "" {
 		return
 	}
-	if own := s.labels.Get(labelNode); own != "" {
-		o.own[own] = true
-	}
-	if s.node == "" {
-		return
-	}
-	if s.observed {
+	if s.observed && s.node != "" {
 		o.observed.add(t, s.node)
 	}
-	if o.byTarget[t] == s.node {
+	own := s.labels.Get(labelNode)
+	if own == "" {
+		o.plain.add(t, s.node)
 		return
 	}
-	o.byTarget.add(t, s.node)
-	o.byInstance.add(target{instance: t.instance}, s.node)
-	if host, _, err := net.SplitHostPort(t.instance); err == nil { // queries often remove the port
-		o.byHost.add(target{instance: host}, s.node)
-	}
+	o.own[own] = true
+	o.labelled.add(t, s.node)
 }
 
 // distinct returns the labels that the engine evaluates. A target that was scraped on several
@@ -143,8 +171,11 @@ func (o *origins) distinct(s *selected) labels.Labels {
 // implied returns the node of a result's instance, or "" if it has none or several.
 func (o *origins) implied(l labels.Labels) futago.FacilityID {
 	t := targetOf(l)
-	anyJob := target{instance: t.instance}
-	node := cmp.Or(o.byTarget[t], o.byInstance[anyJob], o.byHost[anyJob])
+	node, found := o.plain.find(t)
+	if !found || l.Has(labelNode) {
+		ofLabelled, _ := o.labelled.find(t)
+		node = cmp.Or(ofLabelled, node)
+	}
 	if node == several {
 		return ""
 	}
@@ -153,7 +184,7 @@ func (o *origins) implied(l labels.Labels) futago.FacilityID {
 
 // offer adds the node to labels that have none.
 func (o *origins) offer(l labels.Labels) labels.Labels {
-	if len(o.byTarget) == 0 {
+	if l.Has(labelNode) {
 		return l
 	}
 	return withNode(l, o.implied(l))

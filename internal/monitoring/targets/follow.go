@@ -59,16 +59,22 @@ type Found struct {
 	Scrapes []*monitoring.Scrape
 	// Problems has why a file, name or target cannot be used, by that.
 	Problems map[string]error
+	// Unlisted has the files and names that this follower has never read, so that their targets are unknown.
+	Unlisted map[string]bool
 }
 
 // Find reads the files and records, and waits for name servers at most for patience. It stops beyond [monitoring.MaxItems] targets.
 func (f *Follower) Find(ctx context.Context, patience time.Duration) Found {
-	found, current := Found{Problems: map[string]error{}}, map[string][]Group{}
+	found, current := Found{Problems: map[string]error{}, Unlisted: map[string]bool{}}, map[string][]Group{}
 	take := func(source string, groups []Group, err error) {
 		if err != nil {
-			found.Problems[source], groups = err, f.known[source]
+			var wasRead bool
+			groups, wasRead = f.known[source]
+			found.Problems[source], found.Unlisted[source] = err, !wasRead
 		}
-		current[source] = groups
+		if !found.Unlisted[source] {
+			current[source] = groups
+		}
 	}
 	for _, pattern := range f.shared.Targets.Files {
 		paths, _ := filepath.Glob(pattern) // it was validated

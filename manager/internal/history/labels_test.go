@@ -117,6 +117,22 @@ own{instance="h1:9100",summary="s"} 3`))
 	}
 }
 
+func TestSeriesLendsItsNodeToNoOther(t *testing.T) {
+	r := newRig(t)
+	r.Must(r.store(sender, "beta", `foo{instance="x:1",job="j",k="1",node="beta"} 1`))
+	r.Must(r.store(sender, "", `foo{instance="x:1",job="j",k="2"} 1`))
+	r.Must(r.store("m", "h1", `bar{instance="x:1",job="other"} 1`))
+	for query, want := range map[string]string{
+		`foo{k="2"}`:                 "instance=x:1,job=j,k=2 1",
+		`foo`:                        "instance=x:1,job=j,k=1,node=beta 1; instance=x:1,job=j,k=2 1",
+		`sum by (node) (foo)`:        " 1; node=beta 1",
+		`sum(foo{node="beta"})`:      " 1",
+		`sum by (node) (foo or bar)`: " 1; node=beta 1; node=h1 1",
+	} {
+		r.expectLabelled(query, want)
+	}
+}
+
 func TestSeriesContinueInVersion4(t *testing.T) {
 	for _, pause := range []time.Duration{0, 96 * time.Hour} {
 		r := newRig(t)

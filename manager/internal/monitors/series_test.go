@@ -260,6 +260,27 @@ func TestSimScrapeFollowsFile(t *testing.T) {
 	})
 }
 
+func TestSimUnreadableTargetsKeepTheirAlerts(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "targets.json")
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		write := func(text string) { s.Must(os.WriteFile(file, []byte(text), 0o600)) }
+		exporters(s) // all are down
+		s.AddNodes("n1")
+		write(`[{"targets":["x:1"]}]`)
+		s.Set(monitoring.Monitors, `{"name":"m","on":"n1","every":"5s","allow_empty":true,"scrape":{"targets":{"files":[%q]}}}`, file)
+		down := awaitAlerts(s, false, "m")[0]
+		write(`[{`)
+		s.Transfer()
+		time.Sleep(2 * time.Minute)
+		open := awaitAlerts(s, false, "m", "m")
+		if !slices.ContainsFunc(open, func(a alert.Alert) bool { return a.ID == down.ID && a.Priority == alert.Critical }) {
+			s.Errorf("got %+v, want alert %d among them", open, down.ID)
+		}
+		write(`[]`)
+		awaitAlerts(s, false)
+	})
+}
+
 func TestSimFloodOfSeries(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		serve := exporters(s)

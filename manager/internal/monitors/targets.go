@@ -32,7 +32,7 @@ func (e *Engine) targetsChecker(s *monitoring.Scrape, in *instance) monitoring.C
 		}
 		scrapes.Wait()
 		for _, source := range slices.Sorted(maps.Keys(found.Problems)) {
-			r = append(r, monitoring.Item{Key: source, Outcome: monitoring.NoData, Message: found.Problems[source].Error()})
+			r = append(r, monitoring.Item{Key: source, Outcome: monitoring.NoData, Message: found.Problems[source].Error(), Unlisted: found.Unlisted[source]})
 		}
 		return r
 	}
