@@ -81,7 +81,7 @@ func check(name string, k config.CheckConfig, look func(context.Context) error) 
 }
 
 // target is the look at an address of the configuration, which was validated.
-func target(t string) func(context.Context) error {
+func target(t string, full *fullPings) func(context.Context) error {
 	if ap, err := netip.ParseAddrPort(t); err == nil {
 		return func(ctx context.Context) error { return resend(ctx, tcp.Probe{Address: ap, Host: true}.Look) }
 	}
@@ -90,7 +90,7 @@ func target(t string) func(context.Context) error {
 		return func(context.Context) error { return err }
 	}
 	small := func(ctx context.Context) error { return resend(ctx, icmp.Probe{Address: a}.Look) }
-	return bothSizes(a, small, (&optional{probe: fullPing(a)}).look)
+	return bothSizes(a, small, full.optional(a, fullPing(a)).look)
 }
 
 // links are the interfaces that this host cannot do without.

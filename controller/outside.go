@@ -62,6 +62,8 @@ func resend(ctx context.Context, look probe) error {
 type optional struct {
 	probe    probe
 	answered atomic.Bool
+	// firstAnswer is called when it begins to count. It may be nil.
+	firstAnswer func()
 }
 
 func (o *optional) look(ctx context.Context) error {
@@ -70,8 +72,9 @@ func (o *optional) look(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, resendInterval)
 	defer cancel()
-	if o.probe(ctx) == nil {
-		o.answered.Store(true)
+	isFirst := o.probe(ctx) == nil && !o.answered.Swap(true)
+	if isFirst && o.firstAnswer != nil {
+		o.firstAnswer()
 	}
 	return nil
 }
@@ -115,6 +118,8 @@ type gateway struct {
 	metPeer func() bool
 	// ping returns the probes of an address.
 	ping func(netip.Addr) (small, full probe)
+	// fullPings has the addresses whose full packets count from the start.
+	fullPings *fullPings
 
 	mu          sync.Mutex // guards what follows
 	found       time.Time
@@ -139,7 +144,7 @@ func (g *gateway) current() (a netip.Addr, small, full *optional, remembered boo
 	}
 	if a != g.address {
 		small, full := g.ping(a)
-		g.address, g.small, g.full = a, &optional{probe: small}, &optional{probe: full}
+		g.address, g.small, g.full = a, &optional{probe: small}, g.fullPings.optional(a, full)
 	}
 	return g.address, g.small, g.full, g.remembered()
 }
@@ -173,8 +178,11 @@ func (g *gateway) look(ctx context.Context) error {
 		return nil
 	}
 	err := bothSizes(a, reaches, full.look)(ctx)
-	if small.answered.Load() {
+	switch {
+	case small.answered.Load():
 		g.remember(a)
+	case !remembered: // it filters all pings
+		return nil
 	}
 	return err
 }
@@ -190,7 +198,7 @@ func (g *gateway) remember(a netip.Addr) {
 }
 
 // newGateway follows the gateway of the interface over which this member reaches its peer.
-func (c *Controller) newGateway() *gateway {
+func (c *Controller) newGateway(full *fullPings) *gateway {
 	path := c.dir.Path(gatewayFile)
 	stored, _ := os.ReadFile(path) // none before the first answer
 	address := func(m futago.MemberID) netip.Addr {
@@ -198,7 +206,7 @@ func (c *Controller) newGateway() *gateway {
 		return c.book.Address(host)
 	}
 	return &gateway{
-		path: path, stored: string(stored), metPeer: c.metPeer.Load,
+		path: path, stored: string(stored), metPeer: c.metPeer.Load, fullPings: full,
 		find: func() netip.Addr { return gatewayBetween(address(c.node.Member), address(c.node.Member.Peer())) },
 		ping: func(a netip.Addr) (small, full probe) { return icmp.Probe{Address: a}.Look, fullPing(a) },
 	}

@@ -31,14 +31,15 @@ func (c *Controller) prepareSelfChecks() []health.Check {
 	h, s := c.cfg.Health, &c.self
 	s.names.book, s.names.lookup = c.book, net.DefaultResolver.LookupHost
 	s.names.refresh()
+	full := openFullPings(c.dir.Path(fullPingsFile))
 	if len(h.Targets) > 0 {
 		var looks []probe
 		for _, t := range h.Targets {
-			looks = append(looks, target(t))
+			looks = append(looks, target(t, full))
 		}
 		s.network = health.Quorum(h.Quorum, looks...)
 	} else {
-		s.gateway = c.newGateway()
+		s.gateway = c.newGateway(full)
 		s.network = s.gateway.look
 	}
 	slower := h.Outside

@@ -48,6 +48,7 @@ func TestGateway(t *testing.T) {
 			{what: "it answers", met: true, counts: true},
 			{what: "two packets are lost", met: true, small: 2, full: 2, counts: true},
 			{what: "large packets are lost", met: true, full: always, counts: true, problem: "no longer those of 1500 bytes"},
+			{what: "they are still lost after a restart", restart: true, met: true, full: always, counts: true, problem: "no longer those of 1500 bytes"},
 			{what: "the host is cut off", met: true, small: always, full: always, counts: true, problem: "gateway 192.0.2.1 does not answer"},
 			{what: "it starts cut off", restart: true, small: always, full: always, counts: true, problem: "gateway 192.0.2.1 does not answer"},
 			{what: "it meets its peer, so the gateway filters pings", met: true, small: always, full: always},
@@ -55,7 +56,7 @@ func TestGateway(t *testing.T) {
 			if step.restart {
 				stored, _ := os.ReadFile(path)
 				g = &gateway{
-					path: path, stored: string(stored), metPeer: metPeer.Load,
+					path: path, stored: string(stored), metPeer: metPeer.Load, fullPings: openFullPings(path + fullPingsFile),
 					find: func() netip.Addr { return netip.MustParseAddr("192.0.2.1") },
 					ping: func(netip.Addr) (_, _ probe) { return small.look, full.look },
 				}

@@ -321,7 +321,7 @@ func showHost(t *tabwriter.Writer, a control.Answer) {
 	p := a.Host.Process
 	fmt.Fprintf(t, "Manager process: %s since %s", p.State, p.StartedAt.Local().Format(time.DateTime))
 	if p.LastExit != "" {
-		fmt.Fprintf(t, "; the last one %s", printable(p.LastExit))
+		fmt.Fprintf(t, "; last exit: %s", printable(p.LastExit))
 	}
 	fmt.Fprintf(t, "\nTraps are still received here; %d are spooled until there is a leader\n\n", a.Spool.Depth)
 	row(t, "CHECK", "STATE", "SINCE", "WHY")
