@@ -49,9 +49,14 @@ func (c *cluster) put(t *testing.T, method, path, body string) {
 
 func (c *cluster) awaitText(t *testing.T, path string, params url.Values, want string) {
 	t.Helper()
+	var reply json.RawMessage
+	defer func() {
+		if !strings.Contains(string(reply), want) {
+			t.Logf("the last reply: %.3000s", reply)
+		}
+	}()
 	await(t, want+" at "+path, func() bool {
 		time.Sleep(200 * time.Millisecond)
-		var reply json.RawMessage
 		return c.Get(t.Context(), path, params, &reply) == nil && strings.Contains(string(reply), want)
 	})
 }
@@ -282,13 +287,10 @@ func (c *cluster) arrive(t *testing.T) {
 		_, err := fmt.Fprint(conn, "<10>Jan  4 08:00:00 elsewhere app: page oncall")
 		must(t, err)
 	}
-	var queued struct {
-		Alerts []struct{ Notified []struct{ Channel string } }
-	}
-	await(t, "a place in the full outbox", func() bool {
-		must(t, c.Get(t.Context(), "/api/v1/alerts", url.Values{"name": {"paged"}}, &queued))
-		return len(queued.Alerts) == 1 && len(queued.Alerts[0].Notified) > 0
-	})
+	c.awaitAlert(t, "paged", "oncall")
+	var paged struct{ Alerts []struct{ ID uint64 } }
+	must(t, c.Get(t.Context(), "/api/v1/alerts", url.Values{"name": {"paged"}}, &paged))
+	c.awaitText(t, fmt.Sprint("/api/v1/alerts/", paged.Alerts[0].ID), nil, `"delivery":`) // it has a place in the full outbox
 	var mailbox json.RawMessage
 	must(t, c.Get(t.Context(), "/api/v1/channels/mailbox", nil, &mailbox))
 	c.put(t, "PUT", "channels/pager", strings.Replace(string(mailbox), `"mailbox"`, `"pager"`, 1))
