@@ -25,7 +25,7 @@ func TestConsoleAcceptsDevice(t *testing.T) {
 	c.task("accept another device", 2, func() {
 		c.Click("#alerts a", "system")
 		c.Click("#accept-device", "")
-		c.See("#toasts", "Node gw1 is the device that its next check finds.")
+		c.See("#toasts", "Accepted the device as node gw1.")
 	})
 	c.admin.await("nodes/gw1", `"system_name":"twin"`)
 	c.admin.awaitAlerts("name=system", 0, isCritical)

@@ -70,7 +70,7 @@ type nodeCmd struct {
 	Show   nodeShowCmd   `cmd:"" default:"withargs" help:"Show one node."`
 	Set    nodeSetCmd    `cmd:"" help:"Add a node, or change the given fields."`
 	Edit   editNode      `cmd:"" help:"Change a node in your editor."`
-	Accept nodeAcceptCmd `cmd:"" help:"Accept the device that now answers at a node's address as that node."`
+	Accept nodeAcceptCmd `cmd:"" help:"Accept the device that checks have found at a node's address as that node."`
 	Remove nodeRemoveCmd `cmd:"" help:"Remove a node; its events stay."`
 }
 
@@ -90,7 +90,7 @@ func (c *nodeShowCmd) Run(e *env) error {
 		row(t, "Addresses", spaced(n.Addresses))
 		row(t, "Scopes", spaced(*n.Scopes))
 		if i := n.Inventory; i != nil {
-			rowsOf(t, "Model", i.Model, "Serial number", i.Serial, "Firmware", i.Firmware, "System name", i.SystemName, "SNMP engine", i.Engine, "SSH host key", i.HostKey)
+			inventoryRows(t, i)
 		}
 		rowsOf(t, "Via", string(n.Via), "Credentials", strings.Join(n.Credentials, " "))
 		if n.Unmanaged {

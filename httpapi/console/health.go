@@ -99,9 +99,9 @@ type alertRow struct {
 // Handled reports whether an operator has acknowledged or silenced it.
 func (a *alertRow) Handled() bool { return a.Ack.Owner != "" || a.Silenced }
 
-// Acceptable reports whether it is about another device at its node's address.
+// Acceptable reports whether it is about another device at its node's address, or one that cannot be identified.
 func (a *alertRow) Acceptable() bool {
-	return a.Registered && fact.Find(a.Fact, alertfact.OtherDevice) != nil
+	return a.Registered && (fact.Find(a.Fact, alertfact.OtherDevice) != nil || fact.Find(a.Fact, alertfact.UnverifiedDevice) != nil)
 }
 
 // Gist returns the message as a list shows it.

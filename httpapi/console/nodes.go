@@ -89,7 +89,7 @@ func (b nodeBody) NeedsAgent() bool {
 	return b.Monitors != nil && slices.ContainsFunc(b.Monitors.Rows, func(r monitorRow) bool { return r.Monitor == monitoring.AgentConnection })
 }
 
-// HasOtherDevice reports whether an open alert says that another device answers at the node's address.
+// HasOtherDevice reports whether an open alert is about a device that an operator can accept.
 func (b nodeBody) HasOtherDevice() bool { return slices.ContainsFunc(b.Alerts, (*alertRow).Acceptable) }
 
 // access is a way to a node, without its secrets.

@@ -7007,6 +7007,9 @@ components:
           description: When the check was due. Absent until this leader has a result.
           format: date-time
           type: string
+        device:
+          $ref: "#/components/schemas/Inventory"
+          description: The device at the node's address, if it is another one or cannot be identified. Storing it as the node's inventory accepts it.
         items:
           items:
             $ref: "#/components/schemas/MonitoringVerdict"

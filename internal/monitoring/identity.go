@@ -55,29 +55,105 @@ func ShortName(name string) string {
 	return short
 }
 
+// IdentifyingName returns a sysName as it is compared, or "" if it identifies nothing.
+func IdentifyingName(name string) string {
+	if ShortName(name) == "" {
+		return ""
+	}
+	return foldedName(name)
+}
+
+func foldedName(name string) string { return strings.TrimSuffix(strings.ToLower(name), ".") }
+
+// IdentitySource is a protocol by which a device identifies itself.
+type IdentitySource string
+
+// The sources.
+const (
+	FromSNMP IdentitySource = "snmp"
+	FromSSH  IdentitySource = "ssh"
+)
+
+// IdentitySource returns how the check identifies a device, or "" if it does not. Only the
+// SSH server on the standard port identifies its host: others may be containers with their own keys.
+func (c *Check) IdentitySource() IdentitySource {
+	const standardSSHPort = 22
+	switch {
+	case c.SNMP != nil && c.SNMP.Table == "system":
+		return FromSNMP
+	case c.TCP != nil && c.TCP.SSH && c.TCP.Port == standardSSHPort:
+		return FromSSH
+	}
+	return ""
+}
+
+// Replace returns an inventory that has the source's fields of seen, and the others of had. Both may be nil.
+func (s IdentitySource) Replace(had, seen *futago.Inventory) *futago.Inventory {
+	bySNMP, bySSH := seen, had
+	if s == FromSSH {
+		bySNMP, bySSH = had, seen
+	}
+	joined := *cmp.Or(bySNMP, &futago.Inventory{})
+	joined.HostKey = HostKeyOf(bySSH)
+	return &joined
+}
+
+// Part returns the fields that the source reports.
+func (s IdentitySource) Part(i *futago.Inventory) *futago.Inventory { return s.Replace(nil, i) }
+
+// HostKeyOf returns the SSH host key of an inventory, which may be nil.
+func HostKeyOf(i *futago.Inventory) string { return cmp.Or(i, &futago.Inventory{}).HostKey }
+
 // Difference is a field in which a device is not the one that a node had.
 type Difference struct{ Field, Had, Now string }
 
-// Failure is the result of a check that has reached the other device instead of a node.
-func (d Difference) Failure(node futago.FacilityID) Result {
-	said := alertfact.OtherDevice.New(node, d.Field, d.Had, d.Now)
-	return Result{{Outcome: Failed, Author: ByFutago, Message: fact.Text(said), said: said}}
+// InEngine reports whether the field is the SNMP engine's ID, which some agents generate at each start.
+func (d Difference) InEngine() bool { return d.Field == "engine" }
+
+// Item stands for what a check has read from the other device instead of a node.
+func (d Difference) Item(node futago.FacilityID, outcome Outcome) Item {
+	return itemSaying(outcome, alertfact.OtherDevice.New(node, d.Field, d.Had, d.Now))
+}
+
+// UnverifiedItem stands for what a check has read from a device whose field cannot be compared.
+func (d Difference) UnverifiedItem(node futago.FacilityID) Item {
+	return itemSaying(NoData, alertfact.UnverifiedDevice.New(node, d.Field, d.Had))
+}
+
+func itemSaying(outcome Outcome, said *futago.Fact) Item {
+	return Item{Outcome: outcome, Author: ByFutago, Message: fact.Text(said), said: said}
+}
+
+// identityFields pairs each identifying field of had with that of now. The engine is last.
+func identityFields(had, now *futago.Inventory) []Difference {
+	had, now = cmp.Or(had, &futago.Inventory{}), cmp.Or(now, &futago.Inventory{})
+	fields := []Difference{
+		{"system_name", IdentifyingName(had.SystemName), foldedName(now.SystemName)},
+		{"serial", had.Serial, now.Serial},
+		{"host_key", had.HostKey, now.HostKey},
+		{"engine", had.Engine, now.Engine},
+	}
+	return slices.DeleteFunc(fields, func(f Difference) bool { return f.Had == "" })
 }
 
 // OtherDevice compares the fields that both inventories have. Any difference counts, because clones
 // and unconfigured devices share some. An SNMP agent that may have restarted may have a new engine ID.
 func OtherDevice(had, now *futago.Inventory, mayHaveRestarted bool) (_ Difference, differs bool) {
-	if had == nil || now == nil {
-		return Difference{}, false
+	for _, f := range identityFields(had, now) {
+		excused := f.InEngine() && mayHaveRestarted
+		if f.Now != "" && f.Now != f.Had && !excused {
+			return f, true
+		}
 	}
-	fields := []Difference{
-		{"system_name", ShortName(had.SystemName), ShortName(now.SystemName)}, {"serial", had.Serial, now.Serial}, {"host_key", had.HostKey, now.HostKey},
-	}
-	if !mayHaveRestarted {
-		fields = append(fields, Difference{"engine", had.Engine, now.Engine})
-	}
+	return Difference{}, false
+}
+
+// Unverified returns what keeps a device that does not differ from being a match: a field that it
+// no longer reports, or a new engine ID if there is nothing else to compare.
+func Unverified(had, now *futago.Inventory) (_ Difference, unverified bool) {
+	fields := identityFields(had, now)
 	for _, f := range fields {
-		if f.Had != "" && f.Now != "" && f.Had != f.Now {
+		if f.Now == "" || f.Now != f.Had && len(fields) == 1 {
 			return f, true
 		}
 	}

@@ -110,6 +110,8 @@ func NewTarget(c *Check, n *futago.Node, keys resource.Keys) (*Target, error) {
 		t.Node.SNMP = n.SNMP
 	} else if c.UsesWinRM() {
 		t.Node.WinRM = n.WinRM
+	} else if c.IdentitySource() == FromSSH {
+		t.Node.Inventory = FromSSH.Part(n.Inventory)
 	}
 	t.Node, err = t.Node.WithSecrets(func(field string, sealed futago.Secret) (futago.Secret, error) {
 		plain, err := keys.Open(sealed)

@@ -122,10 +122,10 @@ type Item struct {
 	Samples *Samples `json:"samples,omitempty"`
 	// ReadOnly says that a file system is mounted so.
 	ReadOnly bool `json:"read_only,omitempty"`
-	// Inventory is set in the only item of the SNMP table system, and of a TCP check with host_key.
+	// Inventory is set in the only item of the SNMP table system, and of a TCP check with ssh.
 	Inventory *futago.Inventory `json:"inventory,omitempty"`
-	// Restarted says that the SNMP agent has just started. Some then have a new engine ID.
-	Restarted bool `json:"restarted,omitempty"`
+	// AgentUptime is how long the SNMP agent has run. Some have a new engine ID after each start.
+	AgentUptime *futago.Duration `json:"agent_uptime,omitempty"`
 	// Author says who wrote Message, if that is not what the type of check implies. An older agent omits it.
 	Author Author `json:"author,omitempty"`
 	// Labels are those of a series that a query on the leader has returned, for its alert.

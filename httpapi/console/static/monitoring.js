@@ -45,11 +45,18 @@
     const describe = (i) => [i.key, t(i.priority), i.message ?? (i.values?.[0] && ui.quantity(i.values[0].metric, i.values[0].value))].filter(Boolean).join(" · ");
     ui.toast(`${name}: ${(problems.length ? problems : items).slice(0, 4).map(describe).join("; ")}`, problems.length || !items.length ? "poor" : "good");
   }
-  // acceptDevice empties a node's inventory, which its next check fills.
+  // acceptDevice stores the device that a node's checks have found as its inventory.
   async function acceptDevice(id) {
     const { reply: node, etag } = await ui.api("GET", objectPath("nodes", id));
-    await ui.api("PUT", objectPath("nodes", id), { ...node, inventory: {} }, { "If-Match": etag });
-    ui.toast(t("Node {} is the device that its next check finds.", id));
+    let inventory, after = "";
+    do {
+      const { reply: page } = await ui.api("GET", `/api/v1/monitor-status?${new URLSearchParams({ on: id, after })}`);
+      inventory = page.statuses.find((s) => s.device)?.device;
+      after = page.next;
+    } while (!inventory && after);
+    if (!inventory) throw new Error(t("No check of node {} has found a device to accept.", id));
+    await ui.api("PUT", objectPath("nodes", id), { ...node, inventory }, { "If-Match": etag });
+    ui.toast(t("Accepted the device as node {}.", id));
   }
   document.addEventListener("click", async ({ target }) => {
     const button = target.closest("[data-test], [data-end-silence], [data-accept]");

@@ -15,6 +15,11 @@ var (
 		English:  "another device answers at this address: its {field} is {now}, not {had}; if it replaces the node, run futago node accept {node}",
 		Japanese: "このアドレスでは別の機器が応答しています: {field} が {had} ではなく {now} です。機器を交換した場合は futago node accept {node} を実行してください",
 	})
+	UnverifiedDevice = fact.Declare(fact.Kind{
+		Code: "unverified-device", Params: "node field had",
+		English:  "the device cannot be identified: its {field} cannot be compared with {had}; if it is the right device, run futago node accept {node}",
+		Japanese: "機器を識別できません: {field} を {had} と比較できません。正しい機器であれば futago node accept {node} を実行してください",
+	})
 )
 
 // The thresholds. Each has the metric as an argument, whether its sentence names it or not.

@@ -21,8 +21,10 @@ func New(c *monitoring.Check, n *futago.Node, keys resource.Keys) monitoring.Che
 		return newHTTP(c.HTTP, n)
 	case c.Ping != nil:
 		return at(monitoring.Endpoint{Host: c.Ping.Host}, n, 0, ping(cmp.Or(c.Ping.Count, 3)))
+	case c.IdentitySource() == monitoring.FromSSH:
+		return at(c.TCP.Endpoint, n, 0, sshServer(monitoring.HostKeyOf(n.Inventory)))
 	case c.TCP != nil && c.TCP.SSH:
-		return at(c.TCP.Endpoint, n, 0, sshServer)
+		return at(c.TCP.Endpoint, n, 0, sshServer(""))
 	case c.TCP != nil:
 		return at(c.TCP.Endpoint, n, 0, connect(c.TCP, n))
 	case c.DNS != nil:

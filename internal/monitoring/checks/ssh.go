@@ -15,28 +15,38 @@ import (
 	"github.com/futago/futago/probes/tcp"
 )
 
-// Only the server on standardSSHPort identifies its host. Others may be containers with their own keys.
-const standardSSHPort = 22
-
 // sshServer waits for the greeting, because the kernel accepts connections for a server that hangs.
-// A server with which no key can be exchanged is healthy, but is not identified.
-func sshServer(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
-	start := time.Now()
-	var inventory *futago.Inventory
-	err := tcp.Probe{Address: to}.Converse(ctx, func(conn net.Conn) error {
-		greeting, key, err := hostkey.Read(conn)
+// It reports the known key if the server still has it, and another one only if it certainly has not.
+func sshServer(known string) addressCheck {
+	var knownType string
+	isKnown := func(key hostkey.Key) bool { return known == "" || key.Fingerprint == known }
+	return func(ctx context.Context, to netip.AddrPort) (monitoring.Result, error) {
+		start, connected := time.Now(), false
+		var item monitoring.Item
+		server, err := hostkey.Read(func(talk func(net.Conn) error) error {
+			err := tcp.Probe{Address: to}.Converse(ctx, talk)
+			if err == nil && !connected {
+				item, connected = latency(start), true
+			}
+			return err
+		}, knownType, isKnown)
 		switch {
-		case key != "" && to.Port() == standardSSHPort:
-			inventory = &futago.Inventory{HostKey: key}
-		case key != "":
-		case greeting == "":
-			return fmt.Errorf("%s sent no banner: %w", to, network.Cause(err))
-		case !strings.HasPrefix(greeting, "SSH-"):
-			return fmt.Errorf("the banner of %s does not match %q: %.200q", to, "^SSH-", greeting)
+		case err == nil:
+			key := server.Keys[len(server.Keys)-1]
+			if isKnown(key) {
+				knownType = key.Type
+			} else {
+				key = server.Keys[0]
+			}
+			item.Inventory = &futago.Inventory{HostKey: key.Fingerprint}
+		case !connected:
+			return nil, err
+		case len(server.Keys) > 0:
+		case server.Greeting == "":
+			return nil, fmt.Errorf("%s sent no banner: %w", to, network.Cause(err))
+		case !strings.HasPrefix(server.Greeting, "SSH-"):
+			return nil, fmt.Errorf("the banner of %s does not match %q: %.200q", to, "^SSH-", server.Greeting)
 		}
-		return nil
-	})
-	item := latency(start)
-	item.Inventory = inventory
-	return monitoring.Result{item}, err
+		return monitoring.Result{item}, nil
+	}
 }

@@ -50,6 +50,8 @@ type Reader struct {
 	// shared has the names that several items have had. Their keys end in their indexes.
 	shared map[string]bool
 	uptime uptime
+	// hadSerial and lostSerial say that the device has reported a serial number, and that the last check had none.
+	hadSerial, lostSerial bool
 }
 
 // Read returns an error if the device did not answer every request.
@@ -61,7 +63,7 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 	object = strings.TrimPrefix(object, ".")
 	v := &visit{Agent: agent, set: set, table: r.Table, object: object, search: compiled.NewSearch(ctx), read: map[string]column{}}
 	fresh := set != r.set || object != r.object || len(r.sources) == 0
-	detect, sources := fresh || now.Sub(r.detected) >= r.backoff || r.Missing != nil && r.Missing(), r.sources
+	detect, sources := fresh || r.lostSerial || now.Sub(r.detected) >= r.backoff || r.Missing != nil && r.Missing(), r.sources
 	if detect {
 		known := v.enterprises()
 		for _, s := range r.sources { // in case the search was cut short
@@ -93,6 +95,8 @@ func (r *Reader) Read(ctx context.Context, set *Set, agent snmpagent.Agent, now 
 		r.sources = nil
 	}
 	if r.Table == System {
+		r.lostSerial = r.hadSerial && v.inventory.Serial == ""
+		r.hadSerial = r.hadSerial || v.inventory.Serial != ""
 		return r.uptime.read(agent, now, v.inventory)
 	}
 	if r.Table == CPU && len(v.items)+len(v.unnamed) == 0 {

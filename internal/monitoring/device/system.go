@@ -2,6 +2,7 @@ package device
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"time"
 
@@ -69,7 +70,7 @@ type uptime struct {
 }
 
 func (u *uptime) read(agent snmpagent.Agent, now time.Time, inventory Inventory) (monitoring.Result, error) {
-	up, restarted := time.Duration(-1), false
+	up, agentUp := time.Duration(-1), time.Duration(math.MaxInt64)
 	for _, source := range uptimes {
 		text, err := agent.Get(source.oid)
 		if err != nil {
@@ -77,7 +78,7 @@ func (u *uptime) read(agent snmpagent.Agent, now time.Time, inventory Inventory)
 		}
 		if v := textValue(text); v.numeric && v.number < 1<<32 {
 			age := time.Duration(v.number) * source.unit
-			up, restarted = max(up, age), restarted || age < rebootWarning
+			up, agentUp = max(up, age), min(agentUp, age)
 		}
 	}
 	if up < 0 {
@@ -98,7 +99,7 @@ func (u *uptime) read(agent snmpagent.Agent, now time.Time, inventory Inventory)
 		}
 	}
 	u.last, u.at = up, now
-	item := monitoring.Item{Message: inventory.String(), Inventory: (*futago.Inventory)(&inventory), Restarted: restarted}.With("uptime_seconds", up.Truncate(time.Second).Seconds())
+	item := monitoring.Item{Message: inventory.String(), Inventory: (*futago.Inventory)(&inventory), AgentUptime: new(futago.Duration(agentUp))}.With("uptime_seconds", up.Truncate(time.Second).Seconds())
 	if up < rebootWarning || now.Sub(u.noticed) < rebootWarning {
 		item.Outcome = monitoring.Degraded
 		item.Message = strings.TrimSuffix(fmt.Sprintf("the device restarted %s ago; %s", up.Truncate(time.Second), item.Message), "; ")

@@ -174,7 +174,7 @@ func TestTopology(t *testing.T) {
 
 func TestRestrictedViewIsNoted(t *testing.T) {
 	h := host(1, "srv")
-	h.Platform, h.Credential, h.Traits = futago.PlatformLinux, "campus", []string{"ping", "snmp", "port-5432"}
+	h.Platform, h.Credential, h.Traits = futago.PlatformLinux, "campus", []string{"ping", "snmp", "port-5432", "postgresql"}
 	notes := fmt.Sprint(newSite(t, nil).accept("srv[ping postgresql-port snmp-health]", h).Notes)
 	if !strings.Contains(notes, "widen the view") || !strings.Contains(notes, "a scope with an SQL credential") {
 		t.Error(notes)
@@ -213,6 +213,32 @@ func TestNodeIsNotWhateverAnswers(t *testing.T) {
 	}
 }
 
+func keyed(n byte, name, key string, others ...string) sweep.FoundHost {
+	h := named(n, name)
+	h.Inventory.HostKey, h.OtherHostKeys = key, others
+	return h
+}
+
+func TestNameAndKeyProveAMove(t *testing.T) {
+	s := newSite(t, nil)
+	s.accept("app[ping]", keyed(1, "app", "rsa"))
+	s.accept("ip-192-0-2-1[ping]; app[]", host(1, ""), keyed(2, "app", "rsa"))
+	s.expectAddresses("app", 2)
+
+	s.scan.Settings.Ranges = []string{"192.0.2.60"}
+	s.accept("app[]", keyed(60, "app", "ed25519", "rsa"))
+	s.expectAddresses("app", 60, 2)
+	if n, _ := s.Index.Node("app"); n.Inventory.HostKey != "rsa" {
+		t.Errorf("got %+v", n.Inventory)
+	}
+}
+
+func TestOpenPortIsNoService(t *testing.T) {
+	h := host(1, "ftp")
+	h.Traits = []string{"ping", "port-22", "port-3389", "port-445", "port-5432"}
+	newSite(t, nil).accept("ftp[ping]", h)
+}
+
 func TestSharedAddressComesLast(t *testing.T) {
 	s := newSite(t, nil)
 	s.accept("gw1[ping]; gw2[ping]", named(1, "gw1", 1, 2), named(2, "gw1", 1, 2), named(3, "gw2", 1, 3))
@@ -239,6 +265,6 @@ func TestRelayKnowsItsAddresses(t *testing.T) {
 
 func TestImportedNodeGetsItsPlatformAndServices(t *testing.T) {
 	h := host(1, "web")
-	h.Traits = []string{"http", "ping", "port-22", "port-80", "storage"}
+	h.Traits = []string{"http", "ping", "port-22", "port-80", "ssh", "storage"}
 	newSite(t, []futago.Node{{ID: "target", Platform: futago.PlatformOther, Addresses: addresses(1)}}).accept("target[snmp-disks http ping ssh]", h)
 }

@@ -25,6 +25,7 @@ type candidate struct {
 	// elsewhere says that the node's checks take another way than the scan did.
 	elsewhere bool
 	omitted   bool // by the selection
+	moved     bool // from its node's first address, whatever the scan found there
 	// changes are those of its node that are not about SNMP.
 	changes []string
 	// readsSystem says that a monitor keeps the inventory current.
@@ -48,7 +49,7 @@ func merge(hosts []sweep.FoundHost) (list []*candidate) {
 	}
 	first, byKey := map[Target]*candidate{}, map[keyed]*candidate{}
 	for _, h := range hosts {
-		key := keyed{h.Via, monitoring.ShortName(h.Name), hostKeyOf(h.Inventory)}
+		key := keyed{h.Via, monitoring.ShortName(h.Name), monitoring.HostKeyOf(h.Inventory)}
 		same := byKey[key]
 		for _, a := range h.Addresses {
 			if c := first[Target{a, h.Via}]; c != nil && c.Name == h.Name && slices.Contains(c.Addresses, h.Address) {
@@ -85,8 +86,6 @@ func putSharedLast(list []*candidate) {
 	}
 }
 
-func hostKeyOf(i *futago.Inventory) string { return cmp.Or(i, &futago.Inventory{}).HostKey }
-
 // differsFrom reports whether the node had another device. A scan cannot tell whether an agent has restarted.
 func (c *candidate) differsFrom(n *futago.Node) bool {
 	_, differs := monitoring.OtherDevice(n.Inventory, c.Inventory, true)
@@ -98,7 +97,7 @@ func marks(i *futago.Inventory) (list []string) {
 	if i == nil {
 		return nil
 	}
-	for kind, value := range map[string]string{"serial ": i.Serial, "name ": monitoring.ShortName(i.SystemName), "engine ": i.Engine, "key ": i.HostKey} {
+	for kind, value := range map[string]string{"serial ": i.Serial, "name ": monitoring.IdentifyingName(i.SystemName), "engine ": i.Engine, "key ": i.HostKey} {
 		if value != "" {
 			list = append(list, kind+value)
 		}
@@ -142,6 +141,19 @@ func newMatcher(x *repository.Index, agents []futago.AgentStatus) matcher {
 	return m
 }
 
+// devices merges the hosts. One with several SSH host keys is known by that which a node remembers.
+func (m matcher) devices(hosts []sweep.FoundHost) []*candidate {
+	list := merge(hosts)
+	isRemembered := func(key string) bool { return m.byMark["key "+key] != nil }
+	for _, c := range list {
+		i := slices.IndexFunc(c.OtherHostKeys, isRemembered)
+		if i >= 0 && !isRemembered(monitoring.HostKeyOf(c.Inventory)) {
+			c.Inventory = monitoring.FromSSH.Replace(c.Inventory, &futago.Inventory{HostKey: c.OtherHostKeys[i]})
+		}
+	}
+	return list
+}
+
 // match returns the node whose address or name the device has, unless that had another device.
 func (m matcher) match(c *candidate) (found *futago.Node) {
 	named := m.byName[monitoring.ShortName(c.Name)]
@@ -172,7 +184,7 @@ func (m matcher) match(c *candidate) (found *futago.Node) {
 // Unknown returns the devices that are not nodes.
 func Unknown(x *repository.Index, hosts []sweep.FoundHost) (list []sweep.FoundHost) {
 	m := newMatcher(x, nil)
-	for _, c := range merge(hosts) {
+	for _, c := range m.devices(hosts) {
 		if m.match(c) == nil {
 			list = append(list, c.FoundHost)
 		}
@@ -182,7 +194,8 @@ func Unknown(x *repository.Index, hosts []sweep.FoundHost) (list []sweep.FoundHo
 
 // identify gives each device its node, or a new one with a free ID.
 func (p *proposer) identify(hosts []sweep.FoundHost) {
-	m, devices, namesakes := newMatcher(p.Index, p.Agents), merge(hosts), map[string]int{}
+	m := newMatcher(p.Index, p.Agents)
+	devices, namesakes := m.devices(hosts), map[string]int{}
 	taken := map[futago.FacilityID]bool{p.scan.Settings.Scope: true}
 	for _, t := range p.Templates {
 		taken[futago.FacilityID(t.Name)] = true
@@ -216,15 +229,17 @@ func (p *proposer) identify(hosts []sweep.FoundHost) {
 
 func (p *proposer) noteTwins(c *candidate, m matcher) {
 	for _, n := range m.byAddress[c.Address] {
-		p.note("have the address of a node with another relay; if that is the same host, skip them and correct its via", fmt.Sprintf("%s (%s)", c.node.ID, n.ID))
+		if monitoring.ViaOf(p.Index, n) != c.Via {
+			p.note("have the address of a node with another relay; if that is the same host, skip them and correct its via", fmt.Sprintf("%s (%s)", c.node.ID, n.ID))
+		}
 	}
 	for _, n := range slices.Compact(slices.Clone(m.byName[monitoring.ShortName(c.Name)])) {
 		if !c.differsFrom(n) {
 			p.note("have the name of a node, so the two may be one; if so, skip them and correct its address", fmt.Sprintf("%s (%s)", c.node.ID, n.ID))
 		}
 	}
-	key := hostKeyOf(c.Inventory)
-	if i := slices.IndexFunc(p.devices, func(other *candidate) bool { return key != "" && hostKeyOf(other.Inventory) == key }); i >= 0 {
+	key := monitoring.HostKeyOf(c.Inventory)
+	if i := slices.IndexFunc(p.devices, func(other *candidate) bool { return key != "" && monitoring.HostKeyOf(other.Inventory) == key }); i >= 0 {
 		p.note("have the SSH host key of another, so the two are one host or clones; if one, skip them", fmt.Sprintf("%s (%s)", c.node.ID, p.devices[i].node.ID))
 	}
 }

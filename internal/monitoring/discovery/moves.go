@@ -3,6 +3,7 @@ package discovery
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 
@@ -11,13 +12,16 @@ import (
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
 )
 
-// locate returns the node of each device that has one. A device at a new address is a node that
-// was found nowhere else, if the two have a mark that no other device or node has.
+// locate returns the node of each device that has one. A device at a new address is a node if the two
+// have a mark that no other device or node has. One mark is enough if the scan missed the node at its
+// address. Two are enough unless a device there has one too.
 func (p *proposer) locate(m matcher, devices []*candidate) map[*candidate]*futago.Node {
 	nodes, present, bearers := map[*candidate]*futago.Node{}, map[futago.FacilityID]bool{}, map[string]int{}
+	identified := map[futago.FacilityID]bool{}
 	for _, c := range devices {
 		if n := m.match(c); n != nil {
 			nodes[c], present[n.ID] = n, true
+			identified[n.ID] = identified[n.ID] || c.sharedMarks(n) > 0
 		}
 		for _, mark := range marks(c.Inventory) {
 			bearers[mark]++
@@ -29,12 +33,25 @@ func (p *proposer) locate(m matcher, devices []*candidate) map[*candidate]*futag
 				continue
 			}
 			n := m.byMark[mark][0]
-			if !present[n.ID] && !c.differsFrom(n) && monitoring.ViaOf(p.Index, n) == c.Via && p.probed(n) {
-				nodes[c], present[n.ID] = n, true
+			if identified[n.ID] || c.differsFrom(n) || monitoring.ViaOf(p.Index, n) != c.Via {
+				continue
+			}
+			missed := !present[n.ID] && p.probed(n)
+			left := len(n.Addresses) > 0 && !slices.Contains(c.Addresses, n.Addresses[0])
+			c.moved = left && !n.Unmanaged && c.sharedMarks(n) > 1
+			if missed || c.moved {
+				maps.DeleteFunc(nodes, func(_ *candidate, other *futago.Node) bool { return other.ID == n.ID })
+				nodes[c], identified[n.ID] = n, true
 			}
 		}
 	}
 	return nodes
+}
+
+// sharedMarks counts the marks that the device and a node both have.
+func (c *candidate) sharedMarks(n *futago.Node) int {
+	had := marks(n.Inventory)
+	return len(slices.DeleteFunc(marks(c.Inventory), func(mark string) bool { return !slices.Contains(had, mark) }))
 }
 
 // probed reports whether the scan would have found a node at its first address.
@@ -45,20 +62,26 @@ func (p *proposer) probed(n *futago.Node) bool {
 // settleAddresses proposes the addresses at which a device answered, if its node's first one is no longer its own.
 func (p *proposer) settleAddresses(c *candidate, hosts []sweep.FoundHost) {
 	n := &c.node
-	if n.Unmanaged || !p.probed(n) || monitoring.ViaOf(p.Index, n) != c.Via {
-		return
-	}
-	if slices.Contains(c.answered, n.Addresses[0]) || slices.Contains(c.Addresses, n.Addresses[0]) {
-		return
-	}
-	// A host that answers there and cannot be told from this one may be this one.
-	i := slices.IndexFunc(hosts, func(h sweep.FoundHost) bool { return h.Via == c.Via && h.Address == n.Addresses[0] })
-	if i >= 0 && !(&candidate{FoundHost: hosts[i]}).differsFrom(n) {
+	if !c.moved && !p.vacated(c, hosts) {
 		return
 	}
 	unprobed := slices.DeleteFunc(slices.Clone(n.Addresses), func(a netip.Addr) bool { return p.targets[Target{a, c.Via}] })
 	c.changes = append(c.changes, fmt.Sprintf("address %s instead of %s", c.answered[0], n.Addresses[0]))
 	n.Addresses = append(slices.Clone(c.answered[:min(len(c.answered), maxAddresses)]), unprobed...)
+}
+
+// vacated reports whether the scan shows that a device is not at its node's first address.
+func (p *proposer) vacated(c *candidate, hosts []sweep.FoundHost) bool {
+	n := &c.node
+	if n.Unmanaged || !p.probed(n) || monitoring.ViaOf(p.Index, n) != c.Via {
+		return false
+	}
+	if slices.Contains(c.answered, n.Addresses[0]) || slices.Contains(c.Addresses, n.Addresses[0]) {
+		return false
+	}
+	// A host that answers there and cannot be told from this one may be this one.
+	i := slices.IndexFunc(hosts, func(h sweep.FoundHost) bool { return h.Via == c.Via && h.Address == n.Addresses[0] })
+	return i < 0 || (&candidate{FoundHost: hosts[i]}).differsFrom(n)
 }
 
 // noteDisplaced names the nodes whose checks now reach this device, which is own or has no node.

@@ -141,7 +141,7 @@ monitors:
 ---
 name: ssh
 description: The SSH server answers with its usual host key.
-discover: [port-22]
+discover: [ssh]
 parameters:
 - {name: port, sets: [ssh-port.tcp.port]}
 monitors:
@@ -151,7 +151,7 @@ monitors:
 ---
 name: rdp
 description: The Remote Desktop port accepts connections.
-discover: [port-3389]
+discover: [rdp]
 parameters:
 - {name: port, sets: [rdp-port.tcp.port]}
 monitors:
@@ -171,7 +171,7 @@ monitors:
 ---
 name: smb
 description: The file sharing port accepts connections.
-discover: [port-445]
+discover: [smb]
 monitors:
 - name: smb-port
   tcp: {port: 445}
@@ -179,7 +179,7 @@ monitors:
 ---
 name: postgresql-port
 description: PostgreSQL's port accepts connections. It needs no password.
-discover: [port-5432]
+discover: [postgresql]
 monitors:
 - name: postgresql-port
   tcp: {port: 5432}

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	plainTraits = "ping snmp interfaces storage tls http nginx agent linux windows network other"
+	plainTraits = "ping snmp interfaces storage tls http nginx ssh rdp smb postgresql winrm agent linux windows network other"
 	maxTraits   = 16
 )
 

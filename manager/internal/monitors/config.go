@@ -182,6 +182,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	if first || c.relayProblems() != old.relayProblems() {
 		e.signals = append(e.signals, c.relaySignal())
 	}
+	e.pruneIdentities(c)
 	e.config.Store(c)
 	e.mu.Unlock()
 	for _, in := range added {

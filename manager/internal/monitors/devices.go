@@ -28,7 +28,9 @@ func (e *Engine) deviceChecker(table string, in *instance) monitoring.Checker {
 	reader := &device.Reader{Table: table, Missing: func() bool {
 		e.mu.Lock()
 		defer e.mu.Unlock()
-		return in.state.HasVanished()
+		id := e.identities[in.node]
+		unverified := table == device.System && id != nil && id.unverified[monitoring.FromSNMP] != nil
+		return unverified || in.state.HasVanished()
 	}}
 	return checks.Device(reader, in.host, e.o.Keys, func(ctx context.Context) (*device.Set, error) {
 		replica, err := e.env.Replica()

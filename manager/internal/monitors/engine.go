@@ -49,6 +49,7 @@ type Engine struct {
 	o   Options
 	// term ends with the leadership. Commits use it, so that no request abandons one.
 	term        context.Context
+	began       time.Time
 	views       views
 	names       *task.View[*mib.Table]
 	profiles    *task.View[*device.Set]
@@ -71,10 +72,9 @@ type Engine struct {
 	problems int        // open alerts as of the last sweep
 	signals  []alert.Signal
 	writes   []record.Doc
-	// inventories are those that differ from what their nodes have.
+	// inventories are what devices have reported, and their nodes lack.
 	inventories map[futago.FacilityID]*futago.Inventory
-	// strangers has the monitors of each node that last found another device at its address.
-	strangers map[futago.FacilityID]map[string]bool
+	identities  map[futago.FacilityID]*identity
 }
 
 // New creates the engine of a leadership term.
@@ -83,7 +83,7 @@ func New(term context.Context, env task.Env, o Options) *Engine {
 	return &Engine{
 		env: env, o: o, term: term, views: newViews(o.Keys, names), names: names, profiles: watchProfiles(names),
 		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), slowQueries: make(chan struct{}, 1), committing: task.NewMutex(),
-		inventories: map[futago.FacilityID]*futago.Inventory{}, strangers: map[futago.FacilityID]map[string]bool{},
+		inventories: map[futago.FacilityID]*futago.Inventory{}, identities: map[futago.FacilityID]*identity{}, began: time.Now(),
 	}
 }
 

@@ -15,7 +15,7 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 	needsAgent, hasAgentMonitor, unchanged := map[*futago.Node]bool{}, map[*futago.Node]bool{}, map[*futago.Node]bool{}
 	for _, n := range c.nodes.Members(futago.ScopeAll) {
 		before, _ := old.nodes.Node(n.ID)
-		before.Inventory = n.Inventory // no check depends on it
+		before.Inventory = n.Inventory // only a check of SSH depends on it
 		unchanged[n] = c.nodes == old.nodes || reflect.DeepEqual(n, &before)
 	}
 	sameOverrides := func(d *definition, n *futago.Node) bool {
@@ -23,7 +23,7 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 	}
 	// instanceOf replaces in, which may be nil. It returns nil if the monitor does not run on the node.
 	instanceOf := func(d *definition, n *futago.Node, in *instance) *instance {
-		if in != nil && in.definition == d && unchanged[n] && sameOverrides(d, n) && c.sameRelay(in) && c.sameCredential(in) {
+		if in != nil && in.definition == d && unchanged[n] && sameOverrides(d, n) && c.sameRelay(in) && c.sameCredential(in) && in.sameHostKey(n) {
 			return in
 		} else if p, enabled := d.ForNode(c.nodes, n.ID); enabled && !n.Unmanaged {
 			return c.newInstance(d, p, n)
@@ -62,4 +62,9 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 		}
 	}
 	slices.SortFunc(c.instances, func(a, b *instance) int { return a.compare(b.target) })
+}
+
+// sameHostKey reports whether the check would still ask an SSH server for the same key.
+func (in *instance) sameHostKey(n *futago.Node) bool {
+	return in.policy.IdentitySource() != monitoring.FromSSH || monitoring.HostKeyOf(in.host.Inventory) == monitoring.HostKeyOf(n.Inventory)
 }

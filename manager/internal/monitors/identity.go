@@ -1,38 +1,257 @@
 package monitors
 
-import "github.com/futago/futago/internal/monitoring"
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+	"time"
 
-// verifyIdentity fails a result that comes from another device than the node had. Otherwise it
-// queues what the device has reported about itself.
-func (e *Engine) verifyIdentity(in *instance, r monitoring.Result) monitoring.Result {
-	if len(r) != 1 || r[0].Inventory == nil || in.policy.SNMP == nil && in.policy.TCP == nil {
-		return r
-	}
-	n, _ := e.config.Load().nodes.Node(in.node)
-	d, other := monitoring.OtherDevice(n.Inventory, r[0].Inventory, r[0].Restarted)
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if !other {
-		delete(e.strangers[in.node], in.monitor)
-		e.noteInventory(&n, r[0].Inventory)
-		return r
-	}
-	if e.strangers[in.node] == nil {
-		e.strangers[in.node] = map[string]bool{}
-	}
-	e.strangers[in.node][in.monitor] = true
-	return d.Failure(in.node)
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/internal/replica/record"
+)
+
+// Two rules decide whether a node is what answers at its address:
+//
+//   - An identifying check is healthy only if it matches what the node had from its source.
+//     What cannot be compared is unknown, and the node keeps it.
+//   - A device that differs is a stranger, and is recorded in the log. The record ends when the
+//     same source matches the node again, or when the node's inventory no longer differs from it.
+
+const (
+	// strangerRecords is the stored class of the sightings that differ from their node, by node.
+	strangerRecords = "monitor strangers"
+	// restartWindow is how long before its first check a leader allows an SNMP agent to have restarted.
+	restartWindow = 10 * time.Minute
+)
+
+// sightings are what each source has reported.
+type sightings map[monitoring.IdentitySource]*futago.Inventory
+
+// identity is what the leader knows about the device at a node's address.
+type identity struct {
+	strangers  sightings // as stored in strangerRecords
+	unverified sightings // by the latest checks
+	// engines has when the node's SNMP engine and the latest one were last read.
+	engines map[string]time.Time
 }
 
-// reachesStranger reports whether a network check has probably not reached its node. The caller holds mu.
-func (e *Engine) reachesStranger(in *instance) bool {
-	if in.onOwnAgent() || in.policy.PromQL != nil || in.policy.Agent != nil {
-		return false
+// difference returns how a recorded stranger differs from a node. id may be nil.
+func (id *identity) difference(had *futago.Inventory) (_ monitoring.Difference, found bool) {
+	if id == nil {
+		return monitoring.Difference{}, false
 	}
-	for monitor := range e.strangers[in.node] {
-		if e.config.Load().find(target{monitor, in.node}) != nil {
-			return true
+	seen := monitoring.UpdatedInventory(id.strangers[monitoring.FromSNMP], id.strangers[monitoring.FromSSH])
+	return monitoring.OtherDevice(had, seen, false)
+}
+
+// identityOf creates it if necessary. The caller holds mu.
+func (e *Engine) identityOf(node futago.FacilityID) *identity {
+	if e.identities[node] == nil {
+		e.identities[node] = &identity{sightings{}, sightings{}, map[string]time.Time{}}
+	}
+	return e.identities[node]
+}
+
+// strangerAt returns how the stranger at a node's address differs, if there is one. The caller holds mu.
+func (e *Engine) strangerAt(node futago.FacilityID) (_ monitoring.Difference, found bool) {
+	id := e.identities[node]
+	if id == nil || len(id.strangers) == 0 {
+		return monitoring.Difference{}, false
+	}
+	n, _ := e.config.Load().nodes.Node(node)
+	return id.difference(n.Inventory)
+}
+
+// reachesNode reports whether the check goes to the node over the network.
+func (in *instance) reachesNode() bool {
+	return !in.onOwnAgent() && in.policy.PromQL == nil && in.policy.Agent == nil && !in.followsTargets()
+}
+
+func (in *instance) followsTargets() bool {
+	return in.policy.Scrape != nil && in.policy.Scrape.Targets != nil
+}
+
+// answered reports whether a result has anything that the checked device has said.
+func answered(r monitoring.Result) bool {
+	if len(r) != 1 || r[0].Key != "" {
+		return true
+	}
+	return !slices.Contains([]monitoring.Outcome{monitoring.Failed, monitoring.NoData, monitoring.Pending}, r[0].Outcome)
+}
+
+// verifyIdentity replaces what a result has from another device than its node, or from one that
+// cannot be identified. Only a scheduled check changes what the leader knows.
+func (e *Engine) verifyIdentity(in *instance, at time.Time, r monitoring.Result, scheduled bool) monitoring.Result {
+	if in.followsTargets() {
+		return e.verifyTargets(in, r)
+	}
+	if !in.reachesNode() {
+		return r
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	n, registered := e.config.Load().nodes.Node(in.node)
+	id := e.identities[in.node]
+	source := in.policy.IdentitySource()
+	// A check of a replaced instance may have gone to another address, or asked for another key.
+	current := scheduled && !in.stopped
+	if source != "" && registered {
+		id = e.identityOf(in.node)
+		before := id.strangers[source]
+		if !current {
+			id = &identity{maps.Clone(id.strangers), sightings{}, maps.Clone(id.engines)}
+		}
+		problem := e.identify(id, in, n.Inventory, at, r)
+		if current && !sameInventory(before, id.strangers[source]) {
+			delete(e.inventories, in.node)
+			e.storeStrangers(in.node)
+		}
+		if problem != nil {
+			return problem
 		}
 	}
-	return false
+	d, stranger := id.difference(n.Inventory)
+	switch {
+	case !answered(r):
+	case stranger: // which has its own alert, and must end no other
+		return monitoring.Result{d.Item(in.node, monitoring.Pending)}
+	case source != "" && current && len(r) == 1:
+		e.noteInventory(&n, r[0].Inventory)
+	}
+	return r
+}
+
+func sameInventory(a, b *futago.Inventory) bool { return a == b || a != nil && b != nil && *a == *b }
+
+// identify applies the result of an identifying check to id. It returns the problem of the check's source, if any.
+func (e *Engine) identify(id *identity, in *instance, inventory *futago.Inventory, at time.Time, r monitoring.Result) monitoring.Result {
+	source := in.policy.IdentitySource()
+	had := source.Part(inventory)
+	var problem monitoring.Result
+	delete(id.unverified, source)
+	if len(r) == 1 && answered(r) {
+		now := source.Part(r[0].Inventory)
+		// A restart does not explain a new engine if nothing else tells the recorded stranger from the node.
+		recorded, _ := monitoring.OtherDevice(had, id.strangers[source], false)
+		restarted := !recorded.InEngine() && e.restartedSince(id.engines[had.Engine], in, at, r[0].AgentUptime)
+		_, differs := monitoring.OtherDevice(had, now, restarted)
+		missing, unverified := monitoring.Unverified(had, now)
+		switch {
+		case differs:
+			id.strangers[source] = now
+		case unverified:
+			id.unverified[source] = now
+			problem = monitoring.Result{missing.UnverifiedItem(in.node)}
+		default:
+			delete(id.strangers, source)
+		}
+		if now.Engine != "" {
+			maps.DeleteFunc(id.engines, func(engine string, _ time.Time) bool { return engine != had.Engine })
+			id.engines[now.Engine] = at
+		}
+	}
+	d, stranger := monitoring.OtherDevice(had, id.strangers[source], false)
+	if stranger {
+		return monitoring.Result{d.Item(in.node, monitoring.Failed)}
+	}
+	return problem
+}
+
+// restartedSince reports whether an SNMP agent has started since an earlier check, which is zero if this leader has had none.
+func (e *Engine) restartedSince(earlier time.Time, in *instance, at time.Time, uptime *futago.Duration) bool {
+	if uptime == nil {
+		return false
+	}
+	since := at.Sub(earlier)
+	if earlier.IsZero() {
+		since = time.Since(e.began) + in.policy.Interval() + restartWindow
+	}
+	return time.Duration(*uptime) <= since+in.policy.TimeLimit()
+}
+
+// verifyTargets replaces what a scrape has from targets at the address of a node with a stranger.
+func (e *Engine) verifyTargets(in *instance, r monitoring.Result) monitoring.Result {
+	r = slices.Clone(r)
+	nodes := e.config.Load().nodes
+	for i, item := range r {
+		if item.Samples == nil || item.Samples.Target == nil || item.Outcome == monitoring.Failed {
+			continue
+		}
+		labels, err := item.Samples.Target.Target(in.monitor, in.host)
+		if err != nil {
+			continue // storing the samples reports it
+		}
+		node := promalert.Registered(nodes, labels)
+		e.mu.Lock()
+		d, stranger := e.strangerAt(node)
+		e.mu.Unlock()
+		if stranger {
+			r[i] = d.Item(node, monitoring.Pending)
+			r[i].Key = item.Key
+		}
+	}
+	return r
+}
+
+// acceptable returns the inventory that a node gets if an operator accepts the device at its
+// address, or nil if there is nothing to accept. The caller holds mu.
+func (e *Engine) acceptable(node futago.FacilityID) *futago.Inventory {
+	id := e.identities[node]
+	if id == nil || len(id.strangers)+len(id.unverified) == 0 {
+		return nil
+	}
+	n, _ := e.config.Load().nodes.Node(node)
+	inventory := n.Inventory
+	for _, list := range []sightings{id.unverified, id.strangers} {
+		for source, seen := range list {
+			inventory = source.Replace(inventory, seen)
+		}
+	}
+	return inventory
+}
+
+// storeStrangers queues the record of a node. The caller holds mu.
+func (e *Engine) storeStrangers(node futago.FacilityID) {
+	doc := record.Doc{Class: strangerRecords, Name: string(node)}
+	strangers := e.identities[node].strangers
+	if len(strangers) > 0 {
+		doc.Value, _ = json.Marshal(strangers) // strings always encode
+	}
+	e.writes = append(e.writes, doc)
+	e.notify()
+}
+
+// restoreStrangers continues from the records of earlier leaders. The caller holds mu.
+func (e *Engine) restoreStrangers(ctx context.Context, r record.Reader) error {
+	docs, err := r.Scan(ctx, strangerRecords, record.Range{})
+	for _, d := range docs {
+		err = cmp.Or(err, json.Unmarshal(d.Value, &e.identityOf(futago.FacilityID(d.Name)).strangers))
+	}
+	return err
+}
+
+// pruneIdentities forgets the devices that were accepted, and the nodes that were removed. The caller holds mu.
+func (e *Engine) pruneIdentities(c *config) {
+	for node, id := range e.identities {
+		n, exists := c.nodes.Node(node)
+		recorded := len(id.strangers)
+		maps.DeleteFunc(id.strangers, func(_ monitoring.IdentitySource, seen *futago.Inventory) bool {
+			_, differs := monitoring.OtherDevice(n.Inventory, seen, false)
+			return !differs
+		})
+		maps.DeleteFunc(id.unverified, func(source monitoring.IdentitySource, seen *futago.Inventory) bool {
+			_, unverified := monitoring.Unverified(source.Part(n.Inventory), seen)
+			return !unverified
+		})
+		if len(id.strangers) < recorded {
+			e.storeStrangers(node)
+		}
+		if !exists {
+			delete(e.identities, node)
+		}
+	}
 }

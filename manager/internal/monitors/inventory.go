@@ -1,10 +1,8 @@
 package monitors
 
 import (
-	"cmp"
 	"context"
 	"maps"
-	"reflect"
 	"slices"
 	"time"
 
@@ -24,12 +22,17 @@ const (
 
 // noteInventory queues what a device has reported, if its node lacks some of it. The caller holds mu.
 func (e *Engine) noteInventory(n *futago.Node, reported *futago.Inventory) {
-	updated := monitoring.UpdatedInventory(cmp.Or(e.inventories[n.ID], n.Inventory), reported)
-	if n.Inventory != nil && *n.Inventory == *updated {
-		delete(e.inventories, n.ID)
-	} else {
-		e.inventories[n.ID] = updated
+	queued := e.inventories[n.ID]
+	_, differs := monitoring.OtherDevice(queued, reported, true)
+	if !differs && !sameInventory(n.Inventory, monitoring.UpdatedInventory(n.Inventory, reported)) {
+		e.inventories[n.ID] = monitoring.UpdatedInventory(queued, reported)
 	}
+}
+
+// storesIdentity reports whether the cluster's version has all fields of an inventory.
+func (e *Engine) storesIdentity() bool {
+	replica, err := e.env.Replica()
+	return err != nil || replica.Machine.Version(private.Key{}) >= clusterversion.V4
 }
 
 // storeInventories writes queued inventories into their nodes. After a failure, the next checks queue them again.
@@ -39,11 +42,13 @@ func (e *Engine) storeInventories(ctx context.Context, replica *task.Replica) {
 	e.mu.Lock()
 	ids := slices.Sorted(maps.Keys(e.inventories))
 	for _, id := range ids[:min(len(ids), maxInventories)] {
-		inventory := e.inventories[id]
+		n, found := x.Node(id)
+		_, differs := monitoring.OtherDevice(n.Inventory, e.inventories[id], true) // the node may have changed since the check
+		inventory := monitoring.UpdatedInventory(n.Inventory, e.inventories[id])
 		if replica.Machine.Version(private.Key{}) < clusterversion.V4 {
 			inventory = monitoring.WithoutIdentity(inventory)
 		}
-		if n, found := x.Node(id); found && !reflect.DeepEqual(n.Inventory, inventory) {
+		if found && !differs && !sameInventory(n.Inventory, inventory) {
 			n.Inventory = inventory
 			change.Nodes = append(change.Nodes, n)
 		}

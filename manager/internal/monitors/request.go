@@ -78,16 +78,19 @@ func (q *requests) answer(nodes []futago.FacilityID, entry *monitoring.Entry) {
 func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.Node, patient bool) monitoring.Status {
 	policy, _ := d.ForNode(c.nodes, n.ID)
 	in, status := c.newInstance(d, policy, n), monitoring.Status{Monitor: d.Name, Node: n.ID, At: e.env.Now().UTC()}
+	judge := func(r monitoring.Result) []monitoring.Verdict {
+		return policy.Judge(e.verifyIdentity(in, status.At, r, false))
+	}
 	switch {
 	case n.Unmanaged:
 		status.Items = policy.Judge(monitoring.Unknown("the node is unmanaged"))
 	case in.assignment != nil && in.via != "":
-		status.Items = policy.Judge(resultOf(e.askRelay(ctx, c, in.via, *in.assignment)))
+		status.Items = judge(resultOf(e.askRelay(ctx, c, in.via, *in.assignment)))
 	case in.assignment != nil:
-		status.Items = policy.Judge(e.ask(ctx, *in.assignment, patient))
+		status.Items = judge(e.ask(ctx, *in.assignment, patient))
 	default:
 		cpuqueue.AwaitTurn()
-		status.Items = policy.Judge(e.checker(in).RunOnce(ctx, d.TimeLimit()))
+		status.Items = judge(e.checker(in).RunOnce(ctx, d.TimeLimit()))
 	}
 	return status
 }

@@ -45,6 +45,7 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 // evaluate takes the selected items. Every scheduled result passes here. Unless it comes
 // from a check, the instance stays overdue.
 func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, checked bool) (changed bool) {
+	r = e.verifyIdentity(in, at, r, true)
 	if slices.ContainsFunc(r, func(item monitoring.Item) bool { return item.Samples != nil }) {
 		e.noteSamples(in)
 		return e.storeSeries(in, at, r)
@@ -55,7 +56,6 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		e.endSeries(in)
 		e.mu.Unlock()
 	}
-	r = e.verifyIdentity(in, r)
 	e.o.Metrics.results.Inc()
 	e.record(in, at, r)
 	e.mu.Lock()
@@ -240,7 +240,7 @@ func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error 
 			e.writes = append(e.writes, record.Doc{Class: usedPorts, Name: d.Name})
 		}
 	}
-	return cmp.Or(err, e.pruneWaits(ctx, r, c), eachProblem(ctx, r, func(t target, a *alert.Alert) {
+	return cmp.Or(err, e.restoreStrangers(ctx, r), e.pruneWaits(ctx, r, c), eachProblem(ctx, r, func(t target, a *alert.Alert) {
 		if in := c.owner(t); in != nil {
 			in.state.Adopt(in.policy, a)
 		} else {

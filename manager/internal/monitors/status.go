@@ -41,6 +41,9 @@ func (e *Engine) Status(ctx context.Context, q monitoring.Query) (monitoring.Pag
 			break
 		}
 		s := e.status(in)
+		if s.Device != nil && !e.storesIdentity() {
+			s.Device = cmp.Or(monitoring.WithoutIdentity(s.Device), &futago.Inventory{})
+		}
 		page.Statuses, last, items = append(page.Statuses, s), in.target, items+len(s.Items)
 	}
 	return page, nil
@@ -51,7 +54,12 @@ func (e *Engine) status(in *instance) monitoring.Status {
 	s := monitoring.Status{Monitor: in.monitor, Node: in.node, Via: cmp.Or(e.relay.current()[in.via].node, in.via), At: in.at.UTC(), Items: in.state.Verdicts()}
 	// This also holds if the sweep is blocked, or results are not evaluated.
 	late := time.Since(in.awaited) >= in.patience()
-	stranger := e.reachesStranger(in)
+	var difference monitoring.Difference
+	var stranger bool
+	if in.reachesNode() {
+		difference, stranger = e.strangerAt(in.node)
+		s.Device = e.acceptable(in.node)
+	}
 	e.mu.Unlock()
 	var relayProblem string
 	if in.via != "" && in.assignment != nil {
@@ -61,7 +69,7 @@ func (e *Engine) status(in *instance) monitoring.Status {
 	case in.policy.Calendar != "" && !e.config.Load().operates(in.policy.Calendar, e.env.Now()) && (len(s.Items) == 0 || s.Worst() == alert.OK):
 		s.Items = []monitoring.Verdict{{Priority: alert.NotMonitored, Message: "its calendar does not operate now"}}
 	case stranger && s.Worst() == alert.OK:
-		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: "another device answers at this address"}}
+		s.Items = in.policy.Judge(monitoring.Result{difference.Item(in.node, monitoring.Pending)})
 	case relayProblem != "":
 		s.Items = []monitoring.Verdict{{Priority: alert.Unknown, NoData: true, Message: relayProblem}}
 	case in.assignment != nil && in.via == "" && !e.o.Agents.Presence(in.node).Connected:

@@ -175,6 +175,7 @@ func (s session) sweep(ctx context.Context, scan *discovery.Scan, left []discove
 	if s.replica.Machine.Version(private.Key{}) < clusterversion.V4 {
 		for i := range reply.Hosts {
 			reply.Hosts[i].Inventory = monitoring.WithoutIdentity(reply.Hosts[i].Inventory)
+			reply.Hosts[i].OtherHostKeys = nil
 		}
 	}
 	return s.update(ctx, scan, reply.Hosts, func() {
@@ -196,9 +197,12 @@ func adopt(r *sweep.Reply, q *sweep.Request, via futago.FacilityID) error {
 	r.Prober = monitoring.OneLine(r.Prober, maxText)
 	for i := range r.Hosts {
 		h := &r.Hosts[i]
-		valid = valid && slices.Contains(q.Addresses, h.Address) && max(len(h.Neighbours), len(h.Addresses), len(h.Traits)) <= sweep.MaxListed &&
+		valid = valid && slices.Contains(q.Addresses, h.Address) && max(len(h.Neighbours), len(h.Addresses), len(h.Traits), len(h.OtherHostKeys)) <= sweep.MaxListed &&
 			(h.Credential == "" || slices.ContainsFunc(q.Logins, func(l sweep.Login) bool { return l.Name == h.Credential }))
 		h.Via, h.Name, h.Description, h.Inventory = via, monitoring.OneLine(h.Name, maxText), monitoring.OneLine(h.Description, maxText), monitoring.BoundedInventory(h.Inventory)
+		for k, key := range h.OtherHostKeys {
+			h.OtherHostKeys[k] = monitoring.OneLine(key, maxText/2)
+		}
 	}
 	if !valid {
 		return errors.New("the reply does not fit the request")

@@ -65,8 +65,9 @@ func Run(ctx context.Context, q *sweep.Request, profiles *device.Set) (r sweep.R
 // host collects the answers of one address. Apart from Traits, only SNMP writes FoundHost.
 type host struct {
 	sweep.FoundHost
-	greeting, hostKey string // of SSH
-	forwards          bool   // it bridges or routes
+	greeting string   // of SSH
+	hostKeys []string // fingerprints
+	forwards bool     // it bridges or routes
 
 	mu       sync.Mutex // guards Traits and problems
 	problems []string
@@ -112,7 +113,10 @@ func (h *host) probe(ctx context.Context, q *sweep.Request, profiles *device.Set
 	if h.Description == "" {
 		h.Description = h.greeting
 	}
-	h.Inventory = monitoring.BoundedInventory(monitoring.UpdatedInventory(h.Inventory, &futago.Inventory{HostKey: h.hostKey}))
+	if len(h.hostKeys) > 0 {
+		h.Inventory = monitoring.FromSSH.Replace(h.Inventory, &futago.Inventory{HostKey: h.hostKeys[0]})
+		h.OtherHostKeys = h.hostKeys[1:]
+	}
 	h.Platform = h.platform()
 	if h.Name == "" && !q.NoDNS && !h.Address.IsLoopback() {
 		h.Name = nameInDNS(ctx, h.Address)
@@ -158,7 +162,7 @@ func (h *host) platform() futago.Platform {
 		return futago.PlatformNetwork
 	case mentions("Linux", "Ubuntu", "Debian") && (has(netSNMP) || !has("snmp")): // appliances run Linux too
 		return futago.PlatformLinux
-	case has("port-3389"), has("port-5985"):
+	case has("rdp"), has("winrm"):
 		return futago.PlatformWindows
 	}
 	return futago.PlatformOther

@@ -61,11 +61,13 @@ type FoundHost struct {
 	Platform    futago.Platform   `json:"platform"`
 	Traits      []string          `json:"traits,omitempty" doc:"What it answered, as templates name it."`
 	Inventory   *futago.Inventory `json:"inventory,omitempty"`
-	Credential  string            `json:"credential,omitempty" doc:"The one that it accepted."`
-	SNMPVersion string            `json:"snmp_version,omitempty"`
-	Addresses   []netip.Addr      `json:"addresses,omitempty" doc:"All that it reports for itself."`
-	Chassis     string            `json:"chassis,omitempty" doc:"Its ID in LLDP."`
-	Neighbours  []Neighbour       `json:"neighbours,omitempty"`
+	// OtherHostKeys are the fingerprints of its SSH server beside that in Inventory.
+	OtherHostKeys []string     `json:"other_host_keys,omitempty" since:"4"`
+	Credential    string       `json:"credential,omitempty" doc:"The one that it accepted."`
+	SNMPVersion   string       `json:"snmp_version,omitempty"`
+	Addresses     []netip.Addr `json:"addresses,omitempty" doc:"All that it reports for itself."`
+	Chassis       string       `json:"chassis,omitempty" doc:"Its ID in LLDP."`
+	Neighbours    []Neighbour  `json:"neighbours,omitempty"`
 }
 
 // Neighbour is a device that LLDP shows on a port.
