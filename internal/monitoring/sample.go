@@ -33,8 +33,8 @@ type History interface {
 	Add(s Sample)
 	// AddSeries must not block either. After an error, nothing of the set is stored and Done is not called.
 	AddSeries(s SeriesSet) error
-	// Lost reports whether samples of a metric were dropped in the last minutes. An empty argument stands for any.
-	Lost(metric string, node futago.FacilityID) bool
+	// LastLoss returns when a sample of a metric was last dropped, or the zero time. An empty argument stands for any.
+	LastLoss(ctx context.Context, metric string, node futago.FacilityID) (time.Time, error)
 	// Throttle waits until there is space for more samples, and Commit until those added are stored.
 	Throttle(ctx context.Context) error
 	Commit(ctx context.Context) error

@@ -14,6 +14,9 @@ import (
 	"github.com/futago/futago/internal/metric/exposition"
 )
 
+// lookback is how old the sample of an instant selector may be, which is the engine's default.
+const lookback = 5 * time.Minute
+
 // Element is one series of an instant query's result.
 type Element struct {
 	// Labels lists its labels as name=value, without the metric name and the source's only node.
@@ -59,14 +62,17 @@ func (s Source) element(sample promql.Sample, o *offer) Element {
 	return e
 }
 
-// Metrics returns the metric names that a query selects. A selector without a fixed name adds "".
-func Metrics(query string) (names []string, _ error) {
+// Reads returns the metric names that a query selects, and how far back it reads. A selector
+// without a fixed name adds "".
+func Reads(query string) (names []string, reach time.Duration, _ error) {
 	expr, err := parse(query, 0, new(patternCost))
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	for _, matchers := range parser.ExtractSelectors(expr) {
 		names = append(names, newSelector(matchers, 0).filter.Name)
 	}
-	return names, nil
+	now := time.Now().Truncate(time.Millisecond)
+	first, _ := promql.FindMinMaxTime(&parser.EvalStmt{Expr: expr, Start: now, End: now, LookbackDelta: lookback})
+	return names, now.Sub(time.UnixMilli(first)), nil
 }

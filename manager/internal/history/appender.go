@@ -52,9 +52,10 @@ type appender struct {
 	// census is loaded with the first sample of each day.
 	census *census
 	today  int64
-	// sources reports whether the cluster version lets labelled series have a source and their own node.
+	// sources reports whether the cluster version lets labelled series have a source and their own
+	// node, and lets the log keep released series and losses.
 	sources func() bool
-	lost    *lostSamples
+	lost     *lostSamples
 	// reported has the sorted series of each source's last set.
 	reported map[string][]uint32
 	// inherited stands in for reported until a target's first scrape.
@@ -94,26 +95,34 @@ func (a *appender) load(ctx context.Context, today int64) error {
 		a.inherited = newInheritance()
 		defer a.inherited.finish()
 	}
-	err := a.log.Series(ctx, samples.Filter{}, func(s samples.Series) error {
+	released, err1 := readReleasedSeries(ctx, a.log.Records)
+	err2 := a.log.Series(ctx, samples.Filter{}, func(s samples.Series) error {
 		f, h := a.fingerprint(&s.Identity, nil), holderOf(&s.Identity)
 		c.stored.Add(h, 1)
 		if s.Day < today-1 {
 			c.ended = append(c.ended, uint32(f[0]))
 			return nil
 		}
-		c.activate(f, s.ID, h, int32(s.Day*minutesPerDay))
+		if released.has(s.ID) {
+			c.ended = append(c.ended, uint32(f[0]))
+			c.uncounted.set(s.ID, true)
+		} else {
+			c.activate(f, s.ID, h, int32(s.Day*minutesPerDay))
+		}
 		if first {
 			a.inherited.add(&s)
 		}
 		return nil
 	})
 	slices.Sort(c.ended)
-	return err
+	c.uncounted.replace(released)
+	return errors.Join(err1, err2)
 }
 
 // draft is the next entry.
 type draft struct {
 	*appender
+	now            time.Time
 	oldest, newest int64
 	minute         int32
 	// refused are the holders that get no further series, which would be costly to find out for each.
@@ -133,7 +142,7 @@ func (a *appender) begin(ctx context.Context, now time.Time) (*draft, error) {
 	err3 := a.load(ctx, now.UnixMilli()/timeseries.Day)
 	a.census.setLimit(limits.MaxSeries)
 	return &draft{
-		appender: a, oldest: now.UnixMilli() - limits.Days*timeseries.Day, newest: now.Add(maxAhead).UnixMilli(), minute: int32(now.UnixMilli() / minute),
+		appender: a, now: now, oldest: now.UnixMilli() - limits.Days*timeseries.Day, newest: now.Add(maxAhead).UnixMilli(), minute: int32(now.UnixMilli() / minute),
 		overloaded: fill(&head) > maxHeadFill || head.Longest > maxHeadRun, outcomes: map[string]int{}, refused: map[share.Holder]bool{},
 	}, errors.Join(err1, err2, err3)
 }
@@ -228,7 +237,7 @@ func (d *draft) add(ctx context.Context, key seriesKey, p timeseries.Point) (id 
 		outcome = overLimit
 	}
 	if outcome != outOfRange {
-		d.lost.add(timeseries.Name(key.Identity), key.Node)
+		d.lost.add(timeseries.Name(key.Identity), key.Node, d.now)
 	}
 	d.outcomes[outcome]++
 	return 0, outcome, err
@@ -237,10 +246,19 @@ func (d *draft) add(ctx context.Context, key seriesKey, p timeseries.Point) (id 
 // commit writes the entry, and starts the next.
 func (d *draft) commit(ctx context.Context) error {
 	d.outcomes[stored] += len(d.batch)
+	var with record.Batch
+	if d.sources() {
+		err := errors.Join(d.census.uncounted.save(&with), d.lost.save(&with, d.now))
+		if err != nil {
+			return err
+		}
+	}
 	if len(d.batch) > 0 {
 		d.doc.Batch++
 		d.change.Batch = samples.Batch{Number: d.doc.Batch, Data: timeseries.EncodeBatch(d.batch)}
-		if err := d.write(ctx, d.change); err != nil {
+	}
+	if len(d.batch)+len(with.Writes) > 0 {
+		if err := d.write(ctx, d.change, with.Writes...); err != nil {
 			return err
 		}
 	}

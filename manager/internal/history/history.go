@@ -49,8 +49,8 @@ func openSequence[T any](ctx context.Context, l sampleLog, class record.Class[T]
 	return &sequence[T]{l, class, name, b.Step, doc}, errors.Join(err1, err2)
 }
 
-func (s *sequence[T]) write(ctx context.Context, c samples.Change) error {
-	b := record.Batch{Sequence: s.name, Step: s.step}
+func (s *sequence[T]) write(ctx context.Context, c samples.Change, with ...record.Doc) error {
+	b := record.Batch{Sequence: s.name, Step: s.step, Writes: with}
 	if err := s.class.Put(&b, s.name, s.doc); err != nil {
 		return err
 	}

@@ -78,11 +78,11 @@ func (r *Recorder) Add(s monitoring.Sample) {
 	switch pending := r.added - r.handled; {
 	case r.paused.Load():
 		r.counter.WithLabelValues(withoutSpace).Inc()
-		r.lost.add(nameOf(&s), s.Node)
+		r.lost.add(nameOf(&s), s.Node, r.env.Now())
 		return
 	case pending >= maxPending || r.backlog.full():
 		r.counter.WithLabelValues(overloaded).Inc()
-		r.lost.add(nameOf(&s), s.Node)
+		r.lost.add(nameOf(&s), s.Node, r.env.Now())
 		return
 	case pending == 0 && r.setBytes.Total() == 0:
 		r.progressAt = time.Now()
@@ -149,6 +149,10 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 	if err := replica.Raft.VerifyRead(ctx); err != nil {
 		return err
 	}
+	if err := r.lost.inherit(ctx, replica.Records(), r.env.Now()); err != nil {
+		return err
+	}
+	r.lost.resave()
 	a, err := newAppender(ctx, logOf(r.env, replica), r.counter)
 	a.lost, a.sources = &r.lost, func() bool { return replica.Machine.Version(private.Key{}) >= clusterversion.V4 }
 	for alerted, reviewed := (time.Time{}), (time.Time{}); err == nil; {

@@ -43,10 +43,10 @@ func (r *Recorder) AddSeries(s monitoring.SeriesSet) error {
 	if outcome == stored {
 		return nil
 	}
-	count := 0
+	count, now := 0, r.env.Now()
 	_ = s.Series.Each(func(sample *exposition.Sample) error { // the rest of damaged samples cannot be counted
 		count++
-		r.lost.add(sample.Name, s.Node)
+		r.lost.add(sample.Name, s.Node, now)
 		return nil
 	})
 	r.counter.WithLabelValues(outcome).Add(float64(count))

@@ -56,6 +56,8 @@ type census struct {
 	// released has those that have stopped counting since.
 	ended    []uint32
 	released map[uint32]bool
+	// uncounted has the IDs of those that are released, also by an earlier census.
+	uncounted releasedSeries
 
 	counted, stored share.Pool
 	holders         []share.Holder
@@ -74,7 +76,7 @@ type idleSeries struct {
 }
 
 func newCensus() *census {
-	return &census{active: map[fingerprint]activeSeries{}, released: map[uint32]bool{}, indexes: map[share.Holder]uint32{}}
+	return &census{active: map[fingerprint]activeSeries{}, released: map[uint32]bool{}, uncounted: newReleasedSeries(), indexes: map[share.Holder]uint32{}}
 }
 
 func (c *census) setLimit(limit int64) {
@@ -94,11 +96,13 @@ func (c *census) activate(f fingerprint, id uint32, h share.Holder, minute int32
 	}
 	c.active[f] = activeSeries{id, minute, index}
 	c.counted.Add(h, 1)
+	c.uncounted.set(id, false)
 }
 
 // release stops counting a series. Its samples stay.
 func (c *census) release(f fingerprint) {
 	c.counted.Remove(c.holders[c.active[f].holder], 1)
+	c.uncounted.set(c.active[f].id, true)
 	delete(c.active, f)
 	c.released[uint32(f[0])] = true
 }

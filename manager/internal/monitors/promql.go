@@ -28,7 +28,7 @@ func (e *Engine) promQLChecker(c *monitoring.PromQL, in *instance) monitoring.Ch
 			return monitoring.Unknown(err.Error())
 		}
 		for _, el := range elements {
-			item := monitoring.Item{Key: el.Labels}.With("value", el.Value)
+			item := monitoring.Item{Key: el.Labels}.With(queryValue, el.Value)
 			if len(in.policy.ThresholdsOf(el.Labels)) == 0 {
 				item.Outcome, item.Message = monitoring.Failed, "the query matches: "+item.Values[0].String()
 			} else if math.IsNaN(el.Value) || math.IsInf(el.Value, 0) {

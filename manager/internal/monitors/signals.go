@@ -89,6 +89,9 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 func (e *Engine) record(in *instance, at time.Time, r monitoring.Result) {
 	if e.o.History != nil && in.definition != agentConnection {
 		for _, item := range r {
+			if in.partial(item) {
+				continue
+			}
 			for v := range item.Distinct {
 				e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: in.policy.Kind.Name, Node: in.node, Key: item.Key, Value: in.policy.Kind.Rounded(v), At: at})
 			}

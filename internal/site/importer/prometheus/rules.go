@@ -152,7 +152,7 @@ func (c *converter) rule(where string, r *rule, groupLabels map[string]string, r
 
 func (c *converter) query(where, expr string, recorded []string) (query string, ok bool) {
 	query = strings.TrimSpace(expr)
-	metrics, err := timeseries.Metrics(query)
+	metrics, _, err := timeseries.Reads(query)
 	switch {
 	case err != nil:
 		c.note(LeftOut, where, "expr: %v", err)
