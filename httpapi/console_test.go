@@ -81,6 +81,7 @@ func TestStateOfTheCluster(t *testing.T) {
 	st.Redundancy, st.Findings = futago.RedundancyNoSpare, []string{"manager b does not answer: look at <its> host"}
 	st.Members[1].Reachable, st.Members[1].Problem = false, "dial tcp: i/o timeout"
 	st.Members[0].Local.Spool.Overflowed = 10
+	st.Members[0].Local.Receivers[0].Dropped += 10
 	st.Members[0].Local.State, st.Members[0].Local.Detail = "storage-full", "free some room"
 	st.ThirdVote.Reachable, st.ThirdVote.Problem, st.ThirdVote.Solo = false, "connection refused", true
 	st.Equality.State = "different"

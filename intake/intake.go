@@ -230,7 +230,7 @@ func (in *Intake) openCustom(ctx context.Context, addr string, t *tls.Config) er
 		status: func() futago.ReceiverStatus {
 			st := s.Status()
 			return futago.ReceiverStatus{
-				Name: name, Address: st.Address, Received: st.Elements, Dropped: 0,
+				Name: name, Address: st.Address, Received: st.Elements, Dropped: st.Dropped,
 				Refused: st.Rejected + st.Overloaded + st.Refused, Open: st.InWork,
 			}
 		},
@@ -278,6 +278,10 @@ type Status struct {
 
 // Status returns the present state. Receivers come in the order in which they opened.
 func (in *Intake) Status() (st Status) {
+	// The receivers come first, so that the spool has counted every refusal that they have.
+	for _, r := range in.receivers {
+		st.Receivers = append(st.Receivers, r.status())
+	}
 	s, f := in.spool.Status(), in.forward.Status()
 	st.Spool = futago.SpoolStatus{
 		Depth: s.Depth, Bytes: s.Bytes, LimitBytes: s.LimitBytes, OldestAt: s.OldestAt, Appended: s.Appended, Overflowed: s.Overflowed,
@@ -288,9 +292,6 @@ func (in *Intake) Status() (st Status) {
 		st.Spool.LastError = s.LastError.Error()
 	case f.LastError != nil:
 		st.Spool.LastError = fmt.Sprintf("forwarding: %v", f.LastError)
-	}
-	for _, r := range in.receivers {
-		st.Receivers = append(st.Receivers, r.status())
 	}
 	st.Queues = []futago.QueueStatus{{Name: "batches in flight", Depth: uint64(f.InFlight), Limit: forward.DefaultInFlight}}
 	return st

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/selfcheck"
+	"github.com/futago/futago/internal/trap/dropped"
 )
 
 // survives says what each redundancy word means.
@@ -280,10 +281,7 @@ func showMember(t *tabwriter.Writer, s futago.ClusterStatus, m futago.MemberStat
 		row(t, m.Member, role, "-", "-", "-", "-", "-", "-", "-", "-", m.Address)
 		return
 	}
-	lost := m.Local.Spool.Overflowed
-	for _, r := range m.Local.Receivers {
-		lost += r.Dropped
-	}
+	lost := dropped.By(&m.Local).Total()
 	row(t, m.Member, m.Role, checks(m.Local.Host.Checks), m.Lag, m.Local.Spool.Depth, lost, size(uint64(m.Local.DatabaseBytes)),
 		size(m.Local.FreeBytes), clock(m.ClockOffset.D()), m.Local.Host.Process.Restarts+1, m.Address)
 }

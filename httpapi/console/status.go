@@ -5,6 +5,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/trap/dropped"
 )
 
 // statusBody is the state of the cluster.
@@ -95,10 +96,7 @@ func (c *console) statusOf(r *http.Request) statusBody {
 		if m.Member == self.Peer() && m.Address != "" {
 			b.PeerURL = "https://" + m.Address + "/"
 		}
-		k := card{MemberStatus: m, Leads: m.Member == st.Leader, Self: m.Member == self, Lost: m.Local.Spool.Overflowed}
-		for _, v := range m.Local.Receivers {
-			k.Lost += v.Dropped
-		}
+		k := card{MemberStatus: m, Leads: m.Member == st.Leader, Self: m.Member == self, Lost: dropped.By(&m.Local).Total()}
 		if work, planned := st.InMaintenance(m.Member); planned {
 			k.Work = &work
 		}

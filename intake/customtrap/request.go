@@ -18,8 +18,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/intake/internal/arrivals"
 	"github.com/futago/futago/intake/charset"
+	"github.com/futago/futago/intake/internal/arrivals"
 )
 
 // receipt is the answer to a request that is committed.
@@ -220,6 +220,7 @@ func (s *Server) store(ctx context.Context, recs []futago.Received, at time.Time
 	s.elements.Add(uint64(stored))
 	if stored < len(recs) {
 		s.refused.Add(1)
+		s.dropped.Add(uint64(len(recs) - stored))
 		s.log.Error("custom traps lost: the spool rejects them", "lost", len(recs)-stored, "error", err)
 		if first := slices.IndexFunc(recs, func(r futago.Received) bool { return r.Seq == 0 }); stored > 0 {
 			return receipt{}, unavailable(

@@ -83,6 +83,8 @@ type Status struct {
 	Overloaded uint64 `json:"overloaded"`
 	// Refused found no room in the spool.
 	Refused uint64 `json:"refused"`
+	// Dropped counts the elements of those requests that were not stored.
+	Dropped uint64 `json:"dropped"`
 	// Uncommitted were spooled and not committed in time, or their sender left.
 	Uncommitted uint64 `json:"uncommitted"`
 	// Elements counts those put into the spool.
@@ -106,6 +108,7 @@ type Server struct {
 	inWork, bodyMemory                         atomic.Int64
 	requests, accepted, rejected, unauthorized atomic.Uint64
 	overloaded, refused, uncommitted, elements atomic.Uint64
+	dropped                                    atomic.Uint64
 }
 
 // Listen binds the address. Connections wait in the kernel until Run.
@@ -202,6 +205,6 @@ func (s *Server) counters() Status {
 	return Status{
 		Requests: s.requests.Load(), Accepted: s.accepted.Load(), Rejected: s.rejected.Load(),
 		Unauthorized: s.unauthorized.Load(), Overloaded: s.overloaded.Load(), Refused: s.refused.Load(),
-		Uncommitted: s.uncommitted.Load(), Elements: s.elements.Load(), InWork: int(s.inWork.Load()),
+		Dropped: s.dropped.Load(), Uncommitted: s.uncommitted.Load(), Elements: s.elements.Load(), InWork: int(s.inWork.Load()),
 	}
 }

@@ -359,7 +359,7 @@ func TestServer_SpoolFull(t *testing.T) {
 			if w.Code != http.StatusServiceUnavailable || p.Spooled == nil || *p.Spooled || !strings.Contains(p.Detail, detail) {
 				t.Errorf("%d %s", w.Code, w.Body)
 			}
-			if st := s.Status(); st.Refused != 1 || st.Elements != uint64(room) {
+			if st := s.Status(); st.Refused != 1 || st.Elements != uint64(room) || st.Dropped != uint64(6-room) {
 				t.Errorf("status %+v", st)
 			}
 		})

@@ -6,6 +6,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/trap/dropped"
 )
 
 const diskSpace = "disk-space"
@@ -50,14 +51,11 @@ func (w *watch) storage(st futago.ClusterStatus) {
 }
 
 func (w *watch) drops(m futago.MemberID, l futago.LocalStatus) {
-	var kernel uint64
-	for _, r := range l.Receivers {
-		kernel += r.Dropped
-	}
+	lost := dropped.By(&l)
 	// The counters restart with the controller, so any change to a positive total is new.
-	total := l.Spool.Overflowed + kernel
+	total := lost.Total()
 	if total > 0 && total != w.cursor.Drops[m] {
-		w.occurred("traps-dropped", string(m), alert.Current, alertfact.TrapsDropped.New(m, total, l.Spool.Overflowed, kernel, l.Spool.Largest))
+		w.occurred("traps-dropped", string(m), alert.Current, alertfact.TrapsDropped.New(m, total, lost.Spool, lost.Buffers, l.Spool.Largest))
 	}
 	if w.cursor.Drops == nil {
 		w.cursor.Drops = map[futago.MemberID]uint64{}
