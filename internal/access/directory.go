@@ -17,6 +17,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/host/trust"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -44,12 +45,18 @@ type GroupRole struct {
 // Directories declares the kind.
 var Directories = &resource.Declaration[Directory]{
 	Info: resource.Info{
-		Name: "directory", Plural: "directories", Class: "directory", Write: futago.RoleAdmin, Limit: 10,
+		Name: "directory", Plural: "directories", Class: ClassDirectory, Write: futago.RoleAdmin, Limit: 10,
 		Doc: "An LDAP or Active Directory service whose users may sign in.",
 		Example: "name: corp\nurls: [ldaps://ldap.example.com]\nbind_dn: cn=futago,dc=example,dc=com\nbind_password: secret\nbase_dn: dc=example,dc=com\n" +
 			"groups:\n- {dn: \"cn=ops,dc=example,dc=com\", role: operator}",
 	},
 	Validate: (*Directory).validate,
+	Check: func(ctx context.Context, r record.Reader, _, next *Directory) error {
+		if next == nil {
+			return nil
+		}
+		return CheckRealm(ctx, r, next.Name, ClassProvider)
+	},
 	References: func(d *Directory) (refs []resource.Ref) {
 		for _, g := range d.Groups {
 			refs = append(refs, RoleRefs("groups", g.Role)...)

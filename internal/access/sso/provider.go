@@ -4,6 +4,7 @@ package sso
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"net/url"
@@ -15,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/host/trust"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -46,11 +48,17 @@ type GroupRole struct {
 // Providers declares the kind.
 var Providers = &resource.Declaration[Provider]{
 	Info: resource.Info{
-		Name: "oidc", Plural: "oidc-providers", Class: "oidc provider", Write: futago.RoleAdmin, Limit: 1, Since: clusterversion.V4,
+		Name: "oidc", Plural: "oidc-providers", Class: access.ClassProvider, Write: futago.RoleAdmin, Limit: 1, Since: clusterversion.V4,
 		Doc:     "The OpenID Connect provider for single sign-on. A cluster has at most one.",
 		Example: "name: sso\nissuer: https://login.example.com\nclient_id: futago\nclient_secret: secret\ngroups:\n- {name: ops, role: operator}",
 	},
 	Validate: (*Provider).validate,
+	Check: func(ctx context.Context, r record.Reader, _, next *Provider) error {
+		if next == nil {
+			return nil
+		}
+		return access.CheckRealm(ctx, r, next.Name, access.ClassDirectory)
+	},
 	References: func(p *Provider) (refs []resource.Ref) {
 		for _, g := range p.Groups {
 			refs = append(refs, access.RoleRefs("groups", g.Role)...)
