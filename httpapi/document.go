@@ -83,8 +83,11 @@ func describeKinds(doc *huma.OpenAPI) {
 		c := collectionFor(k)
 		request := cmp.Or(created[k], c.put.request)
 		describe(request)
-		describe(c.get.object)
+		for _, other := range []reflect.Type{c.put.request, c.put.reply, c.putMany.reply} {
+			describe(cmp.Or(other, request))
+		}
 		for _, reply := range []reflect.Type{c.get.object, cmp.Or(c.list.item, c.get.object)} {
+			describe(reply)
 			for key, p := range schemaOf(reply).Properties {
 				p.ReadOnly = schemaOf(request).Properties[key] == nil
 			}
@@ -118,7 +121,7 @@ func complete(doc *huma.OpenAPI) {
 			header(item.Get, "ETag", "The revision, for If-Match.")
 		}
 		if singleObject(path) && item.Put != nil {
-			header(item.Put, "ETag", "The revision, for If-Match. A dry run has none.")
+			header(item.Put, "ETag", "The revision, for If-Match.")
 		}
 		if pagedBy[item.Get.OperationID] != "" {
 			header(item.Get, "Link", "The next page (rel=next), if there is one.")

@@ -25,9 +25,12 @@ type schema struct {
 }
 
 type documentedOperation struct {
-	Tags       []string
-	Parameters []struct{ Name string }
-	Responses  map[string]struct {
+	Tags        []string
+	Parameters  []struct{ Name string }
+	RequestBody struct {
+		Content map[string]struct{ Schema *schema }
+	}
+	Responses map[string]struct {
 		Headers map[string]json.RawMessage
 		Content map[string]struct{ Schema *schema }
 	}
@@ -72,7 +75,12 @@ func TestDocumentDescribesKinds(t *testing.T) {
 		if info.Only != "" {
 			one = doc.Paths[info.Path()]
 		}
-		visit(one["get"].Responses["200"].Content["application/json"].Schema)
+		all := doc.Paths[info.Path()]
+		for _, op := range []documentedOperation{one["get"], one["put"], all["get"], all["post"]} {
+			visit(op.RequestBody.Content["application/json"].Schema)
+			visit(op.Responses["200"].Content["application/json"].Schema)
+			visit(op.Responses["201"].Content["application/json"].Schema)
+		}
 		if slices.Contains(one["get"].Tags, "settings") {
 			t.Errorf("kindsByTag lacks %s", info.Plural)
 		}

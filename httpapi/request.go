@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -142,7 +143,7 @@ func singleObject(route string) bool {
 
 // withETag adds the ETag to a GET or PUT of one object of snapshots. A tag that is newer than
 // what the client knows could lose an update, so it is read before a GET, and after a PUT
-// before the next change begins.
+// before the next change begins. A dry run has the current tag only if it would change nothing.
 func withETag[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I, O] {
 	if op.Method != http.MethodGet && op.Method != http.MethodPut || !singleObject(op.Path) {
 		return f
@@ -162,12 +163,13 @@ func withETag[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I, 
 			request.Committed = note
 		}
 		out, err := f(ctx, in)
-		if err != nil || request.DryRun {
+		if err != nil {
 			return out, err
 		}
 		if !reads && revision == "" { // a repeated request, or another program's Backend
 			note(ctx)
 		}
+		revision = cmp.Or(request.Planned, revision)
 		if revision != "" {
 			x.SetHeader("ETag", strconv.Quote(revision))
 		}

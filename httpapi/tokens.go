@@ -38,9 +38,9 @@ type NewToken struct {
 
 // CreatedToken is the answer; the token itself is shown only here.
 type CreatedToken struct {
-	ID        string    `json:"id"`
+	ID        string    `json:"id" doc:"Identifies it in paths."`
 	Token     string    `json:"token" doc:"Send it as Authorization: Bearer."`
-	ExpiresAt time.Time `json:"expires_at,omitzero"`
+	ExpiresAt time.Time `json:"expires_at,omitzero" doc:"Missing if it never expires."`
 }
 
 // NewJoinToken is the body that issues a join token.

@@ -26,8 +26,10 @@ type NewUser struct {
 
 // UserChange is the body that changes a user; what is left out stays.
 type UserChange struct {
-	Role     futago.Role `json:"role,omitempty"`
-	Password string      `json:"password,omitempty" minLength:"12" maxLength:"1024" format:"password" writeOnly:"true"`
+	Role      futago.Role `json:"role,omitempty"`
+	Password  string      `json:"password,omitempty" minLength:"12" maxLength:"1024" format:"password" writeOnly:"true" doc:"The new password."`
+	Name      string      `json:"name,omitempty" doc:"The name in the path."`
+	CreatedAt time.Time   `json:"created_at,omitzero" readOnly:"true" doc:"Ignored, so that a user can be sent back as it was read."`
 }
 
 func createUser(ctx context.Context, w write, n NewUser) (name string, _ UserView, _ error) {
@@ -57,7 +59,7 @@ func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
 	if err != nil {
 		return UserView{}, err
 	}
-	if c == (UserChange{}) {
+	if c.Role == "" && c.Password == "" {
 		return UserView{}, futago.Errorf(futago.CodeInvalid, "body: neither role nor password is given").WithAction("send the fields to change")
 	}
 	if c.Role != "" {

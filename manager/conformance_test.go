@@ -64,6 +64,9 @@ var conformancePosts = map[string]string{
 // noContent has the kinds whose PUT was released with 204.
 var noContent = []string{"job-queues", "groups", "triggers"}
 
+// noArrays has the answer of the kinds whose POST takes no array, which docs/api.md names.
+var noArrays = map[string]int{"nodes": 405, "scopes": 405, "job-queues": 405, "users": 422}
+
 // TestEveryKindConforms sends the same requests for every kind, as a Go client at the standby.
 func TestEveryKindConforms(t *testing.T) {
 	tier.Lab(t)
@@ -97,6 +100,17 @@ func TestEveryKindConforms(t *testing.T) {
 		c.check(t, k != kinds.Users && k != retention.Policies && info.Only == "")
 	}
 	standby := remote{leader.s, leader.at.Peer(), leader.authorization}
+	named := func(plural, name string) string {
+		return strings.Replace(conformanceSamples[plural], `"name":"x"`, `"name":"`+name+`"`, 1)
+	}
+	for _, order := range [][2]string{{"directories", "oidc-providers"}, {"oidc-providers", "directories"}} {
+		leader.do(200, "PUT", order[0]+"/corp", named(order[0], "corp"))
+		refusal, _ := leader.do(422, "PUT", order[1]+"/Corp", named(order[1], "Corp"))
+		if !strings.Contains(refusal, "cannot both be called") {
+			t.Errorf("%s with the name of one of the %s: %s", order[1], order[0], refusal)
+		}
+		leader.do(204, "DELETE", order[0]+"/corp", "")
+	}
 	_, h := standby.do(200, "GET", "nodes?scope=other&limit=1", "")
 	if !strings.Contains(h.Get("Link"), "after=base&limit=1&scope=other") {
 		t.Errorf("the next page of a scope is %s", h.Get("Link"))
@@ -170,7 +184,10 @@ func (c conformance) check(t *testing.T, created bool) {
 	}
 	if created {
 		c.send(412, "PUT", c.path, c.version(1), "If-Match", "*")
-		c.send(ok, "PUT", c.path+"?dry_run=true", c.version(1))
+		_, planned := c.send(ok, "PUT", c.path+"?dry_run=true", c.version(1))
+		if planned == "" {
+			t.Errorf("%s: the dry run of a creation has no ETag", c.path)
+		}
 		c.send(404, "GET", c.path, "")
 		c.send(422, "PUT", c.Plural+"/another", c.version(1))
 	}
@@ -194,12 +211,27 @@ func (c conformance) check(t *testing.T, created bool) {
 		c.send(409, "PUT", c.path, sent)
 		unchanged("after the same PUT", first, first)
 	}
-	if created {
-		_, again := c.send(ok, "PUT", c.path, shown)
-		unchanged("after a PUT of what was read", again, first)
+	_, back := c.send(ok, "PUT", c.path, shown)
+	if c.Only != "" {
+		first = back
+	}
+	unchanged("after a PUT of what was read", back, first)
+	if c.Only == "" {
+		_, again := c.send(ok, "PUT", c.path+"?dry_run=true", shown)
+		unchanged("after a dry run of what was read", again, first)
+	}
+	if noArrays[c.Plural] != 0 {
+		c.send(noArrays[c.Plural], "POST", c.Plural, "["+shown+"]")
+	} else if c.Only == "" {
+		c.send(200, "POST", c.Plural, "["+shown+"]")
+		c.send(422, "POST", c.Plural, "["+c.version(2)+`,{"unknown":1}]`)
+		unchanged("after a POST of what was read", first, first)
 	}
 	c.send(412, "PUT", c.path, c.version(2), "If-None-Match", "*")
-	c.send(ok, "PUT", c.path+"?dry_run=true", c.version(2))
+	_, planned := c.send(ok, "PUT", c.path+"?dry_run=true", c.version(2))
+	if planned == "" || planned == first {
+		t.Errorf("%s: the dry run of a change has the ETag %q", c.path, planned)
+	}
 	unchanged("after a dry run", first, first)
 
 	key, next := newKey(), c.version(2)

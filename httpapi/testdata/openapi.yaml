@@ -1570,43 +1570,51 @@ components:
     CalendarState:
       properties:
         changes_at:
+          description: When that changes next. Missing if it does not within ten years.
           format: date-time
           readOnly: true
           type: string
         description:
+          description: Free text for people.
           type: string
         from:
-          description: A day of a calendar.
+          description: The first day on which it can operate.
           examples:
             - "2027-01-31"
           format: date
           type: string
         holidays:
+          description: Calendars whose operating days are holidays here.
           items:
             type: string
           type:
             - array
             - "null"
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         operates:
+          description: It is in its operating hours now.
           readOnly: true
           type: boolean
         rules:
+          description: The first rule that covers a time decides. Without one, the calendar does not operate.
           items:
             $ref: "#/components/schemas/CalendarRule"
           type:
             - array
             - "null"
         time_zone:
+          description: "An IANA name such as Asia/Tokyo. Default: UTC."
           type: string
         until:
-          description: A day of a calendar.
+          description: The last day on which it can operate.
           examples:
             - "2027-01-31"
           format: date
           type: string
         workweek:
+          description: The days of the week that can be business days. Default mon-fri.
           type: string
       required:
         - operates
@@ -1617,18 +1625,24 @@ components:
     CheckStatus:
       properties:
         at:
+          description: The time of the latest check.
           format: date-time
           type: string
         detail:
+          description: Why the last failed check failed.
           type: string
         name:
+          description: The check's name.
           type: string
         since:
+          description: When it entered that state.
           format: date-time
           type: string
         state:
+          description: The result of its latest checks.
           type: string
         switch:
+          description: A failure on the leader causes a failover.
           type: boolean
       required:
         - name
@@ -1836,9 +1850,11 @@ components:
     CreatedToken:
       properties:
         expires_at:
+          description: Missing if it never expires.
           format: date-time
           type: string
         id:
+          description: Identifies it in paths.
           type: string
         token:
           description: "Send it as Authorization: Bearer."
@@ -2232,6 +2248,7 @@ components:
             - removed
           type: string
         fields:
+          description: The fields that differ.
           items:
             $ref: "#/components/schemas/FieldDifference"
           type:
@@ -2243,6 +2260,7 @@ components:
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         scope:
+          description: It is a scope, not a node.
           type: boolean
       required:
         - id
@@ -3138,10 +3156,13 @@ components:
         args:
           additionalProperties:
             type: string
+          description: Its names, numbers and quoted text, by parameter.
           type: object
         cause:
           $ref: "#/components/schemas/Fact"
+          description: The fact that led to this one.
         code:
+          description: Identifies the kind of fact.
           type: string
         parts:
           additionalProperties:
@@ -3150,6 +3171,7 @@ components:
             type:
               - array
               - "null"
+          description: Further facts, by their role.
           type: object
       required:
         - code
@@ -3384,10 +3406,13 @@ components:
     FieldDifference:
       properties:
         field:
+          description: Its path, such as ssh.port.
           type: string
         new:
+          description: Its new value.
           type: string
         old:
+          description: Its previous value.
           type: string
       required:
         - field
@@ -3615,9 +3640,11 @@ components:
     GroupFailure:
       properties:
         at:
+          description: When it failed.
           format: date-time
           type: string
         grant:
+          description: The lease under which it failed.
           format: int64
           minimum: 0
           type: integer
@@ -3629,11 +3656,14 @@ components:
             - w
           type: string
         lost:
+          description: The host was lost, and may run the group again when it returns.
           type: boolean
         why:
+          description: The reason.
           type: string
         why_fact:
           $ref: "#/components/schemas/Fact"
+          description: That reason as a fact.
       required:
         - host
         - at
@@ -3809,12 +3839,15 @@ components:
     GroupOnHostStatus:
       properties:
         grant:
+          description: The lease under which the host runs it.
           format: int64
           minimum: 0
           type: integer
         group:
+          description: The group's name.
           type: string
         heard_at:
+          description: When the host last reported to this leader.
           format: date-time
           type: string
         host:
@@ -3825,8 +3858,10 @@ components:
             - w
           type: string
         monitor:
+          description: The monitor that has failed, if any.
           type: string
         monitors:
+          description: The state of each monitor.
           items:
             $ref: "#/components/schemas/CheckStatus"
           type:
@@ -3845,27 +3880,35 @@ components:
             - unheard
           type: string
         problem:
+          description: What is wrong.
           type: string
         resource:
+          description: The resource that has the problem, if any.
           type: string
         resources:
+          description: The state of each resource.
           items:
             $ref: "#/components/schemas/ResourceOnHost"
           type:
             - array
             - "null"
         restarts:
+          description: How often monitors have restarted it on this host.
           format: int64
           type: integer
         since:
+          description: When it entered its phase.
           format: date-time
           type: string
         stray:
+          description: A part of the group that the host starts by itself.
           type: string
         unfit:
+          description: Why it must not be started on this host.
           type: string
         unfit_fact:
           $ref: "#/components/schemas/Fact"
+          description: That reason as a fact.
       required:
         - host
         - group
@@ -3978,8 +4021,10 @@ components:
     GroupState:
       properties:
         awaits:
+          description: It has stopped by itself, and waits for an operator.
           type: boolean
         by:
+          description: The user or member that requested it.
           type: string
         event:
           description: Reason for which a group was started.
@@ -3988,16 +4033,19 @@ components:
             - failover
           type: string
         failed:
+          description: The hosts on which it has failed.
           items:
             $ref: "#/components/schemas/GroupFailure"
           type:
             - array
             - "null"
         grant:
+          description: Rises with each lease to a host.
           format: int64
           minimum: 0
           type: integer
         group:
+          description: The group's name.
           type: string
         host:
           description: "Member of the cluster: managers a and b, third vote w."
@@ -4007,20 +4055,25 @@ components:
             - w
           type: string
         leaving:
+          description: Its host is to stop it.
           type: boolean
         moves:
+          description: How often monitors have moved it.
           format: int64
           type: integer
         paused:
+          description: The monitors that an operator has paused.
           items:
             type: string
           type:
             - array
             - "null"
         since:
+          description: When it entered this state.
           format: date-time
           type: string
         step:
+          description: Rises with each state transition.
           format: int64
           minimum: 0
           type: integer
@@ -4032,11 +4085,14 @@ components:
             - w
           type: string
         wanted:
+          description: It is to run.
           type: boolean
         why:
+          description: The reason for this state.
           type: string
         why_fact:
           $ref: "#/components/schemas/Fact"
+          description: That reason as a fact.
         within:
           description: "A duration: 500ms, 30s, 1h30m."
           examples:
@@ -4053,19 +4109,24 @@ components:
     GroupStatus:
       properties:
         apart:
+          description: Groups that never run on the same host.
           items:
             type: string
           type:
             - array
             - "null"
         built_in:
+          description: It is the managers' own group, which has no definition.
           readOnly: true
           type: boolean
         description:
+          description: Free text for people.
           type: string
         failback:
+          description: Return to the preferred host once that can run it.
           type: boolean
         hosts:
+          description: The hosts that may run it, the preferred one first. Default a, b.
           items:
             description: "Member of the cluster: managers a and b, third vote w."
             enum:
@@ -4077,22 +4138,28 @@ components:
             - array
             - "null"
         manual:
+          description: Wait for an operator instead of starting or failing over automatically.
           type: boolean
         monitors:
+          description: The checks that restart or move it.
           items:
             $ref: "#/components/schemas/GroupMonitor"
           type:
             - array
             - "null"
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         need:
+          description: What an operator must do.
           readOnly: true
           type: string
         need_fact:
           $ref: "#/components/schemas/Fact"
+          description: The need as a fact.
           readOnly: true
         "on":
+          description: The latest report of each host.
           items:
             $ref: "#/components/schemas/GroupOnHostStatus"
           readOnly: true
@@ -4100,26 +4167,31 @@ components:
             - array
             - "null"
         problem:
+          description: Why it does not run, or what is wrong.
           readOnly: true
           type: string
         problem_fact:
           $ref: "#/components/schemas/Fact"
+          description: The problem as a fact.
           readOnly: true
         resources:
+          description: What the group starts and stops.
           items:
             $ref: "#/components/schemas/GroupResource"
           type:
             - array
             - "null"
         revision:
+          description: Rises with each change. In a request, the revision that the change was made from.
           format: int64
           minimum: 0
           type: integer
         state:
           $ref: "#/components/schemas/GroupState"
+          description: What the leader has decided for it.
           readOnly: true
         stop_within:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: "How long an isolated host has to stop it before it is reset: 2s to 10m."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -4553,6 +4625,7 @@ components:
     Imported:
       properties:
         differences:
+          description: The nodes and scopes that changed.
           items:
             $ref: "#/components/schemas/Difference"
           type:
@@ -5347,6 +5420,7 @@ components:
     JobUnitHead:
       properties:
         description:
+          description: Free text for people.
           type: string
         id:
           description: ID of a job or a job unit.
@@ -5354,11 +5428,14 @@ components:
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         jobs:
+          description: The number of its jobs, without job nets.
           format: int64
           type: integer
         name:
+          description: The name that people see.
           type: string
         revision:
+          description: Rises with each change. In a request, the revision that the change was made from.
           format: int64
           minimum: 0
           type: integer
@@ -9070,15 +9147,19 @@ components:
     ResourceObject:
       properties:
         effect:
+          description: What the change did to it.
           enum:
             - added
             - changed
             - unchanged
           type: string
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
-        object: {}
+        object:
+          description: The object, with secrets masked.
         revision:
+          description: Its ETag, without quotes.
           type: string
       required:
         - name
@@ -9088,6 +9169,7 @@ components:
     ResourceOnHost:
       properties:
         name:
+          description: The resource's name.
           type: string
         phase:
           description: "State of a group or resource: broken means that its host takes no further automatic action. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
@@ -9102,8 +9184,10 @@ components:
             - unheard
           type: string
         problem:
+          description: What is wrong.
           type: string
         since:
+          description: When it entered its phase.
           format: date-time
           type: string
       required:
@@ -9784,6 +9868,7 @@ components:
           readOnly: true
           type: integer
         description:
+          description: Free text for people.
           type: string
         id:
           description: Id of a node or a scope.
@@ -9791,6 +9876,7 @@ components:
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         name:
+          description: The name that people see.
           type: string
         parent:
           description: Id of a node or a scope.
@@ -11280,13 +11366,16 @@ components:
     TriggerLeftOut:
       properties:
         count:
+          description: The number of occurrences.
           format: int64
           minimum: 0
           type: integer
         since:
+          description: The time of the first.
           format: date-time
           type: string
         why:
+          description: The reason.
           type: string
       required:
         - count
@@ -11328,23 +11417,30 @@ components:
     TriggerStatus:
       properties:
         alone:
+          description: Start no session while the last one runs.
           type: boolean
         description:
+          description: Free text for people.
           type: string
         disabled:
+          description: Keeps the definition, but does not use it.
           type: boolean
         each:
+          description: Each late due time starts its own session.
           type: boolean
         event:
           $ref: "#/components/schemas/TriggerEvent"
+          description: Starts for events.
         file:
           $ref: "#/components/schemas/TriggerFile"
+          description: Starts for files.
         if_busy:
+          description: With wait, a start that alone would skip waits for its turn.
           enum:
             - wait
           type: string
         late:
-          description: "A duration: 500ms, 30s, 1h30m."
+          description: How late a start may be.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -11352,30 +11448,40 @@ components:
           type: string
         left_out:
           $ref: "#/components/schemas/TriggerLeftOut"
+          description: The occurrences that started no session since the last report.
           readOnly: true
         limit:
           $ref: "#/components/schemas/TriggerLimit"
+          description: Bounds how many sessions it starts.
         name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
         next:
+          description: When its schedule is due next. Missing if it is not within ten years.
           format: date-time
           readOnly: true
           type: string
         problem:
+          description: Why it cannot start a session.
           readOnly: true
           type: string
         revision:
+          description: Rises with each change. In a request, the revision that the change was made from.
           format: int64
           minimum: 0
           type: integer
         schedule:
           $ref: "#/components/schemas/Schedule"
+          description: Starts at times.
         session:
+          description: The last session that it started.
           readOnly: true
           type: string
         start:
           $ref: "#/components/schemas/JobStart"
+          description: What it starts.
         warnings:
+          description: Where its schedule may not mean what it seems to.
           items:
             type: string
           readOnly: true
@@ -11410,14 +11516,23 @@ components:
     UserChange:
       additionalProperties: false
       properties:
+        created_at:
+          description: Ignored, so that a user can be sent back as it was read.
+          format: date-time
+          readOnly: true
+          type: string
+        name:
+          description: The name in the path.
+          type: string
         password:
+          description: The new password.
           format: password
           maxLength: 1024
           minLength: 12
           type: string
           writeOnly: true
         role:
-          description: admin, operator, viewer, or the names of custom roles, separated by commas.
+          description: admin, operator, viewer, or custom roles separated by commas.
           type: string
       type: object
     UserView:
@@ -19045,7 +19160,7 @@ paths:
           headers:
             ETag:
               schema:
-                description: The revision, for If-Match. A dry run has none.
+                description: The revision, for If-Match.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
@@ -20036,7 +20151,7 @@ paths:
           headers:
             ETag:
               schema:
-                description: The revision, for If-Match. A dry run has none.
+                description: The revision, for If-Match.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
@@ -20432,7 +20547,7 @@ paths:
           headers:
             ETag:
               schema:
-                description: The revision, for If-Match. A dry run has none.
+                description: The revision, for If-Match.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
@@ -22117,7 +22232,7 @@ paths:
           headers:
             ETag:
               schema:
-                description: The revision, for If-Match. A dry run has none.
+                description: The revision, for If-Match.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
@@ -23864,7 +23979,7 @@ paths:
           headers:
             ETag:
               schema:
-                description: The revision, for If-Match. A dry run has none.
+                description: The revision, for If-Match.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
@@ -26705,7 +26820,7 @@ paths:
           headers:
             ETag:
               schema:
-                description: The revision, for If-Match. A dry run has none.
+                description: The revision, for If-Match.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
@@ -27458,7 +27573,7 @@ paths:
           headers:
             ETag:
               schema:
-                description: The revision, for If-Match. A dry run has none.
+                description: The revision, for If-Match.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
@@ -27605,7 +27720,7 @@ paths:
           headers:
             ETag:
               schema:
-                description: The revision, for If-Match. A dry run has none.
+                description: The revision, for If-Match.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
@@ -29683,7 +29798,7 @@ paths:
           headers:
             ETag:
               schema:
-                description: The revision, for If-Match. A dry run has none.
+                description: The revision, for If-Match.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"
@@ -30541,7 +30656,7 @@ paths:
           headers:
             ETag:
               schema:
-                description: The revision, for If-Match. A dry run has none.
+                description: The revision, for If-Match.
                 type: string
         "400":
           $ref: "#/components/responses/Problem"

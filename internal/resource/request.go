@@ -22,6 +22,8 @@ type Request struct {
 
 	// Notes are the warnings and side effects of the change.
 	Notes []string
+	// Planned identifies what a dry run would write. It is empty if that is nothing.
+	Planned string
 }
 
 // Usable returns how much of a shared limit the client may use.

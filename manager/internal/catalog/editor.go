@@ -6,6 +6,7 @@ package catalog
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"slices"
 	"time"
@@ -109,6 +110,16 @@ type plan struct {
 	removal    bool // it adds nothing
 }
 
+// revision identifies what the plan writes. It is empty if that is nothing.
+func (p plan) revision() string {
+	if len(p.batch.Writes) == 0 && p.repository == nil {
+		return ""
+	}
+	documents, _ := json.Marshal(p.batch.Writes) // both are encoded for the log too
+	nodes, _ := json.Marshal(p.repository)
+	return resource.Revision(append(documents, nodes...))
+}
+
 // stamp changes with everything that makes apply refuse a plan as outdated.
 type stamp struct{ step, repository uint64 }
 
@@ -157,6 +168,9 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 			return err
 		}
 		p.batch.Step, p.dryRun = before.step, p.dryRun || request.DryRun
+		if request.DryRun {
+			request.Planned = p.revision()
+		}
 		if err := e.complete(ctx, &p.batch, p.repository); err != nil {
 			return err
 		}
