@@ -39,8 +39,12 @@ func TestNarrowJobsMeetTheLimit(t *testing.T) {
 		has, nodes int
 		want       bool
 	}{
-		{clusterversion.V4, 0, 100, false}, {clusterversion.V4, 0, 101, true}, {clusterversion.V4, 100, 1, true},
-		{clusterversion.V4, 101, 1, false}, {clusterversion.V3, 100, 100, false}, {clusterversion.V3, 0, 101, true},
+		{clusterversion.V4, 0, 100, false},
+		{clusterversion.V4, 0, 101, true},
+		{clusterversion.V4, 100, 1, true},
+		{clusterversion.V4, 101, 1, false},
+		{clusterversion.V3, 100, 100, false},
+		{clusterversion.V3, 0, 101, true},
 	} {
 		s := &session{jobs: []job{{runs: make([]run, c.has)}}}
 		s.ClusterVersion = c.version

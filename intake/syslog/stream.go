@@ -81,7 +81,7 @@ type Stream struct {
 	transport futago.Transport
 	log       *slog.Logger
 	ln        net.Listener
-	door      door
+	door      *door
 	quiet     quiet
 
 	received, bytes, truncated, discarded, faults atomic.Uint64
@@ -110,7 +110,7 @@ func ListenStream(ctx context.Context, cfg StreamConfig) (*Stream, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 	s.log = cfg.Logger.With("component", name, "address", cfg.Address)
-	s.door = door{log: s.log, to: cfg.Appender, trying: map[netip.Addr]chan struct{}{}}
+	s.door = &door{log: s.log, to: cfg.Appender, trying: map[netip.Addr]chan struct{}{}}
 	lc := net.ListenConfig{KeepAliveConfig: net.KeepAliveConfig{
 		Enable: true, Idle: time.Minute, Interval: 15 * time.Second, Count: 4,
 	}}

@@ -55,7 +55,7 @@ type appender struct {
 	// sources reports whether the cluster version lets labelled series have a source and their own
 	// node, and lets the log keep released series and losses.
 	sources func() bool
-	lost     *lostSamples
+	lost    *lostSamples
 	// reported has the sorted series of each source's last set.
 	reported map[string][]uint32
 	// inherited stands in for reported until a target's first scrape.

@@ -40,10 +40,9 @@ type savedLoss struct {
 }
 
 // classLost has one document, which is written from cluster version 4 with the samples that lack others.
-const (
-	classLost    record.Class[[]savedLoss] = "lost samples"
-	lostDocument                           = "all"
-)
+const classLost record.Class[[]savedLoss] = "lost samples"
+
+const lostDocument = "all"
 
 // lostSamples remembers what the history had no capacity for, so that no rule is ok without it.
 type lostSamples struct {
