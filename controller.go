@@ -18,6 +18,8 @@ type HostStatus struct {
 	Paths []PathStatus `json:"paths,omitempty"`
 	// PeerRuns: the other controller says that its manager runs and takes part.
 	PeerRuns bool `json:"peer_runs,omitzero"`
+	// PeerFailing are the health checks that the other controller reports as failing.
+	PeerFailing []string `json:"peer_failing,omitempty"`
 	// LastReset is the last time that Futago reset this host.
 	LastReset HostReset `json:"last_reset,omitzero"`
 }

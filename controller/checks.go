@@ -18,7 +18,6 @@ import (
 	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/probes/clock"
 	"github.com/futago/futago/probes/disk"
-	"github.com/futago/futago/probes/icmp"
 	"github.com/futago/futago/probes/link"
 	"github.com/futago/futago/probes/space"
 	"github.com/futago/futago/probes/tcp"
@@ -81,7 +80,7 @@ func check(name string, k config.CheckConfig, look func(context.Context) error) 
 }
 
 // target is the look at an address of the configuration, which was validated.
-func target(t string, full *fullPings) func(context.Context) error {
+func target(t string, answered *answeredPings) func(context.Context) error {
 	if ap, err := netip.ParseAddrPort(t); err == nil {
 		return func(ctx context.Context) error { return resend(ctx, tcp.Probe{Address: ap, Host: true}.Look) }
 	}
@@ -89,8 +88,10 @@ func target(t string, full *fullPings) func(context.Context) error {
 	if err != nil {
 		return func(context.Context) error { return err }
 	}
-	small := func(ctx context.Context) error { return resend(ctx, icmp.Probe{Address: a}.Look) }
-	return bothSizes(a, small, full.optional(a, fullPing(a)).look)
+	p := newPinger(a)
+	quality := answered.quality(a, p)
+	reaches := func(ctx context.Context) error { return resend(ctx, p.small) }
+	return func(ctx context.Context) error { return quality.lookWith(ctx, reaches) }
 }
 
 // links are the interfaces that this host cannot do without.

@@ -397,7 +397,7 @@ func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn
 			c.drill(p, *m.Drill)
 		case m.Ask != nil && m.Ask.Fresh:
 			c.tasks.Go(func() { // pulses must not wait for it
-				c.lookAtSelf(ctx)
+				c.lookAtSelf(ctx, m.Ask.NetworkOnly)
 				c.reply(conn, m.Ask.ID)
 			})
 		case m.Ask != nil:
@@ -427,6 +427,9 @@ func (c *Controller) answer() (a control.Answer) {
 		a.Host.Paths = p.Paths()
 		s, ok := p.State()
 		a.Host.PeerRuns = ok && s.Runs
+		if ok {
+			a.Host.PeerFailing = s.Ill
+		}
 	}
 	if c.intake != nil {
 		a.Settings = c.settings.Load().Revision

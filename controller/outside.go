@@ -16,18 +16,13 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/probes/icmp"
 )
 
 // probe is one look at something. It returns nil if that is healthy.
 type probe = func(context.Context) error
 
-const (
-	// resendInterval is how long a probe waits for an answer before it is sent again.
-	resendInterval = 250 * time.Millisecond
-	// fullPacket is the packet size of an ordinary Ethernet.
-	fullPacket = 1500
-)
+// resendInterval is how long a probe waits for an answer before it is sent again.
+const resendInterval = 250 * time.Millisecond
 
 // resend repeats a probe until one is answered, so that a lost packet is not a failure.
 func resend(ctx context.Context, look probe) error {
@@ -58,50 +53,6 @@ func resend(ctx context.Context, look probe) error {
 	return err
 }
 
-// optional is a probe that many healthy networks filter. Its silence counts only once it has been answered.
-type optional struct {
-	probe    probe
-	answered atomic.Bool
-	// firstAnswer is called when it begins to count. It may be nil.
-	firstAnswer func()
-}
-
-func (o *optional) look(ctx context.Context) error {
-	if o.answered.Load() {
-		return resend(ctx, o.probe)
-	}
-	ctx, cancel := context.WithTimeout(ctx, resendInterval)
-	defer cancel()
-	isFirst := o.probe(ctx) == nil && !o.answered.Swap(true)
-	if isFirst && o.firstAnswer != nil {
-		o.firstAnswer()
-	}
-	return nil
-}
-
-// fullPing is an echo request that fills a packet.
-func fullPing(a netip.Addr) probe {
-	headers := 20 + 8
-	if a.Is6() {
-		headers = 40 + 8
-	}
-	return icmp.Probe{Address: a, Size: fullPacket - headers}.Look
-}
-
-// bothSizes looks at a host with a small and a full packet at once.
-func bothSizes(a netip.Addr, small, full probe) probe {
-	return func(ctx context.Context) error {
-		large := make(chan error, 1)
-		go func() { large <- full(ctx) }()
-		err := small(ctx)
-		if <-large == nil || err != nil {
-			return err
-		}
-		return futago.Errorf(futago.CodeUnavailable, "%s answers small packets, but no longer those of %d bytes", a, fullPacket).
-			WithAction("check the MTU of this host's interface and switch port")
-	}
-}
-
 const (
 	// gatewayFile has the last gateway that answered.
 	gatewayFile = "gateway"
@@ -115,21 +66,20 @@ type gateway struct {
 	// find returns the gateway of the members' interface, or the zero value.
 	find func() netip.Addr
 	// metPeer reports whether the other controller has answered since this one started.
-	metPeer func() bool
-	// ping returns the probes of an address.
-	ping func(netip.Addr) (small, full probe)
-	// fullPings has the addresses whose full packets count from the start.
-	fullPings *fullPings
+	metPeer  func() bool
+	ping     func(netip.Addr) pinger
+	answered *answeredPings
 
-	mu          sync.Mutex // guards what follows
-	found       time.Time
-	address     netip.Addr
-	small, full *optional
-	stored      string
+	mu      sync.Mutex // guards what follows
+	found   time.Time
+	address netip.Addr
+	small   *optional
+	quality linkQuality
+	stored  string
 }
 
 // current returns the gateway and its probes.
-func (g *gateway) current() (a netip.Addr, small, full *optional, remembered bool) {
+func (g *gateway) current() (a netip.Addr, small *optional, _ linkQuality, remembered bool) {
 	g.mu.Lock()
 	a = g.address
 	due := !a.IsValid() || time.Since(g.found) >= routeInterval
@@ -143,10 +93,10 @@ func (g *gateway) current() (a netip.Addr, small, full *optional, remembered boo
 		g.found = time.Now()
 	}
 	if a != g.address {
-		small, full := g.ping(a)
-		g.address, g.small, g.full = a, &optional{probe: small}, g.fullPings.optional(a, full)
+		p := g.ping(a)
+		g.address, g.small, g.quality = a, &optional{probe: p.small, trial: p.small}, g.answered.quality(a, p)
 	}
-	return g.address, g.small, g.full, g.remembered()
+	return g.address, g.small, g.quality, g.remembered()
 }
 
 // remembered reports whether the gateway answered before this start. A host that starts cut off
@@ -162,7 +112,7 @@ func (g *gateway) counts() bool {
 }
 
 func (g *gateway) look(ctx context.Context) error {
-	a, small, full, remembered := g.current()
+	a, small, quality, remembered := g.current()
 	if !a.IsValid() {
 		return nil
 	}
@@ -177,7 +127,7 @@ func (g *gateway) look(ctx context.Context) error {
 		}
 		return nil
 	}
-	err := bothSizes(a, reaches, full.look)(ctx)
+	err := quality.lookWith(ctx, reaches)
 	switch {
 	case small.answered.Load():
 		g.remember(a)
@@ -198,7 +148,7 @@ func (g *gateway) remember(a netip.Addr) {
 }
 
 // newGateway follows the gateway of the interface over which this member reaches its peer.
-func (c *Controller) newGateway(full *fullPings) *gateway {
+func (c *Controller) newGateway(answered *answeredPings) *gateway {
 	path := c.dir.Path(gatewayFile)
 	stored, _ := os.ReadFile(path) // none before the first answer
 	address := func(m futago.MemberID) netip.Addr {
@@ -206,9 +156,8 @@ func (c *Controller) newGateway(full *fullPings) *gateway {
 		return c.book.Address(host)
 	}
 	return &gateway{
-		path: path, stored: string(stored), metPeer: c.metPeer.Load, fullPings: full,
+		path: path, stored: string(stored), metPeer: c.metPeer.Load, answered: answered, ping: newPinger,
 		find: func() netip.Addr { return gatewayBetween(address(c.node.Member), address(c.node.Member.Peer())) },
-		ping: func(a netip.Addr) (small, full probe) { return icmp.Probe{Address: a}.Look, fullPing(a) },
 	}
 }
 

@@ -18,12 +18,10 @@ import (
 
 // selfChecks are this host's looks at its network and its name resolution.
 type selfChecks struct {
-	network probe
 	gateway *gateway // nil with health.targets
 	names   names
 
-	mu    sync.Mutex // held during a fresh look
-	began time.Time  // of the last one
+	freshNetwork, freshNames freshLook
 }
 
 // prepareSelfChecks returns them as regular health checks.
@@ -31,20 +29,22 @@ func (c *Controller) prepareSelfChecks() []health.Check {
 	h, s := c.cfg.Health, &c.self
 	s.names.book, s.names.lookup = c.book, net.DefaultResolver.LookupHost
 	s.names.refresh()
-	full := openFullPings(c.dir.Path(fullPingsFile))
+	answered := openAnsweredPings(c.dir.Path(answeredPingsFile))
+	var network probe
 	if len(h.Targets) > 0 {
 		var looks []probe
 		for _, t := range h.Targets {
-			looks = append(looks, target(t, full))
+			looks = append(looks, target(t, answered))
 		}
-		s.network = health.Quorum(h.Quorum, looks...)
+		network = health.Quorum(h.Quorum, looks...)
 	} else {
-		s.gateway = c.newGateway(full)
-		s.network = s.gateway.look
+		s.gateway = c.newGateway(answered)
+		network = s.gateway.look
 	}
+	s.freshNetwork.probe, s.freshNames.probe = network, s.names.look
 	slower := h.Outside
 	slower.Interval, slower.Timeout = 2*slower.Interval, 2*slower.Timeout
-	return []health.Check{check(selfcheck.Network, h.Outside, s.network), check(selfcheck.Names, slower, s.names.look)}
+	return []health.Check{check(selfcheck.Network, h.Outside, network), check(selfcheck.Names, slower, s.names.look)}
 }
 
 // checkStatuses leaves out the checks that have nothing to look at, because those prove no health.
@@ -58,31 +58,45 @@ func (c *Controller) checkStatuses() []futago.CheckStatus {
 
 // lookAtSelf probes the network and the names now, for a manager whose peer is silent. A failure
 // counts at once. The disk needs no extra probe, because its check does not wait for the network.
-func (c *Controller) lookAtSelf(ctx context.Context) {
-	asked := time.Now()
-	c.self.mu.Lock()
-	defer c.self.mu.Unlock()
-	if c.self.began.After(asked) {
-		return
+func (c *Controller) lookAtSelf(ctx context.Context, networkOnly bool) {
+	fresh := map[string]*freshLook{selfcheck.Network: &c.self.freshNetwork}
+	if !networkOnly {
+		fresh[selfcheck.Names] = &c.self.freshNames
 	}
-	c.self.began = time.Now()
-	looking, cancel := context.WithTimeout(ctx, selfcheck.Timeout)
-	defer cancel()
-	probes := map[string]probe{selfcheck.Network: c.self.network, selfcheck.Names: c.self.names.look}
 	var looks sync.WaitGroup
 	for _, s := range c.checkStatuses() {
-		look := probes[s.Name]
+		look := fresh[s.Name]
 		if look == nil || s.State == futago.CheckFailing {
 			continue
 		}
-		looks.Go(func() {
-			err := look(looking)
-			if err != nil && ctx.Err() == nil {
-				c.health.Push(s.Name, err)
-			}
-		})
+		looks.Go(func() { look.run(ctx, func(err error) { c.health.Push(s.Name, err) }) })
 	}
 	looks.Wait()
+}
+
+// freshLook lets those who ask at the same time share one look.
+type freshLook struct {
+	probe probe
+
+	mu    sync.Mutex // held during a look
+	began time.Time  // of the last one
+}
+
+// run returns after a look that began after the call.
+func (f *freshLook) run(ctx context.Context, failed func(error)) {
+	asked := time.Now()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.began.After(asked) {
+		return
+	}
+	f.began = time.Now()
+	looking, cancel := context.WithTimeout(ctx, selfcheck.Timeout)
+	defer cancel()
+	err := f.probe(looking)
+	if err != nil && ctx.Err() == nil {
+		failed(err)
+	}
 }
 
 // names checks the host names by which the manager reaches the members and the register.

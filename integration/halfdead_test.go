@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/netip"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -23,7 +24,7 @@ import (
 	"github.com/futago/futago/internal/test/tier"
 )
 
-var halfDeadSeeds = flag.Int("halfdeadseeds", 2, "how many seeds of half-dead hosts, from -first on; 14 cover each fault on the leader and the standby")
+var halfDeadSeeds = flag.Int("halfdeadseeds", 2, "how many seeds of half-dead hosts, from -first on; 18 cover each fault on the leader and the standby")
 
 // servesWithin is how soon the healthy host must serve.
 const servesWithin = 15 * time.Second
@@ -42,6 +43,8 @@ const (
 	saysDisk    = "the disk of host %s is faulty or slow"
 	saysNames   = "host %s cannot resolve names"
 	saysSilent  = "manager %s does not answer"
+	// Whether a host that loses packets can still report its fault depends on the loss.
+	saysNetworkOrSilent = "the network of host %[1]s is faulty|manager %[1]s does not answer"
 )
 
 var halfDeaths = []halfDeath{
@@ -52,6 +55,8 @@ var halfDeaths = []halfDeath{
 	{"suspended", (*halfDeadSite).suspend, "", saysSilent},
 	{"no DNS", (*halfDeadSite).noDNS, saysNames, saysNames},
 	{"small MTU", port(lab.Link{MTU: 1400}, lab.Link{MTU: 1400}), saysNetwork, saysNetwork},
+	{"lossy in", lossyPort(true), saysNetwork, saysNetworkOrSilent},
+	{"lossy out", lossyPort(false), saysNetwork, saysNetworkOrSilent},
 }
 
 // halfDeadSite has the managers, the witness, the clients, the gateway and the name server on one
@@ -59,6 +64,7 @@ var halfDeaths = []halfDeath{
 type halfDeadSite struct {
 	*fencedSite
 	disk *lab.FaultyDisk
+	rng  *rand.Rand
 }
 
 // halfDeadOptions are what a test needs beyond that.
@@ -127,6 +133,27 @@ func port(in, out lab.Link) func(*halfDeadSite, string) func() {
 	}
 }
 
+// lossyPort loses 30 to 80 % of the frames in one direction.
+func lossyPort(inbound bool) func(*halfDeadSite, string) func() {
+	return func(s *halfDeadSite, host string) func() {
+		s.require(time.Minute, host+" has measured its link", func() error { return s.measuresLoss(host) })
+		lossy := lab.Link{Loss: 0.3 + 0.5*s.rng.Float64()}
+		s.t.Logf("the loss is %.0f %%", 100*lossy.Loss)
+		if inbound {
+			return port(lossy, lab.Link{})(s, host)
+		}
+		return port(lab.Link{}, lossy)(s, host)
+	}
+}
+
+func (s *halfDeadSite) measuresLoss(host string) error {
+	answered, err := os.ReadFile(filepath.Join(s.Path(host), "answered-pings"))
+	if err == nil && !strings.Contains(string(answered), "burst") {
+		err = fmt.Errorf("only %q", answered)
+	}
+	return err
+}
+
 func (s *halfDeadSite) slowDisk(string) (repair func()) {
 	s.must(s.disk.Set(lab.DiskFault{SlowSync: 400 * time.Millisecond}))
 	return func() { s.must(s.disk.Set(lab.DiskFault{})) }
@@ -158,14 +185,14 @@ func (s *halfDeadSite) suspend(host string) (resume func()) {
 	}
 }
 
-// firstLine waits for a text in the first line of a host's status, and returns all of that.
+// firstLine waits for one of the texts, separated by |, in the first line of a host's status, and returns all of that.
 func (s *halfDeadSite) firstLine(host, want string) (out string) {
 	s.t.Helper()
 	s.require(30*time.Second, "the status of "+host, func() error {
 		var err error
 		out, err = s.Output(host, "status", "--dir", s.Path(host))
 		line, _, _ := strings.Cut(out, "\n")
-		if !strings.Contains(line, want) {
+		if !slices.ContainsFunc(strings.Split(want, "|"), func(text string) bool { return strings.Contains(line, text) }) {
 			return errors.Join(fmt.Errorf("its first line lacks %q:\n%s", want, out), err)
 		}
 		return nil
@@ -234,12 +261,13 @@ func runHalfDead(t *testing.T, fault halfDeath, fenced, sickLeads bool, seed int
 	switch fault.name {
 	case "slow disk":
 		o.faultyDisk = sick
-	case "small MTU", "tiny MTU":
+	case "small MTU", "tiny MTU", "lossy in", "lossy out":
 		o.fabric = lab.Switch
 	case "paused", "suspended":
 		o.stayOff = true // after a power cycle it would no longer be paused
 	}
 	s := newHalfDeadSite(t, o)
+	s.rng = rng
 	if sickLeads {
 		s.lead(sick)
 	} else {

@@ -43,7 +43,10 @@ func newFenceHost(m *Manager) *fenceHost {
 		kind, _ := m.registerPlace()
 		h.vote.Store(kind == rule.Kind)
 		h.register = m.own.Register
-		h.register.UseFencing(private.Key{}, rule.Hooks{Active: h.vote.Load, Current: h.caughtUp, Silent: h.Wake, Contact: h.Contact, Directory: m.node.Identity()})
+		h.register.UseFencing(private.Key{}, rule.Hooks{
+			Active: h.vote.Load, Current: h.caughtUp, Silent: h.Wake, Contact: h.Contact, Directory: m.node.Identity(),
+			NetworkFaulty: func() bool { return m.tether.networkWasFaulty() },
+		})
 	}
 	return h
 }

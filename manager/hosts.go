@@ -13,7 +13,7 @@ import (
 // sick reports whether a manager's host has found a fault of its own.
 func (j *judgement) sick() (found bool) {
 	for _, host := range []futago.MemberID{j.st.ReportedBy, j.st.ReportedBy.Peer()} {
-		fault := selfcheck.Fault(host, j.member(host).Local.Host.Checks)
+		fault := selfcheck.Fault(host, j.checks(host))
 		if fault == nil {
 			continue
 		}
@@ -27,6 +27,15 @@ func (j *judgement) sick() (found bool) {
 		j.find(finding.UnhealthyLeader.New(leader, leader.Peer()))
 	}
 	return found
+}
+
+// checks are a host's health checks. Of a silent manager, its controller may still tell.
+func (j *judgement) checks(host futago.MemberID) []futago.CheckStatus {
+	ms := j.member(host)
+	if ms.Reachable || host == j.st.ReportedBy {
+		return ms.Local.Host.Checks
+	}
+	return selfcheck.Reported(j.own().PeerFailing)
 }
 
 // healthier reports whether a manager answers and passes its checks, while another fails one.

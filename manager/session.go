@@ -102,6 +102,7 @@ func (m *Manager) register() (*raftfsm.VoteConfig, thirdvote.Opened, error) {
 	reg, err := places{m}.Open(address)
 	return &raftfsm.VoteConfig{
 		Register: reg, Place: thirdvote.Place{Generation: n.Generation, Address: address}, Places: places{m}, OnEvent: m.voteEvent,
+		NetworkFaulty: m.tether.networkFaulty,
 	}, reg, err
 }
 

@@ -231,32 +231,50 @@ const askLimit = 250 * time.Millisecond
 // host asks the controller for its status. The last known one is returned when it
 // does not answer soon.
 func (t *tether) host() control.Answer {
-	a, _ := t.ask(false, askLimit)
+	a, _ := t.ask(context.Background(), control.Ask{}, askLimit)
 	return a
 }
 
 // lookAtSelf is host after a fresh look at this host's network and name resolution. A look that
 // is under way may come first. It reports false if the controller does not answer.
 func (t *tether) lookAtSelf() (_ control.Answer, fresh bool) {
-	return t.ask(true, 2*selfcheck.Timeout+askLimit)
+	return t.ask(context.Background(), control.Ask{Fresh: true}, lookLimit)
 }
 
-func (t *tether) ask(fresh bool, limit time.Duration) (_ control.Answer, answered bool) {
+// lookLimit bounds the wait for a fresh look.
+const lookLimit = 2*selfcheck.Timeout + askLimit
+
+// networkFaulty is lookAtSelf for the third vote. Without an answer, the last one counts.
+func (t *tether) networkFaulty(ctx context.Context) bool {
+	a, _ := t.ask(ctx, control.Ask{Fresh: true, NetworkOnly: true}, lookLimit)
+	return selfcheck.NetworkFails(a.Host.Checks)
+}
+
+// networkWasFaulty does not wait: it reads the last answer, and asks for the next.
+func (t *tether) networkWasFaulty() bool {
+	_ = t.conn.Send(control.Message{Ask: &control.Ask{}}) // the next call asks again
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return selfcheck.NetworkFails(t.latest.Host.Checks)
+}
+
+func (t *tether) ask(ctx context.Context, q control.Ask, limit time.Duration) (_ control.Answer, answered bool) {
 	ch := make(chan control.Answer, 1)
 	t.mu.Lock()
 	t.next++
-	id := t.next
-	t.asked[id] = ch
+	q.ID = t.next
+	t.asked[q.ID] = ch
 	t.mu.Unlock()
-	if err := t.conn.Send(control.Message{Ask: &control.Ask{ID: id, Fresh: fresh}}); err == nil {
+	if err := t.conn.Send(control.Message{Ask: &q}); err == nil {
 		select {
 		case a := <-ch:
 			return a, true
 		case <-time.After(limit):
+		case <-ctx.Done():
 		}
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	delete(t.asked, id)
+	delete(t.asked, q.ID)
 	return t.latest, false
 }

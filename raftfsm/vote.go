@@ -20,6 +20,8 @@ type VoteConfig struct {
 	Places thirdvote.Places
 	// OnEvent is told what happens around the third vote; it returns at once.
 	OnEvent func(thirdvote.Event)
+	// NetworkFaulty is that of [thirdvote.Config].
+	NetworkFaulty func(context.Context) bool
 }
 
 // newVoter reads the register and wraps the transport, before Raft starts.
@@ -28,6 +30,7 @@ func (n *Node) newVoter(ctx context.Context, inner closableTransport) (closableT
 		Self: n.member, Identity: register.Identity(n.cfg.Dir.Node().Identity()), Register: n.cfg.Vote.Register,
 		Place: n.cfg.Vote.Place, Places: n.cfg.Vote.Places, Peer: greeter{n}, File: n.cfg.Dir.Path(voteFile),
 		HeartbeatTimeout: n.timing.Heartbeat, Logger: n.cfg.Logger, OnEvent: n.cfg.Vote.OnEvent,
+		NetworkFaulty: n.cfg.Vote.NetworkFaulty,
 	}, n.logs)
 	if err != nil {
 		return nil, err

@@ -143,6 +143,8 @@ type Ask struct {
 	ID uint64 `json:"id"`
 	// Fresh makes the controller probe its network and name resolution before it answers.
 	Fresh bool `json:"fresh,omitempty"`
+	// NetworkOnly spares a fresh look the wait for name servers.
+	NetworkOnly bool `json:"network_only,omitempty"`
 }
 
 // Answer is what the controller knows now.

@@ -49,7 +49,7 @@ func (d Decision) String() string {
 	case ReasonOff:
 		return "failing checks do not trigger a switchover: controller.switches_per_hour is 0"
 	case ReasonPeer:
-		return "the other manager is not healthy either"
+		return "the other manager does not answer, or is not healthy either"
 	case ReasonHeld:
 		return fmt.Sprintf("the last failover was too recent; the next one is allowed in %s", wait)
 	case ReasonPerson:

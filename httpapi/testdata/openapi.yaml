@@ -4588,6 +4588,12 @@ components:
           type:
             - array
             - "null"
+        peer_failing:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         peer_runs:
           type: boolean
         process:

@@ -1,6 +1,7 @@
 package thirdvote
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -37,6 +38,9 @@ type Config struct {
 	Places Places
 	// Peer reaches the other manager. May be nil in tests of one node.
 	Peer Peer
+	// NetworkFaulty takes a fresh look at this host's own network. A manager for which it
+	// reports true gives its silent peer time to use the third vote first. May be nil.
+	NetworkFaulty func(context.Context) bool
 	// File keeps the highest version seen and whether this directory was
 	// admitted. It lies in the data directory.
 	File string

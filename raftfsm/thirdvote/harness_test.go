@@ -96,6 +96,8 @@ type node struct {
 	// greet, if set, is called before a greeting of this node is answered by
 	// the other one.
 	greet atomic.Pointer[func()]
+	// faulty is what a look at its own network finds.
+	faulty atomic.Bool
 }
 
 type option func(map[futago.MemberID]*node)
@@ -201,6 +203,7 @@ func (n *node) open(ctx context.Context) (*Voter, error) {
 	return Open(ctx, Config{
 		Self: n.id, Identity: n.identity, Register: n.client, Place: n.place, Places: placesOf{n}, Peer: peerOf{n}, File: n.file(),
 		HeartbeatTimeout: heartbeat, switches: n.switches, revert: n.revert, floorInterval: n.floorInterval,
+		NetworkFaulty: func(context.Context) bool { return n.faulty.Load() },
 		OnEvent: func(e Event) {
 			n.mu.Lock()
 			defer n.mu.Unlock()

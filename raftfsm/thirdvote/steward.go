@@ -24,6 +24,7 @@ type steward struct {
 	nextReadmit  time.Time
 	readmitPause time.Duration
 	soloFailing  bool // and said so
+	stall        stall
 }
 
 // Run is the steward: it keeps the register read, and on the leader greets the
@@ -106,6 +107,8 @@ func (s *steward) step(ctx context.Context) time.Duration {
 		switch {
 		case want && now.Before(s.nextSolo):
 			return min(pause, s.nextSolo.Sub(now))
+		case want && s.delaysSolo(l.Commit, now):
+			return min(pause, hb/4)
 		case want:
 			if !s.becomeSolo(ctx) {
 				s.nextSolo = time.Now().Add(hb / 4)
@@ -151,7 +154,7 @@ func (s *steward) follow(l rules.Local) {
 	v.mu.Unlock()
 	s.led = led
 	s.nextSolo, s.nextReadmit, s.nextGreeting = time.Time{}, time.Time{}, time.Time{}
-	s.readmitPause, s.soloFailing = 0, false
+	s.readmitPause, s.soloFailing, s.stall = 0, false, stall{}
 	v.wake()
 }
 

@@ -203,6 +203,9 @@ func (v *Voter) voteOnce(term uint64, trial, unread bool) (rep rules.VoteReply, 
 		if rep.Granted && v.peerLeads(peer, term) {
 			return rules.VoteReply{Term: term, Reason: rules.ReasonPeerLeads}, true
 		}
+		if rep.Granted && v.delaysElection(ctx) {
+			return rules.VoteReply{Term: term}, true
+		}
 		return rep, true
 	case !rep.Write:
 		if !rep.Granted {

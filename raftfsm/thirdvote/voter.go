@@ -28,6 +28,7 @@ type Voter struct {
 
 	reads     *shared[register.Record]
 	greetings *shared[Greeting]
+	looks     *shared[networkLook]
 	wg        sync.WaitGroup // barriers given up
 
 	// fileMu is held while the memory is changed and written, so it is held
@@ -69,6 +70,7 @@ type Voter struct {
 
 	peer    Greeting // the last answer
 	contact contact
+	network networkLook // the last one
 	waiting *waiting
 	ownTerm uint64 // the leadership in which ownIndex was sent
 	// ownIndex is the first entry of ownTerm.
@@ -98,6 +100,7 @@ func newVoter(cfg Config, mem memory) *Voter {
 	v := &Voter{cfg: cfg, place: cfg.Place, reg: cfg.Register, mem: mem, changed: make(chan struct{}), reachable: true, started: time.Now()}
 	v.reads = newShared(cfg.ReadTimeout, v.readRegister)
 	v.reads.begin, v.reads.end = v.readBegins, v.readEnds
+	v.looks = v.newNetworkLooks()
 	v.greetings = newShared(cfg.HeartbeatTimeout, v.exchange)
 	v.greetings.end = func(_ uint64, g Greeting, err error) {
 		if err == nil {
@@ -130,6 +133,7 @@ func (v *Voter) Admitted() bool {
 func (v *Voter) Close() error {
 	v.reads.close()
 	v.greetings.close()
+	v.looks.close()
 	done := make(chan struct{})
 	go func() { v.wg.Wait(); close(done) }()
 	select {

@@ -24,19 +24,33 @@ const Timeout = 900 * time.Millisecond
 // Fault says which part of a host is faulty, or returns nil. A cause comes before its effects:
 // without a network, names do not resolve either.
 func Fault(host futago.MemberID, checks []futago.CheckStatus) *futago.Fact {
-	failing := func(name string) bool {
-		return slices.ContainsFunc(checks, func(c futago.CheckStatus) bool { return c.Name == name && fails(c) })
-	}
 	switch {
-	case failing(Interface), failing(Network):
+	case NetworkFails(checks):
 		return finding.NetworkFaulty.New(host)
-	case failing(Disk):
+	case failing(checks, Disk):
 		return finding.DiskFaulty.New(host)
-	case failing(Names):
+	case failing(checks, Names):
 		return finding.NamesFaulty.New(host)
 	default:
 		return nil
 	}
+}
+
+// NetworkFails reports whether a host has found its own network faulty.
+func NetworkFails(checks []futago.CheckStatus) bool {
+	return failing(checks, Interface) || failing(checks, Network)
+}
+
+// Reported turns the names of the failing checks, which a host tells its peer, into statuses.
+func Reported(names []string) (checks []futago.CheckStatus) {
+	for _, name := range names {
+		checks = append(checks, futago.CheckStatus{Name: name, State: futago.CheckFailing, Switch: true})
+	}
+	return checks
+}
+
+func failing(checks []futago.CheckStatus, name string) bool {
+	return slices.ContainsFunc(checks, func(c futago.CheckStatus) bool { return c.Name == name && fails(c) })
 }
 
 // fails leaves out a check whose failure the site has declared harmless.

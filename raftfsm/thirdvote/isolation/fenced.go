@@ -18,13 +18,14 @@ import (
 // alone only on proof that the peer has ended. Register.mu guards it.
 //
 // Proofs name instances, so a late one cannot be taken for a later process. An instance is a
-// process from its start until it exits, leaves, is paused, or fails to write its copy.
+// process from its start until it exits, leaves, steps aside, is paused, or fails to write its copy.
 type fencing struct {
 	instance uint64
 	left     bool
 	live     []uint64  // the peer's instances that may have met this one
 	ended    []uint64  // the last ones that are proven to have ended
 	silent   time.Time // start of the first unanswered question since the last contact
+	missed   time.Time // end of the last unanswered question
 	awake    time.Time // when this process last read its clocks
 	paused   bool      // it has been paused, and has not met the peer since
 }
@@ -141,6 +142,9 @@ func (r *Register) askFenced(ctx context.Context) (a Answer, left bool, err erro
 	if r.depart(ctx) {
 		return a, true, nil
 	}
+	if errors.Is(err, errAside) {
+		return a, false, unavailable(rules.ReasonNoEvidence, errAside)
+	}
 	r.mu.Lock()
 	if r.fencing.silent.IsZero() && !r.heard.After(start) {
 		r.fencing.silent = start
@@ -202,6 +206,5 @@ func (r *Register) Leave(ctx context.Context, _ private.Key) error {
 	if again || !r.cell.together() {
 		return nil
 	}
-	_, err := r.o.Peer.Exchange(ctx, Request{From: r.o.Self, Instance: instance, Leaving: true})
-	return err
+	return r.sayEnded(ctx, instance)
 }

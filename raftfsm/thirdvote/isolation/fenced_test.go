@@ -23,6 +23,7 @@ func fencedSite(t *testing.T) (s *site, a, b *host, rec register.Record) {
 	for _, h := range s.hosts {
 		h.stop()
 		h.hooks = rule.Hooks{Active: func() bool { return true }, Current: func() bool { return true }, Silent: func() {}, Contact: func() {}, Directory: rec.Identity(h.id)}
+		h.hooks.NetworkFaulty = h.faulty.Load
 		h.sync.Store(new(func(*os.File) error { return nil }))
 	}
 	a.start()
@@ -104,6 +105,54 @@ func TestFenced_LateProofOfPause(t *testing.T) {
 	})
 }
 
+// A host whose network is faulty lets its peer continue, whichever of them asks, and returns when it is repaired.
+func TestFenced_StepsAside(t *testing.T) {
+	for _, faultyAsks := range []bool{false, true} {
+		bubble(t, func(t *testing.T) {
+			s, a, b, rec := fencedSite(t)
+			a.faulty.Store(true)
+			b.reads(rec)
+			if b.standing() != rules.Together {
+				t.Error("b continued alone although the link was reliable")
+			}
+			s.change(func() { s.cut = true })
+			a.refuses(rec, "not confirmed to be off")
+			b.refuses(rec, "not confirmed to be off")
+			s.change(func() { s.cut = false })
+			if faultyAsks {
+				a.refuses(rec, "network is faulty")
+			} else {
+				b.reads(rec)
+			}
+			if b.standing() == rules.Together {
+				t.Fatal("b did not continue alone")
+			}
+			rec, _ = b.writes(rec)
+			a.refuses(rec, "network is faulty")
+			a.faulty.Store(false)
+			a.reads(rec)
+		})
+	}
+}
+
+// A fault that both hosts see, such as the gateway's, makes neither step aside.
+func TestFenced_BothFaulty(t *testing.T) {
+	bubble(t, func(t *testing.T) {
+		s, a, b, rec := fencedSite(t)
+		a.faulty.Store(true)
+		b.faulty.Store(true)
+		s.change(func() { s.cut = true })
+		a.refuses(rec, "not confirmed to be off")
+		b.refuses(rec, "not confirmed to be off")
+		s.change(func() { s.cut = false })
+		a.reads(rec)
+		b.reads(rec)
+		if a.standing() != rules.Together || b.standing() != rules.Together {
+			t.Errorf("the copies are %s and %s", a.standing(), b.standing())
+		}
+	})
+}
+
 // Whatever is late, at most one copy stands alone, and both meet again without an operator.
 func TestFenced_Random(t *testing.T) {
 	alone := 0
@@ -136,6 +185,8 @@ func TestFenced_Random(t *testing.T) {
 					_ = r.Leave(ctx, key) // it may be cut off
 					cancel()
 					h.stop()
+				case step == 5:
+					h.faulty.Store(rng.IntN(2) == 0)
 				case step == 3:
 					good := h.sync.Swap(new(func(*os.File) error { return errors.New("disk") }))
 					time.Sleep(delay)
@@ -152,6 +203,7 @@ func TestFenced_Random(t *testing.T) {
 			s.change(func() { s.cut, s.delay = false, 0 })
 			for _, h := range s.hosts {
 				h.stop()
+				h.faulty.Store(false)
 				h.start()
 			}
 			a.reads(rec)

@@ -48,6 +48,7 @@ type host struct {
 
 	hooks  rule.Hooks
 	paused atomic.Int64 // nanoseconds that its clocks have skipped
+	faulty atomic.Bool  // its own network
 }
 
 // newSite makes two hosts without copies; their managers run.

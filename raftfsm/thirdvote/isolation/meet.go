@@ -109,10 +109,18 @@ func (r *Register) exchange(ctx context.Context, q Request) (Answer, error) {
 	if q.Instance = before.instance; before.left {
 		return Answer{}, errLeft
 	}
+	q.StepAside = r.wantsPeerAside(own.Copy)
+	q.Faulty = r.unreliable() && r.wouldStepAside()
 	start := r.now()
 	a, err := r.o.Peer.Exchange(ctx, q)
 	if err != nil {
+		r.mu.Lock()
+		r.fencing.missed = r.now()
+		r.mu.Unlock()
 		return a, err
+	}
+	if a.StepAside {
+		return a, r.stepAside(ctx, q.Instance)
 	}
 	r.contact()
 	r.mu.Lock()

@@ -20,17 +20,23 @@ type Request struct {
 	// Instance identifies the sender's process. With Leaving, that has ended.
 	Instance uint64 `json:"instance,omitempty"`
 	Leaving  bool   `json:"leaving,omitempty"`
+	// StepAside asks a manager whose network is faulty to let the sender continue alone.
+	StepAside bool `json:"step_aside,omitempty"`
+	// Faulty: the sender's network is, and it would step aside.
+	Faulty bool `json:"faulty,omitempty"`
 }
 
 // Answer is the other manager's copy, after the request was dealt with.
 type Answer struct {
 	Copy rules.Copy `json:"copy"`
 	Met  bool       `json:"met"`
-	// Out: its disk takes no copy now. It has forgotten that it has met the sender, and
-	// so will not go on alone.
+	// Out: its disk takes no copy now, or it steps aside. It has forgotten that it has
+	// met the sender, and so will not go on alone.
 	Out bool `json:"out,omitempty"`
 	// Instance identifies the process that answers.
 	Instance uint64 `json:"instance,omitempty"`
+	// StepAside takes up [Request.Faulty]. Such an answer has no copy.
+	StepAside bool `json:"step_aside,omitempty"`
 }
 
 // Peer asks the other manager, whose [Register.Serve] answers. Nothing may cache or
@@ -48,6 +54,9 @@ func (r *Register) Serve(ctx context.Context, q Request) (Answer, error) {
 		r.PeerEnded(ctx, private.Key{}, q.Instance)
 		return Answer{}, nil
 	}
+	if q.Faulty && r.wantsPeerAside(r.cell.peek()) {
+		return Answer{StepAside: true}, nil
+	}
 	r.contact()
 	r.mu.Lock()
 	r.contacts++ // before the copy is looked at, see leave
@@ -57,6 +66,9 @@ func (r *Register) Serve(ctx context.Context, q Request) (Answer, error) {
 	r.mu.Unlock()
 	if left {
 		return Answer{}, errLeft
+	}
+	if q.StepAside && r.wouldStepAside() && r.stayOut() {
+		return Answer{Out: true, Instance: instance}, nil
 	}
 	// The other manager waits for the answer, and for no more than half a heartbeat.
 	patient, cancel := context.WithTimeout(ctx, r.cell.patience(r.o.Heartbeat/3))

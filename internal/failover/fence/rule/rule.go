@@ -75,6 +75,8 @@ type Hooks struct {
 	Silent func()
 	// Contact is called for each question or answer of the peer.
 	Contact func()
+	// NetworkFaulty reports what this host last found of its own network. It may be nil.
+	NetworkFaulty func() bool
 	// Directory identifies this manager's data directory.
 	Directory [16]byte
 }
