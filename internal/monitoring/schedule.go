@@ -69,6 +69,7 @@ func (s *Schedule) Advance() bool {
 		return false
 	}
 	s.due = time.Now()
+	c.queue[s.place] = waitingOf(s)
 	heap.Fix(&c.queue, s.place)
 	c.summon(s.due)
 	return true

@@ -29,7 +29,7 @@ func (c *Scheduler) summon(now time.Time) {
 	if c.summoned || len(c.queue) == 0 {
 		return
 	}
-	if due := c.queue[0].due; due.After(now) {
+	if due := c.queue[0].schedule.due; due.After(now) {
 		c.setAlarm(due, now)
 		return
 	}
@@ -90,8 +90,8 @@ func (c *Scheduler) work() {
 // runDue makes calls until none is due. The caller holds mu, which is released during each call.
 func (c *Scheduler) runDue() {
 	now := time.Now()
-	for len(c.queue) > 0 && !c.queue[0].due.After(now) {
-		s := c.queue[0]
+	for len(c.queue) > 0 && !c.queue[0].schedule.due.After(now) {
+		s := c.queue[0].schedule
 		heap.Pop(&c.queue)
 		c.summon(now)
 		due := s.due
@@ -105,28 +105,38 @@ func (c *Scheduler) runDue() {
 }
 
 // dueQueue is a heap of the waiting schedules, earliest first.
-type dueQueue []*Schedule
+type dueQueue []waiting
+
+// waiting repeats a schedule's due time, because reading that for each comparison would miss the cache.
+type waiting struct {
+	due      time.Duration // since origin
+	schedule *Schedule
+}
+
+var origin = time.Now()
+
+func waitingOf(s *Schedule) waiting { return waiting{s.due.Sub(origin), s} }
 
 func (q dueQueue) Len() int           { return len(q) }
-func (q dueQueue) Less(i, j int) bool { return q[i].due.Before(q[j].due) }
+func (q dueQueue) Less(i, j int) bool { return q[i].due < q[j].due }
 
 func (q dueQueue) Swap(i, j int) {
 	q[i], q[j] = q[j], q[i]
-	q[i].place = i
-	q[j].place = j
+	q[i].schedule.place = i
+	q[j].schedule.place = j
 }
 
 func (q *dueQueue) Push(schedule any) {
 	s, _ := schedule.(*Schedule) // only schedules are pushed
 	s.place = len(*q)
-	*q = append(*q, s)
+	*q = append(*q, waitingOf(s))
 }
 
 func (q *dueQueue) Pop() any {
 	last := len(*q) - 1
-	s := (*q)[last]
+	s := (*q)[last].schedule
 	s.place = -1
-	(*q)[last] = nil
+	(*q)[last] = waiting{}
 	*q = (*q)[:last]
 	return s
 }

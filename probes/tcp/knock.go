@@ -3,7 +3,6 @@ package tcp
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/netip"
 	"os"
 	"time"
@@ -17,66 +16,45 @@ func knock(ctx context.Context, to netip.AddrPort) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	family, address := socketAddress(to)
-	fd, err := unix.Socket(family, unix.SOCK_STREAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
+	address := sockaddrOf(to)
+	fd, err := openSocket(&address)
 	if err != nil {
 		return os.NewSyscallError("socket", err)
 	}
-	err = connect(fd, address)
-	if inProgress(err) {
-		err = connect(fd, address) // a peer on this host has answered already
+	pending, err := connect(fd, &address)
+	if pending {
+		pending, err = connect(fd, &address) // a peer on this host has answered already
 	}
-	if inProgress(err) {
+	if pending {
 		return await(ctx, fd, address)
 	}
-	_ = unix.Close(fd) // nothing was written
+	closeSocket(fd)
 	return err
 }
 
-func socketAddress(to netip.AddrPort) (family int, _ unix.Sockaddr) {
-	host, port := to.Addr().Unmap(), int(to.Port())
-	if host.Is4() {
-		return unix.AF_INET, &unix.SockaddrInet4{Addr: host.As4(), Port: port}
-	}
-	return unix.AF_INET6, &unix.SockaddrInet6{Addr: host.As16(), Port: port}
-}
-
 // connect starts the attempt of a socket, or returns the result that it has so far.
-func connect(fd int, to unix.Sockaddr) error {
-	err := unix.Connect(fd, to)
-	if err == nil && connectedToItself(fd, to) {
-		err = unix.ECONNREFUSED
+func connect(fd int, to *sockaddr) (pending bool, _ error) {
+	errno := connectSocket(fd, to)
+	switch {
+	case errno == unix.EINPROGRESS, errno == unix.EALREADY, errno == unix.EINTR:
+		return true, nil
+	case errno != 0:
+		return false, os.NewSyscallError("connect", errno)
+	case connectedToItself(fd, to):
+		return false, os.NewSyscallError("connect", unix.ECONNREFUSED)
 	}
-	return os.NewSyscallError("connect", err)
-}
-
-func inProgress(err error) bool {
-	return errors.Is(err, unix.EINPROGRESS) || errors.Is(err, unix.EALREADY) || errors.Is(err, unix.EINTR)
+	return false, nil
 }
 
 // connectedToItself reports whether the kernel chose the target's own port for the socket. It
 // can do so only if nothing listens there, and TCP then completes the connection all the same.
-func connectedToItself(fd int, to unix.Sockaddr) bool {
-	own, _ := unix.Getsockname(fd)
-	if addrPort(own).Port() != addrPort(to).Port() {
-		return false
-	}
-	peer, _ := unix.Getpeername(fd)
-	return addrPort(own) == addrPort(peer)
-}
-
-func addrPort(address unix.Sockaddr) netip.AddrPort {
-	switch a := address.(type) {
-	case *unix.SockaddrInet4:
-		return netip.AddrPortFrom(netip.AddrFrom4(a.Addr), uint16(a.Port))
-	case *unix.SockaddrInet6:
-		return netip.AddrPortFrom(netip.AddrFrom16(a.Addr), uint16(a.Port))
-	}
-	return netip.AddrPort{}
+func connectedToItself(fd int, to *sockaddr) bool {
+	own := socketName(unix.SYS_GETSOCKNAME, fd)
+	return own.port() == to.port() && own == socketName(unix.SYS_GETPEERNAME, fd)
 }
 
 // await waits in the runtime's poller for the result of a socket's attempt, and closes the socket.
-func await(ctx context.Context, fd int, to unix.Sockaddr) error {
+func await(ctx context.Context, fd int, to sockaddr) error {
 	socket := os.NewFile(uintptr(fd), "tcp")
 	defer socket.Close()
 	raw, err := socket.SyscallConn()
@@ -86,8 +64,9 @@ func await(ctx context.Context, fd int, to unix.Sockaddr) error {
 	defer context.AfterFunc(ctx, func() { _ = socket.SetWriteDeadline(time.Unix(1, 0)) })()
 	var result error
 	err = raw.Write(func(uintptr) bool {
-		result = connect(fd, to)
-		return !inProgress(result)
+		var pending bool
+		pending, result = connect(fd, &to)
+		return !pending
 	})
 	if err != nil {
 		return cmp.Or(ctx.Err(), err)

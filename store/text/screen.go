@@ -2,6 +2,7 @@ package text
 
 import (
 	"bytes"
+	"encoding/binary"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -32,18 +33,29 @@ func (q Query) Screen(_ private.Key, dictionary []string) func(encoded []byte) b
 		}
 		folded = append(folded[:0], encoded...)
 		lowerASCII(folded)
-		return !slices.ContainsFunc(needles, func(n []byte) bool { return !bytes.Contains(folded, n) }) || mayChange(encoded)
+		missing := slices.IndexFunc(needles, func(n []byte) bool { return !bytes.Contains(folded, n) })
+		if missing < 0 {
+			return true
+		}
+		needles[0], needles[missing] = needles[missing], needles[0] // the rarest word tends to come first
+		return mayChange(encoded)
 	}
 }
 
 // inAddress reports whether a text could be part of an address in one of its spellings.
 func inAddress(s string) bool { return strings.Trim(s, "0123456789abcdef.") == "" }
 
+// hasLeadByte reports whether one of eight bytes has its two highest bits set.
+func hasLeadByte(eight uint64) bool { return eight&(eight<<1)&0x8080808080808080 != 0 }
+
 // mayChange reports whether normalisation could change any part of b.
 func mayChange(b []byte) bool {
 	const firstLead = 0xc2 // of a character with several bytes
-	for i, c := range b {
-		if c < firstLead {
+	for i := 0; i < len(b); i++ {
+		for i+8 < len(b) && !hasLeadByte(binary.LittleEndian.Uint64(b[i:])) {
+			i += 8
+		}
+		if b[i] < firstLead {
 			continue
 		}
 		if r, n := utf8.DecodeRune(b[i:]); n > 1 && !commonCJK(r) {

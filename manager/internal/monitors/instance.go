@@ -113,6 +113,11 @@ func (e *Engine) wall(t time.Time) time.Time {
 	return t.Add(time.Until(e.env.Now()).Round(time.Second))
 }
 
+// outsideCalendar reports whether an instance rests at the time of a timer. Most have no calendar, and need no clock.
+func (e *Engine) outsideCalendar(c *config, in *instance, t time.Time) bool {
+	return in.policy.Calendar != "" && !c.operates(in.policy.Calendar, e.wall(t))
+}
+
 func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 	running, at := e.inFlight.Add(1), e.wall(due)
 	defer e.inFlight.Add(-1)

@@ -23,7 +23,7 @@ type inquiry struct {
 // overdue reports whether an instance needs an alert because it has no result, and adds the
 // nodes whose agents must poll to prod. An agent that does not poll is one alert, that of its connection.
 func (e *Engine) overdue(c *config, in *instance, now time.Time, prod map[futago.FacilityID]bool) bool {
-	if !c.operates(in.policy.Calendar, e.wall(now)) {
+	if e.outsideCalendar(c, in, now) {
 		in.awaited, in.inquiry = now, inquiry{}
 	}
 	agent, left := in.node, in.patience()-now.Sub(in.awaited)
