@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/peer"
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/host/runstate"
 )
 
@@ -76,7 +77,7 @@ func (m *child) began(pid int, conn *control.Conn, at time.Time, t config.Timers
 	m.conn, m.pulse, m.killed, m.drill, m.beaten = conn, control.Pulse{}, "", "", 0
 	interval := latePulse(t) / 2 // a watch counts at most two intervals for each check
 	m.watch = supervise.NewWatch(startLimit, interval)
-	m.writing, m.applying = supervise.NewWatch(stall, interval), supervise.NewWatch(stall, interval)
+	m.writing, m.applying = supervise.NewWatch(stall, t.Pulse()), supervise.NewWatch(stall, t.Pulse())
 	m.watch.Alive(control.Now()) // the others begin with the first pulse: until then nothing is known
 	m.status.State, m.status.PID, m.status.StartedAt = futago.ProcessRunning, pid, at.UTC()
 }
@@ -375,7 +376,7 @@ func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn
 		case m.Pulse != nil:
 			first := c.manager.beat(*m.Pulse)
 			if ctx.Err() == nil { // one that is asked to exit has its own limit
-				late.Reset(latePulse(c.timers))
+				late.Reset(beat.Pulse(latePulse(c.timers), c.node.Member, m.Pulse.Leader))
 				c.supervise(p)
 			}
 			if c.reign != nil {

@@ -123,7 +123,7 @@ func (t *tether) beat(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-every.C:
-			every.Reset(beat.Until(interval))
+			every.Reset(beat.Until(beat.Pulse(interval, t.m.node.Member, pulse.Leader)))
 			switch hung := t.hung(); {
 			case hung && lives == nil:
 				back := make(chan struct{})
