@@ -15,8 +15,8 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/controller/peer"
 	"github.com/futago/futago/controller/supervise"
-	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/host/runstate"
+	"github.com/futago/futago/internal/private"
 )
 
 // StartFunc starts a manager process that holds the given end of the control link.
@@ -77,7 +77,7 @@ func (m *child) began(pid int, conn *control.Conn, at time.Time, t config.Timers
 	m.conn, m.pulse, m.killed, m.drill, m.beaten = conn, control.Pulse{}, "", "", 0
 	interval := latePulse(t) / 2 // a watch counts at most two intervals for each check
 	m.watch = supervise.NewWatch(startLimit, interval)
-	m.writing, m.applying = supervise.NewWatch(stall, t.Pulse()), supervise.NewWatch(stall, t.Pulse())
+	m.writing, m.applying = supervise.NewWatch(stall, interval), supervise.NewWatch(stall, interval)
 	m.watch.Alive(control.Now()) // the others begin with the first pulse: until then nothing is known
 	m.status.State, m.status.PID, m.status.StartedAt = futago.ProcessRunning, pid, at.UTC()
 }
@@ -376,7 +376,7 @@ func (c *Controller) listenTo(ctx context.Context, p Process, conn *control.Conn
 		case m.Pulse != nil:
 			first := c.manager.beat(*m.Pulse)
 			if ctx.Err() == nil { // one that is asked to exit has its own limit
-				late.Reset(beat.Pulse(latePulse(c.timers), c.node.Member, m.Pulse.Leader))
+				late.Reset(m.Pulse.Next(private.Key{}, c.node.Member, latePulse(c.timers)))
 				c.supervise(p)
 			}
 			if c.reign != nil {

@@ -2,11 +2,7 @@
 // costs more than most of that work does.
 package beat
 
-import (
-	"time"
-
-	"github.com/futago/futago"
-)
+import "time"
 
 // Until returns the time until the next multiple of an interval.
 func Until(interval time.Duration) time.Duration {
@@ -15,15 +11,6 @@ func Until(interval time.Duration) time.Duration {
 
 // After is [time.After] for the next multiple of an interval.
 func After(interval time.Duration) <-chan time.Time { return time.After(Until(interval)) }
-
-// Pulse returns the time between a manager's signs of life. A standby has no lease to renew,
-// so it needs half as many.
-func Pulse(interval time.Duration, self, leader futago.MemberID) time.Duration {
-	if leader != "" && leader != self {
-		return 2 * interval
-	}
-	return interval
-}
 
 // Shorten returns a wait that ends at the last multiple of an interval before the given one would,
 // or that wait itself if there is none.
