@@ -19,11 +19,12 @@ const reportLimit = 256
 type reporter struct {
 	m       *Manager
 	queue   chan command.Proposal
+	added   chan struct{} // ends the pause between two tries
 	dropped atomic.Uint64
 }
 
 func newReporter(m *Manager) *reporter {
-	return &reporter{m: m, queue: make(chan command.Proposal, reportLimit)}
+	return &reporter{m: m, queue: make(chan command.Proposal, reportLimit), added: make(chan struct{}, 1)}
 }
 
 // report records an event and never waits. One that finds the queue full is
@@ -55,6 +56,10 @@ func (r *reporter) add(at time.Time, p command.Proposal) {
 	default:
 		r.dropped.Add(1)
 	}
+	select {
+	case r.added <- struct{}{}:
+	default:
+	}
 }
 
 func newProposalID() command.ID { return task.NewID() }
@@ -68,8 +73,11 @@ func (r *reporter) run(ctx context.Context) {
 			return
 		case p := <-r.queue:
 			for !r.propose(ctx, p) {
-				if sleep(ctx, reportPause); ctx.Err() != nil {
+				select {
+				case <-ctx.Done():
 					return
+				case <-r.added: // such as a switch, whose leader may not last for the whole pause
+				case <-time.After(reportPause):
 				}
 			}
 		}
