@@ -2,15 +2,12 @@ package syslog
 
 import (
 	"strings"
-	"unicode/utf8"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/intake/charset"
 )
 
 const utf8BOM = "\xef\xbb\xbf"
-
-func validUTF8(s string) bool { return utf8.ValidString(s) }
 
 // converter makes valid UTF-8 of the parts of a message.
 type converter struct {

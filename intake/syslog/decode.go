@@ -4,8 +4,8 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/intake/charset"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/internal/trap/trapblock"
 )
 
@@ -98,8 +98,9 @@ func decode(t *futago.Trap, r *futago.Received, s *futago.IntakeSettings) (parts
 	}
 	raw := r.Raw[:end]
 	p := parser{s: string(raw), severity: defaultSeverity, facility: defaultFacility}
-	c := converter{s: p.s, name: charset.Detect(raw, s.Charset(futago.KindSyslog, r.Source.Addr()))}
-	c.plain = (c.name == charset.ASCII || c.name == charset.UTF8 && validUTF8(p.s)) && strings.IndexByte(p.s, 0) < 0
+	name, plain := charset.DetectPlain(raw, s.Charset(futago.KindSyslog, r.Source.Addr()))
+	c := converter{s: p.s, name: name}
+	c.plain = plain && strings.IndexByte(p.s, 0) < 0
 	t.Charset = c.name
 
 	if end == 0 {

@@ -82,6 +82,8 @@ type ruleCache struct {
 	settings *futago.IntakeSettings
 	known    int // rules that have a number in the store
 	bySender map[sender]dedup.RuleID
+	// last is the latest hit, because the copies of a connection follow each other.
+	last senderRule
 }
 
 type sender struct {
@@ -89,12 +91,18 @@ type sender struct {
 	source netip.Addr
 }
 
+type senderRule struct {
+	sender
+	id    dedup.RuleID
+	known bool
+}
+
 // maxSenders bounds the cache; beyond it starts anew.
 const maxSenders = 1 << 16
 
 // reset takes over new settings, which are not changed from now on.
 func (c *ruleCache) reset(s *futago.IntakeSettings) {
-	c.settings = s
+	c.settings, c.last = s, senderRule{}
 	c.bySender = make(map[sender]dedup.RuleID)
 }
 
@@ -104,7 +112,11 @@ func (c *ruleCache) reset(s *futago.IntakeSettings) {
 func (t *transaction) rule(k futago.Kind, a netip.Addr) (dedup.RuleID, error) {
 	c := &t.m.rules
 	s := sender{k, a}
+	if c.last.known && c.last.sender == s {
+		return c.last.id, nil
+	}
 	if id, ok := c.bySender[s]; ok {
+		c.last = senderRule{s, id, true}
 		return id, nil
 	}
 	r := c.settings.Rule(k, a)

@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
@@ -32,7 +33,8 @@ func (x *Index) Events(ctx context.Context, q futago.EventQuery) (futago.EventPa
 	}
 	budget, cancel := context.WithTimeout(ctx, x.o.Budget)
 	defer cancel()
-	p, err := x.search(ctx, budget, f, gs)
+	second := sync.OnceValues(func() (*store.Filter, error) { return x.filter(ctx, q) })
+	p, err := x.search(ctx, budget, f, gs, second)
 	if err != nil && x.indexFault(err) {
 		x.markDamaged(err)
 		return x.o.Store.Page(ctx, f)
@@ -65,14 +67,18 @@ type walk struct {
 	full   bool
 	// outlines says that the caller needs no contents, and no event has to be verified.
 	outlines bool
+	lookups  int // so far
+	// secondFilter equals f, which is for one goroutine.
+	secondFilter func() (*store.Filter, error)
 }
 
-func (x *Index) search(ctx, budget context.Context, f *store.Filter, gs []group) (store.Page, error) {
+func (x *Index) search(ctx, budget context.Context, f *store.Filter, gs []group, second func() (*store.Filter, error)) (store.Page, error) {
 	newest, err := x.o.Store.NewestEvent(ctx)
 	if err != nil {
 		return store.Page{}, err
 	}
 	w := &walk{x: x, f: f, groups: gs, words: wordsOf(f.Text), lo: max(f.Lo, x.oldest.Load()<<segShift), hi: min(f.Hi, newest), page: store.Page{Complete: true}}
+	w.secondFilter = second
 	w.outlines = outline.Requested(ctx) && decided(f)
 	x.files.RLock()
 	defer x.files.RUnlock()
@@ -228,6 +234,10 @@ func (w *walk) lookup(ctx context.Context, ids []uint64) error {
 	add := func(ev futago.Event) bool {
 		w.full = w.page.Add(ev, w.f.Limit)
 		return !w.full
+	}
+	w.lookups++
+	if w.splits(ids) {
+		return w.lookupHalves(ctx, ids, add)
 	}
 	if w.outlines {
 		return w.x.o.Store.Outlines(ctx, private.Key{}, w.f, ids, add)

@@ -39,20 +39,26 @@ func Decode(b []byte, setting string) (text, name string) {
 
 // Detect returns the character set that [Decode] reads b as.
 func Detect(b []byte, setting string) string {
+	name, _ := DetectPlain(b, setting)
+	return name
+}
+
+// DetectPlain is [Detect], and also reports whether b is its own decoding.
+func DetectPlain(b []byte, setting string) (name string, plain bool) {
 	if isASCII(b) {
 		if bytes.IndexByte(b, 0x1b) >= 0 && isISO2022JP(b) {
-			return ISO2022JP
+			return ISO2022JP, false
 		}
-		return ASCII
+		return ASCII, true
 	}
 	if utf8.Valid(b) {
-		return UTF8
+		return UTF8, true
 	}
 	switch setting {
 	case ShiftJIS, EUCJP, Latin1, ISO2022JP:
-		return setting
+		return setting, false
 	}
-	return guess(b)
+	return guess(b), false
 }
 
 // DecodeAs reads b as the named character set; an unknown name is read as

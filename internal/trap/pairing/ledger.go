@@ -224,11 +224,14 @@ func (l *Ledger) repeated(c *Copy) *occurrence {
 	if last.identity == c.identity {
 		return last
 	}
-	seq, ok = l.storms[c.identity]
-	if ok && last.leadAt(c.At) > stormLead && last.at != c.At {
-		return l.at(seq)
+	if last.at == c.At || last.leadAt(c.At) <= stormLead { // before the lookup, which misses the cache
+		return nil
 	}
-	return nil
+	seq, ok = l.storms[c.identity]
+	if !ok {
+		return nil
+	}
+	return l.at(seq)
 }
 
 // Repeated returns the event that the copy may be folded into, or 0. The caller compares
