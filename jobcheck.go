@@ -68,6 +68,8 @@ func (c *jobCheck) collect(j *Job, depth int) error {
 	}
 	for _, id := range ids {
 		switch {
+		case id == "":
+			return Errorf(CodeInvalid, "the unit or one of its jobs has no id")
 		case !id.Valid():
 			return Errorf(CodeInvalid, "%q is not a valid job ID", id).WithAction("use 1 to 64 letters, digits and . _ -, a letter or digit first")
 		case c.jobs[id] != nil:

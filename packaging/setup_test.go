@@ -92,3 +92,31 @@ func TestSetupPair(t *testing.T) {
 		return err == nil
 	})
 }
+
+// TestSetupResumes lets the service fail once, and then repeats the command.
+func TestSetupResumes(t *testing.T) {
+	tier.Lab(t)
+	_, bin := bootHosts(t, map[string][]int{"a": {10}})
+	const (
+		create  = "futago setup create --name p --fence --profile vm --address 192.168.56.10 --admin-password-file -"
+		dropIn  = "/etc/systemd/system/futago.service.d"
+		breakIt = "mkdir -p " + dropIn + "; printf '[Service]\\nExecStartPre=/bin/sh -c \"echo no luck; false\"\\n' >" + dropIn + "/x.conf; systemctl daemon-reload"
+		repair  = "rm " + dropIn + "/x.conf; systemctl daemon-reload; systemctl restart futago"
+	)
+	run := func(script, want string) {
+		t.Helper()
+		out, err := inHost(t, bin, "a", script+"; echo exit $?", "a long password\n")
+		if !regexp.MustCompile("(?s)" + want).MatchString(out) {
+			t.Fatalf("%s: %v\n%s", script, err, out)
+		}
+	}
+	run(breakIt+"; "+create, "no luck.*run the same command again.*exit [1-9]")
+	run(repair, "exit 0")
+	await(t.Context(), t, "the manager leads", func() bool {
+		out, _ := inHost(t, bin, "a", "futago status", "")
+		return regexp.MustCompile(`Leader +a`).MatchString(out)
+	})
+	run("futago setup", "no admin yet.*exit [1-9]")
+	run(create+" && futago users", "Adding the admin.*member a.*admin.*exit 0")
+	run(create, "already a member.*exit [1-9]")
+}

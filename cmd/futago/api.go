@@ -31,7 +31,7 @@ func (e *env) client() (*client.Client, error) {
 		socket := filepath.Join(g.Dir, manager.SocketName)
 		if _, err := os.Stat(socket); err != nil {
 			return nil, futago.Errorf(futago.CodeUnavailable, "no manager is running on this host: %v", err).
-				WithAction("start it (futago controller), give its directory with --dir, or name a manager with --api host:7700 or futago login")
+				WithAction("start it (systemctl start futago, or futago setup on a new host), give its directory with --dir, or name a manager with --api host:7700 or futago login")
 		}
 		cfg.Socket = socket
 	}

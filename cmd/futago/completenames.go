@@ -11,7 +11,6 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 )
 
 // completionTimeout bounds the wait after a press of Tab.
@@ -25,18 +24,35 @@ type namesCmd struct {
 
 // Run prints one name on each line.
 func (c *namesCmd) Run(e *env) error {
-	ctx, cancel := context.WithTimeout(e.ctx, completionTimeout)
-	defer cancel()
-	type named struct{ ID, Name futago.FacilityID }
-	return call(e, func(cl *client.Client, out *[]named) error {
-		return cl.Get(ctx, "/api/v1/"+url.PathEscape(c.Collection), nil, out)
-	}, func(t *tabwriter.Writer, list []named) {
-		for _, o := range list {
-			if name := cmp.Or(o.ID, o.Name); name.Valid() { // the shell expands what is printed
-				row(t, name)
-			}
+	names, err := namesIn(e, c.Collection)
+	if err != nil {
+		return err
+	}
+	return e.print(names, func(t *tabwriter.Writer) {
+		for _, name := range names {
+			row(t, name)
 		}
 	})
+}
+
+// namesIn returns the names in a collection of the REST API.
+func namesIn(e *env, collection string) (names []string, _ error) {
+	cl, err := e.client()
+	if err != nil {
+		return nil, err
+	}
+	defer cl.Close()
+	ctx, cancel := context.WithTimeout(e.ctx, completionTimeout)
+	defer cancel()
+	var objects []struct{ ID, Name futago.FacilityID }
+	err = cl.Get(ctx, "/api/v1/"+url.PathEscape(collection), nil, &objects)
+	for _, o := range objects {
+		name := cmp.Or(o.ID, o.Name)
+		if name.Valid() { // the shell expands what is printed
+			names = append(names, string(name))
+		}
+	}
+	return names, err
 }
 
 const facilityNames = "@nodes @scopes"

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/version"
 )
 
@@ -140,8 +141,7 @@ func (c *helpCmd) Run(e *env, k *kong.Kong) error {
 	if c.Manual || err != nil || traced.Error != nil {
 		page, found := manualPage(strings.Join(c.Command, "-"))
 		if !found {
-			return futago.Errorf(futago.CodeInvalid, "%q is not a command or a page of the manual", strings.Join(c.Command, " ")).
-				WithAction("see futago help, and futago help --manual")
+			return unknownTopic(k, strings.Join(c.Command, " "))
 		}
 		_, err := fmt.Fprint(e.out, page)
 		return err
@@ -151,6 +151,19 @@ func (c *helpCmd) Run(e *env, k *kong.Kong) error {
 		return err
 	}
 	return traced.PrintUsage(false)
+}
+
+func unknownTopic(k *kong.Kong, topic string) error {
+	refusal := futago.Errorf(futago.CodeInvalid, "%q is not a command or a page of the manual", topic)
+	topics := manualTopics()
+	for _, n := range k.Model.Children {
+		topics = append(topics, n.Name)
+	}
+	meant := human.Nearest(topic, topics)
+	if meant == "" || meant == topic {
+		return refusal.WithAction("see futago help, and futago help --manual")
+	}
+	return refusal.WithAction("did you mean %s?", meant)
 }
 
 type versionCmd struct{}

@@ -53,7 +53,7 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.clients, cutOff) {
 			err = futago.Errorf(futago.CodeUnknown, "the command partially took effect").Wrap(err)
 		}
-		return ofCommand(k, e.login.explain(err))
+		return ofCommand(k, e.login.explain(suggestName(e, k, err)))
 	})
 }
 

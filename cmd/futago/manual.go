@@ -23,3 +23,11 @@ func manualPage(topic string) (page string, found bool) {
 	}
 	return pageLink().ReplaceAllString(string(text), "$1 (futago help --manual $2)"), true
 }
+
+func manualTopics() []string {
+	pages, _ := fs.Glob(docs.Pages(private.Key{}), "*.md") // the pattern is valid
+	for i, page := range pages {
+		pages[i] = strings.TrimSuffix(page, ".md")
+	}
+	return pages
+}

@@ -151,6 +151,10 @@ func (c *monitorAddCmd) show(t *tabwriter.Writer, plan *templates.Plan) {
 	}
 	for i, u := range plan.Uses {
 		row(t, fmt.Sprintf("%s %s %s monitored as %s. See futago monitor status --on %[2]s.", map[bool]string{true: "Scope", false: "Node"}[u.Scope], u.ID, is, c.Template))
+		getsValues := plan.Repository != nil && slices.ContainsFunc(plan.Repository.Nodes, func(n futago.Node) bool { return n.ID == u.ID })
+		if getsValues && len(plan.Monitors) == 0 {
+			row(t, fmt.Sprintf("Node %s %s stored with its new values.", u.ID, is))
+		}
 		if slices.ContainsFunc(plan.Uses[i+1:], func(o templates.Use) bool { return o.On == u.On }) {
 			continue
 		}

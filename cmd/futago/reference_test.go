@@ -39,6 +39,14 @@ func TestReference(t *testing.T) {
 	}
 }
 
+func TestEveryFieldIsDescribed(t *testing.T) {
+	for line := range strings.Lines(reference.FieldsPage()) {
+		if strings.HasSuffix(line, "|  |\n") {
+			t.Errorf("this field needs a doc tag, or a line in descriptions.txt: %s", line)
+		}
+	}
+}
+
 var markdown = strings.NewReplacer("|", `\|`, "<", "&lt;", "*", `\*`, "\n", " ")
 
 func codeCell(s string) string {

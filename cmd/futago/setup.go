@@ -85,11 +85,8 @@ func (c *setupCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	if hasStarted(cfg) {
-		return futago.Errorf(futago.CodeConflict, "this host is already a member of a cluster").WithAction("see futago status")
-	}
 	e.global.API, e.global.Dir = nil, cfg.DataDir
-	if c.Mode == "ask" {
+	if c.Mode == "ask" && !hasStarted(cfg) {
 		return c.dialogue(e, cfg)
 	}
 	if c.AdminPasswordFile != "" {
@@ -99,6 +96,9 @@ func (c *setupCmd) Run(e *env) error {
 		}
 		line, _, _ := strings.Cut(string(text), "\n")
 		c.password = strings.TrimSuffix(line, "\r")
+	}
+	if hasStarted(cfg) {
+		return c.resume(e, cfg)
 	}
 	if err := cmp.Or(c.check(e.ctx), c.loadSecret(), c.configure(&cfg)); err != nil {
 		return err
@@ -208,7 +208,7 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 		err = (&joinCmd{at, c.Token}).Run(quiet)
 	}
 	if err == nil {
-		err = system(e.ctx, "systemctl", "enable", "--now", "futago", "futago-groups")
+		err = startServices(e)
 	}
 	if err == nil && c.Mode == modeCreate {
 		err = c.addAdmin(e)

@@ -4776,7 +4776,7 @@ components:
           $ref: "#/components/schemas/JobHTTP"
           description: Sends an HTTP request.
         id:
-          description: ID of a job or a job unit.
+          description: "Unique within the unit: 1 to 64 letters, digits and . _ -."
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -5319,7 +5319,7 @@ components:
           $ref: "#/components/schemas/JobHTTP"
           description: Sends an HTTP request.
         id:
-          description: ID of a job or a job unit.
+          description: "Unique within the unit: 1 to 64 letters, digits and . _ -."
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -8691,7 +8691,7 @@ components:
           description: The node's ID, with {host}, {n} or {nnn}. Default {host}.
           type: string
         platform:
-          description: Kind of system.
+          description: "The platform of the new node. Default: what its agent reports."
           enum:
             - linux
             - windows
@@ -9832,7 +9832,7 @@ components:
           description: Free text for people.
           type: string
         id:
-          description: Id of a node or a scope.
+          description: The name by which it is referred to. Nodes and scopes share their names.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -44,9 +45,21 @@ func All(site []Template) []Available {
 func Find(all []Available, name string) (*Template, error) {
 	i := slices.IndexFunc(all, func(a Available) bool { return a.Name == name })
 	if i < 0 {
-		return nil, invalidf("template %.64q does not exist", name).WithAction("see futago template list")
+		return nil, unknownTemplate(all, name)
 	}
 	return &all[i].Template, nil
+}
+
+func unknownTemplate(all []Available, name string) error {
+	refusal := invalidf("template %.64q does not exist", name)
+	var names []string
+	for _, a := range all {
+		names = append(names, a.Name)
+	}
+	if meant := human.Nearest(name, names); meant != "" {
+		return refusal.WithAction("did you mean %s?", meant)
+	}
+	return refusal.WithAction("see futago template list")
 }
 
 // ShippedNames returns the names of the templates that come with Futago.

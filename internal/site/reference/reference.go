@@ -15,11 +15,11 @@ import (
 )
 
 // commands has the kinds whose command is not their name.
-var commands = map[string]string{"job unit": "job", "retention policy": "retention", "compiled MIB module": "mib", "intake settings": "settings", "failover group": "group"}
+var commands = map[string]string{"job unit": "job", "retention policy": "retention", "compiled MIB module": "mib", "settings/registration": "registration", "failover group": "group"}
 
 // Topic returns the word for a kind on the command line.
 func Topic(k resource.Info) string {
-	return cmp.Or(commands[k.Name], strings.ToLower(strings.ReplaceAll(k.Name, " ", "-")))
+	return cmp.Or(commands[k.Plural], commands[k.Name], strings.ToLower(strings.ReplaceAll(k.Name, " ", "-")))
 }
 
 // Kinds returns the kinds that people write, sorted by topic.
@@ -124,12 +124,11 @@ func TypeOf(f forms.Field) string {
 // About describes a field in sentences.
 func About(f forms.Field) string {
 	var sentences []string
-	ownLabel := !strings.EqualFold(f.Label, strings.ReplaceAll(f.Key, "_", " "))
-	switch {
-	case f.Help != "":
+	if f.Description != "" {
+		sentences = append(sentences, f.Description)
+	}
+	if !strings.Contains(f.Description, f.Help) {
 		sentences = append(sentences, f.Help)
-	case ownLabel && f.Label != "":
-		sentences = append(sentences, f.Label+".")
 	}
 	choices := slices.DeleteFunc(slices.Clone(f.Choices), func(c string) bool { return c == "" })
 	if len(choices) > 0 {

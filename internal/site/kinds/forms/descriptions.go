@@ -38,15 +38,20 @@ type Described struct {
 func Fields(t reflect.Type) iter.Seq[Described] {
 	return func(yield func(Described) bool) {
 		for _, f := range reflect.VisibleFields(t) {
-			key, owner := keyOf(f), t
-			if len(f.Index) > 1 {
-				owner = t.FieldByIndex(f.Index[:len(f.Index)-1]).Type
-			}
-			all := descriptions()
-			text := cmp.Or(f.Tag.Get("doc"), all[t.String()+"."+key], all[owner.String()+"."+key], all["*."+key])
-			if key != "" && !yield(Described{key, text, f.Type}) {
+			key := keyOf(f)
+			if key != "" && !yield(Described{key, descriptionOf(t, f), f.Type}) {
 				return
 			}
 		}
 	}
+}
+
+// descriptionOf describes a visible field of a struct.
+func descriptionOf(t reflect.Type, f reflect.StructField) string {
+	key, owner := keyOf(f), t
+	if len(f.Index) > 1 {
+		owner = t.FieldByIndex(f.Index[:len(f.Index)-1]).Type
+	}
+	all := descriptions()
+	return cmp.Or(f.Tag.Get("doc"), all[t.String()+"."+key], all[owner.String()+"."+key], all["*."+key])
 }

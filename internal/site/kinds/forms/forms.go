@@ -43,6 +43,8 @@ type Field struct {
 	Metrics []string `json:"metrics,omitempty"`
 	Fields  []Field  `json:"fields,omitempty"`
 	Item    *Field   `json:"item,omitempty"`
+	// Description is the English text of the OpenAPI document. A form shows only Help.
+	Description string `json:"-"`
 	// Struct names the Go type of an object. One within an object of its own type has Recurs, and no fields.
 	Struct string `json:"-"`
 	Recurs bool   `json:"-"`
@@ -152,6 +154,7 @@ func (b builder) object(t reflect.Type) Field {
 		f := b.field(declared.Type)
 		optional := strings.Contains(declared.Tag.Get("json"), ",omit") || declared.Tag.Get("required") == "false"
 		f.Key, f.Required, f.Help = key, !optional, declared.Tag.Get("doc")
+		f.Description = descriptionOf(t, declared)
 		if enum := declared.Tag.Get("enum"); enum != "" {
 			f.Choices = strings.Split(enum, ",")
 		}
@@ -175,7 +178,7 @@ func (b builder) object(t reflect.Type) Field {
 func (b builder) permissions() Field {
 	o, levels := Field{Type: "object"}, access.Levels()
 	for _, kind := range slices.Sorted(maps.Keys(levels)) {
-		f := Field{Key: kind, Type: "string", Choices: levels[kind]}
+		f := Field{Key: kind, Type: "string", Choices: levels[kind], Description: "What the role may do with " + kind + "."}
 		b.describe(&f, "permissions")
 		o.Fields = append(o.Fields, f)
 	}
