@@ -114,9 +114,13 @@ func TestOperator_MoveRegister(t *testing.T) {
 			}
 		}
 	})
+	stopWriting := sync.OnceFunc(func() {
+		close(stop)
+		wg.Wait()
+	})
+	defer stopWriting() // a write that outlived a failed test would end the whole run
 	t.Log(s.run(peer(leader), "witness", "move", "--dir", s.Path(peer(leader)), "--to", s.ShareAddress(), "--password-file", s.passwordFile()))
-	close(stop)
-	wg.Wait()
+	stopWriting()
 	r.goesOn(0)
 	s.kill("w")
 	s.AwaitFull(20 * time.Second)

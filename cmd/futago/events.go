@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/internal/trap/trapview"
 )
@@ -84,6 +86,7 @@ func parseTime(s string, now time.Time) (time.Time, error) {
 
 // Run lists one page, or follows.
 func (c *eventsCmd) Run(e *env) error {
+	c.noteSearch(e)
 	q, err := c.query(time.Now())
 	if err != nil {
 		return err
@@ -251,4 +254,20 @@ func (c *eventCmd) Run(e *env) error {
 		}
 		row(t, "Raw", fmt.Sprintf("%q", ev.Trap.Raw))
 	})
+}
+
+// noteSearch says that a single word is searched for, if it looks like a subcommand or an ID.
+// Released versions search for any word, so it cannot be refused.
+func (c *eventsCmd) noteSearch(e *env) {
+	if len(c.Text) != 1 {
+		return
+	}
+	word := c.Text[0]
+	_, notID := strconv.ParseUint(word, 10, 64)
+	switch {
+	case notID == nil:
+		fmt.Fprintf(e.err, "Searching for the text %s. futago event show %[1]s shows the event with that ID.\n", word)
+	case program.IsVerb(word):
+		fmt.Fprintf(e.err, "Searching for the text %q. The subcommands of events are list and show.\n", word)
+	}
 }

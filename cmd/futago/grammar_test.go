@@ -69,11 +69,23 @@ func TestVerbsAndArguments(t *testing.T) {
 		"event 2": "show", "events link down": "list", "events show 2": "show", "session --open": "list", "sessions log k3f9": "log",
 		"agents show web1": "show", "calendar --dir a": "list", "monitor set a.yaml b.yaml": "set",
 		"user create x": "use futago user add", "node create x": "use futago node set", "trigger shw x": "use futago trigger show",
+		"event alone": "list", "sessions nightly": "show", "event lsit": "use futago event list", "sessions lsit": "use futago sessions list",
+		"event edit":       "use one of: list, show",
 		"node --dir a set": `expected "<id>"`,
 	} {
 		got, _ := selected(t, line)
 		if got != want && (!strings.Contains(want, " ") || !strings.Contains(got, want)) {
 			t.Errorf("futago %s gives %q, want %q", line, got, want)
+		}
+	}
+}
+
+func TestSearchForVerbOrID(t *testing.T) {
+	for word, want := range map[string]string{"remove": "are list and show", "12": "futago event show 12", "timeout": ""} {
+		var said strings.Builder
+		(&eventsCmd{Text: []string{word}}).noteSearch(&env{err: &said})
+		if !strings.Contains(said.String(), want) || (want == "") != (said.Len() == 0) {
+			t.Errorf("futago events %s says %q, want %q", word, &said, want)
 		}
 	}
 }

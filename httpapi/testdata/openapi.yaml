@@ -3594,7 +3594,7 @@ components:
           minimum: 0
           type: integer
         stop_within:
-          description: "How long an isolated host has to stop it before it is reset: 2s to 10m."
+          description: "How long an isolated host has to stop it before it is reset: 2s to 10m. Default 10s."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -4191,7 +4191,7 @@ components:
           description: What the leader has decided for it.
           readOnly: true
         stop_within:
-          description: "How long an isolated host has to stop it before it is reset: 2s to 10m."
+          description: "How long an isolated host has to stop it before it is reset: 2s to 10m. Default 10s."
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -4776,7 +4776,7 @@ components:
           $ref: "#/components/schemas/JobHTTP"
           description: Sends an HTTP request.
         id:
-          description: "Unique within the unit: 1 to 64 letters, digits and . _ -."
+          description: "The name of the unit or job: 1 to 64 letters, digits and . _ -. A job's is unique within its unit."
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -5319,7 +5319,7 @@ components:
           $ref: "#/components/schemas/JobHTTP"
           description: Sends an HTTP request.
         id:
-          description: "Unique within the unit: 1 to 64 letters, digits and . _ -."
+          description: "The name of the unit or job: 1 to 64 letters, digits and . _ -. A job's is unique within its unit."
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
@@ -7695,7 +7695,7 @@ components:
             - array
             - "null"
         id:
-          description: Id of a node or a scope.
+          description: The name by which it is referred to, usually its host name.
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string

@@ -18,9 +18,11 @@ func (l Line) onlyNamedCommand() kong.Option {
 	var others []string
 	found := false
 	for _, field := range commandFields(root) {
-		if isNamed(field, l.Args[0]) {
+		switch word := l.Args[0]; {
+		case isNamed(field, word):
 			found = true
-		} else {
+		case isNamed(field, word+"s"), isNamed(field, strings.TrimSuffix(word, "s")): // its other spelling
+		default:
 			others = append(others, field.Name)
 		}
 	}

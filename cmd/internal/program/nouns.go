@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -42,7 +43,10 @@ func (l Line) parse(p *kong.Kong) (*kong.Context, error) {
 		return k, err
 	}
 	alone := at+1 == len(l.Args) || strings.HasPrefix(l.Args[at+1], "-")
-	if !alone || slices.ContainsFunc(l.Args[at+1:], func(word string) bool { return isHelpOrVerb(noun, word) }) {
+	if !alone {
+		return l.inOtherSpelling(p, noun, at, k, err)
+	}
+	if slices.ContainsFunc(l.Args[at+1:], func(word string) bool { return isHelpOrVerb(noun, word) }) {
 		return k, err
 	}
 	listing, errList := p.Parse(slices.Insert(slices.Clone(l.Args), at+1, "list"))
@@ -50,6 +54,22 @@ func (l Line) parse(p *kong.Kong) (*kong.Context, error) {
 		return k, err
 	}
 	return listing, nil
+}
+
+// inOtherSpelling gives a noun's arguments to its singular or plural, if only that takes them:
+// event disk searches, and sessions nightly shows. Otherwise it returns the failed parse.
+func (l Line) inOtherSpelling(p *kong.Kong, noun *kong.Node, at int, failed *kong.Context, err error) (*kong.Context, error) {
+	other := cmp.Or(verbOf(noun.Parent, noun.Name+"s"), verbOf(noun.Parent, strings.TrimSuffix(noun.Name, "s")))
+	if other == nil || other.Target.Type() != noun.Target.Type() || resemblesVerb(noun, l.Args[at+1]) {
+		return failed, err
+	}
+	args := slices.Clone(l.Args)
+	args[at] = other.Name
+	k, errOther := p.Parse(args)
+	if errOther != nil {
+		return failed, err
+	}
+	return k, nil
 }
 
 func isHelpOrVerb(noun *kong.Node, word string) bool {

@@ -49,6 +49,21 @@ func RefuseVerb(file string) error {
 	return futago.Errorf(futago.CodeInvalid, "this command has no subcommand %q", file).WithAction("to write a file of that name, use ./%s", file)
 }
 
+// commonVerbs are those that most nouns have.
+var commonVerbs = []string{"list", "show", "set", "edit", "remove", "delete"}
+
+// IsVerb reports whether a word is a common verb, perhaps with its letters swapped.
+func IsVerb(word string) bool {
+	sameLetters := func(verb string) bool {
+		return slices.Equal(slices.Sorted(slices.Values([]rune(verb))), slices.Sorted(slices.Values([]rune(word))))
+	}
+	return synonyms(word) != nil || slices.ContainsFunc(commonVerbs, sameLetters)
+}
+
+func resemblesVerb(noun *kong.Node, word string) bool {
+	return verbOf(noun, word) != nil || IsVerb(word)
+}
+
 func synonyms(verb string) []string {
 	for _, group := range []string{"add create new set", "set update change apply", "start run rerun retry restart", "show get describe info", "list ls", "remove rm del", "stop kill cancel", "log logs"} {
 		if words := strings.Fields(group); slices.Contains(words, verb) {
@@ -66,7 +81,7 @@ func (l Line) unknownVerb(err error) (noun *kong.Node, verb string) {
 		return nil, ""
 	}
 	verb = l.Args[at+1]
-	unexpected := synonyms(verb) != nil || strings.HasPrefix(err.Error(), "unexpected argument")
+	unexpected := IsVerb(verb) || strings.HasPrefix(err.Error(), "unexpected argument")
 	if verbOf(noun, verb) != nil || strings.HasPrefix(verb, "-") || !unexpected {
 		return nil, ""
 	}

@@ -127,9 +127,6 @@ func About(f forms.Field) string {
 	if f.Description != "" {
 		sentences = append(sentences, f.Description)
 	}
-	if !strings.Contains(f.Description, f.Help) {
-		sentences = append(sentences, f.Help)
-	}
 	choices := slices.DeleteFunc(slices.Clone(f.Choices), func(c string) bool { return c == "" })
 	if len(choices) > 0 {
 		sentences = append(sentences, "One of: "+strings.Join(choices, ", ")+".")
