@@ -8,7 +8,6 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/host/beat"
 )
 
 // errIdleOver ends a delayed request of a leadership term that has ended meanwhile.
@@ -33,7 +32,6 @@ type idleTransport struct {
 	mu      sync.Mutex // guards what follows
 	known   map[raft.ServerID]position
 	absent  map[raft.ServerID]chan struct{} // closed when a heartbeat succeeds again
-	sent    map[raft.ServerID]time.Time     // the last heartbeat
 	written uint64                          // the last index whose write has begun
 	urgent  int                             // handovers in progress
 	news    chan struct{}                   // closed when a delayed append must go; nil if none waits
@@ -57,8 +55,6 @@ func (t *idleTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, q
 		delayed = t.awaitNews(id, q)
 	case register:
 		delayed = t.awaitSilentPeer(q.Term)
-	default:
-		delayed = t.awaitBeat(id)
 	}
 	if delayed && !t.leads(q.Term) {
 		return errIdleOver // the next leader would take it for a sign that this one still leads
@@ -118,24 +114,6 @@ func (t *idleTransport) awaitSilentPeer(term uint64) (delayed bool) {
 		case <-time.After(wait):
 		}
 	}
-}
-
-// awaitBeat delays the heartbeat of an idle leader until both hosts wake up anyway. The time since
-// the last one stays within the library's longest pause, a fifth of the timeout.
-func (t *idleTransport) awaitBeat(id raft.ServerID) (delayed bool) {
-	longest := t.heartbeat / 5
-	t.mu.Lock()
-	wait := time.Duration(0)
-	if t.news != nil {
-		wait = max(0, beat.Shorten(time.Until(t.sent[id].Add(longest)), longest))
-	}
-	if t.sent == nil {
-		t.sent = map[raft.ServerID]time.Time{}
-	}
-	t.sent[id] = time.Now().Add(wait)
-	t.mu.Unlock()
-	time.Sleep(wait)
-	return wait > 0
 }
 
 // writing reports that entries up to an index are about to be written to the log.

@@ -107,32 +107,6 @@ func TestIdle_WhatEndsTheWait(t *testing.T) {
 	}
 }
 
-func TestIdle_HeartbeatsKeepTheBeat(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const longest = 200 * time.Millisecond
-		r := newIdleRig()
-		_, _ = r.send("b", 5, 5)
-		_, _ = r.send("b", 5, 5) // now the log is idle
-		time.Sleep(50 * time.Millisecond)
-		_, _ = r.send("b", 0, 0)
-		for i, pause := range []time.Duration{100, 130, 199, 100} { // the library's
-			last := time.Now()
-			time.Sleep(pause * time.Millisecond)
-			_, _ = r.send("b", 0, 0)
-			if gap := time.Since(last); gap > longest {
-				t.Errorf("heartbeat %d came after %s", i, gap)
-			}
-		}
-		if late := time.Duration(time.Now().UnixNano()) % longest; late != 0 {
-			t.Errorf("the last heartbeat is %s off the beat", late)
-		}
-		r.writing(6)
-		if waited, _ := r.send("b", 0, 0); waited != 0 {
-			t.Errorf("during a write: waited %s", waited)
-		}
-	})
-}
-
 func TestIdle_RegisterIsAskedOnceThePeerIsSilent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, silentSince := newIdleRig(), time.Time{}
