@@ -27,7 +27,7 @@ func TestOnlyTheNamedCommandIsBuilt(t *testing.T) {
 		"what-if":       "what-if",
 		"batch":         "job",
 		"job --verbose": "job",
-		"sessions":      "sessions",
+		"sessions":      "session sessions",
 		"--verbose job": all,
 		"help":          all,
 	} {
