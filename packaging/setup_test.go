@@ -119,4 +119,5 @@ func TestSetupResumes(t *testing.T) {
 	run("futago setup", "no admin yet.*exit [1-9]")
 	run(create+" && futago users", "Adding the admin.*member a.*admin.*exit 0")
 	run(create, "already a member.*exit [1-9]")
+	run(strings.TrimSuffix(create, "-")+"/deleted", "already a member.*exit [1-9]") // provisioning may have removed the password file
 }

@@ -86,19 +86,14 @@ func (c *setupCmd) Run(e *env) error {
 		return err
 	}
 	e.global.API, e.global.Dir = nil, cfg.DataDir
-	if c.Mode == "ask" && !hasStarted(cfg) {
-		return c.dialogue(e, cfg)
-	}
-	if c.AdminPasswordFile != "" {
-		text, err := readFile(c.AdminPasswordFile)
-		if err != nil {
-			return err
-		}
-		line, _, _ := strings.Cut(string(text), "\n")
-		c.password = strings.TrimSuffix(line, "\r")
-	}
 	if hasStarted(cfg) {
 		return c.resume(e, cfg)
+	}
+	if c.Mode == "ask" {
+		return c.dialogue(e, cfg)
+	}
+	if err := c.readPassword(); err != nil {
+		return err
 	}
 	if err := cmp.Or(c.check(e.ctx), c.loadSecret(), c.configure(&cfg)); err != nil {
 		return err
@@ -107,6 +102,16 @@ func (c *setupCmd) Run(e *env) error {
 		return err
 	}
 	return c.startPaired(e, cfg)
+}
+
+func (c *setupCmd) readPassword() error {
+	if c.AdminPasswordFile == "" {
+		return nil
+	}
+	text, err := readFile(c.AdminPasswordFile)
+	line, _, _ := strings.Cut(string(text), "\n")
+	c.password = strings.TrimSuffix(line, "\r")
+	return err
 }
 
 func hasStarted(cfg config.Config) bool {

@@ -30,6 +30,9 @@ func (c *setupCmd) resume(e *env, cfg config.Config) error {
 	if !hasNoUsers(e) {
 		return member
 	}
+	if err := c.readPassword(); err != nil {
+		return err
+	}
 	if c.Mode != modeCreate || c.password == "" {
 		return member.WithAction("it has no admin yet: run futago user add %s --role admin", c.Admin)
 	}

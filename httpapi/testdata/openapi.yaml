@@ -5454,7 +5454,7 @@ components:
       additionalProperties: false
       properties:
         ask:
-          description: The question to whoever starts a session.
+          description: The question to the user who starts a session.
           type: string
         choices:
           description: The allowed answers.
