@@ -24,19 +24,21 @@ type namesCmd struct {
 
 // Run prints one name on each line.
 func (c *namesCmd) Run(e *env) error {
-	names, err := namesIn(e, c.Collection)
+	objects, err := objectsIn(e, c.Collection)
 	if err != nil {
 		return err
 	}
-	return e.print(names, func(t *tabwriter.Writer) {
-		for _, name := range names {
+	return e.print(objects, func(t *tabwriter.Writer) {
+		for _, name := range namesOfObjects(objects) {
 			row(t, name)
 		}
 	})
 }
 
-// namesIn returns the names in a collection of the REST API.
-func namesIn(e *env, collection string) (names []string, _ error) {
+type namedObject struct{ ID, Name futago.FacilityID }
+
+// objectsIn reads a collection of the REST API.
+func objectsIn(e *env, collection string) (objects []namedObject, _ error) {
 	cl, err := e.client()
 	if err != nil {
 		return nil, err
@@ -44,15 +46,18 @@ func namesIn(e *env, collection string) (names []string, _ error) {
 	defer cl.Close()
 	ctx, cancel := context.WithTimeout(e.ctx, completionTimeout)
 	defer cancel()
-	var objects []struct{ ID, Name futago.FacilityID }
 	err = cl.Get(ctx, "/api/v1/"+url.PathEscape(collection), nil, &objects)
+	return objects, err
+}
+
+func namesOfObjects(objects []namedObject) (names []string) {
 	for _, o := range objects {
 		name := cmp.Or(o.ID, o.Name)
 		if name.Valid() { // the shell expands what is printed
 			names = append(names, string(name))
 		}
 	}
-	return names, err
+	return names
 }
 
 const facilityNames = "@nodes @scopes"

@@ -48,8 +48,8 @@ func nearestName(e *env, v *kong.Value, words string) string {
 			known = append(known, word)
 			continue
 		}
-		names, _ := namesIn(e, collection) // without them, there is no suggestion
-		known = append(known, names...)
+		objects, _ := objectsIn(e, collection) // without them, there is no suggestion
+		known = append(known, namesOfObjects(objects)...)
 	}
 	for _, name := range typed {
 		if !slices.Contains(known, name) {
