@@ -82,16 +82,13 @@ func check(name string, k config.CheckConfig, look func(context.Context) error) 
 // target is the look at an address of the configuration, which was validated.
 func target(t string, answered *answeredPings) func(context.Context) error {
 	if ap, err := netip.ParseAddrPort(t); err == nil {
-		return func(ctx context.Context) error { return resend(ctx, tcp.Probe{Address: ap, Host: true}.Look) }
+		return answered.watch(ap.Addr(), tcp.Probe{Address: ap, Host: true}.Look)
 	}
 	a, err := netip.ParseAddr(strings.Trim(t, "[]"))
 	if err != nil {
 		return func(context.Context) error { return err }
 	}
-	p := newPinger(a)
-	quality := answered.quality(a, p)
-	reaches := func(ctx context.Context) error { return resend(ctx, p.small) }
-	return func(ctx context.Context) error { return quality.lookWith(ctx, reaches) }
+	return answered.watch(a, newPinger(a).small)
 }
 
 // links are the interfaces that this host cannot do without.

@@ -145,6 +145,13 @@ func (f *answeredPings) quality(a netip.Addr, p pinger) linkQuality {
 	}
 }
 
+// watch returns the look at a target: whether it is reached, and the quality of the link to it.
+func (f *answeredPings) watch(a netip.Addr, reach probe) probe {
+	quality := f.quality(a, newPinger(a))
+	reaches := func(ctx context.Context) error { return resend(ctx, reach) }
+	return func(ctx context.Context) error { return quality.lookWith(ctx, reaches) }
+}
+
 func (f *answeredPings) optional(line string, look, trial probe) *optional {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 	"github.com/futago/futago/integration/rig"
 )
 
-var shortPause = flag.Duration("shortpause", 450*time.Millisecond, "how long BenchmarkShortPause pauses the leader's host")
+var shortPause = flag.Duration("shortpause", 490*time.Millisecond, "how long BenchmarkShortPause pauses the leader's host")
 
 // BenchmarkShortPause counts the failovers that pauses of an idle leader's host cause on the standard profile.
 func BenchmarkShortPause(b *testing.B) {

@@ -21,14 +21,19 @@ const (
 	fastLimit = 200 * time.Millisecond
 )
 
-// hostLossTimeout is the silence after which a host counts as lost. A pause can begin a fifth of
-// the timeout after the last heartbeat, so one of a whole timeout needs that much more.
-func hostLossTimeout(t Timing) time.Duration {
-	if t.Heartbeat <= fastLimit {
+// silenceLimit is the silence after which the library gives up a leader, and a leader its lease.
+// A pause can begin up to [heartbeatGap] after the last heartbeat, so tolerating one of a whole
+// heartbeat timeout takes that much more, and a little for the first heartbeat after it.
+func silenceLimit(t Timing, register bool) time.Duration {
+	if !detectsHostLoss(t, register) || t.Heartbeat <= fastLimit {
 		return t.Heartbeat
 	}
 	return t.Heartbeat + t.Heartbeat/5
 }
+
+// heartbeatGap is the longest time between heartbeats to the peer under a raised [silenceLimit].
+// The library's own pause is up to a fifth of the limit, which would use up the extra time.
+func heartbeatGap(t Timing) time.Duration { return t.Heartbeat / 6 }
 
 // hostLossDetector removes the random part of the heartbeat timeout when the leader's host
 // is lost. The library checks for silence at random intervals of one to two timeouts, so it
@@ -38,6 +43,8 @@ func hostLossTimeout(t Timing) time.Duration {
 // silence and a pre-vote, so it starts no election that its own timer could not have started.
 type hostLossDetector struct {
 	timeout time.Duration
+	// longest is the silence after which a leader is given up although its host is reachable.
+	longest time.Duration
 	// lastContact returns when the leader was last heard, or zero if this member does not
 	// follow the other manager.
 	lastContact func() time.Time
@@ -58,7 +65,7 @@ func (d hostLossDetector) run(ctx context.Context) {
 	half := d.timeout / 2
 	timer := time.NewTimer(half)
 	defer timer.Stop()
-	var handled time.Time // the contact whose following silence needs no further probe
+	var probed, checked time.Time // the contacts whose following silence needs no further probe, or check
 	for {
 		select {
 		case <-ctx.Done():
@@ -67,44 +74,67 @@ func (d hostLossDetector) run(ctx context.Context) {
 		}
 		last := d.lastContact()
 		switch silence := time.Since(last); {
-		case last.IsZero(), last.Equal(handled):
+		case last.IsZero(), last.Equal(checked):
+			timer.Reset(half)
+		case last.Equal(probed) && silence < d.longest:
+			timer.Reset(min(half, d.longest-silence))
+		case last.Equal(probed):
+			d.check()
+			checked = last
 			timer.Reset(half)
 		case silence < half:
 			timer.Reset(half - silence)
 		default:
-			if d.probe(ctx, last, d.timeout-half) {
-				handled = last
+			switch d.probe(ctx, last, d.timeout-half) {
+			case hostReachable:
+				probed = last
+			case hostLost:
+				d.check()
+				checked = last
+			case hostUnknown:
 			}
 			timer.Reset(0)
 		}
 	}
 }
 
-// probe requests a check if the host stays unreachable and silent for the whole window. An
-// overloaded host's kernel still accepts connections, so load never shortens the timeout.
-// It returns false if this process stalled, because responses may then be waiting unread.
-func (d hostLossDetector) probe(ctx context.Context, last time.Time, window time.Duration) (conclusive bool) {
+// hostState is the result of a probe.
+type hostState int
+
+const (
+	// hostUnknown: this process stalled, so responses may be waiting unread.
+	hostUnknown hostState = iota
+	// hostReachable: the host accepted a connection, or the leader was heard.
+	hostReachable
+	// hostLost: it was unreachable and silent for the whole window.
+	hostLost
+)
+
+// probe watches the leader's host for a window. An overloaded host's kernel still accepts
+// connections, so load never shortens the timeout.
+func (d hostLossDetector) probe(ctx context.Context, last time.Time, window time.Duration) hostState {
 	deadline := time.Now().Add(window)
 	probing, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
 	if d.reachable(probing) {
-		return true
+		return hostReachable
 	}
 	<-probing.Done()
-	if ctx.Err() != nil || time.Since(deadline) > d.timeout/10 {
-		return false
+	switch {
+	case ctx.Err() != nil, time.Since(deadline) > d.timeout/10:
+		return hostUnknown
+	case d.lastContact().Equal(last):
+		return hostLost
 	}
-	if d.lastContact().Equal(last) {
-		d.check()
-	}
-	return true
+	return hostReachable
 }
 
 // detectHostLoss runs this member's detector until ctx is done.
 func (n *Node) detectHostLoss(ctx context.Context) {
 	other := n.member.Peer()
 	hostLossDetector{
-		timeout: hostLossTimeout(n.timing),
+		timeout: n.silenceLimit(),
+		longest: 3 * n.timing.Heartbeat,
 		lastContact: func() time.Time {
 			if leader, _ := n.Leader(); leader != other {
 				return time.Time{}
@@ -117,6 +147,18 @@ func (n *Node) detectHostLoss(ctx context.Context) {
 			n.report(n.checkHeartbeat())
 		},
 	}.run(ctx)
+}
+
+// boundHeartbeatGap sends heartbeats whenever the gap expires, until ctx is done.
+func (n *Node) boundHeartbeatGap(ctx context.Context, gap *time.Timer) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-gap.C:
+			n.report(n.checkHeartbeat())
+		}
+	}
 }
 
 // acceptsConnections reports whether a TCP connection to a member succeeds on any path.
@@ -141,13 +183,16 @@ func acceptsConnections(ctx context.Context, d *link.Dialer, m futago.MemberID) 
 	return accepted
 }
 
-// checkHeartbeat makes a follower check its heartbeat timeout now. The library does that
-// whenever a reload lowers the timeout, so this raises it by a nanosecond and restores it.
+func (n *Node) silenceLimit() time.Duration { return silenceLimit(n.timing, n.cfg.Vote != nil) }
+
+// checkHeartbeat makes a follower check its heartbeat timeout now, and a leader send heartbeats. The
+// library does both whenever a reload lowers the timeout, so this raises it by a nanosecond and restores it.
 func (n *Node) checkHeartbeat() error {
 	set := func(timeout time.Duration) error {
 		return n.reload(func(c *raft.ReloadableConfig) { c.HeartbeatTimeout, c.ElectionTimeout = timeout, timeout })
 	}
-	return errors.Join(set(n.timing.Heartbeat+time.Nanosecond), set(n.timing.Heartbeat))
+	limit := n.silenceLimit()
+	return errors.Join(set(limit+time.Nanosecond), set(limit))
 }
 
 // reload changes the library's configuration without losing a concurrent change.

@@ -31,7 +31,8 @@ func TestHostLossDetector(t *testing.T) {
 		{name: "no leader", silence: forever, noLeader: true},
 		{name: "power loss", silence: forever, probe: unanswered, probes: 1, checks: []time.Duration{timeout}},
 		{name: "closed port", silence: forever, probe: refused, probes: 1, checks: []time.Duration{timeout}},
-		{name: "overloaded host", silence: forever, probe: func(context.Context, int) bool { return true }, probes: 1},
+		{name: "overloaded host", silence: forever, probe: func(context.Context, int) bool { return true }, probes: 1, checks: []time.Duration{3 * timeout}},
+		{name: "overloaded host recovers", silence: 3*timeout - ms, probe: func(context.Context, int) bool { return true }, probes: 1},
 		{name: "pause below the timeout", silence: timeout - ms, probe: unanswered, probes: 1},
 		{name: "both hosts stall", silence: 410 * ms, probes: 2, probe: func(_ context.Context, attempt int) bool {
 			if attempt == 1 {
@@ -55,6 +56,7 @@ func TestHostLossDetector(t *testing.T) {
 				defer cancel()
 				hostLossDetector{
 					timeout: timeout,
+					longest: 3 * timeout,
 					lastContact: func() time.Time {
 						switch since := time.Since(faultAt); {
 						case c.noLeader:
@@ -75,12 +77,12 @@ func TestHostLossDetector(t *testing.T) {
 	}
 }
 
-// An idle leader is heard every tenth to fifth of the timeout, and may pause just before that.
-func TestHostLossTimeout_StandardForgivesHalfASecond(t *testing.T) {
+// A leader may pause just before its next heartbeat, and needs some time to send one afterwards.
+func TestSilenceLimit_StandardForgivesHalfASecond(t *testing.T) {
 	timing := Timing{Heartbeat: config.Timing{Profile: config.Standard}.Timers().Heartbeat}
-	got, want := hostLossTimeout(timing), 500*time.Millisecond+timing.Heartbeat/5
-	if got != want {
-		t.Errorf("got %s, want %s", got, want)
+	forgiven := silenceLimit(timing, true) - heartbeatGap(timing)
+	if forgiven < 515*time.Millisecond || silenceLimit(timing, true) != 600*time.Millisecond {
+		t.Errorf("a limit of %s forgives %s", silenceLimit(timing, true), forgiven)
 	}
 }
 

@@ -3,6 +3,7 @@ package raftfsm
 import (
 	"errors"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -28,6 +29,11 @@ type idleTransport struct {
 	// It is nil if the third vote is a member, which must hear every heartbeat.
 	peerProof func(term uint64) time.Time
 	closed    <-chan struct{}
+	// gap expires a [heartbeatGap] after the last heartbeat that the other manager has answered.
+	// It is nil if the library's own pause is short enough.
+	gap *time.Timer
+	// registerAsked is when the last heartbeat went to the register.
+	registerAsked atomic.Pointer[time.Time]
 
 	mu      sync.Mutex // guards what follows
 	known   map[raft.ServerID]position
@@ -62,6 +68,10 @@ func (t *idleTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, q
 	err := t.closableTransport.AppendEntries(id, to, q, a)
 	if err != nil && !heartbeat && !register {
 		t.awaitReturn(back, q.Term)
+	}
+	peerAnswered := err == nil && heartbeat && !register
+	if peerAnswered && t.gap != nil {
+		t.gap.Reset(heartbeatGap(Timing{Heartbeat: t.heartbeat}))
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -101,9 +111,14 @@ func (t *idleTransport) awaitNews(id raft.ServerID, q *raft.AppendEntriesRequest
 
 // awaitSilentPeer delays a heartbeat to the register while the peer answers its own. The peer
 // gets one at least every fifth of the timeout, so a quarter without an answer is silence.
-// With the library's own pause, the register is still read in each half of the timeout.
+// The register is still read in each half of the timeout.
 func (t *idleTransport) awaitSilentPeer(term uint64) (delayed bool) {
-	for limit := time.Now().Add(t.heartbeat * 3 / 10); ; delayed = true {
+	defer func() { t.registerAsked.Store(new(time.Now())) }()
+	asked := t.registerAsked.Load()
+	if asked == nil {
+		return false
+	}
+	for limit := asked.Add(t.heartbeat * 9 / 20); ; delayed = true {
 		wait := min(time.Until(limit), time.Until(t.peerProof(term).Add(t.heartbeat/4)))
 		if wait <= 0 {
 			return delayed
@@ -157,6 +172,9 @@ func (n *Node) delayWhenIdle(inner closableTransport) closableTransport {
 	}
 	if n.voter != nil {
 		t.peerProof = func(term uint64) time.Time { return n.contacts.proof(n.member.Peer(), term) }
+	}
+	if n.silenceLimit() > n.timing.Heartbeat {
+		t.gap = time.NewTimer(heartbeatGap(n.timing))
 	}
 	n.idle, n.logs.begins = t, t.writing
 	return t

@@ -107,12 +107,32 @@ func TestIdle_WhatEndsTheWait(t *testing.T) {
 	}
 }
 
+func TestIdle_GapFollowsThePeersHeartbeats(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newIdleRig()
+		r.peerProof, r.gap = func(uint64) time.Time { return time.Time{} }, time.NewTimer(time.Hour)
+		answered := time.Now()
+		_, _ = r.send("b", 0, 0)
+		time.Sleep(50 * time.Millisecond)
+		_, _ = r.send("w", 0, 0)
+		r.member.err = raft.ErrTransportShutdown
+		_, _ = r.send("b", 0, 0)
+		if got := (<-r.gap.C).Sub(answered); got != time.Second/6 {
+			t.Errorf("the next heartbeat is due after %s", got)
+		}
+	})
+}
+
 func TestIdle_RegisterIsAskedOnceThePeerIsSilent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, silentSince := newIdleRig(), time.Time{}
 		r.peerProof = func(uint64) time.Time { return time.Now() }
-		if waited, _ := r.send("w", 0, 0); waited != 300*time.Millisecond {
-			t.Errorf("with a healthy peer: waited %s", waited)
+		_, _ = r.send("w", 0, 0)
+		for _, pause := range []time.Duration{0, 200 * time.Millisecond} {
+			time.Sleep(pause)
+			if waited, _ := r.send("w", 0, 0); pause+waited != 450*time.Millisecond {
+				t.Errorf("with a healthy peer: waited %s after the library's %s", waited, pause)
+			}
 		}
 		r.peerProof = func(uint64) time.Time { return silentSince }
 		for silence, want := range map[time.Duration]time.Duration{100 * time.Millisecond: 150 * time.Millisecond, 250 * time.Millisecond: 0, time.Hour: 0} {

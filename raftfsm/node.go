@@ -167,7 +167,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 func (n *Node) start(ctx context.Context, node cluster.Node) (err error) {
 	rl := newRaftLogger(n.log)
 	n.transport = newPaths(newWire(newRaftLayer(n.link, n.member), n.timing, rl), n.link.Paths, n.timing)
-	conf := n.timing.raftConfig(n.member)
+	conf := n.timing.raftConfig(n.member, n.silenceLimit())
 	conf.Logger = rl
 	// Raft may be in an append that waits for entries to be applied: no election does.
 	n.inbound = newInbound(n.transport, n.contacts, n.logs.backlog.hurry)
@@ -197,6 +197,9 @@ func (n *Node) start(ctx context.Context, node cluster.Node) (err error) {
 	}
 	if detectsHostLoss(n.timing, n.voter != nil) {
 		n.tasks.Go(func() { n.detectHostLoss(run) })
+	}
+	if n.idle.gap != nil {
+		n.tasks.Go(func() { n.boundHeartbeatGap(run, n.idle.gap) })
 	}
 	n.observeLeader(run)
 	n.tasks.Go(func() { n.leadership(run) })

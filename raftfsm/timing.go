@@ -40,13 +40,13 @@ func (t Timing) EnqueueTimeout() time.Duration { return max(2*t.Heartbeat, time.
 func (t Timing) BatchTimeout() time.Duration { return max(4*t.Heartbeat, 2*time.Second) }
 
 // raftConfig fills the library's configuration.
-func (t Timing) raftConfig(member futago.MemberID) *raft.Config {
+func (t Timing) raftConfig(member futago.MemberID, silence time.Duration) *raft.Config {
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(member)
-	c.HeartbeatTimeout = t.Heartbeat
-	c.ElectionTimeout = t.Heartbeat
+	c.HeartbeatTimeout = silence
+	c.ElectionTimeout = silence
 	// The library refuses a lease longer than the heartbeat time-out.
-	c.LeaderLeaseTimeout = t.Heartbeat
+	c.LeaderLeaseTimeout = silence
 	// Followers learn of a commit with the next message, at the latest after this.
 	c.CommitTimeout = max(t.Heartbeat/20, 5*time.Millisecond)
 	// Many entries in one Apply is the strongest lever on throughput. Their bytes
