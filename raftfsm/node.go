@@ -194,6 +194,7 @@ func (n *Node) start(ctx context.Context, node cluster.Node) (err error) {
 	if n.voter != nil {
 		n.voter.Bind(r)
 		n.tasks.Go(func() { n.report(n.voter.Run(run)) })
+		n.tasks.Go(func() { n.writeWithoutPeer(run) })
 	}
 	if detectsHostLoss(n.timing, n.voter != nil) {
 		n.tasks.Go(func() { n.detectHostLoss(run) })

@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/host/dial"
+	"github.com/futago/futago/internal/host/quietconn"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/quiet"
 )
@@ -70,7 +71,7 @@ func (d *Dialer) DialAt(ctx context.Context, m futago.MemberID, addr, proto stri
 	if err != nil {
 		return nil, err
 	}
-	c := tls.Client(raw, d.keys.PeerTLS(d.cluster, m, proto))
+	c := tls.Client(quietconn.Wrap(raw), d.keys.PeerTLS(d.cluster, m, proto))
 	if err := c.HandshakeContext(ctx); err != nil {
 		_ = raw.Close()
 		return nil, err
@@ -154,7 +155,7 @@ func (l *Link) accept() {
 			}
 			continue
 		}
-		l.wg.Go(func() { l.handshake(tls.Server(c, cfg)) })
+		l.wg.Go(func() { l.handshake(tls.Server(quietconn.Wrap(c), cfg)) })
 	}
 }
 

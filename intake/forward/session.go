@@ -86,6 +86,10 @@ func (f *Forwarder) session(ctx context.Context, m *builder) verdict {
 	return v
 }
 
+// watermarkInterval is the time between batches without records. A late watermark only keeps
+// events open for longer, and each batch costs both managers a flush.
+const watermarkInterval = 10 * time.Second
+
 // send reads, decodes and submits. It returns nil when the session ends.
 func (s *session) send() error {
 	f, sp := s.f, s.f.o.Spool
@@ -102,9 +106,10 @@ func (s *session) send() error {
 			s.cancel()
 			return err
 		}
-		empty := len(b.Records) == 0
-		if empty && b.HoleTo == 0 && s.pending.Load() > 0 {
-			continue // what is under way carries a watermark itself
+		onlyWatermark := len(b.Records) == 0 && b.HoleTo == 0
+		sentLately := s.pending.Load() > 0 || prev != nil && time.Since(s.sent) < watermarkInterval
+		if onlyWatermark && sentLately {
+			continue // every batch carries a watermark
 		}
 		hole := b.HoleTo > 0 || b.First > next
 		if prev != nil && (hole || prev.spool != b.Spool) && !s.await(prev) {

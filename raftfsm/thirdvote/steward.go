@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
 
@@ -83,10 +84,17 @@ func (s *steward) step(ctx context.Context) time.Duration {
 	v.mu.Lock()
 	idle := now.Sub(v.begunAt)
 	v.mu.Unlock()
-	if idle >= hb/2 {
+	sinceBeat := hb/2 - beat.Until(hb/2)
+	switch {
+	case !l.Leader: // it has no other reads, so these share the wake-ups of its pulses
+		pause -= sinceBeat
+		if idle > sinceBeat {
+			v.reads.want(0)
+		}
+	case idle >= hb/2:
 		v.reads.want(0)
-	} else {
-		pause = hb/2 - idle
+	default:
+		pause -= idle
 	}
 	if !l.Leader {
 		s.greetAfterStart(now)
@@ -94,7 +102,7 @@ func (s *steward) step(ctx context.Context) time.Duration {
 	}
 	if !now.Before(s.nextGreeting) {
 		v.greetings.want(0)
-		s.nextGreeting = now.Add(hb / 2)
+		s.nextGreeting = now.Add(beat.Until(hb / 2))
 	}
 	pause = min(pause, s.nextGreeting.Sub(now))
 

@@ -20,6 +20,7 @@ import (
 
 	"github.com/futago/futago"
 	hostdial "github.com/futago/futago/internal/host/dial"
+	"github.com/futago/futago/internal/host/quietconn"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/witness"
 )
@@ -126,7 +127,7 @@ func dialTLS(dial func(ctx context.Context, network, address string) (net.Conn, 
 		if err != nil {
 			return nil, errors.Join(err, raw.Close())
 		}
-		conn := tls.Client(raw, &tls.Config{
+		conn := tls.Client(quietconn.Wrap(raw), &tls.Config{
 			ServerName:         host,
 			MinVersion:         tls.VersionTLS13,
 			NextProtos:         []string{"http/1.1"},

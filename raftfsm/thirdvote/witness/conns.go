@@ -5,6 +5,8 @@ import (
 	"net"
 	"sync"
 	"sync/atomic"
+
+	"github.com/futago/futago/internal/host/quietconn"
 )
 
 // limitListener closes connections beyond a number at once. Letting them wait
@@ -32,7 +34,7 @@ func (l *limitListener) Accept() (net.Conn, error) {
 			continue
 		}
 		l.m.conns.Inc()
-		return &limitConn{Conn: c, release: sync.OnceFunc(func() {
+		return &limitConn{Conn: quietconn.Wrap(c), release: sync.OnceFunc(func() {
 			l.open.Add(-1)
 			l.m.conns.Dec()
 		})}, nil
