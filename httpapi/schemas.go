@@ -202,10 +202,15 @@ func (lossSchema) Schema(huma.Registry) *huma.Schema {
 	return text("Data that would be permanently lost.", string(futago.LossNothing), string(futago.LossAlone), string(futago.LossEverything))
 }
 
+// longestID is not part of the patterns. The framework compiles them for each use, and a counted
+// repetition makes that take most of a manager's start.
+const longestID = 64
+
 // Schema implements [huma.SchemaProvider].
 func (facilitySchema) Schema(huma.Registry) *huma.Schema {
 	s := text("Id of a node or a scope.")
-	s.Pattern, s.PatternDescription = "^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$", "letters, digits and . _ @ -, a letter or digit first, at most 64"
+	s.Pattern, s.PatternDescription = "^[A-Za-z0-9][A-Za-z0-9._@-]*$", "letters, digits and . _ @ -, a letter or digit first, at most 64"
+	s.MaxLength = new(longestID)
 	return s
 }
 
@@ -223,7 +228,8 @@ func (runEndSchema) Schema(huma.Registry) *huma.Schema {
 // Schema implements [huma.SchemaProvider].
 func (jobSchema) Schema(huma.Registry) *huma.Schema {
 	s := text("ID of a job or a job unit.")
-	s.Pattern, s.PatternDescription = "^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", "letters, digits and . _ -, a letter or digit first, at most 64"
+	s.Pattern, s.PatternDescription = "^[A-Za-z0-9][A-Za-z0-9._-]*$", "letters, digits and . _ -, a letter or digit first, at most 64"
+	s.MaxLength = new(longestID)
 	return s
 }
 

@@ -47,7 +47,7 @@ func maskAudit(entries []access.Entry) {
 			}
 			for _, doc := range []*json.RawMessage{&e.Changes[i].Before, &e.Changes[i].After} {
 				// The routes of some kinds show another form, which stays if it has nothing to mask.
-				if masked, err := k.Mask(*doc); err == nil && bytes.Count(masked, []byte(futago.Masked)) > bytes.Count(*doc, []byte(futago.Masked)) {
+				if masked, err := k.JSON().Mask(*doc); err == nil && bytes.Count(masked, []byte(futago.Masked)) > bytes.Count(*doc, []byte(futago.Masked)) {
 					*doc = masked
 				}
 			}

@@ -126,7 +126,7 @@ func checkPatterns[T any](ctx context.Context, s service, k *resource.Declaratio
 	for i := range list {
 		name := nameOf(&list[i])
 		stored, _, err := k.Records().Get(ctx, c.Reader, name)
-		if err = cmp.Or(err, k.CheckPatterns(&list[i], &stored, &used)); err != nil {
+		if err = cmp.Or(err, resource.CheckPatterns(k, &list[i], &stored, &used)); err != nil {
 			return fmt.Errorf("%s %q: %w", k.Name, name, err)
 		}
 	}

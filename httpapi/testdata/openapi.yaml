@@ -204,7 +204,8 @@ components:
           description: Only these nodes and scopes.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -316,7 +317,8 @@ components:
         facilities:
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -351,7 +353,8 @@ components:
         serves:
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -661,7 +664,8 @@ components:
           description: The dependent nodes and scopes.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -678,7 +682,8 @@ components:
           description: Nodes and scopes. One healthy parent is enough.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -754,7 +759,8 @@ components:
           description: Nodes or scopes.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -1100,7 +1106,8 @@ components:
           description: Nodes and scopes.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -1159,7 +1166,8 @@ components:
           type: string
         scope:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
@@ -1216,7 +1224,8 @@ components:
           description: Nodes and scopes.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -1336,7 +1345,8 @@ components:
           type: boolean
         job:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         last_day:
@@ -1350,7 +1360,8 @@ components:
           description: Jobs to skip in these sessions.
           items:
             description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
           maxItems: 1000
@@ -1367,7 +1378,8 @@ components:
           type: string
         unit:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         variables:
@@ -1389,7 +1401,8 @@ components:
           type: string
         job:
           description: For skip, and optionally for hold and release.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         to:
@@ -1913,7 +1926,8 @@ components:
           type: string
         "on":
           description: "A node or scope. Default: all."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         query:
@@ -2228,7 +2242,8 @@ components:
           type: integer
         node:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         oid:
@@ -2256,7 +2271,8 @@ components:
             - "null"
         id:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         scope:
@@ -2337,7 +2353,8 @@ components:
             - "null"
         scope:
           description: A scope for new nodes. Accepting creates it if necessary.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         snmp_port:
@@ -2347,7 +2364,8 @@ components:
           type: integer
         via:
           description: "The relay of ranges that name none. Default: the leader."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
@@ -2369,7 +2387,8 @@ components:
             - "null"
         id:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         inventory:
@@ -2380,7 +2399,8 @@ components:
           description: The nodes that it would depend on.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -2408,7 +2428,8 @@ components:
             - "null"
         via:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
@@ -2515,7 +2536,8 @@ components:
           description: Nodes in the ranges of a complete scan that did not answer. They are never removed.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -2611,7 +2633,8 @@ components:
             - "null"
         scope:
           description: A scope for new nodes. Accepting creates it if necessary.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         snmp_port:
@@ -2621,7 +2644,8 @@ components:
           type: integer
         via:
           description: "The relay of ranges that name none. Default: the leader."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
@@ -2641,7 +2665,8 @@ components:
           type: string
         "on":
           description: "The scope of a wall. Default: the whole site."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         services:
@@ -2687,7 +2712,8 @@ components:
           type: string
         "on":
           description: The node or scope that provides it.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
@@ -2770,7 +2796,8 @@ components:
         facilities:
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -3105,7 +3132,8 @@ components:
           type: string
         "on":
           description: "A node or scope. Default: every sender."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         order:
@@ -3482,7 +3510,8 @@ components:
         facilities:
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -4288,7 +4317,8 @@ components:
           type: string
         scope:
           description: Adds its nodes as real servers.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         scope_port:
@@ -4345,7 +4375,8 @@ components:
       properties:
         hypervisor:
           description: The node or scope whose agents may host the guest. The managers' hosts always may.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         name:
@@ -4754,7 +4785,8 @@ components:
           description: "The jobs of a net whose worst end is the net's. Default: those that no other job waits for."
           items:
             description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
           type:
@@ -4777,7 +4809,8 @@ components:
           description: Sends an HTTP request.
         id:
           description: "The name of the unit or job: 1 to 64 letters, digits and . _ -. A job's is unique within its unit."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         if_skipped:
@@ -4979,7 +5012,8 @@ components:
           type: string
         job:
           description: A job that must have ended; by default as normal.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         not:
@@ -4990,7 +5024,8 @@ components:
           type: string
         unit:
           description: Wait for a session of this unit instead.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         unless_stopped:
@@ -5169,12 +5204,14 @@ components:
       properties:
         job:
           description: "A job or net of it. Default: the whole unit."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         unit:
           description: The job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         variables:
@@ -5194,13 +5231,15 @@ components:
           type: string
         job:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         nodes:
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -5230,7 +5269,8 @@ components:
           type: string
         from:
           description: The sending node, or a scope of which one node sends.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         mode:
@@ -5294,7 +5334,8 @@ components:
           description: "The jobs of a net whose worst end is the net's. Default: those that no other job waits for."
           items:
             description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
           type:
@@ -5320,7 +5361,8 @@ components:
           description: Sends an HTTP request.
         id:
           description: "The name of the unit or job: 1 to 64 letters, digits and . _ -. A job's is unique within its unit."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         if_busy:
@@ -5430,7 +5472,8 @@ components:
           type: string
         id:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         jobs:
@@ -5465,7 +5508,8 @@ components:
             - "null"
         job:
           description: Take the value from this job's standard output.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         name:
@@ -5491,12 +5535,14 @@ components:
           type: string
         job:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         node:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         until:
@@ -5607,7 +5653,8 @@ components:
           type: integer
         node:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         rate:
@@ -6517,7 +6564,8 @@ components:
           description: Asks a time server.
         "on":
           description: A node or scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         overrides:
@@ -6574,7 +6622,8 @@ components:
           type: string
         via:
           description: "The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         windows_counter:
@@ -6628,7 +6677,8 @@ components:
           type: string
         "on":
           description: "A node or scope. Default: all."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         thresholds:
@@ -7103,12 +7153,14 @@ components:
           type: string
         node:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         via:
           description: The relay that runs the check.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
@@ -7388,7 +7440,8 @@ components:
           description: Restricts the agents to these nodes. If empty, they may serve the nodes whose names and addresses match their hosts.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           maxItems: 100
@@ -7480,7 +7533,8 @@ components:
           description: "Where: nodes and scopes."
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           maxItems: 10000
@@ -7523,12 +7577,14 @@ components:
       properties:
         job:
           description: A job or net of the unit, ignoring its wait conditions; the default is the whole unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         unit:
           description: The unit to run.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         variables:
@@ -7617,7 +7673,8 @@ components:
             - "null"
         id:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         inventory:
@@ -7652,7 +7709,8 @@ components:
           type: object
         via:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         winrm:
@@ -7696,7 +7754,8 @@ components:
             - "null"
         id:
           description: The name by which it is referred to, usually its host name.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         inventory:
@@ -7728,7 +7787,8 @@ components:
           description: Scopes that list the node; their parents contain it too. If omitted from a change, they stay unchanged.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type: array
@@ -7748,7 +7808,8 @@ components:
           type: object
         via:
           description: The node or scope whose agent runs the network checks.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         winrm:
@@ -7887,7 +7948,8 @@ components:
       properties:
         job:
           description: Start only this part of the unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         on_recovery:
@@ -7900,7 +7962,8 @@ components:
           type: object
         unit:
           description: The job unit to start.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
       required:
@@ -8055,14 +8118,16 @@ components:
           type: boolean
         job:
           description: The default is the session itself.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         nodes:
           description: "For start: rerun only on these of its nodes."
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -8101,7 +8166,8 @@ components:
           description: Requested nodes that were skipped because they are not managed.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -8284,7 +8350,8 @@ components:
           type: string
         job:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         moved_to:
@@ -8296,7 +8363,8 @@ components:
           type: string
         unit:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
       required:
@@ -8702,7 +8770,8 @@ components:
           description: The scopes that the node joins.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -8964,7 +9033,8 @@ components:
             - "null"
         node:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         to:
@@ -8997,7 +9067,8 @@ components:
           type: number
         node:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         nodes:
@@ -9013,7 +9084,8 @@ components:
           type: integer
         scope:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         timeline:
@@ -9085,7 +9157,8 @@ components:
           type: number
         unit:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         warned:
@@ -9436,7 +9509,8 @@ components:
           $ref: "#/components/schemas/RunResult"
         facility:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         granted_at:
@@ -9586,7 +9660,8 @@ components:
           type: integer
         facility:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         forbidden:
@@ -9833,7 +9908,8 @@ components:
           type: string
         id:
           description: The name by which it is referred to. Nodes and scopes share their names.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         name:
@@ -9843,7 +9919,8 @@ components:
           description: Its own members, without those of the scopes below it.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -9851,12 +9928,14 @@ components:
             - "null"
         parent:
           description: The enclosing scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         via:
           description: The node or scope whose agent runs the network checks.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
@@ -9878,7 +9957,8 @@ components:
           type: string
         id:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         name:
@@ -9886,7 +9966,8 @@ components:
           type: string
         parent:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
       required:
@@ -9914,7 +9995,8 @@ components:
           $ref: "#/components/schemas/JobTrigger"
         unit:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         whole:
@@ -9958,7 +10040,8 @@ components:
           $ref: "#/components/schemas/JobTrigger"
         unit:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         whole:
@@ -10001,7 +10084,8 @@ components:
           type: string
         job:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         kept:
@@ -10130,12 +10214,14 @@ components:
           type: boolean
         job:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         node:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         output:
@@ -10200,7 +10286,8 @@ components:
           type: string
         job:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         jobs:
@@ -10730,7 +10817,8 @@ components:
           description: Asks a time server.
         "on":
           description: Must be empty.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         overrides:
@@ -10787,7 +10875,8 @@ components:
           type: string
         via:
           description: "The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$|^_leader$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         windows_counter:
@@ -10905,7 +10994,8 @@ components:
       properties:
         id:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         monitors:
@@ -10916,7 +11006,8 @@ components:
             - "null"
         "on":
           description: The node or scope that the monitors are on.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         scope:
@@ -11315,7 +11406,8 @@ components:
           description: Nodes and scopes.
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -11352,7 +11444,8 @@ components:
           type: boolean
         "on":
           description: A node, or a scope for each of its nodes.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         path:
@@ -11629,7 +11722,8 @@ components:
           type: string
         node:
           description: Id of a node or a scope.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         query:
@@ -11705,7 +11799,8 @@ components:
           type: string
         blocker:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         by:
@@ -11713,12 +11808,14 @@ components:
           type: string
         job:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         nested:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         net:
@@ -11772,7 +11869,8 @@ components:
         nodes:
           items:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
           type:
@@ -11845,7 +11943,8 @@ components:
           type: string
         unit:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
       required:
@@ -11886,7 +11985,8 @@ components:
           description: The jobs that do not run again.
           items:
             description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
           type:
@@ -11898,7 +11998,8 @@ components:
           description: The jobs that are owed. Some may be left out by their conditions.
           items:
             description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
           type:
@@ -11908,13 +12009,15 @@ components:
           type: string
         unit:
           description: ID of a job or a job unit.
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
         unknown:
           items:
             description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
           type:
@@ -20373,7 +20476,8 @@ paths:
           required: true
           schema:
             description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -20439,7 +20543,8 @@ paths:
           required: true
           schema:
             description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
@@ -20510,7 +20615,8 @@ paths:
           required: true
           schema:
             description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -20608,7 +20714,8 @@ paths:
           required: true
           schema:
             description: ID of a job or a job unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: A job or net of the unit; the default is the whole unit.
@@ -20617,7 +20724,8 @@ paths:
           name: job
           schema:
             description: A job or net of the unit; the default is the whole unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: Start time to assume; the default is now.
@@ -23504,7 +23612,7 @@ paths:
           schema:
             description: Only this node or scope.
             maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
         - description: Only this monitor.
@@ -23616,7 +23724,7 @@ paths:
           schema:
             description: Only this node or scope.
             maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
         - description: Only this monitor.
@@ -23719,7 +23827,7 @@ paths:
           schema:
             description: Only this job unit.
             maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
       responses:
@@ -23810,7 +23918,7 @@ paths:
           schema:
             description: Only this job unit.
             maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
       responses:
@@ -24064,7 +24172,8 @@ paths:
             schema:
               items:
                 description: Id of a node or a scope.
-                pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+                maxLength: 64
+                pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
                 x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
                 type: string
               maxItems: 10000
@@ -25794,7 +25903,8 @@ paths:
           name: node
           schema:
             description: Id of a node or a scope.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
         - description: "State of a run: waiting for its agent, allowed to start, or final. Of the final states, only ended certainly ran, and indeterminate may have."
@@ -27070,7 +27180,8 @@ paths:
           name: unit
           schema:
             description: Only sessions of this unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: Only sessions that have not ended.
@@ -27256,7 +27367,8 @@ paths:
           name: unit
           schema:
             description: Only sessions of this unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: Only sessions that have not ended.
@@ -29011,7 +29123,7 @@ paths:
           schema:
             description: "A node or scope. Default: the whole site."
             maxLength: 64
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]{0,63}$
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
             type: string
         - description: "A time, a duration before now, or shift for the end of the caller's last shift. Default: 24h before to."
@@ -31039,7 +31151,8 @@ paths:
           name: unit
           schema:
             description: Only the work of this unit.
-            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
         - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.

@@ -24,7 +24,7 @@ type Certificate struct {
 }
 
 // Certificates declares the kind.
-var Certificates = &resource.Declaration[Certificate]{
+var Certificates = resource.Declare(resource.Declaration[Certificate]{
 	Info: resource.Info{
 		Name: "certificate", Plural: "certificates", Class: "certificate", Write: futago.RoleAdmin, Limit: 20,
 		Doc:     "Serves the console and API under further DNS names, with the site's certificate or one from the cluster's CA.",
@@ -38,7 +38,7 @@ var Certificates = &resource.Declaration[Certificate]{
 		}
 		return []string{strings.Join(c.DNSNames, " "), "the cluster's CA", "-"}
 	},
-}
+})
 
 var dnsName = lazy.MustCompile(`^[A-Za-z0-9-]{1,63}(\.[A-Za-z0-9-]{1,63})*$`)
 

@@ -43,7 +43,7 @@ type GroupRole struct {
 }
 
 // Directories declares the kind.
-var Directories = &resource.Declaration[Directory]{
+var Directories = resource.Declare(resource.Declaration[Directory]{
 	Info: resource.Info{
 		Name: "directory", Plural: "directories", Class: ClassDirectory, Write: futago.RoleAdmin, Limit: 10,
 		Doc: "An LDAP or Active Directory service whose users may sign in.",
@@ -65,7 +65,7 @@ var Directories = &resource.Declaration[Directory]{
 	},
 	Columns: []string{"servers", "base DN"},
 	Row:     func(d *Directory) []string { return []string{strings.Join(d.URLs, " "), d.BaseDN} },
-}
+})
 
 // serverTimeout bounds the whole exchange with one server.
 const serverTimeout = 4 * time.Second

@@ -58,7 +58,7 @@ type Role struct {
 }
 
 // Roles declares the kind.
-var Roles = &resource.Declaration[Role]{
+var Roles = resource.Declare(resource.Declaration[Role]{
 	Info: resource.Info{
 		Name: "role", Plural: "roles", Class: "role", Write: futago.RoleAdmin, Limit: 1000,
 		Doc:     "A custom role grants permissions by kind of object, within scopes and job units.",
@@ -72,7 +72,7 @@ var Roles = &resource.Declaration[Role]{
 	Row: func(r *Role) []string {
 		return []string{strings.Trim(fmt.Sprint(r.Scopes), "[]"), strings.Join(r.Units, " "), strings.Join(r.RunAs, " "), r.Description}
 	},
-}
+})
 
 // RoleRefs returns the references to custom roles. One that does not exist allows nothing.
 func RoleRefs(field string, r futago.Role) (refs []resource.Ref) {

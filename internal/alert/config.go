@@ -112,7 +112,7 @@ func (r *Route) check() error {
 const ClassChannel = "channel"
 
 // Routes declares routes.
-var Routes = &resource.Declaration[Route]{
+var Routes = resource.Declare(resource.Declaration[Route]{
 	Info: resource.Info{
 		Name: "route", Plural: "routes", Class: "route", Write: futago.RoleOperator, Limit: 500,
 		Doc:     "A route sends the alerts that it selects to channels.",
@@ -135,7 +135,7 @@ var Routes = &resource.Declaration[Route]{
 		rest.Priorities = nil // they have a column
 		return []string{cell(r.On), rest.narrowed(cell(r.Alerts)), cell(r.Priorities), cell(r.Channels), r.wait().String()}
 	},
-}
+})
 
 // Silence withholds the notifications of the alerts that it selects. With a calendar it is
 // a recurring maintenance window.
@@ -150,7 +150,7 @@ type Silence struct {
 }
 
 // Silences declares silences and maintenance windows.
-var Silences = &resource.Declaration[Silence]{
+var Silences = resource.Declare(resource.Declaration[Silence]{
 	Info: resource.Info{
 		Name: "silence", Plural: "silences", Class: "silence", Write: futago.RoleOperator, Limit: 2000,
 		Doc:     "A silence withholds notifications for a period, or whenever a calendar operates.",
@@ -184,7 +184,7 @@ var Silences = &resource.Declaration[Silence]{
 		}
 		return row
 	},
-}
+})
 
 // Dependency withholds alerts from the channels that know their cause. The cause is that all parents
 // are down, or an open alert with some labels. The alerts of a cycle have the oldest as their cause.
@@ -226,7 +226,7 @@ func (d *Dependency) check() error {
 }
 
 // Dependencies declares dependencies.
-var Dependencies = &resource.Declaration[Dependency]{
+var Dependencies = resource.Declare(resource.Declaration[Dependency]{
 	Info: resource.Info{
 		Name: "dependency", Plural: "dependencies", Class: "dependency", Write: futago.RoleOperator, Limit: 2000,
 		Doc:     "A dependency withholds the notifications of nodes while all their parents are down.",
@@ -245,4 +245,4 @@ var Dependencies = &resource.Declaration[Dependency]{
 		on := (&Selector{Labels: d.Labels}).narrowed(cell(d.On))
 		return []string{on, cmp.Or(d.Cause.String(), cell(d.Parents)), d.wait().String()}
 	},
-}
+})

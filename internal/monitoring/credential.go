@@ -50,7 +50,7 @@ type SQLCredential struct {
 }
 
 // Credentials declares the kind.
-var Credentials = &resource.Declaration[Credential]{
+var Credentials = resource.Declare(resource.Declaration[Credential]{
 	Info: resource.Info{
 		Name: "credential", Plural: "credentials", Class: "credential", Write: futago.RoleOperator, Limit: 1000, Since: clusterversion.V3,
 		Doc:     "A credential is a sealed SNMP community, or a user for SNMP, SQL, WinRM or SSH, that nodes, scopes and discoveries name.",
@@ -74,7 +74,7 @@ var Credentials = &resource.Declaration[Credential]{
 		}
 		return []string{strings.Join(uses, ", "), c.Description}
 	},
-}
+})
 
 func (c *Credential) validate() error {
 	const maxBytes = 255

@@ -102,7 +102,7 @@ func (m *Monitor) Validate() error {
 }
 
 // Monitors declares monitors. They can run commands on agents.
-var Monitors = &resource.Declaration[Monitor]{
+var Monitors = resource.Declare(resource.Declaration[Monitor]{
 	Info: resource.Info{
 		Name: "monitor", Plural: "monitors", Class: "monitor", Write: futago.RoleOperator, Alias: resource.ClassAlert,
 		Doc:     "A monitor runs one check at an interval on a node or on each node of a scope.",
@@ -130,7 +130,7 @@ var Monitors = &resource.Declaration[Monitor]{
 		}
 		return []string{string(m.On), m.Type().Name, every, m.Description}
 	},
-}
+})
 
 // Pattern is an unanchored regular expression in RE2 syntax.
 type Pattern string

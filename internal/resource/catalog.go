@@ -81,7 +81,7 @@ func (c Catalog) SealStored(ctx context.Context, k Kind) (sealed []record.Doc, _
 	}
 	docs, err := c.view().docs(ctx, k)
 	for i := 0; err == nil && i < len(docs); i++ {
-		docs[i].Value, err = k.sealStored(docs[i].Value, c.vault(k))
+		docs[i].Value, err = k.JSON().sealStored(docs[i].Value, c.vault(k))
 		if docs[i].Value != nil {
 			sealed = append(sealed, docs[i])
 		}
@@ -117,7 +117,7 @@ func (c Catalog) List(ctx context.Context, k Kind, r record.Range) ([]Object, er
 }
 
 func shown(k Kind, name string, stored json.RawMessage) (Object, error) {
-	masked, err := k.Mask(stored)
+	masked, err := k.JSON().Mask(stored)
 	return Object{Name: name, Revision: Revision(stored), Value: masked}, err
 }
 
@@ -143,7 +143,7 @@ func (c Catalog) Plan(ctx context.Context, k Kind, change Change) (b record.Batc
 func (c Catalog) gate(b *record.Batch) error {
 	for _, w := range b.Writes {
 		if k := c.KindOf(w); k != nil && w.Value != nil {
-			v, err := k.needs(w.Value)
+			v, err := k.JSON().needs(w.Value)
 			if err != nil {
 				return err
 			}
@@ -191,12 +191,12 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		default:
 			o.Effect = "changed"
 		}
-		if active := k.counts(doc, c.Now); active && !k.counts(before[name], c.Now) {
+		if active := k.JSON().counts(doc, c.Now); active && !k.JSON().counts(before[name], c.Now) {
 			added++
 		} else if !active && before[name] == nil {
 			out.Notes = append(out.Notes, fmt.Sprintf("%s %q has already ended", info.Name, name))
 		}
-		warning := cmp.Or(k.warning(doc), k.idle(ctx, c, doc))
+		warning := cmp.Or(k.JSON().warning(doc), k.JSON().idle(ctx, c, doc))
 		if warning != "" {
 			out.Notes = append(out.Notes, fmt.Sprintf("%s %q: %s", info.Name, name, warning))
 		}
@@ -213,7 +213,7 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 	}
 	broken, err := c.brokenBy(ctx, k, writes)
 	out.Notes = append(out.Notes, broken...)
-	if err != nil || (added == 0 || info.Limit == Unlimited) && !k.validatesAll() {
+	if err != nil || (added == 0 || info.Limit == Unlimited) && !k.JSON().validatesAll() {
 		return writes, out, err
 	}
 	all, err := after.docs(ctx, k)
@@ -221,13 +221,13 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		return nil, out, err
 	}
 	if limit := RequestOf(ctx).Usable(int64(info.Limit)); added > 0 && int64(len(all)) > limit {
-		if n := len(slices.DeleteFunc(slices.Clone(all), func(d record.Doc) bool { return !k.counts(d.Value, c.Now) })); n > info.Limit {
+		if n := len(slices.DeleteFunc(slices.Clone(all), func(d record.Doc) bool { return !k.JSON().counts(d.Value, c.Now) })); n > info.Limit {
 			return nil, out, futago.Errorf(futago.CodeInvalid, "there would be %d %s; the limit is %d", n, info.Plural, info.Limit)
 		} else if int64(n) > limit {
 			return nil, out, futago.Errorf(futago.CodeInvalid, "there would be %d %s; the limit for a limited role is %d", n, info.Plural, limit).WithAction("ask an administrator")
 		}
 	}
-	return writes, out, k.validateAll(all)
+	return writes, out, k.JSON().validateAll(all)
 }
 
 // planOne returns an object as it will be stored.
@@ -238,19 +238,19 @@ func (c Catalog) planOne(ctx context.Context, k Kind, doc, old json.RawMessage, 
 	if !change.allows(old) {
 		return nil, ErrPrecondition
 	}
-	if err := k.checkPatterns(doc, old, patterns); err != nil {
+	if err := k.JSON().checkPatterns(doc, old, patterns); err != nil {
 		return nil, err
 	}
-	if doc, err = k.prepare(doc, old, c.vault(k)); err != nil {
+	if doc, err = k.JSON().prepare(doc, old, c.vault(k)); err != nil {
 		return nil, err
 	}
 	if c.Version >= clusterversion.V4 {
-		doc, err = k.complete(doc, old, change.By)
+		doc, err = k.JSON().complete(doc, old, change.By)
 		if err != nil {
 			return nil, err
 		}
 	}
-	return doc, k.check(ctx, c.Reader, old, doc)
+	return doc, k.JSON().check(ctx, c.Reader, old, doc)
 }
 
 func (c Change) allows(stored json.RawMessage) bool {
@@ -274,8 +274,8 @@ func (c Change) Allows(revision string) bool {
 // checkReferences refuses a new reference that leads nowhere, and warns of the others: an
 // object must stay editable after its target was removed by force or by an earlier release.
 func (v *view) checkReferences(ctx context.Context, k Kind, d record.Doc, old json.RawMessage) (warnings []string, _ error) {
-	refs, errNew := k.Refs(d.Value)
-	stored, errOld := k.Refs(old)
+	refs, errNew := k.JSON().Refs(d.Value)
+	stored, errOld := k.JSON().Refs(old)
 	if err := cmp.Or(errNew, errOld); err != nil {
 		return nil, err
 	}

@@ -45,8 +45,8 @@ const (
 	copies = 2
 )
 
-// Cost implements Kind.
-func (d *Declaration[T]) Cost(doc json.RawMessage) (c Cost, _ error) {
+// Cost implements JSON.
+func (d typed[T]) Cost(doc json.RawMessage) (c Cost, _ error) {
 	v, err := decode[T](doc)
 	if v == nil || err != nil {
 		return c, err
@@ -81,7 +81,8 @@ const maxPatternMemory = 64 << 20
 
 // CheckPatterns refuses a pattern that is too costly, unless the stored object already has it.
 // Call it before anything compiles them.
-func (d *Declaration[T]) CheckPatterns(v, stored *T, used *PatternBudget) error {
+func CheckPatterns[T any](kind *Declaration[T], v, stored *T, used *PatternBudget) error {
+	d := typed[T]{kind}
 	known := map[string]bool{}
 	_, before := d.survey(stored)
 	for _, p := range before {
@@ -105,16 +106,16 @@ func (d *Declaration[T]) CheckPatterns(v, stored *T, used *PatternBudget) error 
 	return nil
 }
 
-func (d *Declaration[T]) checkPatterns(doc, stored json.RawMessage, used *PatternBudget) error {
+func (d typed[T]) checkPatterns(doc, stored json.RawMessage, used *PatternBudget) error {
 	v, errNew := decode[T](doc)
 	old, errOld := decode[T](stored)
 	if cmp.Or(errNew, errOld) != nil {
 		return nil //nolint:nilerr // prepare reports it
 	}
-	return d.CheckPatterns(v, old, used)
+	return CheckPatterns(d.Declaration, v, old, used)
 }
 
-func (d *Declaration[T]) survey(v *T) (bytes int64, patterns []string) {
+func (d typed[T]) survey(v *T) (bytes int64, patterns []string) {
 	var s survey
 	s.walk(reflect.ValueOf(v))
 	if d.Patterns != nil && v != nil {

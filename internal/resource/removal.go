@@ -67,7 +67,7 @@ func (r *removal) lose(ctx context.Context, objects []consequence) error {
 		if err != nil {
 			return err
 		}
-		targets, err := o.kind.Provides(o.doc.Name, old)
+		targets, err := o.kind.JSON().Provides(o.doc.Name, old)
 		if err != nil {
 			return err
 		}
@@ -111,7 +111,7 @@ func (r *removal) affected(ctx context.Context) (list []consequence, _ error) {
 			return nil
 		}
 		c := consequence{kind: k, doc: d, effect: -1}
-		c.doc.Value, err = k.detach(d.Value, func(ref Ref) {
+		c.doc.Value, err = k.JSON().detach(d.Value, func(ref Ref) {
 			if l, lost := r.lost[ref.Target()]; lost && !ref.Pattern {
 				c.add(ref, l)
 			}
@@ -221,14 +221,14 @@ func (r *removal) validateDependents(ctx context.Context, done []consequence) er
 				writes = append(writes, c.doc)
 			}
 		}
-		if len(writes) == 0 || !k.validatesAll() {
+		if len(writes) == 0 || !k.JSON().validatesAll() {
 			continue
 		}
 		all, err := r.view(slices.Concat(writes, r.deletions)...).docs(ctx, k)
 		if err != nil {
 			return err
 		}
-		if err := k.validateAll(all); err != nil {
+		if err := k.JSON().validateAll(all); err != nil {
 			return fmt.Errorf("its users cannot do without it: %w", err)
 		}
 	}
@@ -275,7 +275,7 @@ func (c Catalog) planRemoval(ctx context.Context, k Kind, change Change) ([]reco
 	if !change.allows(old) {
 		return nil, nil, fmt.Errorf("%s %q: %w", k.Describe().Name, change.Remove, ErrPrecondition)
 	}
-	if err := k.check(ctx, c.Reader, old, nil); err != nil {
+	if err := k.JSON().check(ctx, c.Reader, old, nil); err != nil {
 		return nil, nil, err
 	}
 	r := removal{Catalog: c, lost: map[Target]loss{}, cause: map[Target]Target{}}
@@ -318,7 +318,7 @@ func (c Catalog) brokenBy(ctx context.Context, k Kind, writes []record.Doc) (not
 			value []byte
 			lost  bool
 		}{{old, true}, {w.Value, false}} {
-			targets, err := k.Provides(w.Name, doc.value)
+			targets, err := k.JSON().Provides(w.Name, doc.value)
 			if err != nil {
 				return nil, err
 			}

@@ -19,7 +19,7 @@ type thing struct {
 	Headers map[string]resource.Secret `json:"headers,omitempty"`
 }
 
-var things = &resource.Declaration[thing]{
+var things = resource.Declare(resource.Declaration[thing]{
 	Info: resource.Info{Name: "thing", Plural: "things", Class: "thing", Limit: 3},
 	Validate: func(v *thing) error {
 		if strings.Contains(string(v.Headers["key"]), "*") {
@@ -28,7 +28,7 @@ var things = &resource.Declaration[thing]{
 		return nil
 	},
 	References: func(v *thing) []resource.Ref { return []resource.Ref{{Field: "needs", Class: "thing", Name: v.Needs}} },
-}
+})
 
 // hexKeys seals differently each time, as the cluster's keys do.
 type hexKeys struct{ nonce int }

@@ -63,7 +63,7 @@ func (v *view) namesOf(ctx context.Context, class string) (map[string]bool, erro
 				names[d.Name] = true
 				continue
 			}
-			targets, err := k.Provides(d.Name, d.Value)
+			targets, err := k.JSON().Provides(d.Name, d.Value)
 			if err != nil {
 				return nil, err
 			}
@@ -109,7 +109,7 @@ func (v *view) resolves(ctx context.Context, r Ref) (bool, error) {
 // eachReferrer visits the objects that can have references.
 func (v *view) eachReferrer(ctx context.Context, visit func(Kind, record.Doc) error) error {
 	for _, k := range v.Kinds {
-		if !k.refers() {
+		if !k.JSON().refers() {
 			continue
 		}
 		docs, err := v.docs(ctx, k)
@@ -126,7 +126,7 @@ func (v *view) eachReferrer(ctx context.Context, visit func(Kind, record.Doc) er
 // links returns the stored references that keep selects, in the order of the kinds.
 func (v *view) links(ctx context.Context, keep func(Ref) (bool, error)) (list []Link, _ error) {
 	err := v.eachReferrer(ctx, func(k Kind, d record.Doc) error {
-		refs, err := k.Refs(d.Value)
+		refs, err := k.JSON().Refs(d.Value)
 		if err != nil {
 			return err
 		}
@@ -176,7 +176,7 @@ func (c Catalog) Users(ctx context.Context, k Kind, name string) ([]Link, error)
 	if err != nil {
 		return nil, err
 	}
-	targets, err := k.Provides(name, doc)
+	targets, err := k.JSON().Provides(name, doc)
 	if err != nil {
 		return nil, err
 	}

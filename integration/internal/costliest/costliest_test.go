@@ -67,7 +67,7 @@ func (c *cluster) cost(t *testing.T, m model) (bytes int64, size int) {
 	doc, err := json.Marshal(m.object)
 	must(t, err)
 	doc = []byte(strings.NewReplacer(`"BUNDLE"`, string(c.bundle), "#", "1").Replace(string(doc)))
-	cost, err := m.kind.Cost(doc)
+	cost, err := m.kind.JSON().Cost(doc)
 	must(t, err)
 	for _, s := range cost.Spreads {
 		if s.On == "fleet" && !s.Shared {

@@ -46,7 +46,7 @@ type GroupRole struct {
 }
 
 // Providers declares the kind.
-var Providers = &resource.Declaration[Provider]{
+var Providers = resource.Declare(resource.Declaration[Provider]{
 	Info: resource.Info{
 		Name: "oidc", Plural: "oidc-providers", Class: access.ClassProvider, Write: futago.RoleAdmin, Limit: 1, Since: clusterversion.V4,
 		Doc:     "The OpenID Connect provider for single sign-on. A cluster has at most one.",
@@ -67,7 +67,7 @@ var Providers = &resource.Declaration[Provider]{
 	},
 	Columns: []string{"issuer", "required"},
 	Row:     func(p *Provider) []string { return []string{p.Issuer, strconv.FormatBool(p.Required)} },
-}
+})
 
 func (p *Provider) validate() error {
 	issuer, err := url.Parse(p.Issuer)

@@ -71,7 +71,7 @@ const (
 )
 
 // Rules declares event rules.
-var Rules = &resource.Declaration[Rule]{
+var Rules = resource.Declare(resource.Declaration[Rule]{
 	Info: resource.Info{
 		Name: "rule", Plural: "rules", Class: "event rule", Write: futago.RoleOperator, Limit: 5000, Alias: resource.ClassAlert,
 		Doc:     "An event rule raises and clears alerts from syslog messages, traps and log lines.",
@@ -92,7 +92,7 @@ var Rules = &resource.Declaration[Rule]{
 		}
 		return []string{strconv.Itoa(r.Order), cmp.Or(r.Set, "-"), cmp.Or(string(r.On), "all"), r.effect(), strings.Join(event, " ")}
 	},
-}
+})
 
 func (r *Rule) priority() alert.Priority { return cmp.Or(r.Priority, alert.Warning) }
 

@@ -120,7 +120,7 @@ func (c *Channel) tlsConfig(host string) *tls.Config {
 func (c *Channel) timeout() time.Duration { return cmp.Or(c.Timeout.D(), 30*time.Second) }
 
 // Channels declares channels. A command runs on the managers, so only admins may set one.
-var Channels = &resource.Declaration[Channel]{
+var Channels = resource.Declare(resource.Declaration[Channel]{
 	Info: resource.Info{
 		Name: "channel", Plural: "channels", Class: alert.ClassChannel, Write: futago.RoleOperator, AdminField: "command", Limit: 200,
 		Doc:     "A channel is a destination of notifications. Only admins may set a command.",
@@ -144,7 +144,7 @@ var Channels = &resource.Declaration[Channel]{
 		_, name := c.transport()
 		return []string{name, c.Description}
 	},
-}
+})
 
 // Failure is an error of Send that tells the outbox how to retry. Other errors are retried
 // with backoff.

@@ -45,7 +45,7 @@ type Device struct {
 }
 
 // Devices is the declared kind.
-var Devices = &resource.Declaration[Device]{
+var Devices = resource.Declare(resource.Declaration[Device]{
 	Info: resource.Info{
 		Name: "fence-device", Plural: "fence-devices", Class: "fence device", Write: futago.RoleAdmin, Limit: 8, Since: clusterversion.V3,
 		Doc:     "A fence device lets a manager power off the other manager's host.",
@@ -55,7 +55,7 @@ var Devices = &resource.Declaration[Device]{
 	ValidateAll: distinct,
 	Columns:     []string{"host", "agent", "address", "plug", "order"},
 	Row:         func(d *Device) []string { return []string{d.Host, d.Agent, d.Address, d.Plug, strconv.Itoa(d.Order)} },
-}
+})
 
 // Of returns the devices of a host in the order in which they are tried.
 func Of(all []Device, host futago.MemberID) []Device {

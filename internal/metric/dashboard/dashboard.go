@@ -61,7 +61,7 @@ func (p *Panel) Validate() error {
 }
 
 // Dashboards declares the kind.
-var Dashboards = &resource.Declaration[Dashboard]{
+var Dashboards = resource.Declare(resource.Declaration[Dashboard]{
 	Info: resource.Info{
 		Name: "dashboard", Plural: "dashboards", Class: "dashboard", Write: futago.RoleOperator, Limit: 200, Since: clusterversion.V3,
 		Doc:     "A dashboard is a saved set of graphs and tables in the console.",
@@ -89,4 +89,4 @@ var Dashboards = &resource.Declaration[Dashboard]{
 	},
 	Columns: []string{"panels", "description"},
 	Row:     func(d *Dashboard) []string { return []string{strconv.Itoa(len(d.Panels)), d.Description} },
-}
+})

@@ -67,7 +67,7 @@ type SyslogReceiver struct {
 }
 
 // Destinations is the declared kind.
-var Destinations = &resource.Declaration[Destination]{
+var Destinations = resource.Declare(resource.Declaration[Destination]{
 	Info: resource.Info{
 		Name: "destination", Plural: "destinations", Class: "destination", Write: futago.RoleAdmin, Limit: 16,
 		Doc:     "A destination is an external store that receives a copy of all samples or of all events.",
@@ -84,7 +84,7 @@ var Destinations = &resource.Declaration[Destination]{
 		}
 		return []string{"syslog", cmp.Or(d.Syslog, &SyslogReceiver{}).Address, d.Description}
 	},
-}
+})
 
 func matches(pattern, text string) bool { return regexp.MustCompile(pattern).MatchString(text) }
 

@@ -91,7 +91,7 @@ func (p *Profile) Covers() (tables []string) {
 }
 
 // Profiles declares a site's own profiles.
-var Profiles = &resource.Declaration[Profile]{
+var Profiles = resource.Declare(resource.Declaration[Profile]{
 	Info: resource.Info{
 		Name: "profile", Plural: "profiles", Class: "device profile", Write: futago.RoleOperator, Limit: 500, Since: clusterversion.V3,
 		Doc: "A device profile says which SNMP variables hold a device's CPU, memory, sensors and inventory. It replaces a shipped profile of the same name.",
@@ -124,7 +124,7 @@ sensors:
 		}
 		return []string{cmp.Or(strings.Join(p.Covers(), ", "), "-"), p.Description}
 	},
-}
+})
 
 func invalidf(format string, args ...any) error {
 	return futago.Errorf(futago.CodeInvalid, "%s", fmt.Sprintf(format, args...))

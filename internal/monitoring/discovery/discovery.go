@@ -124,7 +124,7 @@ type Discovery struct {
 }
 
 // Discoveries declares the kind. It sends credentials to any address, so no custom role has it.
-var Discoveries = &resource.Declaration[Discovery]{
+var Discoveries = resource.Declare(resource.Declaration[Discovery]{
 	Info: resource.Info{
 		Name: "discovery", Plural: "discoveries", Class: "discovery", Write: futago.RoleOperator, Limit: 50, Since: clusterversion.V3,
 		Doc:     "A discovery scans ranges at an interval, and reports new hosts. It changes no configuration.",
@@ -153,7 +153,7 @@ var Discoveries = &resource.Declaration[Discovery]{
 		}
 		return []string{strings.Join(d.Ranges, " "), every, d.Description}
 	},
-}
+})
 
 func invalidf(format string, args ...any) *futago.Error {
 	return futago.Errorf(futago.CodeInvalid, format, args...)

@@ -48,7 +48,7 @@ type Parameter struct {
 }
 
 // Templates declares a site's own templates.
-var Templates = &resource.Declaration[Template]{
+var Templates = resource.Declare(resource.Declaration[Template]{
 	Info: resource.Info{
 		Name: "template", Plural: "templates", Class: "monitor template", Write: futago.RoleOperator, Limit: 200, Since: clusterversion.V3,
 		Doc: "A template is a set of monitors with parameters, for futago monitor add. It replaces a shipped template of the same name.",
@@ -64,7 +64,7 @@ monitors:
 	Row: func(t *Template) []string {
 		return []string{cmp.Or(strings.Join(t.parameterNames(), " "), "-"), t.Description}
 	},
-}
+})
 
 func (t *Template) parameterNames() (names []string) {
 	for _, p := range t.Parameters {

@@ -36,7 +36,7 @@ type BackupSchedule struct {
 }
 
 // BackupSchedules is the declared kind. A backup contains everything, so only admins may place one.
-var BackupSchedules = &resource.Declaration[BackupSchedule]{
+var BackupSchedules = resource.Declare(resource.Declaration[BackupSchedule]{
 	Info: resource.Info{
 		Name: "backup-schedule", Plural: "backup-schedules", Class: "backup schedule", Write: futago.RoleAdmin, Limit: 8, Since: clusterversion.V3,
 		Doc:     "A backup schedule has the leader write backups into a directory of its host, and delete the oldest.",
@@ -51,7 +51,7 @@ var BackupSchedules = &resource.Declaration[BackupSchedule]{
 		}
 		return []string{s.Directory, every, strings.TrimSpace(s.At + " " + s.TimeZone), fmt.Sprint(s.Kept())}
 	},
-}
+})
 
 // Interval returns Every or its default.
 func (s *BackupSchedule) Interval() time.Duration { return cmp.Or(s.Every.D(), Day) }

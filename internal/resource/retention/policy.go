@@ -93,7 +93,7 @@ func (l MetricLimits) WithDefaults() MetricLimits {
 }
 
 // Policies is the declared kind.
-var Policies = &resource.Declaration[HistoryPolicy]{
+var Policies = resource.Declare(resource.Declaration[HistoryPolicy]{
 	Info: resource.Info{
 		Name: "retention", Plural: "retention-policies", Class: "retention policy", Write: futago.RoleAdmin, Limit: 1,
 		Doc:     "The retention policy, named default, limits the age and size of the history.",
@@ -104,7 +104,7 @@ var Policies = &resource.Declaration[HistoryPolicy]{
 	Row: func(p *HistoryPolicy) []string {
 		return []string{limitText(p.Events.Days), limitText(p.Events.MaxMiB), fmt.Sprint(len(p.Events.Rules)), limitText(p.Runs.MaxMiB), p.Archive}
 	},
-}
+})
 
 func limitText(n int64) string {
 	if n == 0 {

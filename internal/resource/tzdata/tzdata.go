@@ -35,7 +35,7 @@ type Release struct {
 }
 
 // Releases declares the kind.
-var Releases = &resource.Declaration[Release]{
+var Releases = resource.Declare(resource.Declaration[Release]{
 	Info: resource.Info{
 		Name: "tzdata-release", Plural: "tzdata-releases", Class: "tzdata", Write: futago.RoleOperator, Limit: 1,
 		Doc: "Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this.",
@@ -55,7 +55,7 @@ var Releases = &resource.Declaration[Release]{
 		}
 		return nil
 	},
-}
+})
 
 var loaded atomic.Pointer[zip.Reader]
 

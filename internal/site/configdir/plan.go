@@ -139,7 +139,7 @@ func (s section) parse(text []byte) (wanted []object, _ error) {
 		if !s.singleton() && !futago.FacilityID(o.name).Valid() {
 			return nil, futago.Errorf(futago.CodeInvalid, "document %d: %q is not a valid name", i+1, o.name)
 		}
-		if o.refs, err = s.kind.Refs(o.doc); err != nil {
+		if o.refs, err = s.kind.JSON().Refs(o.doc); err != nil {
 			return nil, err
 		}
 		if t, ok := reflect.TypeAssert[futago.Trigger](list.Index(i)); ok {

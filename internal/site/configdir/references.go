@@ -38,7 +38,7 @@ type targets map[resource.Target]bool
 
 // add adds an object and its aliases.
 func (set targets) add(k resource.Kind, o object) error {
-	provided, err := k.Provides(o.name, o.doc)
+	provided, err := k.JSON().Provides(o.name, o.doc)
 	for _, t := range provided {
 		set[t] = true
 	}
@@ -86,7 +86,7 @@ func (p *Plan) checkStored(ctx context.Context, s section) error {
 		return nil
 	}
 	for i := 0; err == nil && i < len(stored); i++ {
-		if stored[i].refs, err = s.kind.Refs(stored[i].doc); err == nil {
+		if stored[i].refs, err = s.kind.JSON().Refs(stored[i].doc); err == nil {
 			err = p.checkPruned(ctx, s, stored[i])
 		}
 	}

@@ -95,7 +95,7 @@ func (d *Display) references() []resource.Ref {
 }
 
 // Displays declares the kind.
-var Displays = &resource.Declaration[Display]{
+var Displays = resource.Declare(resource.Declaration[Display]{
 	Info: resource.Info{
 		Name: "display", Plural: "displays", Class: "display", Write: futago.RoleOperator, Limit: 50, Since: clusterversion.V4,
 		Doc:     "A display is a wall or a status page that opens by its link, without a sign-in.",
@@ -111,7 +111,7 @@ var Displays = &resource.Declaration[Display]{
 		}
 		return []string{"wall", string(d.On), "", d.Title}
 	},
-}
+})
 
 // Link is the reply that has a display's address.
 type Link struct {

@@ -13,7 +13,7 @@ import (
 const classUser record.Class[futago.User] = access.ClassUser
 
 // Users declares local users.
-var Users = &resource.Declaration[futago.User]{
+var Users = resource.Declare(resource.Declaration[futago.User]{
 	Info:       resource.Info{Name: "user", Plural: "users", Class: string(classUser), Write: futago.RoleAdmin, Limit: resource.Unlimited, OwnRoutes: true},
 	References: func(u *futago.User) []resource.Ref { return access.RoleRefs("role", u.Role) },
 	Check: func(ctx context.Context, r record.Reader, old, next *futago.User) error {
@@ -26,10 +26,10 @@ var Users = &resource.Declaration[futago.User]{
 		}
 		return futago.Errorf(futago.CodeConflict, "user %q is the last admin", old.Name).WithAction("give another user the role admin first")
 	},
-}
+})
 
 // Tokens declares API tokens.
-var Tokens = &resource.Declaration[futago.Token]{
+var Tokens = resource.Declare(resource.Declaration[futago.Token]{
 	Info:       resource.Info{Name: "token", Plural: "tokens", Class: "token", Write: futago.RoleAdmin, Limit: resource.Unlimited, OwnRoutes: true, Key: "id"},
 	References: func(t *futago.Token) []resource.Ref { return access.RoleRefs("role", t.Role) },
-}
+})

@@ -8,7 +8,7 @@ import (
 )
 
 // Calendars declares calendars.
-var Calendars = &resource.Declaration[futago.Calendar]{
+var Calendars = resource.Declare(resource.Declaration[futago.Calendar]{
 	Info: resource.Info{
 		Name: "calendar", Plural: "calendars", Class: resource.ClassCalendar, Write: futago.RoleOperator,
 		Doc: `Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". ` +
@@ -30,4 +30,4 @@ var Calendars = &resource.Declaration[futago.Calendar]{
 	References: func(c *futago.Calendar) []resource.Ref {
 		return resource.Members(resource.Ref{Field: "holidays", Class: resource.ClassCalendar}, &c.Holidays)
 	},
-}
+})

@@ -51,7 +51,7 @@ func FuzzPlan(f *testing.F) {
 			}
 			return
 		}
-		if cost, err := k.Cost(b.Writes[0].Value); err != nil || cost.Bytes < int64(len(b.Writes[0].Value)) {
+		if cost, err := k.JSON().Cost(b.Writes[0].Value); err != nil || cost.Bytes < int64(len(b.Writes[0].Value)) {
 			t.Fatalf("%+v, %v", cost, err)
 		}
 	})

@@ -13,7 +13,7 @@ import (
 const groupStates record.Class[futago.GroupState] = "group state"
 
 // Groups declares failover groups. Jobs name their virtual services as GROUP or GROUP/RESOURCE.
-var Groups = &resource.Declaration[futago.Group]{
+var Groups = resource.Declare(resource.Declaration[futago.Group]{
 	Info:     resource.Info{Name: "group", Plural: "groups", Class: "group", Write: futago.RoleAdmin, Limit: limits.Groups, Alias: "virtual service", OwnRoutes: true},
 	Validate: (*futago.Group).Validate,
 	Parts: func(g *futago.Group) (names []string) {
@@ -39,7 +39,7 @@ var Groups = &resource.Declaration[futago.Group]{
 		return refs
 	},
 	Check: checkGroup,
-}
+})
 
 // checkGroup anticipates what apply refuses, so that a dry run reports it too.
 func checkGroup(ctx context.Context, r record.Reader, old, next *futago.Group) error {

@@ -11,7 +11,7 @@ import (
 
 // Guests declares the wanted probes of virtual machines. A probe is code in a guest's
 // kernel, so only admins may change them.
-var Guests = &resource.Declaration[guest.Guest]{
+var Guests = resource.Declare(resource.Declaration[guest.Guest]{
 	Info: resource.Info{
 		Name: "guest", Plural: "guests", Class: "guest", Write: futago.RoleAdmin, Limit: 2000,
 		Doc:     "The probes that a virtual machine's host keeps loaded in it. The name is that of the machine's node.",
@@ -32,4 +32,4 @@ var Guests = &resource.Declaration[guest.Guest]{
 		}
 		return []string{cmp.Or(string(g.Hypervisor), "-"), strings.Join(names, " ")}
 	},
-}
+})

@@ -14,15 +14,15 @@ import (
 )
 
 // JobQueues declares job queues.
-var JobQueues = &resource.Declaration[futago.JobQueue]{
+var JobQueues = resource.Declare(resource.Declaration[futago.JobQueue]{
 	Info: resource.Info{Name: "job queue", Plural: "job-queues", Class: "job queue", Write: futago.RoleOperator, Limit: resource.Unlimited, OwnRoutes: true},
-}
+})
 
 // JobSecretPrefix precedes the plain text of what is sealed for jobs. An order opens nothing else.
 const JobSecretPrefix = "job: "
 
 // JobUnits declares job units. The manager validates them before it seals their secrets.
-var JobUnits = &resource.Declaration[futago.JobUnit]{
+var JobUnits = resource.Declare(resource.Declaration[futago.JobUnit]{
 	Info: resource.Info{
 		Name: "job unit", Plural: "jobs", Class: resource.ClassJobUnit, Write: futago.RoleOperator, Limit: resource.Unlimited,
 		Alias: resource.ClassJob, OwnRoutes: true, Key: "id", SealPrefix: JobSecretPrefix,
@@ -46,7 +46,7 @@ var JobUnits = &resource.Declaration[futago.JobUnit]{
 	Check: func(_ context.Context, _ record.Reader, old, next *futago.JobUnit) error {
 		return checkRevision(old, next, func(u *futago.JobUnit) uint64 { return u.Revision })
 	},
-}
+})
 
 func eachJob(j *futago.Job, visit func(*futago.Job)) {
 	visit(j)
@@ -96,7 +96,7 @@ func conditionRefs(c *futago.JobCondition) (refs []resource.Ref) {
 }
 
 // Triggers declares triggers. The manager checks that one fits its unit.
-var Triggers = &resource.Declaration[futago.Trigger]{
+var Triggers = resource.Declare(resource.Declaration[futago.Trigger]{
 	Info:     resource.Info{Name: "trigger", Plural: "triggers", Class: "trigger", Write: futago.RoleOperator, Limit: limits.Triggers, OwnRoutes: true},
 	Estimate: estimateTrigger, Patterns: triggerPatterns,
 	// Apply stores no trigger without its unit and calendar.
@@ -121,7 +121,7 @@ var Triggers = &resource.Declaration[futago.Trigger]{
 	Check: func(_ context.Context, _ record.Reader, old, next *futago.Trigger) error {
 		return checkRevision(old, next, func(t *futago.Trigger) uint64 { return t.Revision })
 	},
-}
+})
 
 // FittingUnit is what a trigger lacks if its unit exists, but no longer takes its variables.
 func FittingUnit(id futago.JobID) resource.Target {

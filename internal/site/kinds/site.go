@@ -13,18 +13,18 @@ import (
 
 // Nodes and Scopes change together, through a repository.Edit, which validates them.
 var (
-	Nodes = &resource.Declaration[futago.Node]{
+	Nodes = resource.Declare(resource.Declaration[futago.Node]{
 		Info: facilityInfo("node"),
 		References: func(n *futago.Node) []resource.Ref {
 			return append(monitoring.CredentialRefs(n.Credentials), monitoring.ViaRef(n.Via))
 		},
-	}
-	Scopes = &resource.Declaration[futago.Scope]{
+	})
+	Scopes = resource.Declare(resource.Declaration[futago.Scope]{
 		Info: facilityInfo("scope"),
 		References: func(s *futago.Scope) []resource.Ref {
 			return append(monitoring.CredentialRefs(s.Credentials), monitoring.ViaRef(s.Via))
 		},
-	}
+	})
 )
 
 func facilityInfo(name string) resource.Info {
@@ -39,15 +39,15 @@ func settingsInfo(name string) resource.Info {
 }
 
 // IntakeSettings declares the settings of trap intake. A change has the revision that was read.
-var IntakeSettings = &resource.Declaration[futago.IntakeSettings]{
+var IntakeSettings = resource.Declare(resource.Declaration[futago.IntakeSettings]{
 	Info: settingsInfo("intake"),
 	Check: func(_ context.Context, _ record.Reader, old, next *futago.IntakeSettings) error {
 		return checkSettings(old, next, func(s *futago.IntakeSettings) uint64 { return s.Revision })
 	},
-}
+})
 
 // Registration declares the rules that register agents' hosts. A change has the revision that was read.
-var Registration = &resource.Declaration[futago.Registration]{
+var Registration = resource.Declare(resource.Declaration[futago.Registration]{
 	Info: settingsInfo("registration"),
 	References: func(r *futago.Registration) (refs []resource.Ref) {
 		for i := range r.Rules {
@@ -58,7 +58,7 @@ var Registration = &resource.Declaration[futago.Registration]{
 	Check: func(_ context.Context, _ record.Reader, old, next *futago.Registration) error {
 		return checkSettings(old, next, func(r *futago.Registration) uint64 { return r.Revision })
 	},
-}
+})
 
 // checkSettings is checkRevision for settings, whose revision is never optional.
 func checkSettings[T any](old, next *T, revision func(*T) uint64) error {

@@ -90,7 +90,7 @@ func placesOf(k resource.Kind, name string, object json.RawMessage) (places []fu
 	if k == kinds.Scopes {
 		places = []futago.FacilityID{futago.FacilityID(name)}
 	}
-	refs, _ := k.Refs(object) // an import records only the fields that differ, as text
+	refs, _ := k.JSON().Refs(object) // an import records only the fields that differ, as text
 	limited := len(places) > 0
 	for _, r := range refs {
 		if r.Class == resource.ClassFacility {

@@ -49,7 +49,7 @@ const indexBytes = 320
 var numericOID = lazy.MustCompile(`^\d+(\.\d+){0,127}$`)
 
 // Modules declares compiled modules.
-var Modules = &resource.Declaration[Module]{
+var Modules = resource.Declare(resource.Declaration[Module]{
 	Info: resource.Info{
 		Name: "mib", Plural: "mibs", Class: "mib", Write: futago.RoleOperator, Limit: 1000,
 		Doc:     "A compiled MIB module names SNMP traps and their bindings.",
@@ -69,7 +69,7 @@ var Modules = &resource.Declaration[Module]{
 	},
 	Columns: []string{"names", "traps"},
 	Row:     func(m *Module) []string { return []string{strconv.Itoa(len(m.Objects)), strconv.Itoa(m.Traps())} },
-}
+})
 
 // Table translates between names and OIDs. It is safe for concurrent use.
 type Table struct {

@@ -90,7 +90,7 @@ func (e Editor) checkCredentialUsers(ctx context.Context, writes []record.Doc) e
 		if !kinds.Registration.Stores(w.Class, w.Name) {
 			continue
 		}
-		scopes, err := kinds.Registration.Refs(w.Value)
+		scopes, err := kinds.Registration.JSON().Refs(w.Value)
 		if err != nil {
 			return err
 		}

@@ -76,7 +76,7 @@ func price(k resource.Kind, d record.Doc, old priced) (p priced, err error) {
 	if p.sum == old.sum {
 		return old, nil
 	}
-	if p.Cost, err = k.Cost(d.Value); err != nil {
+	if p.Cost, err = k.JSON().Cost(d.Value); err != nil {
 		err = fmt.Errorf("%s %q: %w", k.Describe().Name, d.Name, err)
 	}
 	return p, err
