@@ -18,8 +18,8 @@ help: ## what there is to make
 
 # The demo, the tests and the checks compile with the same flags, so they share one build cache.
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
-# The compiler trades memory for speed.
-BUILD := GOGC=400 $(GO) build -ldflags '$(LDFLAGS)'
+COMPILE := $(shell integration/compiler.sh)
+BUILD := $(COMPILE) $(GO) build -ldflags '$(LDFLAGS)'
 
 build: ## bin/futago, one static binary
 	$(BUILD) -o $(BIN)/futago ./cmd/futago
@@ -94,11 +94,11 @@ test-features: deps build ## the part of test-lab that CI runs: at least one tes
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh features
 
 compat: ## compare the Go API, REST API and command line with each release
-	integration/compat.sh
+	$(COMPILE) integration/compat.sh
 
 .PHONY: cross test-sim
 cross: ## go vet for the Windows agent, and a type check for arm64
-	integration/cross.sh
+	$(COMPILE) integration/cross.sh
 
 test-sim: deps ## the simulated tests under the race detector
 	RUN='^TestSim' integration/race.sh $$(grep -rl --include='*_test.go' '^func TestSim' ./manager/internal | xargs dirname | sort -u)
@@ -125,10 +125,10 @@ vet:
 	$(GO) vet ./...
 
 lint: $(LINT) ## go build, go vet and golangci-lint on files added since the first release
-	integration/lint.sh $(LINT) $(PKGS)
+	$(COMPILE) integration/lint.sh $(LINT) $(PKGS)
 
 $(LINT):
-	GOBIN=$(CURDIR)/$(BIN) CGO_ENABLED=0 $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINT_VERSION)
+	GOBIN=$(CURDIR)/$(BIN) CGO_ENABLED=0 $(COMPILE) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINT_VERSION)
 
 race: deps ## the tests under the race detector, with the product's own processes: PKGS="./manager ./store"
 	integration/race.sh $(PKGS)

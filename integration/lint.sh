@@ -33,5 +33,6 @@ status=0
 go build -o $work/plainif ./integration/cmd/plainif
 xargs $work/plainif <$work/new || status=1
 check go vet "$@" || status=1
-check "$linter" run --show-stats=false --output.text.path=stdout --output.text.print-issued-lines=false --output.text.colors=false "$@" || status=1
+# The linter keeps far more in memory than a compiler, so it gets no fixed limit.
+check env -u GOMEMLIMIT GOGC=300 "$linter" run --show-stats=false --output.text.path=stdout --output.text.print-issued-lines=false --output.text.colors=false "$@" || status=1
 exit $status

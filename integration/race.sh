@@ -19,7 +19,7 @@ machines='^(TestVirtualService|TestReset|TestNFS_Moves)$'
 late=0
 run() {
 	local left=$((limit > SECONDS ? limit - SECONDS : 1))
-	timeout "$left" go test -race "${plain[@]}" -json -timeout "${left}s" "$@" </dev/null
+	timeout "$left" go test -toolexec "$(integration/compiler.sh)" -vet=off -race "${plain[@]}" -json -timeout "${left}s" "$@" </dev/null
 	[ $? -ne 124 ] || late=1
 }
 mapfile -t packages < <(go list "${@:-./...}" | grep -Ev '/integration/(failover|monitors)$')

@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Runs one tier of tests: test.sh quick|features|lab [PACKAGE...]. Without arguments, quick and lab.
-# The quick tier starts every test, and lab tests skip with a marker. The lab tier runs those, and
-# any other that skipped; features runs the ones in features.txt. Only missed deadlines are rerun.
+# The quick tier starts every test of the product, and lab tests skip with a marker. The lab tier runs those,
+# and any other that skipped; features runs the ones in features.txt. Both begin with harness, which is
+# the quick tier for the packages of the lab itself. Only missed deadlines are rerun.
 # See docs/testing.md.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 case ${1-} in
-quick) limit=${TEST_LIMIT:-1500} ;;
+quick | harness) limit=${TEST_LIMIT:-1500} ;;
 features | lab) limit=${TEST_LIMIT:-3300} ;;
 '') integration/test.sh quick && exec integration/test.sh lab || exit ;;
 *) echo "usage: $0 quick|features|lab [PACKAGE...]" >&2 && exit 2 ;;
@@ -14,24 +15,34 @@ esac
 tier=$1
 shift
 logs=build/test/$tier quick=build/test/quick report=build/test/testreport
+if [ "$tier" = harness ]; then
+	tier=quick
+	set -- ./integration/... ./packaging/...
+fi
 [ "$tier" = quick ] || export PATH=$PATH:/usr/sbin:/sbin
 [ "$tier" = quick ] || [ ! -x build/pwsh/bin/pwsh ] || export FUTAGO_TEST_PWSH=${FUTAGO_TEST_PWSH:-$PWD/build/pwsh/bin/pwsh}
 # Slow packages start first, so that none runs alone at the end. Those with few dependencies
 # lead, so that their waiting overlaps the build of the others.
-[ $# -gt 0 ] || set -- ./raftfsm/thirdvote ./groups/host ./cmd/futago-agent ./raftfsm ./raftfsm/machine ./store ./httpapi ./...
+named=("$@")
+if [ $# -eq 0 ]; then
+	mapfile -t product < <(go list -e ./... | grep -Ev '^github.com/futago/futago/(integration|packaging)(/|$)')
+	set -- ./raftfsm/thirdvote ./groups/host ./cmd/futago-agent ./raftfsm ./raftfsm/machine ./store ./httpapi "${product[@]}"
+fi
 # The quick tier runs these one at a time, at a higher priority than the rest, or their clusters would miss heartbeats.
 clusters='/futago/(manager|cmd/futago)$'
 # These use the whole machine, so the lab tier runs them one at a time. A mount namespace
 # that another package creates would keep the disks of groups/resource in use.
 alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/costliest|integration/internal/guestlab|integration/internal/upgrade|packaging) '
 
+read -ra compile < <(integration/compiler.sh)
+
 # run LOG ARG... runs go test. A hung test times out, and is named, before CI stops this script.
 # The compiler and linker run under nice, so that they do not stall another package's timers.
-# They trade memory for speed with GOGC, which the tests themselves do not inherit.
+# The tests do not inherit their settings for the garbage collector.
 run() {
 	local log=$logs/$1.json
 	shift
-	go test -toolexec 'nice -n 15 env GOGC=400' -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
+	go test -toolexec "nice -n 15 ${compile[*]}" -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
 		tee -a "$log" | "$report" -follow || touch "$logs/failed"
 }
 
@@ -66,7 +77,7 @@ sources=$({
 	find . -path ./build -prune -o -type f \( -name '*.go' -o -name '*.txtar' \) -print0 | sort -z | xargs -0 sha256sum
 } | sha256sum)
 rm -rf "$logs" && mkdir -p "$logs" && touch "$logs/rerun.json" || exit
-go build -o "$report" ./integration/cmd/testreport || exit
+"${compile[@]}" go build -o "$report" ./integration/cmd/testreport || exit
 # Property tests draw the same inputs in every run. RAPID_SEED=0 draws new ones.
 export RAPID_SEED=${RAPID_SEED:-1}
 export FUTAGO_TEST_TIER=$tier FUTAGO_RIG_LOGS=${FUTAGO_RIG_LOGS:-$PWD/$logs}
@@ -77,8 +88,8 @@ if [ "$tier" = quick ]; then
 	packages=$(go list -e "$@") || exit
 	mapfile -t shared < <(grep -Ev "$clusters" <<<"$packages")
 	# Without this, both runs below would compile what they have in common.
-	grep -E "$clusters" <<<"$packages" | GOGC=400 xargs -r go list -export >/dev/null
-	[ ${#shared[@]} -eq 0 ] || FUTAGO_TEST_RERUN=yes run part-shared -p 6 -exec 'nice -n 4' "${shared[@]}" &
+	grep -E "$clusters" <<<"$packages" | "${compile[@]}" xargs -r go list -export >/dev/null
+	[ ${#shared[@]} -eq 0 ] || FUTAGO_TEST_RERUN=yes run part-shared -p 6 -exec 'nice -n 4 env GOGC=400' "${shared[@]}" &
 	while read -r package; do
 		FUTAGO_TEST_RERUN=yes run part-clusters "$package"
 	done < <(grep -E "$clusters" <<<"$packages")
@@ -87,12 +98,17 @@ if [ "$tier" = quick ]; then
 else
 	if [ "$(cat $quick/sources 2>/dev/null)" != "$sources" ]; then
 		echo "running the quick tier first, to find the lab tests"
-		integration/test.sh quick "$@" || touch "$logs/failed"
-		SECONDS=0
+		integration/test.sh quick "${named[@]}" || touch "$logs/failed"
 	fi
+	earlier=("$quick"/{tests,rerun}.json)
+	if [ ${#named[@]} -eq 0 ]; then
+		integration/test.sh harness || touch "$logs/failed"
+		earlier+=(build/test/harness/{tests,rerun}.json)
+	fi
+	SECONDS=0
 	checks=(-quick "$logs/quick.json")
 	[ "$tier" = lab ] || checks+=(-only integration/features.txt)
-	cat $quick/tests.json $quick/rerun.json >"$logs/quick.json" && "$report" -lab "${checks[@]}" >"$logs/plan" || exit
+	cat "${earlier[@]}" >"$logs/quick.json" && "$report" -lab "${checks[@]}" >"$logs/plan" || exit
 	if ! [ -s "$logs/plan" ]; then
 		echo "these packages have no lab tests"
 		exec test ! -e "$logs/failed"
@@ -104,6 +120,6 @@ while read -r package pattern && [ $SECONDS -lt "$limit" ]; do
 done < <("$report" -again "$logs/tests.json")
 echo
 "$report" "${checks[@]}" "$logs/tests.json" "$logs/rerun.json" || touch "$logs/failed"
-echo "$tier tier: $SECONDS s, logs in $logs"
+echo "${logs##*/} tier: $SECONDS s, logs in $logs"
 # A failed run may have stopped before it reached every lab test.
 [ ! -e "$logs/failed" ] && echo "$sources" >"$logs/sources"

@@ -16,7 +16,12 @@ type grammar map[string]struct{ Accepts, Requires []string }
 // loadGrammar returns the grammar of cmd/name, after an optional edit to its main.go.
 // Help omits hidden commands and flags, so a build overlay makes the program print
 // its parser's model instead: see testdata/grammar.go.
-func loadGrammar(t *testing.T, source, name string, edit mutation) (g grammar) {
+func loadGrammar(t *testing.T, source, name string, edit mutation) grammar {
+	t.Helper()
+	return parseGrammar(t, printGrammar(t, source, name, edit))
+}
+
+func printGrammar(t *testing.T, source, name string, edit mutation) []byte {
 	t.Helper()
 	const program = "cmd/internal/program/"
 	tmp, main := t.TempDir(), "cmd/"+name+"/main.go"
@@ -27,10 +32,14 @@ func loadGrammar(t *testing.T, source, name string, edit mutation) (g grammar) {
 		main:                        write(t, tmp, "main.go", edit.apply(t, read(t, source, main))),
 	}})
 	must(t, err)
-	out := run(t, source, "go", "run", "-overlay", write(t, tmp, "overlay.json", string(overlay)), "./"+filepath.Dir(main))
-	must(t, json.Unmarshal(out, &g))
+	return run(t, source, "go", "run", "-overlay", write(t, tmp, "overlay.json", string(overlay)), "./"+filepath.Dir(main))
+}
+
+func parseGrammar(t *testing.T, printed []byte) (g grammar) {
+	t.Helper()
+	must(t, json.Unmarshal(printed, &g))
 	if len(g) == 0 {
-		t.Fatalf("%s has no commands", name)
+		t.Fatal("the program has no commands")
 	}
 	return g
 }
@@ -59,8 +68,9 @@ func TestCLI(t *testing.T) {
 	for _, name := range []string{"futago", "futago-agent"} {
 		t.Run(name, func(t *testing.T) {
 			now := loadGrammar(t, release.Root(t), name, mutation{})
-			eachRelease(t, func(t *testing.T, source string) {
-				before := loadGrammar(t, source, name, mutation{})
+			release.Each(t, func(t *testing.T, r release.Release) {
+				derive := func(source string) []byte { return printGrammar(t, source, name, mutation{}) }
+				before := parseGrammar(t, recorded(t, r, name+".json", derive))
 				t.Logf("%d released commands", len(before))
 				wantCompatible(t, cliBreaks(before, now))
 			})

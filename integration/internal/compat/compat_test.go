@@ -1,6 +1,11 @@
 package compat
 
 import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,6 +30,28 @@ func released(t *testing.T) string {
 	t.Helper()
 	needScript(t)
 	return release.First.Source(t)
+}
+
+// recorded returns what is derived from a release's source. That never changes and takes long
+// to compile, so it is kept in testdata. A missing file is derived again.
+func recorded(t *testing.T, r release.Release, name string, derive func(source string) []byte) []byte {
+	t.Helper()
+	path := filepath.Join("testdata", r.Commit, name+".gz")
+	packed, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		var b bytes.Buffer
+		w := gzip.NewWriter(&b)
+		_, err = w.Write(derive(r.Source(t)))
+		err = errors.Join(err, w.Close())
+		packed = b.Bytes()
+		write(t, ".", path, b.String())
+	}
+	must(t, err)
+	unpacked, err := gzip.NewReader(bytes.NewReader(packed))
+	must(t, err)
+	data, err := io.ReadAll(unpacked)
+	must(t, err)
+	return data
 }
 
 // eachRelease runs a subtest with the source of each release.

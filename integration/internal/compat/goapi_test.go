@@ -11,16 +11,21 @@ import (
 
 const module = "github.com/futago/futago"
 
-// goBreaks compares the modules in two directories. It reads apidiff's output, because
-// the exit status is 0 even for incompatible changes.
-func goBreaks(t *testing.T, before, after string) (breaks []string) {
+// goAPI returns apidiff's export data of the module in a directory.
+func goAPI(t *testing.T, dir string) []byte {
 	t.Helper()
-	export := func(dir string) string {
-		file := filepath.Join(t.TempDir(), "api")
-		run(t, dir, apidiff, "-m", "-w", file, module)
-		return file
-	}
-	for line := range strings.Lines(string(run(t, ".", apidiff, "-m", "-incompatible", export(before), export(after)))) {
+	file := filepath.Join(t.TempDir(), "api")
+	run(t, dir, apidiff, "-m", "-w", file, module)
+	return []byte(read(t, file))
+}
+
+// goBreaks compares the export data of two modules. It reads apidiff's output, because
+// the exit status is 0 even for incompatible changes.
+func goBreaks(t *testing.T, before, after []byte) (breaks []string) {
+	t.Helper()
+	dir := t.TempDir()
+	out := run(t, ".", apidiff, "-m", "-incompatible", write(t, dir, "before", string(before)), write(t, dir, "after", string(after)))
+	for line := range strings.Lines(string(out)) {
 		line = strings.TrimSpace(line)
 		if affectsOtherModules(line) {
 			breaks = append(breaks, line)
@@ -72,17 +77,19 @@ func TestAffectsOtherModules(t *testing.T) {
 }
 
 func TestGoAPI(t *testing.T) {
-	eachRelease(t, func(t *testing.T, source string) { wantCompatible(t, goBreaks(t, source, release.Root(t))) })
+	needScript(t)
+	now := goAPI(t, release.Root(t))
+	eachRelease(t, func(t *testing.T, source string) { wantCompatible(t, goBreaks(t, goAPI(t, source), now)) })
 }
 
 func TestGoAPI_DetectsBreaks(t *testing.T) {
 	needScript(t)
 	const source = `package version; const Number = "0.1"; func Open() {}; type T struct{ Field int }; type I interface{ Get() }`
-	create := func(t *testing.T, file, source string) string {
+	create := func(t *testing.T, file, source string) []byte {
 		dir := t.TempDir()
 		write(t, dir, "go.mod", "module "+module+"\ngo 1.26\n")
 		write(t, dir, file, source)
-		return dir
+		return goAPI(t, dir)
 	}
 	before := create(t, "version/v.go", source)
 	for _, m := range []mutation{

@@ -77,7 +77,7 @@ func Build(tb testing.TB, source, name, tags string, flags ...string) string {
 func run(tb testing.TB, dir, name string, args ...string) string {
 	tb.Helper()
 	cmd := exec.CommandContext(tb.Context(), name, args...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0")
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), "CGO_ENABLED=0", "GOGC=400")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		tb.Fatalf("%v: %v\n%s", cmd, err, out)
