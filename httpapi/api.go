@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"log/slog"
 	"net/http"
 	"sync"
@@ -45,6 +46,9 @@ type API struct {
 	foreignWrites sync.Mutex
 	roles         roleCache
 	visits        visitCounts
+
+	routesOnce sync.Once
+	routes     http.Handler
 }
 
 // New makes the API.
@@ -72,18 +76,43 @@ func (a *API) Close() error {
 func (a *API) Held() *park.Lot { return a.held }
 
 // Handler serves the API and the console to everybody, with authentication.
-func (a *API) Handler() http.Handler { return a.handler(a.authenticate, a.identify) }
+func (a *API) Handler() http.Handler {
+	a.routesOnce.Do(func() { a.routes = a.handler() }) // a large part of a manager's start
+	return a.routes
+}
 
 // LocalHandler serves this host's own socket: who may open it may do anything.
 func (a *API) LocalHandler() http.Handler {
-	// Building the routes is a large part of a manager's start, and a failover does not need these.
-	routes := sync.OnceValue(func() http.Handler {
-		return a.handler(localOnly, func(*http.Request) (caller, error) { return localOperator, nil })
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		a.Handler().ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), localSocketKey{}, true)))
 	})
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { routes().ServeHTTP(w, r) })
 }
 
-func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*http.Request) (caller, error)) http.Handler {
+type localSocketKey struct{}
+
+func fromLocalSocket(r *http.Request) bool { return r.Context().Value(localSocketKey{}) != nil }
+
+// admitCaller authenticates every request but those of the local socket.
+func (a *API) admitCaller(next http.Handler) http.Handler {
+	local, remote := localOnly(next), a.authenticate(next)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if fromLocalSocket(r) {
+			local.ServeHTTP(w, r)
+		} else {
+			remote.ServeHTTP(w, r)
+		}
+	})
+}
+
+// visitorOf is [API.admitCaller] for the console, which answers a failure itself.
+func (a *API) visitorOf(r *http.Request) (caller, error) {
+	if fromLocalSocket(r) {
+		return localOperator, nil
+	}
+	return a.identify(r)
+}
+
+func (a *API) handler() http.Handler {
 	r := chi.NewRouter()
 	r.Use(amErrors, a.observe, a.recoverer, secureHeaders, middleware.GetHead)
 	r.Get("/healthz", health)
@@ -97,7 +126,7 @@ func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*ht
 	a.ackRoutes(r)
 	a.deviceRoutes(r)
 	r.Group(func(r chi.Router) {
-		r.Use(a.audit, authenticate)
+		r.Use(a.audit, a.admitCaller)
 		r.With(a.viewer).Method(http.MethodGet, "/metrics", promhttp.HandlerFor(
 			prometheus.Gatherers{a.o.Gatherer, a.metrics.registry},
 			promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: 4, Timeout: requestTimeout}))
@@ -105,7 +134,7 @@ func (a *API) handler(authenticate func(http.Handler) http.Handler, who func(*ht
 		a.receiveRoutes(r)
 		a.operations(humachi.New(r, humaConfig()))
 	})
-	a.mountConsole(r, who)
+	a.mountConsole(r, a.visitorOf)
 	r.NotFound(func(w http.ResponseWriter, r *http.Request) {
 		writeProblem(w, r, a.problem(r.Context(), futago.Errorf(futago.CodeNotFound, "there is no %s", r.URL.Path).
 			WithAction("see /openapi.yaml for the available paths")))

@@ -16,6 +16,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/integration/internal/bmc"
 	"github.com/futago/futago/integration/lab"
@@ -75,6 +76,8 @@ type halfDeadOptions struct {
 	faultyDisk string
 	// fabric must be the switch for an MTU. That stops with the test's process on a busy machine.
 	fabric lab.Fabric
+	// targets replace the gateway.
+	targets []string
 }
 
 func newHalfDeadSite(t *testing.T, o halfDeadOptions) *halfDeadSite {
@@ -96,7 +99,8 @@ func newHalfDeadSite(t *testing.T, o halfDeadOptions) *halfDeadSite {
 	}
 	s.fencedSite = &fencedSite{site: newSite(t, rig.Options{
 		Heartbeat: 500 * time.Millisecond, Floating: floating[:1], Names: true, Gateway: true, Place: place,
-		Lab: lab.Config{Fabric: o.fabric, Second: []string{"a", "b", "w"}},
+		Lab:       lab.Config{Fabric: o.fabric, Second: []string{"a", "b", "w"}},
+		Configure: func(_ string, c *config.Config) { c.Health.Targets = o.targets },
 	})}
 	if o.fenced {
 		s.bmc = bmc.Attach(s.Rig, func(d *fence.Device) { d.StayOff = o.stayOff })

@@ -64,6 +64,23 @@ func TestHalfDead_CutOffLeaderWithTargets(t *testing.T) {
 	}
 }
 
+// A TCP target finds packet loss, although its connections succeed.
+func TestHalfDead_LossWithTCPTargets(t *testing.T) {
+	t.Parallel()
+	s := newHalfDeadSite(t, halfDeadOptions{fabric: lab.Switch, targets: []string{"10.77.0.13:9"}})
+	s.lead("a")
+	s.require(time.Minute, "a has measured its link", func() error { return s.measuresLoss("a") })
+	w, began := watchAddresses(s.Rig), time.Now()
+	port(lab.Link{}, lab.Link{Loss: 0.4})(s, "a")
+	s.require(4*servesWithin, "b serves", func() error { return s.servedBy(w, "b") })
+	took := time.Since(began)
+	if took > servesWithin {
+		tier.Latef(t, "b served after %s", took)
+	}
+	s.firstLine("a", fmt.Sprintf(saysNetwork, "a"))
+	s.must(w.end())
+}
+
 // The least MTU of IPv4 must carry entries as well as heartbeats, or a faulty leader would continue alone.
 func TestHalfDead_TinyMTU(t *testing.T) {
 	t.Parallel()

@@ -110,6 +110,7 @@ func (r remote) checkDisplays() {
 	wall, page := linkOf("noc", `"on":"ours-scope"`), linkOf("public", services)
 	remote{r.s, r.at.Peer(), r.authorization}.await("displays", "Web shop")
 	visitor := remote{s: r.s, at: r.at.Peer()}
+	visitor.await(wall, "ours port down") // the next sweep notices that its silence was removed
 	for _, suffix := range []string{"", "&renew"} {
 		visitor.shows(wall+suffix, []string{"ours port down"}, []string{"theirs", "planted-secret"})
 		visitor.shows(page+suffix, []string{"Web shop", "&lt;b&gt;on it", "in maintenance", "outage", "2099-01-01 00:00 UTC"},

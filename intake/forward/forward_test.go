@@ -388,10 +388,10 @@ func TestForward_Heartbeat(t *testing.T) {
 		}
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		if m.empty < 25 || m.empty > 61 {
+		if m.empty < 6 || m.empty > 7 {
 			t.Errorf("%d empty batches in a minute", m.empty)
 		}
-		if got := time.Unix(0, m.watermark).Sub(begin); got < 57*time.Second {
+		if got := time.Unix(0, m.watermark).Sub(begin); got < 60*time.Second-watermarkInterval-time.Second {
 			t.Errorf("the watermark is at %v of 60 s", got)
 		}
 		if len(m.traps) != 0 || len(m.errs) != 0 {
