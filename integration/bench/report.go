@@ -44,7 +44,11 @@ func render(o *options) error {
 		}
 	}
 	if fi, err := os.Stat(o.bin); err == nil {
-		fmt.Fprintf(&b, "### Binary size\n\n`make build` produces %.1f MB.\n", float64(fi.Size())/1e6)
+		start, err := startTime(o.bin)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(&b, "### The binary\n\nIt has %.1f MB. `futago version` takes %d ms, as the median of %d runs.\n", float64(fi.Size())/1e6, start.Milliseconds(), startRuns)
 	}
 	return report.Replace(o.doc, "make bench", b.String())
 }
