@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller/address"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/controller/peer"
 	"github.com/futago/futago/health"
 	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/internal/host/beat"
@@ -143,6 +145,16 @@ func (c *Controller) suspect() (names []string) {
 	return names
 }
 
+// unchecked names the checks that have not had a result since this controller started.
+func (c *Controller) unchecked() (names []string) {
+	for _, s := range c.health.Statuses() {
+		if s.At.IsZero() {
+			names = append(names, s.Name)
+		}
+	}
+	return names
+}
+
 // weighEvery is how often a host that is not well looks again whether it may give the
 // leadership away.
 const weighEvery = time.Second
@@ -179,7 +191,7 @@ func (c *Controller) weigh() {
 	}
 	c.govern.Lock()
 	defer c.govern.Unlock()
-	d := c.governor.Decide(control.Now(), c.peerWell())
+	d := c.governor.Decide(control.Now(), c.peerWell(ill))
 	if !d.Allowed() {
 		if d.Reason != c.refused {
 			c.refused = d.Reason
@@ -194,12 +206,17 @@ func (c *Controller) weigh() {
 	}
 }
 
-// peerWell reports whether the other manager could lead now.
-func (c *Controller) peerWell() bool {
+// peerWell reports whether the other manager could lead now, and passes the checks that fail here.
+func (c *Controller) peerWell(failing []futago.CheckStatus) bool {
 	p := c.peer.Load()
 	if p == nil {
 		return false
 	}
 	s, ok := p.State()
-	return ok && s.Fit && len(s.Ill) == 0
+	return ok && isHealthier(s, failing)
+}
+
+func isHealthier(s peer.State, failing []futago.CheckStatus) bool {
+	unproven := slices.ContainsFunc(failing, func(k futago.CheckStatus) bool { return slices.Contains(s.Unchecked, k.Name) })
+	return s.Fit && len(s.Ill) == 0 && !unproven
 }

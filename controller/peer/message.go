@@ -27,6 +27,8 @@ type State struct {
 	Runs bool `json:"runs,omitempty"`
 	// Ill names the health checks that fail there, or are about to, and lead to a switch.
 	Ill []string `json:"ill,omitempty"`
+	// Unchecked names the health checks that have no result there yet.
+	Unchecked []string `json:"unchecked,omitempty"`
 }
 
 // Obituary says that a manager process is certainly dead: no code of it runs any more.
