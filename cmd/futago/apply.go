@@ -1,7 +1,10 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"os/signal"
+	"syscall"
 	"text/tabwriter"
 
 	"github.com/futago/futago/client"
@@ -43,12 +46,16 @@ func (c *applyCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	signal.Ignore(syscall.SIGPIPE) // a reader such as head must not end the command before it applies
 	err = e.print(plan, func(t *tabwriter.Writer) {
 		for _, change := range plan.Changes {
 			fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect)
 			writeDiff(t, change.Before, change.After)
 		}
 	})
+	if errors.Is(err, syscall.EPIPE) {
+		err = nil
+	}
 	switch {
 	case err != nil:
 	case len(plan.Changes) == 0:

@@ -64,7 +64,7 @@ const facilityNames = "@nodes @scopes"
 
 // flagNames are the values of flags that declare no enum.
 var flagNames = map[string]string{
-	"on": facilityNames, "facility": facilityNames, "via": facilityNames, "node": "@nodes", "scope": "@scopes", "parent": "@scopes",
+	"on": facilityNames, "facility": facilityNames, "via": facilityNames, "nodes": facilityNames, "node": "@nodes", "scope": "@scopes", "parent": "@scopes",
 	"unit": "@jobs", "trigger": "@triggers", "credential": "@credentials", "role": "admin operator viewer @roles", "priority": "critical warning unknown",
 }
 

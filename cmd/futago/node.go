@@ -7,6 +7,9 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"os"
+	"path/filepath"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -123,7 +126,7 @@ func (c *nodeShowCmd) Run(e *env) error {
 
 type nodeSetCmd struct {
 	dryRunFlag
-	ID          string             `arg:"" help:"Id of the node."`
+	ID          string             `arg:"" help:"Id of the node, or a file as for futago repository import."`
 	Name        *string            `help:"Display name."`
 	Description *string            `help:"Description."`
 	Platform    string             `help:"linux, windows, network or other; a new node is other until its agent reports one." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
@@ -150,6 +153,9 @@ func (*nodeSetCmd) Help() string {
 
 // Run changes what was given, and adds a node that is not there.
 func (c *nodeSetCmd) Run(e *env) error {
+	if c.namesFile() {
+		return (&repositoryImportCmd{File: c.ID, DryRun: c.DryRun}).Run(e)
+	}
 	path := nodesPath + "/" + url.PathEscape(c.ID)
 	return change(e, func(cl *client.Client, out *httpapi.Imported) error {
 		var n httpapi.NodeView
@@ -163,6 +169,15 @@ func (c *nodeSetCmd) Run(e *env) error {
 		}
 		return cl.Do(e.ctx, http.MethodPut, path+dryRunQuery(c.DryRun), newKey(), n, out)
 	})
+}
+
+// namesFile reports whether the argument is a file of nodes. An ID may have dots too, so the file
+// must exist and no field may be given.
+func (c *nodeSetCmd) namesFile() bool {
+	noFields := reflect.DeepEqual(*c, nodeSetCmd{dryRunFlag: c.dryRunFlag, ID: c.ID})
+	isData := slices.Contains([]string{".yaml", ".yml", ".json", ".csv"}, strings.ToLower(filepath.Ext(c.ID)))
+	_, err := os.Stat(c.ID)
+	return noFields && (c.ID == "-" || isData && err == nil)
 }
 
 func (c *nodeSetCmd) apply(n *httpapi.NodeView) error {

@@ -140,8 +140,8 @@ func cmdStatus(ts *testscript.TestScript, _ bool, args []string) {
 	})
 }
 
-// cmdCalm waits for a pause in the log: calm DIR. Each manager writes one entry a second,
-// so the longer pause starts when both have applied two entries in quick succession.
+// cmdCalm waits for a pause in the log: calm DIR. Each manager writes an entry every ten seconds,
+// so none is due for two seconds if both have applied two entries within eight.
 func cmdCalm(ts *testscript.TestScript, _ bool, args []string) {
 	seen := map[uint64]time.Time{} // when each index was last the end of the log
 	wait(ts, func() (string, bool) {
@@ -152,7 +152,7 @@ func cmdCalm(ts *testscript.TestScript, _ bool, args []string) {
 		}
 		a, b := s.Members[0], s.Members[1]
 		seen[a.LastLog] = time.Now()
-		return out, time.Since(seen[a.Applied-2]) < 700*time.Millisecond && a.LastLog == a.Applied && b.LastLog == a.Applied && b.Applied == a.Applied
+		return out, time.Since(seen[a.Applied-2]) < 8*time.Second && a.LastLog == a.Applied && b.LastLog == a.Applied && b.Applied == a.Applied
 	})
 }
 

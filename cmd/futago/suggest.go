@@ -61,6 +61,10 @@ func nearestName(e *env, v *kong.Value, words string) string {
 
 // wordsOfValue returns the texts of an argument or flag.
 func wordsOfValue(v reflect.Value) (words []string) {
+	list, ok := reflect.TypeAssert[nodeList](v)
+	if ok {
+		v = reflect.ValueOf(list.ids)
+	}
 	if v.Kind() == reflect.String && v.Len() > 0 {
 		return []string{v.String()}
 	}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // Object is an object as clients see it, with masked secrets.
@@ -294,12 +296,27 @@ func (v *view) checkReferences(ctx context.Context, k Kind, d record.Doc, old js
 		case r.Optional || slices.ContainsFunc(stored, func(s Ref) bool { return s.Target() == t }):
 			warnings = append(warnings, Link{Kind: k.Describe().Name, Object: d.Name, Field: r.Field, To: t, Pattern: r.Pattern}.Missing())
 		default:
-			action := "create it first"
-			if r.Create != "" {
-				action += " (" + r.Create + ")"
-			}
-			return nil, futago.Errorf(cmp.Or(r.Code, futago.CodeInvalid), "%s: %s does not exist", r.Field, t).WithAction("%s", action)
+			return nil, v.refuseMissing(ctx, r)
 		}
 	}
 	return warnings, nil
+}
+
+// refuseMissing returns the error for a reference that leads nowhere. A limited role gets no
+// suggestion, which could name something outside its scopes.
+func (v *view) refuseMissing(ctx context.Context, r Ref) error {
+	refusal := futago.Errorf(cmp.Or(r.Code, futago.CodeInvalid), "%s: %s does not exist", r.Field, r.Target())
+	var names map[string]bool
+	if !RequestOf(ctx).Limited {
+		names, _ = v.namesOf(ctx, r.Class) // without them, there is no suggestion
+	}
+	meant := human.Nearest(r.Name, slices.Sorted(maps.Keys(names)))
+	if meant != "" {
+		return refusal.WithAction("did you mean %s? Otherwise, create it first", meant)
+	}
+	action := "create it first"
+	if r.Create != "" {
+		action += " (" + r.Create + ")"
+	}
+	return refusal.WithAction("%s", action)
 }
