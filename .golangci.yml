@@ -1,6 +1,8 @@
 version: "2"
 linters:
   default: standard
+  disable:
+    - govet # integration/lint.sh runs go vet itself
   enable:
     - bodyclose
     - contextcheck

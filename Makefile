@@ -52,7 +52,7 @@ dist: ## build/dist: deb and rpm for amd64 and arm64, the Windows agent, checksu
 	packaging/dist.sh
 
 bin/nfpm:
-	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.0
+	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(COMPILE) $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.0
 
 image: optimised ## build/futago.qcow2, .ova and .vhdx, a virtual machine with Debian and Futago; see docs/image.md
 	packaging/image.sh

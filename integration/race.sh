@@ -13,7 +13,9 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export GORACE="log_path=$work/race" CGO_ENABLED=1
 # SQLite is C made into Go, with locks of its own. The detector would take most of its time there.
-plain=(-gcflags=modernc.org/sqlite/lib=-race=false -gcflags=modernc.org/libc/...=-race=false)
+plain=('-gcflags=modernc.org/sqlite/lib=-race=false -dwarf=false' '-gcflags=modernc.org/libc/...=-race=false -dwarf=false')
+# The API's generic handlers take longer to optimise than to run.
+plain+=('-gcflags=github.com/futago/futago/httpapi/...=-N -l -dwarf=false')
 whole='^(TestTrapsUnderFaults|TestFault_LeaderDies|TestClients_EachToBothManagers|TestClients_CustomTrapAnswers|TestAgents_SharedAddress|TestGroups_NoHostCan|TestOperator_TwoHistories|TestDrill|TestThirdMember_LeaderDies|TestShare_AwayThenStandbyDies)$'
 machines='^(TestVirtualService|TestReset|TestNFS_Moves)$'
 late=0
@@ -28,7 +30,7 @@ for p in "${packages[@]}"; do
 	case $p in */integration) own=("$p") ;; *) tests+=("$p") ;; esac
 done
 CGO_ENABLED=0 go build -o "$work/" ./integration/cmd/testreport || exit 1
-export FUTAGO_TEST_RERUN=yes
+export FUTAGO_TEST_RERUN=yes GOGC=${GOGC:-300}
 [ ${#tests[@]} -eq 0 ] || run -p 2 -parallel 2 -run "${RUN-}" -skip "$machines" "${tests[@]}" >"$work/first"
 if [ ${#own[@]} -gt 0 ]; then
 	go build -race "${plain[@]}" -o "$work/" ./cmd/futago ./cmd/futago-agent || exit 1

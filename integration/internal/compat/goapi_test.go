@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -79,7 +80,13 @@ func TestAffectsOtherModules(t *testing.T) {
 func TestGoAPI(t *testing.T) {
 	needScript(t)
 	now := goAPI(t, release.Root(t))
-	eachRelease(t, func(t *testing.T, source string) { wantCompatible(t, goBreaks(t, goAPI(t, source), now)) })
+	release.Each(t, func(t *testing.T, r release.Release) {
+		// Only the types are needed. CI's upgrade test compiles the newest release anyway.
+		if r != release.Third {
+			t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" '-gcflags="+module+"/...=-N -l -dwarf=false'")
+		}
+		wantCompatible(t, goBreaks(t, goAPI(t, r.Source(t)), now))
+	})
 }
 
 func TestGoAPI_DetectsBreaks(t *testing.T) {
