@@ -20,13 +20,13 @@ import (
 
 // withAudit adds a change's objects and arguments to its audit entry. Objects are read back
 // with masked secrets, and only listed types of request bodies are copied.
-func withAudit[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I, O] {
+func withAudit(a *API, op *huma.Operation, f handler) handler {
 	if _, ok := a.o.Backend.(auditBackend); !ok || op.Method == http.MethodGet {
 		return f
 	}
 	collection := collectionOf(op.Path)
-	return func(ctx context.Context, in *I) (*O, error) {
-		d, input, request := draftOf(ctx), reflect.ValueOf(in).Elem(), resource.RequestOf(ctx)
+	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
+		d, input, request := draftOf(ctx), in.Elem(), resource.RequestOf(ctx)
 		if dry := input.FieldByName("DryRun"); request.DryRun || dry.IsValid() && dry.Bool() {
 			out, err := f(ctx, in)
 			d.skip = futago.CodeOf(err) != futago.CodeForbidden
@@ -49,7 +49,7 @@ func withAudit[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I,
 			request.Writing(ctx, k, objectName(exchangeOf(ctx)))
 		}
 		out, err := f(ctx, in)
-		if imported, ok := any(out).(*body[Imported]); ok && err == nil && strings.HasPrefix(collection, repositoryPath) {
+		if imported, ok := reflect.TypeAssert[*body[Imported]](out); ok && err == nil && strings.HasPrefix(collection, repositoryPath) {
 			for _, difference := range imported.Body.Differences {
 				d.Changes = append(d.Changes, access.ImportChange(difference))
 			}

@@ -187,8 +187,9 @@ func read[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f
 	register(a, api, op, role, f)
 }
 
-// handler serves one operation.
-type handler[I, O any] = func(context.Context, *I) (*O, error)
+// handler serves one operation, with pointers to its input and output. It is not generic, so that
+// what wraps it is compiled once.
+type handler = func(ctx context.Context, in reflect.Value) (reflect.Value, error)
 
 type exchangeKey struct{}
 
@@ -201,12 +202,29 @@ func exchangeOf(ctx context.Context) huma.Context {
 // register adds an operation that needs a role. The role is judged before the
 // request is looked at any further.
 func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, *I) (*O, error)) {
+	serve := a.wrap(&op, role, reflect.TypeFor[O](), func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
+		input, _ := reflect.TypeAssert[*I](in)
+		out, err := f(ctx, input)
+		return reflect.ValueOf(out), err
+	})
+	huma.Register(api, op, func(ctx context.Context, in *I) (*O, error) {
+		out, err := serve(ctx, reflect.ValueOf(in))
+		if err != nil {
+			return nil, err
+		}
+		output, _ := reflect.TypeAssert[*O](out)
+		return output, nil
+	})
+}
+
+// wrap adds what all operations have in common to one and its handler.
+func (a *API) wrap(op *huma.Operation, role futago.Role, output reflect.Type, f handler) handler {
 	op.Description = strings.TrimSpace(op.Description + " Requires the role " + string(role) + ".")
 	op.Extensions = map[string]any{roleExtension: string(role)}
 	if p := permissions[op.OperationID]; access.Grantable(p.kind) {
 		op.Extensions["x-futago-permission"] = p.kind + ":" + string(p.level)
 	}
-	errorsOf(&op, http.StatusUnauthorized, http.StatusForbidden, http.StatusUnprocessableEntity,
+	errorsOf(op, http.StatusUnauthorized, http.StatusForbidden, http.StatusUnprocessableEntity,
 		http.StatusTooManyRequests, http.StatusInternalServerError, http.StatusServiceUnavailable)
 	allow := func(ctx huma.Context, next func(huma.Context)) {
 		c, err := callerOf(ctx.Context()).permit(op.OperationID)
@@ -221,17 +239,17 @@ func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Rol
 		}
 		next(huma.WithValue(ctx, exchangeKey{}, ctx))
 	}
-	f = withPaging(&op, withETag(a, &op, withRequest(a, &op, withAudit(a, &op, f))))
+	f = withPaging(op, output, withETag(a, op, withRequest(a, op, withAudit(a, op, f))))
 	op.Middlewares = append(huma.Middlewares{allow, a.admit}, op.Middlewares...)
-	huma.Register(api, op, func(ctx context.Context, in *I) (*O, error) {
+	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		ctx, cancel := bounded(ctx, op.Path)
 		defer cancel()
 		out, err := f(ctx, in)
 		if err != nil {
-			return nil, a.problem(ctx, err)
+			return out, a.problem(ctx, err)
 		}
 		return out, nil
-	})
+	}
 }
 
 // bounded limits the work for one request. A stream bounds its own looks.

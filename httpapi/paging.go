@@ -39,12 +39,12 @@ func takePageQuery(ctx huma.Context, next func(huma.Context)) {
 }
 
 // withPaging adds after, limit and Link to a list of pagedBy.
-func withPaging[I, O any](op *huma.Operation, f handler[I, O]) handler[I, O] {
+func withPaging(op *huma.Operation, output reflect.Type, f handler) handler {
 	field := pagedBy[op.OperationID]
 	if field == "" || op.Method != http.MethodGet {
 		return f
 	}
-	if _, ok := reflect.TypeFor[O]().Field(0).Type.Elem().FieldByName(field); !ok {
+	if _, ok := output.Field(0).Type.Elem().FieldByName(field); !ok {
 		panic(op.OperationID + " has no field " + field)
 	}
 	size := &huma.Schema{Type: huma.TypeInteger, Minimum: new(1.0), Maximum: new(float64(maxPageSize))}
@@ -52,10 +52,10 @@ func withPaging[I, O any](op *huma.Operation, f handler[I, O]) handler[I, O] {
 	op.Parameters = append(op.Parameters,
 		&huma.Param{Name: "after", In: "query", Schema: text(""), Description: "Start after this name or ID."},
 		&huma.Param{Name: "limit", In: "query", Schema: size, Description: "Page size. The default is all objects."})
-	return func(ctx context.Context, in *I) (*O, error) {
+	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		out, err := f(ctx, in)
 		if q, paged := ctx.Value(pageQueryKey{}).(url.Values); err == nil && paged {
-			err = cutPage(exchangeOf(ctx), reflect.ValueOf(out).Elem().Field(0), field, q)
+			err = cutPage(exchangeOf(ctx), out.Elem().Field(0), field, q)
 		}
 		return out, err
 	}

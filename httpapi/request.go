@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,12 +28,12 @@ func configures(op *huma.Operation) bool {
 
 // withRequest gives every change of configuration its options and warnings. The handler
 // passes them on in its context, as a [resource.Request].
-func withRequest[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I, O] {
+func withRequest(a *API, op *huma.Operation, f handler) handler {
 	if !configures(op) {
 		return f
 	}
 	a.addOptions(op)
-	return func(ctx context.Context, in *I) (*O, error) {
+	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		x := exchangeOf(ctx)
 		r, _ := humachi.Unwrap(x)
 		request := resource.RequestOf(ctx)
@@ -44,13 +45,13 @@ func withRequest[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[
 		if _, declared := a.o.Backend.(objectBackend); !declared {
 			// Another program's Backend does not read the request.
 			if request.Force || request.DryRun && op.Path != repositoryPath {
-				return nil, errUnsupported
+				return reflect.Value{}, errUnsupported
 			}
 			a.foreignWrites.Lock()
 			defer a.foreignWrites.Unlock()
 			if request.Precondition != nil {
 				if err := request.Precondition(ctx); err != nil {
-					return nil, err
+					return reflect.Value{}, err
 				}
 			}
 		}
@@ -144,12 +145,12 @@ func singleObject(route string) bool {
 // withETag adds the ETag to a GET or PUT of one object of snapshots. A tag that is newer than
 // what the client knows could lose an update, so it is read before a GET, and after a PUT
 // before the next change begins. A dry run has the current tag only if it would change nothing.
-func withETag[I, O any](a *API, op *huma.Operation, f handler[I, O]) handler[I, O] {
+func withETag(a *API, op *huma.Operation, f handler) handler {
 	if op.Method != http.MethodGet && op.Method != http.MethodPut || !singleObject(op.Path) {
 		return f
 	}
 	current, reads := snapshots[collectionOf(op.Path)], op.Method == http.MethodGet
-	return func(ctx context.Context, in *I) (*O, error) {
+	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		x, request, revision := exchangeOf(ctx), resource.RequestOf(ctx), ""
 		note := func(ctx context.Context) {
 			o, err := current(ctx, a.o.Backend, objectName(x))

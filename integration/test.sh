@@ -38,11 +38,11 @@ read -ra compile < <(integration/compiler.sh)
 
 # run LOG ARG... runs go test. A hung test times out, and is named, before CI stops this script.
 # The compiler and linker run under nice, so that they do not stall another package's timers.
-# The tests do not inherit their settings for the garbage collector.
+# Several run at once, so each gets one thread. The tests inherit none of their settings.
 run() {
 	local log=$logs/$1.json
 	shift
-	go test -toolexec "nice -n 15 ${compile[*]}" -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
+	go test -toolexec "nice -n 15 ${compile[*]} GOMAXPROCS=1" -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
 		tee -a "$log" | "$report" -follow || touch "$logs/failed"
 }
 

@@ -132,11 +132,25 @@ type Class[T any] string
 
 // Get returns one document.
 func (c Class[T]) Get(ctx context.Context, r Reader, name string) (v T, found bool, err error) {
-	b, err := r.Get(ctx, string(c), name)
+	found, err = get(ctx, r, string(c), name, &v)
+	return v, found, err
+}
+
+// get, decode and put are not generic, because each package that uses a Class compiles its methods.
+func get(ctx context.Context, r Reader, class, name string, into any) (found bool, err error) {
+	b, err := r.Get(ctx, class, name)
 	if err != nil || b == nil {
-		return v, false, err
+		return false, err
 	}
-	return v, true, json.Unmarshal(b, &v)
+	return true, json.Unmarshal(b, into)
+}
+
+func decode(class string, d *Doc, into any) error {
+	err := json.Unmarshal(d.Value, into)
+	if err != nil {
+		return fmt.Errorf("%s %q: %w", class, d.Name, err)
+	}
+	return nil
 }
 
 // Scan returns the documents in a range.
@@ -146,28 +160,33 @@ func (c Class[T]) Scan(ctx context.Context, r Reader, within Range) ([]T, error)
 		return nil, err
 	}
 	list := make([]T, len(docs))
-	for i, d := range docs {
-		if err := json.Unmarshal(d.Value, &list[i]); err != nil {
-			return nil, fmt.Errorf("%s %q: %w", c, d.Name, err)
+	for i := range docs {
+		if err := decode(string(c), &docs[i], &list[i]); err != nil {
+			return nil, err
 		}
 	}
 	return list, nil
 }
 
 // Put adds a document to a batch, with the cluster version that its fields need.
-func (c Class[T]) Put(b *Batch, name string, v T) error {
+func (c Class[T]) Put(b *Batch, name string, v T) error { return b.put(string(c), name, v) }
+
+func (b *Batch) put(class, name string, v any) error {
 	value, err := json.Marshal(v)
 	if err != nil {
-		return fmt.Errorf("%s %q: %w", c, name, err)
+		return fmt.Errorf("%s %q: %w", class, name, err)
 	}
-	b.Writes = append(b.Writes, Doc{string(c), name, value})
-	b.Require(clusterversion.Needed(&v))
+	b.Writes = append(b.Writes, Doc{class, name, value})
+	b.Require(clusterversion.Needed(v))
 	return nil
 }
 
 // Delete adds a deletion to a batch.
-func (c Class[T]) Delete(b *Batch, name string) {
-	b.Writes = append(b.Writes, Doc{Class: string(c), Name: name})
+func (c Class[T]) Delete(b *Batch, name string) { b.delete(string(c), name) }
+
+//go:noinline
+func (b *Batch) delete(class, name string) {
+	b.Writes = append(b.Writes, Doc{Class: class, Name: name})
 }
 
 // Begin starts the next batch of a sequence. Call it before reading what the batch depends on.

@@ -1,4 +1,4 @@
-package kinds
+package kinds_test
 
 import (
 	"strings"
@@ -28,7 +28,7 @@ func TestIdleMonitor(t *testing.T) {
 		"no rule selects":    {Name: "m", On: "n", Check: log},
 		"":                   {Name: "ruled", On: "n", Check: log},
 	} {
-		if got := idleMonitor(t.Context(), c, &m); !strings.Contains(got, want) || (want == "") != (got == "") {
+		if got := monitoring.Monitors.Idle(t.Context(), c, &m); !strings.Contains(got, want) || (want == "") != (got == "") {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
