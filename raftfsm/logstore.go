@@ -262,7 +262,19 @@ func newRaft(c *raft.Config, f raft.FSM, logs *guardedLog, snaps raft.SnapshotSt
 			err = corruptLog(logs.path, cause)
 		}
 	}()
+	if err := readLastEntry(logs); err != nil {
+		return nil, err
+	}
 	return raft.NewRaft(c, f, logs, logs, snaps, t)
+}
+
+// readLastEntry returns the failure that the library would turn into text without a code.
+func readLastEntry(logs *guardedLog) error {
+	last, err := logs.LastIndex()
+	if err != nil || last == 0 {
+		return err
+	}
+	return logs.GetLog(last, new(raft.Log))
 }
 
 func (g *guardedLog) write(f func() error) (err error) {
