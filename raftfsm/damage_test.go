@@ -48,6 +48,16 @@ func TestOpen_FilesOfTwoHistories(t *testing.T) {
 				t.Fatal(err)
 			}
 		}, ".snapshot"},
+		{"damaged last entry", func(t *testing.T, dir string) {
+			path := filepath.Join(dir, "raft.db")
+			b, err := os.ReadFile(path)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if err := os.WriteFile(path, bytes.ReplaceAll(b, []byte(`"after"`), []byte(`"aftes"`)), 0o600); err != nil {
+				t.Fatal(err)
+			}
+		}, "checksum"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			r := newRig(t, registertest.New())
