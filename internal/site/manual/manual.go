@@ -10,10 +10,11 @@ import (
 	"sync"
 	"unicode"
 
-	"github.com/yuin/goldmark"
-	"github.com/yuin/goldmark/ast"
-	"github.com/yuin/goldmark/extension"
-	"github.com/yuin/goldmark/text"
+	"github.com/yuin/goldmark/v2/ast"
+	"github.com/yuin/goldmark/v2/extension"
+	"github.com/yuin/goldmark/v2/parser"
+	"github.com/yuin/goldmark/v2/renderer/html"
+	"github.com/yuin/goldmark/v2/text"
 
 	"github.com/futago/futago/docs"
 	"github.com/futago/futago/internal/private"
@@ -65,8 +66,7 @@ func File(name string) []byte {
 }
 
 func render(name string, source []byte) *Page {
-	markdown := goldmark.New(goldmark.WithExtensions(extension.Table))
-	tree := markdown.Parser().Parse(text.NewReader(source))
+	tree := parser.New(parser.WithExtensions(extension.NewTableParser())).Parse(source)
 	p, anchors := &Page{Name: name, Sections: []Section{{}}}, map[string]int{}
 	for block := tree.FirstChild(); block != nil; block = block.NextSibling() {
 		words := plainText(block, source)
@@ -75,15 +75,16 @@ func render(name string, source []byte) *Page {
 			continue
 		}
 		anchor := anchorOf(words, anchors)
-		block.SetAttributeString("id", []byte(anchor))
+		block.SetAttribute("id", text.NewMultiLineValueFromString(anchor, text.IdentityDecoder))
 		p.Title = cmp.Or(p.Title, words)
 		p.Sections = append(p.Sections, Section{Anchor: anchor, Heading: words})
 	}
 	p.Sections = p.Sections[1:]
-	p.relink(tree)
-	var html bytes.Buffer
-	_ = markdown.Renderer().Render(&html, source, tree) // writing to memory never fails
-	p.HTML = strings.NewReplacer("<table>", `<div class="wide" tabindex="0"><table>`, "</table>", "</table></div>", "<pre>", `<pre tabindex="0">`).Replace(html.String())
+	p.relink(tree, source)
+	var out bytes.Buffer
+	renderer := html.New(html.WithExtensions(extension.NewTableHTMLRenderer()))
+	_ = renderer.Render(&out, source, tree) // writing to memory never fails
+	p.HTML = strings.NewReplacer("<table>", `<div class="wide" tabindex="0"><table>`, "</table>", "</table></div>", "<pre>", `<pre tabindex="0">`).Replace(out.String())
 	return p
 }
 
@@ -117,17 +118,20 @@ func walk(tree ast.Node, visit func(ast.Node)) {
 func plainText(block ast.Node, source []byte) string {
 	var b strings.Builder
 	walk(block, func(n ast.Node) {
-		if n.Type() == ast.TypeBlock {
+		_, isBlock := n.(ast.BlockNode)
+		if isBlock {
 			b.WriteByte(' ')
 		}
 		switch n := n.(type) {
 		case *ast.Text:
-			b.Write(n.Value(source))
+			b.WriteString(n.Value.Value(source))
 			if n.SoftLineBreak() {
 				b.WriteByte(' ')
 			}
-		case *ast.FencedCodeBlock:
-			b.Write(n.Lines().Value(source))
+		case *ast.CodeSpan:
+			b.WriteString(n.Value.Value(source))
+		case *ast.CodeBlock:
+			b.Write(n.Value.Bytes(source))
 		}
 	})
 	return strings.Join(strings.Fields(b.String()), " ")
@@ -135,31 +139,35 @@ func plainText(block ast.Node, source []byte) string {
 
 // relink points links to the console's paths. One to the source code, which an installation
 // lacks, becomes its text.
-func (p *Page) relink(tree ast.Node) {
+func (p *Page) relink(tree ast.Node, source []byte) {
 	var outside []*ast.Link
 	walk(tree, func(n ast.Node) {
 		switch n := n.(type) {
 		case *ast.Image:
-			n.Destination = append([]byte(Path+"/"), n.Destination...)
+			n.Destination = destination(Path + "/" + n.Destination.Value(source))
 		case *ast.Link:
-			target := string(n.Destination)
+			target := n.Destination.Value(source)
 			switch {
 			case strings.Contains(target, "://"):
 			case strings.HasPrefix(target, "../"):
 				outside = append(outside, n)
 			default:
 				p.Links = append(p.Links, target)
-				n.Destination = []byte(address(p.Name, target))
+				n.Destination = destination(address(p.Name, target))
 			}
 		}
 	})
 	for _, link := range outside {
 		parent := link.Parent()
 		for link.HasChildren() {
-			parent.InsertBefore(parent, link, link.FirstChild())
+			parent.InsertBefore(link, link.FirstChild())
 		}
-		parent.RemoveChild(parent, link)
+		parent.RemoveChild(link)
 	}
+}
+
+func destination(url string) text.SingleLineValue {
+	return text.NewSingleLineValueFromString(url, text.IdentityDecoder)
 }
 
 func address(from, target string) string {
