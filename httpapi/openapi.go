@@ -221,7 +221,7 @@ func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Rol
 func (a *API) wrap(op *huma.Operation, role futago.Role, output reflect.Type, f handler) handler {
 	op.Description = strings.TrimSpace(op.Description + " Requires the role " + string(role) + ".")
 	op.Extensions = map[string]any{roleExtension: string(role)}
-	if p := permissions[op.OperationID]; access.Grantable(p.kind) {
+	if p := permissions()[op.OperationID]; access.Grantable(p.kind) {
 		op.Extensions["x-futago-permission"] = p.kind + ":" + string(p.level)
 	}
 	errorsOf(op, http.StatusUnauthorized, http.StatusForbidden, http.StatusUnprocessableEntity,

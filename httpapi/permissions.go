@@ -2,6 +2,7 @@ package httpapi
 
 import (
 	"strings"
+	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
@@ -17,7 +18,7 @@ type permission struct {
 // permissions has the routes that custom roles can use, by operation ID or, for the
 // console, by METHOD:pattern. All others are denied. A route that a limited role can be
 // granted must read and write through [API.backend].
-var permissions = func() map[string]permission {
+var permissions = sync.OnceValue(func() map[string]permission {
 	all := map[string]permission{}
 	grant := func(kind string, level access.Level, routes string) {
 		for route := range strings.FieldsSeq(routes) {
@@ -75,7 +76,7 @@ var permissions = func() map[string]permission {
 	grant("rules", access.Write, "test-rules")
 	grant("mibs", access.Write, "upload-mibs")
 	return all
-}()
+})
 
 // permit gives a caller with a custom role the built-in role that it has on one route.
 // Without that, its role allows nothing.
@@ -83,7 +84,7 @@ func (c caller) permit(route string) (caller, error) {
 	if c.custom == nil {
 		return c, nil
 	}
-	p, listed := permissions[route]
+	p, listed := permissions()[route]
 	c.custom = c.custom.needing(p)
 	role := c.custom.role
 	switch {

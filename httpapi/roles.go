@@ -109,7 +109,7 @@ func (a *API) newRoleView(b fullBackend, roles []*access.Role) *roleView {
 	if len(roles) == 1 {
 		return view(roles[0])
 	}
-	for _, p := range permissions {
+	for _, p := range permissions() {
 		if unions[p] == nil {
 			unions[p] = view(access.Union(roles, cmp.Or(p.kind, "alerts"), p.level))
 		}

@@ -1,11 +1,11 @@
 package kmsg
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
 
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Class is what a message of the kernel is about.
@@ -40,28 +40,28 @@ type Event struct {
 var patterns = []struct {
 	class Class // "" for what is no event
 	text  string
-	re    *regexp.Regexp // nil: the text is enough
+	re    lazy.Regexp // nil: the text is enough
 }{
 	// Drives without a disk in them fail all the time.
-	{"", "error", regexp.MustCompile(`error,? (?:on )?dev(?:ice)? (?:fd|sr)\d`)},
+	{"", "error", lazy.MustCompile(`error,? (?:on )?dev(?:ice)? (?:fd|sr)\d`)},
 	// Older kernels say first whom they choose ("Kill process …"), and may then kill
 	// his child. The victim has "Killed".
-	{OutOfMemory, "Killed process ", regexp.MustCompile(`(?:^|: )Killed process (\d+)(?:, UID \d+,)? \(`)},
-	{HungTask, " blocked ", regexp.MustCompile(`^INFO: task .*:(\d+) blocked (?:.* )?for more than \d+ seconds`)},
+	{OutOfMemory, "Killed process ", lazy.MustCompile(`(?:^|: )Killed process (\d+)(?:, UID \d+,)? \(`)},
+	{HungTask, " blocked ", lazy.MustCompile(`^INFO: task .*:(\d+) blocked (?:.* )?for more than \d+ seconds`)},
 	{Lockup, "BUG: soft lockup - CPU#", nil},
 	{Lockup, "ard LOCKUP", nil},
-	{Lockup, "detected stall", regexp.MustCompile(`INFO: \w+ (?:self-)?detected stalls? on CPU`)},
-	{FileSystem, "-fs error ", regexp.MustCompile(`^EXT[34]-fs error `)},
+	{Lockup, "detected stall", lazy.MustCompile(`INFO: \w+ (?:self-)?detected stalls? on CPU`)},
+	{FileSystem, "-fs error ", lazy.MustCompile(`^EXT[34]-fs error `)},
 	{FileSystem, "emounting filesystem read-only", nil},
 	{FileSystem, "Aborting journal on device ", nil},
-	{FileSystem, "XFS (", regexp.MustCompile(`^XFS .*(?:Shutting down filesystem|Filesystem has been shut down)`)},
-	{FileSystem, " forced readonly", regexp.MustCompile(`^BTRFS`)},
-	{Disk, " error, dev ", regexp.MustCompile(`(?:^|: )(?:I/O|timeout|device offline|recoverable transport|protection|critical \w+(?: allocation)?) error, dev `)},
+	{FileSystem, "XFS (", lazy.MustCompile(`^XFS .*(?:Shutting down filesystem|Filesystem has been shut down)`)},
+	{FileSystem, " forced readonly", lazy.MustCompile(`^BTRFS`)},
+	{Disk, " error, dev ", lazy.MustCompile(`(?:^|: )(?:I/O|timeout|device offline|recoverable transport|protection|critical \w+(?: allocation)?) error, dev `)},
 	{Disk, "Buffer I/O error on dev", nil},
-	{Disk, " timeout, ", regexp.MustCompile(`^nvme `)},
-	{Disk, ": failed command: ", regexp.MustCompile(`^ata[\d.]+: failed command: (?:READ|WRITE|FLUSH)`)},
-	{Hardware, "[Hardware Error]: ", regexp.MustCompile(`: (?:Machine check events logged|CPU \d+: Machine Check|Hardware error from APEI)`)},
-	{Hardware, "EDAC ", regexp.MustCompile(`^EDAC \w+: \d+ [CU]E `)},
+	{Disk, " timeout, ", lazy.MustCompile(`^nvme `)},
+	{Disk, ": failed command: ", lazy.MustCompile(`^ata[\d.]+: failed command: (?:READ|WRITE|FLUSH)`)},
+	{Hardware, "[Hardware Error]: ", lazy.MustCompile(`: (?:Machine check events logged|CPU \d+: Machine Check|Hardware error from APEI)`)},
+	{Hardware, "EDAC ", lazy.MustCompile(`^EDAC \w+: \d+ [CU]E `)},
 	{Hardware, "Memory failure: 0x", nil},
 }
 
@@ -74,7 +74,7 @@ func classify(line string) (e Event, ok bool) {
 		if p.re == nil {
 			return Event{Class: p.class, Line: line}, true
 		}
-		m := p.re.FindStringSubmatch(line)
+		m := p.re().FindStringSubmatch(line)
 		if m == nil {
 			continue
 		}

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"path"
 	"strings"
+	"sync"
 	"text/template"
 
 	"github.com/futago/futago"
@@ -17,7 +18,7 @@ import (
 //go:embed *.yaml
 var files embed.FS
 
-var templates = template.Must(template.ParseFS(files, "*.yaml"))
+var templates = sync.OnceValue(func() *template.Template { return template.Must(template.ParseFS(files, "*.yaml")) })
 
 // Kind names a template.
 type Kind string
@@ -80,7 +81,7 @@ func Write(k Kind, v Values) ([]byte, error) {
 	if v.Directory = path.Clean(v.Directory); !path.IsAbs(v.Directory) {
 		return nil, futago.Errorf(futago.CodeInvalid, "the directory %s does not begin with /", v.Directory)
 	}
-	t := templates.Lookup(string(k) + ".yaml")
+	t := templates().Lookup(string(k) + ".yaml")
 	if t == nil {
 		return nil, futago.Errorf(futago.CodeNotFound, "there is no template %s", k)
 	}
