@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"hash/crc32"
@@ -137,31 +138,60 @@ func (d *blockDecoder) decode(b []byte) (_ []packedEvent, err error) {
 	return d.events, err
 }
 
+// eventShape is what colShape has of one event.
+type eventShape struct {
+	step, kind, severity, rule int64
+	reason, replayed, recipe   int64
+	sourceLength, sourceAt     int64
+	counts, spans              [2]int64
+	// tail is the encoding of the numbers after the severity. Most events repeat it.
+	tail []byte
+}
+
+// next reads the shape of the next event.
+func (s *eventShape) next(c *column) {
+	s.step, s.kind, s.severity = c.number(), c.number(), c.number()
+	if len(s.tail) > 0 && bytes.HasPrefix(c.rest, s.tail) {
+		c.rest = c.rest[len(s.tail):]
+		return
+	}
+	before := c.rest
+	s.rule, s.reason = c.number(), c.number()
+	s.replayed, s.recipe = c.number(), c.number()
+	s.sourceLength, s.sourceAt = c.number(), c.number()
+	for slot := range s.counts {
+		s.counts[slot], s.spans[slot] = c.number(), c.number()
+	}
+	s.tail = before[:len(before)-len(c.rest)]
+}
+
 func decodeColumns(cols *[blockColumns]column, events []packedEvent) ([]packedEvent, error) {
 	shape, times, keys := &cols[colShape], &cols[colTimes], &cols[colKeys]
 	events = slices.Grow(events, min(blockEvents, len(cols[colLengths].rest)))
 	var e packedEvent
+	var s eventShape
 	for len(shape.rest) > 0 && len(events) < trapblock.MaxCopies {
-		e.ID += uint64(shape.number())
+		s.next(shape)
+		e.ID += uint64(s.step)
 		e.At += times.number()
-		e.Kind, e.Severity = futago.Kind(shape.number()), futago.Severity(shape.number())
-		rule := shape.number()
-		e.Rule, e.Window = uint32(rule>>1), rule&1 != 0
-		e.Reason, e.Replayed, e.recipe = futago.Reason(shape.number()), shape.number(), trapblock.Recipe(shape.number())
+		e.Kind, e.Severity = futago.Kind(s.kind), futago.Severity(s.severity)
+		e.Rule, e.Window = uint32(s.rule>>1), s.rule&1 != 0
+		e.Reason, e.Replayed, e.recipe = futago.Reason(s.reason), s.replayed, trapblock.Recipe(s.recipe)
 		e.Trap = cols[colTraps].take(cols[colLengths].number())
-		source, length := keys, shape.number()
-		if at := shape.number(); at >= 0 {
+		source := keys
+		if s.sourceAt >= 0 {
 			source = &column{rest: e.Trap}
-			source.take(at)
+			source.take(s.sourceAt)
 		}
 		var ok bool
-		if e.Source, ok = parseAddr(source.take(length)); !ok || e.recipe >= trapblock.Recipes {
+		e.Source, ok = parseAddr(source.take(s.sourceLength))
+		if !ok || e.recipe >= trapblock.Recipes {
 			return nil, errBlock
 		}
 		for slot := range e.Count {
-			e.Count[slot] = uint64(shape.number())
+			e.Count[slot] = uint64(s.counts[slot])
 			e.First[slot] = times.number() + e.At*int64(min(e.Count[slot], 1))
-			e.Last[slot] = e.First[slot] + shape.number()
+			e.Last[slot] = e.First[slot] + s.spans[slot]
 		}
 		if e.recipe == trapblock.KeyStored {
 			copy(e.Key[:], keys.take(int64(len(e.Key))))

@@ -62,7 +62,10 @@ func damagedBlock(c *litedb.Conn, first uint64, err error) error {
 
 // eachBlock visits the blocks that may hold IDs of the range.
 func (w eventRange) eachBlock(ctx context.Context, c *litedb.Conn, visit func([]packedEvent) error) error {
-	l, err := layoutOf(ctx, c)
+	l, err := w.layout, error(nil)
+	if l == 0 {
+		l, err = layoutOf(ctx, c)
+	}
 	if l < withBlocks {
 		return err
 	}
@@ -147,6 +150,7 @@ type blockCursor struct {
 	decoder blockDecoder
 	events  []packedEvent
 	dirty   bool
+	layout  layout // as in eventRange
 }
 
 // find returns nil if the event is not in a block.
@@ -156,7 +160,7 @@ func (b *blockCursor) find(ctx context.Context, c *litedb.Conn, id uint64) (*pac
 			return nil, err
 		}
 		b.events = nil // decoding overwrites them, even if it fails
-		if err := (eventRange{lo: id, hi: id, decoder: &b.decoder}).eachBlock(ctx, c, func(events []packedEvent) error { b.events = events; return nil }); err != nil {
+		if err := (eventRange{lo: id, hi: id, layout: b.layout, decoder: &b.decoder}).eachBlock(ctx, c, func(events []packedEvent) error { b.events = events; return nil }); err != nil {
 			return nil, err
 		}
 	}

@@ -17,6 +17,7 @@ type eventRange struct {
 	descending bool
 	headsOnly  bool    // omit the traps
 	filter     *Filter // optional; only its conditions on columns apply
+	layout     layout  // of the database; 0 if it has to be read
 	// decoder is for a visitor of blocks that keeps none of them.
 	decoder *blockDecoder
 	// decode replaces the decoder's method of that name.

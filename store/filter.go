@@ -33,7 +33,8 @@ type Filter struct {
 	args     []any
 	match    *text.Matcher
 	screen   func(trap []byte) bool
-	decode   bool // the trap has to be looked at
+	texts    []byte // of the trap that was screened last
+	decode   bool   // the trap has to be looked at
 }
 
 // NewFilter validates q. Errors have CodeInvalid. A Filter is for one goroutine.
@@ -146,7 +147,11 @@ func nanoseconds(t time.Time) int64 {
 
 // lacksWords rules out most events that a search does not want, before their traps are decoded.
 func (f *Filter) lacksWords(e *EventRow) bool {
-	return len(f.Text) > 0 && e.Kind != futago.KindSNMPTrap && !f.screen(e.Trap)
+	if len(f.Text) == 0 || e.Kind == futago.KindSNMPTrap {
+		return false
+	}
+	f.texts = command.AppendTrapTexts(private.Key{}, f.texts[:0], e.Trap)
+	return !f.screen(f.texts)
 }
 
 // accept decides what SQL cannot.

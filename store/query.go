@@ -213,6 +213,8 @@ func (f *Filter) lookup(ctx context.Context, c *litedb.Conn, ids []uint64, take 
 	decoder, _ := decoders.Get().(*blockCursor)
 	defer decoders.Put(decoder)
 	decoder.events = nil
+	decoder.layout, err = layoutOf(ctx, c)
+	defer func() { decoder.layout = 0 }()
 	for err == nil && len(ids) > 0 {
 		var p *packedEvent
 		n := 1

@@ -1,8 +1,8 @@
 package text
 
 import (
-	"bytes"
 	"encoding/binary"
+	"math/bits"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -26,20 +26,56 @@ func (q Query) Screen(_ private.Key, dictionary []string) func(encoded []byte) b
 			}
 		}
 	}
-	var folded []byte
 	return func(encoded []byte) bool {
 		if len(needles) == 0 {
 			return true
 		}
-		folded = append(folded[:0], encoded...)
-		lowerASCII(folded)
-		missing := slices.IndexFunc(needles, func(n []byte) bool { return !bytes.Contains(folded, n) })
+		missing := slices.IndexFunc(needles, func(n []byte) bool { return !containsFolded(encoded, n) })
 		if missing < 0 {
 			return true
 		}
 		needles[0], needles[missing] = needles[missing], needles[0] // the rarest word tends to come first
 		return mayChange(encoded)
 	}
+}
+
+// containsFolded reports whether b contains the needle once A to Z are lower case. It compares the
+// needle's first and last byte with eight places at a time, because a first byte alone is often common.
+func containsFolded(b, needle []byte) bool {
+	const ones, high, caseBit = 0x0101010101010101, 0x8080808080808080, 0x20
+	end := len(needle) - 1
+	first, last := uint64(needle[0]|caseBit)*ones, uint64(needle[end]|caseBit)*ones
+	for ; len(b) >= end+8; b = b[8:] {
+		starts := binary.LittleEndian.Uint64(b) | caseBit*ones
+		ends := binary.LittleEndian.Uint64(b[end:]) | caseBit*ones
+		differences := (starts ^ first) | (ends ^ last)
+		// Each byte without a difference gets its high bit set, as may a few others.
+		for places := (differences - ones) &^ differences & high; places != 0; places &= places - 1 {
+			if hasFoldedPrefix(b[bits.TrailingZeros64(places)/8:], needle) {
+				return true
+			}
+		}
+	}
+	for ; len(b) > end; b = b[1:] {
+		if hasFoldedPrefix(b, needle) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasFoldedPrefix reports whether b, which is not shorter than the needle, starts with it.
+func hasFoldedPrefix(b, needle []byte) bool {
+	for i, wanted := range needle {
+		c := b[i]
+		if 'A' <= c && c <= 'Z' {
+			c += 'a' - 'A'
+		}
+		if c != wanted {
+			return false
+		}
+	}
+	return true
 }
 
 // inAddress reports whether a text could be part of an address in one of its spellings.

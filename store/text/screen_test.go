@@ -1,6 +1,7 @@
 package text
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 
@@ -31,4 +32,22 @@ func TestScreen_PassesWhatMatches(t *testing.T) {
 			t.Errorf("%s: %t", query, got)
 		}
 	}
+}
+
+func TestContainsFolded_EqualsContainsOfLowerCase(t *testing.T) {
+	letters := rapid.SampledFrom([]byte("aAb@`!\x01\x00\xc3\xe3"))
+	rapid.Check(t, func(t *rapid.T) {
+		b := rapid.SliceOfN(letters, 0, 40).Draw(t, "text")
+		needle := rapid.SliceOfN(letters, 1, 3).Draw(t, "needle")
+		if len(b) > 0 && rapid.Bool().Draw(t, "a part") {
+			from := rapid.IntRange(0, len(b)-1).Draw(t, "from")
+			needle = bytes.Clone(b[from:rapid.IntRange(from+1, len(b)).Draw(t, "to")])
+		}
+		folded := bytes.Clone(b)
+		lowerASCII(folded)
+		lowerASCII(needle)
+		if containsFolded(b, needle) != bytes.Contains(folded, needle) {
+			t.Errorf("%q in %q", needle, b)
+		}
+	})
 }
