@@ -117,7 +117,12 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 	}
 	var reasons []*futago.Fact
 	unreadable := false // a metric that was beyond its threshold
-	for _, metric := range slices.Sorted(maps.Keys(thresholds)) {
+	metrics := make([]string, 0, 8) // on the stack, because every result passes here
+	for metric := range thresholds {
+		metrics = append(metrics, metric)
+	}
+	slices.Sort(metrics)
+	for _, metric := range metrics {
 		t, priority := thresholds[metric], alert.OK
 		var reason *futago.Fact
 		worst, found := t.worst(item.Values, metric)
@@ -187,10 +192,12 @@ func (p *Policy) profiled() bool { return p.SNMP != nil && p.SNMP.Profiled() }
 // orEmpty gives a result without items its one verdict.
 func (p *Policy) orEmpty(r Result) Result {
 	hint := "; allow_empty makes that healthy"
-	if len(r) == 0 && p.Include != "" {
-		hint = "; test the monitor without include to see its items"
+	if len(r) == 0 {
+		if p.Include != "" {
+			hint = "; test the monitor without include to see its items"
+		}
+		r = r.OrUnknown("the check found no items, or all are excluded" + hint)
 	}
-	r = r.OrUnknown("the check found no items, or all are excluded" + hint)
 	if p.AllowEmpty && len(r) == 1 && r[0].Empty {
 		if p.profiled() {
 			return Result{{Empty: true, Message: strings.TrimSuffix(r[0].Message, hint)}}

@@ -4,10 +4,16 @@ import (
 	"container/heap"
 	"sync"
 	"time"
+
+	"github.com/futago/futago/internal/host/cpuqueue"
 )
 
 // maxIdleWorkers limits the goroutines that wait for a call, and so the memory of their stacks.
 const maxIdleWorkers = 256
+
+// startsPerTurn is how many calls start before the process's other goroutines, such as
+// those of heartbeats, get a turn.
+const startsPerTurn = 32
 
 // Scheduler runs the calls of many schedules from one timer. Its zero value is ready for use,
 // and it has no goroutine once all schedules are stopped.
@@ -21,12 +27,14 @@ type Scheduler struct {
 	timer     *time.Timer
 	alarm     time.Time   // when the timer fires; zero if it does not
 	summoned  bool        // a worker is on its way to the queue
+	started   int         // calls since the last turn of the others
+	yielding  bool        // a worker waits for that turn to end, and no call starts
 	idle      []chan bool // true summons the worker, and false dismisses it
 }
 
 // summon has a worker come when the next call is due. The caller holds mu.
 func (c *Scheduler) summon(now time.Time) {
-	if c.summoned || len(c.queue) == 0 {
+	if c.summoned || c.yielding || len(c.queue) == 0 {
 		return
 	}
 	if due := c.queue[0].schedule.due; due.After(now) {
@@ -90,7 +98,13 @@ func (c *Scheduler) work() {
 // runDue makes calls until none is due. The caller holds mu, which is released during each call.
 func (c *Scheduler) runDue() {
 	now := time.Now()
-	for len(c.queue) > 0 && !c.queue[0].schedule.due.After(now) {
+	for !c.yielding && len(c.queue) > 0 && !c.queue[0].schedule.due.After(now) {
+		if c.started == startsPerTurn {
+			c.yield()
+			now = time.Now()
+			continue
+		}
+		c.started++
 		s := c.queue[0].schedule
 		heap.Pop(&c.queue)
 		c.summon(now)
@@ -102,6 +116,15 @@ func (c *Scheduler) runDue() {
 		s.requeue(now)
 	}
 	c.summon(now)
+}
+
+// yield lets the other goroutines run. The caller holds mu, which is released meanwhile.
+func (c *Scheduler) yield() {
+	c.yielding = true
+	c.mu.Unlock()
+	cpuqueue.AwaitTurn()
+	c.mu.Lock()
+	c.yielding, c.started = false, 0
 }
 
 // dueQueue is a heap of the waiting schedules, earliest first.

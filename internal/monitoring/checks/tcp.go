@@ -59,7 +59,11 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 			talk = nil
 		}
 		err := tcp.Probe{Address: to}.Converse(ctx, talk)
-		return monitoring.Result{latency(start).With("certificate_days", days)}, err
+		item := latency(start)
+		if encrypted {
+			item = item.With("certificate_days", days)
+		}
+		return monitoring.Result{item}, err
 	}
 }
 

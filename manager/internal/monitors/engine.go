@@ -99,6 +99,13 @@ func (e *Engine) Run(ctx context.Context) {
 	}
 }
 
+// sweepPause returns the time from one sweep to the next. It grows with the site, because
+// a sweep visits every instance and every problem.
+func sweepPause(instances int, took time.Duration) time.Duration {
+	const perInstance, longest = 100 * time.Microsecond, 30 * time.Second
+	return min(max(sweepInterval, time.Duration(instances)*perInstance, 100*took), longest)
+}
+
 func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 	if !replica.AwaitRecords(ctx) {
 		return nil
@@ -120,7 +127,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 			if err := e.sweep(ctx, replica.Records()); err != nil {
 				return err
 			}
-			nextSweep = start.Add(min(max(sweepInterval, 100*time.Since(start)), time.Minute/2))
+			nextSweep = start.Add(sweepPause(len(e.config.Load().instances), time.Since(start)))
 		}
 		if now := time.Now(); !now.Before(nextRoutes) {
 			e.chooseRelays()

@@ -94,9 +94,12 @@ func (e *Engine) verifyIdentity(in *instance, at time.Time, r monitoring.Result,
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	n, registered := e.config.Load().nodes.Node(in.node)
 	id := e.identities[in.node]
 	source := in.policy.IdentitySource()
+	if id == nil && source == "" { // no check identifies this node
+		return r
+	}
+	n, registered := e.config.Load().nodes.Node(in.node)
 	// A check of a replaced instance may have gone to another address, or asked for another key.
 	current := scheduled && !in.stopped
 	if source != "" && registered {

@@ -132,7 +132,6 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 		e.observe(in, at, monitoring.Unknown(fmt.Sprintf("the check was skipped because %d others are in flight", maxInFlight())))
 		return
 	}
-	cpuqueue.AwaitTurn()
 	if ctx.Err() != nil {
 		return
 	}
