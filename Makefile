@@ -186,13 +186,18 @@ soak: build ## every load at once on small disks, as root: LENGTH=30m AGENTS=200
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/bench -count=1 -timeout 0 -run TestSoak -v \
 		-soak $(or $(LENGTH),30m) -soakagents $(or $(AGENTS),2000)
 
-bench: optimised ## the numbers of docs/benchmarks.md
+# Benchmarks write their tables into a copy of the page that has their methods.
+REPORT := build/bench/report.md
+
+$(REPORT):
+	install -D -m 644 integration/bench/README.md $@
+
+bench: optimised ## events, writes, idle cost, search and series; see integration/bench/README.md
 	integration/bench.sh
 
-bench-agents: optimised ## 10,000 agents at two managers, some five minutes: AGENTS=n PARTS=idle,kill
-	mkdir -p build/bench
+bench-agents: optimised $(REPORT) ## 10,000 agents at two managers, some five minutes: AGENTS=n PARTS=idle,kill
 	$(GO) build -o build/bench/bench ./integration/bench
-	build/bench/bench $(if $(PARTS),-loads $(PARTS),-doc docs/benchmarks.md) -suites agents $(if $(AGENTS),-agents $(AGENTS))
+	build/bench/bench $(if $(PARTS),-loads $(PARTS),-doc $(REPORT)) -suites agents $(if $(AGENTS),-agents $(AGENTS))
 
 bench-rules: optimised ## trap throughput with and without 1,000 event rules, about a minute
 	$(GO) run ./integration/bench -suites rules -heartbeat 1500ms
@@ -204,17 +209,16 @@ profile: build ## what the compiler is told of managers, from loads of traps and
 	build/bench/bench -suites agents -loads many -seconds 20 -heartbeat 1500ms -profile build/bench/profile
 	$(GO) tool pprof -proto build/bench/profile/*.profile >$(PROFILE_OF)
 
-bench-failover: deps optimised ## how long faults interrupt the service: ROUNDS=n PROFILE=fast
+bench-failover: deps optimised $(REPORT) ## how long faults interrupt the service: ROUNDS=n PROFILE=fast
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/failover -count=1 -timeout 0 -v -rounds $(or $(ROUNDS),50) \
-		-profile $(or $(PROFILE),standard) -out $(CURDIR)/build/bench -doc $(CURDIR)/docs/benchmarks.md
+		-profile $(or $(PROFILE),standard) -out $(CURDIR)/build/bench -doc $(CURDIR)/$(REPORT)
 
-bench-probes: deps ## 1,000 monitors of groups on one host, and how soon they hear of an end, some two minutes
-	mkdir -p build/bench
-	$(GO) test ./integration/monitors -count=1 -timeout 5m -v -monitors 1000 -seconds 8 -kills 200 -out $(CURDIR)/build/bench -doc $(CURDIR)/docs/benchmarks.md
+bench-probes: deps $(REPORT) ## 1,000 monitors of groups on one host, and how soon they hear of an end, some two minutes
+	$(GO) test ./integration/monitors -count=1 -timeout 5m -v -monitors 1000 -seconds 8 -kills 200 -out $(CURDIR)/build/bench -doc $(CURDIR)/$(REPORT)
 
-bench-groups: deps optimised ## how long faults interrupt a file server in a failover group: ROUNDS=n
+bench-groups: deps optimised $(REPORT) ## how long faults interrupt a file server in a failover group: ROUNDS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run 'TestGroups_(Samba|Hosts|NFS|PortMapper|Moves)$$' -count=1 -parallel 1 -timeout 0 -v -grouprounds $(or $(ROUNDS),5) \
-		-groupout $(CURDIR)/build/bench -groupdoc $(CURDIR)/docs/benchmarks.md
+		-groupout $(CURDIR)/build/bench -groupdoc $(CURDIR)/$(REPORT)
 
 .PHONY: guest demo-guest bench-guest test-guests
 GUESTLAB := FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/guestlab -count=1 -timeout 20m -v

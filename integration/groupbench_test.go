@@ -93,11 +93,11 @@ func writeOutages(t *testing.T) {
 
 func outageTable(rows []interruption) string {
 	var b strings.Builder
-	b.WriteString("| fault | server | recovers on | rounds | no service for: p50 ms | p90 | max | load before |\n|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("| fault | server | recovers on | rounds | no service for: p50 ms | max | load before |\n|---|---|---|---|---|---|---|\n")
 	for _, r := range rows {
 		where := map[bool]string{false: "the same host", true: "the other host"}[r.Moves]
 		took := report.Summarise(slices.Clone(r.Took))
-		fmt.Fprintf(&b, "| %s | %s | %s | %d | %.0f | %.0f | %.0f | %.1f |\n", r.Fault, r.Service, where, took.N, took.P50, took.P90, took.Max, r.Load)
+		fmt.Fprintf(&b, "| %s | %s | %s | %d | %.0f | %.0f | %.1f |\n", r.Fault, r.Service, where, took.N, took.P50, took.Max, r.Load)
 	}
 	return b.String() + "\n"
 }

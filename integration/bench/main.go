@@ -1,6 +1,6 @@
 // Command bench measures the product as it runs: processes of bin/futago on
 // this machine, traps over real sockets, and a peer that does a like job. See
-// docs/benchmarks.md for what the numbers mean.
+// README.md for what the numbers mean.
 package main
 
 import (
@@ -48,7 +48,7 @@ func main() {
 	flag.StringVar(&o.bin, "bin", "bin/futago", "the product")
 	flag.StringVar(&o.dir, "dir", "build/bench/data", "where clusters are made; removed at the end")
 	flag.StringVar(&o.out, "out", "build/bench", "where results go, as JSON")
-	flag.StringVar(&o.doc, "doc", "", "document whose tables are written, such as docs/benchmarks.md")
+	flag.StringVar(&o.doc, "doc", "", "document whose tables are written, such as build/bench/report.md")
 	flag.StringVar(&o.suites, "suites", "traps,writes,etcd,peer,idle,history,nodes,series,exporters", "what to measure; agents is another one")
 	flag.StringVar(&o.loads, "loads", "", "loads of suites traps and agents, by name; all when empty")
 	flag.StringVar(&o.profile, "profile", "", "run the managers inside this program and write their profiles into this directory")

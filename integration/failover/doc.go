@@ -2,5 +2,5 @@
 // round by round, and looks for what must never be: two hosts with the floating
 // address, a lost trap. It does the same to keepalived, for comparison. An
 // ordinary test run does each fault once; make bench-failover does it often and
-// writes the tables of docs/benchmarks.md.
+// writes the tables of build/bench/report.md.
 package failover

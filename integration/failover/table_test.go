@@ -103,19 +103,19 @@ func render(t *testing.T) {
 
 func percentiles(t report.Times) string {
 	if t.N == 0 {
-		return "– | – | – | –"
+		return "– | –"
 	}
-	return fmt.Sprintf("%.0f | %.0f | %.0f | %.0f", t.P50, t.P90, t.P99, t.Max)
+	return fmt.Sprintf("%.0f | %.0f", t.P50, t.Max)
 }
 
 func serviceTable(rows []row) string {
 	var b strings.Builder
 	address := slices.ContainsFunc(rows, func(r row) bool { return r.times(func(x round) *float64 { return x.Floating }).N > 0 })
-	b.WriteString("| fault | rounds | no acknowledged write for: p50 ms | p90 | p99 | max | no trap on the affected host: p50 / max ms | traps lost | load before |")
+	b.WriteString("| fault | rounds | no acknowledged write for: p50 ms | max | no trap on the affected host: p50 / max ms | traps lost | load before |")
 	if address {
-		b.WriteString(" the same at the floating address: p50 ms | p90 | p99 | max |")
+		b.WriteString(" the same at the floating address: p50 ms | max |")
 	}
-	b.WriteString("\n|---|---|---|---|---|---|---|---|---|" + strings.Repeat("---|", 4*btoi(address)) + "\n")
+	b.WriteString("\n|---|---|---|---|---|---|---|" + strings.Repeat("---|", 2*btoi(address)) + "\n")
 	for _, r := range rows {
 		deaf := r.times(func(x round) *float64 { return x.Deaf })
 		lost, sent, load := 0, 0, 0.0
@@ -142,7 +142,7 @@ func btoi(b bool) int {
 
 func addressTable(rows []row) string {
 	var b strings.Builder
-	b.WriteString("| fault | pair | rounds | the other host answers after: p50 ms | p90 | p99 | max | a client got no answer for: p50 / max ms | two holders: rounds, longest | load before |\n|---|---|---|---|---|---|---|---|---|---|\n")
+	b.WriteString("| fault | pair | rounds | the other host answers after: p50 ms | max | a client got no answer for: p50 / max ms | two holders: rounds, longest | load before |\n|---|---|---|---|---|---|---|---|\n")
 	rows = slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return r.times(func(x round) *float64 { return x.Silent }).N == 0 })
 	order := func(r row) int {
 		return slices.Index([]string{plannedSwitch, managerKilled, managerFrozen, controllerKilled, controllerFrozen, keepalivedKilled, hostCut, powerOff, standbyKilled}, r.Fault)
