@@ -116,7 +116,7 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 		return v, nil
 	}
 	var reasons []*futago.Fact
-	unreadable := false // a metric that was beyond its threshold
+	unreadable := false             // a metric that was beyond its threshold
 	metrics := make([]string, 0, 8) // on the stack, because every result passes here
 	for metric := range thresholds {
 		metrics = append(metrics, metric)
