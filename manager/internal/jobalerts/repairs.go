@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -63,61 +62,6 @@ func (w *watch) withdrawIfOver(ctx context.Context, r repair) (over bool, _ erro
 		return false, err
 	}
 	return true, w.withdraw(ctx, r.session)
-}
-
-// maxKnownSessions bounds the memory of a RepairGate.
-const maxKnownSessions = 10_000
-
-// RepairGate keeps a repair from beginning between its problem's end and the next check of the
-// waiting sessions. The zero value is ready for use.
-type RepairGate struct {
-	mu    sync.Mutex
-	known map[string]repair // by session, so that each is read once however many runs it has
-}
-
-// Check is called before a run is granted. If the run would begin a repair whose problem is over,
-// Check stops its session, and the grant is then refused.
-func (g *RepairGate) Check(ctx context.Context, env task.Env, replica *task.Replica, run string) error {
-	open, found := replica.Machine.OpenRun(run)
-	if !found || open.State != futago.RunStateOrdered || open.Batch.Order.Session == "" {
-		return nil
-	}
-	w := &watch{Runner: Runner{Env: env}, replica: replica}
-	r, err := g.repairOf(ctx, w, open.Batch.Order.Session)
-	if err == nil && r.alert != 0 {
-		_, err = w.withdrawIfOver(ctx, r)
-	}
-	if err != nil {
-		return futago.Errorf(futago.CodeUnavailable, "cannot check whether run %s is still needed", run).Wrap(err).WithAction("retry")
-	}
-	return nil
-}
-
-// repairOf returns the repair that a session is, or is nested in.
-func (g *RepairGate) repairOf(ctx context.Context, w *watch, id string) (repair, error) {
-	g.mu.Lock()
-	r, known := g.known[id]
-	g.mu.Unlock()
-	if known {
-		return r, nil
-	}
-	s, err := w.session(ctx, id)
-	if s == nil {
-		return r, err
-	}
-	r = (repair{id, s.repairs})
-	if s.parent != "" {
-		if r, err = g.repairOf(ctx, w, s.parent); err != nil {
-			return r, err
-		}
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if g.known == nil || len(g.known) >= maxKnownSessions {
-		g.known = map[string]repair{}
-	}
-	g.known[id] = r
-	return r, nil
 }
 
 func (w *watch) withdraw(ctx context.Context, id string) error {
