@@ -16,7 +16,7 @@ import (
 	"github.com/futago/futago/store"
 )
 
-// siteEvent is an event like those of the long history in docs/benchmarks.md: from one of 1,000
+// siteEvent is an event like those of the long history in integration/bench: from one of 1,000
 // devices, critical once in 500, and with words of a steep distribution.
 func siteEvent(r *rand.Rand, words *rand.Zipf, id uint64) store.EventRow {
 	at, device, severity := base+int64(id)*int64(200*time.Millisecond), r.IntN(1000), futago.SeverityInfo
