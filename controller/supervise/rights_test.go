@@ -100,13 +100,27 @@ func controllerProcess(t *testing.T, o orders) (cmd *exec.Cmd, out *bufio.Reader
 // line returns what follows a word in the output.
 func line(t *testing.T, out *bufio.Reader, word string) string {
 	t.Helper()
+	return lines(t, out, word)[word]
+}
+
+// lines returns what follows each word in the output. The words may come in any order,
+// because the controller and its child write to the same pipe.
+func lines(t *testing.T, out *bufio.Reader, words ...string) map[string]string {
+	t.Helper()
+	found := map[string]string{}
 	for {
 		s, err := out.ReadString('\n')
-		if v, ok := strings.CutPrefix(s, word); ok {
-			return strings.TrimSpace(v)
+		for _, word := range words {
+			rest, ok := strings.CutPrefix(s, word)
+			if ok {
+				found[word] = strings.TrimSpace(rest)
+			}
+		}
+		if len(found) == len(words) {
+			return found
 		}
 		if err != nil {
-			t.Fatalf("no line %q: %v", word, err)
+			t.Fatalf("of the lines %q, found only %q: %v", words, found, err)
 		}
 	}
 }
@@ -162,7 +176,7 @@ func TestControllerKilled(t *testing.T) {
 			}
 			cmd, out := controllerProcess(t, o)
 			var pid int
-			if _, err := fmt.Sscan(line(t, out, "started "), &pid); err != nil {
+			if _, err := fmt.Sscan(lines(t, out, "started ", "ready")["started "], &pid); err != nil {
 				t.Fatal(err)
 			}
 			t.Cleanup(func() {
@@ -170,7 +184,6 @@ func TestControllerKilled(t *testing.T) {
 					_ = unix.Kill(pid, unix.SIGKILL)
 				}
 			})
-			line(t, out, "ready")
 			if !exists(pid) {
 				t.Fatal("the process does not run")
 			}
