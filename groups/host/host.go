@@ -256,7 +256,6 @@ func (h *Host) changed() {
 		h.again.error("the journal of the groups cannot be written", "err", err)
 	}
 	wake(h.told)
-	wake(h.renewed)
 }
 
 func wake(c chan struct{}) {

@@ -142,8 +142,10 @@ func overwrite(path string, b []byte) error {
 	return err
 }
 
-// save writes what may run. It must succeed before anything is started.
+// save writes what may run, and wakes the lease timer, which sleeps while nothing may.
+// It must succeed before anything is started.
 func (h *Host) save() error {
+	wake(h.renewed)
 	id, err := boot()
 	if err != nil {
 		return err
