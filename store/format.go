@@ -31,5 +31,10 @@ func (tx *Tx) raiseFormat(encoded []byte) error {
 			return err
 		}
 	}
+	if v >= clusterversion.V4 {
+		if err := createTables(context.Background(), tx.c, nodeLabelSchema); err != nil {
+			return err
+		}
+	}
 	return setMeta(tx.c, "written_by", clusterversion.Release(v))
 }

@@ -62,9 +62,9 @@ func checkBlob(c *litedb.Conn, table string, r litedb.Row) error {
 	return nil
 }
 
-func (r sampleReader) Series(ctx context.Context, f samples.Filter, visit func(samples.Series) error) error {
-	sql := "SELECT * FROM series WHERE day >= ?1 AND iif(type = '', NOT ?7 AND instr(key, ?6), ?5 IN ('', monitor))" +
-		` AND (?8 = '' OR node = ?8 OR instr(key, 'node="' || ?8))`
+// seriesQuery returns the SQL for a filter. [sampleReader.Series] has its parameters.
+func seriesQuery(f samples.Filter) string {
+	sql := "SELECT * FROM series WHERE day >= ?1 AND iif(type = '', NOT ?7 AND instr(key, ?6), ?5 IN ('', monitor))"
 	if f.ID != 0 {
 		sql += " AND id = ?2"
 	}
@@ -74,6 +74,16 @@ func (r sampleReader) Series(ctx context.Context, f samples.Filter, visit func(s
 	if f.Name != "" {
 		sql += " AND name = ?4"
 	}
+	if f.NodeOrLabel == "" {
+		return sql
+	}
+	// Each half has its own index.
+	ofNode := sql + " AND node = ?8"
+	withLabel := sql + " AND node <> ?8 AND " + hasNodeLabel + ` = 1 AND instr(key, 'node="' || ?8)`
+	return ofNode + " UNION ALL " + withLabel
+}
+
+func (r sampleReader) Series(ctx context.Context, f samples.Filter, visit func(samples.Series) error) error {
 	return r.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		return c.Query(ctx, func(row litedb.Row) error {
 			s, err := parseSeries(c, row)
@@ -81,7 +91,7 @@ func (r sampleReader) Series(ctx context.Context, f samples.Filter, visit func(s
 				return err
 			}
 			return visit(s)
-		}, sql, f.Since, int64(f.ID), string(f.Node), f.Name, f.Monitor, f.Label, sqlBool(f.Own), f.NodeOrLabel)
+		}, seriesQuery(f), f.Since, int64(f.ID), string(f.Node), f.Name, f.Monitor, f.Label, sqlBool(f.Own), f.NodeOrLabel)
 	})
 }
 

@@ -29,6 +29,13 @@ CREATE TABLE IF NOT EXISTS sample_chunks (
   sum INTEGER NOT NULL, data BLOB NOT NULL
 );`
 
+// hasNodeLabel is true for every series with its own label node or exported_node.
+const hasNodeLabel = `(instr(key, 'node="') > 0)`
+
+// nodeLabelSchema indexes only those series. The condition is also the first column, so that
+// the planner prefers this index to series_by_name.
+const nodeLabelSchema = "CREATE INDEX IF NOT EXISTS series_with_node_label ON series (" + hasNodeLabel + ", name) WHERE " + hasNodeLabel + " = 1;"
+
 // WriteSamples applies a change to the stored metrics.
 func (tx *Tx) WriteSamples(_ private.Key, c *samples.Change) error { return sampleTx{tx.c}.apply(c) }
 

@@ -1,0 +1,74 @@
+package store
+
+import (
+	"context"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/store/internal/litedb"
+)
+
+func raiseToV4(tx *Tx) error {
+	return tx.PutState(clusterversion.StateName, clusterversion.Encode(clusterversion.V4))
+}
+
+func TestSeriesByNodeOrLabel(t *testing.T) {
+	s := open(t, t.TempDir())
+	raise(t, s)
+	stored := []samples.Series{
+		{ID: 1, Name: "up", Identity: samples.Identity{Node: "web", Key: `job="a"`}},
+		{ID: 2, Name: "up", Identity: samples.Identity{Node: "web", Key: `node="web"`}},
+		{ID: 3, Name: "up", Identity: samples.Identity{Node: "db", Key: `node="web"`}},
+		{ID: 4, Name: "up", Identity: samples.Identity{Key: `exported_node="web"`}},
+		{ID: 5, Name: "up", Identity: samples.Identity{Node: "db", Key: `node="mail"`}},
+		{ID: 6, Name: "up", Identity: samples.Identity{Node: "db", Key: `job="web"`}},
+		{ID: 7, Name: "load", Identity: samples.Identity{Node: "db", Key: `node="web"`}},
+	}
+	amend(t, s, func(tx *Tx) error { return sampleTx{tx.c}.apply(&samples.Change{Series: stored}) })
+	check := func(t *testing.T) {
+		for filter, want := range map[samples.Filter][]uint32{
+			{NodeOrLabel: "web"}:                         {1, 2, 3, 4, 7},
+			{NodeOrLabel: "web", Name: "up"}:             {1, 2, 3, 4},
+			{NodeOrLabel: "web", Name: "up", Node: "db"}: {3},
+			{Name: "up"}:                                 {1, 2, 3, 4, 5, 6},
+		} {
+			var got []uint32
+			noError(t, sampleReader{s}.Series(t.Context(), filter, func(found samples.Series) error {
+				got = append(got, found.ID)
+				return nil
+			}))
+			slices.Sort(got)
+			if !slices.Equal(got, want) {
+				t.Errorf("%+v selects %v, want %v", filter, got, want)
+			}
+		}
+	}
+	t.Run("without the index", check)
+	amend(t, s, raiseToV4)
+	t.Run("with the index", check)
+}
+
+func TestSeriesByNodeUseIndexes(t *testing.T) {
+	s := open(t, t.TempDir())
+	amend(t, s, raiseToV4)
+	parameter := regexp.MustCompile(`\?\d`)
+	for _, name := range []string{"", "up"} {
+		sql := parameter.ReplaceAllString(seriesQuery(samples.Filter{NodeOrLabel: "web", Name: name}), "'$0'")
+		var plan strings.Builder
+		noError(t, s.read(t.Context(), func(ctx context.Context, c *litedb.Conn) error {
+			return c.Query(ctx, func(r litedb.Row) error {
+				plan.WriteString(r.Text(3) + "\n")
+				return nil
+			}, "EXPLAIN QUERY PLAN "+sql)
+		}))
+		for _, index := range []string{"series_by_node", "series_with_node_label"} {
+			if !strings.Contains(plan.String(), "SEARCH series USING INDEX "+index) {
+				t.Errorf("with the name %q, the plan lacks %s:\n%s", name, index, &plan)
+			}
+		}
+	}
+}
