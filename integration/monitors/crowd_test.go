@@ -183,10 +183,7 @@ func TestCrowd(t *testing.T) {
 	srv := http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "well") }), ReadHeaderTimeout: time.Minute}
 	go func() { _ = srv.Serve(web) }() // until Close
 	defer srv.Close()
-	port, err := h.Listen(t.Context(), "tcp", h.AddrPort(81).String())
-	must(err)
-	defer port.Close()
-	go accept(port)
+	ports := listenOnPorts(t, h)
 
 	password := t.TempDir() + "/password"
 	must(os.WriteFile(password, []byte(samba.Password), 0o600))
@@ -194,7 +191,7 @@ func TestCrowd(t *testing.T) {
 		{Samba: &futago.MonitorSamba{Share: samba.Share, Server: h.Addr().String(), User: samba.User, PasswordFile: password}},
 		{NFS: &futago.MonitorNFS{Directory: nfs.Export, Server: h.Addr().String()}},
 		{HTTP: &futago.MonitorHTTP{URL: "http://" + h.Addr().String(), Contains: "well"}},
-		{TCP: &futago.MonitorTCP{Address: h.AddrPort(81).String()}},
+		ports[0],
 		{Process: &futago.MonitorProcess{Resource: "service"}},
 	}
 	var costs []cost
@@ -204,7 +201,7 @@ func TestCrowd(t *testing.T) {
 		{Name: "Samba", Interval: futago.Duration(20 * time.Second), Kinds: kinds[:1]},
 		{Name: "NFS", Interval: futago.Duration(2 * time.Second), Kinds: kinds[1:2]},
 		{Name: "HTTP", Interval: futago.Duration(500 * time.Millisecond), Kinds: kinds[2:3]},
-		{Name: "TCP", Interval: futago.Duration(200 * time.Millisecond), Kinds: kinds[3:4]},
+		{Name: "TCP", Interval: futago.Duration(200 * time.Millisecond), Kinds: ports},
 		{Name: "process", Interval: futago.Duration(100 * time.Millisecond), Kinds: kinds[4:]},
 	} {
 		if *out == "" { // nothing is measured: all of it has to work
@@ -230,6 +227,23 @@ func TestCrowd(t *testing.T) {
 		costs = append(costs, c)
 	}
 	save(t, "monitors-crowd", costs)
+}
+
+// listenOnPorts returns a monitor for each of 20 listeners. With only one, thousands of checks
+// a second would measure the kernel's search for a source port that is not in TIME_WAIT.
+func listenOnPorts(t *testing.T, h *lab.Host) (monitors []futago.GroupMonitor) {
+	t.Helper()
+	for i := range uint16(20) {
+		address := h.AddrPort(81 + i).String()
+		ln, err := h.Listen(t.Context(), "tcp", address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { ln.Close() })
+		go accept(ln)
+		monitors = append(monitors, futago.GroupMonitor{TCP: &futago.MonitorTCP{Address: address}})
+	}
+	return monitors
 }
 
 // accept takes connections until the listener is closed.
