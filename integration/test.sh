@@ -91,7 +91,7 @@ if [ "$tier" = quick ]; then
 	grep -E "$clusters" <<<"$packages" | "${compile[@]}" xargs -r go list -export >/dev/null
 	[ ${#shared[@]} -eq 0 ] || FUTAGO_TEST_RERUN=yes run part-shared -p 6 -exec 'nice -n 4 env GOGC=400' "${shared[@]}" &
 	while read -r package; do
-		FUTAGO_TEST_RERUN=yes run part-clusters "$package"
+		FUTAGO_TEST_RERUN=yes run part-clusters -exec 'env GOGC=400' "$package"
 	done < <(grep -E "$clusters" <<<"$packages")
 	wait
 	join_logs
