@@ -34,7 +34,7 @@ func TestSeriesByNodeOrLabel(t *testing.T) {
 			{NodeOrLabel: "web"}:                         {1, 2, 3, 4, 7},
 			{NodeOrLabel: "web", Name: "up"}:             {1, 2, 3, 4},
 			{NodeOrLabel: "web", Name: "up", Node: "db"}: {3},
-			{Name: "up"}:                                 {1, 2, 3, 4, 5, 6},
+			{Name: "up"}: {1, 2, 3, 4, 5, 6},
 		} {
 			var got []uint32
 			noError(t, sampleReader{s}.Series(t.Context(), filter, func(found samples.Series) error {
