@@ -82,7 +82,7 @@ func TestGoAPI(t *testing.T) {
 	now := goAPI(t, release.Root(t))
 	release.Each(t, func(t *testing.T, r release.Release) {
 		// Only the types are needed. CI's upgrade test compiles the newest release anyway.
-		if r != release.Third {
+		if r != release.Latest {
 			t.Setenv("GOFLAGS", os.Getenv("GOFLAGS")+" '-gcflags="+module+"/...=-N -l -dwarf=false'")
 		}
 		wantCompatible(t, goBreaks(t, goAPI(t, r.Source(t)), now))

@@ -27,11 +27,14 @@ var (
 	First  = Release{"5137cdf", "0.1.0", clusterversion.V1}
 	Second = Release{"49042ad", "0.1.0", clusterversion.V2}
 	Third  = Release{"f5aa50a2", "0.3.0", clusterversion.V3}
+	Fourth = Release{"9a576699", "0.4.0", clusterversion.V4}
+
+	Latest = Fourth
 )
 
 // Each runs a subtest for each release, oldest first.
 func Each(t *testing.T, test func(*testing.T, Release)) {
-	for _, r := range []Release{First, Second, Third} {
+	for _, r := range []Release{First, Second, Third, Fourth} {
 		t.Run(r.Commit, func(t *testing.T) { test(t, r) })
 	}
 }

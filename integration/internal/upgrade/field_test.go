@@ -16,7 +16,7 @@ import (
 // that CONTRIBUTING.md describes.
 func withNewField(t *testing.T) string {
 	const file, start = "internal/alert/config.go", "type Silence struct {"
-	const field = "\nTicket string `json:\"ticket,omitzero\" since:\"4\" doc:\"A change ticket.\"`"
+	const field = "\nTicket string `json:\"ticket,omitzero\" since:\"5\" doc:\"A change ticket.\"`"
 	s := &site{t: t, dir: t.TempDir()}
 	source, err := os.ReadFile(filepath.Join(release.Root(t), file))
 	s.must(err)
@@ -34,7 +34,7 @@ func withNewField(t *testing.T) string {
 // through the standby and the leader until that manager is upgraded.
 func TestNewField(t *testing.T) {
 	tier.Lab(t)
-	old, current := release.Build(t, release.Third.Source(t), "futago", ""), withNewField(t)
+	old, current := release.Build(t, release.Latest.Source(t), "futago", ""), withNewField(t)
 	s := newSite(t, old)
 	s.write("calendar.yaml", "{name: always, time_zone: UTC, rules: [{}]}")
 	s.write("plain.yaml", "{name: plain, calendar: always}")
@@ -45,13 +45,13 @@ func TestNewField(t *testing.T) {
 		s.must(s.healthy())
 		s.lead(leader, current)
 		_, err := s.try(current, "silence set gated.yaml --dir b")
-		s.wantFault(err, "needs cluster version 4, and manager a supports only version 3; upgrade manager a")
+		s.wantFault(err, "needs cluster version 5, and manager a supports only version 4; upgrade manager a")
 		s.run(current, "silence set plain.yaml --dir b")
 	}
 	if list := s.until("plain", old, "silences --dir a"); strings.Contains(list, "gated") {
 		t.Errorf("a refused silence is stored:\n%s", list)
 	}
-	s.wantVersion(clusterversion.V3)
+	s.wantVersion(clusterversion.V4)
 
 	s.restart("a", current)
 	s.await("b", raised)

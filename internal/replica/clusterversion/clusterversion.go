@@ -19,10 +19,12 @@ const (
 	V2 Version = 2
 	// V3 is release 0.3.0, commit f5aa50a2.
 	V3 Version = 3
-	// V4 is release 0.4.0.
+	// V4 is release 0.4.0, commit 9a576699.
 	V4 Version = 4
+	// V5 is release 0.5.0.
+	V5 Version = 5
 	// Supported is the highest version that this build can apply.
-	Supported = V4
+	Supported = V5
 )
 
 // StateName is the database's state row that holds the version.
