@@ -13,27 +13,35 @@ LDFLAGS := -s -w -X github.com/futago/futago/version.Build=$(VERSION)
 
 .PHONY: help build agent install uninstall image image-test demo lab test test-lab compat check fmt vet lint arch race short bench bench-agents bench-failover bench-groups bench-probes bench-rules profile deps fuzz clean main-test jobs-test soak
 
-help: ## what there is to make
-	@grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | sed 's/:.*## /\t/' | expand -t 16
+# A target's comment begins with its section. An unknown section is an error.
+HELP_SECTIONS := 'start:Start here' 'build:Build and package' 'try:Try it in virtual machines' 'check:Check a change' \
+	'lab:Test with real servers' 'faults:Test under faults' 'bench:Benchmarks' 'upkeep:Maintenance'
+
+help: ## upkeep: this list
+	@gap=; known=; for section in $(HELP_SECTIONS); do \
+		printf "$$gap%s\n" "$${section#*:}"; gap='\n'; known+="|$${section%%:*}"; \
+		sed -nE "s/^([a-z-]+):.*## $${section%%:*}: /  \1\t/p" $(MAKEFILE_LIST) | expand -t 18; \
+	done; \
+	! grep -hE '^[a-z-]+:.*##' $(MAKEFILE_LIST) | grep -vE "## ($${known#|}): "
 
 # The demo, the tests and the checks compile with the same flags, so they share one build cache.
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false
 COMPILE := $(shell integration/compiler.sh)
 BUILD := $(COMPILE) $(GO) build -ldflags '$(LDFLAGS)'
 
-build: ## bin/futago, one static binary
+build: ## start: bin/futago, one static binary
 	$(BUILD) -o $(BIN)/futago ./cmd/futago
 
 # The compiler is told what managers do under load; make profile renews that.
 PROFILE_OF := cmd/futago/managers.pgo
 
 .PHONY: optimised
-optimised: ## bin/futago as packages, images and benchmarks have it: profile-guided, and slow to compile
+optimised: ## build: bin/futago as packages, images and benchmarks have it: profile-guided, and slow to compile
 	$(BUILD) -pgo $(PROFILE_OF) -o $(BIN)/futago ./cmd/futago
 
 PLATFORMS := linux-amd64 linux-arm64 windows-amd64.exe
 
-agent: $(PLATFORMS:%=$(BIN)/futago-%) ## the small futago for monitored hosts: Linux, Windows
+agent: $(PLATFORMS:%=$(BIN)/futago-%) ## build: the small futago for monitored hosts: Linux, Windows
 
 $(BIN)/futago-%: FORCE
 	GOOS=$(word 1,$(subst -, ,$*)) GOARCH=$(basename $(word 2,$(subst -, ,$*))) \
@@ -41,82 +49,82 @@ $(BIN)/futago-%: FORCE
 
 FORCE:
 
-install: $(BIN)/futago ## on this host or into DESTDIR, below PREFIX (/usr/local); see docs/install.md
+install: $(BIN)/futago ## start: on this host or into DESTDIR, below PREFIX (/usr/local); see docs/install.md
 	packaging/install.sh install
 
-uninstall: ## leaves data, configuration and users
+uninstall: ## build: leaves data, configuration and users
 	packaging/install.sh uninstall
 
 .PHONY: dist box test-appliance
-dist: ## build/dist: deb and rpm for amd64 and arm64, the Windows agent, checksums
+dist: ## build: build/dist: deb and rpm for amd64 and arm64, the Windows agent, checksums
 	packaging/dist.sh
 
 bin/nfpm:
 	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(COMPILE) $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.0
 
-image: optimised ## build/futago.qcow2, .ova and .vhdx, a virtual machine with Debian and Futago; see docs/image.md
+image: optimised ## build: build/futago.qcow2, .ova and .vhdx, a virtual machine with Debian and Futago; see docs/image.md
 	packaging/image.sh
 	packaging/ova.sh build/futago.qcow2 build/futago.ova
 	qemu-img convert -f qcow2 -O vhdx -o subformat=dynamic,block_size=1M build/futago.qcow2 build/futago.vhdx
 
-box: optimised ## boxes for libvirt and VirtualBox in build, which the Vagrantfile then uses
+box: optimised ## build: boxes for libvirt and VirtualBox in build, which the Vagrantfile then uses
 	packaging/image.sh
 	packaging/box.sh build/futago.qcow2 build/futago.box build/futago-virtualbox.box
 
-test-appliance: deps optimised ## clusters of two images under QEMU and Vagrant, as root: RUN=TestAppliance or TestVagrantUp
+test-appliance: deps optimised ## lab: clusters of two images under QEMU and Vagrant, as root: RUN=TestAppliance or TestVagrantUp
 	packaging/image.sh
 	packaging/test-appliance.sh $(RUN)
 
-image-test: ## test-appliance without Vagrant
+image-test: ## lab: test-appliance without Vagrant
 	$(MAKE) test-appliance RUN=TestAppliance
 
 # An installation by root takes what an ordinary user has built.
 $(BIN)/futago:
 	$(MAKE) build
 
-demo: build ## two managers, a witness and sample traps on loopback
+demo: build ## start: two managers, a witness and sample traps on loopback
 	$(BIN)/futago demo
 
-lab: ## two managers and a witness in three virtual machines; vagrant up alone starts two
+lab: ## try: two managers and a witness in three virtual machines; vagrant up alone starts two
 	FUTAGO_LAB_WITNESS=vm vagrant up
 
-deps: ## the Debian packages that the lab tier uses
+deps: ## upkeep: the Debian packages that the lab tier uses
 	@integration/deps.sh
 
-test: ## the quick tier, which needs only Go and no root: PKGS="./manager ./store"
+test: ## start: the quick tier, which needs only Go and no root: PKGS="./manager ./store"
 	integration/test.sh quick $(PKGS)
 
-test-lab: deps build ## all other tests, as root: namespaces, real servers, virtual machines, model checks
+test-lab: deps build ## lab: all other tests, as root: namespaces, real servers, virtual machines, model checks
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh lab $(PKGS)
 
 .PHONY: test-features
-test-features: deps build ## the part of test-lab that CI runs: at least one test for each feature
+test-features: deps build ## lab: the part of test-lab that CI runs: at least one test for each feature
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh features
 
-compat: ## compare the Go API, REST API and command line with each release
+compat: ## check: compare the Go API, REST API and command line with each release
 	$(COMPILE) integration/compat.sh
 
 .PHONY: cross test-sim
-cross: ## go vet for the Windows agent, and a type check for arm64
+cross: ## check: go vet for the Windows agent, and a type check for arm64
 	$(COMPILE) integration/cross.sh
 
-test-sim: deps ## the simulated tests under the race detector
+test-sim: deps ## check: the simulated tests under the race detector
 	RUN='^TestSim' integration/race.sh $$(grep -rl --include='*_test.go' '^func TestSim' ./manager/internal | xargs dirname | sort -u)
 
 .PHONY: test-console
-test-console: deps build ## a shift in Chromium with axe-core (needs npm); screenshots go to build/console
+test-console: deps build ## lab: a shift in Chromium with axe-core (needs npm); screenshots go to build/console
 	npm install --silent --no-save --prefix build/console axe-core@4 oidc-provider@9
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago FUTAGO_AXE=$(CURDIR)/build/console/node_modules/axe-core/axe.min.js FUTAGO_NODE_MODULES=$(CURDIR)/build/console/node_modules FUTAGO_SCREENSHOTS=$(CURDIR)/build/console $(GO) test ./manager ./httpapi -count=1 -timeout 30m -run TestConsole
 
 .PHONY: console-vendor
-console-vendor: ## refresh the console's pinned libraries and icons (needs npm)
+console-vendor: ## upkeep: refresh the console's pinned libraries and icons (needs npm)
 	httpapi/console/vendor.sh
 
 .PHONY: test-openapi
-test-openapi: build ## lint the OpenAPI document and drive the demo with a generated client; needs npm
+test-openapi: build ## lab: lint the OpenAPI document and drive the demo with a generated client; needs npm
 	integration/openapi.sh
 
-check: fmt vet lint race ## format, vet, lint, race tests with the architecture test
+check: fmt vet lint race ## check: format, vet, lint, race tests with the architecture test
 
 fmt: $(LINT)
 	@out=$$($(LINT) fmt --diff ./... ); if [ -n "$$out" ]; then echo "$$out"; exit 1; fi
@@ -124,65 +132,65 @@ fmt: $(LINT)
 vet:
 	$(GO) vet ./...
 
-lint: $(LINT) ## go build, go vet and golangci-lint on files added since the first release
+lint: $(LINT) ## start: go build, go vet and golangci-lint on files added since the first release
 	$(COMPILE) integration/lint.sh $(LINT) $(PKGS)
 
 $(LINT):
 	GOBIN=$(CURDIR)/$(BIN) CGO_ENABLED=0 $(COMPILE) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINT_VERSION)
 
-race: deps ## the tests under the race detector, with the product's own processes: PKGS="./manager ./store"
+race: deps ## check: the tests under the race detector, with the product's own processes: PKGS="./manager ./store"
 	integration/race.sh $(PKGS)
 
-short: ## the quick tier without its clusters
+short: ## check: the quick tier without its clusters
 	$(GO) test -short ./...
 
-main-test: build ## traps under faults: SEEDS=n FIRST=seed SECONDS=s JOBS=n
+main-test: build ## faults: traps under faults: SEEDS=n FIRST=seed SECONDS=s JOBS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestTrapsUnderFaults -v \
 		-parallel $(or $(JOBS),2) -seeds $(or $(SEEDS),1) -first $(or $(FIRST),1) -seconds $(or $(SECONDS),60)
 
-jobs-test: build ## nets of 200 jobs under faults: SEEDS=n FIRST=seed JOBS=n
+jobs-test: build ## faults: nets of 200 jobs under faults: SEEDS=n FIRST=seed JOBS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestJobsUnderFaults -v \
 		-parallel $(or $(JOBS),2) -jobseeds $(or $(SEEDS),1) -first $(or $(FIRST),1)
 
 .PHONY: revert-test
-revert-test: build ## reverted and renumbered managers: SEEDS=n FIRST=seed JOBS=n
+revert-test: build ## faults: reverted and renumbered managers: SEEDS=n FIRST=seed JOBS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestRevertsAndRenumbering -v \
 		-parallel $(or $(JOBS),2) -revertseeds $(or $(SEEDS),20) -first $(or $(FIRST),1)
 	$(GO) test ./manager -count=1 -run TestManager_EachFileDamaged -alldamage
 
 .PHONY: alerts-test bench-alerts
-alerts-test: build ## 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS=n
+alerts-test: build ## faults: 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestAlertsUnderFaults -v \
 		-parallel $(or $(JOBS),2) -alertseeds $(or $(SEEDS),20) -first $(or $(FIRST),1)
 
 .PHONY: bench-winrm
-bench-winrm: deps ## CPU time of a command on simulated Windows hosts, beside pywinrm: HOSTS=200
+bench-winrm: deps ## bench: CPU time of a command on simulated Windows hosts, beside pywinrm: HOSTS=200
 	$(GO) test ./manager -count=1 -v -run TestWinRMCost -winrmhosts $(or $(HOSTS),200)
 
 .PHONY: lb-test bench-lb
-lb-test: deps build ## the load balancer with a whole cluster in a virtual machine
+lb-test: deps build ## lab: the load balancer with a whole cluster in a virtual machine
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -timeout 15m -run TestLoadBalancer -cluster
 
-bench-lb: deps optimised ## how long a killed real server stays in the IPVS table, beside keepalived: ROUNDS=30
+bench-lb: deps optimised ## bench: how long a killed real server stays in the IPVS table, beside keepalived: ROUNDS=30
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -run TestRemovalTime -rounds $(or $(ROUNDS),30)
 
 .PHONY: bench-checks
-bench-checks: deps optimised ## TCP, ping, HTTP and SNMP checks beside Zabbix (install zabbix-server-pgsql), and their capacity, about twelve minutes
+bench-checks: deps optimised ## bench: TCP, ping, HTTP and SNMP checks beside Zabbix (install zabbix-server-pgsql), and their capacity, about twelve minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench 'Checks|Capacity' -benchtime 1x -timeout 30m
 
 .PHONY: bench-metrics
-bench-metrics: deps optimised ## storage of samples beside Prometheus and Zabbix (install zabbix-server-pgsql), about six minutes
+bench-metrics: deps optimised ## bench: storage of samples beside Prometheus and Zabbix (install zabbix-server-pgsql), about six minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
 	$(GO) test ./manager/internal/history -run '^$$' -bench 'Month|ExporterSize'
 	$(GO) test ./agent/internal/hostchecks -run '^$$' -bench StoredSize -benchtime 1x
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench Samples -benchtime 1x
 
-bench-alerts: deps optimised ## the time from a trap to its webhook, then event rules and checks
+bench-alerts: deps optimised ## bench: the time from a trap to its webhook, then event rules and checks
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run '^$$' -bench AlertLatency -benchtime 1x
 	$(MAKE) -k bench-rules bench-checks
 
-soak: build ## every load at once on small disks, as root: LENGTH=30m AGENTS=2000
+soak: build ## faults: every load at once on small disks, as root: LENGTH=30m AGENTS=2000
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/bench -count=1 -timeout 0 -run TestSoak -v \
 		-soak $(or $(LENGTH),30m) -soakagents $(or $(AGENTS),2000)
 
@@ -192,50 +200,50 @@ REPORT := build/bench/report.md
 $(REPORT):
 	install -D -m 644 integration/bench/README.md $@
 
-bench: optimised ## events, writes, idle cost, search and series; see integration/bench/README.md
+bench: optimised ## bench: events, writes, idle cost, search and series; see integration/bench/README.md
 	integration/bench.sh
 
-bench-agents: optimised $(REPORT) ## 10,000 agents at two managers, some five minutes: AGENTS=n PARTS=idle,kill
+bench-agents: optimised $(REPORT) ## bench: 10,000 agents at two managers, some five minutes: AGENTS=n PARTS=idle,kill
 	$(GO) build -o build/bench/bench ./integration/bench
 	build/bench/bench $(if $(PARTS),-loads $(PARTS),-doc $(REPORT)) -suites agents $(if $(AGENTS),-agents $(AGENTS))
 
-bench-rules: optimised ## trap throughput with and without 1,000 event rules, about a minute
+bench-rules: optimised ## bench: trap throughput with and without 1,000 event rules, about a minute
 	$(GO) run ./integration/bench -suites rules -heartbeat 1500ms
 
-profile: build ## what the compiler is told of managers, from loads of traps and of 10,000 agents
+profile: build ## upkeep: what the compiler is told of managers, from loads of traps and of 10,000 agents
 	mkdir -p build/bench/profile
 	$(GO) build -o build/bench/bench ./integration/bench
 	build/bench/bench -suites traps -loads sustained,snmp-v2c -seconds 20 -heartbeat 1500ms -profile build/bench/profile
 	build/bench/bench -suites agents -loads many -seconds 20 -heartbeat 1500ms -profile build/bench/profile
 	$(GO) tool pprof -proto build/bench/profile/*.profile >$(PROFILE_OF)
 
-bench-failover: deps optimised $(REPORT) ## how long faults interrupt the service: ROUNDS=n PROFILE=fast
+bench-failover: deps optimised $(REPORT) ## bench: how long faults interrupt the service: ROUNDS=n PROFILE=fast
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/failover -count=1 -timeout 0 -v -rounds $(or $(ROUNDS),50) \
 		-profile $(or $(PROFILE),standard) -out $(CURDIR)/build/bench -doc $(CURDIR)/$(REPORT)
 
-bench-probes: deps $(REPORT) ## 1,000 monitors of groups on one host, and how soon they hear of an end, some two minutes
+bench-probes: deps $(REPORT) ## bench: 1,000 monitors of groups on one host, and how soon they hear of an end, some two minutes
 	$(GO) test ./integration/monitors -count=1 -timeout 5m -v -monitors 1000 -seconds 8 -kills 200 -out $(CURDIR)/build/bench -doc $(CURDIR)/$(REPORT)
 
-bench-groups: deps optimised $(REPORT) ## how long faults interrupt a file server in a failover group: ROUNDS=n
+bench-groups: deps optimised $(REPORT) ## bench: how long faults interrupt a file server in a failover group: ROUNDS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run 'TestGroups_(Samba|Hosts|NFS|PortMapper|Moves)$$' -count=1 -parallel 1 -timeout 0 -v -grouprounds $(or $(ROUNDS),5) \
 		-groupout $(CURDIR)/build/bench -groupdoc $(CURDIR)/$(REPORT)
 
 .PHONY: guest demo-guest bench-guest test-guests
 GUESTLAB := FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/guestlab -count=1 -timeout 20m -v
 
-guest: ## bin/futago-guest, which runs the probes inside a virtual machine
+guest: ## build: bin/futago-guest, which runs the probes inside a virtual machine
 	$(BUILD) -o $(BIN)/futago-guest ./cmd/futago-guest
 
-demo-guest: deps build ## two virtual machines fail over when a probe sees their web server die, as root
+demo-guest: deps build ## try: two virtual machines fail over when a probe sees their web server die, as root
 	$(GUESTLAB) -run TestEvaluation
 
-bench-guest: deps ## detection time, overhead and throughput of guest probes, as root
+bench-guest: deps ## bench: detection time, overhead and throughput of guest probes, as root
 	$(GUESTLAB) -run '^$$' -bench . -benchtime 1x
 
-test-guests: deps build ## the lab tier's tests of guest probes, plus a reboot, a move and libvirt, as root
+test-guests: deps build ## lab: the lab tier's tests of guest probes, plus a reboot, a move and libvirt, as root
 	$(GUESTLAB) -long
 
-fuzz: ## each fuzz target for FUZZTIME (default 20s)
+fuzz: ## check: each fuzz target for FUZZTIME (default 20s)
 	integration/fuzz.sh $(or $(FUZZTIME),20s)
 
 clean:
