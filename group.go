@@ -98,7 +98,7 @@ type GroupAddress struct {
 }
 
 // GroupExec runs scripts. Their environment has CLP_EVENT (START, FAILOVER), CLP_DISK
-// (SUCCESS, FAILURE: another resource of the group has failed), CLP_SERVER (HOME on the
+// (SUCCESS, FAILURE: a mount resource of the group has failed), CLP_SERVER (HOME on the
 // preferred host, OTHER), and FUTAGO_GROUP, FUTAGO_RESOURCE, FUTAGO_HOST.
 type GroupExec struct {
 	// Start is a command line for /bin/sh, or the path of a script.

@@ -19,7 +19,7 @@ type member struct {
 	def futago.GroupResource
 	r   resource.Resource
 	on  futago.ResourceOnHost
-	// failed: it could not be started, or a monitor has found it failed.
+	// failed: it could not be started.
 	failed bool
 	stuck  control.Instant // since when its stop by force has failed; 0 when it does not
 }
@@ -263,7 +263,7 @@ func (g *group) adopt() error {
 		m := &member{def: def, on: futago.ResourceOnHost{Name: def.Name, Phase: futago.GroupStopped, Since: time.Now().UTC()}}
 		r, err := resource.New(resource.Env{
 			Group: g.name, Host: g.h.o.Host, Home: o.Group.HostList()[0] == g.h.o.Host, Event: o.Event,
-			Failed: func() bool { return g.anyFailed(def.Name) }, Dir: g.h.o.Dir, Cgroup: g.h.o.Cgroup, Logger: g.h.log,
+			Failed: g.diskFailed, Dir: g.h.o.Dir, Cgroup: g.h.o.Cgroup, Logger: g.h.log,
 		}, def)
 		if err != nil {
 			return err
@@ -276,11 +276,18 @@ func (g *group) adopt() error {
 	return nil
 }
 
-// anyFailed reports whether a resource other than this one has failed.
-func (g *group) anyFailed(but string) bool {
+// diskFailed reports whether a mount resource could not be mounted, or is no longer mounted.
+// A failed monitor does not count: scripts skip their work without the disk, also a stop.
+func (g *group) diskFailed() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return slices.ContainsFunc(g.members, func(m *member) bool { return m.failed && m.def.Name != but })
+	return slices.ContainsFunc(g.members, func(m *member) bool {
+		if m.def.Mount == nil {
+			return false
+		}
+		lost := m.on.Phase == futago.GroupRunning && m.r.State().Problem != ""
+		return m.failed || lost
+	})
 }
 
 // phase changes the phase of the whole group, and has the leader hear of it.

@@ -32,7 +32,8 @@ func (l *looks) start(ctx context.Context, g *group, def futago.Group, always bo
 		return
 	}
 	m, err := g.h.o.Watch(watch.Options{
-		Group: def, Always: always, PID: g.pid, Problem: g.problem, Changed: func(s futago.CheckStatus) { g.observe(&def, s) }, Logger: g.h.log,
+		Group: def, Always: always, PID: g.pid, Problem: g.problem, ExitReason: g.exitReason,
+		Changed: func(s futago.CheckStatus) { g.observe(&def, s) }, Logger: g.h.log,
 	})
 	if err != nil {
 		g.h.log.Error("a group's monitors cannot run", "group", g.name, "err", err)
@@ -98,6 +99,8 @@ func (g *group) pid(name string) (int, bool) {
 
 // problem is what a resource says is wrong with it.
 func (g *group) problem(name string) string { return g.known(name).Problem }
+
+func (g *group) exitReason(name string) string { return g.known(name).ExitReason }
 
 // known is what is known of a resource that runs.
 func (g *group) known(name string) (s resource.State) {

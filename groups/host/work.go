@@ -139,7 +139,7 @@ func (g *group) react(ctx context.Context, monitor string) bool {
 	names := map[string]bool{}
 	for _, r := range g.members {
 		if m.Target == "" || r.def.Name == m.Target {
-			names[r.def.Name], r.failed = true, true
+			names[r.def.Name] = true
 		}
 	}
 	said := groupfact.MonitorSaid(&g.order.Group, monitor, detail)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"syscall"
@@ -19,6 +20,7 @@ import (
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/controller/supervise"
+	"github.com/futago/futago/internal/failover/exitreason"
 	"github.com/futago/futago/internal/run/unixscript"
 )
 
@@ -73,7 +75,10 @@ func (x *execution) Start(ctx context.Context) error {
 	if err := x.Force(ctx); err != nil {
 		return err
 	}
-	cmd, end, err := x.run(ctx, x.def.Start)
+	if err := x.createReasonFile(); err != nil {
+		return err
+	}
+	cmd, end, err := x.run(ctx, x.def.Start, exitreason.Variable+"="+x.reasonFile())
 	if err != nil {
 		return err
 	}
@@ -104,7 +109,7 @@ func (x *execution) Start(ctx context.Context) error {
 		return errors.Join(err, x.family.end(stop, unix.SIGKILL))
 	}
 	if err != nil {
-		return err
+		return x.withReason(err)
 	}
 	rec := &execRecord{Leader: id}
 	x.mu.Lock()
@@ -137,7 +142,7 @@ func (x *execution) watch(id process.ID, end <-chan error) {
 
 // run starts a command line as a member of the family, unless ctx has ended. The channel gets
 // its end.
-func (x *execution) run(ctx context.Context, line string) (cmd *exec.Cmd, end <-chan error, err error) {
+func (x *execution) run(ctx context.Context, line string, variables ...string) (cmd *exec.Cmd, end <-chan error, err error) {
 	cred, env, err := supervise.Credential(x.def.User)
 	if err != nil {
 		return nil, nil, err
@@ -151,7 +156,7 @@ func (x *execution) run(ctx context.Context, line string) (cmd *exec.Cmd, end <-
 		return nil, nil, err
 	}
 	cmd = &exec.Cmd{
-		Path: "/bin/sh", Args: []string{"sh", "-c", line}, Dir: "/", Env: append(x.env.environment(), env...), Stdout: out, Stderr: out,
+		Path: "/bin/sh", Args: []string{"sh", "-c", line}, Dir: "/", Env: slices.Concat(x.env.environment(), env, variables), Stdout: out, Stderr: out,
 		SysProcAttr: &syscall.SysProcAttr{Setsid: true, Credential: cred},
 	}
 	unixscript.Conceal(cmd)
@@ -240,8 +245,10 @@ func (x *execution) forget() error {
 	x.mu.Lock()
 	x.record, x.ended = nil, ""
 	x.mu.Unlock()
-	if err := os.Remove(x.file()); err != nil && !errors.Is(err, os.ErrNotExist) {
-		return err
+	for _, path := range []string{x.file(), x.reasonFile()} {
+		if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
+			return err
+		}
 	}
 	return nil
 }
@@ -253,14 +260,20 @@ func (x *execution) State() (s State) {
 	if x.record == nil || !x.def.Async {
 		return s
 	}
-	if !x.record.Leader.Alive() {
+	alive := x.record.Leader.Alive()
+	s.ExitReason = exitreason.Read(x.reasonFile())
+	if !alive {
 		s.Problem = x.ended
 		if s.Problem == "" {
 			s.Problem = "its process exited"
 		}
+		if s.ExitReason != "" {
+			s.Problem = s.ExitReason + "; " + s.Problem
+		}
 		return s
 	}
-	return State{PID: x.record.Leader.PID}
+	s.PID = x.record.Leader.PID
+	return s
 }
 
 // journal opens a stream to the journal of systemd (systemd-cat(1) does the same).

@@ -41,6 +41,8 @@ type State struct {
 	PID int
 	// Problem says what is wrong with it, "" for nothing.
 	Problem string
+	// ExitReason is why its process exits, if that has given a reason.
+	ExitReason string
 }
 
 // Leased is a resource that the kernel itself ends with the right to it.
@@ -64,7 +66,7 @@ type Env struct {
 	// Home tells that this host is the group's preferred one.
 	Home  bool
 	Event futago.GroupEvent
-	// Failed reports whether another resource of the group has failed.
+	// Failed reports whether a mount resource of the group has failed.
 	Failed func() bool
 	// Dir holds what a later process of this program has to know. It need not survive the
 	// host's next start.

@@ -23,6 +23,7 @@ type process struct {
 	spec    futago.MonitorProcess
 	pid     func(resource string) (int, bool)
 	problem func(resource string) string
+	reason  func(resource string) string
 	changed func()
 	life    context.Context           // that of Run
 	told    atomic.Pointer[time.Time] // when an event came last, nil for never
@@ -94,6 +95,10 @@ func (p *process) what() string {
 func (p *process) ended() error {
 	end := p.now.End()
 	e := futago.Errorf(futago.CodeUnavailable, "process %d (%s) of %s has exited: %s", p.now.PID, p.now.Name, p.what(), end)
+	reason := p.reason(p.spec.Resource)
+	if reason != "" {
+		e.Message = reason + "; " + e.Message
+	}
 	if end.OutOfMemory {
 		return e.WithAction("check what uses the memory of the host or its control group (dmesg), and add memory")
 	}

@@ -25,6 +25,8 @@ type Options struct {
 	PID func(resource string) (pid int, ok bool)
 	// Problem says what is wrong with a resource by its own account, "" for nothing. It is asked as PID is.
 	Problem func(resource string) string
+	// ExitReason returns the reason that a resource's process gave for its exit, or "". It is asked as PID is.
+	ExitReason func(resource string) string
 	// Changed, when set, is told of each change of a monitor's state, in order and one at a
 	// time, from the goroutine of Run. A monitor fails when more looks in a row have failed than it
 	// has retries, and is well after one that went well.
@@ -59,6 +61,9 @@ func New(o Options) (*Monitors, error) {
 	}
 	if o.Problem == nil {
 		o.Problem = func(string) string { return "" }
+	}
+	if o.ExitReason == nil {
+		o.ExitReason = func(string) string { return "" }
 	}
 	var checks []health.Check
 	for _, d := range o.Group.Monitors {
@@ -118,7 +123,7 @@ func (m *Monitors) Statuses() []futago.CheckStatus { return m.checker.Statuses()
 
 // watchProcess makes the look of a process monitor.
 func (m *Monitors) watchProcess(o *Options, d *futago.GroupMonitor) *process {
-	p := &process{host: &here, spec: *d.Process, pid: o.PID, problem: o.Problem, changed: func() { m.checker.LookNow(d.Name) }}
+	p := &process{host: &here, spec: *d.Process, pid: o.PID, problem: o.Problem, reason: o.ExitReason, changed: func() { m.checker.LookNow(d.Name) }}
 	m.processes = append(m.processes, p)
 	return p
 }

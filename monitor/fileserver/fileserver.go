@@ -7,11 +7,13 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/exitreason"
 )
 
 // Command is one command line of sambamon or nfsmon.
@@ -39,11 +41,32 @@ const (
 // Run does what the command line says. A monitor runs until ctx ends, which is no error,
 // or until the file server has failed. Errors have been written to Err.
 func (c Command) Run(ctx context.Context) error {
-	err := c.run(ctx)
-	if m, ok := errors.AsType[*message](err); ok {
+	o, err := parse(c.Kind, c.Args)
+	if err == nil {
+		err = c.run(ctx, o)
+	}
+	m, ok := errors.AsType[*message](err)
+	switch {
+	case !ok:
+	case o.action != "": // no event: stop scripts routinely stop a monitor that has exited
 		write(c.Err, c.prefix(), m)
+	default:
+		exitreason.Write(c.reason(m))
+		c.say(m)
 	}
 	return err
+}
+
+// reason explains the last message of a monitor: by the failed check, if there was one.
+func (c Command) reason(last *message) string {
+	if len(last.check) == 0 {
+		return c.prefix() + ": " + last.Error()
+	}
+	var lines []string
+	for _, m := range last.check {
+		lines = append(lines, m.Error())
+	}
+	return c.prefix() + ": " + strings.Join(lines, "; ")
 }
 
 // prefix names the monitor in each message.
@@ -54,11 +77,7 @@ func (c Command) prefix() string {
 	return string(c.Kind)
 }
 
-func (c Command) run(ctx context.Context) error {
-	o, err := parse(c.Kind, c.Args)
-	if err != nil {
-		return err
-	}
+func (c Command) run(ctx context.Context, o options) error {
 	if o.action != "" {
 		return c.control(o)
 	}
@@ -91,7 +110,9 @@ func (c Command) inUse(pid int) *message {
 // say writes a message, and brings it into the events.
 func (c Command) say(m *message) {
 	write(c.Err, c.prefix(), m)
-	c.Report(m.severity, fmt.Sprintf("%s: %d %s", c.prefix(), m.number, m.text))
+	if c.Report != nil {
+		c.Report(m.severity, fmt.Sprintf("%s: %d %s", c.prefix(), m.number, m.text))
+	}
 }
 
 // watch looks at the target until ctx ends or it has failed.
@@ -113,11 +134,13 @@ func (c Command) watch(ctx context.Context, o options, t target, r registration,
 		}
 	}()
 	c.say(inform(msgStarted, "monitor of %s has started: a check every %s, which may take %s; %d failures in a row end it", t.name, o.interval, o.timeout, o.retries))
+	exitreason.Write("") // the script may have run an earlier monitor
 	told := ""
+	var why []*message
 	w := watch{look: t.look, interval: o.interval, timeout: o.timeout, retries: o.retries, pause: pause}
 	w.failed = func(err error, inRow int) {
 		// The same again is not said until the end, which may be an hour away.
-		why := explain(c.Kind, err)
+		why = explain(c.Kind, err)
 		if same := why[0].cause; same != told || inRow == o.retries {
 			told = same
 			for _, m := range why {
@@ -148,7 +171,7 @@ func (c Command) watch(ctx context.Context, o options, t target, r registration,
 		return nil
 	}
 	m := refuse(msgFailed, futago.CodeUnavailable, "monitor ends: %s has failed, by %d checks in a row", t.name, o.retries)
-	c.Report(m.severity, fmt.Sprintf("%s: %v", c.prefix(), m))
+	m.check = why
 	return m
 }
 

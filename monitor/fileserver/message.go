@@ -47,6 +47,8 @@ type message struct {
 	text     string
 	// cause is the same for messages that differ in times and numbers alone.
 	cause string
+	// check has the messages of the failed check that ended the monitor.
+	check []*message
 }
 
 func (m *message) Error() string { return fmt.Sprintf("%d %s", m.number, m.text) }

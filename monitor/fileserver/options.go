@@ -1,6 +1,7 @@
 package fileserver
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"strconv"
@@ -81,7 +82,7 @@ func parse(kind Kind, args []string) (o options, err error) {
 			args = append(m[1:], args[1:]...)
 		}
 		if len(args) == 1 {
-			return o, usage(msgBadParameter, "%s is no option, or its value is missing", args[0])
+			return o, usage(msgBadParameter, "%s is no option, or its value is missing", quoteOption(args[0]))
 		}
 		if err := o.set(kind, args[0], args[1]); err != nil {
 			return o, err
@@ -153,7 +154,7 @@ func (o *options) set(kind Kind, name, value string) error {
 		o.retries = n
 		return err
 	}
-	return usage(msgBadParameter, "%s has no option %.20q", kind, name)
+	return usage(msgBadParameter, "%s has no option %s", kind, quoteOption(name))
 }
 
 func text(name, value string, to *string) error {
@@ -176,6 +177,15 @@ func seconds(name, value string, to *time.Duration) error {
 	n, err := number(name, value, maxNumber)
 	*to = time.Duration(n) * time.Second
 	return err
+}
+
+// quoteOption names a rejected argument. Its message becomes an event, so whatever may be a
+// misplaced password is masked.
+func quoteOption(arg string) string {
+	if !strings.HasPrefix(arg, "-") {
+		arg = "***"
+	}
+	return fmt.Sprintf("%.20q", arg)
 }
 
 func usage(number int, format string, args ...any) *message {
