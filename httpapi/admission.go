@@ -9,6 +9,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/monitorapi"
 	"github.com/futago/futago/httpapi/internal/slots"
 )
 
@@ -40,10 +41,10 @@ func newAdmission() admission {
 	class("timelines", 4, "get-timeline")
 	class("job session reads", 2, "get-session")
 	class("job history exports", 1, "export-sessions")
-	class("metric queries", 4, promQLRoute, "top-series", "delete-series")
+	class("metric queries", 4, monitorapi.QueryRoute, "top-series", "delete-series")
 	class("reports", 2, "report-availability", "report-availability-csv", "report-jobs", "report-jobs-csv")
-	class("remote writes", 8, remoteWriteRoute)
-	class("posts of alerts", 2, postAlertsRoute)
+	class("remote writes", 8, monitorapi.RemoteWriteRoute)
+	class("posts of alerts", 2, monitorapi.PostAlertsRoute)
 	class("imports", 2, "put-repository", "put-jobs", "replay")
 	class("exports", 2, "get-repository")
 	class("plans", 2, "plan-jobs", "plan-triggers")
@@ -83,9 +84,9 @@ func (a *API) admit(ctx huma.Context, next func(huma.Context)) {
 // pageOperations names the operation whose class an expensive console page shares.
 var pageOperations = map[string]string{
 	"/events": "list-events", "/part/events": "list-events", "/part/histogram": "list-events", "/events.csv": "list-events",
-	"/nodes/{id}/graphs": promQLRoute, "/timeline": "get-timeline",
+	"/nodes/{id}/graphs": monitorapi.QueryRoute, "/timeline": "get-timeline",
 	"/sessions/{id}": "get-session", "/sessions/{id}/jobs/{job}": "get-session", "/jobs/{id}": "plan-jobs", "/schedule": "plan-triggers",
-	"/sessions/{id}/failures": "get-session", "/schedule/preview": "plan-triggers", previewPath: "plan-jobs", "/explore/top": promQLRoute,
+	"/sessions/{id}/failures": "get-session", "/schedule/preview": "plan-triggers", previewPath: "plan-jobs", "/explore/top": monitorapi.QueryRoute,
 	"/reports": "report-availability", "/part/availability": "report-availability", "/reports/jobs": "report-jobs",
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/text/lazy"
 )
@@ -65,7 +66,7 @@ func (a *API) agentOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "list-agents", Path: agentsPath, Tags: tags, Summary: "Agents",
 		Description: "All enrolled agents, with their nodes and problems. The leader tracks their connections; a standby asks the leader.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.AgentStatus], error) {
+	}, rest.Reads("agents"), func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.AgentStatus], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
@@ -75,7 +76,7 @@ func (a *API) agentOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "delete-agent", Method: http.MethodDelete, Path: agentsPath + "/{id}", Tags: tags, Summary: "Remove an agent",
 		Description: "Both managers reject its certificate immediately. Commands already running on its host continue.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
+	}, rest.Writes("agents"), func(ctx context.Context, who Actor, in *struct {
 		ID string `path:"id" maxLength:"64"`
 	},
 	) (*nothing, error) {
@@ -85,7 +86,7 @@ func (a *API) agentOperations(api huma.API) {
 		OperationID: "create-agent-token", Method: http.MethodPost, Path: "/api/v1/agent-tokens", Tags: tags, Summary: "Create an agent enrolment token",
 		Description: "A token for futago agent enrol, valid at both managers.", DefaultStatus: http.StatusCreated,
 		Parameters: []*huma.Param{keyParameter()}, Middlewares: huma.Middlewares{a.takeKey},
-	}, futago.RoleOperator, a.createAgentToken)
+	}, rest.Writes("agents"), a.createAgentToken)
 }
 
 // facility is the form of a [futago.FacilityID].
@@ -113,7 +114,7 @@ func (a *API) createAgentToken(ctx context.Context, in *struct{ Body NewAgentTok
 	}
 	token, err := a.o.Backend.IssueAgentToken(ctx, t)
 	issued := JoinToken{Token: token, ExpiresAt: t.ExpiresAt}
-	if b, ok := a.o.Backend.(fleetBackend); ok && err == nil {
+	if b := a.view(ctx).services.Agents; b != nil && err == nil {
 		issued.InstallSh, issued.InstallPowerShell, err = fleet.Commands(token, b.ClusterCA())
 	}
 	return &body[JoinToken]{issued}, err

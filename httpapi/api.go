@@ -15,14 +15,18 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/alertapi"
+	"github.com/futago/futago/httpapi/internal/monitorapi"
 	"github.com/futago/futago/httpapi/internal/queue"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/httpapi/internal/slots"
 	"github.com/futago/futago/httpapi/park"
+	"github.com/futago/futago/internal/alert/acklink"
 )
 
 // Bounds of one request.
 const (
-	requestTimeout = 30 * time.Second // of work, streams apart
+	requestTimeout = rest.Timeout     // of work, streams apart
 	writeTimeout   = 60 * time.Second // until the client has taken the answer
 )
 
@@ -123,15 +127,16 @@ func (a *API) handler() http.Handler {
 		r.Handle("/join/v1", a.o.Join)
 	}
 	a.agentRoutes(r)
-	a.ackRoutes(r)
+	links := alertapi.LinkPage{Server: server{a}, Alerts: a.o.Services.Alerts, Objects: a.o.Services.Objects, Key: acklink.Key(a.o.SessionKey)}
+	r.With(a.audit).Get(acklink.Path, links.ServeHTTP)
+	r.With(a.audit).Post(acklink.Path, links.ServeHTTP)
 	a.deviceRoutes(r)
 	r.Group(func(r chi.Router) {
 		r.Use(a.audit, a.admitCaller)
 		r.With(a.viewer).Method(http.MethodGet, "/metrics", promhttp.HandlerFor(
 			prometheus.Gatherers{a.o.Gatherer, a.metrics.registry},
 			promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError, MaxRequestsInFlight: 4, Timeout: requestTimeout}))
-		a.prometheusRoutes(r)
-		a.receiveRoutes(r)
+		monitorapi.MountPrometheus(r, server{a})
 		a.operations(humachi.New(r, humaConfig()))
 	})
 	a.mountConsole(r, a.visitorOf)
@@ -148,29 +153,13 @@ func (a *API) operations(api huma.API) {
 	a.statusOperations(api)
 	a.eventOperations(api)
 	a.resourceOperations(api)
-	a.referenceOperation(api)
-	a.monitorOperations(api)
-	a.reportOperations(api)
-	a.seriesOperations(api)
-	a.deviceOperations(api)
-	a.templateOperations(api)
-	a.scanOperations(api)
-	a.guestOperations(api)
-	a.winrmOperations(api)
-	a.purgeOperation(api)
-	a.fenceOperations(api)
-	a.safeguardOperations(api)
-	a.alertOperations(api)
-	a.amOperations(api)
 	a.calendarOperations(api)
 	a.ownAccountOperations(api)
-	a.channelTestOperation(api)
 	a.directoryOperation(api)
 	a.providerTestOperation(api)
 	a.auditOperation(api)
 	a.timelineOperation(api)
 	a.displayLinkOperation(api)
-	a.secretKeyOperations(api)
 	a.joinTokenOperation(api)
 	a.thirdVoteOperations(api)
 	a.historyOperations(api)
@@ -185,9 +174,8 @@ func (a *API) operations(api huma.API) {
 	a.sessionOperations(api)
 	a.triggerOperations(api)
 	a.groupOperations(api)
-	a.balancerOperations(api)
 	a.agentOperations(api)
-	a.fleetOperations(api)
+	registerSubjects(routerOf(a, api))
 	allowViaLeader(api.OpenAPI().Components.Schemas)
 }
 

@@ -12,13 +12,10 @@ import (
 	"github.com/go-chi/chi/v5/middleware"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/site/subject"
 )
-
-type auditBackend interface {
-	Audit(e access.Entry)
-	AuditTrail(ctx context.Context, q access.Query) (access.Page, error)
-}
 
 // auditDraft is the entry of a request in progress.
 type auditDraft struct {
@@ -38,8 +35,8 @@ func draftOf(ctx context.Context) *auditDraft {
 
 // audit records the changes, sign-ins and refusals of the API and console.
 func (a *API) audit(next http.Handler) http.Handler {
-	b, ok := a.o.Backend.(auditBackend)
-	if !ok {
+	b := a.o.Services.Accounts
+	if b == nil {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -91,19 +88,15 @@ func formDetail(form url.Values) string {
 
 func (a *API) auditOperation(api huma.API) {
 	type input struct {
-		Consistent
+		rest.Consistent
 		access.Query
 	}
 	op := huma.Operation{
 		OperationID: "list-audit", Path: access.AuditPath, Tags: []string{"accounts"}, Summary: "List the audit trail",
 		Description: "Changes, sign-ins and refused requests, newest first.",
 	}
-	read(a, api, op, futago.RoleAdmin, func(ctx context.Context, in *input) (*body[access.Page], error) {
-		b, err := optional[auditBackend](a)
-		if err = cmp.Or(a.verify(ctx, in.Consistent), err); err != nil {
-			return nil, err
-		}
-		page, err := b.AuditTrail(ctx, in.Query)
-		return &body[access.Page]{page}, err
+	r := rest.For(routerOf(a, api), func(c rest.Caller) subject.Accounts { return c.Accounts })
+	rest.Handle(r, op, rest.Only(futago.RoleAdmin), func(ctx context.Context, accounts subject.Accounts, in *input) (access.Page, error) {
+		return accounts.AuditTrail(ctx, in.Query)
 	})
 }

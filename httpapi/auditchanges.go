@@ -21,7 +21,7 @@ import (
 // withAudit adds a change's objects and arguments to its audit entry. Objects are read back
 // with masked secrets, and only listed types of request bodies are copied.
 func withAudit(a *API, op *huma.Operation, f handler) handler {
-	if _, ok := a.o.Backend.(auditBackend); !ok || op.Method == http.MethodGet {
+	if a.o.Services.Accounts == nil || op.Method == http.MethodGet {
 		return f
 	}
 	collection := collectionOf(op.Path)
@@ -82,11 +82,7 @@ func (a *API) snapshotOf(ctx context.Context, key objectKey) (resource.Object, e
 	if read := snapshots[key.kind.Describe().Path()]; read != nil {
 		return read(ctx, a.o.Backend, key.name)
 	}
-	b, err := optional[objectBackend](a)
-	if err != nil {
-		return resource.Object{}, err
-	}
-	o, err := b.GetObject(ctx, key.kind, key.name)
+	o, err := a.viewFor(nil).objects().GetObject(ctx, key.kind, key.name)
 	if futago.CodeOf(err) == futago.CodeNotFound {
 		err = nil
 	}

@@ -33,7 +33,7 @@ type caller struct {
 func (c caller) sharing() slots.Caller {
 	who := slots.Caller{Name: c.name, Role: c.role}
 	if c.custom != nil {
-		who.Custom = c.custom.role.Name
+		who.Custom = c.custom.Role.Name
 	}
 	return who
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 func (a *API) backupOperation(api huma.API) {
@@ -19,7 +20,7 @@ func (a *API) backupOperation(api huma.API) {
 		Responses: gzipAnswer("The backup"),
 	}
 	errorsOf(&op, http.StatusConflict, http.StatusInsufficientStorage)
-	read(a, api, op, futago.RoleAdmin, func(ctx context.Context, in *struct {
+	read(a, api, op, rest.Only(futago.RoleAdmin), func(ctx context.Context, in *struct {
 		Consistent
 		Passphrase string `header:"Futago-Passphrase" doc:"Encrypts the cluster's keys, which are omitted without it: 12 characters or more, in UTF-8."`
 	},

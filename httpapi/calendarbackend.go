@@ -5,22 +5,24 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/subject"
 )
 
 // calendarBackend keeps the calendar routes working with another program's Backend,
-// which cannot implement objectBackend.
+// which has no services.
 type calendarBackend struct{ Backend }
 
 func (calendarBackend) ListObjects(context.Context, resource.Kind, record.Range) ([]resource.Object, error) {
-	return nil, errUnsupported
+	return nil, rest.ErrUnsupported
 }
 
 func (b calendarBackend) GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error) {
 	if k != kinds.Calendars {
-		return resource.Object{}, errUnsupported
+		return resource.Object{}, rest.ErrUnsupported
 	}
 	c, err := b.Calendar(ctx, name)
 	if err != nil {
@@ -30,20 +32,36 @@ func (b calendarBackend) GetObject(ctx context.Context, k resource.Kind, name st
 	return resource.Object{Name: name, Revision: resource.Revision(doc), Value: doc}, err
 }
 
-func (b calendarBackend) ChangeObjects(ctx context.Context, a Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
+func (b calendarBackend) ChangeObjects(ctx context.Context, a subject.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
 	if k != kinds.Calendars || len(c.Set) > 1 || c.IfMatch+c.IfNoneMatch != "" {
-		return nil, errUnsupported
+		return nil, rest.ErrUnsupported
 	}
 	if c.Remove != "" {
-		return nil, b.DeleteCalendar(ctx, a, c.Remove)
+		return nil, b.DeleteCalendar(ctx, Actor(a), c.Remove)
 	}
 	var v futago.Calendar
 	if err := json.Unmarshal(c.Set[0], &v); err != nil {
 		return nil, invalid("body", err)
 	}
-	if err := b.PutCalendar(ctx, a, v); err != nil {
+	if err := b.PutCalendar(ctx, Actor(a), v); err != nil {
 		return nil, err
 	}
 	o, err := b.GetObject(ctx, k, v.Name)
 	return []resource.Object{o}, err
+}
+
+func (calendarBackend) References(context.Context, resource.Kind, string) ([]resource.Link, error) {
+	return nil, rest.ErrUnsupported
+}
+
+func (calendarBackend) SetJobUnits(context.Context, subject.Actor, []futago.JobUnit) ([]string, error) {
+	return nil, rest.ErrUnsupported
+}
+
+func (calendarBackend) SetTriggers(context.Context, subject.Actor, []futago.Trigger) ([]string, error) {
+	return nil, rest.ErrUnsupported
+}
+
+func (calendarBackend) SetGroups(context.Context, subject.Actor, []futago.Group) ([]string, error) {
+	return nil, rest.ErrUnsupported
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 const calendarsPath = "/api/v1/calendars"
@@ -28,7 +29,7 @@ func (a *API) calendarOperations(api huma.API) {
 		Description: "Operating hours, business days and holidays for each day of the month.",
 	}
 	errorsOf(&days, http.StatusNotFound)
-	read(a, api, days, futago.RoleViewer, func(ctx context.Context, in *daysInput) (*body[[]futago.CalendarDay], error) {
+	read(a, api, days, rest.Reads("calendars"), func(ctx context.Context, in *daysInput) (*body[[]futago.CalendarDay], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}

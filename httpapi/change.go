@@ -8,7 +8,6 @@ import (
 	"encoding/hex"
 	"hash"
 	"io"
-	"net/http"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -16,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/compact"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -49,11 +49,8 @@ func keyParameter() *huma.Param {
 }
 
 // change registers an operation that changes something through the log.
-func change[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, Actor, *I) (*O, error)) {
-	op.Parameters = append(op.Parameters, keyParameter(), forwardParameter())
-	errorsOf(&op, http.StatusNotFound, http.StatusConflict, http.StatusMisdirectedRequest, http.StatusGatewayTimeout, http.StatusInsufficientStorage)
-	op.Middlewares = append(huma.Middlewares{a.prepare}, op.Middlewares...)
-	register(a, api, op, role, func(ctx context.Context, in *I) (*O, error) {
+func change[I, O any](a *API, api huma.API, op huma.Operation, need rest.Need, f func(context.Context, Actor, *I) (*O, error)) {
+	rest.Register(routerOf(a, api), rest.Change, op, need, func(ctx context.Context, in *I) (*O, error) {
 		return f(ctx, a.actor(ctx), in)
 	})
 }

@@ -8,18 +8,19 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/subject"
 )
 
 // collection is how the routes of a kind reach its objects. A kind has no route whose function is nil.
 type collection struct {
 	// noun is the singular in operation IDs, if that is not the kind's name.
 	noun string
-	// reader is the role that may read, if that is not viewer.
-	reader futago.Role
+	// readers and writers say who may read and change the objects.
+	readers, writers rest.Need
 	// key is the schema of the name in a path, if that is not the one of [Named].
 	key *huma.Schema
 
@@ -42,7 +43,7 @@ type shown struct {
 type write struct {
 	*API
 	// to is the backend within the limits of the caller's role.
-	to   Backend
+	to   view
 	who  Actor
 	name string
 }
@@ -51,7 +52,7 @@ type lister struct {
 	doc  string
 	item reflect.Type
 	// read may return more than within selects.
-	read func(ctx context.Context, b Backend, within record.Range) ([]shown, error)
+	read func(ctx context.Context, b view, within record.Range) ([]shown, error)
 	// option is a further query parameter, or nil. read gets its value from [optionOf].
 	option *huma.Param
 }
@@ -59,7 +60,7 @@ type lister struct {
 type getter struct {
 	doc    string
 	object reflect.Type
-	read   func(ctx context.Context, b Backend, name string) (shown, error)
+	read   func(ctx context.Context, b view, name string) (shown, error)
 }
 
 type setter struct {
@@ -82,7 +83,7 @@ type remover struct {
 type creator interface{ register(kindRoutes) }
 
 func listWith[T any](doc string, read func(context.Context, Backend) ([]T, error), nameOf func(*T) string) lister {
-	return lister{doc: doc, item: reflect.TypeFor[T](), read: func(ctx context.Context, b Backend, _ record.Range) ([]shown, error) {
+	return lister{doc: doc, item: reflect.TypeFor[T](), read: func(ctx context.Context, b view, _ record.Range) ([]shown, error) {
 		all, err := read(ctx, b)
 		list := make([]shown, len(all))
 		for i := range all {
@@ -98,7 +99,7 @@ func listMethod[T any](list func(Backend, context.Context) ([]T, error)) func(co
 }
 
 func getWith[T any](doc string, read func(ctx context.Context, b Backend, name string) (T, error)) getter {
-	return getter{doc, reflect.TypeFor[T](), func(ctx context.Context, b Backend, name string) (shown, error) {
+	return getter{doc, reflect.TypeFor[T](), func(ctx context.Context, b view, name string) (shown, error) {
 		v, err := read(ctx, b, name)
 		return shown{value: v}, err
 	}}
@@ -121,15 +122,6 @@ func setWith[T, R any](s setter, set func(context.Context, write, T) (R, error))
 	return s
 }
 
-// objectsOf returns the declared kinds of a backend.
-func objectsOf(b Backend) objectBackend {
-	objects, ok := b.(objectBackend)
-	if !ok {
-		return calendarBackend{b}
-	}
-	return objects
-}
-
 // apply changes objects of a declared kind.
 func (w write) apply(ctx context.Context, k resource.Kind, c resource.Change) ([]resource.Object, error) {
 	info := k.Describe()
@@ -145,22 +137,22 @@ func (w write) apply(ctx context.Context, k resource.Kind, c resource.Change) ([
 			return nil, err
 		}
 	}
-	return objectsOf(w.to).ChangeObjects(ctx, w.who, k, c)
+	return w.to.objects().ChangeObjects(ctx, subject.Actor(w.who), k, c)
 }
 
 // declared returns the collection of a kind that needs nothing but its declaration.
 func declared(k resource.Kind) collection {
 	show := func(o resource.Object) shown { return shown{o.Name, o.Revision, o.Value} }
-	list := func(ctx context.Context, b Backend, within record.Range) ([]shown, error) {
-		objects, err := objectsOf(b).ListObjects(ctx, k, within)
+	list := func(ctx context.Context, b view, within record.Range) ([]shown, error) {
+		objects, err := b.objects().ListObjects(ctx, k, within)
 		list := make([]shown, len(objects))
 		for i, o := range objects {
 			list[i] = show(o)
 		}
 		return list, err
 	}
-	get := func(ctx context.Context, b Backend, name string) (shown, error) {
-		o, err := objectsOf(b).GetObject(ctx, k, name)
+	get := func(ctx context.Context, b view, name string) (shown, error) {
+		o, err := b.objects().GetObject(ctx, k, name)
 		return show(o), err
 	}
 	put := func(ctx context.Context, w write, doc json.RawMessage) (shown, error) {
@@ -174,7 +166,10 @@ func declared(k resource.Kind) collection {
 		return w.apply(ctx, k, resource.Change{Set: docs})
 	})
 	putMany.request = reflect.SliceOf(k.Type())
+	info := k.Describe()
 	return collection{
+		readers: rest.Reads(info.Plural),
+		writers: rest.Writes(info.Plural).As(info.Write),
 		list:    lister{doc: "Sorted by name.", item: k.Type(), read: list},
 		get:     getter{"", k.Type(), get},
 		put:     setter{doc: k.Describe().Doc, request: k.Type(), reply: k.Type(), write: put},

@@ -13,7 +13,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/console"
 	"github.com/futago/futago/internal/access/sso"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/site/timeline"
 )
 
@@ -40,7 +42,8 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 			pages, ctx := next, r.Context()
 			if err == nil {
 				draftOf(ctx).Who = c.name
-				c, err = c.permit(r.Method + ":" + chi.RouteContext(ctx).RoutePattern())
+				route := r.Method + ":" + chi.RouteContext(ctx).RoutePattern()
+				c, err = c.permit(route, console.PermissionOf(private.Key{}, route))
 			}
 			if err == nil && r.URL.Path == previewPath {
 				draftOf(ctx).skip = true
@@ -62,7 +65,7 @@ func (a *API) mountConsole(r chi.Router, who func(*http.Request) (caller, error)
 			pages.ServeHTTP(w, r.WithContext(context.WithValue(ctx, visitorKey{}, visitor{c, err})))
 		})
 	}
-	a.mountPages(r.With(a.audit, byRole), a.o.Backend)
+	a.mountPages(r.With(a.audit, byRole), console.Options{Backend: a.o.Backend, Services: a.o.Services})
 }
 
 // visitor is the result of authenticating and authorising a console request.
@@ -73,13 +76,27 @@ type visitor struct {
 
 type visitorKey struct{}
 
-func (a *API) mountPages(r chi.Router, b Backend) {
+func (a *API) mountPages(r chi.Router, reads console.Options) {
 	who := func(r *http.Request) (caller, error) {
 		v, _ := r.Context().Value(visitorKey{}).(visitor)
 		return v.caller, v.err
 	}
+	admitForm := func(r *http.Request, key string) (form, error) {
+		c, err := who(r)
+		if err == nil {
+			err = allows(c, futago.RoleOperator)
+		}
+		if err == nil {
+			err = a.leads(c)
+		}
+		if err != nil {
+			return form{}, err
+		}
+		return a.formOf(r, c, key)
+	}
 	o := console.Options{
-		Backend: b, SignIn: a.auth.signIn, SignOut: a.auth.signOut, SSO: a.auth.sso,
+		Backend: reads.Backend, Services: reads.Services, Role: reads.Role,
+		SignIn: a.auth.signIn, SignOut: a.auth.signOut, SSO: a.auth.sso,
 		Caller: func(r *http.Request) (console.Caller, error) {
 			c, err := who(r)
 			if err == nil {
@@ -87,18 +104,10 @@ func (a *API) mountPages(r chi.Router, b Backend) {
 			}
 			return console.Caller{Name: c.name, Role: c.role, Check: c.check}, err
 		},
-		Changes: func(r *http.Request, key string) (console.Changes, error) {
-			c, err := who(r)
-			if err == nil {
-				err = allows(c, futago.RoleOperator)
-			}
-			if err == nil {
-				err = a.leads(c)
-			}
-			if err != nil {
-				return nil, err
-			}
-			return a.formOf(r, c, key)
+		Changes: func(r *http.Request, key string) (console.Changes, error) { return admitForm(r, key) },
+		Actor: func(r *http.Request, key string) (subject.Actor, error) {
+			f, err := admitForm(r, key)
+			return subject.Actor(f.actor), err
 		},
 		Timeline: func(r *http.Request, q timeline.Query, zone *time.Location) (timeline.Page, error) {
 			c, err := who(r)
@@ -126,9 +135,9 @@ type form struct {
 const minFormKey = 20
 
 // formOf derives the proposal's id from all that was sent, as [API.actor] does.
-func (a *API) formOf(r *http.Request, c caller, key string) (console.Changes, error) {
+func (a *API) formOf(r *http.Request, c caller, key string) (form, error) {
 	if len(key) < minFormKey {
-		return nil, futago.Errorf(futago.CodeInvalid, "the form has no key").WithAction("reload the page")
+		return form{}, futago.Errorf(futago.CodeInvalid, "the form has no key").WithAction("reload the page")
 	}
 	mac := hmac.New(sha256.New, a.o.SessionKey[:])
 	for _, s := range []string{"form", c.name, r.URL.Path, r.PostForm.Encode()} {

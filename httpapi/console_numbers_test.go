@@ -3,38 +3,37 @@ package httpapi_test
 import (
 	"context"
 	"encoding/json"
+	"log/slog"
 	"net/http/httptest"
 	"testing"
-	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/test/browsertest"
 )
 
 // stillCluster has a virtual service and a guest whose counters stand still.
 type stillCluster struct {
 	*fake
-	unusedOperations
 
 	services []lb.Service
 }
 
-type unusedOperations interface {
-	DiagnoseVirtualServices(ctx context.Context, pattern string) ([]lb.Finding, error)
-	OperateRealServer(ctx context.Context, a httpapi.Actor, op lb.Operation) error
-	RealServerPlan(a futago.Agent) (lb.Plan, error)
-	RealServerReport(a futago.Agent, r lb.Report) error
-	GuestReport(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error)
+type stillGroups struct {
+	subject.Groups
+	services []lb.Service
 }
 
-func (c *stillCluster) VirtualServices(context.Context, string) ([]lb.Service, error) {
+func (c stillGroups) VirtualServices(context.Context, string) ([]lb.Service, error) {
 	return c.services, nil
 }
 
-func (*stillCluster) GuestStatus(context.Context, string) ([]guest.Status, error) {
+func (stillGroups) GuestStatus(context.Context, string) ([]guest.Status, error) {
 	return []guest.Status{{Guest: "vm", State: "running", Host: "a", Channel: "vsock", Records: 5120, Lost: 17}}, nil
 }
 
@@ -64,7 +63,14 @@ func newStillCluster(t *testing.T) *stillCluster {
 
 // TestConsoleClusterNumbers compares the pages whose values a real cluster measures again for each request.
 func TestConsoleClusterNumbers(t *testing.T) {
-	b, api := browsertest.New(t), newAPI(t, newStillCluster(t), time.Now)
+	b, still := browsertest.New(t), newStillCluster(t)
+	api, err := httpapi.New(httpapi.Options{
+		Backend: still, Services: subject.Services{Groups: stillGroups{services: still.services}},
+		Gatherer: prometheus.NewRegistry(), Version: "test", Logger: slog.New(slog.DiscardHandler),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	s := httptest.NewUnstartedServer(api.Handler())
 	s.EnableHTTP2 = true
 	s.StartTLS()

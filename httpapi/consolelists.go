@@ -7,25 +7,27 @@ import (
 	"net/http"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/monitorapi"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
 
 // asOperation admits the visitor of a page to a REST operation, and returns that operation's context.
-func asOperation(r *http.Request, id string, least futago.Role) (context.Context, error) {
+func asOperation(r *http.Request, id string, need rest.Need) (context.Context, error) {
 	v, _ := r.Context().Value(visitorKey{}).(visitor)
-	c, err := v.caller.permit(id)
-	return context.WithValue(r.Context(), callerKey{}, c), cmp.Or(v.err, err, allows(c, least))
+	c, err := v.caller.meet(id, need)
+	return context.WithValue(r.Context(), callerKey{}, c), cmp.Or(v.err, err)
 }
 
 func (a *API) objectsForPage(r *http.Request, k resource.Kind) ([]json.RawMessage, error) {
 	c := collectionFor(k)
-	ctx, err := asOperation(r, "list-"+k.Describe().Plural, cmp.Or(c.reader, futago.RoleViewer))
+	ctx, err := asOperation(r, "list-"+k.Describe().Plural, c.readers)
 	if err != nil {
 		return nil, err
 	}
-	list, err := c.list.read(ctx, a.backend(ctx), record.Range{})
+	list, err := c.list.read(ctx, a.view(ctx), record.Range{})
 	docs := make([]json.RawMessage, len(list))
 	for i := 0; err == nil && i < len(list); i++ {
 		docs[i], err = json.Marshal(list[i].value)
@@ -34,14 +36,9 @@ func (a *API) objectsForPage(r *http.Request, k resource.Kind) ([]json.RawMessag
 }
 
 func (a *API) proposalForPage(r *http.Request, id uint64) (*discovery.ScanProposal, error) {
-	ctx, err := asOperation(r, "get-scan-proposal", futago.RoleViewer)
+	ctx, err := asOperation(r, "get-scan-proposal", rest.Only(futago.RoleViewer))
 	if err != nil {
 		return nil, err
 	}
-	scan, err := a.getScan(ctx, &scanInput{ID: id})
-	if err != nil || scan.Body.Open() {
-		return nil, err
-	}
-	p, _, err := a.scanProposal(ctx, &proposalInput{ID: id})
-	return &p, err
+	return monitorapi.Proposal(ctx, server{a}.Caller(ctx), id)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/diary"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 // sinceInput is how far back to look.
@@ -28,7 +29,7 @@ func (a *API) diagOperations(api huma.API) {
 		OperationID: "diary", Path: "/api/v1/diary", Tags: []string{"status"}, Summary: "Get the process logs",
 		Description: "The process log of this manager's host, and those of the other members. Each uses its own host's clock; " +
 			"subtract clock_offset to merge them in order.",
-	}, futago.RoleAdmin, func(ctx context.Context, in *sinceInput) (*body[diary.Report], error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, in *sinceInput) (*body[diary.Report], error) {
 		r, err := a.o.Backend.Diary(ctx, a.since(in))
 		return &body[diary.Report]{r}, err
 	})
@@ -37,7 +38,7 @@ func (a *API) diagOperations(api huma.API) {
 		Description: "A gzip-compressed tar archive: status, merged timeline, and for each member's host the configuration, metrics, " +
 			"goroutines and kernel, disk and network details. It contains no secrets.",
 		Responses: gzipAnswer("The archive"),
-	}, futago.RoleAdmin, func(_ context.Context, in *sinceInput) (*streamOutput, error) {
+	}, rest.Only(futago.RoleAdmin), func(_ context.Context, in *sinceInput) (*streamOutput, error) {
 		//nolint:contextcheck // it gets the request's own, which is not bounded in time
 		return a.download(func(ctx context.Context, begin func(context.Context, string) io.Writer) error {
 			return a.o.Backend.Diag(ctx, a.since(in), begin)

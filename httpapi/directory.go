@@ -10,11 +10,6 @@ import (
 	"github.com/futago/futago/internal/access"
 )
 
-type directoryBackend interface {
-	// Directory returns the directory of a name, or nil, and the user's name there, which may be empty.
-	Directory(ctx context.Context, name string) (*access.Directory, string, error)
-}
-
 // directoryHash stands in for the password hash of a directory user. No real hash equals it.
 const directoryHash = "directory"
 
@@ -41,8 +36,8 @@ type cachedMember struct {
 }
 
 func (a *authenticator) directoryOf(ctx context.Context, name string) (*access.Directory, access.Login, error) {
-	b, ok := a.o.Backend.(directoryBackend)
-	if !ok {
+	b := a.o.Services.Accounts
+	if b == nil {
 		return nil, access.Login{}, nil
 	}
 	d, user, err := b.Directory(ctx, name)

@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 )
 
@@ -21,7 +22,7 @@ func (a *API) directoryOperation(api huma.API) {
 		Summary: "Test a directory", Description: "Takes the steps of a sign-in on each server, from this manager, and returns the result of each.",
 	}
 	errorsOf(&op, http.StatusNotFound)
-	register(a, api, op, futago.RoleAdmin, func(ctx context.Context, in *input) (*body[[]access.Step], error) {
+	register(a, api, op, rest.Only(futago.RoleAdmin), func(ctx context.Context, in *input) (*body[[]access.Step], error) {
 		d, _, err := a.auth.directoryOf(ctx, "any@"+in.Name)
 		if err != nil {
 			return nil, err

@@ -13,6 +13,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/display"
@@ -39,11 +40,7 @@ func (v *visitCounts) admit(name string, now time.Time) bool {
 }
 
 func (a *API) storedDisplay(ctx context.Context, name string) (d display.Display, revision string, _ error) {
-	b, err := optional[objectBackend](a)
-	if err != nil {
-		return d, "", err
-	}
-	o, err := b.GetObject(ctx, display.Displays, name)
+	o, err := a.viewFor(nil).objects().GetObject(ctx, display.Displays, name)
 	if err != nil {
 		return d, "", err
 	}
@@ -73,7 +70,7 @@ func (a *API) displayLinkOperation(api huma.API) {
 		Summary: "Get a display's link", Description: "It is valid until the display is removed.",
 	}
 	errorsOf(&op, http.StatusNotFound)
-	read(a, api, op, futago.RoleOperator, func(ctx context.Context, in *input) (*body[display.Link], error) {
+	read(a, api, op, rest.Only(futago.RoleOperator), func(ctx context.Context, in *input) (*body[display.Link], error) {
 		d, _, err := a.storedDisplay(ctx, in.Name)
 		if err = cmp.Or(a.verify(ctx, in.Consistent), err); err != nil {
 			return nil, err

@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 // drillProbe is the nonexistent token that a drill deletes to measure the write pause.
@@ -26,7 +27,7 @@ func (a *API) drillOperation(api huma.API) {
 		OperationID: "drill", Method: http.MethodPost, Path: "/api/v1/drill", Tags: []string{"cluster"}, Summary: "Practise a failover",
 		Description: "The fault is really injected into the leader, shortly after the response, and the other manager takes over; futago drill measures that. " +
 			"The history names who ordered it. It is refused with 409 when the redundancy is not FULL, during a maintenance, and within 10 s of the last switch.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *input) (*body[futago.Drill], error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *input) (*body[futago.Drill], error) {
 		d, err := a.o.Backend.Drill(ctx, who, in.Body.Kind, in.Body.Force)
 		return &body[futago.Drill]{d}, err
 	})

@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/trap/community"
 )
 
@@ -73,7 +74,7 @@ func (a *API) eventOperations(api huma.API) {
 		OperationID: "list-events", Path: eventsPath, Tags: tags, Summary: "List and search events",
 		Description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. " +
 			"When complete is false the search timed out, and next continues from there.",
-	}, futago.RoleViewer, func(ctx context.Context, in *listInput) (*body[futago.EventPage], error) {
+	}, rest.Reads("events"), func(ctx context.Context, in *listInput) (*body[futago.EventPage], error) {
 		q, err := in.query()
 		if err != nil {
 			return nil, err
@@ -94,7 +95,7 @@ func (a *API) eventOperations(api huma.API) {
 		Description: "The complete event, with its receipts and the raw bytes (base64).",
 	}
 	errorsOf(&op, http.StatusNotFound)
-	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {
+	read(a, api, op, rest.Reads("events"), func(ctx context.Context, in *struct {
 		ID uint64 `path:"id" minimum:"1"`
 		Consistent
 	},
@@ -106,6 +107,4 @@ func (a *API) eventOperations(api huma.API) {
 		return &body[futago.Event]{community.Event(callerOf(ctx).role, e)}, err
 	})
 	a.streamOperation(api)
-	a.noteOperations(api)
-	a.ruleOperations(api)
 }

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"context"
 	"net/http"
 	"strconv"
 	"strings"
@@ -24,11 +23,6 @@ func forwardParameter() *huma.Param {
 		Description: "With true a standby forwards the request to the leader, and with false it returns 421. " +
 			"The default is true for changes, except from Go's standard HTTP client.",
 	}
-}
-
-type forwardBackend interface {
-	// ForwardChange relays a request to the leader. It writes nothing if it fails.
-	ForwardChange(ctx context.Context, w http.ResponseWriter, r *http.Request, local bool) error
 }
 
 func wantsForwarding(r *http.Request) bool {
@@ -57,7 +51,8 @@ func (a *API) forwarded(ctx huma.Context) bool {
 	if err == nil {
 		return false
 	}
-	if b, ok := a.o.Backend.(forwardBackend); ok && (wantsForwarding(r) || c.local && r.Header.Get(forwardHeader) == "") {
+	b := a.o.Services.Cluster
+	if b != nil && (wantsForwarding(r) || c.local && r.Header.Get(forwardHeader) == "") {
 		if failure := b.ForwardChange(ctx.Context(), w, r, c.local); futago.CodeOf(failure) != futago.CodeIncompatible {
 			err, draftOf(ctx.Context()).skip = failure, failure == nil
 		}
@@ -68,18 +63,11 @@ func (a *API) forwarded(ctx huma.Context) bool {
 	return true
 }
 
-// atLeader relays a read that only the leader can answer, as it would a change.
-func (a *API) atLeader(ctx huma.Context, next func(huma.Context)) {
-	if !a.forwarded(ctx) {
-		next(ctx)
-	}
-}
-
 // forwardStrongRead relays a strong read only on request, because scripts find the leader by its 421.
 func (a *API) forwardStrongRead(ctx huma.Context, next func(huma.Context)) {
 	r, w := humachi.Unwrap(ctx)
-	b, able := a.o.Backend.(forwardBackend)
-	if asked, _ := strconv.ParseBool(r.Header.Get(forwardHeader)); !asked || !able || ctx.Query("consistency") != "strong" || a.leads(caller{}) == nil {
+	b := a.o.Services.Cluster
+	if asked, _ := strconv.ParseBool(r.Header.Get(forwardHeader)); !asked || b == nil || ctx.Query("consistency") != "strong" || a.leads(caller{}) == nil {
 		next(ctx)
 		return
 	}
@@ -94,8 +82,8 @@ func (a *API) forwardStrongRead(ctx huma.Context, next func(huma.Context)) {
 // forwardForm relays a console form that belongs to the leader. It reports whether the
 // leader has answered it, or else why it could not.
 func (a *API) forwardForm(w http.ResponseWriter, r *http.Request, c caller) (answered bool, err error) {
-	b, ok := a.o.Backend.(forwardBackend)
-	if !ok || r.Method != http.MethodPost || !wantsForwarding(r) {
+	b := a.o.Services.Cluster
+	if b == nil || r.Method != http.MethodPost || !wantsForwarding(r) {
 		return false, nil
 	}
 	standby := a.leads(c)

@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 // GroupBackend is what the API needs of the manager for failover groups.
@@ -40,7 +41,7 @@ func (a *API) groupOperations(api huma.API) {
 		OperationID: "operate-group", Method: http.MethodPost, Path: groupsPath + "/{name}/operations", Tags: tags, Summary: "Start, stop or move a group, or clear its failures",
 		Description: "The operation is asynchronous: the group's state shows its progress. 409 means that there is nothing to do. " +
 			"The managers' built-in group can only be moved; that transfers leadership, and needs the role " + string(futago.GroupOperator(futago.ManagersGroup)) + ".",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
+	}, rest.Operates("groups"), func(ctx context.Context, who Actor, in *struct {
 		GroupName
 		Body futago.GroupWord
 	},
@@ -52,7 +53,7 @@ func (a *API) groupOperations(api huma.API) {
 	})
 	read(a, api, huma.Operation{
 		OperationID: "list-group-hosts", Path: groupHostsPath, Tags: tags, Summary: "The hosts that may run groups", Description: "Both managers' hosts, with whether they are barred.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.GroupHostState], error) {
+	}, rest.Reads("groups"), func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.GroupHostState], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
@@ -62,7 +63,7 @@ func (a *API) groupOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "put-group-host", Method: http.MethodPut, Path: groupHostsPath + "/{host}", Tags: tags, Summary: "Allow a host to run groups, or bar it",
 		Description: "The groups of a barred host move to the other host, if that can run them.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
+	}, rest.Operates("groups"), func(ctx context.Context, who Actor, in *struct {
 		Host string `path:"host" enum:"a,b"`
 		Body futago.GroupHostWord
 	},

@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 const switchesPath = "/api/v1/switches"
@@ -21,7 +22,7 @@ func (a *API) historyOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "list-switches", Path: switchesPath, Tags: tags, Summary: "List the failover history",
 		Description: "Newest first, with the duration of each step. The newest 10,000 are kept.",
-	}, futago.RoleViewer, func(ctx context.Context, in *listInput) (*body[[]futago.Switch], error) {
+	}, rest.Reads("status"), func(ctx context.Context, in *listInput) (*body[[]futago.Switch], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
@@ -36,7 +37,7 @@ func (a *API) historyOperations(api huma.API) {
 		Description: "Each term has one leader, so it has one record.",
 	}
 	errorsOf(&op, http.StatusNotFound)
-	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {
+	read(a, api, op, rest.Reads("status"), func(ctx context.Context, in *struct {
 		Term uint64 `path:"term" minimum:"1"`
 		Consistent
 	},
@@ -50,7 +51,7 @@ func (a *API) historyOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "what-if", Path: "/api/v1/what-if", Tags: []string{"status"}, Summary: "Predict the effect of each possible fault",
 		Description: "One outcome for each part that can fail, the worst first, and after each those of a second fault. It asks the members, within about a second.",
-	}, futago.RoleViewer, func(ctx context.Context, _ *struct{}) (*body[futago.Forecast], error) {
+	}, rest.Reads("status"), func(ctx context.Context, _ *struct{}) (*body[futago.Forecast], error) {
 		f, err := a.o.Backend.WhatIf(ctx)
 		return &body[futago.Forecast]{f}, err
 	})

@@ -9,6 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 // JobBackend is what the API needs of the manager for jobs and their sessions.
@@ -64,7 +65,7 @@ func (a *API) planOperation(api huma.API) {
 		Description: "A simulation in which every run succeeds instantly and every approval is given immediately.",
 	}
 	errorsOf(&plan, http.StatusNotFound)
-	read(a, api, plan, futago.RoleViewer, func(ctx context.Context, in *struct {
+	read(a, api, plan, rest.Reads("jobs"), func(ctx context.Context, in *struct {
 		UnitID
 		Job futago.JobID `query:"job" doc:"A job or net of the unit; the default is the whole unit."`
 		At  time.Time    `query:"at" doc:"Start time to assume; the default is now."`

@@ -44,7 +44,7 @@ func collectionFor(k resource.Kind) collection {
 func (a *API) resourceOperations(api huma.API) {
 	for _, k := range kinds.All {
 		r := kindRoutes{k.Describe(), collectionFor(k), a, api}
-		r.noun, r.reader = cmp.Or(r.noun, r.Name), cmp.Or(r.reader, futago.RoleViewer)
+		r.noun = cmp.Or(r.noun, r.Name)
 		key := *cmp.Or(r.key, huma.SchemaFromField(api.OpenAPI().Components.Schemas, reflect.TypeFor[Named]().Field(0), ""))
 		key.PrecomputeMessages() // of a copy, because all routers share the collection
 		r.key = &key
@@ -175,7 +175,7 @@ type pageOutput struct {
 func (r kindRoutes) registerList() {
 	op := r.operation("list-"+r.Plural, http.MethodGet, "List "+r.Plural, r.list.doc, nil, reflect.SliceOf(r.list.item))
 	r.addOption(&op, r.list.option)
-	read(r.a, r.api, op, r.reader, func(ctx context.Context, in *pageInput) (*pageOutput, error) {
+	read(r.a, r.api, op, r.readers, func(ctx context.Context, in *pageInput) (*pageOutput, error) {
 		if err := r.a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
@@ -183,7 +183,7 @@ func (r kindRoutes) registerList() {
 		if in.Limit > 0 {
 			within.Limit = in.Limit + 1
 		}
-		list, err := r.list.read(ctx, r.a.backend(ctx), within)
+		list, err := r.list.read(ctx, r.a.view(ctx), within)
 		if within != (record.Range{}) {
 			list = slices.DeleteFunc(list, func(s shown) bool { return s.name <= in.After })
 			slices.SortFunc(list, func(x, y shown) int { return strings.Compare(x.name, y.name) })
@@ -221,7 +221,7 @@ func (s shown) output() *objectOutput {
 
 func (r kindRoutes) registerGet() {
 	op := r.onOne("get-"+r.noun, http.MethodGet, "Get", cmp.Or(r.get.doc, "As it was set, with secrets masked."), nil, r.get.object)
-	read(r.a, r.api, op, r.reader, func(ctx context.Context, in *Consistent) (*objectOutput, error) {
+	read(r.a, r.api, op, r.readers, func(ctx context.Context, in *Consistent) (*objectOutput, error) {
 		name, err := r.nameOf(ctx)
 		if err != nil {
 			return nil, err
@@ -229,7 +229,7 @@ func (r kindRoutes) registerGet() {
 		if err := r.a.verify(ctx, *in); err != nil {
 			return nil, err
 		}
-		o, err := r.get.read(ctx, r.a.backend(ctx), name)
+		o, err := r.get.read(ctx, r.a.view(ctx), name)
 		return o.output(), err
 	})
 }
@@ -257,16 +257,16 @@ func (r kindRoutes) registerPut() {
 		if err := r.checkName(name, in.Body); err != nil {
 			return nil, err
 		}
-		reply, err := r.put.write(ctx, write{r.a, r.a.backend(ctx), who, name}, in.Body)
+		reply, err := r.put.write(ctx, write{r.a, r.a.view(ctx), who, name}, in.Body)
 		return reply.output(), err
 	}
 	op := r.onOne(cmp.Or(r.put.id, "put-"+r.noun), http.MethodPut, "Set", r.put.doc, r.put.request, r.put.reply)
 	op.MaxBodyBytes = r.put.maxBytes
 	if r.put.reply != nil {
-		change(r.a, r.api, op, r.Write, put)
+		change(r.a, r.api, op, r.writers, put)
 		return
 	}
-	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*nothing, error) {
+	change(r.a, r.api, op, r.writers, func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*nothing, error) {
 		_, err := put(ctx, who, in)
 		return nil, err
 	})
@@ -279,11 +279,11 @@ func (r kindRoutes) registerPutMany() {
 	schema := op.RequestBody.Content["application/json"].Schema
 	schema.MinItems, schema.MaxItems = new(1), new(record.MaxWrites)
 	schema.PrecomputeMessages()
-	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*body[any], error) {
+	change(r.a, r.api, op, r.writers, func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*body[any], error) {
 		if !bytes.HasPrefix(in.Body, []byte("[")) { // the schema of a list allows null
 			return nil, fieldProblem("body", "expected array")
 		}
-		reply, err := s.write(ctx, write{API: r.a, to: r.a.backend(ctx), who: who}, in.Body)
+		reply, err := s.write(ctx, write{API: r.a, to: r.a.view(ctx), who: who}, in.Body)
 		return &body[any]{reply.value}, err
 	})
 }
@@ -306,8 +306,8 @@ func createWith[T, R any](doc string, create func(context.Context, write, T) (st
 func (c creation[T, R]) register(r kindRoutes) {
 	op := r.operation("create-"+r.noun, http.MethodPost, "Create one "+r.Name, c.doc, nil, nil)
 	op.DefaultStatus = http.StatusCreated
-	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, in *body[T]) (*createdOutput[R], error) {
-		name, reply, err := c.write(ctx, write{API: r.a, to: r.a.backend(ctx), who: who}, in.Body)
+	change(r.a, r.api, op, r.writers, func(ctx context.Context, who Actor, in *body[T]) (*createdOutput[R], error) {
+		name, reply, err := c.write(ctx, write{API: r.a, to: r.a.view(ctx), who: who}, in.Body)
 		out := &createdOutput[R]{Body: reply}
 		if name != "" { // a dry run may have none
 			out.Location = r.Path() + "/" + url.PathEscape(name)
@@ -319,11 +319,11 @@ func (c creation[T, R]) register(r kindRoutes) {
 func (r kindRoutes) registerRemove() {
 	op := r.onOne("delete-"+r.noun, http.MethodDelete, "Remove", r.remove.doc, nil, nil)
 	r.addOption(&op, r.remove.option)
-	change(r.a, r.api, op, r.Write, func(ctx context.Context, who Actor, _ *struct{}) (*nothing, error) {
+	change(r.a, r.api, op, r.writers, func(ctx context.Context, who Actor, _ *struct{}) (*nothing, error) {
 		name, err := r.nameOf(ctx)
 		if err != nil {
 			return nil, err
 		}
-		return nil, r.remove.write(ctx, write{r.a, r.a.backend(ctx), who, name})
+		return nil, r.remove.write(ctx, write{r.a, r.a.view(ctx), who, name})
 	})
 }

@@ -8,8 +8,10 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/trap/community"
 	"github.com/futago/futago/repository"
 )
@@ -29,26 +31,16 @@ func anyKey() *huma.Schema {
 	return &huma.Schema{Type: huma.TypeString, MaxLength: new(maxNameLength)}
 }
 
-// defineBackend sets several objects, all or none. The first result are warnings.
-type defineBackend interface {
-	SetJobUnits(ctx context.Context, a Actor, list []futago.JobUnit) ([]string, error)
-	SetTriggers(ctx context.Context, a Actor, list []futago.Trigger) ([]string, error)
-	SetGroups(ctx context.Context, a Actor, list []futago.Group) ([]string, error)
-}
-
-func defineMany[T any](id string, set func(defineBackend, context.Context, Actor, []T) ([]string, error)) setter {
+func defineMany[T any](id string, set func(subject.Objects, context.Context, subject.Actor, []T) ([]string, error)) setter {
 	return setWith(setter{id: id, maxBytes: maxUnitBytes}, func(ctx context.Context, w write, list []T) (PutUnit, error) {
-		b, ok := w.to.(defineBackend)
-		if !ok {
-			return PutUnit{}, errUnsupported
-		}
-		warnings, err := set(b, ctx, w.who, list)
+		warnings, err := set(w.to.objects(), ctx, subject.Actor(w.who), list)
 		return PutUnit{orEmpty(warnings)}, err
 	})
 }
 
 func nodeCollection() collection {
 	return collection{
+		readers: rest.Reads("nodes"), writers: rest.Writes("nodes"),
 		key: anyKey(),
 		list: lister{
 			doc: "Sorted by ID, with secrets masked.", item: reflect.TypeFor[NodeView](), read: listNodes,
@@ -79,6 +71,7 @@ func nodeCollection() collection {
 
 func scopeCollection() collection {
 	return collection{
+		readers: rest.Reads("nodes"), writers: rest.Writes("nodes"),
 		key:  anyKey(),
 		list: listWith("Built-in ones too, without their members.", listScopes, func(s *ScopeView) string { return string(s.ID) }),
 		get:  getWith("With its own members, as it can be sent back.", findScope),
@@ -93,7 +86,8 @@ func scopeCollection() collection {
 
 func userCollection() collection {
 	return collection{
-		key: anyKey(), reader: futago.RoleAdmin,
+		readers: rest.Only(futago.RoleAdmin), writers: rest.Only(futago.RoleAdmin),
+		key:  anyKey(),
 		list: listWith("Without passwords.", listUsers, func(u *UserView) string { return u.Name }),
 		get: getWith("Without the password.", func(ctx context.Context, b Backend, name string) (UserView, error) {
 			u, err := b.User(ctx, name)
@@ -114,7 +108,8 @@ func userCollection() collection {
 
 func tokenCollection() collection {
 	return collection{
-		key: anyKey(), reader: futago.RoleAdmin,
+		readers: rest.Only(futago.RoleAdmin), writers: rest.Only(futago.RoleAdmin),
+		key:  anyKey(),
 		list: listWith("Without their secrets.", listTokens, func(t *TokenView) string { return t.ID }),
 		get: getWith("Without its secret.", func(ctx context.Context, b Backend, id string) (TokenView, error) {
 			t, err := b.Token(ctx, id)
@@ -129,6 +124,7 @@ func tokenCollection() collection {
 
 func queueCollection() collection {
 	return collection{
+		readers: rest.Reads("job-queues"), writers: rest.Writes("job-queues"),
 		noun: "job-queue",
 		list: listWith("A queue limits how many of its jobs run concurrently.", listMethod(Backend.JobQueues), func(q *futago.JobQueue) string { return q.Name }),
 		get:  getWith("", findQueue),
@@ -143,6 +139,7 @@ const revisionDoc = " With a revision in the body, the response is 409 if the ob
 
 func unitCollection() collection {
 	return collection{
+		readers: rest.Reads("jobs"), writers: rest.Writes("jobs"),
 		noun: "jobs", key: jobSchema{}.Schema(nil),
 		list: listWith("Without their jobs.", listMethod(Backend.JobUnits), func(u *futago.JobUnitHead) string { return string(u.ID) }),
 		get: getWith("", func(ctx context.Context, b Backend, id string) (futago.JobUnit, error) {
@@ -153,7 +150,7 @@ func unitCollection() collection {
 				doubts, err := w.to.PutJobUnit(ctx, w.who, u)
 				return PutUnit{orEmpty(doubts)}, err
 			}),
-		putMany: defineMany("set-units", defineBackend.SetJobUnits),
+		putMany: defineMany("set-units", subject.Objects.SetJobUnits),
 		remove: remover{doc: "Its sessions continue, and stay in the history.", write: func(ctx context.Context, w write) error {
 			return w.to.DeleteJobUnit(ctx, w.who, futago.JobID(w.name))
 		}},
@@ -162,6 +159,7 @@ func unitCollection() collection {
 
 func triggerCollection() collection {
 	return collection{
+		readers: rest.Reads("triggers"), writers: rest.Writes("triggers"),
 		list: listWith("Each with when it is due next, the last session that it started, and what prevents it from starting any.",
 			listMethod(Backend.Triggers), func(t *futago.TriggerStatus) string { return t.Name }),
 		get: getWith("", func(ctx context.Context, b Backend, name string) (futago.Trigger, error) { return b.Trigger(ctx, name) }),
@@ -169,7 +167,7 @@ func triggerCollection() collection {
 			func(ctx context.Context, w write, t futago.Trigger) (nothing, error) {
 				return nothing{}, w.to.PutTrigger(ctx, w.who, t)
 			}),
-		putMany: defineMany("", defineBackend.SetTriggers),
+		putMany: defineMany("", subject.Objects.SetTriggers),
 		remove:  remover{doc: "Sessions that it has started continue.", write: func(ctx context.Context, w write) error { return w.to.DeleteTrigger(ctx, w.who, w.name) }},
 	}
 }
@@ -178,13 +176,14 @@ func groupCollection() collection {
 	const putDoc = "A new group starts automatically unless it is manual. A running group continues, and its host applies the changes. " +
 		"Only an admin may do this, because the managers' hosts run the group's commands as root." + revisionDoc
 	return collection{
+		readers: rest.Reads("groups"), writers: rest.Only(futago.RoleAdmin),
 		list: listWith("Each with its state, its status on each host, and its problems. The first one, "+futago.ManagersGroup+", is built in: "+
 			"the managers' service with its floating addresses, which runs with the leader.", listMethod(Backend.Groups), func(g *futago.GroupStatus) string { return g.Name }),
 		get: getWith("", func(ctx context.Context, b Backend, name string) (futago.Group, error) { return b.Group(ctx, name) }),
 		put: setWith(setter{doc: putDoc}, func(ctx context.Context, w write, g futago.Group) (nothing, error) {
 			return nothing{}, w.to.PutGroup(ctx, w.who, g)
 		}),
-		putMany: defineMany("", defineBackend.SetGroups),
+		putMany: defineMany("", subject.Objects.SetGroups),
 		remove:  remover{doc: "It must be stopped first.", write: func(ctx context.Context, w write) error { return w.to.DeleteGroup(ctx, w.who, w.name) }},
 	}
 }
@@ -203,6 +202,7 @@ func intakeCollection() collection {
 		return community.Settings(role, masked(s)), err
 	}
 	return collection{
+		readers: rest.Reads("settings"), writers: rest.Writes("settings"),
 		noun: "intake-settings",
 		get: getWith("", func(ctx context.Context, b Backend, _ string) (futago.IntakeSettings, error) {
 			return read(ctx, b, callerOf(ctx).role)
@@ -226,6 +226,7 @@ func intakeCollection() collection {
 
 func registrationCollection() collection {
 	return collection{
+		readers: rest.Reads("settings"), writers: rest.Writes("settings"),
 		noun: "registration",
 		get: getWith("These rules create nodes for agent hosts that match no node.", func(ctx context.Context, b Backend, _ string) (futago.Registration, error) {
 			r, err := b.Registration(ctx)

@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 // NewMaintenance is the body that begins or changes a maintenance.
@@ -29,7 +30,7 @@ func (a *API) maintenanceOperations(api huma.API) {
 		Description: "That manager transfers leadership and leads only if the other one cannot; its absence is expected. " +
 			"The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. " +
 			"It is refused while the other manager is in maintenance.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *putInput) (*body[futago.Maintenance], error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *putInput) (*body[futago.Maintenance], error) {
 		m, err := a.o.Backend.PutMaintenance(ctx, who, futago.Maintenance{
 			Member: futago.MemberID(in.Member), Until: in.Body.Until, Reason: in.Body.Reason,
 		}, in.Body.Force)
@@ -38,7 +39,7 @@ func (a *API) maintenanceOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "end-maintenance", Method: http.MethodDelete, Path: path, Tags: tags, Summary: "End a manager's maintenance",
 		Description: "Its absence is reported again. It does not take leadership back.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *struct {
 		Member string `path:"member" enum:"a,b"`
 	},
 	) (*nothing, error) {

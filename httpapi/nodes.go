@@ -58,7 +58,7 @@ func findNode(ctx context.Context, b Backend, id string) (masked, stored NodeVie
 	return masked, NodeView{n, masked.Scopes}, nil
 }
 
-func listNodes(ctx context.Context, b Backend, within record.Range) ([]shown, error) {
+func listNodes(ctx context.Context, b view, within record.Range) ([]shown, error) {
 	x, err := b.Repository(ctx)
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ func (a *API) repository(ctx context.Context, c Consistent) (*repository.Index, 
 // edit makes a change, and answers with what it did.
 func (a *API) edit(ctx context.Context, who Actor, f func(*repository.Edit) error) (*body[Imported], error) {
 	out, change := Imported{DryRun: resource.RequestOf(ctx).DryRun}, a.o.Backend.ChangeRepository
-	if _, declared := a.o.Backend.(objectBackend); out.DryRun && !declared {
+	if out.DryRun && a.o.Services.Objects == nil {
 		change = a.foresee
 	}
 	done, err := change(ctx, who, f)

@@ -2,13 +2,11 @@ package httpapi
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"reflect"
-	"strconv"
 	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -17,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/encoding"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 )
 
@@ -160,14 +159,7 @@ func humaConfig() huma.Config {
 }
 
 // errorsOf names the statuses of problems that an operation may answer with.
-func errorsOf(op *huma.Operation, codes ...int) {
-	if op.Responses == nil {
-		op.Responses = map[string]*huma.Response{}
-	}
-	for _, c := range codes {
-		op.Responses[strconv.Itoa(c)] = &huma.Response{Ref: "#/components/responses/Problem"}
-	}
-}
+var errorsOf = rest.Errors
 
 // body wraps a value as the framework's output.
 type body[T any] struct {
@@ -178,18 +170,11 @@ type body[T any] struct {
 type nothing struct{}
 
 // read registers an operation that changes nothing.
-func read[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, *I) (*O, error)) {
-	op.Method, op.Middlewares = http.MethodGet, append(huma.Middlewares{a.forwardStrongRead}, op.Middlewares...)
-	_, canBeStrong := reflect.TypeFor[I]().FieldByName("Consistency")
-	if canBeStrong {
-		op.Parameters = append(op.Parameters, forwardParameter())
-	}
-	register(a, api, op, role, f)
+func read[I, O any](a *API, api huma.API, op huma.Operation, need rest.Need, f func(context.Context, *I) (*O, error)) {
+	rest.Register(routerOf(a, api), rest.Read, op, need, f)
 }
 
-// handler serves one operation, with pointers to its input and output. It is not generic, so that
-// what wraps it is compiled once.
-type handler = func(ctx context.Context, in reflect.Value) (reflect.Value, error)
+type handler = rest.Handler
 
 type exchangeKey struct{}
 
@@ -199,36 +184,23 @@ func exchangeOf(ctx context.Context) huma.Context {
 	return x
 }
 
-// register adds an operation that needs a role. The role is judged before the
-// request is looked at any further.
-func register[I, O any](a *API, api huma.API, op huma.Operation, role futago.Role, f func(context.Context, *I) (*O, error)) {
-	serve := a.wrap(&op, role, reflect.TypeFor[O](), func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
-		input, _ := reflect.TypeAssert[*I](in)
-		out, err := f(ctx, input)
-		return reflect.ValueOf(out), err
-	})
-	huma.Register(api, op, func(ctx context.Context, in *I) (*O, error) {
-		out, err := serve(ctx, reflect.ValueOf(in))
-		if err != nil {
-			return nil, err
-		}
-		output, _ := reflect.TypeAssert[*O](out)
-		return output, nil
-	})
+// register adds an operation that the manager which is asked answers itself.
+func register[I, O any](a *API, api huma.API, op huma.Operation, need rest.Need, f func(context.Context, *I) (*O, error)) {
+	rest.Register(routerOf(a, api), rest.Local, op, need, f)
 }
 
 // wrap adds what all operations have in common to one and its handler.
-func (a *API) wrap(op *huma.Operation, role futago.Role, output reflect.Type, f handler) handler {
-	op.Description = strings.TrimSpace(op.Description + " Requires the role " + string(role) + ".")
-	op.Extensions = map[string]any{roleExtension: string(role)}
-	if p := permissions()[op.OperationID]; access.Grantable(p.kind) {
-		op.Extensions["x-futago-permission"] = p.kind + ":" + string(p.level)
+func (a *API) wrap(op *huma.Operation, need rest.Need, output reflect.Type, f handler) handler {
+	op.Description = strings.TrimSpace(op.Description + " Requires the role " + string(need.Role) + ".")
+	op.Extensions = map[string]any{roleExtension: string(need.Role)}
+	if access.Grantable(need.Kind) {
+		op.Extensions["x-futago-permission"] = need.Kind + ":" + string(need.Level)
 	}
 	errorsOf(op, http.StatusUnauthorized, http.StatusForbidden, http.StatusUnprocessableEntity,
 		http.StatusTooManyRequests, http.StatusInternalServerError, http.StatusServiceUnavailable)
 	allow := func(ctx huma.Context, next func(huma.Context)) {
-		c, err := callerOf(ctx.Context()).permit(op.OperationID)
-		if err = cmp.Or(err, allows(c, role)); err != nil {
+		c, err := callerOf(ctx.Context()).meet(op.OperationID, need)
+		if err != nil {
 			a.refuse(ctx, err)
 			return
 		}

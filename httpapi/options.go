@@ -6,11 +6,15 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/futago/futago/internal/site/subject"
 )
 
-// Options are what New needs. All fields are needed but Join and Now.
+// Options are what New needs. All fields are needed but Services, Join and Now.
 type Options struct {
 	Backend Backend
+	// Services are what a manager offers beyond Backend. Other programs leave them empty.
+	Services subject.Services
 	// Gatherer gives the manager's own metrics to /metrics.
 	Gatherer prometheus.Gatherer
 	// Join answers cluster.JoinPath; it has its own authentication. Nil serves

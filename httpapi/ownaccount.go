@@ -9,6 +9,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/resource"
 )
@@ -32,11 +33,11 @@ func (a *API) ownAccountOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "change-own-password", Method: http.MethodPut, Path: "/api/v1/password", Tags: tags, Summary: "Change the caller's password",
 		Description: "Ends the user's other sessions and logins.",
-	}, futago.RoleViewer, a.changeOwnPassword)
+	}, rest.Anyone, a.changeOwnPassword)
 	register(a, api, huma.Operation{
 		OperationID: "create-login", Method: http.MethodPost, Path: "/api/v1/logins", Tags: tags, Summary: "Exchange a password for a temporary token",
 		Description: "Needs Basic authentication. The token acts as the user on both managers for 12 hours, or until the password changes.", DefaultStatus: http.StatusCreated,
-	}, futago.RoleViewer, a.createLogin)
+	}, rest.Anyone, a.createLogin)
 }
 
 func (a *API) createLogin(ctx context.Context, _ *struct{}) (*body[login], error) {

@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -26,7 +27,7 @@ func (a *API) replayOperations(api huma.API) {
 		Description: "The running hash is stored for configuration changes, reports and every few thousand entries. Two histories with the same hash are identical up to that entry.",
 	}
 	errorsOf(&op, http.StatusNotFound)
-	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {
+	read(a, api, op, rest.Only(futago.RoleViewer), func(ctx context.Context, in *struct {
 		Entry uint64 `path:"entry" minimum:"1"`
 		Consistent
 	},
@@ -40,7 +41,7 @@ func (a *API) replayOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "list-replays", Path: replaysPath, Tags: tags, Summary: "List imported histories",
 		Description: "How far futago replay has imported each one, and what it added.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.Replay], error) {
+	}, rest.Only(futago.RoleViewer), func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.Replay], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
@@ -54,7 +55,7 @@ func (a *API) replayOperations(api huma.API) {
 		OperationID: "replay", Method: http.MethodPost, Path: replaysPath, Tags: tags, Summary: "Import a batch from another history",
 		Description:  "Used by futago replay, which determines what only the other history has. A batch that does not continue where the last one ended is rejected with 409.",
 		MaxBodyBytes: maxReplayBytes, BodyReadTimeout: requestTimeout,
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *struct{ Body futago.ReplayBatch }) (*nothing, error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *struct{ Body futago.ReplayBatch }) (*nothing, error) {
 		if n := len(in.Body.Events); n > maxReplayEvents {
 			return nil, futago.Errorf(futago.CodeInvalid, "body.events: %d events are too many", n).WithAction("send at most %d", maxReplayEvents)
 		}

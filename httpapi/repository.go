@@ -10,6 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/repository"
 )
 
@@ -48,7 +49,7 @@ func (a *API) repositoryOperations(api huma.API) {
 		Responses: map[string]*huma.Response{"200": {Description: "The repository", Content: map[string]*huma.MediaType{
 			formJSON: {Schema: &huma.Schema{Type: huma.TypeObject}}, formYAML: {Schema: &huma.Schema{Type: huma.TypeString}}, formCSV: {Schema: &huma.Schema{Type: huma.TypeString}},
 		}}},
-	}, futago.RoleViewer, a.export)
+	}, rest.Reads("nodes"), a.export)
 	type input struct {
 		ContentType string `header:"Content-Type" doc:"application/json, application/yaml or text/csv."`
 		Prune       bool   `query:"prune" doc:"Remove nodes and scopes that are not in the body. Not for CSV."`
@@ -61,7 +62,7 @@ func (a *API) repositoryOperations(api huma.API) {
 		MaxBodyBytes: maxRepositoryBytes, BodyReadTimeout: requestTimeout,
 	}
 	addPreconditions(&put)
-	change(a, api, put, futago.RoleOperator, func(ctx context.Context, who Actor, in *input) (*body[Imported], error) {
+	change(a, api, put, rest.Writes("nodes"), func(ctx context.Context, who Actor, in *input) (*body[Imported], error) {
 		edit, err := importer(in.ContentType, in.RawBody, in.Prune)
 		if err != nil {
 			return nil, err
@@ -74,7 +75,7 @@ func (a *API) repositoryOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "remove-facilities", Method: http.MethodPost, Path: repositoryPath + "/removals", Tags: tags, Summary: "Remove several nodes and scopes",
 		Description: "Removes all of them or none.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *removals) (*body[Imported], error) {
+	}, rest.Writes("nodes"), func(ctx context.Context, who Actor, in *removals) (*body[Imported], error) {
 		return a.edit(ctx, who, func(e *repository.Edit) (err error) {
 			for i := 0; err == nil && i < len(in.Body); i++ {
 				err = e.Remove(in.Body[i])

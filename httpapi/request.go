@@ -15,6 +15,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/warning"
@@ -38,14 +39,14 @@ func withRequest(a *API, op *huma.Operation, f handler) handler {
 		r, _ := humachi.Unwrap(x)
 		request := resource.RequestOf(ctx)
 		c := callerOf(ctx)
-		request.MayWrite, request.Limited = c.mayWrite, c.custom != nil && c.custom.role.Limited()
+		request.MayWrite, request.Limited = c.mayWrite, c.custom != nil && c.custom.Role.Limited()
 		if conditional(r) && singleObject(op.Path) {
 			request.Precondition = a.precondition
 		}
-		if _, declared := a.o.Backend.(objectBackend); !declared {
+		if a.o.Services.Objects == nil {
 			// Another program's Backend does not read the request.
 			if request.Force || request.DryRun && op.Path != repositoryPath {
-				return reflect.Value{}, errUnsupported
+				return reflect.Value{}, rest.ErrUnsupported
 			}
 			a.foreignWrites.Lock()
 			defer a.foreignWrites.Unlock()
@@ -126,7 +127,7 @@ func (c caller) mayWrite(k resource.Info) error {
 		return allows(c, k.Write)
 	}
 	kind, _, _ := strings.Cut(k.Plural, "/")
-	if role := c.custom.needing(permission{kind, access.Write}).role; role.Limited() || !role.Grants(kind, access.Write) {
+	if role := c.custom.needing(rest.Writes(kind).Permission).Role; role.Limited() || !role.Grants(kind, access.Write) {
 		return role.Deny("write all %s", kind)
 	}
 	return nil

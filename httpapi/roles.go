@@ -11,6 +11,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/resource"
 )
@@ -24,16 +25,14 @@ type roleCache struct {
 	views map[string]*roleView
 }
 
-// contactBackend knows whether its accounts may be out of date.
-type contactBackend interface{ CutOff() bool }
-
 // identify authenticates a request and loads the caller's custom role, if it has one.
 func (a *API) identify(r *http.Request) (caller, error) {
 	c, err := a.auth.authenticate(r)
 	if err != nil {
 		return c, err
 	}
-	if b, ok := a.o.Backend.(contactBackend); ok && c.role == futago.RoleAdmin && b.CutOff() {
+	cluster := a.o.Services.Cluster
+	if cluster != nil && c.role == futago.RoleAdmin && cluster.CutOff() {
 		c.role, c.cutOff = futago.RoleOperator, true
 	}
 	draftOf(r.Context()).Who = c.name
@@ -59,12 +58,8 @@ func (a *API) identify(r *http.Request) (caller, error) {
 
 // storedRoles returns an account's custom roles, up to the first that fails, and their joint revision.
 func (a *API) storedRoles(ctx context.Context, names futago.Role) (list []resource.Object, revision string, _ error) {
-	b, err := optional[fullBackend](a)
-	if err != nil {
-		return nil, "", err
-	}
 	for _, name := range access.Names(names) {
-		o, err := b.GetObject(ctx, access.Roles, name)
+		o, err := a.viewFor(nil).objects().GetObject(ctx, access.Roles, name)
 		if err != nil {
 			return list, "", err
 		}
@@ -79,63 +74,82 @@ func (a *API) viewOfRoles(stored []resource.Object, revision string) (*roleView,
 	if v := a.roles.views[revision]; v != nil {
 		return v, nil
 	}
-	b, err := optional[fullBackend](a)
 	roles := make([]*access.Role, len(stored))
 	for i, o := range stored {
-		err = cmp.Or(err, json.Unmarshal(o.Value, &roles[i]))
-	}
-	if err != nil {
-		return nil, err
+		if err := json.Unmarshal(o.Value, &roles[i]); err != nil {
+			return nil, err
+		}
 	}
 	if a.roles.views == nil || len(a.roles.views) >= maxCachedRoles {
 		a.roles.views = map[string]*roleView{}
 	}
-	a.roles.views[revision] = a.newRoleView(b, roles)
+	a.roles.views[revision] = a.newRoleView(roles)
 	return a.roles.views[revision], nil
 }
 
 // newRoleView gives several roles one view for each permission. The start page gets that of alerts.
-func (a *API) newRoleView(b fullBackend, roles []*access.Role) *roleView {
-	unions := map[permission]*roleView{}
-	view := func(role *access.Role) *roleView {
-		v := &roleView{fullBackend: b, role: role, unions: unions}
-		v.console = sync.OnceValue(func() http.Handler {
-			r := chi.NewRouter()
-			a.mountPages(r, v)
-			return r
-		})
-		return v
-	}
+func (a *API) newRoleView(roles []*access.Role) *roleView {
 	if len(roles) == 1 {
-		return view(roles[0])
+		return a.viewOfRole(roles[0])
 	}
-	for _, p := range permissions() {
+	var mu sync.Mutex
+	unions := map[rest.Permission]*roleView{}
+	var union func(rest.Permission) *roleView
+	union = func(p rest.Permission) *roleView {
+		mu.Lock()
+		defer mu.Unlock()
 		if unions[p] == nil {
-			unions[p] = view(access.Union(roles, cmp.Or(p.kind, "alerts"), p.level))
+			unions[p] = a.viewOfRole(access.Union(roles, cmp.Or(p.Kind, "alerts"), p.Level))
+			unions[p].union = union
 		}
+		return unions[p]
 	}
-	start := unions[permission{"", access.Read}]
-	for i := range roles {
-		start.each = append(start.each, a.newRoleView(b, roles[i:i+1]))
+	start := union(rest.Anyone.Permission)
+	for _, role := range roles {
+		start.each = append(start.each, a.viewOfRole(role).consoleOptions())
 	}
 	return start
 }
 
-// backend returns the Backend within the limits of the caller's role.
-func (a *API) backend(ctx context.Context) Backend {
-	if v := callerOf(ctx).custom; v != nil {
-		return v
-	}
-	return a.o.Backend
+func (a *API) viewOfRole(role *access.Role) *roleView {
+	limits := rest.LimitsOf(role, a.o.Backend, a.o.Services.Objects)
+	v := &roleView{Backend: a.o.Backend, Limits: limits, services: limitServices(a.o.Services, limits), allJobs: a.o.Services.Jobs}
+	v.console = sync.OnceValue(func() http.Handler {
+		r := chi.NewRouter()
+		a.mountPages(r, v.consoleOptions())
+		return r
+	})
+	return v
 }
 
-// limited is [optional] within the limits of the caller's role.
-func limited[T any](ctx context.Context, a *API) (T, error) {
-	b, ok := a.backend(ctx).(T)
-	if !ok {
-		return b, errUnsupported
+// permit gives a caller with a custom role the built-in role that it has on one route.
+// Without that, its role allows nothing.
+func (c caller) permit(route string, p rest.Permission) (caller, error) {
+	if c.custom == nil {
+		return c, nil
 	}
-	return b, nil
+	if p.Level == "" {
+		return c, c.custom.Closed(route)
+	}
+	c.custom = c.custom.needing(p)
+	switch {
+	case p.Kind != "" && !c.custom.Role.Grants(p.Kind, p.Level):
+		return c, c.custom.Role.Deny("%s %s", p.Level, p.Kind)
+	case c.custom.operates(p.Kind), c.custom.operates(p.Controls):
+		c.role = futago.RoleOperator
+	default:
+		c.role = futago.RoleViewer
+	}
+	return c, nil
+}
+
+// meet admits a caller to a route.
+func (c caller) meet(route string, need rest.Need) (caller, error) {
+	c, err := c.permit(route, need.Permission)
+	if err != nil {
+		return c, err
+	}
+	return c, allows(c, need.Role)
 }
 
 // checkRoleExists validates the role of a user or token.

@@ -1,40 +1,32 @@
 package httpapi
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/console"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/trap/community"
 	"github.com/futago/futago/repository"
 )
 
-// fullBackend is a Backend that supports custom roles.
-type fullBackend interface {
-	Backend
-	objectBackend
-	defineBackend
-	alertBackend
-	noteBackend
-	monitorBackend
-	SessionUnit(ctx context.Context, id string) (futago.JobUnit, error)
-}
-
-// roleView is the Backend as a custom role sees it. [permissions] decides which routes reach
+// roleView is the Backend as a custom role sees it. Its permissions decide which routes reach
 // it. A console page shows several kinds, so lists of a kind that is not granted are empty.
 type roleView struct {
-	fullBackend
-	role *access.Role
-	// unions are the views of an account with several roles, by what a route needs.
-	unions map[permission]*roleView
+	Backend
+	rest.Limits
+	services subject.Services
+	// allJobs finds the units that the limits are checked against.
+	allJobs subject.Jobs
+	// union returns the view of an account's several roles for one permission. It is nil for one role.
+	union func(rest.Permission) *roleView
 	// each has a view for each of several roles.
-	each []console.Backend
+	each []console.Options
 	// console has its own caches, which must not be shared between roles.
 	console func() http.Handler
 
@@ -43,102 +35,66 @@ type roleView struct {
 }
 
 // EachRole returns a view for each of the account's roles.
-func (v *roleView) EachRole() []console.Backend {
+func (v *roleView) EachRole() []console.Options {
 	if v.each == nil {
-		return []console.Backend{v}
+		return []console.Options{v.consoleOptions()}
 	}
 	return v.each
 }
 
 // RoleName is shown by the console.
-func (v *roleView) RoleName() futago.Role { return futago.Role(v.role.Name) }
+func (v *roleView) RoleName() futago.Role { return futago.Role(v.Role.Name) }
 
-// Shows reports whether the console links to a page.
-func (v *roleView) Shows(path string) bool {
-	_, err := caller{custom: v}.permit("GET:" + path)
+// Shows reports whether the console links to a page that needs a permission.
+func (v *roleView) Shows(p rest.Permission) bool {
+	_, err := caller{custom: v}.permit("", p)
 	return err == nil
 }
 
-// Reads reports whether the console may list a kind through this view.
-func (v *roleView) Reads(kind string) bool { return v.reads(kind) }
-
 // Writes reports whether the console offers to change a kind.
 func (v *roleView) Writes(kind string) bool {
-	return v.needing(permission{kind, access.Write}).role.Grants(kind, access.Write)
+	return v.needing(rest.Writes(kind).Permission).Role.Grants(kind, access.Write)
 }
 
-func (v *roleView) needing(p permission) *roleView { return cmp.Or(v.unions[p], v) }
+// needing returns the view for one permission.
+func (v *roleView) needing(p rest.Permission) *roleView {
+	known := p.Kind == "" || access.Grantable(p.Kind)
+	if v.union == nil || !known {
+		return v
+	}
+	return v.union(rest.Permission{Kind: p.Kind, Level: p.Level})
+}
+
+// consoleOptions returns what the console of this role reads.
+func (v *roleView) consoleOptions() console.Options {
+	return console.Options{Backend: v, Services: v.services, Role: v}
+}
 
 // operates decides whether a reply shows controls, and what only operators may read.
 func (v *roleView) operates(kind string) bool {
 	if kind == "jobs" || kind == "alerts" { // their replies hide nothing from viewers
-		v = v.needing(permission{kind, access.Operate})
+		v = v.needing(rest.Operates(kind).Permission)
 	}
-	return v.role.Grants(kind, access.Operate)
-}
-
-func (v *roleView) reads(kind string) bool { return v.role.Grants(kind, access.Read) }
-
-func (v *roleView) reach(ctx context.Context) (access.Reach, error) {
-	x, err := v.fullBackend.Repository(ctx)
-	return access.Reach{
-		Role: v.role, Index: x,
-		Unit: func(id futago.JobID) (futago.JobUnit, error) { return v.fullBackend.JobUnit(ctx, id) },
-		MonitorOn: func(name string) (on, commandVia futago.FacilityID, _ error) {
-			var m monitoring.Monitor
-			o, err := v.fullBackend.GetObject(ctx, monitoring.Monitors, name)
-			if err == nil {
-				err = json.Unmarshal(o.Value, &m)
-			}
-			if m.Command != nil {
-				commandVia = m.Via
-			}
-			return m.On, commandVia, err
-		},
-	}, err
-}
-
-func (v *roleView) check(ctx context.Context, f func(access.Reach) error) error {
-	r, err := v.reach(ctx)
-	if err != nil {
-		return err
-	}
-	return r.Any(f)
-}
-
-// maxPagesFiltered bounds the pages that one request reads to fill its own.
-const maxPagesFiltered = 20
-
-// fillPage reads pages from a cursor until one has something that the role may see.
-func fillPage[T any, C comparable](cursor *C, read func() ([]T, C, error), keep func(T) bool) (kept []T, err error) {
-	var end C
-	for range maxPagesFiltered {
-		kept, *cursor, err = read()
-		kept = access.Filter(kept, keep)
-		if err != nil || len(kept) > 0 || *cursor == end {
-			break
-		}
-	}
-	return kept, err
+	return v.Role.Grants(kind, access.Operate)
 }
 
 func (v *roleView) Status(ctx context.Context) (futago.ClusterStatus, error) {
-	if !v.reads("status") {
-		return futago.ClusterStatus{}, v.role.Deny("read status")
+	if !v.Reads("status") {
+		return futago.ClusterStatus{}, v.Role.Deny("read status")
 	}
-	return v.fullBackend.Status(ctx)
+	return v.Backend.Status(ctx)
 }
 
 func (v *roleView) Switches(ctx context.Context, before uint64, limit int) ([]futago.Switch, error) {
-	if !v.reads("status") {
+	if !v.Reads("status") {
 		return nil, nil
 	}
-	return v.fullBackend.Switches(ctx, before, limit)
+	return v.Backend.Switches(ctx, before, limit)
 }
 
 func (v *roleView) Repository(ctx context.Context) (*repository.Index, error) {
-	r, err := v.reach(ctx)
-	if err != nil || !v.reads("nodes") {
+	r, err := v.Reach(ctx)
+	if err != nil || !v.Reads("nodes") {
 		return repository.New(nil, nil), err
 	}
 	v.mu.Lock()
@@ -150,10 +106,31 @@ func (v *roleView) Repository(ctx context.Context) (*repository.Index, error) {
 }
 
 func (v *roleView) Agents(ctx context.Context) ([]futago.AgentStatus, error) {
-	r, err := v.reach(ctx)
-	if err != nil || !v.reads("agents") {
+	r, err := v.Reach(ctx)
+	if err != nil || !v.Reads("agents") {
 		return nil, err
 	}
-	all, err := v.fullBackend.Agents(ctx)
+	all, err := v.Backend.Agents(ctx)
 	return access.Filter(all, func(a futago.AgentStatus) bool { return r.Scopes == nil || slices.ContainsFunc(a.Serves, r.Covers) }), err
+}
+
+func (v *roleView) Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error) {
+	none := futago.EventPage{Complete: true}
+	r, err := v.Reach(ctx)
+	if err != nil || !v.Reads("events") {
+		return none, err
+	}
+	if !r.SeesCluster() {
+		q.Facilities = r.Narrow(q.Facilities)
+		if len(q.Facilities) == 0 {
+			return none, nil
+		}
+	}
+	page, err := v.Backend.Events(ctx, q)
+	page.Events = community.Events(futago.RoleViewer, page.Events)
+	return page, err
+}
+
+func (v *roleView) Event(ctx context.Context, id uint64) (futago.Event, error) {
+	return v.VisibleEvent(ctx, id)
 }

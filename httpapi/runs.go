@@ -12,6 +12,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/run/fleet"
 )
 
@@ -118,7 +119,7 @@ func (a *API) runOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "order-runs", Method: http.MethodPost, Path: runsPath, Tags: tags, Summary: "Run a command on nodes", DefaultStatus: http.StatusCreated,
 		Description: "Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct{ Body NewRuns }) (*created, error) {
+	}, rest.Operates("runs"), func(ctx context.Context, who Actor, in *struct{ Body NewRuns }) (*created, error) {
 		b, err := in.Body.batch(who, a.o.Now())
 		if err != nil {
 			return nil, err
@@ -143,7 +144,7 @@ func (a *API) runOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "list-runs", Path: runsPath, Tags: tags, Summary: "List runs",
 		Description: "The newest first, without scripts and output. When next is set, it is the cursor of the next page.",
-	}, futago.RoleViewer, func(ctx context.Context, in *listInput) (*body[futago.RunPage], error) {
+	}, rest.Reads("runs"), func(ctx context.Context, in *listInput) (*body[futago.RunPage], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
@@ -156,7 +157,7 @@ func (a *API) runOperations(api huma.API) {
 		Description: "The stored tail of each stream is base64-encoded, because it may contain any bytes.",
 	}
 	errorsOf(&op, http.StatusNotFound)
-	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *struct {
+	read(a, api, op, rest.Reads("runs"), func(ctx context.Context, in *struct {
 		Name string `path:"name" maxLength:"200"`
 		Consistent
 	},
@@ -171,7 +172,7 @@ func (a *API) runOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "stop-runs", Method: http.MethodPost, Path: runsPath + "/{name}/stop", Tags: tags, Summary: "Stop a run, or a batch of them",
 		Description: "Runs that have not started are cancelled. Running ones are stopped by their agents, which report the result. It is not an error if nothing is left to stop.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
+	}, rest.Operates("runs"), func(ctx context.Context, who Actor, in *struct {
 		Name string `path:"name" maxLength:"200"`
 		Body StopRuns
 	},

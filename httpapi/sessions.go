@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 const sessionsPath = "/api/v1/sessions"
@@ -41,7 +42,6 @@ type SessionID struct {
 
 func (a *API) sessionOperations(api huma.API) {
 	tags := []string{"jobs"}
-	a.batchOperations(api, tags)
 	type created struct {
 		Location string `header:"Location"`
 		Body     StartedSession
@@ -49,14 +49,14 @@ func (a *API) sessionOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "start-session", Method: http.MethodPost, Path: sessionsPath, Tags: tags, Summary: "Start a job unit, or a part of it", DefaultStatus: http.StatusCreated,
 		Description: "The session uses the unit's definition at its start.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct{ Body NewSession }) (*created, error) {
+	}, rest.Operates("jobs"), func(ctx context.Context, who Actor, in *struct{ Body NewSession }) (*created, error) {
 		id, err := a.backend(ctx).StartSession(ctx, who, futago.JobStart(in.Body))
 		return &created{Location: sessionsPath + "/" + id, Body: StartedSession{id}}, err
 	})
 	read(a, api, huma.Operation{
 		OperationID: "list-sessions", Path: sessionsPath, Tags: tags, Summary: "List job sessions",
 		Description: "The newest first. When next is set, it is the cursor of the next page.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct {
+	}, rest.Reads("jobs"), func(ctx context.Context, in *struct {
 		Unit   futago.JobID `query:"unit" doc:"Only sessions of this unit."`
 		Open   bool         `query:"open" doc:"Only sessions that have not ended."`
 		Result string       `query:"result" enum:"succeeded,failed,skipped" doc:"Only sessions that ended so. A warning counts as failed."`
@@ -82,7 +82,7 @@ func (a *API) sessionOperations(api huma.API) {
 		Description: "As a tree, with what each job waits for. The output of a run is under /api/v1/runs, by the name shown here.",
 	}
 	errorsOf(&get, http.StatusNotFound)
-	read(a, api, get, futago.RoleViewer, func(ctx context.Context, in *struct {
+	read(a, api, get, rest.Reads("jobs"), func(ctx context.Context, in *struct {
 		SessionID
 		Consistent
 	},
@@ -96,7 +96,7 @@ func (a *API) sessionOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "operate-session", Method: http.MethodPost, Path: sessionsPath + "/{id}/operate", Tags: tags, Summary: "Start, hold, stop or end a job of a session, and more",
 		Description: "409 means that the job's state does not allow the operation; the response says what is allowed.",
-	}, futago.RoleOperator, func(ctx context.Context, who Actor, in *struct {
+	}, rest.Operates("jobs"), func(ctx context.Context, who Actor, in *struct {
 		SessionID
 		Body Operation
 	},

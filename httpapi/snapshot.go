@@ -33,7 +33,7 @@ var snapshots = func() map[string]snapshotFunc {
 			all[info.Path()] = c.snapshot
 		case info.OwnRoutes:
 			all[info.Path()] = func(ctx context.Context, b Backend, name string) (resource.Object, error) {
-				o, err := c.get.read(ctx, b, name)
+				o, err := c.get.read(ctx, view{Backend: b}, name)
 				return snapshot(o.value, err)
 			}
 		}

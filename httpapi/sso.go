@@ -16,13 +16,10 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
 )
-
-type ssoBackend interface {
-	SingleSignOn() (sso.Service, error)
-}
 
 const (
 	// ssoPrefix precedes the secret of a stored session. A password's session has no dot.
@@ -43,9 +40,9 @@ type singleSignOn struct {
 }
 
 func (s singleSignOn) service() (sso.Service, error) {
-	b, ok := s.a.o.Backend.(ssoBackend)
-	if !ok {
-		return sso.Service{}, errUnsupported
+	b := s.a.o.Services.Accounts
+	if b == nil {
+		return sso.Service{}, rest.ErrUnsupported
 	}
 	service, err := b.SingleSignOn()
 	service.Warn = func(cause string) {
@@ -60,7 +57,7 @@ func (s singleSignOn) service() (sso.Service, error) {
 // provider returns nil if there is none.
 func (s singleSignOn) provider(ctx context.Context) (*sso.Provider, error) {
 	service, err := s.service()
-	if errors.Is(err, errUnsupported) {
+	if errors.Is(err, rest.ErrUnsupported) {
 		return nil, nil
 	}
 	if err != nil {
@@ -80,7 +77,7 @@ func (s singleSignOn) idOf(secret string) string {
 func (s singleSignOn) caller(ctx context.Context, secret string) (caller, error) {
 	find := func(ctx context.Context) (sso.User, error) {
 		service, err := s.service()
-		if errors.Is(err, errUnsupported) {
+		if errors.Is(err, rest.ErrUnsupported) {
 			err = access.ErrSessionEnded
 		}
 		if err != nil {

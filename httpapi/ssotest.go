@@ -8,8 +8,10 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/subject"
 )
 
 func (a *API) providerTestOperation(api huma.API) {
@@ -18,7 +20,7 @@ func (a *API) providerTestOperation(api huma.API) {
 		Description: "Tests the settings in the body from this manager, without saving them, and returns the result of each step.",
 	}
 	errorsOf(&op, http.StatusNotFound, http.StatusConflict)
-	register(a, api, op, futago.RoleAdmin, func(ctx context.Context, in *body[sso.Provider]) (*body[[]sso.Step], error) {
+	register(a, api, op, rest.Only(futago.RoleAdmin), func(ctx context.Context, in *body[sso.Provider]) (*body[[]sso.Step], error) {
 		doc, err := json.Marshal(in.Body)
 		if err != nil {
 			return nil, err
@@ -48,7 +50,7 @@ func (a *API) openDraftProvider(ctx context.Context, c resource.Change) (draft s
 		return draft, nil, err
 	}
 	dry := resource.WithRequest(ctx, &resource.Request{DryRun: true, Assumed: resource.RequestOf(ctx).Assumed})
-	_, err = a.objects(ctx).ChangeObjects(dry, a.actor(ctx), sso.Providers, c)
+	_, err = a.view(ctx).objects().ChangeObjects(dry, subject.Actor(a.actor(ctx)), sso.Providers, c)
 	if err != nil {
 		return draft, nil, err
 	}

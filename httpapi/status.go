@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 // Consistent is the choice of a read.
@@ -34,14 +35,14 @@ func (a *API) statusOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "status", Path: "/api/v1/status", Tags: []string{"status"}, Summary: "Get the cluster's status and redundancy",
 		Description: "The state of all members as this manager sees it; it asks them, within about a second.",
-	}, futago.RoleViewer, func(ctx context.Context, _ *struct{}) (*body[futago.ClusterStatus], error) {
+	}, rest.Reads("status"), func(ctx context.Context, _ *struct{}) (*body[futago.ClusterStatus], error) {
 		s, err := a.o.Backend.Status(ctx)
 		return &body[futago.ClusterStatus]{s}, err
 	})
 	read(a, api, huma.Operation{
 		OperationID: "whoami", Path: "/api/v1/whoami", Tags: []string{"accounts"}, Summary: "Get the caller's identity",
 		Description: "The caller and its role.",
-	}, futago.RoleViewer, func(ctx context.Context, _ *struct{}) (*body[Identity], error) {
+	}, rest.Anyone, func(ctx context.Context, _ *struct{}) (*body[Identity], error) {
 		c := callerOf(ctx)
 		if c.custom != nil {
 			c.role = c.custom.RoleName()
@@ -51,7 +52,7 @@ func (a *API) statusOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "switch", Method: http.MethodPost, Path: "/api/v1/switch", Tags: []string{"cluster"}, Summary: "Transfer leadership",
 		Description: "The other manager becomes the leader. The request is rejected if it has not caught up.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, _ *struct{}) (*nothing, error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, _ *struct{}) (*nothing, error) {
 		return nil, a.o.Backend.SwitchLeader(ctx, who)
 	})
 }

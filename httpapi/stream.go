@@ -14,6 +14,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/community"
@@ -85,7 +86,7 @@ func (a *API) streamOperation(api huma.API) {
 			Description: "The stream", Content: map[string]*huma.MediaType{"text/event-stream": {Schema: &huma.Schema{Type: huma.TypeString}}},
 		}},
 	}
-	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *streamInput) (*streamOutput, error) {
+	read(a, api, op, rest.Reads("events"), func(ctx context.Context, in *streamInput) (*streamOutput, error) {
 		q, err := in.query()
 		if err != nil {
 			return nil, err

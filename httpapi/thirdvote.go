@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 // RegisterRequest names the register that takes the place of the present one.
@@ -22,7 +23,7 @@ func (a *API) thirdVoteOperations(api huma.API) {
 	change(a, api, huma.Operation{
 		OperationID: "put-third-vote", Method: http.MethodPut, Path: "/api/v1/third-vote", Tags: []string{"cluster"}, Summary: "Move the third vote to another register",
 		Description: "Requires both managers, but not the old register. The response is sent when the new one is in use. After a 504 the managers continue the move, and the request may be repeated, also with another register.",
-	}, futago.RoleAdmin, func(ctx context.Context, who Actor, in *input) (*nothing, error) {
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *input) (*nothing, error) {
 		return nil, a.o.Backend.MoveRegister(ctx, who, in.Body.Register, in.Body.Password)
 	})
 }

@@ -1,7 +1,6 @@
 package httpapi
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"net/http"
@@ -10,13 +9,14 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/objectapi"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/site/timeline"
 )
 
@@ -30,7 +30,7 @@ func (a *API) timelineOperation(api huma.API) {
 		Description: "Alerts, notes, silences, changes, jobs, failovers and log lines, newest first, each within the caller's role.",
 	}
 	errorsOf(&op, http.StatusNotFound)
-	read(a, api, op, futago.RoleViewer, func(ctx context.Context, in *input) (*body[timeline.Page], error) {
+	read(a, api, op, rest.Anyone, func(ctx context.Context, in *input) (*body[timeline.Page], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
@@ -39,21 +39,16 @@ func (a *API) timelineOperation(api huma.API) {
 	})
 }
 
-// notedBackend lists the notes of all events, whatever the caller's role.
-type notedBackend interface {
-	ListEventNotes(ctx context.Context, within record.Range) ([]eventnote.Note, error)
-}
-
-// readerOf returns the backend through which a caller reads a kind, or nil if it may not.
-func (a *API) readerOf(c caller, kind string) Backend {
+// readerOf returns the view through which a caller reads a kind. It is empty if the caller may not.
+func (a *API) readerOf(c caller, kind string) view {
 	if c.custom == nil {
-		return a.o.Backend
+		return a.viewFor(nil)
 	}
-	v := c.custom.needing(permission{kind, access.Read})
-	if !v.reads(kind) {
-		return nil
+	v := c.custom.needing(rest.Reads(kind).Permission)
+	if !v.Reads(kind) {
+		return view{}
 	}
-	return v
+	return a.viewFor(v)
 }
 
 // timeline reads a page for a caller, whose times are in a zone.
@@ -63,42 +58,33 @@ func (a *API) timeline(ctx context.Context, c caller, q timeline.Query, zone *ti
 		return timeline.Page{}, err
 	}
 	s := timeline.Source{Nodes: nodes, Reader: c.name, Now: a.o.Now().In(zone)}
-	if b, ok := a.readerOf(c, "alerts").(alertBackend); ok {
+	if b := a.readerOf(c, "alerts").services.Alerts; b != nil {
 		s.Alerts, s.Alert = b.Alerts, b.Alert
 	}
-	if b, ok := a.readerOf(c, "silences").(objectBackend); ok {
-		s.Silences = func(ctx context.Context) ([]alert.Silence, error) { return listSilences(ctx, b) }
+	if b := a.readerOf(c, "silences").services.Objects; b != nil {
+		s.Silences = func(ctx context.Context) ([]alert.Silence, error) { return subject.All(ctx, b, alert.Silences) }
 	}
-	if b, ok := a.o.Backend.(auditBackend); ok {
+	if b := a.o.Services.Accounts; b != nil {
 		s.Audit = b.AuditTrail
 		s.Shown = func(change access.Change) (access.Change, bool) { return shownChange(ctx, c, change) }
 	}
-	if b := a.readerOf(c, "jobs"); b != nil {
+	if b := a.readerOf(c, "jobs").Backend; b != nil {
 		s.Sessions = b.Sessions
 	}
-	if b := a.readerOf(c, "runs"); b != nil {
+	if b := a.readerOf(c, "runs").Backend; b != nil {
 		s.Runs = b.Runs
 	}
-	if b := a.readerOf(c, "status"); b != nil {
+	if b := a.readerOf(c, "status").Backend; b != nil {
 		s.Switches = b.Switches
 	}
-	if b := a.readerOf(c, "events"); b != nil {
+	if b := a.readerOf(c, "events").Backend; b != nil {
 		s.Events, s.Event = b.Events, b.Event
-		notes, ok := a.o.Backend.(notedBackend)
-		if ok {
+		notes := a.o.Services.Alerts // the timeline shows a note only with its event
+		if notes != nil {
 			s.Notes = notes.ListEventNotes
 		}
 	}
 	return timeline.Read(ctx, s, q)
-}
-
-func listSilences(ctx context.Context, b objectBackend) ([]alert.Silence, error) {
-	objects, err := b.ListObjects(ctx, alert.Silences, record.Range{})
-	list := make([]alert.Silence, len(objects))
-	for i := range objects {
-		err = cmp.Or(err, json.Unmarshal(objects[i].Value, &list[i]))
-	}
-	return list, err
 }
 
 // shownChange returns a change as a caller may see it: an operator or a custom role, as far as it
@@ -116,12 +102,12 @@ func shownChange(ctx context.Context, c caller, change access.Change) (access.Ch
 	if k == kinds.Scopes {
 		kind = "nodes"
 	}
-	v := c.custom.needing(permission{kind, access.Read})
-	r, err := v.reach(ctx)
+	v := c.custom.needing(rest.Reads(kind).Permission)
+	r, err := v.Reach(ctx)
 	switch {
-	case err != nil || !v.reads(kind):
+	case err != nil || !v.Reads(kind):
 		return change, false
-	case !v.role.Limited():
+	case !v.Role.Limited():
 		return change, true
 	case k == kinds.Nodes: // a node lists all its scopes, so the diff is left out
 		return access.Change{Object: change.Object, Truncated: true}, r.Covers(futago.FacilityID(name))
@@ -135,9 +121,9 @@ func shownChange(ctx context.Context, c caller, change access.Change) (access.Ch
 			continue
 		}
 		o := resource.Object{Value: *side}
-		own, err := withOwnOverrides(r, k, o)
+		own, err := objectapi.WithOwnOverrides(r, k, o)
 		*side = nil // for this role, it was added or removed
-		if err == nil && seesObject(r, k, o) {
+		if err == nil && objectapi.Sees(r, k, o) {
 			*side = own.Value
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/account"
+	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -70,7 +71,7 @@ func (a *API) joinTokenOperation(api huma.API) {
 		Description: "A one-time token for futago join, valid at the manager that issued it, whether leader or standby.", DefaultStatus: http.StatusCreated,
 	}
 	errorsOf(&op, http.StatusConflict)
-	register(a, api, op, futago.RoleAdmin, a.createJoinToken)
+	register(a, api, op, rest.Only(futago.RoleAdmin), a.createJoinToken)
 }
 
 func createToken(ctx context.Context, w write, n NewToken) (id string, _ CreatedToken, _ error) {

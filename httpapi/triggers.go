@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
 )
 
 // TriggerBackend is what the API needs of the manager for what starts sessions by itself.
@@ -31,7 +32,7 @@ func (a *API) triggerOperations(api huma.API) {
 	read(a, api, huma.Operation{
 		OperationID: "plan-triggers", Path: planPath, Tags: tags, Summary: "List upcoming scheduled starts",
 		Description: "In time order. When next is set, the plan continues from there.",
-	}, futago.RoleViewer, func(ctx context.Context, in *struct {
+	}, rest.Reads("triggers"), func(ctx context.Context, in *struct {
 		From  time.Time `query:"from" doc:"The default is now."`
 		Until time.Time `query:"until" doc:"Exclusive; the default is a day after from."`
 		Consistent

@@ -6,33 +6,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
-	"github.com/futago/futago/internal/resource"
 )
-
-// SessionUnit returns the definition that a job session started with. Its secret variables stay sealed.
-func (s service) SessionUnit(ctx context.Context, id string) (futago.JobUnit, error) {
-	ses, err := s.m.session()
-	if err != nil {
-		return futago.JobUnit{}, err
-	}
-	v, err := ses.store.Session(ctx, id)
-	resource.Mask(&v.Start.Unit)
-	return v.Start.Unit, err
-}
-
-// Directory returns the directory of a user name, or nil, with its password in plain text.
-func (s service) Directory(ctx context.Context, name string) (*access.Directory, string, error) {
-	ses, err := s.m.session()
-	if err != nil {
-		return nil, "", err
-	}
-	all, err := access.Directories.All(ctx, ses.replica.Records())
-	d, login := access.FindDirectory(all, name)
-	if d != nil {
-		err = resource.Open(d, s.m.dir.Keys())
-	}
-	return d, login.User, err
-}
 
 // checkBindingEdit keeps an operator from editing a binding approval away.
 func (s service) checkBindingEdit(ctx context.Context, a httpapi.Actor, id futago.JobID) error {

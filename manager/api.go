@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/httpapi/park"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/version"
 )
 
@@ -46,7 +45,7 @@ const (
 
 func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	api, err := httpapi.New(httpapi.Options{ //nolint:contextcheck // requests bring their own
-		Backend: httpapi.Complete(private.Key{}, backend{batchService{service{m}}, scanService{service{m}}, fleetService{service{m}}}), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive(sessionKeyPurpose),
+		Backend: service{m}, Services: subjectsOf(m), Gatherer: m.registry, Join: m.admission, SessionKey: m.dir.Keys().Derive(sessionKeyPurpose),
 		Version: version.String(), Logger: m.log, Now: m.now,
 	})
 	if err != nil {
@@ -152,11 +151,4 @@ func (a *apiServer) close() error {
 		}
 	}
 	return errors.Join(errs...)
-}
-
-// backend joins the services that the API calls.
-type backend struct {
-	batchService
-	scanService
-	fleetService
 }

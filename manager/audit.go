@@ -15,9 +15,9 @@ const (
 	auditPatience = 500 * time.Millisecond
 )
 
-func (s service) Audit(e access.Entry) { s.m.trail.Add(e) }
+func (s accountService) Audit(e access.Entry) { s.m.trail.Add(e) }
 
-func (s service) AuditTrail(ctx context.Context, q access.Query) (access.Page, error) {
+func (s accountService) AuditTrail(ctx context.Context, q access.Query) (access.Page, error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return access.Page{}, err
@@ -31,7 +31,7 @@ func (s service) AuditTrail(ctx context.Context, q access.Query) (access.Page, e
 // flushAudit leaves the entries queued if the log cannot take them now.
 func (m *Manager) flushAudit(ctx context.Context, timeout time.Duration) {
 	ses, err := m.session()
-	if err != nil || (service{m}).ClusterVersion() < clusterversion.V2 {
+	if err != nil || (clusterService{m}).ClusterVersion() < clusterversion.V2 {
 		return
 	}
 	if _, known := ses.raft.Leader(); !known {

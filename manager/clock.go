@@ -6,10 +6,9 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/httpapi"
-	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/clock"
 )
 
@@ -49,7 +48,7 @@ func newClock(m *Manager, host func() time.Time) *clock.Clock {
 
 // ConfirmClock makes a manager's clock the log's time. It restarts managers that have stopped
 // for lack of space, because retention may be waiting for this.
-func (s service) ConfirmClock(ctx context.Context, a httpapi.Actor, id futago.MemberID) (now time.Time, _ error) {
+func (s clusterService) ConfirmClock(ctx context.Context, a subject.Actor, id futago.MemberID) (now time.Time, _ error) {
 	if _, err := s.m.session(); err != nil || s.m.space.isLow() {
 		s.m.space.beginPurge()
 	}
@@ -57,7 +56,7 @@ func (s service) ConfirmClock(ctx context.Context, a httpapi.Actor, id futago.Me
 	if err != nil {
 		return now, err
 	}
-	err = s.writeRecords(ctx, a, clock.Sequence, func(b *record.Batch) (err error) {
+	err = s.m.services.WriteRecords(ctx, a, clock.Sequence, func(b *record.Batch) (err error) {
 		if now, err = hostClock(ctx, s.m, id); err != nil {
 			return futago.Errorf(futago.CodeUnavailable, "cannot read the clock of manager %s", id).Wrap(err).WithAction("see futago status")
 		}
@@ -71,18 +70,6 @@ func (s service) ConfirmClock(ctx context.Context, a httpapi.Actor, id futago.Me
 		return now, err
 	}
 	return now.UTC(), s.m.clock.Review(ctx, ses.replica.Records())
-}
-
-// correctReport converts an agent's times to the leader's. An entry cannot be from the
-// future, even if it was written before the agent's clock was set back.
-func correctReport(r monitoring.Report, skew time.Duration, now time.Time) {
-	for i := range r.Entries {
-		e := &r.Entries[i]
-		e.At = e.At.Add(-skew)
-		if e.At.After(now.Add(clock.Tolerance)) {
-			e.At = now
-		}
-	}
 }
 
 // correctResult converts the times of a run's result to the leader's. A repeated result

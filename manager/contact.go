@@ -10,19 +10,19 @@ import (
 // watchContact notes when this manager last knew a leader.
 func (m *Manager) watchContact(ctx context.Context) {
 	for ; ctx.Err() == nil; nextBeat(ctx, time.Second) {
-		if (service{m}).knowsLeader() {
+		if (clusterService{m}).knowsLeader() {
 			m.contact.Store(new(time.Now()))
 		}
 	}
 }
 
-func (s service) knowsLeader() bool {
-	leader, _ := s.Leader()
+func (s clusterService) knowsLeader() bool {
+	leader, _ := service(s).Leader()
 	return leader != ""
 }
 
 // CutOff reports whether the accounts that this manager knows may be out of date.
-func (s service) CutOff() bool {
+func (s clusterService) CutOff() bool {
 	last := s.m.contact.Load()
 	return !s.knowsLeader() && (last == nil || time.Since(*last) > access.MaxCutOff)
 }

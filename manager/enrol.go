@@ -45,7 +45,7 @@ func (m *Manager) apiAddresses() (out []string) {
 }
 
 func (s service) IssueAgentToken(ctx context.Context, t futago.AgentToken) (_ string, err error) {
-	if t.ID, err = (fleetService{s}).storeToken(ctx, t); err != nil {
+	if t.ID, err = s.m.services.Agents.StoreToken(ctx, t); err != nil {
 		return "", err
 	}
 	grant, err := s.m.agentCA.Grant(t)
@@ -77,7 +77,7 @@ func (s service) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enr
 			return futago.Enrolled{}, futago.Errorf(futago.CodeInvalid, "name: is required; agent and host names must be at most %d printable bytes", maxAgentName)
 		}
 	}
-	if err := (fleetService{s}).checkRevocation(ctx, token); err != nil {
+	if err := s.m.services.Agents.CheckRevocation(ctx, token); err != nil {
 		return futago.Enrolled{}, err
 	}
 	return s.certify(ctx, key, &token, futago.Agent{

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/triggerrunner"
 	"github.com/futago/futago/raftfsm/command"
@@ -92,7 +93,7 @@ func (m *Manager) Reseal(ctx context.Context) ([]futago.JobUnit, []futago.Trigge
 func (m *Manager) Store(ctx context.Context, e access.Entry, docs ...record.Doc) error {
 	m.trail.Add(e)
 	for len(docs) > 0 {
-		editor, err := service{m}.editor(httpapi.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
+		editor, err := m.services.Editor(subject.Actor{Name: "eve", Local: true, Proposal: newProposalID()})
 		if err != nil {
 			return err
 		}

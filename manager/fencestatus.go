@@ -125,7 +125,7 @@ func (h *fenceHost) explain(s *futago.Switch, r raftfsm.Reign) bool {
 type fenceService struct{ m *Manager }
 
 // Fencing returns the fence operations.
-func (s service) Fencing() fence.Service { return fenceService(s) }
+func (s clusterService) Fencing() fence.Service { return fenceService(s) }
 
 // Status implements [fence.Service].
 func (s fenceService) Status(ctx context.Context) []fence.HostFencing {

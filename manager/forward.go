@@ -31,7 +31,7 @@ const (
 
 // ForwardChange relays a request to the leader, which authenticates it again. It replies
 // once this manager has applied the change, so that the client can read it here.
-func (s service) ForwardChange(ctx context.Context, w http.ResponseWriter, r *http.Request, local bool) error {
+func (s clusterService) ForwardChange(ctx context.Context, w http.ResponseWriter, r *http.Request, local bool) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
@@ -118,7 +118,7 @@ func (p positionWriter) WriteHeader(status int) {
 	p.ResponseWriter.WriteHeader(status)
 }
 
-func (s service) Applied(ctx context.Context, id command.ID) bool {
+func (s clusterService) Applied(ctx context.Context, id command.ID) bool {
 	ses, err := s.m.session()
 	if err != nil {
 		return false
@@ -127,7 +127,7 @@ func (s service) Applied(ctx context.Context, id command.ID) bool {
 	return err == nil && applied
 }
 
-func (s service) ClusterVersion() (v clusterversion.Version) {
+func (s clusterService) ClusterVersion() (v clusterversion.Version) {
 	if ses, err := s.m.session(); err == nil {
 		v = ses.machine.Version(private.Key{})
 	}

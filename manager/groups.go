@@ -73,10 +73,6 @@ func (s service) PutGroup(ctx context.Context, a httpapi.Actor, g futago.Group) 
 	return setObjects(ctx, s, a, kinds.Groups, given(g))
 }
 
-func (s service) SetGroups(ctx context.Context, a httpapi.Actor, list []futago.Group) ([]string, error) {
-	return nil, setObjects(ctx, s, a, kinds.Groups, given(list...))
-}
-
 func (s service) DeleteGroup(ctx context.Context, a httpapi.Actor, name string) error {
 	err := removeObject(ctx, s, a, kinds.Groups, name)
 	if isOwn(name, err) {

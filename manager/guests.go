@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"net/url"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
@@ -29,8 +28,8 @@ func (m *Manager) reportGuests(ctx context.Context, h guests.Host, r guest.Repor
 	return l.Guests.Report(ctx, h, r, space.IntakePaused)
 }
 
-// GuestReport takes the report of an agent on a hypervisor.
-func (s service) GuestReport(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error) {
+// reportAgentGuests takes the report of an agent on a hypervisor.
+func reportAgentGuests(ctx context.Context, s service, a futago.Agent, r guest.Report) (guest.Reply, error) {
 	nodes, _, err := s.m.agents.Monitored(private.Key{}).Served(a)
 	if err != nil {
 		return guest.Reply{}, s.ofLeader(err)
@@ -55,25 +54,4 @@ func (m *Manager) serveGuestReport(w http.ResponseWriter, r *http.Request) {
 	out.Error = link.ErrorOf(err)
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(out) // the host repeats its report after a broken reply
-}
-
-type guestStatusReply struct {
-	Guests []guest.Status `json:"guests"`
-}
-
-var guestsQuery = leaderQuery[guestStatusReply]{
-	guest.MemberPath, "the status of guests",
-	func(ctx context.Context, m *Manager, params url.Values) (guestStatusReply, error) {
-		l := m.leadership.Load()
-		if l == nil {
-			return guestStatusReply{}, m.notLeading()
-		}
-		list, err := l.Guests.Status(ctx, params.Get("guest"))
-		return guestStatusReply{list}, err
-	},
-}
-
-func (s service) GuestStatus(ctx context.Context, name string) ([]guest.Status, error) {
-	reply, err := guestsQuery.forward(ctx, s.m, url.Values{"guest": {name}})
-	return reply.Guests, err
 }

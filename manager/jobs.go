@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/text/credential"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/manager/internal/catalog"
@@ -75,7 +76,7 @@ func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago
 			}
 			sealed = append(sealed, prepared)
 		}
-		return sealed, batchService{s}.checkQueues(ctx, list)
+		return sealed, checkQueues(ctx, s, list)
 	})
 	if err != nil {
 		return nil, err
@@ -83,8 +84,8 @@ func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago
 	for i := range list {
 		doubts = append(doubts, s.doubts(ctx, &list[i])...)
 	}
-	doubts = append(doubts, batchService{s}.queueDoubts(ctx, list)...)
-	if c, err := s.catalog(); err == nil {
+	doubts = append(doubts, queueDoubts(ctx, s, list)...)
+	if c, err := s.m.services.Catalog(); err == nil {
 		unfit, err := catalog.Unfit(ctx, c.Reader, list...)
 		if err != nil {
 			doubts = append(doubts, "cannot check its triggers: "+err.Error())
@@ -110,7 +111,7 @@ func (s service) prepareUnit(ctx context.Context, a httpapi.Actor, u futago.JobU
 	}
 	dates, err := jobtext.Check(&u)
 	if err == nil && dates {
-		err = s.m.requireVersion(ctx, clusterversion.V2)
+		err = s.m.services.RequireVersion(ctx, clusterversion.V2)
 	}
 	if err = cmp.Or(err, s.checkBindingEdit(ctx, a, u.ID)); err != nil {
 		return u, err
@@ -255,7 +256,7 @@ func (s service) Session(ctx context.Context, id string) (d futago.SessionDetail
 
 // StartSession implements [httpapi.JobBackend].
 func (s service) StartSession(ctx context.Context, a httpapi.Actor, start futago.JobStart) (id string, err error) {
-	started, err := batchService{s}.StartDays(ctx, a, batch.BusinessDays{JobStart: start})
+	started, err := s.m.services.Jobs.StartDays(ctx, subject.Actor(a), batch.BusinessDays{JobStart: start})
 	if err != nil {
 		return "", err
 	}
@@ -266,13 +267,6 @@ func (s service) OperateSession(ctx context.Context, a httpapi.Actor, op futago.
 	if err := s.checkBindingOperation(ctx, a, op); err != nil {
 		return err
 	}
-	r, err := batchService{s}.request(a)
-	if err != nil {
-		return err
-	}
-	p, err := s.m.jobScheduler().Operate(ctx, r, op)
-	if err != nil {
-		return err
-	}
-	return s.propose(ctx, p, a)
+	_, err := s.m.services.Jobs.OperateSession(ctx, subject.Actor(a), op)
+	return err
 }

@@ -32,6 +32,7 @@ import (
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/safemode"
+	"github.com/futago/futago/manager/internal/serve"
 	"github.com/futago/futago/manager/internal/transfer"
 	"github.com/futago/futago/memlimit"
 	"github.com/futago/futago/raftfsm"
@@ -72,6 +73,7 @@ type Manager struct {
 	admission *cluster.Admission
 	reports   *reporter
 	trail     *access.Trail
+	services  *serve.Services
 
 	space         spaceState
 	editing       chan struct{} // held during a change of configuration
@@ -160,6 +162,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	m.book = dial.Open(m.dir.Path(dial.File))
 	m.link.UseBook(private.Key{}, m.book)
 	m.link.SetFurther(m.node.Member.Peer(), m.cfg.Controller.PeerHosts())
+	m.services = newServices(m)
 	m.handlePeers()
 	m.openOwnRegister() //nolint:contextcheck // it lives as long as the process
 	m.fence = newFenceHost(m)

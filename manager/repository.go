@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/repository"
 )
 
@@ -55,7 +56,7 @@ const changePause = 100 * time.Millisecond
 
 // ChangeRepository implements [httpapi.Backend].
 func (s service) ChangeRepository(ctx context.Context, a httpapi.Actor, edit func(*repository.Edit) error) ([]repository.Difference, error) {
-	e, err := s.editor(a)
+	e, err := s.m.services.Editor(subject.Actor(a))
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -108,7 +109,7 @@ func (p *resealPass) objects(ctx context.Context) error {
 				n /= 2
 			}
 			var e catalog.Editor
-			if e, err = (service{p.m}).editor(p.actor()); err == nil {
+			if e, err = p.m.services.Editor(subject.Actor(p.actor())); err == nil {
 				err = e.Rewrite(ctx, &b)
 			}
 			docs = docs[n:]

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/expiry"
@@ -19,7 +19,7 @@ import (
 const purgeWait = 15 * time.Second
 
 // Purge deletes events. It restarts managers that have stopped for lack of space.
-func (s service) Purge(ctx context.Context, a httpapi.Actor, req retention.PurgeRequest) (res retention.PurgeResult, err error) {
+func (s clusterService) Purge(ctx context.Context, a subject.Actor, req retention.PurgeRequest) (res retention.PurgeResult, err error) {
 	if err := req.Validate(); err != nil {
 		return res, err
 	}

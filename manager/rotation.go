@@ -9,10 +9,10 @@ import (
 	"net/http"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/keyring"
+	"github.com/futago/futago/internal/site/subject"
 )
 
 // peerKeys is where members exchange their rotated keys.
@@ -20,18 +20,18 @@ const peerKeys = "/peer/v1/keys"
 
 func (m *Manager) keyring() *keyring.Ring { return m.dir.Keys().Ring(private.Key{}) }
 
-func (s service) SecretKey() keyring.SecretKey {
+func (s clusterService) SecretKey() keyring.SecretKey {
 	key, _ := s.m.keyring().Current()
 	return key
 }
 
 // RotateSecretKey stores a new key on every member before any of them seals with it.
-func (s service) RotateSecretKey(ctx context.Context, a httpapi.Actor) error {
+func (s clusterService) RotateSecretKey(ctx context.Context, a subject.Actor) error {
 	ses, err := s.m.session()
 	if err != nil {
 		return err
 	}
-	if err := s.m.requireVersion(ctx, clusterversion.V2); err != nil {
+	if err := s.m.services.RequireVersion(ctx, clusterversion.V2); err != nil {
 		return err
 	}
 	ring, request := s.m.keyring(), hex.EncodeToString(a.Proposal[:])

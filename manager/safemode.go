@@ -8,20 +8,20 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/safemode"
 )
 
 // EndSafeMode resumes everything that is suspended, and names it.
-func (s service) EndSafeMode(ctx context.Context, a httpapi.Actor) (resumed []string, _ error) {
+func (s clusterService) EndSafeMode(ctx context.Context, a subject.Actor) (resumed []string, _ error) {
 	ses, err := s.m.session()
 	if err != nil {
 		return nil, err
 	}
-	err = s.writeRecords(ctx, a, safemode.Sequence, func(b *record.Batch) (err error) {
+	err = s.m.services.WriteRecords(ctx, a, safemode.Sequence, func(b *record.Batch) (err error) {
 		resumed, err = s.m.guard.End(ctx, ses.replica.Records(), b)
 		if len(resumed) > 0 {
 			b.Events = append(b.Events, record.Event{

@@ -2,7 +2,6 @@ package manager
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"regexp"
 	"slices"
@@ -12,12 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
-	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource/tzdata"
-	"github.com/futago/futago/manager/internal/task"
-	"github.com/futago/futago/raftfsm/command"
 )
 
 // quartzSyntax finds ?, L, W and # in the day columns. Cluster version 1 cannot read them.
@@ -26,15 +20,6 @@ var quartzSyntax = regexp.MustCompile(`(?i)[?#l]|\dw`)
 func usesQuartzSyntax(cron string) bool {
 	f := strings.Fields(cron)
 	return len(f) == 5 && quartzSyntax.MatchString(f[2]+" "+f[4])
-}
-
-// requireVersion gates a new value in an old entry. Its error names the manager to upgrade.
-func (m *Manager) requireVersion(ctx context.Context, v clusterversion.Version) error {
-	ses, err := m.session()
-	if err != nil || ses.machine.Version(private.Key{}) >= v {
-		return err
-	}
-	return m.taskEnv().Propose(ctx, ses.replica, task.NewID(), command.Of(entry.RaiseVersion{To: v}))
 }
 
 // cronWarnings explains the parts of a valid expression that do not mean what they seem to.

@@ -16,10 +16,8 @@ import (
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
-	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/manager/internal/jobalerts"
-	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/machine"
@@ -44,13 +42,12 @@ type session struct {
 	replica *task.Replica // what background tasks see of it
 	skipped []applyfault.Entry
 	halted  atomic.Pointer[applyfault.PanicError] // set when Raft is closed and only reads work
-	mibs    *task.View[*mib.Table]
 	repairs jobalerts.RepairGate
 }
 
 // openSession opens the database and starts Raft on it.
 func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
-	s := &session{over: make(chan struct{}), mibs: rules.WatchNames()}
+	s := &session{over: make(chan struct{})}
 	defer func() { //nolint:contextcheck // the end has its own time
 		if err != nil {
 			err = errors.Join(err, s.close())

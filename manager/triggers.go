@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/manager/internal/serve"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/triggers"
 )
@@ -49,15 +50,8 @@ func (s service) surroundings(ctx context.Context) (w surroundings, err error) {
 
 // fit makes a trigger ready, and checks it against its unit.
 func (w *surroundings) fit(t futago.Trigger) (*triggers.Trigger, error) {
-	x, err := triggers.New(t, w.calendars)
-	if err != nil {
-		return nil, err
-	}
-	i := slices.IndexFunc(w.units, func(u futago.JobUnit) bool { return u.ID == t.Start.Unit })
-	if i < 0 {
-		return x, futago.Errorf(futago.CodeInvalid, "start: unit %q does not exist", t.Start.Unit).WithAction("create it first (futago jobs set)")
-	}
-	return x, x.Fits(w.units[i])
+	x, _, err := serve.FitTrigger(t, w.calendars, w.units)
+	return x, err
 }
 
 // arm makes a trigger ready, and says what would keep it from starting anything.
@@ -100,7 +94,7 @@ func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 	for _, t := range all {
 		st := futago.TriggerStatus{Trigger: t}
 		st.Start = secrets.mask(t.Start)
-		state := stateOf(states, t.Name)
+		state := serve.TriggerState(states, t.Name)
 		st.Session, st.LeftOut, st.Problem = state.Session, state.LeftOut, state.Problem
 		x, err := w.arm(t)
 		if err != nil {
@@ -167,7 +161,7 @@ func (s service) prepareTrigger(ctx context.Context, w *surroundings, names secr
 		return err
 	}
 	if t.Schedule != nil && usesQuartzSyntax(t.Schedule.Cron) {
-		return s.m.requireVersion(ctx, clusterversion.V2)
+		return s.m.services.RequireVersion(ctx, clusterversion.V2)
 	}
 	return nil
 }
@@ -203,7 +197,7 @@ func (s service) PlanTriggers(ctx context.Context, from, until time.Time) (p fut
 		if x == nil {
 			continue // it starts nothing, and futago triggers says why
 		}
-		state := stateOf(states, t.Name)
+		state := serve.TriggerState(states, t.Name)
 		for _, start := range x.Starts(private.Key{}, state, from, until, cmp.Or(limit.Each, maxPlan+1)) {
 			at := cmp.Or(start.Due, start.At)
 			if problem != nil {

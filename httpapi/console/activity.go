@@ -44,8 +44,8 @@ type nextStart struct {
 
 // nextStarts returns the earliest of the triggers' next starts.
 func (c *console) nextStarts(ctx context.Context) (list []nextStart) {
-	reader, ok := c.o.Backend.(triggerReader)
-	if !ok || !c.reads("triggers") {
+	reader := c.triggers
+	if reader == nil || !c.reads("triggers") {
 		return nil
 	}
 	triggers, _ := reader.Triggers(ctx) // the schedule's page reports the error
@@ -61,8 +61,7 @@ func (c *console) nextStarts(ctx context.Context) (list []nextStart) {
 func (c *console) activity(ctx context.Context) (a activity, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, overviewLimit)
 	defer cancel()
-	_, limited := c.o.Backend.(customRole)
-	if !limited { // IDs count the events of all nodes
+	if c.o.Role == nil { // IDs count the events of all nodes
 		a.Events = c.eventRate(ctx)
 	}
 	if c.reads("jobs") {

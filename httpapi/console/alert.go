@@ -54,8 +54,8 @@ func alertID(text string) (uint64, error) {
 }
 
 func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	reader, ok := c.o.Backend.(alertReader)
-	if !ok {
+	reader := c.o.Services.Alerts
+	if reader == nil {
 		return errNoAlerts
 	}
 	id, err := alertID(chi.URLParam(r, "id"))
@@ -95,8 +95,8 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 // findOrigin adds what the alert's monitor or rule contributes, if that still exists.
 func (c *console) findOrigin(ctx context.Context, b *alertBody) {
 	kind := map[alert.Source]resource.Kind{alert.FromMonitor: monitoring.Monitors, alert.FromRule: eventrule.Rules}[b.Source]
-	reader, ok := c.o.Backend.(monitorReader)
-	if !ok || kind == nil || !c.reads(kind.Describe().Plural) {
+	reader := c.o.Services.Objects
+	if reader == nil || kind == nil || !c.reads(kind.Describe().Plural) {
 		return
 	}
 	var origin struct{ Runbook string }

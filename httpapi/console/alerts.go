@@ -14,17 +14,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 )
 
-// alertReader and alertOperator are optional parts of Backend and Changes.
-type (
-	alertReader interface {
-		Alerts(ctx context.Context, q alert.Query) (alert.Page, error)
-		Alert(ctx context.Context, id uint64) (alert.Alert, error)
-	}
-	alertOperator interface {
-		OperateAlerts(ctx context.Context, op alert.Operation) error
-	}
-)
-
 var errNoAlerts error = futago.Errorf(futago.CodeNotFound, "this server has no alerts")
 
 type alertsBody struct {
@@ -229,12 +218,14 @@ func (c *console) operateAlerts(w http.ResponseWriter, r *http.Request, _ Caller
 }
 
 func (c *console) applyToAlerts(r *http.Request, op alert.Operation) error {
-	by, err := c.o.Changes(r, r.PostForm.Get("key"))
-	operator, ok := by.(alertOperator)
-	if err != nil || !ok {
-		return cmp.Or(err, errNoAlerts)
+	if c.o.Services.Alerts == nil {
+		return errNoAlerts
+	}
+	by, err := c.actor(r)
+	if err != nil {
+		return err
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
-	return operator.OperateAlerts(ctx, op)
+	return c.o.Services.Alerts.OperateAlerts(ctx, by, op)
 }

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"strconv"
@@ -9,11 +8,6 @@ import (
 	"github.com/futago/futago"
 	audit "github.com/futago/futago/internal/access"
 )
-
-// auditReader is an optional part of Backend.
-type auditReader interface {
-	AuditTrail(ctx context.Context, q audit.Query) (audit.Page, error)
-}
 
 type auditBody struct {
 	audit.Page
@@ -24,8 +18,8 @@ type auditBody struct {
 }
 
 func (c *console) auditPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
-	reader, ok := c.o.Backend.(auditReader)
-	if !ok || who.Role != futago.RoleAdmin {
+	reader := c.o.Services.Accounts
+	if reader == nil || who.Role != futago.RoleAdmin {
 		return futago.Errorf(futago.CodeForbidden, "only admins may read the audit trail")
 	}
 	form := r.URL.Query()

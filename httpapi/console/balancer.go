@@ -1,20 +1,14 @@
 package console
 
 import (
-	"context"
 	"net/http"
 
 	"github.com/futago/futago/internal/failover/lb"
 )
 
-// balancerReader is an optional part of Backend.
-type balancerReader interface {
-	VirtualServices(ctx context.Context, pattern string) ([]lb.Service, error)
-}
-
 func (c *console) balancerPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
 	var list []lb.Service
-	if reader, ok := c.o.Backend.(balancerReader); ok {
+	if reader := c.o.Services.Groups; reader != nil {
 		if list, err = reader.VirtualServices(r.Context(), r.URL.Query().Get("service")); err != nil {
 			return err
 		}

@@ -17,8 +17,8 @@ func (c *console) checklistPart(w http.ResponseWriter, r *http.Request, who Call
 		return nil
 	}
 	w.Header().Set("Cache-Control", "no-store")
-	b, able := c.o.Backend.(objectLister)
-	if _, custom := c.o.Backend.(customRole); custom || !able || !who.Role.Allows(futago.RoleOperator) || len(r.CookiesNamed(checklistCookie)) > 0 {
+	b := c.o.Services.Objects
+	if c.o.Role != nil || b == nil || !who.Role.Allows(futago.RoleOperator) || len(r.CookiesNamed(checklistCookie)) > 0 {
 		return nil
 	}
 	has := map[string]bool{"admin": who.Role == futago.RoleAdmin}

@@ -37,7 +37,7 @@ type clusterBody struct {
 }
 
 func (c *console) whatIf(ctx context.Context) (futago.Forecast, error) {
-	if f, ok := c.o.Backend.(forecaster); ok {
+	if f := c.forecaster; f != nil {
 		return f.WhatIf(ctx)
 	}
 	return futago.Forecast{}, nil

@@ -17,14 +17,6 @@ import (
 	"github.com/futago/futago/internal/site/kinds/forms"
 )
 
-func (c *console) mountForms(r chi.Router) {
-	r.Post("/config/yaml", c.member(convertYAML))
-	r.Get("/add", c.member(c.addPage))
-	r.Get("/add/{flow}", c.member(c.addPage))
-	r.Get("/part/checklist", c.member(c.checklistPart))
-	r.Get("/profile", c.member(c.profilePage))
-}
-
 // formBody is a page whose scripts build a form and send it to the REST API, which
 // authorises, audits and forwards it like any other request.
 type formBody struct {
@@ -78,7 +70,7 @@ func permissionOf(plural string) string {
 
 // mayChange also knows the kinds that only admins change.
 func (c *console) mayChange(who Caller, plural string) bool {
-	if role, custom := c.o.Backend.(customRole); custom {
+	if role := c.o.Role; role != nil {
 		return role.Writes(permissionOf(plural))
 	}
 	if k := kindOf(plural); k != nil && k.Describe().Write == futago.RoleAdmin {

@@ -25,6 +25,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/repository"
@@ -74,9 +75,15 @@ type Caller struct {
 	Check func(context.Context) error
 }
 
-// Options are what Mount needs. All fields are needed but SSO.
+// Options are what Mount needs. All fields are needed but Services, Role, Actor and SSO.
 type Options struct {
 	Backend Backend
+	// Services have the same limits as Backend. Other programs leave them empty.
+	Services subject.Services
+	// Role is the custom role that sets those limits, or nil.
+	Role customRole
+	// Actor is Changes for a form that calls Services.
+	Actor func(r *http.Request, key string) (subject.Actor, error)
 	// SignIn checks a password and sets the session's cookie; SignOut removes it.
 	SignIn  func(w http.ResponseWriter, r *http.Request, name, password string) error
 	SignOut func(w http.ResponseWriter)
@@ -107,6 +114,7 @@ type console struct {
 	o      Options
 	log    *slog.Logger
 	routes chi.Routes
+	released
 	status *shared[futago.ClusterStatus]
 	open   *shared[openSessions]
 	agents *shared[*roster]
@@ -121,7 +129,7 @@ type console struct {
 // Mount adds the console's routes.
 func Mount(r chi.Router, o Options) {
 	c := &console{
-		o: o, log: o.Logger.With("component", "console"), routes: r,
+		o: o, log: o.Logger.With("component", "console"), routes: r, released: releasedOf(o.Backend),
 		status: &shared[futago.ClusterStatus]{ask: o.Backend.Status, now: o.Now},
 		open:   &shared[openSessions]{ask: lookAtOpen(o.Backend), now: o.Now, version: o.Backend.RunChanges},
 		agents: &shared[*roster]{ask: callRoll(o.Backend), now: o.Now, rest: 10},
@@ -135,8 +143,6 @@ func Mount(r chi.Router, o Options) {
 		for name := range assets() {
 			r.Get("/static/"+name, serveAsset)
 		}
-		r.Get("/part/names", c.member(c.namesPart))
-		r.Post("/part/translate", c.member(c.translatePart))
 		r.Get("/sign-in", c.signInPage)
 		r.Post("/sign-in", c.signIn)
 		r.Post("/sign-out", c.signOut)
@@ -144,55 +150,11 @@ func Mount(r chi.Router, o Options) {
 			r.Get(sso.StartPath, c.startSSO)
 			r.Get(sso.CallbackPath, c.finishSSO)
 		}
-		r.Get("/", c.member(c.home))
-		c.mountMonitoring(r)
-		r.Get("/alerts", c.member(c.alertsPage))
-		r.Post("/alerts", c.member(c.operateAlerts))
-		r.Get("/alerts/{id}", c.member(c.alertPage))
-		r.Get("/events", c.member(c.live))
-		r.Post("/events", c.member(c.noteEvents))
-		r.Get("/events/{id}", c.member(c.event))
-		r.Get("/part/status", c.member(c.statusPart))
-		r.Get("/part/events", c.member(c.eventsPart))
-		r.Get("/part/histogram", c.member(c.histogramPart))
-		r.Get("/events.csv", c.member(c.eventsCSV))
-		r.Get("/part/alarm", c.member(c.alarmPart))
-		r.Get("/live", c.member(c.changes))
 
-		r.Get("/cluster", c.member(c.clusterPage))
-		r.Post("/cluster", c.member(c.operateCluster))
-		r.Get("/part/cluster", c.member(c.clusterLine))
-		r.Get("/schedule", c.member(c.schedulePage))
-		r.Get("/config", c.member(c.configPage))
-		c.mountForms(r)
-		r.Get("/agents", c.member(c.agentsPage))
-		r.Get("/nodes", c.member(c.nodesPage))
-		r.Get("/nodes/{id}", c.member(c.nodePage))
-		r.Get("/nodes/{id}/graphs", c.member(c.nodeGraphs))
-		r.Get("/sessions", c.member(c.sessionsPage))
-		r.Get("/sessions/{id}", c.member(c.sessionPage))
-		r.Post("/sessions/{id}", c.member(c.operate))
-		r.Get("/sessions/{id}/jobs/{job}", c.member(c.jobPage))
-		r.Get("/runs/{name}", c.member(c.runPage))
-		r.Get("/work", c.member(c.owedPage))
-		r.Post("/work/{id}", c.member(c.operateWork))
-		r.Get("/jobs", c.member(c.unitsPage))
-		r.Get("/jobs/{id}", c.member(c.unitPage))
-		r.Post("/jobs/{id}", c.member(c.start))
-		r.Get("/calendars", c.member(c.calendarsPage))
-		r.Get("/calendars/{name}", c.member(c.calendarPage))
-		c.mountJobs(r)
-		c.mountReports(r)
-		r.Get("/groups", c.member(c.groupsPage))
-		r.Get("/groups/{name}", c.member(c.groupPage))
-		r.Post("/groups/{name}", c.member(c.operateGroup))
-		r.Get("/lb", c.member(c.balancerPage))
-		r.Get("/guests", c.member(c.guestsPage))
-		r.Get("/timeline", c.member(c.timelinePage))
+		for _, p := range c.pages() {
+			r.Method(p.method, p.pattern, c.member(p.serve))
+		}
 		r.Get(display.Path+"{name}", c.displayPage)
-		r.Get("/audit", c.member(c.auditPage))
-		r.Get("/docs", c.member(c.manualPage))
-		r.Get("/docs/{page}", c.member(c.manualPage))
 	})
 }
 

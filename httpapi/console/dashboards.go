@@ -12,8 +12,8 @@ import (
 )
 
 func (c *console) dashboardsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	reader, ok := c.o.Backend.(objectLister)
-	if !ok {
+	reader := c.o.Services.Objects
+	if reader == nil {
 		return futago.Errorf(futago.CodeNotFound, "this server has no metric history")
 	}
 	objects, err := reader.ListObjects(r.Context(), dashboard.Dashboards, record.Range{})

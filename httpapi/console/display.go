@@ -14,17 +14,10 @@ import (
 	"github.com/futago/futago/internal/site/display"
 )
 
-// siteReader is what a status page reads.
-type siteReader interface {
-	alertReader
-	monitorReader
-}
-
 // displayPage serves a display whose link has been verified. The console's backend has its role.
 func (c *console) displayPage(w http.ResponseWriter, r *http.Request) {
 	visit := display.VisitOf(r.Context())
-	site, ok := c.o.Backend.(siteReader)
-	if visit == nil || !ok {
+	if visit == nil || c.o.Services.Monitors == nil {
 		http.NotFound(w, r)
 		return
 	}
@@ -33,7 +26,7 @@ func (c *console) displayPage(w http.ResponseWriter, r *http.Request) {
 		w = compressible{w}
 	}
 	if visit.Public() {
-		c.statusPage(w, r, visit, site)
+		c.statusPage(w, r, visit)
 	} else {
 		c.wallPage(w, r, visit)
 	}
@@ -90,14 +83,14 @@ func (b *statusPageBody) Day(h display.History, i int) string {
 	return h.Period.Slice(i).To.In(b.zone).Format(time.DateOnly)
 }
 
-func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *display.Visit, site siteReader) {
+func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *display.Visit) {
 	source := display.Source{
-		Nodes: c.o.Backend.Repository, Statuses: site.MonitorStatus, Alerts: site.Alerts, Calendars: c.o.Backend.Calendars, Now: c.o.Now,
+		Nodes: c.o.Backend.Repository, Statuses: c.o.Services.Monitors.MonitorStatus, Alerts: c.o.Services.Alerts.Alerts, Calendars: c.o.Backend.Calendars, Now: c.o.Now,
 		Silences: func(ctx context.Context) ([]alert.Silence, error) {
-			return storedObjects(ctx, c.o.Backend, alert.Silences)
+			return storedObjects(ctx, c.o.Services.Objects, alert.Silences)
 		},
 		Availability: func(ctx context.Context, p report.Period, q report.Query) (report.Availability, error) {
-			history, err := site.MetricHistory(ctx)
+			history, err := c.o.Services.Monitors.MetricHistory(ctx)
 			if err != nil {
 				return report.Availability{}, err
 			}

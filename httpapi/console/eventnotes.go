@@ -10,25 +10,14 @@ import (
 	"github.com/futago/futago/internal/trap/community"
 )
 
-// noteReader and noteWriter are optional parts of Backend and Changes.
-type (
-	noteReader interface {
-		EventNotes(ctx context.Context, events []futago.Event) ([]eventnote.View, error)
-	}
-	noteWriter interface {
-		NoteEvents(ctx context.Context, op eventnote.Operation) error
-	}
-)
-
 // mayNote reports whether the caller gets the form that confirms events.
 func (c *console) mayNote(who Caller) bool {
-	_, supported := c.o.Backend.(noteReader)
-	return supported && who.Role.Allows(futago.RoleOperator)
+	return c.o.Services.Alerts != nil && who.Role.Allows(futago.RoleOperator)
 }
 
 func (c *console) eventRows(ctx context.Context, who Caller, events ...futago.Event) (rows []eventRow, err error) {
 	notes, selectable := make([]eventnote.View, len(events)), c.mayNote(who)
-	if reader, ok := c.o.Backend.(noteReader); ok {
+	if reader := c.o.Services.Alerts; reader != nil {
 		if notes, err = reader.EventNotes(ctx, events); err != nil {
 			return nil, err
 		}
@@ -45,12 +34,12 @@ func (c *console) noteEvents(w http.ResponseWriter, r *http.Request, _ Caller) e
 	if err := readForm(w, r, maxForm); err != nil {
 		return err
 	}
-	by, err := c.o.Changes(r, r.PostForm.Get("key"))
+	by, err := c.actor(r)
 	if err != nil {
 		return err
 	}
-	writer, ok := by.(noteWriter)
-	if !ok {
+	writer := c.o.Services.Alerts
+	if writer == nil {
 		return futago.Errorf(futago.CodeNotFound, "this server has no event notes")
 	}
 	op := eventnote.Operation{Action: r.PostForm.Get("verb"), Comment: r.PostForm.Get("comment")}
@@ -63,7 +52,7 @@ func (c *console) noteEvents(w http.ResponseWriter, r *http.Request, _ Caller) e
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
-	if err := writer.NoteEvents(ctx, op); err != nil {
+	if err := writer.NoteEvents(ctx, by, op); err != nil {
 		return err
 	}
 	http.Redirect(w, r, local(r.PostForm.Get("next")), http.StatusSeeOther)

@@ -19,15 +19,8 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/samples"
-	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/subject"
 )
-
-// monitorReader is an optional part of Backend.
-type monitorReader interface {
-	MetricHistory(ctx context.Context) (timeseries.Source, error)
-	MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error)
-	GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error)
-}
 
 // Limits of a node's page.
 const (
@@ -55,8 +48,8 @@ type monitorRow struct {
 
 // monitorsOf returns nil if the reader may not see monitors.
 func (c *console) monitorsOf(ctx context.Context, node futago.FacilityID) *monitorsBody {
-	reader, ok := c.o.Backend.(monitorReader)
-	if !ok {
+	reader := c.o.Services.Monitors
+	if reader == nil {
 		return nil
 	}
 	if _, err := reader.MetricHistory(ctx); err != nil {
@@ -178,7 +171,7 @@ func (g *graphs) arrange(all []samples.Series) (shown []samples.Series, lines []
 }
 
 // describe adds what the monitor's definition says, if it still exists.
-func (ch *chart) describe(ctx context.Context, reader monitorReader, source timeseries.Source, node futago.FacilityID) {
+func (ch *chart) describe(ctx context.Context, reader subject.Objects, source timeseries.Source, node futago.FacilityID) {
 	var m monitoring.Monitor
 	if o, err := reader.GetObject(ctx, monitoring.Monitors, ch.Monitor); err != nil || json.Unmarshal(o.Value, &m) != nil {
 		return
@@ -196,9 +189,9 @@ func (ch *chart) describe(ctx context.Context, reader monitorReader, source time
 }
 
 func (c *console) markers(ctx context.Context, node futago.FacilityID, g *graphs) error {
-	reader, ok := c.o.Backend.(alertReader)
+	reader := c.o.Services.Alerts
 	for _, q := range []alert.Query{{Cursor: beforeFirstAlert}, {Resolved: true}} {
-		if !ok || len(g.Charts) == 0 {
+		if reader == nil || len(g.Charts) == 0 {
 			break
 		}
 		q.On, q.Limit = string(node), maxMarkers
@@ -220,8 +213,8 @@ func (c *console) markers(ctx context.Context, node futago.FacilityID, g *graphs
 }
 
 func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	reader, ok := c.o.Backend.(monitorReader)
-	if !ok {
+	reader := c.o.Services.Monitors
+	if reader == nil {
 		return futago.Errorf(futago.CodeNotFound, "this server has no metric history")
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), graphLimit)
@@ -254,7 +247,7 @@ func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) e
 	}
 	for _, ch := range g.Charts {
 		ch.Label = formatterOf(w)(metricLabel(ch.Metric))
-		ch.describe(ctx, reader, source, node)
+		ch.describe(ctx, c.o.Services.Objects, source, node)
 	}
 	exported, err := g.exporterCharts(ctx, source, node, r.URL.Query())
 	if err != nil {

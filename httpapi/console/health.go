@@ -144,8 +144,8 @@ const beforeFirstAlert = math.MaxUint64
 
 // readAlerts returns the status of nodes and scopes only for the empty query.
 func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList, _ error) {
-	reader, ok := c.o.Backend.(alertReader)
-	if !ok {
+	reader := c.o.Services.Alerts
+	if reader == nil {
 		return list, errNoAlerts
 	}
 	if q != (alert.Query{}) && !q.Resolved {
@@ -206,7 +206,7 @@ func countPriorities(rows []*alertRow) stateCounts {
 
 // unhandledPart is the count in the top bar.
 func (c *console) unhandledPart(w http.ResponseWriter, r *http.Request, _ Caller) error {
-	if _, ok := c.o.Backend.(alertReader); !ok {
+	if c.o.Services.Alerts == nil {
 		return nil
 	}
 	open, err := c.alerts.get(r.Context())
@@ -218,8 +218,8 @@ func (c *console) unhandledPart(w http.ResponseWriter, r *http.Request, _ Caller
 
 // readSummary returns an empty summary with an error, and if the role may not read monitors.
 func (c *console) readSummary(ctx context.Context) (monitoring.Summary, error) {
-	reader, ok := c.o.Backend.(monitorReader)
-	if !ok || !c.reads("monitors") {
+	reader := c.o.Services.Monitors
+	if reader == nil || !c.reads("monitors") {
 		return monitoring.Summary{}, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, statusLimit)

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/subject"
 )
 
 // Limits of a monitor's page.
@@ -34,7 +35,7 @@ type monitorListBody struct {
 }
 
 func (c *console) monitorsPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	stored, err := storedObjects(r.Context(), c.o.Backend, monitoring.Monitors)
+	stored, err := storedObjects(r.Context(), c.o.Services.Objects, monitoring.Monitors)
 	if err != nil {
 		return err
 	}
@@ -95,7 +96,7 @@ type monitorBody struct {
 }
 
 // readResults returns what it has read, also with an error.
-func (b *monitorBody) readResults(ctx context.Context, reader monitorReader) (rows []resultRow, _ error) {
+func (b *monitorBody) readResults(ctx context.Context, reader subject.Monitors) (rows []resultRow, _ error) {
 	for q := (monitoring.Query{Monitor: b.Name, Limit: maxResultRows}); len(rows) < maxResultRows; {
 		page, err := reader.MonitorStatus(ctx, q)
 		for _, s := range page.Statuses {
@@ -142,13 +143,13 @@ func (b *monitorBody) columns(rows []resultRow) []column[resultRow] {
 }
 
 func (c *console) monitorPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	reader, ok := c.o.Backend.(monitorReader)
-	if !ok {
+	reader := c.o.Services.Monitors
+	if reader == nil {
 		return futago.Errorf(futago.CodeNotFound, "this server has no monitors")
 	}
 	b := &monitorBody{monitorEntry: monitorEntry{&monitoring.Monitor{Name: chi.URLParam(r, "name")}, stateCounts{}}}
 	if b.Name != monitoring.AgentConnection {
-		o, err := reader.GetObject(r.Context(), monitoring.Monitors, b.Name)
+		o, err := c.o.Services.Objects.GetObject(r.Context(), monitoring.Monitors, b.Name)
 		if err = cmp.Or(err, json.Unmarshal(o.Value, b.Monitor)); err != nil {
 			return err
 		}

@@ -14,11 +14,6 @@ import (
 	"github.com/futago/futago/internal/site/kinds"
 )
 
-// objectLister is an optional part of Backend. It does not check that the role may read the kind.
-type objectLister interface {
-	ListObjects(ctx context.Context, k resource.Kind, r record.Range) ([]resource.Object, error)
-}
-
 const maxSuggestions = 30
 
 // suggestion is an entry of a picker or of the global search.
@@ -65,12 +60,12 @@ func (c *console) namesPart(w http.ResponseWriter, r *http.Request, who Caller) 
 
 // namesOfRoles joins what each of the caller's roles may read.
 func (c *console) namesOfRoles(ctx context.Context, who Caller, kind string, tr formatter) (all []suggestion, _ error) {
-	account, custom := c.o.Backend.(customRole)
-	if !custom || kind == "pages" {
+	account := c.o.Role
+	if account == nil || kind == "pages" {
 		return c.namesOf(ctx, who, kind, tr)
 	}
 	for _, role := range account.EachRole() {
-		list, err := (&console{o: Options{Backend: role}}).namesOf(ctx, who, kind, tr)
+		list, err := (&console{o: role, released: releasedOf(role.Backend)}).namesOf(ctx, who, kind, tr)
 		if err != nil {
 			return nil, err
 		}
@@ -103,8 +98,8 @@ func (c *console) namesOf(ctx context.Context, who Caller, kind string, tr forma
 		}
 		return list, err
 	case "triggers":
-		reader, ok := c.o.Backend.(triggerReader)
-		if !ok || !c.reads(kind) {
+		reader := c.triggers
+		if reader == nil || !c.reads(kind) {
 			return nil, nil
 		}
 		triggers, err := reader.Triggers(ctx)
@@ -156,9 +151,9 @@ func (c *console) facilityNames(ctx context.Context, kind string) (list []sugges
 }
 
 func (c *console) objectNames(ctx context.Context, plural string) (list []suggestion, _ error) {
-	lister, ok := c.o.Backend.(objectLister)
+	lister := c.o.Services.Objects
 	i := slices.IndexFunc(kinds.Generic, func(k resource.Kind) bool { return k.Describe().Plural == plural })
-	if !ok || i < 0 || !c.reads(plural) {
+	if lister == nil || i < 0 || !c.reads(plural) {
 		return nil, nil
 	}
 	objects, err := lister.ListObjects(ctx, kinds.Generic[i], record.Range{})

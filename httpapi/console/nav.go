@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/private"
 )
 
 // navItem is a page in the sidebar. One with a Section starts that section.
@@ -38,29 +40,29 @@ var nav = []navItem{
 	{"/docs", "Manual", "Manual", "file-text"},
 }
 
-// customRole is an optional part of Backend: the view of a role that is not built in.
+// customRole is the view of a role that is not built in.
 type customRole interface {
 	RoleName() futago.Role
-	Shows(path string) bool
+	Shows(rest.Permission) bool
 	Reads(kind string) bool
-	EachRole() []Backend
+	EachRole() []Options
 	Writes(kind string) bool
 }
 
 // reads reports whether the role may list a kind of object, named by its plural.
 func (c *console) reads(kind string) bool {
-	role, custom := c.o.Backend.(customRole)
-	return !custom || role.Reads(kind)
+	role := c.o.Role
+	return role == nil || role.Reads(kind)
 }
 
 // opens reports whether the caller may open a page.
 func (c *console) opens(who Caller, address string) bool {
 	path, query, _ := strings.Cut(address, "?")
-	if role, custom := c.o.Backend.(customRole); custom {
+	if role := c.o.Role; role != nil {
 		kind, named := strings.CutPrefix(query, "kind=")
-		return role.Shows(path) && (!named || role.Reads(kind))
+		return role.Shows(PermissionOf(private.Key{}, "GET:"+path)) && (!named || role.Reads(kind))
 	}
-	_, audited := c.o.Backend.(auditReader)
+	audited := c.o.Services.Accounts != nil
 	return path != "/audit" || audited && who.Role == futago.RoleAdmin
 }
 
@@ -69,7 +71,7 @@ func (p page) Opens(address string) bool { return p.console.opens(p.Caller, addr
 
 // Writes reports whether the reader may change a kind of object that operators may change.
 func (p page) Writes(kind string) bool {
-	if role, custom := p.console.o.Backend.(customRole); custom {
+	if role := p.console.o.Role; role != nil {
 		return role.Writes(kind)
 	}
 	return p.Operates()
@@ -77,7 +79,7 @@ func (p page) Writes(kind string) bool {
 
 // RoleName is the reader's role. Caller has only a custom role's rights on this page.
 func (p page) RoleName() futago.Role {
-	if role, custom := p.console.o.Backend.(customRole); custom {
+	if role := p.console.o.Role; role != nil {
 		return role.RoleName()
 	}
 	return p.Caller.Role

@@ -5,20 +5,10 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/go-chi/chi/v5"
-
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/site/display"
 )
-
-func (c *console) mountMonitoring(r chi.Router) {
-	r.Get("/wall", c.member(c.overviewPage))
-	r.Get("/part/unhandled", c.member(c.unhandledPart))
-	r.Get("/silences", c.member(c.silencesPage))
-	r.Get("/monitors", c.member(c.monitorsPage))
-	r.Get("/monitors/{name}", c.member(c.monitorPage))
-}
 
 // shownBusiest is the length of the overview's lists of nodes and jobs.
 const shownBusiest = 5

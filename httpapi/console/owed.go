@@ -11,14 +11,6 @@ import (
 	"github.com/futago/futago/internal/job/work"
 )
 
-type workReader interface {
-	UnfinishedWork(ctx context.Context, unit futago.JobID) ([]work.UnfinishedWork, error)
-}
-
-type workOperator interface {
-	OperateWork(ctx context.Context, id string, op work.WorkOperation) (work.WorkOutcome, error)
-}
-
 // shownWork is how many pieces of work the page lists.
 const shownWork = 200
 
@@ -29,8 +21,8 @@ type owedBody struct {
 
 func (c *console) owedPage(w http.ResponseWriter, r *http.Request, who Caller) (err error) {
 	var b owedBody
-	reader, ok := c.o.Backend.(workReader)
-	if ok {
+	reader := c.o.Services.Jobs
+	if reader != nil {
 		b.List, err = reader.UnfinishedWork(r.Context(), futago.JobID(typed(r.URL.Query().Get("unit"))))
 	}
 	if err != nil {
@@ -45,7 +37,7 @@ func (c *console) operateWork(w http.ResponseWriter, r *http.Request, _ Caller) 
 	if err := readForm(w, r, maxForm); err != nil {
 		return err
 	}
-	by, err := c.o.Changes(r, r.PostForm.Get("key"))
+	by, err := c.actor(r)
 	if err != nil {
 		return err
 	}
@@ -55,13 +47,13 @@ func (c *console) operateWork(w http.ResponseWriter, r *http.Request, _ Caller) 
 		"waive":    {Verb: work.VerbWaive},
 	}[r.PostForm.Get("verb")]
 	op.Comment = typed(r.PostForm.Get("comment"))
-	operator, ok := by.(workOperator)
-	if !known || !ok || len(op.Comment) > maxComment {
+	operator := c.o.Services.Jobs
+	if !known || operator == nil || len(op.Comment) > maxComment {
 		return errNoAction()
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
-	out, err := operator.OperateWork(ctx, chi.URLParam(r, "id"), op)
+	out, err := operator.OperateWork(ctx, by, chi.URLParam(r, "id"), op)
 	if err != nil {
 		return err
 	}

@@ -11,26 +11,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/go-chi/chi/v5"
-
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring/report"
 )
 
-func (c *console) mountReports(r chi.Router) {
-	r.Get("/reports", c.member(c.availabilityPage))
-	r.Get("/reports/jobs", c.member(c.jobReportPage))
-	r.Get("/part/availability", c.member(c.availabilityPart))
-	r.Get("/explore", c.member(c.explorePage))
-	r.Get("/explore/top", c.member(c.topSeries))
-	r.Get("/dashboards", c.member(c.dashboardsPage))
-	r.Get("/dashboards/{name}", c.member(c.dashboardPage))
-}
-
 func (c *console) metricSource(ctx context.Context) (timeseries.Source, error) {
-	reader, ok := c.o.Backend.(monitorReader)
-	if !ok {
+	reader := c.o.Services.Monitors
+	if reader == nil {
 		return timeseries.Source{}, futago.Errorf(futago.CodeNotFound, "this server has no metric history")
 	}
 	return reader.MetricHistory(ctx)
@@ -230,7 +218,7 @@ func (c *console) jobReportPage(w http.ResponseWriter, r *http.Request, who Call
 	var jobs report.Jobs
 	f, err := c.reportForm(r)
 	if err == nil {
-		jobs, err = report.JobResults(r.Context(), c.o.Backend, f.Period, "")
+		jobs, err = report.JobResults(r.Context(), c.o.Backend, c.o.Services.Jobs, f.Period, "")
 	}
 	status, err := f.refuse(r, err)
 	if err != nil {

@@ -149,8 +149,8 @@ func (b *scheduleBody) place(starts []futago.PlannedStart) (next time.Time) {
 }
 
 func (c *console) schedulePage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	reader, ok := c.o.Backend.(triggerReader)
-	if !ok {
+	reader := c.triggers
+	if reader == nil {
 		return futago.Errorf(futago.CodeNotFound, "this server has no triggers")
 	}
 	v, now := r.URL.Query(), c.localNow(r)

@@ -13,11 +13,6 @@ import (
 	"github.com/futago/futago/internal/job/batch"
 )
 
-// unitReader is an optional part of Backend.
-type unitReader interface {
-	SessionUnit(ctx context.Context, id string) (futago.JobUnit, error)
-}
-
 // jobBar is a job's time within its session, in percent.
 type jobBar struct{ Left, Width float64 }
 
@@ -82,8 +77,8 @@ func (b sessionBody) Narrow() bool {
 }
 
 func (c *console) drawSession(ctx context.Context, b *sessionBody, all []*jobRow) ([]jobMap, error) {
-	reader, ok := c.o.Backend.(unitReader)
-	if !ok {
+	reader := c.o.Services.Jobs
+	if reader == nil {
 		return nil, nil
 	}
 	unit, err := reader.SessionUnit(ctx, b.ID)

@@ -2,7 +2,6 @@ package console
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"math"
 	"net/http"
@@ -11,22 +10,16 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/subject"
 )
 
 // storedObjects decodes the objects of a kind that the role sees.
-func storedObjects[T any](ctx context.Context, b Backend, kind *resource.Declaration[T]) ([]T, error) {
-	lister, ok := b.(objectLister)
-	if !ok {
+func storedObjects[T any](ctx context.Context, objects subject.Objects, kind *resource.Declaration[T]) ([]T, error) {
+	if objects == nil {
 		return nil, futago.Errorf(futago.CodeNotFound, "this server has no %s", kind.Plural)
 	}
-	objects, err := lister.ListObjects(ctx, kind, record.Range{})
-	list := make([]T, len(objects))
-	for i := 0; err == nil && i < len(list); i++ {
-		err = json.Unmarshal(objects[i].Value, &list[i])
-	}
-	return list, err
+	return subject.All(ctx, objects, kind)
 }
 
 // silenceReasons returns the comments of the silences that the role sees, by name.
@@ -35,7 +28,7 @@ func (c *console) silenceReasons(ctx context.Context) map[string]string {
 	if !c.reads("silences") {
 		return reasons
 	}
-	silences, _ := storedObjects(ctx, c.o.Backend, alert.Silences) // their own page reports the error
+	silences, _ := storedObjects(ctx, c.o.Services.Objects, alert.Silences) // their own page reports the error
 	for i := range silences {
 		reasons[silences[i].Name] = silences[i].Comment
 	}
@@ -98,7 +91,7 @@ type silencePreview struct {
 }
 
 func (c *console) silencesPage(w http.ResponseWriter, r *http.Request, who Caller) error {
-	stored, err := storedObjects(r.Context(), c.o.Backend, alert.Silences)
+	stored, err := storedObjects(r.Context(), c.o.Services.Objects, alert.Silences)
 	if err != nil {
 		return err
 	}

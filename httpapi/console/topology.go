@@ -18,7 +18,7 @@ func (c *console) topologyOf(ctx context.Context, x *repository.Index, id futago
 	if !c.reads("dependencies") {
 		return t
 	}
-	dependencies, _ := storedObjects(ctx, c.o.Backend, alert.Dependencies) // a backend may have none
+	dependencies, _ := storedObjects(ctx, c.o.Services.Objects, alert.Dependencies) // a backend may have none
 	nodesOf := func(places []futago.FacilityID) (nodes []futago.FacilityID) {
 		for _, place := range places {
 			nodes = append(nodes, x.Nodes(place)...)
@@ -48,7 +48,7 @@ func (c *console) topologyOf(ctx context.Context, x *repository.Index, id futago
 func (c *console) splitScopes(ctx context.Context, scopes []*scopeRow) (own, ofTemplates []*scopeRow) {
 	var site []templates.Template
 	if c.reads("templates") {
-		site, _ = storedObjects(ctx, c.o.Backend, templates.Templates) // a backend may have none
+		site, _ = storedObjects(ctx, c.o.Services.Objects, templates.Templates) // a backend may have none
 	}
 	for _, s := range scopes {
 		name := string(s.ID)

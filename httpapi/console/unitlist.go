@@ -73,8 +73,8 @@ func (c *console) recentSessions(ctx context.Context, unit futago.JobID, limit i
 
 func (c *console) triggersByUnit(ctx context.Context) (map[futago.JobID][]futago.TriggerStatus, error) {
 	byUnit := map[futago.JobID][]futago.TriggerStatus{}
-	reader, ok := c.o.Backend.(triggerReader)
-	if !ok {
+	reader := c.triggers
+	if reader == nil {
 		return byUnit, nil
 	}
 	all, err := reader.Triggers(ctx)

@@ -41,7 +41,7 @@ manager/groups.go
 manager/reign.go
 manager/status.go
 manager/halted.go
-manager/alertsilences.go
+manager/internal/serve/alertsilences.go
 manager/*.go SwitchLeader handOver standby notLeading ForwardChange hostFencing assess explain problem
 manager/forecast/*.go
 manager/internal/clusteralerts/*.go

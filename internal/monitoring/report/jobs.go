@@ -38,21 +38,17 @@ type JobSource interface {
 	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
 }
 
-// workSource is a [JobSource] that also knows the starts that were missed.
-type workSource interface {
+// Work knows the starts that were missed. It is nil for a server that keeps no records of work.
+type Work interface {
 	UnfinishedWork(ctx context.Context, unit futago.JobID) ([]work.UnfinishedWork, error)
 }
 
 // addMissed counts the starts that were due in a period, and that no session has taken up.
-func addMissed(ctx context.Context, source JobSource, p Period, unit futago.JobID, rows map[futago.JobID]UnitRow) error {
-	owing, ok := source.(workSource)
-	if !ok {
+func addMissed(ctx context.Context, owing Work, p Period, unit futago.JobID, rows map[futago.JobID]UnitRow) error {
+	if owing == nil {
 		return nil
 	}
 	list, err := owing.UnfinishedWork(ctx, unit)
-	if futago.CodeOf(err) == futago.CodeNotFound { // a role's view of a backend that keeps no work
-		return nil
-	}
 	for _, w := range list {
 		if w.State == "missed" && !w.Due.Before(p.From) && w.Due.Before(p.To) {
 			row := rows[w.Unit]
@@ -64,7 +60,7 @@ func addMissed(ctx context.Context, source JobSource, p Period, unit futago.JobI
 }
 
 // JobResults reports on one unit, or on all if unit is empty. Units that never ran have a row too.
-func JobResults(ctx context.Context, source JobSource, p Period, unit futago.JobID) (Jobs, error) {
+func JobResults(ctx context.Context, source JobSource, owing Work, p Period, unit futago.JobID) (Jobs, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeLimit)
 	defer cancel()
 	units, err := source.JobUnits(ctx)
@@ -86,7 +82,7 @@ func JobResults(ctx context.Context, source JobSource, p Period, unit futago.Job
 		q.Before = page.Next
 	}
 	if err == nil {
-		err = addMissed(ctx, source, p, unit, rows)
+		err = addMissed(ctx, owing, p, unit, rows)
 	}
 	if err != nil {
 		return Jobs{}, explainTimeout(ctx, err)

@@ -77,7 +77,7 @@ func (s sessions) Sessions(_ context.Context, q futago.SessionQuery) (futago.Ses
 	return futago.SessionPage{Sessions: []futago.SessionHead{head}, Next: (q.Before + 1) % uint64(len(s))}, nil
 }
 
-type owing struct{ sessions }
+type owing struct{}
 
 func (owing) UnfinishedWork(context.Context, futago.JobID) ([]work.UnfinishedWork, error) {
 	return []work.UnfinishedWork{
@@ -88,7 +88,7 @@ func (owing) UnfinishedWork(context.Context, futago.JobID) ([]work.UnfinishedWor
 }
 
 func TestMissedStartDidNotRun(t *testing.T) {
-	got, err := JobResults(t.Context(), owing{sessions{{State: futago.JobRunning, StartedAt: now}}}, Period{now.Add(-day), now}, "night")
+	got, err := JobResults(t.Context(), sessions{{State: futago.JobRunning, StartedAt: now}}, owing{}, Period{now.Add(-day), now}, "night")
 	if err != nil || len(got.Rows) != 1 || got.Rows[0].NotRun != 1 {
 		t.Errorf("got %+v, %v; want one start that did not run", got.Rows, err)
 	}
@@ -103,7 +103,7 @@ func TestOnlySessionsThatRanSucceed(t *testing.T) {
 		ended(futago.JobRan, futago.JobWarning, time.Hour), ended(futago.JobRan, futago.JobAbnormal, time.Hour),
 		ended(futago.JobStopped, futago.JobNormal, time.Hour), ended(futago.JobSkipped, futago.JobNormal, time.Hour),
 		{State: futago.JobRunning, StartedAt: now},
-	}, Period{now.Add(-day), now}, "")
+	}, nil, Period{now.Add(-day), now}, "")
 	for _, want := range []string{"\r\nnight,7,2,1,2,1,1,40.000,2.500,4.000,2027-03-30T08:00:00+09:00,", "\r\nidle,0,0,0,0,0,0,,,,"} {
 		if err != nil || !strings.Contains(string(got.CSV()), want) {
 			t.Errorf("no %q in %s (%v)", want, got.CSV(), err)

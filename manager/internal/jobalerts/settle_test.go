@@ -90,7 +90,7 @@ func TestSimMissingDaysAfterAnEditOfTheTrigger(t *testing.T) {
 				}
 				setTrigger(s, c.edited)
 				req.DryRun = true
-				out, _, err := s.Leader().Scheduler.StartByHand(s.Context(), request(s), req)
+				out, err := s.Services().Jobs.StartDays(s.Context(), tasktest.Actor(), req)
 				if err != nil || !out.Days[0].Repeats || !strings.Contains(out.Days[0].Note, unfinished(s, "u")[0].ID) {
 					s.Errorf("got %+v and %v, want a warning that names the work", out, err)
 				}

@@ -15,56 +15,32 @@ import (
 	"github.com/futago/futago/internal/fact/japanese"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/ledger"
-	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
 )
 
-func request(s *tasktest.Sim) scheduler.Request {
-	return scheduler.Request{Replica: s.Replica(), ID: task.NewID(), User: "test"}
-}
-
 // byHand is futago jobs run. It returns "" if no session was started.
 func byHand(s *tasktest.Sim, req batch.BusinessDays) (string, error) {
-	out, proposals, err := s.Leader().Scheduler.StartByHand(s.Context(), request(s), req)
-	for _, p := range proposals {
-		err = s.Propose(p)
-	}
+	out, err := s.Services().Jobs.StartDays(s.Context(), tasktest.Actor(), req)
 	return out.ID, err
 }
 
 // tryContinue is futago jobs continue.
 func tryContinue(s *tasktest.Sim, id string, op work.WorkOperation) (string, error) {
-	out, p, err := s.Leader().Scheduler.Continue(s.Context(), request(s), id, op)
-	if err == nil {
-		err = s.Propose(p)
-	}
+	out, err := s.Services().Jobs.OperateWork(s.Context(), tasktest.Actor(), id, op)
 	return out.Session, err
 }
 
 // checked is an operation on a session, as the API checks it. It returns the session that continues.
 func checked(s *tasktest.Sim, op futago.JobOperation) (string, error) {
-	p, err := s.Leader().Scheduler.Operate(s.Context(), request(s), op)
-	if err != nil {
-		return "", err
-	}
-	switch next := p.(type) {
-	case *command.StartSession:
-		op.Session = next.Session.ID
-	case *command.OperateSession:
-		op.Session = next.Operation.Session
-	}
-	return op.Session, s.Propose(p)
+	return s.Services().Jobs.OperateSession(s.Context(), tasktest.Actor(), op)
 }
 
 func waive(s *tasktest.Sim, id string) {
-	s.Write(scheduler.WaiverSequence, func(b *record.Batch) error {
-		_, err := s.Leader().Scheduler.Waive(s.Context(), request(s), id, "no need", b)
-		return err
-	})
+	_, err := s.Services().Jobs.OperateWork(s.Context(), tasktest.Actor(), id, work.WorkOperation{Verb: work.VerbWaive, Comment: "no need"})
+	s.Must(err)
 }
 
 // play is the agents of a session and of those within it. It returns the runs as "job node", in order.

@@ -10,9 +10,6 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
-	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/replica/record"
-	"github.com/futago/futago/manager/internal/task"
 )
 
 // Receiver is a webhook that records what it accepted.
@@ -105,21 +102,17 @@ func (r *Receiver) Await(name string, p alert.Priority) (notice alert.Notice) {
 	return notice
 }
 
-// Alerts lists up to 1,000 alerts, as the API does.
+// Alerts lists up to 1,000 alerts.
 func (s *Sim) Alerts(q alert.Query) []alert.Alert {
 	s.Helper()
-	r := s.Replica()
 	q.Limit = 1000
-	page, err := alert.List(s.Context(), r.Records(), r.Machine.Index(private.Key{}), q, nil)
+	page, err := s.Services().Alerts.Alerts(s.Context(), q)
 	s.Must(err)
 	return page.Alerts
 }
 
-// Operate requests an operator's action, which the leader takes within a second. To silence
-// an alert, set a silence.
+// Operate takes an operator's action on alerts.
 func (s *Sim) Operate(op alert.Operation) {
 	s.Helper()
-	s.Must(op.Validate())
-	r := alert.Request{Operation: op, ID: task.NewID().String(), By: "test", At: s.Now().UTC()}
-	s.Write("alert requests", func(b *record.Batch) error { return alert.Requests.Put(b, r.DocName(), r) })
+	s.Must(s.Services().Alerts.OperateAlerts(s.Context(), Actor(), op))
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/safemode"
+	"github.com/futago/futago/manager/internal/serve"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
@@ -65,14 +66,15 @@ type member struct {
 // process is one run of a manager. It is the task.Raft of its replica, and Raft's state machine.
 type process struct {
 	*member
-	ctx     context.Context
-	cancel  context.CancelFunc
-	env     task.Env
-	replica *task.Replica
-	raft    *raft.Raft
-	link    *raft.InmemTransport
-	term    atomic.Pointer[Term] // while it acts as leader
-	running sync.WaitGroup
+	ctx      context.Context
+	cancel   context.CancelFunc
+	env      task.Env
+	replica  *task.Replica
+	services *serve.Services
+	raft     *raft.Raft
+	link     *raft.InmemTransport
+	term     atomic.Pointer[Term] // while it acts as leader
+	running  sync.WaitGroup
 
 	gate    sync.Mutex // orders requests with the end of ctx
 	pending sync.WaitGroup
@@ -140,6 +142,7 @@ func (m *member) start() {
 			return p.replica, nil
 		},
 	}
+	p.services = p.newServices()
 	_, p.link = raft.NewInmemTransportWithTimeout(raft.ServerAddress(m.id), heartbeat)
 	p.raft, err = raft.NewRaft(m.config(), p, m.log, m.log, raft.NewDiscardSnapshotStore(), transport{p.link, p})
 	s.Must(err)
@@ -211,12 +214,16 @@ func (p *process) apply(ctx context.Context, data []byte) (machine.Result, error
 	return result, nil
 }
 
-// Propose implements task.Raft. As on a real node, it repeats the proposal at whichever member leads.
-func (p *process) Propose(ctx context.Context, proposal command.Proposal) (machine.Result, error) {
+func (p *process) encode(proposal command.Proposal) ([]byte, error) {
 	if p.replica.Machine.Version(private.Key{}) < clusterversion.V4 { // as a Raft node does
 		command.DropFacts(private.Key{}, proposal)
 	}
-	data, err := command.Encode(proposal)
+	return command.Encode(proposal)
+}
+
+// Propose implements task.Raft. As on a real node, it repeats the proposal at whichever member leads.
+func (p *process) Propose(ctx context.Context, proposal command.Proposal) (machine.Result, error) {
+	data, err := p.encode(proposal)
 	if err != nil {
 		return machine.Result{}, err
 	}

@@ -3,8 +3,8 @@
 // manager that leads runs the real tasks. A simulated minute takes a fraction of a second.
 //
 // The links between members, the network, the checks, the disks' free space and the cluster's
-// status are simulated. The test plays agents and the hosts of failover groups. There is no API,
-// snapshot, fence device or remote shell.
+// status are simulated. The test plays agents and the hosts of failover groups. Requests call the
+// real [Sim.Services]. There is no HTTP API, snapshot, fence device or remote shell.
 //
 // A seed fixes the test's choices. It does not fix the order of goroutines or Raft's election
 // timeouts, so a failure may need several runs of its seed.

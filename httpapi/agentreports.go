@@ -1,0 +1,53 @@
+package httpapi
+
+import (
+	"net/http"
+
+	"github.com/go-chi/chi/v5"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// These routes serve enrolled agents, which have no role.
+
+func (a *API) agentMonitorRoutes(r chi.Router) {
+	b := a.o.Services.Monitors
+	if b == nil {
+		return
+	}
+	r.Post(monitoring.PlanPath, agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, _ struct{}) {
+		plan, err := b.MonitorPlan(r.Context(), who)
+		a.reply(w, r, plan, err)
+	}))
+	r.Post(monitoring.ReportPath, agentCall(a, monitoring.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in monitoring.Report) {
+		a.reply(w, r, nil, b.MonitorReport(r.Context(), who, in))
+	}))
+}
+
+func (a *API) agentGuestRoutes(r chi.Router) {
+	b := a.o.Services.Groups
+	if b == nil {
+		return
+	}
+	r.Post(guest.AgentPath, agentCall(a, guest.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in guest.Report) {
+		reply, err := b.GuestReport(r.Context(), who, in)
+		a.reply(w, r, reply, err)
+	}))
+}
+
+func (a *API) realServerRoutes(r chi.Router) {
+	b := a.o.Services.Groups
+	if b == nil {
+		return
+	}
+	r.Post(lb.PlanPath, agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, _ struct{}) {
+		plan, err := b.RealServerPlan(who)
+		a.reply(w, r, plan, err)
+	}))
+	r.Post(lb.ReportPath, agentCall(a, lb.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in lb.Report) {
+		a.reply(w, r, nil, b.RealServerReport(who, in))
+	}))
+}

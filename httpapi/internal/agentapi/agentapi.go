@@ -1,0 +1,16 @@
+// Package agentapi has the routes of agent packages, enrolment tokens and WinRM.
+package agentapi
+
+import (
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+type routes = rest.Routes[subject.Agents]
+
+// Register adds the operations.
+func Register(router rest.Router) {
+	r := rest.For(router, func(c rest.Caller) subject.Agents { return c.Agents })
+	winrmRoutes(r)
+	fleetRoutes(r)
+}

@@ -1,0 +1,41 @@
+package agentapi
+
+import (
+	"context"
+
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/run/winrm"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+// limited is the service as a custom role sees it.
+type limited struct {
+	rest.Limits
+	next subject.Agents // not embedded: a new method must state its limits to compile
+}
+
+// Limited returns the service within the limits of a custom role.
+func Limited(next subject.Agents, limits rest.Limits) subject.Agents { return limited{limits, next} }
+
+// Only a role without limits can be granted the routes of these methods.
+
+func (v limited) AgentPackages() fleet.Files {
+	return v.next.AgentPackages()
+}
+
+func (v limited) ClusterCA() []byte {
+	return v.next.ClusterCA()
+}
+
+func (v limited) EnrolmentTokens(ctx context.Context) ([]fleet.EnrolmentToken, error) {
+	return v.next.EnrolmentTokens(ctx)
+}
+
+func (v limited) RevokeEnrolmentToken(ctx context.Context, a subject.Actor, id string) error {
+	return v.next.RevokeEnrolmentToken(ctx, a, id)
+}
+
+func (v limited) CallWinRM(context.Context, subject.Actor, winrm.Call) (winrm.CallResult, error) {
+	return winrm.CallResult{}, v.Closed("CallWinRM")
+}

@@ -1,0 +1,150 @@
+package alertapi
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"html/template"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/acklink"
+	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/fact/japanese"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+// ackPage shows what the message has shown, and nothing of the console.
+var ackPage = sync.OnceValue(func() *template.Template {
+	return template.Must(template.New("").Parse(`<!doctype html>
+<html lang="{{.Language}}"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark"><meta name="robots" content="noindex"><title>Futago</title>
+<link rel="stylesheet" href="/static/console.css"><link rel="icon" href="/static/icon.svg"><main>{{with .Title}}<h1>{{.}}</h1>{{end}}{{with .Message}}<p>{{.}}</p>{{end}}
+{{with .Result}}<p class="note" role="status"><strong>{{.}}</strong></p>{{else}}<form class="sign-in" method="post">
+<label>{{.Name}} <input name="owner" maxlength="40" autocomplete="name"></label>
+<button>{{.Button}}</button></form>{{end}}</main></html>
+`))
+})
+
+type ackView struct{ Language, Title, Message, Result, Name, Button string }
+
+// maxAckForm limits the body of the form, in bytes.
+const maxAckForm = 1024
+
+// LinkPage is the page of acknowledgement links. The link's signature stands for a sign-in, so its
+// services have no limits. A GET changes nothing, because mail scanners follow links.
+type LinkPage struct {
+	Server  rest.Server
+	Alerts  subject.Alerts
+	Objects subject.Objects
+	Key     acklink.Key
+}
+
+// ackVisit is a request with a link.
+type ackVisit struct {
+	link    acklink.Link
+	channel notify.Channel
+	alert   alert.Alert
+}
+
+var errAckLink = futago.Errorf(futago.CodeForbidden, "the link is not valid")
+
+// openAckLink refuses a link whose channel is gone or no longer has links, which is how they are revoked.
+func (p LinkPage) openAckLink(ctx context.Context, token string) (v ackVisit, err error) {
+	link, valid := p.Key.Verify(token, p.Server.Now())
+	if !valid {
+		return v, errAckLink
+	}
+	v.link = link
+	if p.Alerts == nil {
+		return v, rest.ErrUnsupported
+	}
+	stored, err := p.Objects.GetObject(ctx, notify.Channels, link.Channel)
+	if err == nil {
+		err = json.Unmarshal(stored.Value, &v.channel)
+	}
+	if err == nil {
+		v.alert, err = p.Alerts.Alert(ctx, link.Alert)
+	}
+	outdated := !v.channel.Acknowledge || v.channel.LinkSerial != link.Serial || v.alert.Since.Unix() != link.Since
+	if futago.CodeOf(err) == futago.CodeNotFound || err == nil && outdated {
+		return ackVisit{}, errAckLink
+	}
+	return v, err
+}
+
+func (p LinkPage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), rest.Timeout)
+	defer cancel()
+	v, err := p.openAckLink(ctx, r.URL.Query().Get(acklink.Param))
+	if err == nil && r.Method == http.MethodPost {
+		var answered bool
+		answered, err = p.Server.RelayForm(w, r)
+		if answered {
+			return
+		}
+		if err == nil {
+			err = p.acknowledge(ctx, &v, w, r)
+		}
+	}
+	language, view := fact.English, ackView{Language: "en"}
+	if v.channel.Language == "ja" || v.channel.Name == "" && strings.HasPrefix(r.Header.Get("Accept-Language"), "ja") {
+		language, view.Language = japanese.Language, "ja"
+	}
+	status := http.StatusOK
+	var result *futago.Fact
+	switch {
+	case futago.CodeOf(err) == futago.CodeForbidden:
+		status, result = http.StatusForbidden, alertfact.LinkInvalid.New()
+	case err != nil:
+		status, result = p.Server.Status(ctx, err), alertfact.LinkFailed.New()
+	case !v.alert.Open():
+		result = alertfact.LinkEnded.New()
+	case v.alert.Ack != nil:
+		result = alertfact.LinkTaken.New(v.alert.Ack.Owner)
+	}
+	if err == nil {
+		view.Title, view.Message = v.alert.Title(), language.Text(alert.Said(v.alert.Source, v.alert.Message, v.alert.Fact))
+	}
+	if result != nil {
+		view.Result = language.Text(result)
+	}
+	view.Name, view.Button = language.Text(alertfact.LinkName.New()), language.Text(alertfact.LinkButton.New())
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(status)
+	_ = ackPage().Execute(w, view) // the reader has gone
+}
+
+// acknowledge takes an alert that is open and has no owner, and reads it again.
+func (p LinkPage) acknowledge(ctx context.Context, v *ackVisit, w http.ResponseWriter, r *http.Request) (err error) {
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(rest.Timeout)) // every real connection has deadlines
+	r.Body = http.MaxBytesReader(w, r.Body, maxAckForm)
+	if err := r.ParseForm(); err != nil {
+		return futago.Errorf(futago.CodeInvalid, "the form cannot be read").Wrap(err)
+	}
+	if !v.alert.Open() || v.alert.Ack != nil {
+		return nil
+	}
+	owner := strings.Join(strings.Fields(r.PostForm.Get("owner")), " ")
+	who := subject.Actor{Name: alert.LinkUser + v.channel.Name}
+	_, _ = rand.Read(who.Proposal[:]) // never fails
+	entry := p.Server.Audit(ctx)
+	entry.Who, entry.Detail = who.Name, fmt.Sprintf("alert %d, sent to %s, for %q", v.alert.ID, cmp.Or(v.link.Recipient, "channel "+v.channel.Name), owner)
+	err = p.Alerts.AcknowledgeByLink(ctx, who, v.alert.ID, owner)
+	if err == nil {
+		v.alert, err = p.Alerts.Alert(ctx, v.alert.ID)
+	}
+	if err == nil && v.alert.Open() && v.alert.Ack == nil {
+		return futago.Errorf(futago.CodeUnknown, "the acknowledgement has not taken effect yet")
+	}
+	return err
+}

@@ -1,0 +1,50 @@
+package alertapi
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+func alertRoutes(r routes) {
+	const path = "/api/v1/alerts"
+	tags := []string{"alerts"}
+	type listInput struct {
+		rest.Consistent
+		alert.Query
+	}
+	rest.Handle(r, huma.Operation{
+		OperationID: "list-alerts", Path: path, Tags: tags, Summary: "List alerts", Description: "Open alerts, worst first, with the status of each scope.",
+	}, rest.Reads("alerts"), func(ctx context.Context, alerts subject.Alerts, in *listInput) (alert.Page, error) {
+		return alerts.Alerts(ctx, in.Query)
+	})
+	type getInput struct {
+		rest.Consistent
+		ID uint64 `path:"id"`
+	}
+	get := huma.Operation{
+		OperationID: "get-alert", Path: path + "/{id}", Tags: tags, Summary: "Get one alert",
+		Description: "Its history lists who was notified and when, or what withheld the notification.",
+	}
+	rest.Errors(&get, http.StatusNotFound)
+	rest.Handle(r, get, rest.Reads("alerts"), func(ctx context.Context, alerts subject.Alerts, in *getInput) (alert.Alert, error) {
+		return alerts.Alert(ctx, in.ID)
+	})
+	rest.Do(r, huma.Operation{
+		OperationID: "test-channel", Method: http.MethodPost, Path: "/api/v1/channels/{name}/test", Tags: tags, Summary: "Send a test message",
+		Description: "Every request sends one. A failed delivery is a 409 with the cause.",
+	}, rest.Operates("channels"), func(ctx context.Context, alerts subject.Alerts, in *rest.Named) error {
+		return alerts.TestChannel(withWarningHeaders(ctx, r), in.Name, nil)
+	})
+	rest.Do(r, huma.Operation{
+		OperationID: "operate-alerts", Method: http.MethodPost, Path: path + "/operations", Tags: tags, Summary: "Acknowledge, comment on, silence or resolve alerts",
+		Description: "Alerts that have resolved meanwhile are skipped.",
+	}, rest.Operates("alerts"), func(ctx context.Context, alerts subject.Alerts, in *rest.Body[alert.Operation]) error {
+		return alerts.OperateAlerts(ctx, r.Actor(ctx), in.Body)
+	})
+}

@@ -1,0 +1,111 @@
+package alertapi
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/amapi"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+// amRoutes serves the part of Alertmanager's API that amtool uses for alerts and silences.
+// Alertmanager describes it, so it is not in the OpenAPI document.
+func amRoutes(r routes) {
+	silences := rest.For(r.Router, func(c rest.Caller) subject.Objects { return c.Objects })
+	operation := func(id, method, path string) huma.Operation {
+		return huma.Operation{OperationID: id, Method: method, Path: "/api/v2/" + path, Hidden: true, DefaultStatus: http.StatusOK}
+	}
+	rest.Handle(r, operation("am-list-alerts", http.MethodGet, "alerts"), rest.Reads("alerts"), amAlerts)
+	rest.Handle(silences, operation("am-list-silences", http.MethodGet, "silences"), rest.Reads("silences"), amSilences)
+	rest.Handle(silences, operation("am-get-silence", http.MethodGet, "silence/{name}"), rest.Reads("silences"), amSilence)
+	rest.Handle(silences, operation("am-post-silence", http.MethodPost, "silences"), rest.Writes("silences"),
+		func(ctx context.Context, objects subject.Objects, in *rest.Body[json.RawMessage]) (amReply, error) {
+			return amPostSilence(ctx, objects, r.Actor(ctx), in)
+		})
+	rest.Do(silences, operation("am-expire-silence", http.MethodDelete, "silence/{name}"), rest.Writes("silences"),
+		func(ctx context.Context, objects subject.Objects, in *rest.Named) error {
+			return amExpireSilence(ctx, objects, r.Actor(ctx), in)
+		})
+}
+
+// amReply keeps Alertmanager's types out of the document's schemas.
+type amReply = json.RawMessage
+
+func amReplyOf[T any](v T, err error) (amReply, error) {
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(v)
+}
+
+func amAlerts(ctx context.Context, alerts subject.Alerts, in *amapi.AlertQuery) (amReply, error) {
+	return amReplyOf(in.Alerts(ctx, alerts.Alerts, time.Now()))
+}
+
+type amFilter struct {
+	Filter []string `query:"filter,explode"`
+}
+
+func amSilences(ctx context.Context, objects subject.Objects, in *amFilter) (amReply, error) {
+	all, err := subject.All(ctx, objects, alert.Silences)
+	if err != nil {
+		return nil, err
+	}
+	return amReplyOf(amapi.Silences(all, in.Filter, time.Now()))
+}
+
+func storedSilence(ctx context.Context, objects subject.Objects, name string) (s alert.Silence, _ error) {
+	o, err := objects.GetObject(ctx, alert.Silences, name)
+	if err == nil {
+		err = json.Unmarshal(o.Value, &s)
+	}
+	return s, err
+}
+
+func storeSilence(ctx context.Context, objects subject.Objects, who subject.Actor, s *alert.Silence) error {
+	doc, err := json.Marshal(s)
+	if err == nil {
+		_, err = objects.ChangeObjects(ctx, who, alert.Silences, resource.Change{Set: []json.RawMessage{doc}})
+	}
+	return err
+}
+
+func amSilence(ctx context.Context, objects subject.Objects, in *rest.Named) (amReply, error) {
+	s, err := storedSilence(ctx, objects, in.Name)
+	return amReplyOf(amapi.SilenceOf(&s, time.Now()), err)
+}
+
+func amPostSilence(ctx context.Context, objects subject.Objects, who subject.Actor, in *rest.Body[json.RawMessage]) (amReply, error) {
+	var posted amapi.Silence
+	if err := json.Unmarshal(in.Body, &posted); err != nil {
+		return nil, futago.Errorf(futago.CodeInvalid, "the body is not a valid silence: %.200s", err)
+	}
+	name := posted.ID
+	if name == "" {
+		name = amapi.NewID(who.Proposal)
+	} else if _, err := storedSilence(ctx, objects, name); err != nil {
+		return nil, err
+	}
+	s, err := posted.Convert(name, time.Now())
+	if err == nil {
+		err = storeSilence(ctx, objects, who, &s)
+	}
+	return amReplyOf(map[string]string{"silenceID": name}, err)
+}
+
+func amExpireSilence(ctx context.Context, objects subject.Objects, who subject.Actor, in *rest.Named) error {
+	s, err := storedSilence(ctx, objects, in.Name)
+	if err != nil {
+		return err
+	}
+	amapi.Expire(&s, time.Now().UTC())
+	return storeSilence(ctx, objects, who, &s)
+}

@@ -1,0 +1,44 @@
+package alertapi
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+func channelTestRoutes(r routes) {
+	schema := r.API.OpenAPI().Components.Schemas.Schema(notify.Channels.Type(), true, "")
+	rest.Do(r, huma.Operation{
+		OperationID: "test-draft-channel", Method: http.MethodPost, Path: "/api/v1/channel-tests", Tags: []string{"alerts"},
+		Summary:     "Send a test message through a channel without storing it",
+		Description: "Masked secrets are those of the stored channel. A failed delivery is a 409 with the cause.",
+		RequestBody: &huma.RequestBody{Content: map[string]*huma.MediaType{"application/json": {Schema: schema}}},
+	}, rest.Writes("channels"), func(ctx context.Context, alerts subject.Alerts, in *rest.Body[json.RawMessage]) error {
+		// Only a caller who could store the channel may test it.
+		c := r.Caller(ctx)
+		if err := c.Needs(notify.Channels.RoleFor(in.Body)); err != nil {
+			return fmt.Errorf("%s: %w", notify.Channels.AdminField, err)
+		}
+		dry := resource.WithRequest(ctx, &resource.Request{DryRun: true, MayWrite: c.MayWrite})
+		masked, err := c.Objects.ChangeObjects(dry, r.Actor(ctx), notify.Channels, resource.Change{Set: []json.RawMessage{in.Body}})
+		if err != nil {
+			return err
+		}
+		r.Audit(ctx).Detail = string(masked[0].Value)
+		return alerts.TestChannel(withWarningHeaders(ctx, r), masked[0].Name, in.Body)
+	})
+}
+
+// withWarningHeaders adds the warnings of a delivery to the response.
+func withWarningHeaders(ctx context.Context, server rest.Server) context.Context {
+	return warning.WithReceiver(ctx, func(text string) { server.Warn(ctx, text) })
+}

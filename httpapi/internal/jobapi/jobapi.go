@@ -1,0 +1,18 @@
+// Package jobapi has the routes of business days, planned runs and unfinished work.
+package jobapi
+
+import (
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+type routes = rest.Routes[subject.Jobs]
+
+// Register adds the operations.
+func Register(router rest.Router) {
+	r := rest.For(router, func(c rest.Caller) subject.Jobs { return c.Jobs })
+	workRoutes(r)
+	batchRoutes(r)
+}
+
+var tags = []string{"jobs"}

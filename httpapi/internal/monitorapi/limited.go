@@ -1,0 +1,90 @@
+package monitorapi
+
+import (
+	"context"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+// limited is the service as a custom role sees it.
+type limited struct {
+	rest.Limits
+	next subject.Monitors // not embedded: a new method must state its limits to compile
+}
+
+// Limited returns the service within the limits of a custom role.
+func Limited(next subject.Monitors, limits rest.Limits) subject.Monitors {
+	return limited{limits, next}
+}
+
+func (v limited) MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error) {
+	r, err := v.Reach(ctx)
+	if err != nil {
+		return monitoring.Page{}, err
+	}
+	if q.Summary {
+		p, err := v.next.MonitorStatus(ctx, q)
+		p.Summary.Nodes = slices.DeleteFunc(p.Summary.Nodes, func(n monitoring.NodeSummary) bool { return !r.Covers(n.Node) })
+		return p, err
+	}
+	list, err := rest.FillPage(&q.After, func() ([]monitoring.Status, string, error) {
+		p, err := v.next.MonitorStatus(ctx, q)
+		return p.Statuses, p.Next, err
+	}, func(s monitoring.Status) bool { return r.Covers(s.Node) })
+	return monitoring.Page{Statuses: list, Next: q.After}, err
+}
+
+func (v limited) MetricHistory(ctx context.Context) (timeseries.Source, error) {
+	r, err := v.Reach(ctx)
+	if err != nil {
+		return timeseries.Source{}, err
+	}
+	if !v.Reads("monitors") {
+		return timeseries.Source{}, v.Role.Deny("read monitors")
+	}
+	source, err := v.next.MetricHistory(ctx)
+	source.Visible = r.Covers
+	return source, err
+}
+
+// Only a role without limits can be granted the routes of these methods.
+
+func (v limited) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monitoring.Status, error) {
+	return v.next.TestMonitor(ctx, m)
+}
+
+func (v limited) WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error) {
+	return v.next.WalkSNMP(ctx, q)
+}
+
+func (v limited) PrometheusReceiver() (promalert.Receiver, error) {
+	return v.next.PrometheusReceiver()
+}
+
+func (v limited) SeriesCensus(context.Context) (timeseries.Census, error) {
+	return timeseries.Census{}, v.Closed("SeriesCensus")
+}
+
+func (v limited) ScanRecords() (record.Reader, error) {
+	return nil, v.Closed("ScanRecords")
+}
+
+func (v limited) WriteScans(context.Context, subject.Actor, func(record.Reader, *record.Batch) error) error {
+	return v.Closed("WriteScans")
+}
+
+func (v limited) MonitorPlan(context.Context, futago.Agent) (monitoring.Plan, error) {
+	return monitoring.Plan{}, v.Closed("MonitorPlan")
+}
+
+func (v limited) MonitorReport(context.Context, futago.Agent, monitoring.Report) error {
+	return v.Closed("MonitorReport")
+}

@@ -1,0 +1,202 @@
+package monitorapi
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"path"
+	"slices"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/repository"
+)
+
+type (
+	scanInput struct {
+		rest.Consistent
+		ID uint64 `path:"id"`
+	}
+	proposalInput struct {
+		rest.Consistent
+		discovery.ScanSelection
+		ID uint64 `path:"id"`
+	}
+	acceptInput struct {
+		ID   uint64 `path:"id"`
+		Body *discovery.ScanSelection
+	}
+	stopScanInput struct {
+		ID uint64 `path:"id"`
+	}
+)
+
+// scanRoutes are closed to custom roles, because a scan sends credentials to any address.
+func scanRoutes(r routes) {
+	operation := func(id, method, path, summary, description string) huma.Operation {
+		op := huma.Operation{OperationID: id, Method: method, Path: discovery.ScansPath + path, Tags: []string{"repository"}, Summary: summary, Description: description}
+		rest.Errors(&op, http.StatusNotFound)
+		return op
+	}
+	rest.Handle(r, operation("list-scans", http.MethodGet, "", "List the scans of discovery", "The oldest first."), rest.Only(futago.RoleViewer), listScans)
+	rest.Handle(r, operation("get-scan", http.MethodGet, "/{id}", "Get a scan", "Poll it until its state is complete or incomplete."), rest.Only(futago.RoleViewer), getScan)
+	rest.Handle(r, operation("get-scan-proposal", http.MethodGet, "/{id}/proposal", "Get what a scan proposes", "Compares its findings with the current configuration."), rest.Only(futago.RoleViewer),
+		func(ctx context.Context, _ subject.Monitors, in *proposalInput) (discovery.ScanProposal, error) {
+			p, _, err := scanProposal(ctx, r.Caller(ctx), in)
+			return p, err
+		})
+	rest.Handle(r, operation("start-scan", http.MethodPost, "", "Start a scan", "Returns at once, and changes no configuration."), rest.Only(futago.RoleOperator), scanChanges{r}.startScan)
+	rest.Handle(r, operation("stop-scan", http.MethodPost, "/{id}/stop", "Stop a scan", "Its findings so far stay."), rest.Only(futago.RoleOperator), scanChanges{r}.stopScan)
+	rest.Handle(r, operation("accept-scan", http.MethodPost, "/{id}/accept", "Accept what a scan proposes", "Returns what was stored. A repeated request stores what is still missing."),
+		rest.Only(futago.RoleOperator), scanChanges{r}.acceptScan)
+}
+
+func listScans(ctx context.Context, monitors subject.Monitors, _ *struct{ rest.Consistent }) ([]discovery.Scan, error) {
+	r, err := monitors.ScanRecords()
+	if err != nil {
+		return nil, err
+	}
+	all, err := discovery.Scans.Scan(ctx, r, record.Range{})
+	return append([]discovery.Scan{}, all...), err
+}
+
+func getScan(ctx context.Context, monitors subject.Monitors, in *scanInput) (discovery.Scan, error) {
+	r, err := monitors.ScanRecords()
+	if err != nil {
+		return discovery.Scan{}, err
+	}
+	return discovery.Get(ctx, r, in.ID)
+}
+
+// scanChanges has the handlers that start, stop and accept scans.
+type scanChanges struct{ rest.Server }
+
+func (h scanChanges) startScan(ctx context.Context, monitors subject.Monitors, in *rest.Body[discovery.ScanSettings]) (discovery.Scan, error) {
+	who := h.Actor(ctx)
+	x, err := h.Caller(ctx).Site.Repository(ctx)
+	if err != nil {
+		return discovery.Scan{}, err
+	}
+	s := discovery.Scan{By: who.Name, Request: who.Proposal.String(), Settings: in.Body}
+	err = monitors.WriteScans(ctx, who, func(r record.Reader, batch *record.Batch) error {
+		if err := s.Settings.Check(ctx, r, x); err != nil {
+			return err
+		}
+		return s.Enqueue(ctx, r, batch, h.Now())
+	})
+	return s, err
+}
+
+func (h scanChanges) stopScan(ctx context.Context, monitors subject.Monitors, in *stopScanInput) (discovery.Scan, error) {
+	who := h.Actor(ctx)
+	var s discovery.Scan
+	err := monitors.WriteScans(ctx, who, func(r record.Reader, batch *record.Batch) (err error) {
+		if s, err = discovery.Get(ctx, r, in.ID); err != nil || !s.Open() {
+			return err
+		}
+		s.Skip(s.Left(), who.Name+" stopped the scan")
+		return s.Put(batch, h.Now())
+	})
+	return s, err
+}
+
+func scanProposal(ctx context.Context, c rest.Caller, in *proposalInput) (p discovery.ScanProposal, w discovery.Writes, _ error) {
+	r, err := c.Monitors.ScanRecords()
+	if err != nil {
+		return p, w, err
+	}
+	s, err := discovery.Get(ctx, r, in.ID)
+	if err != nil {
+		return p, w, err
+	}
+	hosts, errHosts := s.Hosts(ctx, r)
+	site, available, errSite := templateSite(ctx, c)
+	credentials, err := subject.All(ctx, c.Objects, monitoring.Credentials)
+	if err := cmp.Or(errHosts, errSite, err); err != nil {
+		return p, w, err
+	}
+	return discovery.Propose(discovery.Site{Site: site, Templates: available, Credentials: credentials}, &s, hosts, in.ScanSelection)
+}
+
+// nextStep returns the actor of one of a request's several changes. Those of a repeated
+// request differ from the first ones, so they must not share IDs.
+func nextStep(who subject.Actor) subject.Actor {
+	_, _ = rand.Read(who.Proposal[:]) // never fails
+	return who
+}
+
+func (h scanChanges) acceptScan(ctx context.Context, _ subject.Monitors, in *acceptInput) (discovery.ScanProposal, error) {
+	who := h.Actor(ctx)
+	var p discovery.ScanProposal
+	var w discovery.Writes
+	request := &resource.Request{}
+	differences, err := h.Caller(ctx).ChangeRepository(resource.WithRequest(ctx, request), nextStep(who), func(e *repository.Edit) (err error) {
+		if p, w, err = scanProposal(ctx, h.Caller(ctx), &proposalInput{ID: in.ID, ScanSelection: *cmp.Or(in.Body, &discovery.ScanSelection{})}); err != nil {
+			return err
+		} else if p.Scan.Open() {
+			return futago.Errorf(futago.CodeConflict, "scan %d is still %s", in.ID, p.Scan.State).WithAction("wait, or run futago discover stop %d", in.ID)
+		}
+		return e.Import(w.Repository, false)
+	})
+	if err != nil {
+		return discovery.ScanProposal{}, err
+	}
+	p.Notes = append(p.Notes, request.Notes...)
+	for _, d := range differences {
+		h.Audit(ctx).Changes = append(h.Audit(ctx).Changes, access.ImportChange(d))
+	}
+	if err = storeAccepted(ctx, h, who, alert.Dependencies, w.Dependencies); err == nil {
+		err = storeAccepted(ctx, h, who, monitoring.Monitors, w.Monitors)
+	}
+	if err != nil {
+		return discovery.ScanProposal{}, fmt.Errorf("the nodes are stored, but not all their dependencies and monitors; accept the scan again for the rest: %w", err)
+	}
+	return p, nil
+}
+
+func storeAccepted[T any](ctx context.Context, h scanChanges, who subject.Actor, k *resource.Declaration[T], list []T) error {
+	const perChange = 500
+	for part := range slices.Chunk(list, perChange) {
+		var c resource.Change
+		for i := range part {
+			doc, err := json.Marshal(&part[i])
+			if err != nil {
+				return err
+			}
+			c.Set = append(c.Set, doc)
+		}
+		stored, err := h.Caller(ctx).Objects.ChangeObjects(ctx, nextStep(who), k, c)
+		if err != nil {
+			return err
+		}
+		for _, o := range stored {
+			h.Audit(ctx).Changes = append(h.Audit(ctx).Changes, access.Change{Object: path.Join(k.Plural, o.Name), After: o.Value})
+		}
+	}
+	return nil
+}
+
+// Proposal returns what a scan proposes, or nil while it runs.
+func Proposal(ctx context.Context, c rest.Caller, id uint64) (*discovery.ScanProposal, error) {
+	if c.Monitors == nil {
+		return nil, rest.ErrUnsupported
+	}
+	scan, err := getScan(ctx, c.Monitors, &scanInput{ID: id})
+	if err != nil || scan.Open() {
+		return nil, err
+	}
+	p, _, err := scanProposal(ctx, c, &proposalInput{ID: id})
+	return &p, err
+}

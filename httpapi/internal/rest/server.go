@@ -1,0 +1,82 @@
+package rest
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/repository"
+)
+
+// Timeout bounds the work for one request, apart from streams.
+const Timeout = 30 * time.Second
+
+// ErrUnsupported is the reply of a server that lacks a route's service.
+var ErrUnsupported error = futago.Errorf(futago.CodeNotFound, "this server does not support the operation")
+
+// Server is what routes use of the API. Each context is that of a request.
+type Server interface {
+	// Wrap adds what all operations have in common to one and its handler.
+	Wrap(op *huma.Operation, route Route, f Handler) Handler
+	// AtLeader is the middleware of a read that only the leader can answer.
+	AtLeader(ctx huma.Context, next func(huma.Context))
+
+	Caller(ctx context.Context) Caller
+	// Actor is who makes the change, with the ID that makes its repetition harmless.
+	Actor(ctx context.Context) subject.Actor
+	// Audit returns the audit entry in progress.
+	Audit(ctx context.Context) *access.Entry
+	SkipAudit(ctx context.Context)
+	// Warn adds a warning to the response.
+	Warn(ctx context.Context, text string)
+	VerifyRead(ctx context.Context) error
+	Now() time.Time
+
+	// The rest is for routes outside the OpenAPI document.
+
+	// Guard admits the callers of a route. Only its refusals are audited.
+	Guard(route string, need Need, next http.HandlerFunc) http.HandlerFunc
+	// Admit takes one of the route's slots.
+	Admit(ctx context.Context, route string) (leave func(), err error)
+	// Relay sends a request to the leader, and reports whether that is another manager.
+	Relay(ctx context.Context, w http.ResponseWriter, r *http.Request) (standby bool, err error)
+	// RelayForm sends a form to the leader, and reports whether that has answered.
+	RelayForm(w http.ResponseWriter, r *http.Request) (answered bool, err error)
+	// Status returns the HTTP status of an error.
+	Status(ctx context.Context, err error) int
+	// Refuse answers with a problem document. Invalid is the status of [futago.CodeInvalid].
+	Refuse(ctx context.Context, w http.ResponseWriter, r *http.Request, err error, invalid int)
+}
+
+// Caller is who makes a request, with everything that it can reach, within the limits of its role.
+type Caller struct {
+	subject.Services
+	Site Site
+	Name string
+	// Role is the built-in role that the caller has on this route.
+	Role futago.Role
+	// Needs refuses a caller below a built-in role.
+	Needs func(futago.Role) error
+	// MayWrite refuses a kind that the caller cannot change without limits.
+	MayWrite func(resource.Info) error
+	// ChangeRepository refuses a caller who cannot change all nodes.
+	ChangeRepository func(context.Context, subject.Actor, func(*repository.Edit) error) ([]repository.Difference, error)
+}
+
+// Site is what routes and limits read from the released Backend.
+type Site interface {
+	Repository(ctx context.Context) (*repository.Index, error)
+	Agents(ctx context.Context) ([]futago.AgentStatus, error)
+	Event(ctx context.Context, id uint64) (futago.Event, error)
+	JobUnits(ctx context.Context) ([]futago.JobUnitHead, error)
+	JobUnit(ctx context.Context, id futago.JobID) (futago.JobUnit, error)
+	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
+	Session(ctx context.Context, id string) (futago.SessionDetail, error)
+	Trigger(ctx context.Context, name string) (futago.Trigger, error)
+}

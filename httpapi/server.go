@@ -1,0 +1,115 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/repository"
+)
+
+// server implements [rest.Server], which documents the methods.
+type server struct{ a *API }
+
+func routerOf(a *API, api huma.API) rest.Router { return rest.Router{Server: server{a}, API: api} }
+
+func (s server) Wrap(op *huma.Operation, route rest.Route, f handler) handler {
+	switch route.Mode {
+	case rest.Read:
+		op.Method = http.MethodGet
+		op.Middlewares = append(huma.Middlewares{s.a.forwardStrongRead}, op.Middlewares...)
+		_, canBeStrong := route.Input.FieldByName("Consistency")
+		if canBeStrong {
+			op.Parameters = append(op.Parameters, forwardParameter())
+		}
+	case rest.Change:
+		op.Parameters = append(op.Parameters, keyParameter(), forwardParameter())
+		errorsOf(op, http.StatusNotFound, http.StatusConflict, http.StatusMisdirectedRequest, http.StatusGatewayTimeout, http.StatusInsufficientStorage)
+		op.Middlewares = append(huma.Middlewares{s.a.prepare}, op.Middlewares...)
+	case rest.Local:
+	}
+	return s.a.wrap(op, route.Need, route.Output, f)
+}
+
+func (s server) AtLeader(ctx huma.Context, next func(huma.Context)) {
+	if !s.a.forwarded(ctx) {
+		next(ctx)
+	}
+}
+
+func (s server) Caller(ctx context.Context) rest.Caller {
+	c := callerOf(ctx)
+	v := s.a.view(ctx)
+	return rest.Caller{
+		Services: v.services, Site: v.Backend, Name: c.name, Role: c.role, MayWrite: c.mayWrite,
+		Needs: func(role futago.Role) error { return allows(c, role) },
+		ChangeRepository: func(ctx context.Context, a subject.Actor, edit func(*repository.Edit) error) ([]repository.Difference, error) {
+			if err := c.mayWrite(kinds.Nodes.Info); err != nil {
+				return nil, err
+			}
+			return v.ChangeRepository(ctx, Actor(a), edit)
+		},
+	}
+}
+
+func (s server) Actor(ctx context.Context) subject.Actor { return subject.Actor(s.a.actor(ctx)) }
+
+func (server) Audit(ctx context.Context) *access.Entry { return &draftOf(ctx).Entry }
+
+func (server) SkipAudit(ctx context.Context) { draftOf(ctx).skip = true }
+
+func (server) Warn(ctx context.Context, text string) {
+	exchangeOf(ctx).AppendHeader(warning.Header, text)
+}
+
+func (s server) VerifyRead(ctx context.Context) error { return s.a.o.Backend.VerifyRead(ctx) }
+
+func (s server) Now() time.Time { return s.a.o.Now() }
+
+func (s server) Guard(route string, need rest.Need, next http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		c, err := callerOf(r.Context()).meet(route, need)
+		if err != nil {
+			writeProblem(w, r, s.a.problem(r.Context(), err))
+			return
+		}
+		s.SkipAudit(r.Context())
+		next(w, withCaller(r, c))
+	}
+}
+
+func (s server) Admit(ctx context.Context, route string) (func(), error) {
+	class := s.a.admission[route]
+	return class.leave, class.enter(ctx, callerOf(ctx))
+}
+
+func (s server) Relay(ctx context.Context, w http.ResponseWriter, r *http.Request) (bool, error) {
+	cluster := s.a.o.Services.Cluster
+	if cluster == nil || s.a.leads(caller{}) == nil {
+		return false, nil
+	}
+	return true, cluster.ForwardChange(ctx, w, r, callerOf(ctx).local)
+}
+
+func (s server) RelayForm(w http.ResponseWriter, r *http.Request) (bool, error) {
+	return s.a.forwardForm(w, r, caller{})
+}
+
+func (s server) Status(ctx context.Context, err error) int { return s.a.problem(ctx, err).Status }
+
+func (s server) Refuse(ctx context.Context, w http.ResponseWriter, r *http.Request, err error, invalid int) {
+	p := s.a.problem(ctx, err)
+	if p.Status == http.StatusUnprocessableEntity {
+		p.Status = invalid
+		p.Title = http.StatusText(invalid)
+	}
+	writeProblem(w, r, p)
+}

@@ -1,0 +1,184 @@
+// Package subject declares a manager's services, one for each subject. The REST API and the console
+// call them, and manager/internal/serve implements them.
+package subject
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/access/sso"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/keyring"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/run/winrm"
+	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// Services are what a manager offers beyond the released httpapi.Backend.
+// All are nil with another program's Backend.
+type Services struct {
+	Objects  Objects
+	Alerts   Alerts
+	Monitors Monitors
+	Jobs     Jobs
+	Groups   Groups
+	Agents   Agents
+	Cluster  Cluster
+	Accounts Accounts
+}
+
+// Actor is who asks for a change. It converts to and from httpapi.Actor, which describes the fields.
+type Actor struct {
+	Name     string
+	Proposal command.ID
+	Local    bool
+}
+
+// Objects reads and changes configuration. Objects are returned with masked secrets.
+type Objects interface {
+	ListObjects(ctx context.Context, k resource.Kind, r record.Range) ([]resource.Object, error)
+	GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error)
+	ChangeObjects(ctx context.Context, a Actor, k resource.Kind, c resource.Change) ([]resource.Object, error)
+	// References returns the references to an object, or without a kind those that lead nowhere.
+	References(ctx context.Context, k resource.Kind, name string) ([]resource.Link, error)
+
+	// These set several objects, all or none, and return warnings.
+	SetJobUnits(ctx context.Context, a Actor, list []futago.JobUnit) ([]string, error)
+	SetTriggers(ctx context.Context, a Actor, list []futago.Trigger) ([]string, error)
+	SetGroups(ctx context.Context, a Actor, list []futago.Group) ([]string, error)
+}
+
+// All decodes the objects of a kind.
+func All[T any](ctx context.Context, from Objects, k *resource.Declaration[T]) ([]T, error) {
+	objects, err := from.ListObjects(ctx, k, record.Range{})
+	if err != nil {
+		return nil, err
+	}
+	list := make([]T, len(objects))
+	for i, o := range objects {
+		if err := json.Unmarshal(o.Value, &list[i]); err != nil {
+			return nil, err
+		}
+	}
+	return list, nil
+}
+
+// Alerts serves alerts, their channels, event rules and the notes on events.
+type Alerts interface {
+	Alerts(ctx context.Context, q alert.Query) (alert.Page, error)
+	Alert(ctx context.Context, id uint64) (alert.Alert, error)
+	OperateAlerts(ctx context.Context, a Actor, op alert.Operation) error
+	AcknowledgeByLink(ctx context.Context, a Actor, id uint64, owner string) error
+	// TestChannel tests the stored channel, or a draft unless that is nil.
+	TestChannel(ctx context.Context, name string, draft json.RawMessage) error
+
+	TestRules(ctx context.Context, d eventrule.Draft) (eventrule.Report, error)
+	UploadMIBs(ctx context.Context, a Actor, files []mib.File, dryRun bool) ([]mib.Report, error)
+
+	// EventNotes returns one view for each event.
+	EventNotes(ctx context.Context, events []futago.Event) ([]eventnote.View, error)
+	// ListEventNotes returns notes in the order of their events.
+	ListEventNotes(ctx context.Context, within record.Range) ([]eventnote.Note, error)
+	NoteEvents(ctx context.Context, a Actor, op eventnote.Operation) error
+}
+
+// Monitors serves checks, their metrics and discovery.
+type Monitors interface {
+	MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error)
+	TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monitoring.Status, error)
+	WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error)
+
+	MetricHistory(ctx context.Context) (timeseries.Source, error)
+	// SeriesCensus and PrometheusReceiver fail unless this manager leads.
+	SeriesCensus(ctx context.Context) (timeseries.Census, error)
+	PrometheusReceiver() (promalert.Receiver, error)
+
+	ScanRecords() (record.Reader, error)
+	WriteScans(ctx context.Context, a Actor, fill func(record.Reader, *record.Batch) error) error
+
+	// Agents call these.
+	MonitorPlan(ctx context.Context, a futago.Agent) (monitoring.Plan, error)
+	MonitorReport(ctx context.Context, a futago.Agent, r monitoring.Report) error
+}
+
+// Jobs serves business days, planned runs and the records of work.
+type Jobs interface {
+	StartDays(ctx context.Context, a Actor, req batch.BusinessDays) (batch.StartedDays, error)
+	ChangePlannedRun(ctx context.Context, a Actor, trigger string, op batch.PlanOperation) (futago.PlannedStart, error)
+	// SessionUnit returns the definition that a job session started with.
+	SessionUnit(ctx context.Context, id string) (futago.JobUnit, error)
+
+	UnfinishedWork(ctx context.Context, unit futago.JobID) ([]work.UnfinishedWork, error)
+	// WorkUnits returns the unit of a piece of work, "" if there is none, and the definition in its latest session, if any.
+	WorkUnits(ctx context.Context, id string) (futago.JobID, *futago.JobUnit, error)
+	OperateWork(ctx context.Context, a Actor, id string, op work.WorkOperation) (work.WorkOutcome, error)
+}
+
+// Groups serves the load balancer and guest probes.
+type Groups interface {
+	VirtualServices(ctx context.Context, pattern string) ([]lb.Service, error)
+	DiagnoseVirtualServices(ctx context.Context, pattern string) ([]lb.Finding, error)
+	OperateRealServer(ctx context.Context, a Actor, op lb.Operation) error
+	GuestStatus(ctx context.Context, name string) ([]guest.Status, error)
+
+	// Agents call these.
+	RealServerPlan(a futago.Agent) (lb.Plan, error)
+	RealServerReport(a futago.Agent, r lb.Report) error
+	GuestReport(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error)
+}
+
+// Agents serves the installation of agents, and nodes without one.
+type Agents interface {
+	AgentPackages() fleet.Files
+	ClusterCA() []byte
+	EnrolmentTokens(ctx context.Context) ([]fleet.EnrolmentToken, error)
+	RevokeEnrolmentToken(ctx context.Context, a Actor, id string) error
+	CallWinRM(ctx context.Context, a Actor, call winrm.Call) (winrm.CallResult, error)
+}
+
+// Cluster serves the managers themselves.
+type Cluster interface {
+	Fencing() fence.Service
+	ConfirmClock(ctx context.Context, a Actor, of futago.MemberID) (time.Time, error)
+	EndSafeMode(ctx context.Context, a Actor) ([]string, error)
+	SecretKey() keyring.SecretKey
+	RotateSecretKey(ctx context.Context, a Actor) error
+	Purge(ctx context.Context, a Actor, r retention.PurgeRequest) (retention.PurgeResult, error)
+
+	// ForwardChange relays a request to the leader. It writes nothing if it fails.
+	ForwardChange(ctx context.Context, w http.ResponseWriter, r *http.Request, local bool) error
+	// Applied reports whether a proposal has taken effect within the last day.
+	Applied(ctx context.Context, id command.ID) bool
+	ClusterVersion() clusterversion.Version
+	// CutOff reports whether the accounts that this manager knows may be out of date.
+	CutOff() bool
+}
+
+// Accounts serves sign-ins and the audit trail.
+type Accounts interface {
+	Audit(e access.Entry)
+	AuditTrail(ctx context.Context, q access.Query) (access.Page, error)
+	// Directory returns the directory of a name, or nil, and the user's name there, which may be empty.
+	Directory(ctx context.Context, name string) (*access.Directory, string, error)
+	SingleSignOn() (sso.Service, error)
+}

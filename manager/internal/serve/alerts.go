@@ -1,0 +1,102 @@
+package serve
+
+import (
+	"context"
+	"time"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+// Alerts implements [subject.Alerts].
+type Alerts struct {
+	*Host
+	mibs *task.View[*mib.Table]
+}
+
+// effectTimeout bounds how long a request waits for the leader's engine to act on it.
+const effectTimeout = 2 * time.Second
+
+func (s Alerts) Alerts(ctx context.Context, q alert.Query) (alert.Page, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return alert.Page{}, err
+	}
+	nodes, err := replica.Repository(ctx)
+	if err != nil {
+		return alert.Page{}, err
+	}
+	return alert.List(ctx, replica.Records(), nodes, q, evidenceFor(ctx, s.Host, q))
+}
+
+func (s Alerts) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return alert.Alert{}, err
+	}
+	a, err := alert.Explain(ctx, replica.Records(), id)
+	if err != nil {
+		return a, err
+	}
+	nodes, err := replica.Repository(ctx)
+	if err == nil {
+		a.Labels = a.AllLabels(nodes)
+	}
+	return a, err
+}
+
+// OperateAlerts commits a request for the leader's engine and waits briefly for its effect.
+func (s Alerts) OperateAlerts(ctx context.Context, a subject.Actor, op alert.Operation) error {
+	return s.requestOfAlerts(ctx, a, alert.Request{Operation: op})
+}
+
+// AcknowledgeByLink is OperateAlerts for the link in a message.
+func (s Alerts) AcknowledgeByLink(ctx context.Context, a subject.Actor, id uint64, owner string) error {
+	return s.requestOfAlerts(ctx, a, alert.Request{Operation: alert.Operation{Action: alert.ActionAck, IDs: []uint64{id}, Owner: owner}, ByLink: true})
+}
+
+func (s Alerts) requestOfAlerts(ctx context.Context, a subject.Actor, req alert.Request) error {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return err
+	}
+	if err := req.Validate(); err != nil {
+		return err
+	}
+	req.ID, req.By, req.At = a.Proposal.String(), a.Name, s.Env.Now().UTC()
+	records := replica.Records()
+	targets, err := req.Targets(ctx, records)
+	if err != nil || len(targets) == 0 {
+		return err
+	}
+	switch req.Action {
+	case alert.ActionSilence:
+		err = silenceAlerts(ctx, s, a, &req, targets)
+	case alert.ActionUnsilence:
+		if err = checkOwnSilences(targets); err == nil {
+			err = endAlertSilences(ctx, s, a, records, targets)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	err = s.WriteRecords(ctx, a, "alert requests", func(b *record.Batch) error { return alert.Requests.Put(b, req.DocName(), req) })
+	if err != nil {
+		return err
+	}
+	if l := s.Term(); l != nil {
+		l.Alerts.Wake()
+	}
+	wait, cancel := context.WithTimeout(ctx, effectTimeout)
+	defer cancel()
+	for pending := true; pending && wait.Err() == nil; _, pending, _ = alert.Requests.Get(wait, records, req.DocName()) {
+		task.Sleep(wait, task.MinWait)
+	}
+	if req.Action == alert.ActionResolve { // only now, or the alerts would be notified first
+		return endAlertSilences(ctx, s, a, records, targets)
+	}
+	return nil
+}

@@ -1,0 +1,50 @@
+package serve
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+func silenceAlerts(ctx context.Context, s Alerts, a subject.Actor, req *alert.Request, targets []alert.Alert) error {
+	return SetObjects(ctx, s.Host, a, alert.Silences, func(context.Context) (list []alert.Silence, _ error) {
+		for _, t := range targets {
+			list = append(list, alert.Silence{Name: fmt.Sprint(alert.OwnSilence, t.ID), Comment: req.Comment, Subject: &t.Subject, Until: req.At.Add(req.For.D())})
+		}
+		return list, nil
+	})
+}
+
+// checkOwnSilences refuses an alert that a wider silence withholds.
+func checkOwnSilences(targets []alert.Alert) error {
+	for _, t := range targets {
+		if t.Silenced() && !t.HasOwnSilence() {
+			return futago.Errorf(futago.CodeConflict, "alert %d is withheld by %s, which is not its own", t.ID, t.Withheld).WithAction("end that silence in the list of silences")
+		}
+	}
+	return nil
+}
+
+// endAlertSilences also ends those of earlier alerts with the same subjects.
+func endAlertSilences(ctx context.Context, s Alerts, a subject.Actor, records record.Reader, targets []alert.Alert) error {
+	all, err := alert.Silences.All(ctx, records)
+	var ended []alert.Silence
+	now := s.Env.Now().UTC()
+	for _, v := range all {
+		active := strings.HasPrefix(v.Name, alert.OwnSilence) && v.Subject != nil && v.From.Before(now) && v.Until.After(now)
+		if active && slices.ContainsFunc(targets, func(t alert.Alert) bool { return t.Subject == *v.Subject }) {
+			v.Until = now
+			ended = append(ended, v)
+		}
+	}
+	if err != nil || ended == nil {
+		return err
+	}
+	return SetObjects(ctx, s.Host, a, alert.Silences, func(context.Context) ([]alert.Silence, error) { return ended, nil })
+}

@@ -1,0 +1,46 @@
+package serve
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/catalog"
+)
+
+// channelTestTimeout is shorter than a client waits.
+const channelTestTimeout = 12 * time.Second
+
+// TestChannel sends a test message from this manager, bypassing the outbox.
+func (s Alerts) TestChannel(ctx context.Context, name string, draft json.RawMessage) error {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return err
+	}
+	c, found, err := notify.Channels.Records().Get(ctx, replica.Records(), name)
+	if draft != nil && err == nil {
+		b, _, refusal := catalog.Of(replica, s.Keys).Plan(ctx, notify.Channels, resource.Change{Set: []json.RawMessage{draft}})
+		if refusal != nil {
+			return refusal
+		}
+		c, found = notify.Channel{}, true
+		err = json.Unmarshal(b.Writes[0].Value, &c)
+	}
+	if err != nil {
+		return err
+	} else if !found {
+		return futago.Errorf(futago.CodeNotFound, "channel %q does not exist", name)
+	}
+	if err := resource.Open(&c, s.Keys); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, channelTestTimeout)
+	defer cancel()
+	if err := s.Courier.Test(ctx, &c); err != nil {
+		return futago.Errorf(futago.CodeConflict, "channel %q failed from manager %s: %v", name, s.Env.Member, err)
+	}
+	return nil
+}

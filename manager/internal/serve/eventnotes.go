@@ -1,0 +1,66 @@
+package serve
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+// EventNotes returns one view for each event.
+func (s Alerts) EventNotes(ctx context.Context, events []futago.Event) ([]eventnote.View, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	names, err := s.mibs.Get(ctx, replica)
+	if err != nil {
+		return nil, err
+	}
+	views := make([]eventnote.View, len(events))
+	for i, e := range events {
+		v := &views[i]
+		if v.Note, _, err = eventnote.Notes.Get(ctx, replica.Records(), alert.DocName(e.ID)); err != nil {
+			return nil, err
+		}
+		v.Event = e.ID
+		if e.Trap.SNMP != nil && e.Trap.SNMP.TrapOID != "" {
+			v.Named = names.Line(e.Trap.SNMP)
+		}
+	}
+	return views, nil
+}
+
+// ListEventNotes returns notes in the order of their events.
+func (s Alerts) ListEventNotes(ctx context.Context, within record.Range) ([]eventnote.Note, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	return eventnote.Notes.Scan(ctx, replica.Records(), within)
+}
+
+func (s Alerts) NoteEvents(ctx context.Context, a subject.Actor, op eventnote.Operation) error {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return err
+	}
+	if err := op.Validate(); err != nil {
+		return err
+	}
+	entry := eventnote.Entry{At: s.Env.Now().UTC(), By: a.Name, Action: op.Action, Comment: op.Comment, Request: a.Proposal.String()}
+	return s.WriteRecords(ctx, a, "event notes", func(b *record.Batch) error {
+		for _, id := range op.IDs {
+			if _, err := replica.Store.Event(ctx, id); err != nil {
+				return err
+			}
+			if err := eventnote.Add(ctx, replica.Records(), b, id, entry); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}

@@ -1,0 +1,98 @@
+package serve
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+// Agents implements [subject.Agents].
+type Agents struct{ *Host }
+
+const tokenSequence = "enrolment tokens"
+
+func (s Agents) AgentPackages() fleet.Files { return s.Packages }
+
+func (s Agents) ClusterCA() []byte { return s.CA() }
+
+func (s Agents) EnrolmentTokens(ctx context.Context) ([]fleet.EnrolmentToken, error) {
+	c, err := s.Catalog()
+	if err != nil {
+		return nil, err
+	}
+	return fleet.ListTokens(ctx, c.Reader, s.Env.Now())
+}
+
+// StoreToken returns the ID of a new token, which a request that can be repeated has chosen. Below cluster version 3 it stores nothing, because
+// the other manager would ignore a revocation.
+func (s Agents) StoreToken(ctx context.Context, t futago.AgentToken) (string, error) {
+	const maxIrrevocable = 7 * 24 * time.Hour
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return "", err
+	}
+	if replica.Machine.Version(private.Key{}) < clusterversion.V3 && t.ExpiresAt.Sub(s.Env.Now()) <= maxIrrevocable {
+		return rand.Text(), nil
+	}
+	if err := s.RequireVersion(ctx, clusterversion.V3); err != nil {
+		return "", err
+	}
+	t.ID = cmp.Or(t.ID, fleet.NewTokenID())
+	actor := subject.Actor{Name: t.CreatedBy, Local: true} // so a standby issues tokens too
+	sum := sha256.Sum256([]byte(t.ID))
+	copy(actor.Proposal[:], sum[:])
+	// Apply remembers the proposals of this sequence, so a repeated request cannot undo a revocation.
+	return t.ID, s.WriteRecords(ctx, actor, record.Configuration, func(b *record.Batch) error {
+		return fleet.AddToken(ctx, replica.Records(), b, t, s.Env.Expiry())
+	})
+}
+
+// hasToken answers only on the leader, whose replica is up to date.
+func (s Agents) hasToken(ctx context.Context, id string) (bool, error) {
+	replica, err := s.Env.Replica()
+	if err = cmp.Or(s.Leads(), err); err == nil {
+		err = replica.Raft.VerifyRead(ctx)
+	}
+	if err != nil {
+		return false, err
+	}
+	_, found, err := fleet.Tokens.Get(ctx, replica.Records(), id)
+	return found, err
+}
+
+// CheckRevocation refuses an enrolment token that was revoked.
+func (s Agents) CheckRevocation(ctx context.Context, t futago.AgentToken) error {
+	if !fleet.Stored(t) {
+		return nil
+	}
+	if found, err := s.hasToken(ctx, t.ID); found || err != nil {
+		return err
+	}
+	return futago.Errorf(futago.CodeUnauthorized, "token %s was revoked", t.ID).WithAction("issue another (futago token agent)")
+}
+
+func (s Agents) RevokeEnrolmentToken(ctx context.Context, a subject.Actor, id string) error {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return err
+	}
+	if repeated, err := replica.Store.Remembered(ctx, private.Key{}, a.Proposal); repeated || err != nil {
+		return err
+	}
+	return s.WriteRecords(ctx, a, tokenSequence, func(b *record.Batch) error {
+		if _, found, err := fleet.Tokens.Get(ctx, replica.Records(), id); !found {
+			return cmp.Or[error](err, futago.Errorf(futago.CodeNotFound, "enrolment token %q does not exist, or is already revoked or expired", id).WithAction("see futago agent tokens"))
+		}
+		fleet.Tokens.Delete(b, id)
+		return nil
+	})
+}

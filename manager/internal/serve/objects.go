@@ -1,0 +1,49 @@
+package serve
+
+import (
+	"context"
+
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/manager/internal/catalog"
+)
+
+// Objects implements the declared kinds of [subject.Objects].
+type Objects struct{ *Host }
+
+func (s Objects) ListObjects(ctx context.Context, k resource.Kind, r record.Range) ([]resource.Object, error) {
+	c, err := s.Catalog()
+	if err != nil {
+		return nil, err
+	}
+	return c.List(ctx, k, r)
+}
+
+func (s Objects) GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error) {
+	c, err := s.Catalog()
+	if err != nil {
+		return resource.Object{}, err
+	}
+	return c.Get(ctx, k, name)
+}
+
+// References returns the references to an object, or without a kind those that lead nowhere.
+func (s Objects) References(ctx context.Context, k resource.Kind, name string) ([]resource.Link, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	} else if k == nil {
+		return catalog.Broken(ctx, replica)
+	}
+	return catalog.Of(replica, nil).Users(ctx, k, name)
+}
+
+func (s Objects) ChangeObjects(ctx context.Context, a subject.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
+	e, err := s.Editor(a)
+	if err != nil {
+		return nil, err
+	}
+	out, err := e.Change(ctx, k, func(context.Context) (resource.Change, error) { return c, nil })
+	return out.Objects, err
+}

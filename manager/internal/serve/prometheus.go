@@ -1,0 +1,68 @@
+package serve
+
+import (
+	"context"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/metric/exposition"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/manager/internal/leader"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/repository"
+)
+
+// prometheusReceiver serves one request of remote write or of Alertmanager's API, on the leader.
+type prometheusReceiver struct {
+	*leader.Term
+	env   task.Env
+	nodes *repository.Index
+}
+
+func (s Monitors) PrometheusReceiver() (promalert.Receiver, error) {
+	env, l := s.Env, s.Term()
+	replica, err := env.Replica()
+	switch {
+	case err != nil:
+		return nil, err
+	case l == nil:
+		return nil, s.notLeading()
+	case replica.Machine.Version(private.Key{}) < clusterversion.V3:
+		return nil, futago.Errorf(futago.CodeUnavailable, "remote write and Alertmanager's API need cluster version 3").WithAction("finish the upgrade; see futago status")
+	}
+	return prometheusReceiver{l, env, replica.Machine.Index(private.Key{})}, nil
+}
+
+func (p prometheusReceiver) Write(ctx context.Context, sender string, series exposition.Packed) error {
+	return p.Samples.WriteSeries(ctx, monitoring.SeriesSet{
+		Series: series, Owner: samples.SenderPrefix + sender,
+		NodeOf: func(labels exposition.Labels) futago.FacilityID { return promalert.Registered(p.nodes, labels) },
+	})
+}
+
+// DeleteSeries has the recorder forget series and delete their rows.
+func (p prometheusReceiver) DeleteSeries(ctx context.Context, ids []uint32) error {
+	return p.Samples.Delete(ctx, ids)
+}
+
+func (p prometheusReceiver) Post(ctx context.Context, list []promalert.Posted) error {
+	refused := p.Alerts.RefusedPosts.Load()
+	for part := range slices.Chunk(list, alert.MaxSignals) {
+		signals := make([]alert.Signal, len(part))
+		for i := range part {
+			signals[i] = part[i].Signal(p.nodes, p.env.Now())
+		}
+		if err := p.Alerts.Submit(ctx, alert.Input{Signals: signals}); err != nil {
+			return futago.Errorf(futago.CodeUnavailable, "the alerts may not have been committed").WithAction("retry").Wrap(err)
+		}
+	}
+	if p.Alerts.RefusedPosts.Load() != refused {
+		return futago.Errorf(futago.CodeUnavailable, "%d alerts are open, so new ones are dropped", alert.MaxLive).WithAction("see futago alert")
+	}
+	return nil
+}

@@ -1,0 +1,26 @@
+package serve
+
+import (
+	"context"
+
+	"github.com/futago/futago/internal/metric/timeseries"
+)
+
+// SeriesCensus returns the leader's count of series. It fails on the standby.
+func (s Monitors) SeriesCensus(ctx context.Context) (timeseries.Census, error) {
+	l := s.Term()
+	if l == nil {
+		return timeseries.Census{}, s.notLeading()
+	}
+	return l.Samples.Census(ctx)
+}
+
+// MetricHistory returns this manager's copy of the history.
+func (s Monitors) MetricHistory(ctx context.Context) (timeseries.Source, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return timeseries.Source{}, err
+	}
+	nodes, err := replica.Repository(ctx)
+	return timeseries.Source{DB: replica.Metrics, Nodes: nodes}, err
+}

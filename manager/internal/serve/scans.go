@@ -1,0 +1,29 @@
+package serve
+
+import (
+	"context"
+
+	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+func (s Monitors) ScanRecords() (record.Reader, error) {
+	c, err := s.Catalog()
+	return c.Reader, err
+}
+
+// WriteScans stores the scans that users start and stop. The leader's task finds them there.
+func (s Monitors) WriteScans(ctx context.Context, a subject.Actor, fill func(record.Reader, *record.Batch) error) error {
+	r, err := s.ScanRecords()
+	if err == nil {
+		err = s.RequireVersion(ctx, clusterversion.V3)
+	}
+	if err != nil {
+		return err
+	}
+	a.Proposal = task.NewID() // fill recognises a repeated request
+	return s.WriteRecords(ctx, a, discovery.Sequence, func(b *record.Batch) error { return fill(r, b) })
+}

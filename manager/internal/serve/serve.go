@@ -1,0 +1,167 @@
+// Package serve implements the services of package subject. The manager and the simulation both
+// build them from a [Host], so simulated tests run the real request code.
+package serve
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"io"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/manager/agents"
+	"github.com/futago/futago/manager/internal/alerting"
+	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/manager/internal/leader"
+	"github.com/futago/futago/manager/internal/rules"
+	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// Host is what the services need from the process that runs them.
+type Host struct {
+	Env       task.Env
+	Keys      resource.Keys
+	Scheduler *scheduler.Scheduler
+	Courier   alerting.Courier
+	// Turn, Budget and AwaitLeader are those of each [catalog.Editor].
+	Turn        chan struct{}
+	Budget      *catalog.Budget
+	AwaitLeader func(context.Context) error
+
+	// Term returns nil unless this manager acts as the leader.
+	Term func() *leader.Term
+	// Leads fails, naming the leader, if that is the other manager.
+	Leads func() error
+	// Propose commits a client's change, and returns once this manager has applied it.
+	Propose func(context.Context, command.Proposal, subject.Actor) error
+	// Fetch asks another member one of its [Host.Queries].
+	Fetch func(ctx context.Context, member futago.MemberID, uri string) (io.ReadCloser, error)
+
+	// Packages and CA are what new agents download.
+	Packages fleet.Files
+	CA       func() []byte
+	// AgentSkew returns how far the clock of an agent is ahead.
+	AgentSkew func(id string) time.Duration
+	// ReportGuests takes the report of an agent on a hypervisor.
+	ReportGuests func(context.Context, futago.Agent, guest.Report) (guest.Reply, error)
+}
+
+// Services are the services of one manager.
+type Services struct {
+	*Host
+	Objects  Objects
+	Alerts   Alerts
+	Monitors Monitors
+	Jobs     Jobs
+	Groups   Groups
+	Agents   Agents
+	Accounts Accounts
+}
+
+// New returns the services of a host.
+func New(h *Host) *Services {
+	return &Services{
+		Host:     h,
+		Objects:  Objects{h},
+		Alerts:   Alerts{h, rules.WatchNames()},
+		Monitors: Monitors{h},
+		Jobs:     Jobs{h},
+		Groups:   Groups{h},
+		Agents:   Agents{h},
+		Accounts: Accounts{h},
+	}
+}
+
+// notLeading is the error of a request that needs the leader's tasks.
+func (s *Host) notLeading() error { return cmp.Or[error](s.Leads(), agents.ErrNotLeading) }
+
+// RequireVersion fails, naming the manager to upgrade, unless the cluster can have a version.
+func (s *Host) RequireVersion(ctx context.Context, v clusterversion.Version) error {
+	replica, err := s.Env.Replica()
+	if err != nil || replica.Machine.Version(private.Key{}) >= v {
+		return err
+	}
+	return s.Env.Propose(ctx, replica, task.NewID(), command.Of(entry.RaiseVersion{To: v}))
+}
+
+// Editor returns the editor of one request.
+func (s *Host) Editor(a subject.Actor) (catalog.Editor, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return catalog.Editor{}, err
+	}
+	return catalog.Editor{
+		Replica: replica, Keys: s.Keys, Now: s.Env.Now, Turn: s.Turn, Budget: s.Budget,
+		By: a.Name, ID: a.Proposal, Require: s.RequireVersion, AwaitLeader: s.AwaitLeader,
+		Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {
+			return s.Propose(ctx, p, subject.Actor{Name: a.Name, Local: a.Local, Proposal: id})
+		},
+	}, nil
+}
+
+// Catalog returns the configuration as of the last commit.
+func (s *Host) Catalog() (resource.Catalog, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return resource.Catalog{}, err
+	}
+	return catalog.Of(replica, s.Keys), nil
+}
+
+// WriteRecords commits a client's batch, and fills it again if another came first.
+func (s *Host) WriteRecords(ctx context.Context, a subject.Actor, sequence string, fill func(*record.Batch) error) error {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.Env.ProposeTimeout)
+	defer cancel()
+	for {
+		b, err := record.Begin(ctx, replica.Records(), sequence)
+		if err != nil {
+			return err
+		}
+		if err := cmp.Or(fill(&b), b.Check()); err != nil {
+			return err
+		}
+		err = s.Propose(ctx, command.Of(entry.WriteRecords(b)), a)
+		if futago.CodeOf(err) != futago.CodeConflict {
+			return err
+		}
+		task.Sleep(ctx, task.MinWait)
+		if ctx.Err() != nil {
+			return err
+		}
+	}
+}
+
+// SetObjects sets the objects that prepare returns. It runs while no other change does, so
+// it may read what is stored, such as the secrets that came back masked.
+func SetObjects[T any](ctx context.Context, s *Host, a subject.Actor, k *resource.Declaration[T], prepare func(context.Context) ([]T, error)) error {
+	e, err := s.Editor(a)
+	if err != nil {
+		return err
+	}
+	_, err = e.Change(ctx, k, func(ctx context.Context) (c resource.Change, _ error) {
+		list, err := prepare(ctx)
+		c.Set = make([]json.RawMessage, len(list))
+		for i := 0; err == nil && i < len(list); i++ {
+			if c.Set[i], err = json.Marshal(list[i]); err != nil {
+				err = futago.Errorf(futago.CodeInvalid, "a value cannot be stored").Wrap(err)
+			}
+		}
+		return c, err
+	})
+	return err
+}

@@ -1,0 +1,53 @@
+package tasktest
+
+import (
+	"context"
+	"io"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/manager/internal/leader"
+	"github.com/futago/futago/manager/internal/serve"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// Services returns the request code of the manager that leads.
+func (s *Sim) Services() *serve.Services { return s.Leader().process.services }
+
+// Actor returns the user "test" with the ID of a new request.
+func Actor() subject.Actor { return subject.Actor{Name: "test", Proposal: task.NewID()} }
+
+// newServices connects the manager's own request code to a simulated host.
+func (p *process) newServices() *serve.Services {
+	return serve.New(&serve.Host{
+		Env:       p.env,
+		Keys:      replicatest.Keys{},
+		Scheduler: p.scheduler(),
+		Courier:   p.courier(),
+		Turn:      make(chan struct{}, 1),
+		Propose:   p.proposeFor,
+		Leads:     func() error { return nil },
+		AgentSkew: func(string) time.Duration { return 0 },
+		Fetch:     func(context.Context, futago.MemberID, string) (io.ReadCloser, error) { return nil, errLink },
+		Term: func() *leader.Term {
+			t := p.term.Load()
+			if t == nil {
+				return nil
+			}
+			return t.Term
+		},
+	})
+}
+
+// proposeFor commits a request. Like a client, it repeats the proposal until its outcome is known.
+func (p *process) proposeFor(_ context.Context, proposal command.Proposal, a subject.Actor) error {
+	*proposal.Header() = command.Meta{ID: a.Proposal, At: p.env.Now().UTC(), By: a.Name}
+	data, err := p.encode(proposal)
+	if err != nil {
+		return err
+	}
+	return p.sim.commit(data)
+}

@@ -1,0 +1,90 @@
+package manager
+
+import (
+	"context"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/manager/internal/leader"
+	"github.com/futago/futago/manager/internal/serve"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// newServices connects the request code to this manager.
+func newServices(m *Manager) *serve.Services {
+	return serve.New(&serve.Host{
+		Env:       m.taskEnv(),
+		Keys:      m.dir.Keys(),
+		Scheduler: m.jobScheduler(),
+		Courier:   m.courier(),
+		Turn:      m.editing,
+		Budget:    m.budget,
+		Leads:     service{m}.leads,
+		Fetch:     m.link.Fetch,
+		Packages:  fleet.FilesOf(m.cfg.DataDir),
+		CA:        m.dir.Keys().CACertPEM,
+
+		AwaitLeader: func(ctx context.Context) error { return awaitCurrent(ctx, m) },
+		AgentSkew:   func(id string) time.Duration { return m.agents.Skew(private.Key{}, id) },
+		Term: func() *leader.Term {
+			l := m.leadership.Load()
+			if l == nil {
+				return nil
+			}
+			return l.Term
+		},
+		Propose: func(ctx context.Context, p command.Proposal, a subject.Actor) error {
+			return service{m}.propose(ctx, p, httpapi.Actor(a))
+		},
+		ReportGuests: func(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error) {
+			return reportAgentGuests(ctx, service{m}, a, r)
+		},
+	})
+}
+
+// subjectsOf returns the services that the API calls.
+func subjectsOf(m *Manager) subject.Services {
+	return subject.Services{
+		Objects:  objectService{m.services.Objects, service{m}},
+		Alerts:   m.services.Alerts,
+		Monitors: m.services.Monitors,
+		Jobs:     m.services.Jobs,
+		Groups:   m.services.Groups,
+		Agents:   m.services.Agents,
+		Cluster:  clusterService{m},
+		Accounts: accountService{m.services.Accounts, m},
+	}
+}
+
+// clusterService implements [subject.Cluster], which needs the manager itself.
+type clusterService struct{ m *Manager }
+
+// accountService adds this manager's audit trail to the sign-ins.
+type accountService struct {
+	serve.Accounts
+	m *Manager
+}
+
+// objectService adds the kinds that the released Backend prepares to the declared ones.
+type objectService struct {
+	serve.Objects
+	released service
+}
+
+func (s objectService) SetJobUnits(ctx context.Context, a subject.Actor, list []futago.JobUnit) ([]string, error) {
+	return s.released.SetJobUnits(ctx, httpapi.Actor(a), list)
+}
+
+func (s objectService) SetTriggers(ctx context.Context, a subject.Actor, list []futago.Trigger) ([]string, error) {
+	return s.released.SetTriggers(ctx, httpapi.Actor(a), list)
+}
+
+func (s objectService) SetGroups(ctx context.Context, a subject.Actor, list []futago.Group) ([]string, error) {
+	return nil, serve.SetObjects(ctx, s.Host, a, kinds.Groups, given(list...))
+}
