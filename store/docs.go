@@ -52,14 +52,23 @@ func putDoc(c *litedb.Conn, class, name string, v any) error {
 	return err
 }
 
-// parseDoc decodes a row of name, doc, sum.
-func parseDoc[T any](path, class string, r litedb.Row) (v T, err error) {
+// checkedDoc returns the JSON of a row of name, doc, sum.
+func checkedDoc(path, class string, r litedb.Row) (json.RawMessage, error) {
 	name, doc := r.Text(0), r.Bytes(1)
 	if docSum(class, name, doc) != r.Int(2) {
-		return v, litedb.Corrupt(path, "%s %q in %s fails its checksum", class, name, path)
+		return nil, litedb.Corrupt(path, "%s %q in %s fails its checksum", class, name, path)
+	}
+	return doc, nil
+}
+
+// parseDoc decodes a row of name, doc, sum.
+func parseDoc[T any](path, class string, r litedb.Row) (v T, err error) {
+	doc, err := checkedDoc(path, class, r)
+	if err != nil {
+		return v, err
 	}
 	if err := json.Unmarshal(doc, &v); err != nil {
-		return v, litedb.Corrupt(path, "%s %q in %s cannot be decoded", class, name, path).Wrap(err)
+		return v, litedb.Corrupt(path, "%s %q in %s cannot be decoded", class, r.Text(0), path).Wrap(err)
 	}
 	return v, nil
 }

@@ -35,7 +35,7 @@ func (r recordReader) Scan(ctx context.Context, class string, within record.Rang
 	}
 	err = r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		return c.Query(ctx, func(row litedb.Row) error {
-			v, err := parseDoc[json.RawMessage](c.Path(), class, row)
+			v, err := checkedDoc(c.Path(), class, row)
 			list = append(list, record.Doc{Class: class, Name: row.Text(0), Value: v})
 			return err
 		}, sql+" LIMIT +?", class, within.After, cmp.Or(within.Before, "\xff"), cmp.Or(within.Limit, -1))
