@@ -196,6 +196,7 @@ type Sink interface {
 
 // Alert is one incident, from the first problem of a subject to its recovery.
 type Alert struct {
+	// ID, Subject and Priority must precede Message; see decodeHead.
 	ID uint64 `json:"id"`
 	Subject
 	Priority Priority     `json:"priority" enum:"critical,warning,unknown,ok,removed,info"`

@@ -24,14 +24,24 @@ type Query struct {
 	To   time.Time `query:"to" doc:"Only alerts that began before this time."`
 	// History keeps the alerts' histories. It is for the timeline.
 	History bool
+	// ActiveFrom, if set, selects only alerts whose history has a line from this time until To.
+	ActiveFrom time.Time
 }
 
 // lookBack is how long before a period the search for resolved alerts ends.
 const lookBack = 35 * 24 * time.Hour
 
 func (q Query) overlaps(a *Alert) bool {
-	return (q.To.IsZero() || a.Since.Before(q.To)) && (a.Open() || !a.ChangedAt.Before(q.From))
+	return q.beforeEnd(a.Since) && (a.Open() || q.afterStart(a.ChangedAt))
 }
+
+func (q Query) afterStart(t time.Time) bool { return !t.Before(q.From) }
+
+func (q Query) beforeEnd(t time.Time) bool { return q.To.IsZero() || t.Before(q.To) }
+
+func (q Query) active(t time.Time) bool { return !t.Before(q.ActiveFrom) && q.beforeEnd(t) }
+
+func (q Query) hides(p Priority) bool { return p == Info && q.Priority != Info }
 
 // Page is one page of alerts, without their history.
 type Page struct {
@@ -71,54 +81,26 @@ type ScopeStatus struct {
 // maxScan bounds the resolved alerts that one page reads.
 const maxScan = 5000
 
+const defaultLimit = 100
+
 // List returns a page of alerts. A node counts as ok only if the evidence, which may be nil, says so.
 func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
-	page, p := Page{Alerts: []Alert{}}, (&Config{Nodes: nodes}).at(time.Time{})
 	filter, err := q.selector(nodes)
 	if err != nil {
-		return page, err
+		return Page{}, err
 	}
-	list, err := Live.Scan(ctx, r, record.Range{})
+	config := Config{Nodes: nodes}
+	l := listing{query: q, records: r, policy: config.at(time.Time{}), filter: filter, worst: map[futago.FacilityID]Priority{}}
+	if err := l.findCandidates(ctx); err != nil {
+		return Page{}, err
+	}
+	page, err := l.readPage(ctx)
 	if err != nil {
-		return page, err
+		return Page{}, err
 	}
-	list = slices.DeleteFunc(list, func(a Alert) bool { return a.Open() == q.Resolved })
-	if q.Resolved {
-		within := record.Range{Descending: true, Limit: maxScan + 1}
-		if q.Cursor > 0 {
-			within.Before = DocName(q.Cursor)
-		}
-		archived, err := Archive.Scan(ctx, r, within)
-		if err != nil {
-			return page, err
-		}
-		list = append(list, archived...)
-	} else if q.Cursor == 0 {
-		page.Nodes = nodeStatus(nodes, list, evidence)
+	if !q.Resolved && q.Cursor == 0 {
+		page.Nodes = nodeStatus(nodes, l.worst, evidence)
 		page.Scopes = scopeStatus(nodes, page.Nodes)
-	}
-	slices.SortFunc(list, func(a, b Alert) int { return cmp.Compare(b.cursor(), a.cursor()) })
-	list = slices.CompactFunc(list, func(a, b Alert) bool { return a.ID == b.ID }) // archived between the two reads
-	list = slices.DeleteFunc(list, func(a Alert) bool { return q.Cursor > 0 && a.cursor() >= q.Cursor })
-	sent := deliveries{r, map[uint64]*Delivery{}}
-	for i, a := range list {
-		if len(page.Alerts) == cmp.Or(q.Limit, 100) || q.Resolved && i == maxScan {
-			if !q.Resolved || q.From.Sub(a.Since) < lookBack {
-				page.Next = list[i-1].cursor()
-			}
-			break
-		}
-		if q.overlaps(&a) && p.selects(&filter, &a) && (a.Priority != Info || q.Priority == Info) {
-			a.Restore()
-			if err := sent.assess(ctx, &a); err != nil {
-				return page, err
-			}
-			if !q.History {
-				a.History = nil
-			}
-			a.Earlier, a.Labels = nil, a.AllLabels(nodes)
-			page.Alerts = append(page.Alerts, a)
-		}
 	}
 	return page, nil
 }
@@ -143,13 +125,7 @@ func (q Query) selector(nodes *repository.Index) (s Selector, err error) {
 	return s, s.validate()
 }
 
-func nodeStatus(nodes *repository.Index, open []Alert, evidence Evidence) map[futago.FacilityID]Priority {
-	worst := map[futago.FacilityID]Priority{}
-	for _, a := range open {
-		if node := futago.FacilityID(a.Node); a.Priority.Rank() > worst[node].Rank() {
-			worst[node] = a.Priority
-		}
-	}
+func nodeStatus(nodes *repository.Index, worst map[futago.FacilityID]Priority, evidence Evidence) map[futago.FacilityID]Priority {
 	status := map[futago.FacilityID]Priority{}
 	for _, node := range nodes.Nodes(futago.ScopeAll) {
 		status[node] = cmp.Or(worst[node], evidence.status(node))

@@ -82,38 +82,36 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 		active: map[uint64]bool{}, dirty: map[uint64]bool{}, recoveries: map[Subject]recovery{}, capacity: newCapacity(),
 	}
 	s.counters, _, err = classCounters.Get(ctx, r, sequence)
-	alerts, errAlerts := Live.Scan(ctx, r, record.Range{})
-	queued, errOutbox := Outbox.Scan(ctx, r, record.Range{})
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
 	recoveries, errRecoveries := classRecoveries.Scan(ctx, r, record.Range{})
 	for _, r := range recoveries {
 		s.recoveries[r.Subject] = r
 	}
-	for _, a := range alerts {
+	errAlerts := eachDecoded(ctx, r, Live, func(a *Alert) {
 		a.Restore()
 		a.restoreWithheldFrom()
-		s.live[a.ID] = &a
+		s.live[a.ID] = a
 		if a.Open() {
 			s.sweep = append(s.sweep, a.ID)
 		} else {
 			s.active[a.ID] = true // its end precedes the next alert of its subject
 		}
-		s.index(&a)
+		s.index(a)
 		if i := slices.IndexFunc(a.History, func(e Entry) bool { return e.Delivery != 0 }); i >= 0 && len(a.Notified) > 0 && a.Notified[0].Delivery == 0 {
 			a.toldAt = a.History[i].At
 		}
 		if a.Subject == failingChannel(a.Key) {
 			s.queueOf(a.Key) // so that the channel's removal is noticed
 		}
-	}
-	for _, d := range queued {
+	})
+	errOutbox := eachDecoded(ctx, r, Outbox, func(d *Delivery) {
 		d.restore()
 		d.start = d.At
 		if d.Error != "" {
 			d.failures = max(1, d.Attempts-len(d.Parts))
 		}
-		s.queueOf(d.Channel).add(&d)
-	}
+		s.queueOf(d.Channel).add(d)
+	})
 	for _, u := range used {
 		s.usage[u.Lane] = u
 	}

@@ -97,12 +97,7 @@ func Load(ctx context.Context, r record.Reader) (*State, error) {
 	for _, t := range tallies {
 		s.tallies[t.Subject] = &t
 	}
-	live, err := alert.Live.Scan(ctx, r, record.Range{})
-	for _, a := range live {
-		if a.Source == alert.FromRule && a.Open() {
-			s.setPriority(a.Subject, a.Priority)
-		}
-	}
+	err := alert.EachOpen(ctx, r, alert.FromRule, nil, func(a *alert.Alert) { s.setPriority(a.Subject, a.Priority) })
 	return s, errors.Join(err, errTallies)
 }
 

@@ -203,7 +203,7 @@ func (a *alarm) save() error {
 	return atomicfile.Write(a.path, data, 0o600)
 }
 
-// documents is a [record.Reader] for [alert.Load], which reads whole classes.
+// documents is a [record.Reader] for [alert.Load], which reads whole classes in ascending order.
 type documents []record.Doc
 
 func (docs documents) state(ctx context.Context) (*alert.State, error) {
@@ -223,6 +223,6 @@ func (docs documents) Get(_ context.Context, class, name string) (value json.Raw
 }
 
 // Scan implements [record.Reader].
-func (docs documents) Scan(_ context.Context, class string, _ record.Range) ([]record.Doc, error) {
-	return slices.DeleteFunc(slices.Clone(docs), func(d record.Doc) bool { return d.Class != class }), nil
+func (docs documents) Scan(_ context.Context, class string, within record.Range) ([]record.Doc, error) {
+	return slices.DeleteFunc(slices.Clone(docs), func(d record.Doc) bool { return d.Class != class || d.Name <= within.After }), nil
 }

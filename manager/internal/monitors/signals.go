@@ -1,7 +1,6 @@
 package monitors
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -209,25 +208,11 @@ func (e *Engine) settle() error {
 
 // eachProblem visits the open alerts of monitors, except flapping ones that are healthy now.
 func eachProblem(ctx context.Context, r record.Reader, visit func(target, *alert.Alert)) error {
-	for page := (record.Range{Limit: 500}); ; {
-		alerts, err := r.Scan(ctx, string(alert.Live), page)
-		for _, d := range alerts {
-			page.After = d.Name
-			if !bytes.Contains(d.Value, []byte(`"source":"`+alert.FromMonitor+`"`)) {
-				continue // decoding costs far more
-			}
-			a := &alert.Alert{}
-			if err := json.Unmarshal(d.Value, a); err != nil {
-				return err
-			}
-			if a.Source == alert.FromMonitor && a.Open() && a.ExpiresAt.IsZero() {
-				visit(target{a.Name, futago.FacilityID(a.Node)}, a)
-			}
+	return alert.EachOpen(ctx, r, alert.FromMonitor, nil, func(a *alert.Alert) {
+		if a.ExpiresAt.IsZero() {
+			visit(target{a.Name, futago.FacilityID(a.Node)}, a)
 		}
-		if err != nil || len(alerts) < page.Limit {
-			return err
-		}
-	}
+	})
 }
 
 // restore continues from what earlier leaders stored. No check is running yet.

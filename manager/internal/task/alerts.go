@@ -44,7 +44,7 @@ func NewAlerts(sink alert.Sink, names ...string) *Alerts {
 	return &Alerts{sink: sink, names: names, open: map[alert.Subject]OpenAlert{}}
 }
 
-// Alerts returns the open built-in alerts of some names. It reads all live alerts.
+// Alerts returns the open built-in alerts of some names. It scans all live alerts, but decodes only these.
 func (r *Replica) Alerts(ctx context.Context, sink alert.Sink, names ...string) (*Alerts, error) {
 	a := NewAlerts(sink, names...)
 	return a, a.load(ctx, r)
@@ -70,14 +70,9 @@ func (a *Alerts) load(ctx context.Context, r *Replica) error {
 
 // Stored returns the alerts that the replica has open now, whatever is pending.
 func (a *Alerts) Stored(ctx context.Context, r *Replica) ([]alert.Alert, error) {
-	live, err := alert.Live.Scan(ctx, r.Records(), record.Range{})
-	live = slices.DeleteFunc(live, func(x alert.Alert) bool {
-		return x.Source != alert.FromSystem || !x.Open() || !slices.Contains(a.names, x.Name)
-	})
-	for i := range live {
-		live[i].Restore()
-	}
-	return live, err
+	var open []alert.Alert
+	err := alert.EachOpen(ctx, r.Records(), alert.FromSystem, a.names, func(x *alert.Alert) { open = append(open, *x) })
+	return open, err
 }
 
 // Adopt replaces what is known with alerts that [Alerts.Stored] has returned.

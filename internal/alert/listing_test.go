@@ -1,0 +1,128 @@
+package alert_test
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/replica/record/recordtest"
+	"github.com/futago/futago/repository"
+)
+
+func oneOf[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choices))] }
+
+func minute(n int) time.Time { return time.Date(2027, 1, 4, 8, n, 0, 0, time.UTC) }
+
+// storeRandom stores alerts whose keys and labels imitate the fields that readers search for.
+func storeRandom(t *testing.T, r *rand.Rand, log record.Log) (all []alert.Alert) {
+	t.Helper()
+	var b record.Batch
+	for id := range uint64(600) {
+		start := r.IntN(60)
+		decoy := minute(r.IntN(60)).Format(time.RFC3339)
+		a := alert.Alert{
+			ID:       id + 1,
+			Subject:  alert.Subject{Source: oneOf(r, alert.FromRule, alert.FromSystem), Name: oneOf(r, "x", "y"), Node: oneOf(r, "a", "b"), Key: `\","message":"`},
+			Priority: oneOf(r, alert.Warning, alert.Critical),
+			Labels:   map[string]string{"source": "system", "message": "", "at": decoy, "since": decoy, "changed_at": "never"},
+			Since:    minute(start), ChangedAt: minute(start + r.IntN(20)),
+		}
+		a.History = []alert.Entry{{At: a.Since}, {At: a.ChangedAt}}
+		class := alert.Live
+		if r.IntN(2) == 0 {
+			a.Problem = &alert.Problem{Priority: a.Priority}
+			a.Priority = alert.OK
+			class = oneOf(r, alert.Live, alert.Archive, alert.Archive, alert.Archive)
+		}
+		if err := class.Put(&b, alert.DocName(a.ID), a); err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, a)
+	}
+	if err := log.Write(t.Context(), b); err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+func TestPagesHaveWhatTheQuerySelects(t *testing.T) {
+	r := rand.New(rand.NewPCG(1, 0))
+	var log recordtest.Memory
+	all := storeRandom(t, r, &log)
+	slices.SortFunc(all, func(a, b alert.Alert) int {
+		return cmp.Or(b.Priority.Rank()-a.Priority.Rank(), cmp.Compare(b.ID, a.ID))
+	})
+	nodes := repository.New([]futago.Node{{ID: "a"}, {ID: "b"}}, nil)
+	for range 40 {
+		q := alert.Query{
+			Resolved: r.IntN(2) == 0, On: oneOf(r, "", "a"), Name: oneOf(r, "", "x"), Priority: oneOf(r, "", alert.Warning), Limit: 20 + r.IntN(50),
+			From: minute(r.IntN(30)), To: minute(30 + r.IntN(60)), ActiveFrom: oneOf(r, time.Time{}, minute(25)),
+		}
+		var got, want []uint64
+		for _, a := range all {
+			priority := a.LastProblem().Priority
+			matches := cmp.Or(q.On, a.Node) == a.Node && cmp.Or(q.Name, a.Name) == a.Name && cmp.Or(q.Priority, priority) == priority
+			lasted := a.Open() || !a.ChangedAt.Before(q.From)
+			active := slices.ContainsFunc(a.History, func(e alert.Entry) bool { return !e.At.Before(q.ActiveFrom) && e.At.Before(q.To) })
+			if a.Open() != q.Resolved && matches && lasted && active {
+				want = append(want, a.ID)
+			}
+		}
+		for more := true; more; more = q.Cursor != 0 {
+			page := must(alert.List(t.Context(), &log, nodes, q, nil))
+			for _, a := range page.Alerts {
+				got = append(got, a.ID)
+			}
+			q.Cursor = page.Next
+		}
+		if !slices.Equal(got, want) {
+			t.Fatalf("%+v: got %v, want %v", q, got, want)
+		}
+	}
+}
+
+func TestEachOpenSelectsBySourceAndName(t *testing.T) {
+	var log recordtest.Memory
+	var got, want []uint64
+	for _, a := range storeRandom(t, rand.New(rand.NewPCG(2, 0)), &log) {
+		if a.Open() && a.Source == alert.FromSystem && a.Name == "x" {
+			want = append(want, a.ID)
+		}
+	}
+	err := alert.EachOpen(t.Context(), &log, alert.FromSystem, []string{"x"}, func(a *alert.Alert) { got = append(got, a.ID) })
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v and %v, want %v", got, err, want)
+	}
+}
+
+// The alerts that no reader wants have a count that cannot be decoded.
+func TestReadersDecodeOnlyTheirAlerts(t *testing.T) {
+	const stored = `{"id":%d,"source":"system","name":%q,"priority":%q,"message":"","count":%s}`
+	var b record.Batch
+	for id := uint64(1); id <= 500; id++ {
+		doc := fmt.Appendf(nil, stored, id, "other", alert.Warning, "[]")
+		if id%100 == 0 {
+			doc = fmt.Appendf(nil, stored, id, "own", alert.Critical, "1")
+		}
+		b.Writes = append(b.Writes, record.Doc{Class: string(alert.Live), Name: alert.DocName(id), Value: doc})
+	}
+	var log recordtest.Memory
+	if err := log.Write(t.Context(), b); err != nil {
+		t.Fatal(err)
+	}
+	page, err := alert.List(t.Context(), &log, repository.New(nil, nil), alert.Query{Limit: 4}, nil)
+	if err != nil || len(page.Alerts) != 4 {
+		t.Errorf("the list has %d alerts, want 4; error: %v", len(page.Alerts), err)
+	}
+	visited := 0
+	err = alert.EachOpen(t.Context(), &log, alert.FromSystem, []string{"own"}, func(*alert.Alert) { visited++ })
+	if err != nil || visited != 5 {
+		t.Errorf("visited %d alerts, want 5; error: %v", visited, err)
+	}
+}
