@@ -27,6 +27,7 @@ func (b *builder) readAlerts(ctx context.Context) error {
 	open.Cursor = math.MaxUint64 // with a cursor, no monitor is asked for its status
 	for _, q := range []alert.Query{open, resolved} {
 		err := b.pages(func() (bool, error) {
+			q.ActiveFrom = b.floor
 			page, err := b.Alerts(ctx, q)
 			for i := range page.Alerts {
 				if a := &page.Alerts[i]; !seen[a.ID] {

@@ -100,14 +100,18 @@ type builder struct {
 	Source
 	selection
 	Page
+	limit int
+	// floor is the time before which no entry can be on the page any more.
+	floor time.Time
 }
 
 // Read returns a page of the timeline.
 func Read(ctx context.Context, s Source, q Query) (Page, error) {
-	b := &builder{Source: s, Page: Page{Entries: []Entry{}}}
+	b := &builder{Source: s, Page: Page{Entries: []Entry{}}, limit: cmp.Or(q.Limit, defaultLimit)}
 	if err := b.choose(ctx, q); err != nil {
 		return Page{}, err
 	}
+	b.floor = b.From
 	for _, read := range []func(context.Context) error{b.readAlerts, b.readSilences, b.readChanges, b.readJobs, b.readFailovers, b.readLog, b.readEventComments} {
 		if err := read(ctx); err != nil {
 			return Page{}, err
@@ -116,11 +120,33 @@ func Read(ctx context.Context, s Source, q Query) (Page, error) {
 	slices.Reverse(b.Entries) // of an alert's lines with one time, the last is the newest
 	slices.SortStableFunc(b.Entries, func(x, y Entry) int { return y.At.Compare(x.At) })
 	if b.focus == nil {
-		b.cut(cmp.Or(q.Limit, defaultLimit))
+		b.cut(b.limit)
 	} else {
-		b.keepNearest(cmp.Or(q.Limit, defaultLimit))
+		b.keepNearest(b.limit)
 	}
 	return b.Page, nil
+}
+
+// trim drops the entries that cannot be on the page, whatever else is read. It keeps those of
+// one older time, from which cut learns that there is another page.
+func (b *builder) trim() {
+	if len(b.Entries) <= b.limit {
+		return
+	}
+	if b.focus != nil {
+		b.keepNearest(b.limit)
+		return
+	}
+	times := make([]time.Time, len(b.Entries))
+	for i := range b.Entries {
+		times[i] = b.Entries[i].At
+	}
+	slices.SortFunc(times, func(x, y time.Time) int { return y.Compare(x) })
+	older := slices.IndexFunc(times, times[b.limit-1].After)
+	if older >= 0 {
+		b.floor = times[older]
+		b.Entries = slices.DeleteFunc(b.Entries, func(e Entry) bool { return e.At.Before(b.floor) })
+	}
 }
 
 // cut ends the page between two times.
@@ -149,15 +175,18 @@ func (b *builder) keepNearest(limit int) {
 		distances[i] = distance(&b.Entries[i])
 	}
 	slices.Sort(distances)
-	others := 0
+	farthest := distances[limit-1]
+	ties := limit - slices.Index(distances, farthest) // the slots that nearer entries leave
 	b.Entries = slices.DeleteFunc(b.Entries, func(e Entry) bool {
 		if e.Alert == b.focus.ID {
 			return false
 		}
-		near := distance(&e) <= distances[limit-1] && others < limit
-		if near {
-			others++
-		} else {
+		near := distance(&e) < farthest
+		if distance(&e) == farthest && ties > 0 {
+			near = true
+			ties--
+		}
+		if !near {
 			b.missed(e.Kind)
 		}
 		return !near
@@ -187,6 +216,7 @@ func (b *builder) pages(read func() (more bool, _ error), kinds ...Kind) error {
 	}
 	for range maxPages {
 		more, err := read()
+		b.trim()
 		if err != nil || !more {
 			return err
 		}
