@@ -43,6 +43,7 @@ type cluster struct {
 	syslog       []net.Conn
 	placeholders *strings.Replacer
 	probes       int
+	started      map[futago.MemberID]time.Time
 	// A field "BUNDLE" becomes one certificate in a dry run, and otherwise as many as a system trusts.
 	certificate, bundle []byte
 }

@@ -68,19 +68,15 @@ func (c *cluster) awaitAlert(t *testing.T, name, want string) {
 }
 
 // TestFloods has one source reach each shared limit, and keeps them all full. The alert about each
-// must name that source, and another source's critical alert, samples, job and stream must arrive.
+// must name that source. After a switchover and a failover, another source's critical alert, samples,
+// job and stream must arrive.
 func TestFloods(t *testing.T) {
 	tier.Lab(t)
 	c := start(t, func(c *config.Config) { c.Spool.MaxBytes = 2 << 20 })
-	before := c.status(t)
+	c.noteStarts(t)
 	step := func(name string, run func(*testing.T)) {
 		t.Run(name, run)
-		t.Logf("after %s, a has %s, and b %s", name, c.peak("a"), c.peak("b"))
-		for i, m := range c.status(t).Members {
-			if !m.Local.StartedAt.Equal(before.Members[i].Local.StartedAt) {
-				t.Fatalf("manager %s has restarted or is unreachable", m.Member)
-			}
-		}
+		c.checkSurvival(t, name)
 	}
 	c.put(t, "PUT", "rules/probe", `{"name":"probe","order":1000000,"priority":"critical","event":{"pattern":"unrelated trap (?P<key>\\S+)"}}`)
 	step("outbox", c.floodOutbox)
@@ -88,9 +84,12 @@ func TestFloods(t *testing.T) {
 	step("runs", c.floodRuns)
 	step("series", c.floodSeries)
 	step("reads", c.floodReads)
+	step("timelines", c.readTimelines)
 	step("spool", c.floodSpool)
 	step("streams", func(t *testing.T) { // last, because each open stream reads after every commit
 		c.floodStreams(t)
+		c.switchOver(t)
+		c.killLeader(t) // the manager with the streams leads again
 		t.Run("another source", c.arrive)
 	})
 }
