@@ -47,7 +47,7 @@ func (d *demo) startAgents(ctx context.Context) error {
 
 // set runs a command that may be repeated.
 func (d *demo) set(ctx context.Context, args ...string) error {
-	return retry(ctx, func() error {
+	return d.retry(ctx, func() error {
 		_, err := d.futago(ctx, append(args, "--dir", d.path("a"))...)
 		return err
 	})
@@ -82,8 +82,11 @@ func (d *demo) enrol(ctx context.Context, name string, nodes []futago.FacilityID
 	for _, id := range nodes {
 		args = append(args, "--facility", string(id))
 	}
-	err = retry(ctx, func() error {
-		token, err := d.futago(ctx, args...)
+	token := "" // the same in all attempts, because another would enrol a second agent
+	err = d.retry(ctx, func() (err error) {
+		if token == "" {
+			token, err = d.futago(ctx, args...)
+		}
 		if err == nil {
 			_, err = d.futago(ctx, "agent", "enrol", "--config", file, strings.TrimSpace(token))
 		}

@@ -130,7 +130,7 @@ func (d *demo) start(ctx context.Context) error {
 	if err := d.addUser(ctx); err != nil {
 		return err
 	}
-	if err := retry(ctx, func() error { return d.full(ctx) }); err != nil {
+	if err := d.retry(ctx, func() error { return d.full(ctx) }); err != nil {
 		return err
 	}
 	if err := d.startAgents(ctx); err != nil {
@@ -152,21 +152,23 @@ func (d *demo) start(ctx context.Context) error {
 // make initialises manager a, or joins b to it.
 func (d *demo) make(ctx context.Context, name, invitation string, where ...string) error {
 	if name == "a" {
-		return retry(ctx, func() error {
+		return d.retry(ctx, func() error {
 			_, err := d.futago(ctx, append([]string{"init", "--name", "demo", "--witness", strings.TrimSpace(invitation)}, where...)...)
 			return err
 		})
 	}
 	var token string
-	err := retry(ctx, func() (err error) {
+	err := d.retry(ctx, func() (err error) {
 		token, err = d.futago(ctx, "token", "join", "--dir", d.path("a"), "--member", name)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	_, err = d.futago(ctx, append(append([]string{"join"}, where...), strings.TrimSpace(token))...)
-	return err
+	return d.retry(ctx, func() error {
+		_, err := d.futago(ctx, append(append([]string{"join"}, where...), strings.TrimSpace(token))...)
+		return err
+	})
 }
 
 func (d *demo) path(name string) string { return filepath.Join(d.o.Dir, name) }
@@ -174,9 +176,9 @@ func (d *demo) path(name string) string { return filepath.Join(d.o.Dir, name) }
 // startLimit bounds how long a part may take to come up.
 const startLimit = 60 * time.Second
 
-// retry repeats f while what it needs is not up yet.
-func retry(ctx context.Context, f func() error) error {
-	deadline := time.After(startLimit)
+// retry repeats f while what it needs is not up yet, or has been killed and is yet to restart.
+func (d *demo) retry(ctx context.Context, f func() error) error {
+	deadline := time.After(startLimit + d.o.Restart)
 	for {
 		err := f()
 		switch futago.CodeOf(err) {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device/simulator"
@@ -21,6 +20,8 @@ const (
 	firstDevice = 31
 	portDevices = 1161
 )
+
+const sensorsPath = "monitors/device-sensors"
 
 // startDevices plays five SNMP devices. It discovers three, and leaves two to the user.
 func (d *demo) startDevices(ctx context.Context) error {
@@ -45,57 +46,54 @@ func (d *demo) startDevices(ctx context.Context) error {
 		device.Community = "demo"
 		d.parts.Go(func() error { return device.Serve(c) })
 	}
-	return retry(ctx, func() error { return d.ask(func(c *client.Client) error { return d.discover(ctx, c) }) })
-}
-
-func (d *demo) discover(ctx context.Context, c *client.Client) error {
-	sensors := monitoring.Monitors.Path() + "/device-sensors"
-	var m monitoring.Monitor
-	if err := c.Get(ctx, sensors, nil, &m); futago.CodeOf(err) != futago.CodeNotFound {
+	_, err := read[monitoring.Monitor](ctx, d, sensorsPath)
+	if futago.CodeOf(err) != futago.CodeNotFound {
 		return err // a resumed demo keeps the user's changes
 	}
-	credential := monitoring.Credential{Name: "demo", SNMP: &monitoring.SNMPCredential{Port: portDevices, Community: "demo"}}
-	if err := c.Do(ctx, http.MethodPut, monitoring.Credentials.Path()+"/demo", "", credential, nil); err != nil {
-		return err
-	}
-	// The TCP ports of loopback addresses are those of the user's own machine.
-	settings := discovery.ScanSettings{Ranges: []string{d.deviceRange(3)}, Credentials: []string{"demo"}, NoTCP: true, Scope: "OFFICE"}
-	var s discovery.Scan
-	if err := c.Do(ctx, http.MethodPost, discovery.ScansPath, "", settings, &s); err != nil {
-		return err
-	}
-	scan := fmt.Sprint(discovery.ScansPath, "/", s.ID)
-	if err := retry(ctx, func() error {
-		if err := c.Get(ctx, scan, nil, &s); err != nil {
-			return err
-		} else if s.Open() {
-			return futago.Errorf(futago.CodeUnavailable, "the devices are still being scanned")
-		}
-		return c.Do(ctx, http.MethodPost, scan+"/accept", "", discovery.ScanSelection{}, nil)
-	}); err != nil {
-		return err
-	}
-	if err := c.Get(ctx, sensors, nil, &m); futago.CodeOf(err) == futago.CodeNotFound {
-		return nil // the user has removed it
-	} else if err != nil {
+	if err := d.discover(ctx); err != nil {
 		return err
 	}
 	if err := d.quickenRates(ctx); err != nil {
 		return err
 	}
-	// A broken fan is to show at once.
-	for _, name := range []string{"snmp-health", "snmp-switch"} {
-		var dependency alert.Dependency
-		path := alert.Dependencies.Path() + "/" + name
-		if c.Get(ctx, path, nil, &dependency) == nil { // snmp-switch needs the right to ping
-			dependency.Wait = new(futago.Duration)
-			if err := c.Do(ctx, http.MethodPut, path, "", dependency, nil); err != nil {
-				return err
-			}
+	return d.quickenSensors(ctx)
+}
+
+// discover scans the first three devices, and accepts what it finds.
+func (d *demo) discover(ctx context.Context) error {
+	credential := monitoring.Credential{Name: "demo", SNMP: &monitoring.SNMPCredential{Port: portDevices, Community: "demo"}}
+	if err := change(ctx, d, http.MethodPut, monitoring.Credentials.Plural+"/demo", credential); err != nil {
+		return err
+	}
+	// The TCP ports of loopback addresses are those of the user's own machine.
+	settings := discovery.ScanSettings{Ranges: []string{d.deviceRange(3)}, Credentials: []string{"demo"}, NoTCP: true, Scope: "OFFICE"}
+	var started discovery.Scan
+	if err := d.submit(ctx, http.MethodPost, "scans", settings, &started); err != nil {
+		return err
+	}
+	path := fmt.Sprint("scans/", started.ID)
+	err := d.retry(ctx, func() error {
+		scan, err := read[discovery.Scan](ctx, d, path)
+		if err == nil && scan.Open() {
+			return futago.Errorf(futago.CodeUnavailable, "the devices are still being scanned")
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return change(ctx, d, http.MethodPost, path+"/accept", discovery.ScanSelection{})
+}
+
+// quickenSensors makes a broken fan show at once.
+func (d *demo) quickenSensors(ctx context.Context) error {
+	for _, name := range []string{"snmp-health", "snmp-switch"} { // snmp-switch needs the right to ping
+		err := edit(ctx, d, "dependencies/"+name, func(x *alert.Dependency) { x.Wait = new(futago.Duration) })
+		if err != nil {
+			return err
 		}
 	}
-	m.Every = futago.Duration(2 * time.Second)
-	return c.Do(ctx, http.MethodPut, sensors, "", m, nil)
+	return edit(ctx, d, sensorsPath, func(m *monitoring.Monitor) { m.Every = futago.Duration(2 * time.Second) })
 }
 
 func (d *demo) deviceRange(count int) string {

@@ -21,6 +21,7 @@ const (
 
 // sampleHosts is one agent that serves all simulated hosts. It runs nothing, and reports invented results.
 type sampleHosts struct {
+	demo     *demo
 	managers *uplink.Uplink
 	poll     futago.AgentPoll
 	plan     monitoring.Plan
@@ -36,24 +37,41 @@ func (d *demo) connectSampleHosts(ctx context.Context, nodes []futago.FacilityID
 		return nil, err
 	}
 	context.AfterFunc(ctx, managers.Close)
-	h := &sampleHosts{managers: managers, poll: futago.AgentPoll{
+	h := &sampleHosts{demo: d, managers: managers, poll: futago.AgentPoll{
 		Instance: rand.Text(), StartedAt: time.Now(), Version: "simulated", Platform: futago.PlatformLinux, HostNames: []string{sampleAgent},
 		Facilities: nodes, Capabilities: []string{capability.Monitors}, Interval: futago.Duration(time.Minute),
 	}}
 	return h, h.awaitPlan(ctx, 0)
 }
 
-// awaitPlan polls, which waits up to hold for a change, and fetches the plan.
+// pollOnce waits up to hold for a change. A new leader refuses an agent's other requests until it has polled.
+func (h *sampleHosts) pollOnce(ctx context.Context, hold time.Duration) error {
+	h.poll.Hold = futago.Duration(hold)
+	h.poll.Monitoring = h.plan.Revision
+	h.poll.Now = time.Now()
+	return h.managers.Try(ctx, polls.Path, h.poll, new(futago.AgentOrders), hold)
+}
+
+// awaitPlan polls, and fetches the plan.
 func (h *sampleHosts) awaitPlan(ctx context.Context, hold time.Duration) error {
-	h.poll.Hold, h.poll.Monitoring, h.plan = futago.Duration(hold), h.plan.Revision, monitoring.Plan{}
-	err := retry(ctx, func() error {
-		h.poll.Now = time.Now()
-		return h.managers.Try(ctx, polls.Path, h.poll, new(futago.AgentOrders), hold)
+	return h.demo.retry(ctx, func() error {
+		if err := h.pollOnce(ctx, hold); err != nil {
+			hold = 0 // a new leader needs results at once
+			return err
+		}
+		h.plan = monitoring.Plan{}
+		return h.managers.Try(ctx, monitoring.PlanPath, struct{}{}, &h.plan, 0)
 	})
-	if err != nil {
-		return err
-	}
-	return h.managers.Send(ctx, monitoring.PlanPath, struct{}{}, &h.plan)
+}
+
+// send delivers one report. Each attempt polls first, because the leader may have changed.
+func (h *sampleHosts) send(ctx context.Context, batch []monitoring.Entry) error {
+	return h.demo.retry(ctx, func() error {
+		if err := h.pollOnce(ctx, 0); err != nil {
+			return err
+		}
+		return h.managers.Try(ctx, monitoring.ReportPath, monitoring.Report{Entries: batch}, nil, 0)
+	})
 }
 
 func (h *sampleHosts) entry(a *monitoring.Assignment, at time.Time) monitoring.Entry {
@@ -62,7 +80,7 @@ func (h *sampleHosts) entry(a *monitoring.Assignment, at time.Time) monitoring.E
 
 func (h *sampleHosts) report(ctx context.Context, entries []monitoring.Entry) error {
 	for batch := range slices.Chunk(entries, monitoring.MaxReportEntries) {
-		if err := h.managers.Send(ctx, monitoring.ReportPath, monitoring.Report{Entries: batch}, nil); err != nil {
+		if err := h.send(ctx, batch); err != nil {
 			return err
 		}
 	}
@@ -72,7 +90,7 @@ func (h *sampleHosts) report(ctx context.Context, entries []monitoring.Entry) er
 // reportHistory sends past results, as an agent does after an outage: a day of usage,
 // and two months of availability. The last hour has one for each minute.
 func (h *sampleHosts) reportHistory(ctx context.Context) error {
-	err := retry(ctx, func() error {
+	err := h.demo.retry(ctx, func() error {
 		if err := h.awaitPlan(ctx, 0); err != nil || slices.ContainsFunc(h.plan.Assignments, func(a monitoring.Assignment) bool { return a.Monitor == sampleService }) {
 			return err
 		}

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -121,12 +120,7 @@ func (d *demo) quickenRates(ctx context.Context) error {
 	if !d.hasSite() {
 		return nil
 	}
-	var all []monitoring.Monitor
-	err := retry(ctx, func() error {
-		return d.ask(func(c *client.Client) error {
-			return c.Do(ctx, http.MethodGet, monitoring.Monitors.Path()+"?consistency=strong", "", nil, &all)
-		})
-	})
+	all, err := read[[]monitoring.Monitor](ctx, d, "monitors")
 	for _, m := range all {
 		if err == nil && m.On != sampleScope && m.Interval() > every && (m.CPU != nil || m.Network != nil || m.SNMP != nil && m.SNMP.Table == "interfaces") {
 			// A problem must last as long as before.
@@ -135,12 +129,6 @@ func (d *demo) quickenRates(ctx context.Context) error {
 		}
 	}
 	return err
-}
-
-func change[T any](ctx context.Context, d *demo, method, path string, body T) error {
-	return retry(ctx, func() error {
-		return d.ask(func(c *client.Client) error { return c.Do(ctx, method, "/api/v1/"+path, "", body, nil) })
-	})
 }
 
 func (d *demo) explainSite() string {

@@ -32,7 +32,7 @@ fi
 clusters='/futago/(manager|cmd/futago)$'
 # These use the whole machine, so the lab tier runs them one at a time. A mount namespace
 # that another package creates would keep the disks of groups/resource in use.
-alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/costliest|integration/internal/guestlab|integration/internal/upgrade|packaging) '
+alone='^[^ ]*/(groups/resource|integration|integration/bench|integration/failover|integration/internal/costliest|integration/internal/demolab|integration/internal/guestlab|integration/internal/upgrade|packaging) '
 
 read -ra compile < <(integration/compiler.sh)
 
