@@ -48,6 +48,10 @@ func (v *Voter) delaysElection(ctx context.Context) bool {
 	if r == nil || !v.needsLook(r.LastContact()) {
 		return false
 	}
+	missed := r.LastContact()
+	v.mu.Lock()
+	v.leaderMissed = missed
+	v.mu.Unlock()
 	look, err := v.looks.do(ctx)
 	return err != nil || look.faulty
 }
@@ -67,9 +71,13 @@ func (s *steward) delaysSolo(commit uint64, now time.Time) bool {
 	}
 	v.mu.Lock()
 	look, reportedDead := v.network, !v.contact.died.IsZero()
+	missed := s.stall.since
+	if v.leaderMissed.After(v.contact.answered) { // the wait before its election counts
+		missed = v.leaderMissed
+	}
 	v.mu.Unlock()
 	switch {
-	case reportedDead, !v.needsLook(s.stall.since):
+	case reportedDead, !v.needsLook(missed):
 		return false
 	case look.began.Before(s.stall.since):
 		v.looks.want(0)

@@ -3,6 +3,8 @@ package thirdvote
 import (
 	"testing"
 	"time"
+
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // Both managers reach the register, but not each other. Without the look, the leader would continue alone.
@@ -39,7 +41,11 @@ func TestFaultyNetwork_OnlyDelays(t *testing.T) {
 			began := time.Now()
 			last.peer().crash()
 			c.write()
-			if took := time.Since(began); took < (faultyDelay-1)*heartbeat {
+			took := time.Since(began)
+			if took >= 2*faultyDelay*heartbeat {
+				tier.Latef(t, "it continued after %s, want only one delay", took)
+			}
+			if took < (faultyDelay-1)*heartbeat {
 				t.Errorf("it continued after only %s", took)
 			}
 			last.peer().start()

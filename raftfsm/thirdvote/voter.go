@@ -71,8 +71,10 @@ type Voter struct {
 	peer    Greeting // the last answer
 	contact contact
 	network networkLook // the last one
-	waiting *waiting
-	ownTerm uint64 // the leadership in which ownIndex was sent
+	// leaderMissed is the last contact with a leader before this manager last stood for election.
+	leaderMissed time.Time
+	waiting      *waiting
+	ownTerm      uint64 // the leadership in which ownIndex was sent
 	// ownIndex is the first entry of ownTerm.
 	ownIndex uint64
 	// askedPrev is the entry before those of the last request to w in the
