@@ -82,15 +82,17 @@ func check(name string, k config.CheckConfig, look func(context.Context) error) 
 }
 
 // target is the look at an address of the configuration, which was validated.
-func target(t string, answered *answeredPings) func(context.Context) error {
+func (c *Controller) target(t string) func(context.Context) error {
 	if ap, err := netip.ParseAddrPort(t); err == nil {
-		return answered.watch(ap.Addr(), tcp.Probe{Address: ap, Host: true}.Look)
+		target := c.newTarget(ap.Addr())
+		target.connect = tcp.Probe{Address: ap, Host: true}.Look
+		return target.check
 	}
 	a, err := netip.ParseAddr(strings.Trim(t, "[]"))
 	if err != nil {
 		return func(context.Context) error { return err }
 	}
-	return answered.watch(a, newPinger(a).small)
+	return c.newTarget(a).check
 }
 
 // links are the interfaces that this host cannot do without.
@@ -136,7 +138,7 @@ func (c *Controller) ill() (list []futago.CheckStatus) {
 // suspect names the checks for which the other host should keep the leadership. A router or name
 // server fails for both hosts at once, so here the first failed look counts.
 func (c *Controller) suspect() (names []string) {
-	for _, s := range c.checkStatuses() {
+	for _, s := range c.countingChecks() {
 		shared := s.Name == selfcheck.Network || s.Name == selfcheck.Names
 		if s.Switch && (s.State == futago.CheckFailing || (shared && s.Detail != "")) {
 			names = append(names, s.Name)
@@ -213,6 +215,7 @@ func (c *Controller) peerWell(failing []futago.CheckStatus) bool {
 		return false
 	}
 	s, ok := p.State()
+	s.Ill = except(s.Ill, c.sharedChecks())
 	return ok && isHealthier(s, failing)
 }
 

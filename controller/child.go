@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"sync"
 	"time"
 
@@ -429,7 +430,7 @@ func (c *Controller) answer() (a control.Answer) {
 		s, ok := p.State()
 		a.Host.PeerRuns = ok && s.Runs
 		if ok {
-			a.Host.PeerFailing = s.Ill
+			a.Host.PeerFailing = slices.Concat(s.Ill, except(c.sharedChecks(), s.Ill))
 		}
 	}
 	if c.intake != nil {

@@ -371,6 +371,7 @@ func (c *Controller) followPeer(ctx context.Context) {
 // heard takes in what the other controller says.
 func (c *Controller) heard(s peer.State) {
 	c.metPeer.Store(true)
+	c.self.shared.compare(c.suspect(), s)
 	if s.Acting {
 		c.traps.leads(s.Member)
 	}

@@ -16,7 +16,7 @@ func (h handler) State() peer.State {
 	p := h.c.manager.last()
 	return peer.State{
 		Member: h.c.node.Member, Term: p.Term, Leader: p.Leader, Acting: p.Acting, Fit: p.Fit,
-		Runs: h.c.manager.runs(h.c.timers.Hang), Ill: h.c.suspect(), Unchecked: h.c.unchecked(),
+		Runs: h.c.manager.runs(h.c.timers.Hang), Ill: h.c.suspect(), Unchecked: h.c.unchecked(), Unanswered: h.c.unanswered(),
 	}
 }
 

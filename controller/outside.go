@@ -66,22 +66,20 @@ type gateway struct {
 	// find returns the gateway of the members' interface, or the zero value.
 	find func() netip.Addr
 	// metPeer reports whether the other controller has answered since this one started.
-	metPeer  func() bool
-	ping     func(netip.Addr) pinger
-	answered *answeredPings
+	metPeer   func() bool
+	newTarget func(netip.Addr) *outsideTarget
 
 	mu      sync.Mutex // guards what follows
 	found   time.Time
 	address netip.Addr
-	small   *optional
-	quality linkQuality
+	target  *outsideTarget
 	stored  string
 }
 
-// current returns the gateway and its probes.
-func (g *gateway) current() (a netip.Addr, small *optional, _ linkQuality, remembered bool) {
+// current returns the gateway's target, or nil without a gateway.
+func (g *gateway) current() *outsideTarget {
 	g.mu.Lock()
-	a = g.address
+	a := g.address
 	due := !a.IsValid() || time.Since(g.found) >= routeInterval
 	g.mu.Unlock()
 	if due {
@@ -93,10 +91,13 @@ func (g *gateway) current() (a netip.Addr, small *optional, _ linkQuality, remem
 		g.found = time.Now()
 	}
 	if a != g.address {
-		p := g.ping(a)
-		g.address, g.small, g.quality = a, &optional{probe: p.small, trial: p.small}, g.answered.quality(a, p)
+		g.address = a
+		g.target = g.newTarget(a)
 	}
-	return g.address, g.small, g.quality, g.remembered()
+	if !a.IsValid() {
+		return nil
+	}
+	return g.target
 }
 
 // remembered reports whether the gateway answered before this start. A host that starts cut off
@@ -108,31 +109,43 @@ func (g *gateway) remembered() bool { return g.stored == g.address.String() && !
 func (g *gateway) counts() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.address.IsValid() && (g.small.answered.Load() || g.remembered())
+	return g.address.IsValid() && (g.target.reached.Load() || g.remembered())
+}
+
+// fellSilent reports whether the gateway answered before this start, but not since.
+func (g *gateway) fellSilent() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.address.IsValid() && g.stored == g.address.String() && !g.target.reached.Load()
+}
+
+// blame is the failure of a check that fails on both hosts.
+func (g *gateway) blame() error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return futago.Errorf(futago.CodeUnavailable, "the gateway %s is down or drops pings", g.address).
+		WithAction("check the gateway, or name other hosts in health.targets")
 }
 
 func (g *gateway) look(ctx context.Context) error {
-	a, small, quality, remembered := g.current()
-	if !a.IsValid() {
+	t := g.current()
+	if t == nil {
 		return nil
 	}
-	reaches := func(ctx context.Context) error {
-		err := small.look(ctx)
-		if err == nil && remembered && !small.answered.Load() {
-			err = resend(ctx, small.probe)
+	if !g.counts() {
+		// It may filter all pings, so its silence is not a failure.
+		if !answersPromptly(ctx, t.ping.small) {
+			return nil
 		}
-		if err != nil {
-			return futago.Errorf(futago.CodeUnavailable, "the gateway %s does not answer", a).
-				WithAction("check this host's cable and switch port, or name other hosts in health.targets")
-		}
-		return nil
+		t.reached.Store(true)
 	}
-	err := quality.lookWith(ctx, reaches)
-	switch {
-	case small.answered.Load():
-		g.remember(a)
-	case !remembered: // it filters all pings
-		return nil
+	err := t.check(ctx)
+	if t.reached.Load() {
+		g.remember(t.address)
+	}
+	if err != nil && t.silent.Load() {
+		return futago.Errorf(futago.CodeUnavailable, "the gateway %s does not answer", t.address).
+			WithAction("check this host's cable and switch port, or name other hosts in health.targets")
 	}
 	return err
 }
@@ -148,7 +161,7 @@ func (g *gateway) remember(a netip.Addr) {
 }
 
 // newGateway follows the gateway of the interface over which this member reaches its peer.
-func (c *Controller) newGateway(answered *answeredPings) *gateway {
+func (c *Controller) newGateway() *gateway {
 	path := c.dir.Path(gatewayFile)
 	stored, _ := os.ReadFile(path) // none before the first answer
 	address := func(m futago.MemberID) netip.Addr {
@@ -156,7 +169,7 @@ func (c *Controller) newGateway(answered *answeredPings) *gateway {
 		return c.book.Address(host)
 	}
 	return &gateway{
-		path: path, stored: string(stored), metPeer: c.metPeer.Load, answered: answered, ping: newPinger,
+		path: path, stored: string(stored), metPeer: c.metPeer.Load, newTarget: c.newTarget,
 		find: func() netip.Addr { return gatewayBetween(address(c.node.Member), address(c.node.Member.Peer())) },
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/netip"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -18,8 +19,12 @@ import (
 
 // selfChecks are this host's looks at its network and its name resolution.
 type selfChecks struct {
-	gateway *gateway // nil with health.targets
-	names   names
+	gateway  *gateway // nil with health.targets
+	names    names
+	answered *answeredPings
+	shared   sharedFaults
+	// voteAsked is when the manager last asked for a check before using the third vote.
+	voteAsked atomic.Pointer[time.Time]
 
 	freshNetwork, freshNames freshLook
 }
@@ -29,16 +34,17 @@ func (c *Controller) prepareSelfChecks() []health.Check {
 	h, s := c.cfg.Health, &c.self
 	s.names.book, s.names.lookup = c.book, net.DefaultResolver.LookupHost
 	s.names.refresh()
-	answered := openAnsweredPings(c.dir.Path(answeredPingsFile))
+	s.shared.grace = time.Duration(h.Outside.Failures+quietChecks+2) * h.Outside.Interval.D()
+	s.answered = openAnsweredPings(c.dir.Path(answeredPingsFile))
 	var network probe
 	if len(h.Targets) > 0 {
 		var looks []probe
 		for _, t := range h.Targets {
-			looks = append(looks, target(t, answered))
+			looks = append(looks, c.target(t))
 		}
 		network = health.Quorum(h.Quorum, looks...)
 	} else {
-		s.gateway = c.newGateway(answered)
+		s.gateway = c.newGateway()
 		network = s.gateway.look
 	}
 	s.freshNetwork.probe, s.freshNames.probe = network, s.names.look
@@ -47,8 +53,56 @@ func (c *Controller) prepareSelfChecks() []health.Check {
 	return []health.Check{check(selfcheck.Network, h.Outside, network), check(selfcheck.Names, slower, s.names.look)}
 }
 
-// checkStatuses leaves out the checks that have nothing to look at, because those prove no health.
+func (c *Controller) newTarget(a netip.Addr) *outsideTarget {
+	return &outsideTarget{address: a, ping: newPinger(a), answered: c.self.answered, suspected: c.networkSuspected}
+}
+
+// networkSuspected returns when the manager last missed its peer, or a path to the peer went up or down.
+func (c *Controller) networkSuspected() (last time.Time) {
+	asked := c.self.voteAsked.Load()
+	if asked != nil {
+		last = *asked
+	}
+	p := c.peer.Load()
+	if p == nil {
+		return last
+	}
+	for _, path := range p.Paths() {
+		// Since is in the future after the clock was set back.
+		if path.Since.After(last) && !path.Since.After(time.Now()) {
+			last = path.Since
+		}
+	}
+	return last
+}
+
+// checkStatuses are the checks as every decision reads them. One that fails on both hosts has no
+// Switch, so it neither moves the leadership nor delays a failover.
 func (c *Controller) checkStatuses() []futago.CheckStatus {
+	shared := c.sharedChecks()
+	list := c.countingChecks()
+	for i, s := range list {
+		if !slices.Contains(shared, s.Name) {
+			continue
+		}
+		list[i].Switch = false
+		if s.Name == selfcheck.Network && c.self.gateway != nil {
+			list[i].Detail = c.self.gateway.blame().Error()
+		}
+	}
+	return list
+}
+
+// unanswered names the checks that a restart has turned from failing into not counting.
+func (c *Controller) unanswered() []string {
+	if c.self.gateway == nil || !c.self.gateway.fellSilent() {
+		return nil
+	}
+	return []string{selfcheck.Network}
+}
+
+// countingChecks leaves out the checks that have nothing to look at, because those prove no health.
+func (c *Controller) countingChecks() []futago.CheckStatus {
 	return slices.DeleteFunc(c.health.Statuses(), func(s futago.CheckStatus) bool {
 		noGateway := s.Name == selfcheck.Network && c.self.gateway != nil && !c.self.gateway.counts()
 		noNames := s.Name == selfcheck.Names && len(c.self.names.list()) == 0
@@ -60,13 +114,15 @@ func (c *Controller) checkStatuses() []futago.CheckStatus {
 // counts at once. The disk needs no extra probe, because its check does not wait for the network.
 func (c *Controller) lookAtSelf(ctx context.Context, networkOnly bool) {
 	fresh := map[string]*freshLook{selfcheck.Network: &c.self.freshNetwork}
-	if !networkOnly {
+	if networkOnly {
+		c.self.voteAsked.Store(new(time.Now()))
+	} else {
 		fresh[selfcheck.Names] = &c.self.freshNames
 	}
 	var looks sync.WaitGroup
 	for _, s := range c.checkStatuses() {
 		look := fresh[s.Name]
-		if look == nil || s.State == futago.CheckFailing {
+		if look == nil || !s.Switch || s.State == futago.CheckFailing {
 			continue
 		}
 		looks.Go(func() { look.run(ctx, func(err error) { c.health.Push(s.Name, err) }) })

@@ -4,12 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -58,9 +56,15 @@ func TestGateway(t *testing.T) {
 			if step.restart {
 				stored, _ := os.ReadFile(path)
 				g = &gateway{
-					path: path, stored: string(stored), metPeer: metPeer.Load, answered: openAnsweredPings(path + answeredPingsFile),
+					path: path, stored: string(stored), metPeer: metPeer.Load,
 					find: func() netip.Addr { return netip.MustParseAddr("192.0.2.1") },
-					ping: func(netip.Addr) pinger { return pinger{small.look, full.look} },
+					newTarget: func(a netip.Addr) *outsideTarget {
+						noBursts := func(context.Context) burstReplies { return make(burstReplies, burstSize) }
+						return &outsideTarget{
+							address: a, ping: pinger{small.look, full.look, noBursts},
+							answered: openAnsweredPings(path + answeredPingsFile), suspected: neverSuspected,
+						}
+					},
 				}
 			}
 			time.Sleep(trialInterval)
@@ -75,58 +79,6 @@ func TestGateway(t *testing.T) {
 			}
 		}
 	})
-}
-
-// Loss is a fault of a link that has carried bursts, and not of a host that limits the rate of pings.
-func TestLinkQuality_Loss(t *testing.T) {
-	for name, c := range map[string]struct {
-		perLook      int64
-		loss         float64
-		least, limit int // of failed looks in 200
-	}{
-		"no loss":       {always, 0, 0, 0},
-		"1 % loss":      {always, 0.01, 0, 1},
-		"50 % loss":     {always, 0.5, 197, 200},
-		"20 per second": {20, 0.5, 0, 0},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			var mu sync.Mutex
-			rng, loss, left := rand.New(rand.NewPCG(1, 0)), 0.0, int64(0)
-			ping := func(ctx context.Context) error {
-				mu.Lock()
-				left--
-				lost := left < 0 || rng.Float64() < loss
-				mu.Unlock()
-				if lost {
-					<-ctx.Done()
-					return ctx.Err()
-				}
-				return nil
-			}
-			answers := func(context.Context) error { return nil }
-			path := filepath.Join(t.TempDir(), answeredPingsFile)
-			fails := func() bool {
-				left = c.perLook
-				ctx, cancel := context.WithTimeout(t.Context(), selfcheck.Timeout)
-				defer cancel()
-				restarted := openAnsweredPings(path).quality(netip.MustParseAddr("192.0.2.1"), pinger{ping, answers})
-				return restarted.lookWith(ctx, answers) != nil
-			}
-			if fails() {
-				t.Fatalf("%s: the first look failed", name)
-			}
-			loss = c.loss
-			failed := 0
-			for range 200 {
-				if fails() {
-					failed++
-				}
-			}
-			if failed < c.least || failed > c.limit {
-				t.Errorf("%s: %d looks failed, want %d to %d", name, failed, c.least, c.limit)
-			}
-		})
-	}
 }
 
 func TestGatewayBetween_NoneOnOneMachine(t *testing.T) {

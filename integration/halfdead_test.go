@@ -1,6 +1,7 @@
 package integration_test
 
 import (
+	"cmp"
 	"errors"
 	"flag"
 	"fmt"
@@ -78,6 +79,8 @@ type halfDeadOptions struct {
 	fabric lab.Fabric
 	// targets replace the gateway.
 	targets []string
+	// heartbeat is that of the standard profile if zero.
+	heartbeat time.Duration
 }
 
 func newHalfDeadSite(t *testing.T, o halfDeadOptions) *halfDeadSite {
@@ -98,7 +101,7 @@ func newHalfDeadSite(t *testing.T, o halfDeadOptions) *halfDeadSite {
 		return s.disk.Path() + "/data"
 	}
 	s.fencedSite = &fencedSite{site: newSite(t, rig.Options{
-		Heartbeat: 500 * time.Millisecond, Floating: floating[:1], Names: true, Gateway: true, Place: place,
+		Heartbeat: cmp.Or(o.heartbeat, 500*time.Millisecond), Floating: floating[:1], Names: true, Gateway: true, Place: place,
 		Lab:       lab.Config{Fabric: o.fabric, Second: []string{"a", "b", "w"}},
 		Configure: func(_ string, c *config.Config) { c.Health.Targets = o.targets },
 	})}

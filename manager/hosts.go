@@ -35,7 +35,34 @@ func (j *judgement) checks(host futago.MemberID) []futago.CheckStatus {
 	if ms.Reachable || host == j.st.ReportedBy {
 		return ms.Local.Host.Checks
 	}
-	return selfcheck.Reported(j.own().PeerFailing)
+	return slices.DeleteFunc(selfcheck.Reported(j.own().PeerFailing), j.isShared)
+}
+
+// sharedChecks returns each self-check that fails on both hosts once.
+func (j *judgement) sharedChecks() (shared []futago.CheckStatus) {
+	for _, ms := range j.st.Members {
+		for _, c := range selfcheck.Shared(ms.Local.Host) {
+			if !hasCheck(shared, c.Name) {
+				shared = append(shared, c)
+			}
+		}
+	}
+	return shared
+}
+
+func (j *judgement) isShared(c futago.CheckStatus) bool { return hasCheck(j.sharedChecks(), c.Name) }
+
+func hasCheck(checks []futago.CheckStatus, name string) bool {
+	return slices.ContainsFunc(checks, func(c futago.CheckStatus) bool { return c.Name == name })
+}
+
+// sharedFaults reports whether a self-check fails on both hosts.
+func (j *judgement) sharedFaults() (found bool) {
+	shared := j.sharedChecks()
+	for _, c := range shared {
+		j.find(finding.SharedFault.New(c.Name, fact.Sentence(c.Detail)))
+	}
+	return len(shared) > 0
 }
 
 // healthier reports whether a manager answers and passes its checks, while another fails one.
@@ -73,7 +100,9 @@ func (j *judgement) hosts() {
 	for _, ms := range j.st.Members {
 		h := ms.Local.Host
 		for _, c := range h.Checks {
-			if c.State == futago.CheckFailing {
+			// Each host has its own disk and interface, so their details may differ.
+			oneCause := (c.Name == selfcheck.Network || c.Name == selfcheck.Names) && j.isShared(c)
+			if c.State == futago.CheckFailing && !oneCause {
 				j.find(finding.CheckFails.New(c.Name, ms.Member, c.Since.Format("15:04:05 MST"), fact.Sentence(c.Detail)))
 			}
 		}

@@ -35,6 +35,7 @@ func judge(st *futago.ClusterStatus) {
 	vote := j.vote()
 	short := j.holders(managers)
 	floating, apart := j.floating(), managers == 2 && j.controllersApart()
+	shared := j.sharedFaults()
 	j.hosts()
 	j.groups()
 	j.versions()
@@ -44,7 +45,7 @@ func judge(st *futago.ClusterStatus) {
 		st.Redundancy = futago.RedundancyStoppedSafe
 	case managers < 2 || !vote || differ:
 		st.Redundancy = futago.RedundancyNoSpare
-	case behind || short || floating || apart || sick:
+	case behind || short || floating || apart || sick || shared:
 		st.Redundancy = futago.RedundancySurvivesOne
 	default:
 		st.Redundancy = futago.RedundancyFull

@@ -72,7 +72,7 @@ func repairAdvice(s *futago.ClusterStatus) string {
 	if len(findings) == 1 && fact.Is(findings[0], finding.WitnessSilent) {
 		return "Start the witness, or check the network to it. If it is lost for good, run futago recover on a manager's host."
 	}
-	if len(findings) > 0 && fact.Is(findings[0], finding.FloatingDiffers, finding.VoteBlocked, finding.ControllerBlocked) {
+	if len(findings) > 0 && fact.Is(findings[0], finding.FloatingDiffers, finding.VoteBlocked, finding.ControllerBlocked, finding.SharedFault) {
 		return "" // its own advice is complete
 	}
 	return recoverAdvice

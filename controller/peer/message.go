@@ -29,6 +29,9 @@ type State struct {
 	Ill []string `json:"ill,omitempty"`
 	// Unchecked names the health checks that have no result there yet.
 	Unchecked []string `json:"unchecked,omitempty"`
+	// Unanswered names the health checks that no longer count there, because their target has been
+	// silent since that controller started.
+	Unanswered []string `json:"unanswered,omitempty"`
 }
 
 // Obituary says that a manager process is certainly dead: no code of it runs any more.

@@ -66,6 +66,8 @@ func (f *Facts) cluster() Plan {
 		return f.blocked(finding.ControllerBlocked)
 	case f.floatingFault() != "":
 		return f.unlessPasses(Plan{Pattern: unreachable, Found: "A host cannot take the floating address.", Person: sentence(f.floatingFault())})
+	case f.reported(finding.SharedFault) != "":
+		return f.unlessPasses(Plan{Pattern: unreachable, Found: "Both hosts see the same fault.", Person: sentence(f.reported(finding.SharedFault))})
 	default:
 		return f.behind()
 	}

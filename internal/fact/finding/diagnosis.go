@@ -22,6 +22,12 @@ var (
 		English:  "host {member} cannot resolve names",
 		Japanese: "ホスト {member} は名前を解決できません",
 	})
+	// SharedFault replaces the findings above for a check that fails on both hosts.
+	SharedFault = fact.Declare(fact.Kind{
+		Code: "shared-fault", Params: "check cause",
+		English:  "check {check} fails on both hosts: {cause}",
+		Japanese: "両方のホストでチェック {check} が失敗しています: {cause}",
+	})
 	// UnhealthyLeader stands while the checks may not move the leadership, or cannot.
 	UnhealthyLeader = fact.Declare(fact.Kind{
 		Code: "unhealthy-leader", Params: "member peer",
@@ -80,6 +86,9 @@ func Diagnosis(st *futago.ClusterStatus) *futago.Fact {
 		if f != nil {
 			return f
 		}
+	}
+	if st.Redundancy == futago.RedundancySurvivesOne { // a shared fault explains nothing worse
+		return First(st, SharedFault)
 	}
 	return nil
 }

@@ -65,6 +65,7 @@ internal/alert/state.go
 controller/child.go
 controller/outside.go
 controller/selfcheck.go
+controller/target.go
 manager/restart.go
 health/*.go
 probes/*/*.go

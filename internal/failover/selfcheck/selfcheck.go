@@ -41,6 +41,19 @@ func NetworkFails(checks []futago.CheckStatus) bool {
 	return failing(checks, Interface) || failing(checks, Network)
 }
 
+// Shared returns the failing self-checks that a host's peer fails too. Its controller reports those
+// without Switch, so the other functions here ignore them.
+func Shared(h futago.HostStatus) (shared []futago.CheckStatus) {
+	for _, c := range h.Checks {
+		isSelfCheck := slices.Contains([]string{Interface, Network, Disk, Names}, c.Name)
+		excused := c.State == futago.CheckFailing && !c.Switch
+		if isSelfCheck && excused && slices.Contains(h.PeerFailing, c.Name) {
+			shared = append(shared, c)
+		}
+	}
+	return shared
+}
+
 // Reported turns the names of the failing checks, which a host tells its peer, into statuses.
 func Reported(names []string) (checks []futago.CheckStatus) {
 	for _, name := range names {
@@ -53,7 +66,7 @@ func failing(checks []futago.CheckStatus, name string) bool {
 	return slices.ContainsFunc(checks, func(c futago.CheckStatus) bool { return c.Name == name && fails(c) })
 }
 
-// fails leaves out a check whose failure the site has declared harmless.
+// fails leaves out a check whose failure the site has declared harmless, or that both hosts share.
 func fails(c futago.CheckStatus) bool { return c.Switch && c.State == futago.CheckFailing }
 
 // Unhealthy reports whether a host should leave the service to its peer.
