@@ -15,9 +15,9 @@ import (
 	"github.com/futago/futago/integration/internal/release"
 )
 
-var storeCluster = flag.String("store-cluster", "", `rewrite the stored cluster of 0.3.0 with this binary of it, or "build"`)
+var storeCluster = flag.String("store-cluster", "", `rewrite the stored cluster of the latest release with this binary of it, or "build"`)
 
-const storedCluster = "manager/internal/task/tasktest/replicatest/testdata/0.3.0.db.gz"
+const storedClusters = "manager/internal/task/tasktest/replicatest/testdata"
 
 const storedUnits = `
 id: night
@@ -37,6 +37,19 @@ jobs:
 id: load
 jobs:
 - {id: read, on: web1, run: {command: "test {{trigger.file}} = b.csv"}}
+---
+id: daily
+every_run: true
+jobs:
+- {id: close, on: web1, run: {command: "true"}}
+`
+
+const storedTemplate = `
+name: shop
+parameters:
+- {name: port, sets: [shop-port.tcp.port]}
+monitors:
+- {name: shop-port, tcp: {port: 8080}}
 `
 
 // The start of group broken fails. The monitor of group sick fails, and it stays where it is.
@@ -52,7 +65,30 @@ resources:
 - {name: app, exec: {start: "true", stop: "true"}}
 monitors:
 - {name: db, interval: 1s, moves: 0, command: {command: "echo replica lag is too high; exit 1"}}
+---
+name: web
+hosts: [a, b]
+resources:
+- {name: app, exec: {start: "true", stop: "true"}}
+monitors:
+- {name: alive, interval: 1s, command: {command: "true"}}
 `
+
+// applyTemplates uses each form of futago monitor add.
+func (s *site) applyTemplates(bin string) {
+	for _, command := range []string{
+		"scope set OSAKA",
+		"node set db1 --platform linux --address 127.0.0.11",
+		"node set db2 --platform linux --address 127.0.0.12",
+		"node set db3 --platform linux --address 127.0.0.13 --scope OSAKA",
+		"monitor add linux-host db1",
+		"monitor add linux-host db2 --set disk_warning=70",
+		"monitor add linux-host OSAKA",
+		"monitor add shop db1 --set port=9",
+	} {
+		s.run(bin, command+" --dir a")
+	}
+}
 
 // TestStoreCluster writes the database that replicatest.Stored documents.
 func TestStoreCluster(t *testing.T) {
@@ -61,7 +97,7 @@ func TestStoreCluster(t *testing.T) {
 	case "":
 		return
 	case "build":
-		bin = release.Build(t, release.Third.Source(t), "futago", "")
+		bin = release.Build(t, release.Latest.Source(t), "futago", "")
 	}
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer receiver.Close()
@@ -78,6 +114,10 @@ func TestStoreCluster(t *testing.T) {
 	s.run(bin, "jobs run night --day 2026-12-01 --dir a")
 	s.run(bin, "jobs run half --dir a")
 	s.run(bin, "jobs run load --set trigger.file=a.csv --dir a")
+	s.run(bin, "jobs run daily --day 2026-12-01..2026-12-03 --wait --dir a")
+	s.followInput(bin)
+	set("template", storedTemplate)
+	s.applyTemplates(bin)
 	set("trigger", "{name: missed, start: {unit: half}, limit: {sessions: 1, within: 24h}, event: {pattern: STORED}}")
 	runDir, err := os.MkdirTemp("/dev/shm", "futago-groups-") //nolint:usetesting // it must be in memory
 	s.must(err)
@@ -87,8 +127,7 @@ func TestStoreCluster(t *testing.T) {
 		s.spawn("groups-"+m, bin, "groups serve --config "+m+"-groups.toml")
 	}
 	set("groups", storedGroups)
-	s.until("", bin, "groups start broken --dir a")
-	s.until("", bin, "groups start sick --dir a")
+	s.until("running", bin, "groups show web --dir a")
 	for _, text := range []string{"STORED-1", "STORED-2"} {
 		s.run("logger", "-n "+s.hosts["a"]+" -P 5514 -d -t app "+text)
 	}
@@ -96,7 +135,7 @@ func TestStoreCluster(t *testing.T) {
 		s.until(want, bin, "alerts --dir a")
 	}
 	s.eventually(func() error {
-		if s.number("b", `SELECT count(*) FROM docs WHERE class = 'alert' AND NOT instr(doc, '"notified"')`) > 0 {
+		if s.number("b", `SELECT count(*) FROM docs WHERE class = 'alert' AND (instr(doc, '"job-') OR instr(doc, '"group-')) AND NOT instr(doc, '"notified"')`) > 0 {
 			return errors.New("an alert is not notified yet")
 		}
 		return nil
@@ -109,5 +148,5 @@ func TestStoreCluster(t *testing.T) {
 	w := gzip.NewWriter(&packed)
 	_, err = w.Write([]byte(s.read("b/state.db")))
 	s.must(errors.Join(err, w.Close()))
-	s.must(os.WriteFile(filepath.Join(release.Root(t), storedCluster), packed.Bytes(), 0o644))
+	s.must(os.WriteFile(filepath.Join(release.Root(t), storedClusters, release.Latest.Number+".db.gz"), packed.Bytes(), 0o644))
 }

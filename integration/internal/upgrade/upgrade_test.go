@@ -30,6 +30,10 @@ func rollingUpgrade(t *testing.T, from release.Release) {
 	old, current := binaries(t, from, "")
 	s := newSite(t, old)
 	s.startAgent(old)
+	hasInput := from.ClusterVersion >= clusterversion.V4
+	if hasInput {
+		s.followInput(old)
+	}
 	jobs := []string{"first", "second", "third", "fourth"}
 	stopTraps := s.sendTraps()
 	long := s.startNet(old, jobs...)
@@ -83,6 +87,14 @@ func rollingUpgrade(t *testing.T, from release.Release) {
 	s.checkTraps("b", sent)
 	s.must(s.healthy())
 	t.Logf("%d traps", sent)
+
+	if hasInput {
+		t.Log("upgrade the agent, which continues at its positions")
+		s.stop("agent")
+		s.addInput("meanwhile")
+		s.spawn("agent", current, "agent run --config agent.toml")
+		s.wantInput(current, "first", "meanwhile")
+	}
 
 	t.Log("the old binary is refused now, and does no damage")
 	s.restart("a", old)

@@ -58,7 +58,7 @@ func groupNotices(ops *tasktest.Receiver) (list []string) {
 }
 
 func TestSimStoredGroupAlertsEndAsTheyWould(t *testing.T) {
-	for name, raise := range map[string]bool{"at cluster version 3": false, "at cluster version 4": true} {
+	for name, raise := range map[string]bool{"at cluster version 3": false, "at the newest version": true} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.RunStored(t, func(s *tasktest.Sim) { endStoredAlerts(s, raise) })
 		})
@@ -94,7 +94,7 @@ func endStoredAlerts(s *tasktest.Sim, raise bool) {
 	sick, err := s.Replica().Store.GroupState(s.Context(), "sick")
 	s.Must(err)
 	if len(sick.Failed) > 0 || fact.Is(sick.WhyFact, groupfact.RunsAgain) != raise {
-		s.Errorf("got %+v, want no failure, and a fact only at version 4", sick)
+		s.Errorf("got %+v, want no failure, and a fact only from version 4 on", sick)
 	}
 	live, err := alert.Live.Scan(s.Context(), s.Replica().Records(), record.Range{})
 	s.Must(err)

@@ -11,13 +11,19 @@ import (
 	"github.com/futago/futago/store"
 )
 
-// RunStored is [Run] on the cluster of release 0.3.0 that [replicatest.Stored] describes, a
-// moment after it was stored. It stays at cluster version 3 until [Sim.RaiseVersion].
-// Call s.Channel("ops") first, to receive what its route sends.
+// RunStored is [RunStoredFrom] with the oldest stored cluster.
 func RunStored(t *testing.T, test func(*Sim)) {
 	t.Helper()
+	RunStoredFrom(t, replicatest.StoredV3, test)
+}
+
+// RunStoredFrom is [Run] on the cluster of a release, a moment after it was stored.
+// It stays at that release's cluster version until [Sim.RaiseVersion].
+// Call s.Channel("ops") first, to receive what its route sends.
+func RunStoredFrom(t *testing.T, stored replicatest.Stored, test func(*Sim)) {
+	t.Helper()
 	t.Parallel()
-	run(t, *firstSeed, replicatest.Stored, test)
+	run(t, *firstSeed, stored.Write, test)
 }
 
 // install gives each member a database, and lets the clock reach the time of its last entry.

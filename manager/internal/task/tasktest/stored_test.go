@@ -9,9 +9,12 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 )
 
 // content lists the open alerts of jobs and groups, the sessions and the groups' states.
@@ -35,10 +38,15 @@ func content(s *tasktest.Sim) (lines []string) {
 }
 
 func TestSimStoredClusterUpgradesWhole(t *testing.T) {
-	tasktest.RunStored(t, func(s *tasktest.Sim) {
+	t.Run("0.3.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV3, clusterversion.V3) })
+	t.Run("0.4.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV4, clusterversion.V4) })
+}
+
+func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversion.Version) {
+	tasktest.RunStoredFrom(t, stored, func(s *tasktest.Sim) {
 		before := content(s)
 		ops := s.Channel("ops")
-		if v := s.Replica().Machine.Version(private.Key{}); v != clusterversion.V3 || len(before) < 8+4+2 {
+		if v := s.Replica().Machine.Version(private.Key{}); v != version || len(before) < 8+4+2 {
 			s.Fatalf("the cluster is at version %d, and has %q", v, before)
 		}
 		time.Sleep(6 * time.Second)
@@ -49,10 +57,44 @@ func TestSimStoredClusterUpgradesWhole(t *testing.T) {
 		if after := content(s); !slices.Equal(after, before) {
 			s.Errorf("before the upgrade: %q\nafter it: %q", before, after)
 		}
+		if version >= clusterversion.V4 {
+			wantRoutineWork(s)
+		}
 		for _, m := range ops.Accepted() {
 			if n := m.Alerts[0]; n.Unit != "" || (n.Priority.Closes() && strings.HasPrefix(n.Name, "group-")) {
 				s.Errorf("the upgrade has sent %+v", m)
 			}
 		}
 	})
+}
+
+// wantRoutineWork checks what the stored clusters have from 0.4.0 on.
+func wantRoutineWork(s *tasktest.Sim) {
+	var got []string
+	page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{})
+	s.Must(err)
+	for _, h := range page.Sessions {
+		got = append(got, fmt.Sprint(h.Whole.Status, " ", h.Unit, " ", h.Day))
+	}
+	monitors, err := monitoring.Monitors.All(s.Context(), s.Records())
+	s.Must(err)
+	for _, m := range monitors {
+		got = append(got, "monitor "+m.Name)
+	}
+	own, err := templates.Templates.All(s.Context(), s.Records())
+	s.Must(err)
+	for _, t := range own {
+		got = append(got, "template "+t.Name)
+	}
+	web, err := s.Replica().Store.GroupState(s.Context(), "web")
+	s.Must(err)
+	got = append(got, fmt.Sprint("web on ", web.Host))
+	for _, want := range []string{
+		"normal daily 2026-12-01", "normal daily 2026-12-02", "normal daily 2026-12-03", "web on a", "template shop",
+		"monitor app", "monitor linux-disk", "monitor linux-disk-db2", "monitor linux-disk-OSAKA", "monitor shop-port-db1",
+	} {
+		if !slices.Contains(got, want) {
+			s.Errorf("got %q, want %q among them", got, want)
+		}
+	}
 }

@@ -3,17 +3,17 @@ package replicatest
 import (
 	"bytes"
 	"compress/gzip"
-	_ "embed"
+	"embed"
 	"io"
 	"os"
 )
 
-//go:embed testdata/0.3.0.db.gz
-var stored []byte
+//go:embed testdata/*.db.gz
+var databases embed.FS
 
-// Stored writes the database of a cluster of release 0.3.0, at cluster version 3. It has:
+// Stored is a cluster's database that a release has written. Each has:
 //
-//   - the node web1, and the route "all" to the channel "ops", which was told of every alert;
+//   - the node web1, and the route "all" to the channel "ops", which was told of every alert of jobs and groups;
 //   - a session of unit night (a, b, c) for 2026-12-01, in which a found TOTAL=42, b failed and c did not run;
 //   - a failed session of unit load, with trigger.file=a.csv;
 //   - two sessions of unit half (a, ask, c) that wait for the approval ask;
@@ -21,8 +21,29 @@ var stored []byte
 //   - the group "broken", whose start has failed, and the group "sick", whose monitor db has failed;
 //   - the open alerts of all these.
 //
-// To write it again, run go test ./integration/internal/upgrade -run StoreCluster -store-cluster build.
-func Stored(path string) error {
+// To write that of the latest release, run go test ./integration/internal/upgrade -run StoreCluster -store-cluster build.
+type Stored string
+
+const (
+	// StoredV3 is at cluster version 3.
+	StoredV3 Stored = "0.3.0"
+	// StoredV4 is at cluster version 4. It also has:
+	//
+	//   - unit daily, which is complete for 2026-12-01 to 2026-12-03;
+	//   - the group "web", which runs on host a;
+	//   - the file trigger "in", which has started unit take for first.csv on web1;
+	//   - the log monitor "app", which has reported "line-first" from web1 (the offset is the agent's);
+	//   - the template linux-host on node db1, on db2 with disk_warning=70, and on the scope OSAKA with db3;
+	//   - the site's own template "shop" on db1, with port=9.
+	StoredV4 Stored = "0.4.0"
+)
+
+// Write writes the database to a file.
+func (s Stored) Write(path string) error {
+	stored, err := databases.ReadFile("testdata/" + string(s) + ".db.gz")
+	if err != nil {
+		return err
+	}
 	r, err := gzip.NewReader(bytes.NewReader(stored))
 	if err != nil {
 		return err
