@@ -16,6 +16,8 @@ type State struct {
 	items []itemState // sorted by key
 	// hadUsage says that a device has reported its CPU or memory usage.
 	hadUsage bool
+	// remembered says that the state continues from a [Memory].
+	remembered bool
 }
 
 type itemState struct {
@@ -53,12 +55,16 @@ func (s *State) Len() int { return len(s.items) }
 func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	i := s.item(a.Key)
 	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message, Fact: adoptedFact(a)}
-	i.priority, i.message, i.noData, i.used = a.Priority, a.Message, a.NoData, i.used || !p.measuresPath()
+	i.priority, i.message, i.noData = a.Priority, a.Message, a.NoData
 	i.exceeded = a.Exceeded
 	if a.Exceeded == nil {
 		i.exceeded = exceededInMessage(p, a)
 	}
-	i.exact, i.labels, i.writable = a.Exact, a.Labels, a.NoData
+	i.exact, i.labels = a.Exact, a.Labels
+	if !s.remembered { // the alert is all that is known of the item
+		i.used = i.used || !p.measuresPath()
+		i.writable = a.NoData
+	}
 }
 
 // Used returns the keys of the items that have been seen other than Down. The empty key

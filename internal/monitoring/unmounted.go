@@ -22,13 +22,6 @@ func (c *Check) DiskSource() string {
 // measuresPath reports whether the check's only item is a path, which need not be a mount point.
 func (c *Check) measuresPath() bool { return c.Disk != nil && c.Disk.Path != "" }
 
-// Mounts is [State.Used] for file systems. It leaves out the root, so that a host with one disk stores nothing.
-func (s *State) Mounts(p *Policy) []string {
-	return slices.DeleteFunc(s.Used(), func(key string) bool {
-		return key == "/" || mountOf(key) == "C:" || !p.measuresPath() && !fixedDisk(key)
-	})
-}
-
 // ForgetMounts is for a monitor whose [Check.DiskSource] has changed.
 func (s *State) ForgetMounts() {
 	for k := range s.items {

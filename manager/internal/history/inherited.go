@@ -35,7 +35,7 @@ func (h *inheritance) key(node string, labels exposition.Labels) uint64 {
 }
 
 func (h *inheritance) add(s *samples.Series) {
-	if !s.Labelled() || s.Node == "" {
+	if !s.Labelled() || s.Sent() {
 		return
 	}
 	var err error
@@ -95,8 +95,8 @@ func (w *setWriter) droppedInFailover(ctx context.Context) (ids []uint32, _ erro
 		return nil, err
 	}
 	last, err := w.log.LastPoints(ctx, []samples.Series{{ID: up}}, before)
-	scraped := last[up]
-	if err != nil || scraped.V != 1 {
+	scraped, found := last[up]
+	if err != nil || !found || exposition.IsStale(scraped.V) {
 		return nil, err
 	}
 	keepOwn := func(s samples.Series) error {

@@ -180,7 +180,7 @@ func (w *setWriter) write(ctx context.Context, series exposition.Packed) error {
 		return nil
 	}
 	ended := missing(before, w.series)
-	if before == nil && w.set.Report != nil {
+	if before == nil && w.set.Target != nil {
 		ended, _ = w.droppedInFailover(ctx) // without markers they end after 5 minutes
 	}
 	for _, id := range ended {

@@ -163,7 +163,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	for _, in := range replaced {
 		in.stop()
 		if next := c.find(in.target); next != nil {
-			next.state, next.at, next.ports = in.state, in.at, in.ports
+			next.state, next.at, next.stored = in.state, in.at, in.stored
 			next.sampling = in.sampling
 			next.inheritDemand(in)
 			e.succeed(in, next)

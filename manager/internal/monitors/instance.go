@@ -44,10 +44,10 @@ type instance struct {
 	awaited   time.Time // since when the next result is awaited
 	inquiry   inquiry   // into why the agent has not sent it
 	refreshed time.Time // when the messages of its alerts were last replaced
-	ports     []string  // as stored in usedPorts
-	doubted   time.Time // the end of the relay's outage during which the check failed
-	demand    *demand   // for a fresh result, if any
-	sources   []string  // that have reported its labelled series
+	stored    memory
+	doubted   time.Time      // the end of the relay's outage during which the check failed
+	demand    *demand        // for a fresh result, if any
+	sources   []seriesSource // that have reported its labelled series
 	sampling  sampling
 	stopped   bool
 }

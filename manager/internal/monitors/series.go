@@ -50,7 +50,7 @@ func (e *Engine) queueSeries(in *instance, at time.Time, r monitoring.Result, se
 	if len(sets) == 0 || (in.stopped && e.config.Load().find(in.target) == nil) { // its series have been ended
 		return false
 	}
-	var sources []string
+	var sources []seriesSource
 	waiting := 0
 	for i, set := range sets {
 		if r[i].Outcome == "" {
@@ -69,11 +69,12 @@ func (e *Engine) queueSeries(in *instance, at time.Time, r monitoring.Result, se
 		if err == nil && set.Done != nil {
 			waiting++
 		}
-		r[i], sources = withLoss(r[i], err), append(sources, set.Source)
+		r[i] = withLoss(r[i], err)
+		sources = append(sources, seriesSource{set.Source, set.Node, set.Target, set.Honor})
 	}
-	slices.Sort(sources)
-	in.sources = slices.DeleteFunc(in.sources, func(source string) bool {
-		_, continues := slices.BinarySearch(sources, source)
+	slices.SortFunc(sources, seriesSource.compare)
+	in.sources = slices.DeleteFunc(in.sources, func(source seriesSource) bool {
+		_, continues := slices.BinarySearchFunc(sources, source, seriesSource.compare)
 		return continues
 	})
 	e.endSeries(in)
@@ -123,10 +124,15 @@ func (e *Engine) seriesSet(in *instance, at time.Time, found *monitoring.Samples
 
 // endSeries marks the series that an instance has reported stale. The caller holds mu.
 func (e *Engine) endSeries(in *instance) {
-	for _, source := range in.sources {
-		_ = e.o.History.AddSeries(monitoring.SeriesSet{Source: source, Owner: in.monitor, At: e.env.Now()}) // without markers they end after 5 minutes
-	}
+	e.endSources(in.monitor, in.sources)
 	in.sources = nil
+}
+
+func (e *Engine) endSources(monitor string, sources []seriesSource) {
+	for _, s := range sources {
+		empty := monitoring.SeriesSet{Source: s.Name, Owner: monitor, At: e.env.Now(), Node: s.Node, Target: s.Target, Honor: s.Honor}
+		_ = e.o.History.AddSeries(empty) // without markers they end after 5 minutes
+	}
 }
 
 // succeed ends what a changed instance will not continue. The caller holds mu.
@@ -137,7 +143,7 @@ func (e *Engine) succeed(in, next *instance) {
 	next.sources, in.sources = in.sources, nil
 	if in.policy.DiskSource() != next.policy.DiskSource() {
 		next.state.ForgetMounts()
-		e.storePorts(next, nil)
+		e.remember(next)
 	}
 	// A rule's labels are part of its keys, and a key that vanished would count as a recovery.
 	before, after := in.policy.PromQL, next.policy.PromQL
@@ -145,5 +151,6 @@ func (e *Engine) succeed(in, next *instance) {
 	if rekeyed || in.alertsOnOtherNodes() != next.alertsOnOtherNodes() {
 		e.retire(in)
 		next.state = monitoring.State{}
+		next.stored = memory{}
 	}
 }

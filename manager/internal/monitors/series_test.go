@@ -336,3 +336,17 @@ func TestSimDroppedSamplesAreNoData(t *testing.T) {
 		}
 	})
 }
+
+func TestSimTargetRemovedInFailover(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "targets.json")
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		exporters(s)("n1", "a 1\n")
+		s.AddNodes("n1", "n2")
+		s.Must(os.WriteFile(file, []byte(`[{"targets":["n2:1","x:1","y:1"]}]`), 0o600))
+		s.Set(monitoring.Monitors, `{"name":"m","on":"n1","every":"5s","scrape":{"targets":{"files":[%q]}}}`, file)
+		expectSeries(s, "count(a) + count(up)", " 6")
+		s.Restart(tasktest.A)
+		s.Must(os.WriteFile(file, []byte(`[{"targets":["y:1"]}]`), 0o600))
+		expectSeries(s, "a or up", "instance=y:1,job=m 1")
+	})
+}

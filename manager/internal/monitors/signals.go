@@ -26,8 +26,6 @@ const (
 	// An alert's message is refreshed at most every minRefresh, and all together once per refreshPace.
 	minRefresh  = 5 * time.Second
 	refreshPace = 20 * time.Millisecond
-	// usedPorts is the stored class of the SNMP interfaces, sensors, file systems and Windows services that have been up, by target.
-	usedPorts = "monitor ports"
 	// receipts has one document: the ID of the last committed input.
 	receipts    record.Class[string] = "monitor receipt"
 	receiptName string               = "last"
@@ -76,11 +74,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	}
 	e.satisfy(in, at, r)
 	e.refresh(in)
-	if s, w := in.policy.SNMP, in.policy.WindowsService; s != nil && (s.Table == "interfaces" || s.Profiled() && s.Table != device.System) || w != nil && w.Name == "" {
-		e.storePorts(in, in.state.Used())
-	} else if in.policy.DiskSource() != "" {
-		e.storePorts(in, in.state.Mounts(in.policy))
-	}
+	e.remember(in)
 	return len(changes) > 0
 }
 
@@ -109,7 +103,7 @@ func (e *Engine) unmonitored(in *instance) bool {
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return len(in.ports) == 0
+	return len(in.stored.Used) == 0
 }
 
 // refresh has open alerts show the current values. The more alerts are open, the longer each
@@ -124,25 +118,12 @@ func (e *Engine) refresh(in *instance) {
 	}
 }
 
-func (e *Engine) storePorts(in *instance, ports []string) {
-	if slices.Equal(ports, in.ports) {
-		return
-	}
-	doc := record.Doc{Class: usedPorts, Name: in.String()}
-	in.ports = ports
-	if len(ports) > 0 {
-		doc.Value, _ = json.Marshal(ports) // strings always encode
-	}
-	e.writes = append(e.writes, doc)
-	e.notify()
-}
-
 // retire closes the alerts of an instance that was removed. The caller holds mu.
 func (e *Engine) retire(in *instance) {
 	for _, key := range in.state.Retire() {
 		e.signals = append(e.signals, alert.Signal{Subject: in.subject(key), Priority: alert.Removed, Message: retired, Fact: fact.Sentence(retired)})
 	}
-	e.storePorts(in, nil)
+	e.storeMemory(in, memory{})
 	e.endSeries(in)
 	e.forgetWaits(in)
 }
@@ -158,7 +139,7 @@ func (e *Engine) flush() error {
 	signals, writes := e.signals, e.writes
 	e.mu.Unlock()
 	for len(signals)+len(writes) > 0 {
-		n, m := min(len(signals), alert.MaxSignals), min(len(writes), 1)
+		n, m := min(len(signals), alert.MaxSignals), fitting(writes)
 		part, b := queuePart{task.NewID().String(), n, m}, record.Batch{Writes: writes[:m:m]}
 		if err := receipts.Put(&b, receiptName, part.id); err != nil {
 			return err
@@ -219,15 +200,7 @@ func eachProblem(ctx context.Context, r record.Reader, visit func(target, *alert
 func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	docs, err := r.Scan(ctx, usedPorts, record.Range{})
-	for _, d := range docs {
-		monitor, node, _ := strings.Cut(d.Name, "/")
-		if in := c.find(target{monitor, futago.FacilityID(node)}); in != nil && json.Unmarshal(d.Value, &in.ports) == nil {
-			in.state.SetUsed(in.ports)
-		} else {
-			e.writes = append(e.writes, record.Doc{Class: usedPorts, Name: d.Name})
-		}
-	}
+	err := e.restoreMemories(ctx, r, c)
 	return cmp.Or(err, e.restoreStrangers(ctx, r), e.pruneWaits(ctx, r, c), eachProblem(ctx, r, func(t target, a *alert.Alert) {
 		if in := c.owner(t); in != nil {
 			in.state.Adopt(in.policy, a)
