@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/replica/samples"
 )
 
 // Two rules decide whether a node is what answers at its address:
@@ -24,7 +26,7 @@ import (
 const (
 	// strangerRecords is the stored class of the sightings that differ from their node, by node.
 	strangerRecords = "monitor strangers"
-	// restartWindow is how long before its first check a leader allows an SNMP agent to have restarted.
+	// restartWindow is how long before its first recorded check an SNMP agent may have restarted.
 	restartWindow = 10 * time.Minute
 )
 
@@ -92,6 +94,7 @@ func (e *Engine) verifyIdentity(in *instance, at time.Time, r monitoring.Result,
 	if !in.reachesNode() {
 		return r
 	}
+	e.recallEngine(in, at, r)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	id := e.identities[in.node]
@@ -140,7 +143,7 @@ func (e *Engine) identify(id *identity, in *instance, inventory *futago.Inventor
 		now := source.Part(r[0].Inventory)
 		// A restart does not explain a new engine if nothing else tells the recorded stranger from the node.
 		recorded, _ := monitoring.OtherDevice(had, id.strangers[source], false)
-		restarted := !recorded.InEngine() && e.restartedSince(id.engines[had.Engine], in, at, r[0].AgentUptime)
+		restarted := !recorded.InEngine() && restartedSince(id.engines[had.Engine], in, at, r[0].AgentUptime)
 		_, differs := monitoring.OtherDevice(had, now, restarted)
 		missing, unverified := monitoring.Unverified(had, now)
 		switch {
@@ -164,14 +167,14 @@ func (e *Engine) identify(id *identity, in *instance, inventory *futago.Inventor
 	return problem
 }
 
-// restartedSince reports whether an SNMP agent has started since an earlier check, which is zero if this leader has had none.
-func (e *Engine) restartedSince(earlier time.Time, in *instance, at time.Time, uptime *futago.Duration) bool {
+// restartedSince reports whether an SNMP agent has started since an earlier check, which is zero if none is recorded.
+func restartedSince(earlier time.Time, in *instance, at time.Time, uptime *futago.Duration) bool {
 	if uptime == nil {
 		return false
 	}
 	since := at.Sub(earlier)
 	if earlier.IsZero() {
-		since = time.Since(e.began) + in.policy.Interval() + restartWindow
+		since = in.policy.Interval() + restartWindow
 	}
 	return time.Duration(*uptime) <= since+in.policy.TimeLimit()
 }
@@ -257,4 +260,33 @@ func (e *Engine) pruneIdentities(c *config) {
 			delete(e.identities, node)
 		}
 	}
+}
+
+// recallEngine finds out when an earlier leader last read a node's own SNMP engine, once another answers.
+func (e *Engine) recallEngine(in *instance, at time.Time, r monitoring.Result) {
+	if len(r) != 1 || r[0].Inventory == nil || r[0].AgentUptime == nil {
+		return
+	}
+	n, _ := e.config.Load().nodes.Node(in.node)
+	own := monitoring.FromSNMP.Part(n.Inventory).Engine
+	if own == "" || own == r[0].Inventory.Engine {
+		return
+	}
+	e.mu.Lock()
+	_, known := e.identityOf(in.node).engines[own]
+	e.mu.Unlock()
+	replica, err := e.env.Replica()
+	if known || err != nil {
+		return
+	}
+	// The values of a stranger are never stored, so the last uptime is the node's own.
+	uptime := timeseries.Name(samples.Identity{Type: in.policy.Kind.Name, Metric: "uptime_seconds"})
+	last, err := replica.Metrics.LastSampled(e.term, samples.Filter{Node: in.node, Name: uptime, Own: true}, at)
+	if err != nil {
+		e.env.Log.Warn("cannot read when a device last answered", "node", in.node, "err", err)
+		return
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.identityOf(in.node).engines[own] = last
 }

@@ -73,7 +73,9 @@ func (a *address) check(_ context.Context, c *monitoring.Check, _ *futago.Node) 
 	case a.manners[source] == silent:
 		return monitoring.Result{{Outcome: monitoring.Failed, Message: "no reply"}}
 	}
-	return monitoring.Result{{Inventory: source.Part(&a.device.Inventory), AgentUptime: new(futago.Duration(time.Since(a.device.started)))}}
+	uptime := time.Since(a.device.started)
+	item := monitoring.Item{Inventory: source.Part(&a.device.Inventory), AgentUptime: new(futago.Duration(uptime))}
+	return monitoring.Result{item.With("uptime_seconds", uptime.Seconds())}
 }
 
 // show has a device answer until the leader has checked it and stored the outcome.
@@ -317,4 +319,26 @@ func TestSimTakeovers(t *testing.T) {
 			w.verify()
 		}
 	})
+}
+
+// A new engine ID is the node's own only if its agent started after the node last answered.
+func TestSimNewLeaderKnowsTheLastIdentityCheck(t *testing.T) {
+	for name, c := range map[string]struct {
+		outage, uptime time.Duration
+		want           string
+	}{
+		"a twin that already ran":    {0, 3 * time.Minute, "critical unknown unknown"},
+		"a restart during an outage": {time.Hour, 30 * time.Minute, "ok ok ok"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				a := newAddress(s, oldDevice("core", "S1", "e1", "k"))
+				s.Outage(c.outage)
+				d := oldDevice("core", "S1", "e2", "k")
+				d.started = time.Now().Add(-c.uptime)
+				a.show(d, nil)
+				a.expect(name, c.want)
+			})
+		})
+	}
 }

@@ -103,3 +103,12 @@ func (s *Sim) StepClock(id futago.MemberID, by time.Duration) {
 	s.Note("step the clock of %s by %s", id, by)
 	s.members[id].clock.Add(int64(by))
 }
+
+// Outage stops all members for a time, which costs no CPU time however long it is.
+func (s *Sim) Outage(length time.Duration) {
+	for _, id := range all {
+		s.Kill(id)
+	}
+	time.Sleep(length)
+	s.Heal()
+}
