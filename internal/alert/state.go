@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -17,15 +16,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 )
 
-const (
-	sequence = "alerts"
-
-	// A subject flaps from its flapCount-th alert within flapWindow. That alert stays open
-	// until the subject has been healthy for flapQuiet.
-	flapCount  = 6
-	flapWindow = 10 * time.Minute
-	flapQuiet  = 5 * time.Minute
-)
+const sequence = "alerts"
 
 // counters number the alerts and messages.
 type counters struct {
@@ -56,7 +47,7 @@ type State struct {
 	critical   map[string]map[Subject]*Alert // by node
 	outbox     map[string]*queue             // by channel
 	usage      map[string]usage
-	raised     map[Subject][]time.Time // not stored: a failover restarts flap counting
+	failures   map[Subject]failures
 	recoveries map[Subject]recovery
 	capacity   capacity
 
@@ -78,7 +69,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 	}
 	s := &State{
 		Version: clusterversion.Supported, nonce: nonce, batch: batch, live: map[uint64]*Alert{}, open: map[Subject]*Alert{}, critical: map[string]map[Subject]*Alert{},
-		outbox: map[string]*queue{}, usage: map[string]usage{}, raised: map[Subject][]time.Time{},
+		outbox: map[string]*queue{}, usage: map[string]usage{}, failures: map[Subject]failures{},
 		active: map[uint64]bool{}, dirty: map[uint64]bool{}, recoveries: map[Subject]recovery{}, capacity: newCapacity(),
 	}
 	s.counters, _, err = classCounters.Get(ctx, r, sequence)
@@ -115,7 +106,7 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 	for _, u := range used {
 		s.usage[u.Lane] = u
 	}
-	return s, errors.Join(err, errAlerts, errOutbox, errUsage, errRecoveries)
+	return s, errors.Join(err, errAlerts, errOutbox, errUsage, errRecoveries, s.loadFailures(ctx, r))
 }
 
 // Flush returns the changes since the last call, and whether there are any.
@@ -321,18 +312,6 @@ func (s *State) raise(now time.Time, subject Subject) *Alert {
 	return a
 }
 
-func (s *State) countFlap(a *Alert, now time.Time) {
-	times, known := s.raised[a.Subject]
-	if a.Flapping || !known && len(s.raised) >= MaxLive {
-		return
-	}
-	s.raised[a.Subject] = append(since(times, now.Add(-flapWindow)), now)
-	a.Flapping = len(s.raised[a.Subject]) >= flapCount
-	if a.Flapping {
-		s.log(a, now, fmt.Sprintf("flapping: it stays open until it has been healthy for %s", flapQuiet))
-	}
-}
-
 // since returns the times after t of a sorted list.
 func since(times []time.Time, t time.Time) []time.Time {
 	for len(times) > 0 && !times[0].After(t) {
@@ -347,6 +326,7 @@ func (s *State) close(a *Alert, now time.Time, ending string, sig Signal) {
 		as = Removed
 	}
 	s.notePeak(a, as)
+	s.keepFailures(a, now)
 	if ending == Resolved {
 		s.noteRecovery(a, now)
 	}
@@ -439,7 +419,7 @@ func (s *State) Sweep(now time.Time) {
 	}
 	s.sweepWork = 0
 	s.expireRecoveries(now)
-	maps.DeleteFunc(s.raised, func(_ Subject, times []time.Time) bool { return len(since(times, now.Add(-flapWindow))) == 0 })
+	s.expireFailures(now)
 	for lane, u := range s.usage {
 		if len(since(u.Sent, now.Add(-maxWindow))) == 0 {
 			delete(s.usage, lane)

@@ -1,0 +1,104 @@
+package alert
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+)
+
+// A subject flaps from its flapCount-th failure within flapWindow. That alert stays open
+// until the subject has been healthy for flapQuiet.
+const (
+	flapCount  = 6
+	flapWindow = 10 * time.Minute
+	flapQuiet  = 5 * time.Minute
+)
+
+// failures has the times at which a subject failed within flapWindow. A subject whose only recent
+// failure is the start of its open alert has none, so that a flood of new alerts stores nothing more.
+type failures struct {
+	Subject
+	// Alert names the document: it is the alert with which the record began.
+	Alert uint64      `json:"alert"`
+	At    []time.Time `json:"at"`
+}
+
+// classFailures is written from cluster version 5.
+const classFailures record.Class[failures] = "alert failures"
+
+func (s *State) loadFailures(ctx context.Context, r record.Reader) error {
+	list, err := classFailures.Scan(ctx, r, record.Range{})
+	for _, f := range list {
+		s.failures[f.Subject] = f
+	}
+	return err
+}
+
+// recentFailures returns those of an alert's subject, and whether they have a record.
+func (s *State) recentFailures(a *Alert, now time.Time) (f failures, recorded bool) {
+	f, recorded = s.failures[a.Subject]
+	if !recorded {
+		f = failures{Subject: a.Subject, Alert: a.ID}
+	}
+	if !recorded && a.Count > 0 {
+		f.At = []time.Time{a.Since}
+	}
+	f.At = since(f.At, now.Add(-flapWindow))
+	return f, recorded
+}
+
+// countFlap counts a failure: a new alert, a higher priority or a loss of data.
+func (s *State) countFlap(a *Alert, now time.Time) {
+	f, recorded := s.recentFailures(a, now)
+	first := !recorded && a.Count == 0
+	if a.Flapping || first {
+		return
+	}
+	f.At = append(f.At, now)
+	f.At = f.At[max(0, len(f.At)-flapCount):]
+	s.recordFailures(f)
+	a.Flapping = len(f.At) >= flapCount
+	if a.Flapping {
+		s.log(a, now, fmt.Sprintf("flapping: it stays open until it has been healthy for %s", flapQuiet))
+	}
+}
+
+// keepFailures is called when an alert closes, because its start still counts.
+func (s *State) keepFailures(a *Alert, now time.Time) {
+	f, recorded := s.recentFailures(a, now)
+	if !recorded && len(f.At) > 0 {
+		s.recordFailures(f)
+	}
+}
+
+func (s *State) recordFailures(f failures) {
+	_, recorded := s.failures[f.Subject]
+	if !recorded && len(s.failures) >= MaxLive {
+		return
+	}
+	s.failures[f.Subject] = f
+	if s.Version >= clusterversion.V5 {
+		put(s, classFailures, DocName(f.Alert), f)
+	}
+}
+
+// expireFailures forgets a bounded number of old records.
+func (s *State) expireFailures(now time.Time) {
+	left := MaxSignals / 2
+	for subject, f := range s.failures {
+		if left == 0 {
+			return
+		}
+		if len(since(f.At, now.Add(-flapWindow))) > 0 {
+			continue
+		}
+		delete(s.failures, subject)
+		if s.Version >= clusterversion.V5 {
+			classFailures.Delete(&s.batch, DocName(f.Alert))
+		}
+		left--
+	}
+}
