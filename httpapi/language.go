@@ -2,10 +2,13 @@ package httpapi
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/japanese"
 )
 
@@ -18,15 +21,21 @@ func (p *Problem) inLanguage(acceptLanguage string, setHeader func(name, value s
 	translated := *p
 	translated.Detail = japanese.Sentence(p.Detail)
 	translated.Action = japanese.Sentence(p.Action)
-	if fact.Known(p.Fact) && p.Detail == fact.Statement(p.Fact) {
-		translated.Detail = japanese.Language.Statement(p.Fact)
+	if fact.Known(p.Fact) {
+		// Those who wrapped the error have said where it is.
+		place, wrapped := strings.CutSuffix(p.Detail, ": "+fact.Statement(p.Fact))
+		if wrapped {
+			translated.Detail = japanese.Sentence(place) + ": " + japanese.Language.Statement(p.Fact)
+		} else if p.Detail == fact.Statement(p.Fact) {
+			translated.Detail = japanese.Language.Statement(p.Fact)
+		}
 	}
 	if fact.Known(p.Fact) && p.Action == fact.Advice(p.Fact) {
 		translated.Action = japanese.Language.Advice(p.Fact)
 	}
 	translated.Errors = slices.Clone(p.Errors)
 	for i, e := range p.Errors {
-		translated.Errors[i].Message = japanese.Sentence(e.Message)
+		translated.Errors[i].Message = japanese.Language.Text(inputfact.Violation(e.Message))
 	}
 	return &translated
 }
@@ -37,4 +46,13 @@ func translateProblem(ctx huma.Context, _ string, v any) (any, error) {
 		return p.inLanguage(ctx.Header("Accept-Language"), ctx.SetHeader), nil
 	}
 	return v, nil
+}
+
+// wrongFields returns the fact of a request that violates its schema.
+func wrongFields(list ...FieldError) *futago.Fact {
+	fields := make([]*futago.Fact, len(list))
+	for i, e := range list {
+		fields[i] = inputfact.InField.New(e.Field, inputfact.Violation(e.Message))
+	}
+	return inputfact.WrongFields.New(fields)
 }

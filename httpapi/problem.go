@@ -185,6 +185,7 @@ func fromHuma(_ huma.Context, _ string, v any) (any, error) {
 	}
 	if len(all) > 0 {
 		p.Detail = strings.Join(all, "; ")
+		p.Fact = wrongFields(p.Errors...)
 	}
 	return p, nil
 }
@@ -194,6 +195,7 @@ func fieldProblem(field, message string) *Problem {
 	return &Problem{
 		Title: http.StatusText(http.StatusUnprocessableEntity), Status: http.StatusUnprocessableEntity, Code: futago.CodeInvalid,
 		Detail: field + ": " + message, Action: "correct the request; /openapi.yaml describes it", Errors: []FieldError{{field, message}},
+		Fact: wrongFields(FieldError{field, message}),
 	}
 }
 

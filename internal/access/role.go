@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -98,7 +99,7 @@ func (r *Role) validate() error {
 	for _, kind := range slices.Sorted(maps.Keys(r.Permissions)) {
 		switch level, c := r.Permissions[kind], ceilings[kind]; {
 		case c.unlimited == "":
-			return fmt.Errorf("permissions: unknown kind %q; use %s", kind, strings.Join(slices.Sorted(maps.Keys(ceilings)), ", "))
+			return inputfact.Unlisted("permissions", kind, slices.Sorted(maps.Keys(ceilings)))
 		case level.rank() < 0:
 			return fmt.Errorf("permissions.%s: %q is not read, operate or write", kind, level)
 		case level.rank() > c.unlimited.rank():

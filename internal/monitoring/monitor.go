@@ -4,12 +4,12 @@ package monitoring
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/text/human"
@@ -167,5 +167,8 @@ func require(ok bool, message string) error {
 
 // oneOf also accepts an empty value.
 func oneOf(field, value string, valid ...string) error {
-	return require(value == "" || slices.Contains(valid, value), fmt.Sprintf("%s: %q is not one of %v", field, value, valid))
+	if value == "" || slices.Contains(valid, value) {
+		return nil
+	}
+	return inputfact.Unlisted(field, value, valid)
 }

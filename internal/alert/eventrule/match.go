@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/internal/trap/trapview"
@@ -74,7 +75,7 @@ func (m *matcher) withNames(names *mib.Table) *matcher {
 
 func newMatcher(m Match) (x *matcher, err error) {
 	if len(m.Kinds) == 0 && m.Severity+m.Source+m.Tag+m.Trap == "" && m.Pattern+m.Exclude == "" {
-		return nil, errors.New(`needs a condition; pattern "^" matches every event`)
+		return nil, inputfact.NeedsCondition.Error(futago.CodeInvalid)
 	}
 	if m.Text != "" && m.Pattern+m.Exclude == "" || len(m.Text) > maxPattern {
 		return nil, fmt.Errorf("text: needs pattern or exclude, and is limited to %d bytes", maxPattern)

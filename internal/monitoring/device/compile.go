@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/text/lazy"
 )
@@ -107,7 +108,7 @@ func (b *builder) source(table string, s Source) (out *source, err error) {
 	}
 	for _, metric := range slices.Sorted(maps.Keys(s.Values)) {
 		if !slices.Contains(strings.Fields(metrics[table]), metric) {
-			return nil, invalidf("values: %.64q is not one of %s", metric, strings.ReplaceAll(metrics[table], " ", ", "))
+			return nil, inputfact.Unlisted("values", metric, strings.Fields(metrics[table]))
 		}
 		e, err := b.parse("values."+metric, s.Values[metric])
 		if err != nil {

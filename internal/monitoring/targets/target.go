@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/model/relabel"
 
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/text/credential"
@@ -126,7 +127,7 @@ func compile(r monitoring.Relabel) (_ *relabel.Config, err error) {
 		relabel.LabelMap, relabel.LabelDrop, relabel.LabelKeep, relabel.Lowercase, relabel.Uppercase,
 	}
 	if !slices.Contains(known, c.Action) {
-		return nil, fmt.Errorf("action: %.40q is not one of %v", r.Action, known)
+		return nil, inputfact.Unlisted("action", r.Action, known)
 	}
 	for _, name := range r.SourceLabels {
 		c.SourceLabels = append(c.SourceLabels, model.LabelName(name))

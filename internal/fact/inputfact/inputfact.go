@@ -1,0 +1,41 @@
+// Package inputfact declares the facts about mistakes in a request.
+package inputfact
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+)
+
+// Mistakes in a request.
+var (
+	NotOneOf = fact.Declare(fact.Kind{
+		Code: "not-one-of", Params: "value choices",
+		English:  "{value} is not one of {choices}",
+		Japanese: "{value} は使えません。{choices} のいずれかにしてください",
+	})
+	NeedsCondition = fact.Declare(fact.Kind{
+		Code:     "needs-condition",
+		English:  "needs a condition; pattern \"^\" matches every event",
+		Japanese: "条件が必要です。pattern \"^\" はすべてのイベントに一致します",
+	})
+	InField = fact.Declare(fact.Kind{
+		Code: "in-field", Params: "field cause",
+		English:  "{field}: {cause}",
+		Japanese: "{field}: {cause}",
+	})
+	WrongFields = fact.Declare(fact.Kind{
+		Code: "wrong-fields", Params: "fields",
+		English:        "{;fields}",
+		Advice:         "correct the request; /openapi.yaml describes it",
+		Japanese:       "{;fields}",
+		JapaneseAdvice: "リクエストを修正してください。形式は /openapi.yaml にあります",
+	})
+)
+
+// Unlisted is the error of a field whose value is not one of its choices.
+func Unlisted(field, value string, choices []string) error {
+	return InField.Error(futago.CodeInvalid, field, NotOneOf.New(fmt.Sprintf("%.64q", value), strings.Join(choices, ", ")))
+}
