@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/subject"
 )
 
@@ -97,6 +98,7 @@ func (a *API) auditOperation(api huma.API) {
 	}
 	r := rest.For(routerOf(a, api), func(c rest.Caller) subject.Accounts { return c.Accounts })
 	rest.Handle(r, op, rest.Only(futago.RoleAdmin), func(ctx context.Context, accounts subject.Accounts, in *input) (access.Page, error) {
+		rest.WarnOfGap(ctx, r, retention.Changes, in.From, in.To)
 		return accounts.AuditTrail(ctx, in.Query)
 	})
 }

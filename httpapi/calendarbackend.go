@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/subject"
 )
@@ -65,3 +66,5 @@ func (calendarBackend) SetTriggers(context.Context, subject.Actor, []futago.Trig
 func (calendarBackend) SetGroups(context.Context, subject.Actor, []futago.Group) ([]string, error) {
 	return nil, rest.ErrUnsupported
 }
+
+func (calendarBackend) Horizons(context.Context) (retention.Horizons, error) { return nil, nil }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/trap/community"
 )
 
@@ -83,6 +84,7 @@ func (a *API) eventOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
+		rest.WarnOfGap(ctx, server{a}, retention.Events, in.From, in.To)
 		page, err := a.backend(ctx).Events(ctx, q)
 		page.Events = community.Events(callerOf(ctx).role, page.Events)
 		if page.Events == nil {

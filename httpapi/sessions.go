@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/resource/retention"
 )
 
 const sessionsPath = "/api/v1/sessions"
@@ -71,6 +72,7 @@ func (a *API) sessionOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
+		rest.WarnOfGap(ctx, server{a}, retention.Sessions, in.From, in.To)
 		p, err := a.backend(ctx).Sessions(ctx, futago.SessionQuery{
 			Unit: in.Unit, Open: in.Open, Result: in.Result, From: in.From, To: in.To, Day: in.Day, Before: in.Before, Limit: in.Limit,
 		})

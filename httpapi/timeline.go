@@ -58,6 +58,10 @@ func (a *API) timeline(ctx context.Context, c caller, q timeline.Query, zone *ti
 		return timeline.Page{}, err
 	}
 	s := timeline.Source{Nodes: nodes, Reader: c.name, Now: a.o.Now().In(zone)}
+	s.Horizons, err = a.viewFor(c.custom).objects().Horizons(ctx)
+	if err != nil {
+		return timeline.Page{}, err
+	}
 	if b := a.readerOf(c, "alerts").services.Alerts; b != nil {
 		s.Alerts, s.Alert = b.Alerts, b.Alert
 	}

@@ -85,6 +85,7 @@ func (h history) Expired(ctx context.Context, q retention.Query) (sel retention.
 			}
 			sel.Ranges[len(sel.Ranges)-1][1], adjacent = e.ID, true
 			sel.Count++
+			sel.Newest = max(sel.Newest, q.Arrival(e.ID, e.At))
 			if !q.WithEvents {
 				return nil
 			}

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/text/human"
 )
@@ -77,6 +78,9 @@ func (c *availabilityReportCmd) Run(e *env) error {
 		}
 		if a.LeftOut != (report.LeftOut{}) {
 			row(t, fmt.Sprintf("Left out, with no result by the end of the period: nodes %d, checks %d.", a.LeftOut.Nodes, a.LeftOut.Checks))
+		}
+		if a.Gap != nil {
+			row(t, "Warning: "+fact.Text(a.Gap))
 		}
 		if a.Estimated {
 			row(t, "Some samples have expired; those hours are estimated from hourly summaries.")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/site/timeline"
 )
 
@@ -52,9 +53,12 @@ func (c *timelineCmd) Run(e *env) error {
 }
 
 func printTimeline(t *tabwriter.Writer, p timeline.Page) {
-	if len(p.Entries) == 0 {
+	if p.Gap != nil {
+		row(t, "Warning: "+fact.Text(p.Gap))
+	}
+	if len(p.Entries) == 0 && p.Gap == nil {
 		row(t, "Nothing happened from "+p.From.Local().Format(time.DateTime)+" to "+p.To.Local().Format(time.DateTime)+".")
-	} else {
+	} else if len(p.Entries) > 0 {
 		row(t, zoned("TIME"), "KIND", "STATE", "NODE", "WHO", "WHAT")
 	}
 	for i := len(p.Entries) - 1; i >= 0; i-- {

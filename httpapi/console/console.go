@@ -187,6 +187,8 @@ type page struct {
 	Refresh bool
 	// Unknown are runs of which nobody knows whether they have taken place.
 	Unknown []unknownRun
+	// Gap says that the chosen period begins before its history is complete.
+	Gap *futago.Fact
 	// Path is where a form returns to.
 	Path   string
 	Status int // of the answer, 200 when zero
@@ -289,6 +291,7 @@ func (c *console) show(w http.ResponseWriter, r *http.Request, name string, p pa
 		return nil
 	}
 	p.Unknown = c.unknown(r.Context())
+	p.Gap = c.gap(r)
 	c.render(w, cmp.Or(p.Status, http.StatusOK), name, p)
 	return nil
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -64,3 +66,18 @@ func withDate(s string, now time.Time) string {
 
 // ServerTime lets the script compute ages without trusting the browser's clock.
 func (p page) ServerTime() time.Time { return p.console.o.Now() }
+
+// listedHistories has the history that each list with a period reads.
+var listedHistories = map[string]retention.Name{
+	"/events": retention.Events, "/alerts": retention.Alerts, "/sessions": retention.Sessions, "/audit": retention.Changes,
+}
+
+// gap says whether the period of a list begins before its history is complete.
+func (c *console) gap(r *http.Request) *futago.Fact {
+	history, listed := listedHistories[r.URL.Path]
+	if !listed {
+		return nil
+	}
+	from, to, _ := parsePeriod(typed(r.URL.Query().Get("from")), typed(r.URL.Query().Get("to")), c.localNow(r)) // the page reports the error
+	return subject.Gap(r.Context(), c.o.Services.Objects, history, from, to)
+}

@@ -3,6 +3,7 @@ package access
 import (
 	"context"
 	"crypto/rand"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"sync"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource/retention"
 )
 
 const (
@@ -159,6 +161,7 @@ func (t *Trail) write(ctx context.Context, log record.Log, pending []queued) (n 
 		}
 		h.Bytes[e.class()] += len(b.Writes[n].Value)
 	}
+	var lastChange time.Time // among the deleted entries
 	for class, keep := range t.keep {
 		for after, left := "", maxExpired; h.Bytes[class] > keep && left > 0; left-- {
 			oldest, err := log.Scan(ctx, string(class), record.Range{After: after, Limit: 1})
@@ -170,6 +173,16 @@ func (t *Trail) write(ctx context.Context, log record.Log, pending []queued) (n 
 			after = oldest[0].Name
 			h.Bytes[class] -= len(oldest[0].Value)
 			class.Delete(&b, after)
+			var e Entry
+			if json.Unmarshal(oldest[0].Value, &e) == nil && e.Outcome == Done && e.At.After(lastChange) {
+				lastChange = e.At
+			}
+		}
+	}
+	if !lastChange.IsZero() {
+		deletion := retention.Deletion{History: retention.Changes, Through: lastChange}
+		if err := deletion.Record(ctx, log, &b); err != nil {
+			return 0, err
 		}
 	}
 	if err := classHead.Put(&b, sequence, h); err != nil {

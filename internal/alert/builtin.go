@@ -26,6 +26,7 @@ var BuiltIn = []string{
 	"job-ended",
 	"group-monitor",
 	"group-standby",
+	"history-shortened",
 	"host-reset",
 	"job-delayed",
 	"job-failed",

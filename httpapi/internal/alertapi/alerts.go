@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/subject"
 )
 
@@ -21,6 +22,7 @@ func alertRoutes(r routes) {
 	rest.Handle(r, huma.Operation{
 		OperationID: "list-alerts", Path: path, Tags: tags, Summary: "List alerts", Description: "Open alerts, worst first, with the status of each scope.",
 	}, rest.Reads("alerts"), func(ctx context.Context, alerts subject.Alerts, in *listInput) (alert.Page, error) {
+		rest.WarnOfGap(ctx, r, retention.Alerts, in.From, in.To)
 		return alerts.Alerts(ctx, in.Query)
 	})
 	type getInput struct {

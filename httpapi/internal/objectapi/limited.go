@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/subject"
 )
 
@@ -162,4 +163,9 @@ func (v limited) References(context.Context, resource.Kind, string) ([]resource.
 
 func (v limited) SetGroups(context.Context, subject.Actor, []futago.Group) ([]string, error) {
 	return nil, v.Closed("SetGroups")
+}
+
+// Horizons has only times, which every role may know.
+func (v limited) Horizons(ctx context.Context) (retention.Horizons, error) {
+	return v.next.Horizons(ctx)
 }

@@ -9,7 +9,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/repository"
 )
@@ -79,4 +81,12 @@ type Site interface {
 	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
 	Session(ctx context.Context, id string) (futago.SessionDetail, error)
 	Trigger(ctx context.Context, name string) (futago.Trigger, error)
+}
+
+// WarnOfGap warns if the period of a list begins before its history is complete.
+func WarnOfGap(ctx context.Context, server Server, history retention.Name, from, to time.Time) {
+	gap := subject.Gap(ctx, server.Caller(ctx).Objects, history, from, to)
+	if gap != nil {
+		server.Warn(ctx, fact.Text(gap))
+	}
 }

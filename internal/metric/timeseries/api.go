@@ -10,12 +10,15 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/promql"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/resource/retention"
 )
 
 const (
@@ -144,7 +147,7 @@ func (s Source) serveInstant(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	return s.evaluate(r.Context(), clientPool(), r.Form.Get("query"), at, at, 0, func(result *promql.Result, _ *offer) { writeResult(w, r.Form, result) })
+	return s.serveResult(w, r, at, at, 0)
 }
 
 func (s Source) serveRange(w http.ResponseWriter, r *http.Request) error {
@@ -159,7 +162,28 @@ func (s Source) serveRange(w http.ResponseWriter, r *http.Request) error {
 	case end.Sub(start)/step > maxSteps:
 		return futago.Errorf(futago.CodeInvalid, "the range has more than %d steps; increase step", maxSteps)
 	}
-	return s.evaluate(r.Context(), clientPool(), r.Form.Get("query"), start, end, step, func(result *promql.Result, _ *offer) { writeResult(w, r.Form, result) })
+	return s.serveResult(w, r, start, end, step)
+}
+
+// serveResult answers a query, with a warning if it reads from before the history is complete.
+func (s Source) serveResult(w http.ResponseWriter, r *http.Request, start, end time.Time, step time.Duration) error {
+	query := r.Form.Get("query")
+	horizons, err := retention.ReadHorizons(r.Context(), s.DB.Records)
+	if err != nil {
+		return err
+	}
+	history := retention.Samples
+	if strings.Contains(query, labelSummary) {
+		history = retention.Summaries
+	}
+	_, reach, _ := Reads(query) // the evaluation reports an invalid query
+	gap := horizons.Gap(start.Add(-reach), history)
+	return s.evaluate(r.Context(), clientPool(), query, start, end, step, func(result *promql.Result, _ *offer) {
+		if gap != nil {
+			result.Warnings.Add(errors.New(fact.Text(gap)))
+		}
+		writeResult(w, r.Form, result)
+	})
 }
 
 // writeResult encodes one series at a time. Write errors mean that the client is gone.

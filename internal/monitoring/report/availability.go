@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/repository"
 )
 
@@ -39,12 +40,13 @@ type Query struct {
 // Availability is the report of a period.
 type Availability struct {
 	Period
-	By        string   `json:"by"`
-	Total     Row      `json:"total" doc:"The mean of all nodes."`
-	Rows      []Row    `json:"rows" doc:"The longest downtime first."`
-	Outages   []Outage `json:"outages" doc:"The 100 longest."`
-	LeftOut   LeftOut  `json:"left_out,omitzero" doc:"Today's nodes and checks that had no result yet at the end of the period."`
-	Estimated bool     `json:"estimated,omitempty" doc:"Some samples have expired. Hourly summaries say how many checks failed, but not when within the hour."`
+	By        string       `json:"by"`
+	Total     Row          `json:"total" doc:"The mean of all nodes."`
+	Rows      []Row        `json:"rows" doc:"The longest downtime first."`
+	Outages   []Outage     `json:"outages" doc:"The 100 longest."`
+	LeftOut   LeftOut      `json:"left_out,omitzero" doc:"Today's nodes and checks that had no result yet at the end of the period."`
+	Estimated bool         `json:"estimated,omitempty" doc:"Some samples have expired. Hourly summaries say how many checks failed, but not when within the hour."`
+	Gap       *futago.Fact `json:"gap,omitzero" doc:"Says that the period begins before its history is complete."`
 }
 
 // LeftOut counts what is in no figure of a report.
@@ -89,6 +91,11 @@ func Available(ctx context.Context, source timeseries.Source, p Period, q Query)
 	if err := b.read(ctx); err != nil {
 		return Availability{}, explainTimeout(ctx, err)
 	}
+	horizons, err := retention.ReadHorizons(ctx, source.DB.Records)
+	if err != nil {
+		return Availability{}, err
+	}
+	b.out.Gap = horizons.Gap(p.From, retention.Summaries)
 	b.out.Total = b.total.row(rowKey{}, b.parts[0])
 	b.out.Rows = slices.Grow(b.out.Rows, len(b.sums))
 	for _, key := range b.keys {

@@ -70,6 +70,8 @@ type Selection struct {
 	// Ranges are ascending IDs, both ends included. Every event within them has expired.
 	Ranges [][2]uint64
 	Count  uint64
+	// Newest is the latest arrival among them, in nanoseconds since 1970.
+	Newest int64
 	// Events is filled on request.
 	Events []futago.Event
 	// Next is the ID at which to continue, or 0 at the end.

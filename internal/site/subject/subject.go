@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
@@ -61,6 +62,8 @@ type Objects interface {
 	ChangeObjects(ctx context.Context, a Actor, k resource.Kind, c resource.Change) ([]resource.Object, error)
 	// References returns the references to an object, or without a kind those that lead nowhere.
 	References(ctx context.Context, k resource.Kind, name string) ([]resource.Link, error)
+	// Horizons says from when the retention policy has left each history complete.
+	Horizons(ctx context.Context) (retention.Horizons, error)
 
 	// These set several objects, all or none, and return warnings.
 	SetJobUnits(ctx context.Context, a Actor, list []futago.JobUnit) ([]string, error)
@@ -81,6 +84,19 @@ func All[T any](ctx context.Context, from Objects, k *resource.Declaration[T]) (
 		}
 	}
 	return list, nil
+}
+
+// Gap says whether the period of a list begins before its history is complete, or why that is not
+// known. It is nil for a list without a period, and for a nil service.
+func Gap(ctx context.Context, objects Objects, history retention.Name, from, to time.Time) *futago.Fact {
+	if objects == nil || from.IsZero() && to.IsZero() {
+		return nil
+	}
+	horizons, err := objects.Horizons(ctx)
+	if err != nil {
+		return fact.Of(err)
+	}
+	return horizons.Gap(from, history)
 }
 
 // Alerts serves alerts, their channels, event rules and the notes on events.

@@ -31,7 +31,10 @@ func (b *builder) readLog(ctx context.Context) error {
 		return nil
 	}
 	q := futago.EventQuery{From: b.From, To: b.To, MaxSeverity: &b.severity, Limit: maxLogLines}
-	if b.on != "" {
+	if b.unregistered { // its addresses are no longer known
+		q.Host = string(b.on)
+		b.missed(Log)
+	} else if b.on != "" {
 		q.Facilities = []futago.FacilityID{b.on}
 	}
 	parts := []futago.EventQuery{q}

@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -9,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -42,6 +42,8 @@ type selection struct {
 	kinds    []Kind
 	severity futago.Severity
 	focus    *alert.Alert
+	// unregistered says that on is no node now. It may have the history of a removed one.
+	unregistered bool
 }
 
 func (s *selection) wants(k Kind) bool { return len(s.kinds) == 0 || slices.Contains(s.kinds, k) }
@@ -62,9 +64,10 @@ func (b *builder) choose(ctx context.Context, q Query) (err error) {
 	} else {
 		err = b.choosePeriod(ctx, q)
 	}
-	if err = cmp.Or(err, b.choosePlace()); err != nil {
+	if err != nil {
 		return err
 	}
+	b.choosePlace()
 	b.severity = futago.SeverityError
 	if b.single {
 		b.severity = futago.SeverityDebug
@@ -75,20 +78,21 @@ func (b *builder) choose(ctx context.Context, q Query) (err error) {
 	return nil
 }
 
-func (b *builder) choosePlace() error {
+func (b *builder) choosePlace() {
 	if b.on == "" {
-		return nil
+		return
 	}
 	_, scope := b.Nodes.Scope(b.on)
-	_, b.single = b.Nodes.Node(b.on)
-	if !scope && !b.single {
-		return futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", b.on)
-	}
+	_, node := b.Nodes.Node(b.on)
+	b.single = !scope
+	b.unregistered = !scope && !node
 	b.members = map[futago.FacilityID]bool{}
+	if b.unregistered {
+		b.members[b.on] = true
+	}
 	for _, id := range b.Nodes.Nodes(b.on) {
 		b.members[id] = true
 	}
-	return nil
 }
 
 func (b *builder) chooseAlert(ctx context.Context, q Query) error {
@@ -150,4 +154,21 @@ func (b *builder) lastShift(ctx context.Context) (time.Time, error) {
 		}
 	}
 	return b.Now.Add(-defaultPeriod).UTC(), nil
+}
+
+// histories returns those that the selected kinds are read from.
+func (s *selection) histories() (list []retention.Name) {
+	for kind, history := range map[Kind]retention.Name{Alert: retention.Alerts, Note: retention.Alerts, Change: retention.Changes, Job: retention.Sessions, Log: retention.Events} {
+		if s.wants(kind) {
+			list = append(list, history)
+		}
+	}
+	if s.wants(Job) && s.on != "" {
+		list = append(list, retention.Runs)
+	}
+	return list
+}
+
+func (b *builder) hasEntryOf(node futago.FacilityID) bool {
+	return slices.ContainsFunc(b.Entries, func(e Entry) bool { return e.Node == string(node) || e.Subject == "nodes/"+string(node) })
 }

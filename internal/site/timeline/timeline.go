@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/repository"
 )
 
@@ -62,7 +63,8 @@ type Page struct {
 	Entries []Entry   `json:"entries"`
 	Older   time.Time `json:"older,omitzero" doc:"The page is full. The next one has this as its to."`
 	// Incomplete kinds do not end the page, because log lines would crowd out all else.
-	Incomplete []Kind `json:"incomplete,omitempty" doc:"The kinds of which the period may have more entries than were read."`
+	Incomplete []Kind       `json:"incomplete,omitempty" doc:"The kinds of which the period may have more entries than were read."`
+	Gap        *futago.Fact `json:"gap,omitzero" doc:"Says that the period begins before its history is complete."`
 }
 
 // Source is what a reader's role may see. A nil function has nothing.
@@ -71,6 +73,8 @@ type Source struct {
 	// Reader is the caller's name.
 	Reader string
 	Now    time.Time
+	// Horizons say from when each record is complete.
+	Horizons retention.Horizons
 
 	Alerts   func(context.Context, alert.Query) (alert.Page, error)
 	Alert    func(context.Context, uint64) (alert.Alert, error)
@@ -117,6 +121,10 @@ func Read(ctx context.Context, s Source, q Query) (Page, error) {
 			return Page{}, err
 		}
 	}
+	if b.unregistered && !b.hasEntryOf(b.on) {
+		return Page{}, futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", b.on)
+	}
+	b.Gap = b.Horizons.Gap(b.From, b.histories()...)
 	slices.Reverse(b.Entries) // of an alert's lines with one time, the last is the newest
 	slices.SortStableFunc(b.Entries, func(x, y Entry) int { return y.At.Compare(x.At) })
 	if b.focus == nil {

@@ -146,12 +146,23 @@ func (w *worker) propose(ctx context.Context, p command.Proposal) error {
 	return w.Env.Propose(ctx, w.replica, task.NewID(), p)
 }
 
+// delete moves the horizon of a history, and then proposes the entry that deletes from it.
+func (w *worker) delete(ctx context.Context, d retention.Deletion, p command.Proposal) error {
+	if err := w.checkPolicy(ctx); err != nil {
+		return err
+	}
+	if err := w.Env.Announce(ctx, w.replica, d); err != nil {
+		return err
+	}
+	return w.propose(ctx, p)
+}
+
 func (w *worker) daysAgo(days int64) time.Time {
 	return w.Env.Expiry().Add(-time.Duration(days) * retention.Day)
 }
 
 // deleteEvents archives and deletes one selection.
-func (w *worker) deleteEvents(ctx context.Context, q retention.Query) (retention.Selection, error) {
+func (w *worker) deleteEvents(ctx context.Context, q retention.Query, bySize bool) (retention.Selection, error) {
 	sel, err := w.history.Expired(ctx, q)
 	if err != nil || sel.Count == 0 {
 		return sel, err
@@ -159,7 +170,8 @@ func (w *worker) deleteEvents(ctx context.Context, q retention.Query) (retention
 	if err := archive(w, "events", sel.Ranges[0][0], sel.Events); err != nil {
 		return sel, err
 	}
-	return sel, w.propose(ctx, command.Of(entry.Expire{Events: sel.Ranges}))
+	deletion := retention.Deletion{History: retention.Events, Through: time.Unix(0, sel.Newest), BySize: bySize}
+	return sel, w.delete(ctx, deletion, command.Of(entry.Expire{Events: sel.Ranges}))
 }
 
 func (w *worker) query(c *retention.Cutoffs) retention.Query {
@@ -174,7 +186,7 @@ func (w *worker) expireEvents(ctx context.Context) error {
 	q.Younger = append(misdated, retention.Span{First: newest + 1, Last: math.MaxUint64, At: math.MaxInt64}) //nolint:gocritic // misdated is a copy
 	for q.Swept = w.swept; err == nil && q.From != 0; {
 		var sel retention.Selection
-		sel, err = w.deleteEvents(ctx, q)
+		sel, err = w.deleteEvents(ctx, q, false)
 		q.From = sel.Next
 	}
 	if err == nil {
@@ -196,7 +208,7 @@ func (w *worker) limitEventSize(ctx context.Context) error {
 		if err != nil || used-w.sizes.NonEvents <= limit {
 			return err
 		}
-		sel, err := w.deleteEvents(ctx, q)
+		sel, err := w.deleteEvents(ctx, q, true)
 		if err != nil {
 			return err
 		}
@@ -245,9 +257,9 @@ func (w *worker) limitRunSize(ctx context.Context) error {
 		sessions, err2 := w.replica.Store.SessionsDue(ctx, before)
 		switch err = errors.Join(err1, err2); {
 		case runs:
-			err = w.propose(ctx, &command.TidyRuns{Before: before, Limit: runsPerEntry})
+			err = w.delete(ctx, retention.Deletion{History: retention.Runs, Through: before, BySize: true}, &command.TidyRuns{Before: before, Limit: runsPerEntry})
 		case sessions:
-			err = w.propose(ctx, &command.TidySessions{Before: before, Limit: sessionsPerEntry})
+			err = w.delete(ctx, retention.Deletion{History: retention.Sessions, Through: before, BySize: true}, &command.TidySessions{Before: before, Limit: sessionsPerEntry})
 		default:
 			return err
 		}

@@ -19,7 +19,9 @@ func (e Enforcer) Purge(ctx context.Context, r *task.Replica, req retention.Purg
 	}
 	q := w.query(req.EventClass.Before(req.Before.UnixNano()))
 	q.From, q.WithEvents = max(req.From, 1), q.WithEvents && !req.DryRun && !req.NoArchive
-	step := w.deleteEvents
+	step := func(ctx context.Context, q retention.Query) (retention.Selection, error) {
+		return w.deleteEvents(ctx, q, false)
+	}
 	if req.DryRun {
 		step = w.history.Expired
 	}

@@ -23,13 +23,13 @@ const (
 
 func (w *worker) expireRecords(ctx context.Context) error {
 	return errors.Join(
-		expireNumbered(ctx, w, "alerts", alert.Archive, func(a *alert.Alert) (uint64, time.Time) { return a.ID, a.ChangedAt }),
-		expireNumbered(ctx, w, "messages", alert.Sent, func(d *alert.Delivery) (uint64, time.Time) { return d.Number, d.EndedAt }),
+		expireNumbered(ctx, w, retention.Alerts, alert.Archive, func(a *alert.Alert) (uint64, time.Time) { return a.ID, a.ChangedAt }),
+		expireNumbered(ctx, w, retention.Messages, alert.Sent, func(d *alert.Delivery) (uint64, time.Time) { return d.Number, d.EndedAt }),
 		w.expireSilences(ctx), w.expireJournal(ctx), w.expireNotes(ctx))
 }
 
 // expireNumbered deletes documents, oldest first, until a page has none that has expired.
-func expireNumbered[T any](ctx context.Context, w *worker, name string, class record.Class[T], describe func(*T) (number uint64, ended time.Time)) error {
+func expireNumbered[T any](ctx context.Context, w *worker, name retention.Name, class record.Class[T], describe func(*T) (number uint64, ended time.Time)) error {
 	last, err := class.Scan(ctx, w.replica.Records(), record.Range{Descending: true, Limit: 1})
 	if err != nil || len(last) == 0 {
 		return err
@@ -41,10 +41,15 @@ func expireNumbered[T any](ctx context.Context, w *worker, name string, class re
 		err = w.write(ctx, sequence, func(b *record.Batch) error {
 			page, err := class.Scan(ctx, w.replica.Records(), record.Range{Limit: recordPage})
 			var expired []T
+			deletion := retention.Deletion{History: name}
 			for i := range page {
 				if n, ended := describe(&page[i]); n+keep <= newest || ended.Before(before) {
 					class.Delete(b, alert.DocName(n))
 					expired = append(expired, page[i])
+					if ended.After(deletion.Through) {
+						deletion.Through = ended
+						deletion.BySize = !ended.Before(before)
+					}
 				}
 			}
 			more = len(expired) > 0
@@ -52,7 +57,10 @@ func expireNumbered[T any](ctx context.Context, w *worker, name string, class re
 				return err
 			}
 			first, _ := describe(&expired[0])
-			return cmp.Or(archive(w, name, first, expired), w.checkPolicy(ctx))
+			if err := deletion.Record(ctx, w.replica.Records(), b); err != nil {
+				return err
+			}
+			return cmp.Or(archive(w, string(name), first, expired), w.checkPolicy(ctx))
 		})
 	}
 	return err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -46,7 +47,7 @@ func (r Runs) prune(ctx context.Context, replica *task.Replica) (due bool, _ err
 	before := r.Env.Expiry().UTC().Add(-runAge)
 	runs, err := replica.Store.RunsDue(ctx, r.Env.Now().UTC(), before)
 	if err == nil && runs {
-		err = r.Env.Propose(ctx, replica, task.NewID(), &command.TidyRuns{Before: before, Limit: runsPerEntry})
+		err = r.pruneRuns(ctx, replica, before)
 	}
 	if err != nil {
 		return false, err
@@ -54,7 +55,28 @@ func (r Runs) prune(ctx context.Context, replica *task.Replica) (due bool, _ err
 	before = r.Env.Expiry().UTC().Add(-sessionAge)
 	sessions, err := replica.Store.SessionsDue(ctx, before)
 	if err == nil && sessions {
-		err = r.Env.Propose(ctx, replica, task.NewID(), &command.TidySessions{Before: before, Limit: sessionsPerEntry})
+		err = r.pruneSessions(ctx, replica, before)
 	}
 	return runs || sessions, err
+}
+
+// pruneRuns ends the expired orders, and deletes the runs before a time, if there are any.
+func (r Runs) pruneRuns(ctx context.Context, replica *task.Replica, before time.Time) error {
+	deletes, err := replica.Store.RunsDue(ctx, time.Unix(0, 0), before)
+	if err != nil {
+		return err
+	}
+	if deletes {
+		if err := r.Env.Announce(ctx, replica, retention.Deletion{History: retention.Runs, Through: before}); err != nil {
+			return err
+		}
+	}
+	return r.Env.Propose(ctx, replica, task.NewID(), &command.TidyRuns{Before: before, Limit: runsPerEntry})
+}
+
+func (r Runs) pruneSessions(ctx context.Context, replica *task.Replica, before time.Time) error {
+	if err := r.Env.Announce(ctx, replica, retention.Deletion{History: retention.Sessions, Through: before}); err != nil {
+		return err
+	}
+	return r.Env.Propose(ctx, replica, task.NewID(), &command.TidySessions{Before: before, Limit: sessionsPerEntry})
 }

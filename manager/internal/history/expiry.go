@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/replica/samples"
@@ -24,7 +25,7 @@ func (w *compaction) expire(ctx context.Context, limits retention.MetricLimits) 
 		case b.Ready && !b.Summary && b.Through > w.doc.Summarised && !w.Recorder.paused.Load():
 			err = w.summarise(ctx, 1)
 		default:
-			err = w.dropBlock(ctx, b)
+			err = w.expireBlock(ctx, b, limits)
 		}
 	}
 	return err
@@ -52,13 +53,12 @@ func (w *compaction) dropBatches(ctx context.Context, quota int64) (int64, error
 func expiredBlock(blocks []samples.Block, limits retention.MetricLimits, backlog, now int64) (samples.Block, bool) {
 	var raw, summaries int64
 	for _, b := range blocks {
-		days := limits.Days
 		if b.Summary {
-			days, summaries = max(limits.SummaryDays, days), summaries+b.Bytes
+			summaries += b.Bytes
 		} else {
 			raw += b.Bytes
 		}
-		if !b.Ready || b.Last < now-days*timeseries.Day {
+		if !b.Ready || tooOld(b, limits, now) {
 			return b, true
 		}
 	}
@@ -68,6 +68,28 @@ func expiredBlock(blocks []samples.Block, limits retention.MetricLimits, backlog
 		return blocks[i], true
 	}
 	return samples.Block{}, false
+}
+
+func tooOld(b samples.Block, limits retention.MetricLimits, now int64) bool {
+	days := limits.Days
+	if b.Summary {
+		days = max(limits.SummaryDays, days)
+	}
+	return b.Last < now-days*timeseries.Day
+}
+
+// expireBlock moves the horizon past a block, and deletes it. One that is not ready has nothing that readers see.
+func (w *compaction) expireBlock(ctx context.Context, b samples.Block, limits retention.MetricLimits) error {
+	d := retention.Deletion{History: retention.Samples, Through: time.UnixMilli(b.Last), BySize: !tooOld(b, limits, w.Env.Expiry().UnixMilli())}
+	if b.Summary {
+		d.History = retention.Summaries
+	}
+	if b.Ready {
+		if err := w.log.announce(ctx, d); err != nil {
+			return err
+		}
+	}
+	return w.dropBlock(ctx, b)
 }
 
 func (w *compaction) dropBlock(ctx context.Context, b samples.Block) error {

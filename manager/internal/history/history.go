@@ -20,12 +20,15 @@ import (
 // sampleLog reads a replica's history and changes it through the log.
 type sampleLog struct {
 	*timeseries.DB
-	propose func(context.Context, entry.WriteSamples) error
+	propose  func(context.Context, entry.WriteSamples) error
+	announce func(context.Context, retention.Deletion) error
 }
 
 func logOf(env task.Env, r *task.Replica) sampleLog {
 	return sampleLog{r.Metrics, func(ctx context.Context, e entry.WriteSamples) error {
 		return env.Propose(ctx, r, task.NewID(), command.Of(e))
+	}, func(ctx context.Context, d retention.Deletion) error {
+		return env.Announce(ctx, r, d)
 	}}
 }
 

@@ -153,6 +153,7 @@ func (t *Term) tasks() []func(context.Context) {
 		logins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Sessions,
 		h.Backups.Run,
 		env.Unless(safemode.Retention, t.Enforcer().Run),
+		expiry.SizeWarnings{Env: env, Alerts: t.Alerts, KeepRuns: h.KeepRuns}.Run,
 		env.StoreClock,
 	)
 }

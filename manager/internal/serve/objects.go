@@ -5,6 +5,7 @@ import (
 
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/catalog"
 )
@@ -46,4 +47,12 @@ func (s Objects) ChangeObjects(ctx context.Context, a subject.Actor, k resource.
 	}
 	out, err := e.Change(ctx, k, func(context.Context) (resource.Change, error) { return c, nil })
 	return out.Objects, err
+}
+
+func (s Objects) Horizons(ctx context.Context) (retention.Horizons, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	return retention.ReadHorizons(ctx, replica.Records())
 }

@@ -4,9 +4,11 @@ import (
 	"context"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -42,4 +44,30 @@ func (l recordLog) Write(ctx context.Context, b record.Batch) error {
 		return err
 	}
 	return l.env.Propose(ctx, l.replica, NewID(), command.Of(entry.WriteRecords(b)))
+}
+
+// Announce records from when a history will be complete. It precedes the deletion.
+func (e Env) Announce(ctx context.Context, r *Replica, d retention.Deletion) error {
+	if !r.writesRecords() {
+		return nil
+	}
+	now := e.Now()
+	if d.Through.After(now) { // a wrong clock dated the entries
+		d.Through = now
+	}
+	log := e.RecordLog(r)
+	for ; ; Sleep(ctx, MinWait) {
+		b, err := record.Begin(ctx, log, "horizons")
+		if err != nil {
+			return err
+		}
+		err = d.Record(ctx, log, &b)
+		if err != nil || len(b.Writes) == 0 {
+			return err
+		}
+		err = log.Write(ctx, b)
+		if futago.CodeOf(err) != futago.CodeConflict {
+			return err
+		}
+	}
 }
