@@ -18,6 +18,7 @@ import (
 	_ "github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/fact/groupfact"
+	_ "github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/japanese"
 	_ "github.com/futago/futago/internal/fact/jobfact"
 	_ "github.com/futago/futago/internal/fact/owed"

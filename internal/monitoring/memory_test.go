@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 )
 

@@ -36,6 +36,10 @@ var (
 )
 
 // Unlisted is the error of a field whose value is not one of its choices.
-func Unlisted(field, value string, choices []string) error {
-	return InField.Error(futago.CodeInvalid, field, NotOneOf.New(fmt.Sprintf("%.64q", value), strings.Join(choices, ", ")))
+func Unlisted[T ~string](field, value string, choices []T) error {
+	names := make([]string, len(choices))
+	for i, choice := range choices {
+		names[i] = string(choice)
+	}
+	return InField.Error(futago.CodeInvalid, field, NotOneOf.New(fmt.Sprintf("%.64q", value), strings.Join(names, ", ")))
 }

@@ -9,8 +9,8 @@ import (
 	"math"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/prometheus/common/model"
@@ -165,6 +165,8 @@ func (s Source) serveRange(w http.ResponseWriter, r *http.Request) error {
 	return s.serveResult(w, r, start, end, step)
 }
 
+var selectsSummary = regexp.MustCompile(`[{,]\s*` + labelSummary + `\s*=`)
+
 // serveResult answers a query, with a warning if it reads from before the history is complete.
 func (s Source) serveResult(w http.ResponseWriter, r *http.Request, start, end time.Time, step time.Duration) error {
 	query := r.Form.Get("query")
@@ -173,7 +175,7 @@ func (s Source) serveResult(w http.ResponseWriter, r *http.Request, start, end t
 		return err
 	}
 	history := retention.Samples
-	if strings.Contains(query, labelSummary) {
+	if selectsSummary.MatchString(query) {
 		history = retention.Summaries
 	}
 	_, reach, _ := Reads(query) // the evaluation reports an invalid query

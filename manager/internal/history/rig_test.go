@@ -58,6 +58,9 @@ func (r *rig) lead() {
 			}
 		}
 		return r.Propose(command.Of(e))
+	}, func(ctx context.Context, d retention.Deletion) error {
+		r.Write("horizons", func(b *record.Batch) error { return d.Record(ctx, r.Records(), b) })
+		return nil
 	}}
 	var err error
 	r.appender, err = newAppender(r.Context(), r.log, r.counter)

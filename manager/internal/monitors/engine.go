@@ -49,7 +49,6 @@ type Engine struct {
 	o   Options
 	// term ends with the leadership. Commits use it, so that no request abandons one.
 	term        context.Context
-	began       time.Time
 	views       views
 	names       *task.View[*mib.Table]
 	profiles    *task.View[*device.Set]
@@ -83,7 +82,7 @@ func New(term context.Context, env task.Env, o Options) *Engine {
 	return &Engine{
 		env: env, o: o, term: term, views: newViews(o.Keys, names), names: names, profiles: watchProfiles(names),
 		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), slowQueries: make(chan struct{}, 1), committing: task.NewMutex(),
-		inventories: map[futago.FacilityID]*futago.Inventory{}, identities: map[futago.FacilityID]*identity{}, began: time.Now(),
+		inventories: map[futago.FacilityID]*futago.Inventory{}, identities: map[futago.FacilityID]*identity{},
 	}
 }
 
