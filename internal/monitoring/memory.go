@@ -2,6 +2,8 @@ package monitoring
 
 import (
 	"slices"
+
+	"github.com/futago/futago/internal/alert"
 )
 
 // Memory is what the verdicts of one monitor on one node depend on, besides its open alerts.
@@ -10,11 +12,19 @@ type Memory struct {
 	Used []string `json:"used,omitempty"`
 	// Writable has the file systems that have been seen writable.
 	Writable []string `json:"writable,omitempty"`
+	// NoData has the items whose alert says that they have no data. If that alert is gone, an
+	// operator has accepted the loss.
+	NoData []string `json:"no_data,omitempty"`
+	// Pools has a device's memory pools, used or not. A result without any of them has another source.
+	Pools []string `json:"pools,omitempty"`
 }
 
 // Equal reports whether two memories are the same.
 func (m Memory) Equal(other Memory) bool {
-	return slices.Equal(m.Used, other.Used) && slices.Equal(m.Writable, other.Writable)
+	return slices.Equal(m.Used, other.Used) &&
+		slices.Equal(m.Writable, other.Writable) &&
+		slices.Equal(m.NoData, other.NoData) &&
+		slices.Equal(m.Pools, other.Pools)
 }
 
 // RemembersItems reports whether a verdict depends on what earlier results had.
@@ -29,16 +39,23 @@ func (s *State) Memory(p *Policy) Memory {
 	if !p.RemembersItems() {
 		return Memory{}
 	}
+	disks := p.DiskSource() != ""
+	pools := p.SNMP != nil && p.SNMP.Table == "memory"
 	m := Memory{Used: s.Used()}
-	if p.DiskSource() == "" {
-		return m
+	if disks && !p.measuresPath() { // other file systems may come and go
+		m.Used = slices.DeleteFunc(m.Used, func(key string) bool { return !fixedDisk(key) })
 	}
-	// Only the loss of a fixed disk or a measured path is a problem.
-	m.Used = slices.DeleteFunc(m.Used, func(key string) bool { return !p.measuresPath() && !fixedDisk(key) })
 	for i := range s.items {
 		item := &s.items[i]
-		if item.writable && item.last.Key != "" {
-			m.Writable = append(m.Writable, item.last.Key)
+		key := item.last.Key
+		if item.noData {
+			m.NoData = append(m.NoData, key)
+		}
+		if disks && item.writable && key != "" {
+			m.Writable = append(m.Writable, key)
+		}
+		if pools && key != "" {
+			m.Pools = append(m.Pools, key)
 		}
 	}
 	return m
@@ -48,9 +65,17 @@ func (s *State) Memory(p *Policy) Memory {
 func (s *State) Remember(m Memory) {
 	s.remembered = true
 	s.SetUsed(m.Used)
+	for _, key := range slices.Concat(m.Writable, m.Pools) {
+		s.item(key).missed = true // until this leader has a result for it
+	}
 	for _, key := range m.Writable {
+		s.item(key).writable = true
+	}
+	for _, key := range m.NoData {
 		i := s.item(key)
-		i.writable = true
-		i.missed = true // until this leader has a result for it
+		i.last = Verdict{Key: key, Priority: alert.Unknown, NoData: true}
+		i.priority = alert.Unknown
+		i.noData = true
+		i.resend = true // unless its alert is adopted
 	}
 }

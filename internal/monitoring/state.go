@@ -61,6 +61,7 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 		i.exceeded = exceededInMessage(p, a)
 	}
 	i.exact, i.labels = a.Exact, a.Labels
+	i.resend = false
 	if !s.remembered { // the alert is all that is known of the item
 		i.used = i.used || !p.measuresPath()
 		i.writable = a.NoData

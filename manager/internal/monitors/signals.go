@@ -140,6 +140,9 @@ func (e *Engine) flush() error {
 	e.mu.Unlock()
 	for len(signals)+len(writes) > 0 {
 		n, m := min(len(signals), alert.MaxSignals), fitting(writes)
+		if n < len(signals) { // a memory must not be committed before the alert that it names
+			m = 0
+		}
 		part, b := queuePart{task.NewID().String(), n, m}, record.Batch{Writes: writes[:m:m]}
 		if err := receipts.Put(&b, receiptName, part.id); err != nil {
 			return err
