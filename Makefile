@@ -111,6 +111,10 @@ cross: ## check: go vet for the Windows agent, and a type check for arm64
 test-sim: deps ## check: the simulated tests under the race detector
 	RUN='^TestSim' integration/race.sh $$(grep -rl --include='*_test.go' '^func TestSim' ./manager/internal | xargs dirname | sort -u)
 
+.PHONY: test-year
+test-year: ## simulated stories under failovers and over years: SEEDS=200 FIRST=1
+	$(GO) test ./manager/internal/story -count=1 -timeout 0 -seeds $(or $(SEEDS),200) -first-seed $(or $(FIRST),1)
+
 .PHONY: test-console
 test-console: deps build ## lab: a shift in Chromium with axe-core (needs npm); screenshots go to build/console
 	npm install --silent --no-save --prefix build/console axe-core@4 oidc-provider@9

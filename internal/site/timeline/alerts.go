@@ -22,6 +22,9 @@ func (b *builder) readAlerts(ctx context.Context) error {
 		b.Entries = slices.DeleteFunc(b.Entries, func(e Entry) bool { return !b.wants(e.Kind) })
 	}
 	open := alert.Query{On: string(b.on), From: b.From, To: b.To, History: true, Limit: futago.MaxPage}
+	if b.unregistered { // add selects them instead
+		open.On = ""
+	}
 	resolved := open
 	resolved.Resolved = true
 	open.Cursor = math.MaxUint64 // with a cursor, no monitor is asked for its status

@@ -204,7 +204,8 @@ func (b *builder) keepNearest(limit int) {
 func (b *builder) within(t time.Time) bool { return !t.Before(b.From) && t.Before(b.To) }
 
 func (b *builder) add(e Entry) {
-	if b.wants(e.Kind) && b.within(e.At) {
+	ofOtherNode := b.unregistered && e.Alert != 0 && e.Node != string(b.on)
+	if b.wants(e.Kind) && b.within(e.At) && !ofOtherNode {
 		b.Entries = append(b.Entries, e)
 	}
 }

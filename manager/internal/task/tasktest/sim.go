@@ -85,6 +85,20 @@ func Run(t *testing.T, test func(*Sim)) {
 // Seeds is Run for each of count seeds. The flags -seeds and -first-seed select others.
 func Seeds(t *testing.T, count int, test func(*Sim)) {
 	t.Helper()
+	eachSeed(t, count, func(t *testing.T, seed uint64) { run(t, seed, nil, upgraded(test)) })
+}
+
+// Twins is Seeds for a test that plays each seed twice, on new clusters, and compares the outcomes.
+func Twins[T any](t *testing.T, count int, play func(s *Sim, disturbed bool) T, compare func(s *Sim, calm, disturbed T)) {
+	t.Helper()
+	eachSeed(t, count, func(t *testing.T, seed uint64) {
+		var calm T
+		run(t, seed, nil, upgraded(func(s *Sim) { calm = play(s, false) }))
+		run(t, seed, nil, upgraded(func(s *Sim) { compare(s, calm, play(s, true)) }))
+	})
+}
+
+func eachSeed(t *testing.T, count int, test func(t *testing.T, seed uint64)) {
 	t.Parallel()
 	if *seedCount > 0 {
 		count = *seedCount
@@ -92,7 +106,7 @@ func Seeds(t *testing.T, count int, test func(*Sim)) {
 	for i := range uint64(count) {
 		t.Run(fmt.Sprint("seed ", *firstSeed+i), func(t *testing.T) {
 			t.Parallel()
-			run(t, *firstSeed+i, nil, upgraded(test))
+			test(t, *firstSeed+i)
 		})
 	}
 }

@@ -1,0 +1,127 @@
+package story
+
+import (
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+)
+
+var (
+	up   = monitoring.Item{Message: "up"}
+	down = monitoring.Item{Outcome: monitoring.Failed, Message: "down"}
+)
+
+func part(key string) monitoring.Item { return monitoring.Item{Key: key}.With("used_percent", 10) }
+
+const oneCommand = `{"id":"$","jobs":[{"id":"j","on":"$","run":{"command":"true"}}]}`
+
+// scenes has what happens at a site. A new feature adds its own.
+var scenes = map[string]func(*scene){
+	"healthy": func(c *scene) {
+		c.monitor(`"ping":{}`, up)
+		c.shows(display.Operational)
+		c.wait(2)
+	},
+	"outage": func(c *scene) {
+		c.monitor(`"ping":{},"confirm":2`, up)
+		c.answers(down)
+		c.tells(alert.Critical)
+		c.shows(display.Outage)
+		c.operates(alert.ActionAck)
+		c.set(monitoring.Monitors, `{"name":"$","on":"$","every":"4s","ping":{},"confirm":2}`)
+		c.wait(1)
+		c.answers(up)
+		c.tells(alert.OK)
+	},
+	"flapping": func(c *scene) {
+		c.monitor(`"ping":{}`, up)
+		for range 5 {
+			c.answers(down)
+			c.tells(alert.Critical)
+			c.answers(up)
+			c.tells(alert.OK)
+		}
+		c.answers(down)
+		c.tells(alert.Critical)
+		for _, state := range []monitoring.Item{up, down, up} {
+			c.answers(state)
+			c.wait(1)
+		}
+		c.wait(7)
+		c.tells(alert.OK)
+	},
+	"read-only": func(c *scene) {
+		c.monitor(`"snmp":{"table":"storage"}`, part("/"))
+		remounted := part("/")
+		remounted.ReadOnly = true
+		c.hitsManagers() // as a fault of shared storage does
+		c.answers(remounted)
+		c.tells(alert.Unknown)
+		c.answers(part("/"))
+		c.tells(alert.OK)
+	},
+	"pulled-fan": func(c *scene) {
+		c.monitor(`"snmp":{"table":"sensors"}`, part("Fan 1"), part("Fan 2"))
+		c.answers(part("Fan 1"))
+		c.tells(alert.Unknown)
+		c.operates(alert.ActionResolve)
+		c.hitsManagers()
+		c.tells(alert.Closed)
+	},
+	"hysteresis": func(c *scene) {
+		used := func(percent float64) monitoring.Item { return monitoring.Item{Key: "/"}.With("used_percent", percent) }
+		c.monitor(`"snmp":{"table":"storage"},"thresholds":{"used_percent":{"warning":80,"recover":70}}`, used(50))
+		c.answers(used(85))
+		c.tells(alert.Warning)
+		c.answers(used(75))
+		c.wait(1)
+		c.answers(used(60))
+		c.tells(alert.OK)
+	},
+	"counted-lines": func(c *scene) {
+		c.set(eventrule.Rules, `{"name":"$","event":{"pattern":"$ denied"},"clear":{"pattern":"$ accepted"},"count":{"events":3,"within":"10m"}}`)
+		c.logs("denied 1")
+		c.wait(1)
+		c.logs("denied 2")
+		c.wait(1)
+		c.logs("denied 3")
+		c.tells(alert.Warning)
+		c.logs("accepted")
+		c.tells(alert.OK)
+	},
+	"continued-job": func(c *scene) {
+		c.set(kinds.JobUnits, oneCommand)
+		c.set(kinds.Triggers, `{"name":"$","start":{"unit":"$"},"event":{"pattern":"$ arrived"}}`)
+		c.wait(1)
+		c.then(func() { c.exits[c.node] = 3 })
+		c.logs("arrived")
+		c.hitsManagers()
+		c.tells(alert.Critical)
+		c.then(func() {
+			c.exits[c.node] = 0
+			owed, err := c.Services().Jobs.UnfinishedWork(c.Context(), futago.JobID(c.node))
+			c.Must(err)
+			_, err = c.Services().Jobs.OperateWork(c.Context(), tasktest.Actor(), owed[0].ID, work.WorkOperation{Verb: work.VerbContinue})
+			c.Must(err)
+		})
+		c.tells(alert.OK)
+		c.runs(2)
+	},
+	"daily-job": func(c *scene) {
+		berlin, err := zone.Load("Europe/Berlin")
+		c.Must(err)
+		due := time.Now().Add(c.cursor + 90*time.Second).In(berlin)
+		c.set(kinds.JobUnits, oneCommand)
+		c.set(kinds.Triggers, `{"name":"$","start":{"unit":"$"},"schedule":{"time_zone":"Europe/Berlin","cron":"`+due.Format("4 15")+` * * *"}}`)
+		c.wait(4)
+		c.runs(1)
+	},
+}
