@@ -39,6 +39,7 @@ func newAdmission() admission {
 	}
 	class("event searches", 4, "list-events")
 	class("timelines", 4, "get-timeline")
+	class("lists of all alerts", 2, "am-list-alerts")
 	class("job session reads", 2, "get-session")
 	class("job history exports", 1, "export-sessions")
 	class("metric queries", 4, monitorapi.QueryRoute, "top-series", "delete-series")
@@ -84,7 +85,7 @@ func (a *API) admit(ctx huma.Context, next func(huma.Context)) {
 // pageOperations names the operation whose class an expensive console page shares.
 var pageOperations = map[string]string{
 	"/events": "list-events", "/part/events": "list-events", "/part/histogram": "list-events", "/events.csv": "list-events",
-	"/nodes/{id}/graphs": monitorapi.QueryRoute, "/timeline": "get-timeline",
+	"/nodes/{id}/graphs": monitorapi.QueryRoute, "/timeline": "get-timeline", "/alerts": "am-list-alerts",
 	"/sessions/{id}": "get-session", "/sessions/{id}/jobs/{job}": "get-session", "/jobs/{id}": "plan-jobs", "/schedule": "plan-triggers",
 	"/sessions/{id}/failures": "get-session", "/schedule/preview": "plan-triggers", previewPath: "plan-jobs", "/explore/top": monitorapi.QueryRoute,
 	"/reports": "report-availability", "/part/availability": "report-availability", "/reports/jobs": "report-jobs",

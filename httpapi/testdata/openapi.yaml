@@ -8951,6 +8951,9 @@ components:
         from:
           format: date-time
           type: string
+        gap:
+          $ref: "#/components/schemas/Fact"
+          description: Says that the period begins before its history is complete.
         left_out:
           $ref: "#/components/schemas/ReportLeftOut"
           description: Today's nodes and checks that had no result yet at the end of the period.
@@ -11140,6 +11143,9 @@ components:
         from:
           format: date-time
           type: string
+        gap:
+          $ref: "#/components/schemas/Fact"
+          description: Says that the period begins before its history is complete.
         incomplete:
           description: The kinds of which the period may have more entries than were read.
           items:
