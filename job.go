@@ -20,6 +20,8 @@ type JobUnit struct {
 	// EveryRun says that each due time, file and event counts, although no input tells them apart.
 	// A later success then settles no earlier failure.
 	EveryRun bool `json:"every_run,omitzero" since:"4"`
+	// LatestOnly says that a success supersedes earlier work with equal inputs, although the unit uses its day or file.
+	LatestOnly bool `json:"latest_only,omitzero" since:"5"`
 	// Runbook says what to do if it fails, or links to that. Messages show it.
 	Runbook string `json:"runbook,omitzero" since:"4"`
 	// Revision rises by one with each change.

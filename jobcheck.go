@@ -35,6 +35,9 @@ func (u *JobUnit) Validate() error {
 	if n := len(u.Variables); n > MaxJobVariables {
 		return Errorf(CodeInvalid, "there are %d variables", n).WithAction("use at most %d", MaxJobVariables)
 	}
+	if u.EveryRun && u.LatestOnly {
+		return Errorf(CodeInvalid, "every_run and latest_only exclude each other")
+	}
 	if u.IfBusy != "" && (u.IfBusy != "wait" || !u.Alone) {
 		return Errorf(CodeInvalid, "if_busy can only be wait, together with alone: true")
 	}

@@ -54,6 +54,8 @@ type JobWork struct {
 	Continues bool `json:"continues,omitempty"`
 	// Helps is other work for which the session's results count, although that work is exact.
 	Helps string `json:"helps,omitempty"`
+	// ByHand says that an operator started a session around this one.
+	ByHand bool `json:"by_hand,omitzero" since:"5"`
 }
 
 // JobTrigger is why a session was started.

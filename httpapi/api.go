@@ -130,6 +130,7 @@ func (a *API) handler() http.Handler {
 	links := alertapi.LinkPage{Server: server{a}, Alerts: a.o.Services.Alerts, Objects: a.o.Services.Objects, Key: acklink.Key(a.o.SessionKey)}
 	r.With(a.audit).Get(acklink.Path, links.ServeHTTP)
 	r.With(a.audit).Post(acklink.Path, links.ServeHTTP)
+	monitorapi.MountCalls(r, server{a}, a.o.Services.Monitors)
 	a.deviceRoutes(r)
 	r.Group(func(r chi.Router) {
 		r.Use(a.audit, a.admitCaller)
@@ -176,6 +177,7 @@ func (a *API) operations(api huma.API) {
 	a.groupOperations(api)
 	a.agentOperations(api)
 	registerSubjects(routerOf(a, api))
+	monitorapi.RegisterCallURL(routerOf(a, api), a.managerOrigins)
 	allowViaLeader(api.OpenAPI().Components.Schemas)
 }
 

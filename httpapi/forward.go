@@ -40,7 +40,8 @@ func needsLeader(r *http.Request) bool {
 	case timeseries.UsagePath, timeseries.DeletePath, monitoring.TestPath, device.WalkPath, "/api/v1/switch", groupsPath + "/" + futago.ManagersGroup + "/operations":
 		return true
 	}
-	return conditional(r)
+	callURL := strings.HasPrefix(r.URL.Path, monitoring.Monitors.Path()+"/") && strings.HasSuffix(r.URL.Path, "/url")
+	return callURL || conditional(r)
 }
 
 // forwarded reports whether it has answered a change that belongs to the leader.

@@ -10,6 +10,7 @@ import (
 	"github.com/go-chi/chi/v5/middleware"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/monitorapi"
 )
 
 // observe counts requests, and bounds how long a client may take its answer.
@@ -22,7 +23,7 @@ func (a *API) observe(next http.Handler) http.Handler {
 		defer func() {
 			route := chi.RouteContext(ctx).RoutePattern()
 			a.metrics.request(r.Method, route, ww.Status(), time.Since(start))
-			a.log.DebugContext(ctx, "request", "method", r.Method, "path", r.URL.Path, "status", ww.Status(),
+			a.log.DebugContext(ctx, "request", "method", r.Method, "path", monitorapi.LoggedPath(r.URL.Path), "status", ww.Status(),
 				"bytes", ww.BytesWritten(), "took", time.Since(start), "from", r.RemoteAddr)
 		}()
 		next.ServeHTTP(ww, r)

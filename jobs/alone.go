@@ -115,7 +115,7 @@ func (s *session) hasTurn() bool { return !s.over() && s.jobs[0].State != futago
 // rival returns a session that keeps this one from beginning, or "".
 func (s *session) rival() (id string) {
 	for _, o := range s.e.sessions {
-		if o != s && o.Unit.ID == s.Unit.ID && o.hasTurn() && (s.Unit.Alone || o.Trigger.Kind == s.Trigger.Kind && o.Trigger.By == s.Trigger.By) {
+		if o != s && o.Unit.ID == s.Unit.ID && o.hasTurn() && (s.Unit.Alone || s.sameTrigger(o)) {
 			id = max(id, o.ID)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -102,6 +103,9 @@ func (s *session) otherDay(l link, ended *futago.SessionJob) bool {
 		}
 		other = stored.Start
 	}
+	if s.awaitsOwnDay(&other) {
+		return true
+	}
 	before := s.Due().Sub(other.Due())
 	if other.Day == s.Day || (before >= 0 && before <= l.when.Within.D()) {
 		return false
@@ -122,4 +126,27 @@ func (s *session) makesUp(other *futago.JobSession) bool {
 		return sameRunV3(other, &s.JobSession)
 	}
 	return s.ID != other.ID && sameWork(&s.JobSession, other)
+}
+
+// awaitsOwnDay reports whether a session of another day cannot stand for this one's: both use
+// their day, and the other unit has unfinished work for this day.
+func (s *session) awaitsOwnDay(other *futago.JobSession) bool {
+	usesDay := func(x *futago.JobSession) bool { return x.Work != nil && work.Dated(work.Inputs(x)) }
+	applies := s.ClusterVersion >= clusterversion.V5 && other.Day != s.Day && other.Unit.ID != s.Unit.ID
+	if !applies || !usesDay(&s.JobSession) || !usesDay(other) {
+		return false
+	}
+	for _, o := range s.e.sessions {
+		if o.Unit.ID == other.Unit.ID && o.Day == s.Day && !o.over() {
+			return true
+		}
+	}
+	debts, known := s.e.world.(batch.Debts)
+	return known && debts.Owes(other.Unit.ID, s.Day)
+}
+
+// sameTrigger reports whether another session is of this one's trigger, or continues its work.
+func (s *session) sameTrigger(o *session) bool {
+	continues := s.ClusterVersion >= clusterversion.V5 && o.Trigger.Kind == "manual" && o.Trigger.Values["name"] == s.Trigger.By
+	return continues || (o.Trigger.Kind == s.Trigger.Kind && o.Trigger.By == s.Trigger.By)
 }

@@ -160,6 +160,8 @@ func (s service) prepareTrigger(ctx context.Context, w *surroundings, names secr
 	if x, err := w.fit(*t); err != nil && (x == nil || !t.Disabled && !assumed) {
 		return err
 	}
+	before, _ := s.Trigger(ctx, t.Name) // a new one has none
+	w.warnOfEdit(ctx, before, *t, s.m.now())
 	if t.Schedule != nil && usesQuartzSyntax(t.Schedule.Cron) {
 		return s.m.services.RequireVersion(ctx, clusterversion.V2)
 	}
@@ -233,4 +235,17 @@ func (w *surroundings) skipped(start futago.JobStart, at time.Time) string {
 		}
 	}
 	return ""
+}
+
+// warnOfEdit tells the client what a trigger's new schedule does to its days.
+func (w *surroundings) warnOfEdit(ctx context.Context, before, next futago.Trigger, now time.Time) {
+	old, _ := triggers.New(before, w.calendars) // nil if it was not valid
+	x, u, _ := serve.FitTrigger(next, w.calendars, w.units)
+	if u == nil {
+		return
+	}
+	for _, text := range x.Warnings(private.Key{}, old, u, now) {
+		request := resource.RequestOf(ctx)
+		request.Notes = append(request.Notes, "trigger "+next.Name+": "+text)
+	}
 }

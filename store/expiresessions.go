@@ -16,6 +16,10 @@ const (
 )
 
 func (tx expiryTx) DeleteSessions(before time.Time, limit int) error {
+	return tx.expireSessions(before, limit, deleteSession)
+}
+
+func (tx *Tx) expireSessions(before time.Time, limit int, remove func(*litedb.Conn, string, int64) (int64, error)) error {
 	tx.work = true
 	c := tx.c
 	ids, err := textColumn(context.Background(), c, deletedSession)
@@ -24,7 +28,7 @@ func (tx expiryTx) DeleteSessions(before time.Time, limit int) error {
 			"SELECT id FROM sessions WHERE ended < ? ORDER BY ended, number LIMIT +?", before.UnixNano(), limit)
 	}
 	for budget := int64(sessionRowsPerEntry); err == nil && budget > 0 && len(ids) > 0; ids = ids[1:] {
-		budget, err = deleteSession(c, ids[0], budget)
+		budget, err = remove(c, ids[0], budget)
 	}
 	return err
 }

@@ -22,10 +22,10 @@ func (s *Store) notesRestores(ctx context.Context) (bool, error) {
 	return v >= clusterversion.V4, err
 }
 
-// noteRestored stores up to when a backup knows what a schedule has started.
+// noteRestored stores up to when a backup knows what a schedule or file trigger has started.
 func (tx *Tx) noteRestored(state futago.TriggerState, backup time.Time) error {
 	t, _, err := tx.Trigger(state.Trigger)
-	if err != nil || t.Schedule == nil || t.Disabled {
+	if err != nil || t.Event != nil || t.Disabled {
 		return err
 	}
 	_, noted, err := getDoc[time.Time](context.Background(), tx.c, string(work.Restored), t.Name)

@@ -257,6 +257,9 @@ func (s *Store) disown(ctx context.Context, a Applied, note func(device string))
 	}
 	triggers, err4 := s.TriggerStates(ctx)
 	notes, err5 := s.notesRestores(ctx)
+	if notes {
+		err = errors.Join(err, tx.noteGap(time.Unix(0, a.LogTime).UTC()))
+	}
 	for _, x := range triggers {
 		if notes {
 			err = errors.Join(err, tx.noteRestored(x, time.Unix(0, a.LogTime).UTC()))

@@ -39,6 +39,8 @@ type Now struct {
 	time.Time
 	// Running says that the session which the trigger started last has not ended.
 	Running bool
+	// EveryRun says that a late session cannot cover earlier due times, which are then missed.
+	EveryRun bool
 }
 
 // Due looks at the schedule. A step has one session at the most, so it is asked again until
@@ -65,7 +67,7 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 		since = now.Time // a clock was set back; what was due by then is in Done
 	}
 	var late, lost period
-	var missed []time.Time
+	var missed, covered []time.Time
 	for t := range x.schedule.Due(since.Add(1), until.Add(1)) {
 		switch {
 		case done(s.Done, t), batch.IndexOf(s.Changes, t) >= 0:
@@ -73,6 +75,9 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 			lost.add(t)
 			missed = appendLatest(missed, t)
 		default:
+			if late.count > 0 {
+				covered = appendLatest(covered, late.last)
+			}
 			late.add(t)
 		}
 		if x.Each && late.count > 0 {
@@ -90,7 +95,10 @@ func (x *Trigger) dueUntil(s futago.TriggerState, now Now, until time.Time) Step
 		step.missed(x, "it was due %s, but could not be started in time: no session was started", lost)
 		step.missDue(x, missed, lost.count, owed.TooLate.New())
 	}
-	if late.count > 1 {
+	if late.count > 1 && now.EveryRun {
+		step.missed(x, "it was due %s, but could not be started in time", late)
+		step.missDue(x, covered, late.count-1, owed.TooLate.New())
+	} else if late.count > 1 {
 		step.report(x, "it was due %s, but could not be started in time: one session covers all of them", late)
 	}
 	if late.count > 0 {

@@ -24,7 +24,7 @@ type jobsCmd struct {
 	Remove   jobsRemoveCmd   `cmd:"" help:"Remove a unit. Its sessions continue."`
 	Plan     jobsPlanCmd     `cmd:"" help:"Show what a session would do."`
 	Run      jobsRunCmd      `cmd:"" help:"Start a session: of a unit, or of a part of it."`
-	Owed     jobsOwedCmd     `cmd:"" help:"List unfinished work: failed, missed or of unknown outcome."`
+	Owed     jobsOwedCmd     `cmd:"" help:"List unfinished work: failed, missed, stuck or of unknown outcome."`
 	Continue jobsContinueCmd `cmd:"" help:"Run what a piece of work still owes."`
 	Waive    jobsWaiveCmd    `cmd:"" help:"Give up what a piece of work still owes, and close its alerts."`
 	Log      sessionLogCmd   `cmd:"" help:"Print or follow the output of a session's jobs."`
@@ -72,6 +72,7 @@ func (c *jobsShowCmd) Run(e *env) error {
 	case e.global.Output == "json":
 		return e.print(u, nil)
 	default:
+		defer fmt.Fprintln(e.err, countingNote(&u))
 		return yamljson.Write(e.out, []futago.JobUnit{u})
 	}
 }

@@ -24,6 +24,7 @@ type monitorsCmd struct {
 	Enable   monitorSwitchCmd   `cmd:"" help:"Resume a disabled monitor."`
 	Disable  monitorSwitchCmd   `cmd:"" help:"Stop the checks of a monitor, and keep its settings."`
 	Status   monitorStatusCmd   `cmd:"" help:"Show the latest values and verdicts."`
+	URL      monitorURLCmd      `cmd:"" name:"url" help:"Create the URL that the job of a call monitor requests. It is shown once."`
 	Test     monitorTestCmd     `cmd:"" help:"Run the monitors in a file once, without storing them. Exits with 1 unless all are ok."`
 }
 

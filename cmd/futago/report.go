@@ -97,6 +97,9 @@ type jobReportCmd struct {
 func (c *jobReportCmd) Run(e *env) error {
 	var j report.Jobs
 	return printReport(e, c.reportFlags, report.JobsPath, url.Values{"unit": {c.Unit}}, &j, &j.Period, func(t *tabwriter.Writer) {
+		if j.Gap != nil {
+			row(t, "Incomplete: "+fact.Text(j.Gap))
+		}
 		row(t, "UNIT", "SUCCESS", "SESSIONS", "SUCCEEDED", "WARNING", "FAILED", "DID NOT RUN", "OPEN", "MEDIAN", "LONGEST")
 		for _, r := range j.Rows {
 			row(t, r.Unit, reportPercent(r.Success), r.Sessions, r.Succeeded, r.Warned, r.Failed, r.NotRun, r.Open, reportTime(r.Median), reportTime(r.Longest))

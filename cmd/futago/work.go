@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -42,17 +43,19 @@ func (c *jobsOwedCmd) Run(e *env) error {
 		}
 		row(t, "WORK", "UNIT", "DAY", zoned("DUE"), "INPUTS", "STATE", "SESSION", "JOBS")
 		for _, w := range list {
-			row(t, w.ID, w.Unit, w.Day, w.Due.Local().Format(time.DateTime), printable(w.InputText()), w.State, w.Session, printable(fact.Text(w.Left())))
+			row(t, cmp.Or(w.ID, "-"), w.Unit, w.Day, w.Due.Local().Format(time.DateTime), printable(w.InputText()), w.State, w.Session, printable(fact.Text(w.Left())))
 		}
 	})
 }
 
 type jobsContinueCmd struct {
-	Work    string `arg:"" help:"ID of the work, from futago jobs owed, or of one of its sessions."`
-	Current bool   `help:"Use the unit as it is defined now, such as after a correction."`
-	Again   bool   `help:"Run every job of the current unit, also those that are done or unknown."`
-	DryRun  bool   `help:"Only say what would run."`
-	Wait    bool   `short:"w" help:"Wait for completion and show progress."`
+	Work    string       `arg:"" optional:"" help:"ID of the work, from futago jobs owed, or of one of its sessions."`
+	Unit    futago.JobID `help:"Continue all failed and missed work of this unit, one piece at a time, and wait for it."`
+	Unknown bool         `help:"Also run the jobs whose outcome is unknown. Check first that they did not run."`
+	Current bool         `help:"Use the unit as it is defined now, such as after a correction."`
+	Again   bool         `help:"Run every job of the current unit, also those that are done or unknown."`
+	DryRun  bool         `help:"Only say what would run."`
+	Wait    bool         `short:"w" help:"Wait for completion and show progress."`
 }
 
 // Run continues the work and prints its session.
@@ -62,11 +65,14 @@ func (c *jobsContinueCmd) Run(e *env) error {
 		return err
 	}
 	defer cl.Close()
+	if c.Unit != "" {
+		return c.runUnit(e, cl)
+	}
 	return c.run(e, cl)
 }
 
 func (c *jobsContinueCmd) run(e *env, cl *client.Client) error {
-	op := work.WorkOperation{Verb: work.VerbContinue, Current: c.Current, Again: c.Again, DryRun: true}
+	op := work.WorkOperation{Verb: work.VerbContinue, Current: c.Current, Again: c.Again, Unknown: c.Unknown, DryRun: true}
 	out, err := operateWork(e, cl, c.Work, op)
 	if err != nil {
 		return err
@@ -96,13 +102,17 @@ func operateWork(e *env, cl *client.Client, id string, op work.WorkOperation) (o
 }
 
 type jobsWaiveCmd struct {
-	Work    []string `arg:"" help:"IDs of the work, from futago jobs owed, or of its sessions."`
-	Comment string   `short:"m" help:"Reason to record."`
+	Work    []string     `arg:"" optional:"" help:"IDs of the work, from futago jobs owed, or of its sessions."`
+	Unit    futago.JobID `help:"Waive all work of this unit that has no open session."`
+	Comment string       `short:"m" help:"Reason to record."`
 }
 
 // Run waives each piece of work.
 func (c *jobsWaiveCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, list *[]work.WorkOutcome) error {
+		if err := c.selectUnit(e, cl); err != nil {
+			return err
+		}
 		for i, id := range c.Work {
 			out, err := operateWork(e, cl, id, work.WorkOperation{Verb: work.VerbWaive, Comment: c.Comment})
 			if err != nil && i > 0 {

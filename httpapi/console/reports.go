@@ -211,7 +211,8 @@ func (c *console) availabilityPart(w http.ResponseWriter, r *http.Request, _ Cal
 
 type jobReportBody struct {
 	reportForm
-	T *table[report.UnitRow]
+	T   *table[report.UnitRow]
+	Gap *futago.Fact
 }
 
 func (c *console) jobReportPage(w http.ResponseWriter, r *http.Request, who Caller) error {
@@ -245,5 +246,5 @@ func (c *console) jobReportPage(w http.ResponseWriter, r *http.Request, who Call
 	if f.Values.Has("print") {
 		t.Rows = t.Matching
 	}
-	return c.show(w, r, "jobreport", page{Title: "Job results", Nav: "/reports", Caller: who, Status: status, Body: jobReportBody{f, t}})
+	return c.show(w, r, "jobreport", page{Title: "Job results", Nav: "/reports", Caller: who, Status: status, Body: jobReportBody{f, t, jobs.Gap}})
 }

@@ -19,6 +19,8 @@ type unitRow struct {
 	futago.JobUnitHead
 	Triggers []futago.TriggerStatus
 	Recent   recentSessions
+	// Last is the newest session, which may have expired.
+	Last sessionRow
 }
 
 // Next is its next scheduled start, or zero.
@@ -121,7 +123,7 @@ func (c *console) unitsPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	}
 	load := func(rows []*unitRow, limit int) (err error) {
 		for i := 0; i < len(rows) && err == nil; i++ {
-			rows[i].Recent, err = c.recentSessions(ctx, rows[i].ID, limit)
+			err = c.loadSessions(ctx, rows[i], limit)
 		}
 		return err
 	}
@@ -133,8 +135,8 @@ func (c *console) unitsPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	t := newTable(r, rows, "unit",
 		column[*unitRow]{Key: "unit", Title: "Unit", Text: func(u *unitRow) string { return string(u.ID) }},
 		column[*unitRow]{Key: "name", Title: "Name", Text: func(u *unitRow) string { return u.Name }},
-		column[*unitRow]{Key: "last_result", Title: "Last result", Translated: true, Text: func(u *unitRow) string { return u.Recent.Last().Word }},
-		timeColumn(r, "last_start", "Last start", 1, func(u *unitRow) time.Time { return u.Recent.Last().StartedAt }),
+		column[*unitRow]{Key: "last_result", Title: "Last result", Translated: true, Text: func(u *unitRow) string { return u.Last.Word }},
+		timeColumn(r, "last_start", "Last start", 1, func(u *unitRow) time.Time { return u.Last.StartedAt }),
 		column[*unitRow]{Title: "Last 20 sessions"},
 		timeColumn(r, "next_start", "Next start", -1, (*unitRow).Next),
 		column[*unitRow]{Title: "Triggers"},
@@ -146,4 +148,17 @@ func (c *console) unitsPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		return err
 	}
 	return c.show(w, r, "units", page{Title: "Jobs", Nav: "/jobs", Caller: who, Body: unitsBody{t, len(rows) > 0}})
+}
+
+func (c *console) loadSessions(ctx context.Context, u *unitRow, limit int) (err error) {
+	u.Recent, err = c.recentSessions(ctx, u.ID, limit)
+	u.Last = u.Recent.Last()
+	if err != nil || len(u.Recent) > 0 || c.o.Services.Jobs == nil {
+		return err
+	}
+	expired, err := c.o.Services.Jobs.LastExpired(ctx, u.ID)
+	if expired.ID != "" {
+		u.Last = rowOfSession(expired)
+	}
+	return err
 }

@@ -394,10 +394,37 @@ components:
       required:
         - owner
       type: object
+    AlertAffected:
+      properties:
+        nodes:
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        units:
+          description: The units that have failed because they started the alert's unit.
+          items:
+            description: ID of a job or a job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+      type: object
     AlertAlert:
       properties:
         acknowledged:
           $ref: "#/components/schemas/AlertAck"
+        affects:
+          $ref: "#/components/schemas/AlertAffected"
+          description: The nodes and outer units of a job alert.
         blocked:
           type: boolean
         changed_at:
@@ -558,6 +585,9 @@ components:
           format: int64
           minimum: 0
           type: integer
+        renewed:
+          description: The problem has spread since the alert was silenced, so its own silence no longer applies.
+          type: boolean
         repeats:
           description: Further occurrences that are each notified, such as failed sessions.
           format: int64
@@ -595,7 +625,7 @@ components:
             - array
             - "null"
         work:
-          description: The piece of work that a job alert is about.
+          description: The oldest piece of work that a job alert has been about.
           type: string
         worst:
           description: The worst priority that the alert has left for a better one while it was open.
@@ -1310,7 +1340,7 @@ components:
             - prometheus
           type: string
         work:
-          description: The piece of work that a job alert is about.
+          description: The oldest piece of work that a job alert has been about.
           type: string
       required:
         - source
@@ -3003,7 +3033,7 @@ components:
             - prometheus
           type: string
         work:
-          description: The piece of work that a job alert is about.
+          description: The oldest piece of work that a job alert has been about.
           type: string
       required:
         - at
@@ -5389,6 +5419,9 @@ components:
           type:
             - array
             - "null"
+        latest_only:
+          description: A success supersedes earlier work with equal inputs, although the unit uses its day or file.
+          type: boolean
         lb:
           $ref: "#/components/schemas/JobBalancer"
           description: Drains or enables a real server.
@@ -6213,6 +6246,43 @@ components:
       required:
         - address
       type: object
+    MonitoringCall:
+      additionalProperties: false
+      properties:
+        cron:
+          description: When the job starts, as in its crontab.
+          type: string
+        grace:
+          description: How late a call may be, and how long the job may run. Default 1h.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        period:
+          description: The time from one call to the next. Give this or cron.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        time_zone:
+          description: The time zone of cron. Default UTC.
+          type: string
+      type: object
+    MonitoringCallURLRequest:
+      additionalProperties: false
+      properties:
+        node:
+          description: Needed if the monitor has several nodes.
+          maxLength: 512
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        renew:
+          description: Revoke the existing URL.
+          type: boolean
+      type: object
     MonitoringCommand:
       additionalProperties: false
       properties:
@@ -6493,6 +6563,9 @@ components:
         calendar:
           description: Checks run only while this calendar operates.
           type: string
+        call:
+          $ref: "#/components/schemas/MonitoringCall"
+          description: Expects a job that runs elsewhere to request a URL.
         command:
           $ref: "#/components/schemas/MonitoringCommand"
           description: Runs a command or Nagios plugin.
@@ -8991,6 +9064,9 @@ components:
         from:
           format: date-time
           type: string
+        gap:
+          $ref: "#/components/schemas/Fact"
+          description: Says which parts of the period are not known.
         rows:
           description: The most failures first.
           items:
@@ -10749,6 +10825,9 @@ components:
         calendar:
           description: Checks run only while this calendar operates.
           type: string
+        call:
+          $ref: "#/components/schemas/MonitoringCall"
+          description: Expects a job that runs elsewhere to request a URL.
         command:
           $ref: "#/components/schemas/MonitoringCommand"
           description: Runs a command or Nagios plugin.
@@ -11921,6 +12000,9 @@ components:
         due:
           format: date-time
           type: string
+        every_run:
+          description: No later success supersedes it.
+          type: boolean
         id:
           type: string
         inputs:
@@ -11934,6 +12016,9 @@ components:
           type:
             - array
             - "null"
+        obstacle:
+          $ref: "#/components/schemas/Fact"
+          description: Why it cannot go on.
         parent:
           description: The work that started it.
           type: string
@@ -11946,6 +12031,8 @@ components:
             - missed
             - unknown
             - running
+            - stuck
+            - waiting
           type: string
         unit:
           description: ID of a job or a job unit.
@@ -11976,6 +12063,9 @@ components:
           type: boolean
         dry_run:
           description: Only say what would happen.
+          type: boolean
+        unknown:
+          description: Also run the jobs whose outcome is unknown.
           type: boolean
         verb:
           enum:
@@ -22077,6 +22167,78 @@ paths:
         - monitoring
       x-futago-permission: monitors:write
       x-futago-role: operator
+  /api/v1/monitors/{name}/url:
+    post:
+      description: It is shown once, and is valid until it is renewed or the monitor is removed. Requires the role operator.
+      operationId: create-call-url
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/MonitoringCallURLRequest"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DisplayLink"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Create the URL of a call monitor
+      tags:
+        - monitoring
+      x-futago-role: operator
   /api/v1/nodes:
     get:
       description: Sorted by ID, with secrets masked. Requires the role viewer.
@@ -23775,7 +23937,7 @@ paths:
       x-futago-role: viewer
   /api/v1/reports/jobs:
     get:
-      description: It counts the stored sessions that started in the period. Requires the role viewer.
+      description: It counts the sessions that started in the period. Requires the role viewer.
       operationId: report-jobs
       parameters:
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
@@ -23866,7 +24028,7 @@ paths:
       x-futago-role: viewer
   /api/v1/reports/jobs.csv:
     get:
-      description: It counts the stored sessions that started in the period. Requires the role viewer.
+      description: It counts the sessions that started in the period. Requires the role viewer.
       operationId: report-jobs-csv
       parameters:
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.

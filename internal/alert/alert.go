@@ -78,7 +78,7 @@ type Subject struct {
 	// Key tells apart the items of one node, such as ports or file systems.
 	Key string `json:"key"`
 	// Work tells apart the alerts of one job unit.
-	Work string `json:"work,omitzero" since:"4" doc:"The piece of work that a job alert is about."`
+	Work string `json:"work,omitzero" since:"4" doc:"The oldest piece of work that a job alert has been about."`
 }
 
 // Title names the subject for people.
@@ -121,6 +121,10 @@ type Signal struct {
 	Detail string
 	// Unit is the job unit that routes and silences select by.
 	Unit string
+	// Affects is what they select by besides. Its empty lists leave an open alert's as they are.
+	Affects Affected
+	// Renews says that the problem has spread, which ends the alert's acknowledgement and its own silence.
+	Renews bool
 	// Session is the ID of the job session that the signal reports, if any.
 	Session string
 	// Labels are those of an alert in the manner of Prometheus. Nil leaves an open alert's as they are.
@@ -218,6 +222,9 @@ type Alert struct {
 	Repeats uint64       `json:"repeats,omitzero" since:"3" doc:"Further occurrences that are each notified, such as failed sessions."`
 	Earlier []Occurrence `json:"earlier,omitzero" since:"3" doc:"The occurrences before the latest whose notifications may still be due."`
 	Peak    *Peak        `json:"peak,omitzero" since:"3" doc:"A worse state that has passed, and whose notifications are still due."`
+
+	Affects Affected `json:"affects,omitzero" since:"5" doc:"The nodes and outer units of a job alert."`
+	Renewed bool     `json:"renewed,omitzero" since:"5" doc:"The problem has spread since the alert was silenced, so its own silence no longer applies."`
 
 	Since         time.Time `json:"since"`
 	ChangedAt     time.Time `json:"changed_at"`

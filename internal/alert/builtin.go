@@ -40,6 +40,7 @@ var BuiltIn = []string{
 	"real-server-down",
 	"redundancy",
 	"relay-unusable",
+	"restored",
 	"rules-overloaded",
 	"safe-mode",
 	"secret-unreadable",

@@ -161,7 +161,7 @@ func (a *Alert) Shown() Subject { return a.shownWith(a.Labels) }
 func (n Notice) Shown() Subject { return n.shownWith(n.Labels) }
 
 // Title names the alert for people.
-func (a *Alert) Title() string { return a.Shown().Title() }
+func (a *Alert) Title() string { return titleWithUnit(a.Shown(), a.Unit) }
 
 // Title names the notice's alert for people.
-func (n Notice) Title() string { return n.Shown().Title() }
+func (n Notice) Title() string { return titleWithUnit(n.Shown(), n.Unit) }

@@ -35,7 +35,7 @@ func (p *policy) owedSince(a *Alert, n Notified, r *Route) time.Time {
 func (p *policy) leads(a *Alert, o Occurrence, channel string) bool {
 	then := *a
 	then.Problem = &o.Problem
-	return slices.ContainsFunc(p.candidates(p.routing.index, a.Node, nil), func(i int) bool {
+	return slices.ContainsFunc(p.candidatesOf(p.routing.index, a), func(i int) bool {
 		r := &p.Routes[i]
 		return r.names(channel) && !o.At.Before(r.Since) && p.routes(r, &then)
 	})

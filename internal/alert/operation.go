@@ -110,6 +110,8 @@ func (s *State) Operate(now time.Time, r Request) {
 		case ActionUnack:
 			a.Ack, text = nil, "acknowledgement removed by "+r.By
 		case ActionSilence:
+			a.Renewed = false
+			s.policy.forget(a)
 			text = "silenced for " + r.For.D().String() + " by " + r.By
 		case ActionUnsilence:
 			text = "silence ended by " + r.By

@@ -46,6 +46,7 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 	p, lanes, taken := &s.policy, map[string][]due{}, map[turn]bool{}
 	p.update(c, now)
 	p.useAlerts(s.open, s.critical)
+	s.announceRestore(now)
 	s.reportOverflow(now)
 	for active := slices.Sorted(maps.Keys(s.active)); ; {
 		id, found := s.next(&active)

@@ -165,7 +165,7 @@ func (p *policy) selecting(a *Alert) []*Route {
 	x := &p.routing
 	return x.known.of(a, func() (routes []*Route) {
 		set := make([]byte, len(x.list)/8+1)
-		for _, i := range p.candidates(x.index, a.Node, nil) {
+		for _, i := range p.candidatesOf(x.index, a) {
 			if p.routes(&x.list[i], a) {
 				routes = append(routes, &x.list[i])
 				set[i/8] |= 1 << (i % 8)
@@ -232,11 +232,6 @@ func (p *policy) silence(a *Alert) string {
 		if a.Work != "" { // a subject without work stands for all that of its unit
 			exact = slices.Concat(exact, x.bySubject[Subject{Source: a.Source, Name: a.Name, Node: a.Node, Key: a.Key}])
 		}
-		for _, i := range p.candidates(x.index, a.Node, exact) {
-			if p.selects(&x.list[i].Selector, a) {
-				return x.list[i].Name
-			}
-		}
-		return ""
+		return p.silenceOfAll(a, exact)
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
@@ -51,6 +52,8 @@ type State struct {
 	recoveries map[Subject]recovery
 	capacity   capacity
 
+	restores []time.Time // see announceRestore
+
 	policy    policy
 	sweep     []uint64 // sorted alerts that the current sweep has yet to evaluate
 	sweepWork int64    // since the last Sweep
@@ -71,6 +74,10 @@ func Load(ctx context.Context, r record.Reader, nonce string) (*State, error) {
 		Version: clusterversion.Supported, nonce: nonce, batch: batch, live: map[uint64]*Alert{}, open: map[Subject]*Alert{}, critical: map[string]map[Subject]*Alert{},
 		outbox: map[string]*queue{}, usage: map[string]usage{}, failures: map[Subject]failures{},
 		active: map[uint64]bool{}, dirty: map[uint64]bool{}, recoveries: map[Subject]recovery{}, capacity: newCapacity(),
+	}
+	s.restores, err = work.Unannounced.Scan(ctx, r, record.Range{})
+	if err != nil {
+		return nil, err
 	}
 	s.counters, _, err = classCounters.Get(ctx, r, sequence)
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
@@ -173,6 +180,9 @@ func (s *State) signal(now time.Time, sig Signal) {
 		sig.Priority = Unknown
 	}
 	a := s.open[sig.Subject]
+	if a != nil && sig.Renews {
+		again = s.renew(a, now) || again
+	}
 	switch {
 	case sig.Priority == Info:
 		s.inform(now, sig)
@@ -264,6 +274,7 @@ func (a *Alert) say(sig Signal) {
 
 // label gives an alert a signal's labels. They change only if it was stored without any, or its rule was edited.
 func (s *State) label(a *Alert, sig Signal) {
+	s.affect(a, sig.Affects)
 	if sig.Labels == nil || maps.Equal(a.Labels, sig.Labels) {
 		return
 	}

@@ -21,6 +21,7 @@ type Check struct {
 	Scrape     *Scrape     `json:"scrape,omitzero" since:"3"`
 	PromQL     *PromQL     `json:"promql,omitempty"`
 	Agent      *NoOptions  `json:"agent,omitempty"`
+	Call       *Call       `json:"call,omitzero" since:"5"`
 
 	WindowsService  *WindowsService  `json:"windows_service,omitempty"`
 	WindowsResource *WindowsResource `json:"windows_resource,omitempty"`
@@ -83,6 +84,7 @@ func (c *Check) types() (list []Type) {
 	add(c.Scrape != nil, "scrape", "latency_ms samples")
 	add(c.PromQL != nil, "promql", "value")
 	add(c.Agent != nil, "agent", "connected")
+	add(c.Call != nil, "call", "duration_seconds")
 	add(c.WindowsService != nil, "windows_service", "running")
 	if c.WindowsResource != nil {
 		add(true, "windows_resource", windowsMetrics[c.WindowsResource.Type])
@@ -126,6 +128,8 @@ func (c *Check) validate() error {
 		return cmp.Or(validateURL(c.Prometheus.URL), require(c.Prometheus.Metric != "", "metric: is required"), c.Prometheus.Trust.validate(), c.Prometheus.Client.validate())
 	case c.Scrape != nil:
 		return c.Scrape.validate()
+	case c.Call != nil:
+		return c.Call.validate()
 	case c.PromQL != nil:
 		return c.PromQL.validate()
 	case c.WindowsResource != nil:

@@ -60,6 +60,9 @@ func (m *Monitor) Interval() time.Duration {
 	if m.Log != nil {
 		return cmp.Or(m.Every.D(), time.Second)
 	}
+	if m.Call != nil {
+		return cmp.Or(m.Every.D(), CallBeat)
+	}
 	return cmp.Or(m.Every.D(), time.Minute)
 }
 
@@ -78,6 +81,8 @@ func (m *Monitor) Validate() error {
 		return invalidf("every: must be between 1s and 24h")
 	case m.TimeLimit() < 10*time.Millisecond || m.TimeLimit() > MaxTimeout:
 		return invalidf("timeout: must be between 10ms and 5m")
+	case m.Call != nil && m.Interval() > time.Minute:
+		return invalidf("every: is how often the calls are evaluated, at most 1m; the interval of the job is call.period")
 	case m.Confirm < 0 || m.Confirm > 100:
 		return invalidf("confirm: must be between 1 and 100")
 	case m.Failure != "" && m.Failure.Rank() < 1:

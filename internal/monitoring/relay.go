@@ -58,7 +58,7 @@ func (p *Policy) Relay(inherited futago.FacilityID) futago.FacilityID {
 
 // onLeader reports whether the check needs what only the leader knows.
 func (c *Check) onLeader() bool {
-	return c.PromQL != nil || c.Agent != nil || (c.Scrape != nil && c.Scrape.Targets != nil)
+	return c.PromQL != nil || c.Agent != nil || c.Call != nil || (c.Scrape != nil && c.Scrape.Targets != nil)
 }
 
 func (m *Monitor) validateVia(t Type) error {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/jobs"
@@ -65,6 +66,13 @@ func (w *world) Session(id string) (batch.Session, bool) {
 	s, found, err := w.tx.Session(id)
 	w.keep(err)
 	return batch.Session(s), found && err == nil
+}
+
+// Owes implements [batch.Debts].
+func (w *world) Owes(unit futago.JobID, day string) bool {
+	doc, err := w.tx.Records(private.Key{}).Get(string(work.OwedDays), work.DayName(day, unit))
+	w.keep(err)
+	return doc != nil
 }
 
 // loadJobs makes an engine with all open sessions.
@@ -139,9 +147,12 @@ func (t *transaction) sessions(p command.Proposal, entry uint64) (refused *futag
 	case *command.AdvanceJobs:
 		out = t.m.jobs.Advance(d.now)
 	case *command.TidySessions:
-		if t.m.version >= clusterversion.V2 {
+		switch {
+		case t.m.version >= clusterversion.V5:
+			err = t.tx.FoldSessions(private.Key{}, p.Before, p.Limit)
+		case t.m.version >= clusterversion.V2:
 			err = t.tx.Expiry(private.Key{}).DeleteSessions(p.Before, p.Limit)
-		} else {
+		default:
 			err = t.tx.DeleteSessions(p.Before, p.Limit)
 		}
 	default:

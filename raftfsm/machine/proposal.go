@@ -76,7 +76,7 @@ func (t *transaction) perform(e *Entry, p command.Proposal, res *Result) (refuse
 	t.touchClassOf(p)
 	switch p := p.(type) {
 	case entry.Of[entry.RaiseVersion]:
-		return nil, t.raiseVersion(p.Content().To)
+		return nil, t.raiseVersion(p.Content().To, meta.At)
 	case entry.Of[entry.WriteRecords]:
 		return t.writeRecords(meta, record.Batch(p.Content()))
 	case entry.Of[entry.Expire]:

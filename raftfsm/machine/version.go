@@ -2,6 +2,7 @@ package machine
 
 import (
 	"context"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
@@ -20,13 +21,18 @@ func (m *Machine) loadVersion(ctx context.Context) error {
 }
 
 // raiseVersion stops this member if it does not know the rules of version to.
-func (t *transaction) raiseVersion(to clusterversion.Version) error {
+func (t *transaction) raiseVersion(to clusterversion.Version, now time.Time) error {
 	if to > clusterversion.Supported {
 		return futago.Errorf(futago.CodeIncompatible, "the cluster is at version %d, and this build supports up to %d", to, clusterversion.Supported).
 			WithAction("install Futago %s or newer on this member and restart it", clusterversion.Release(to))
 	}
 	if to <= t.m.version {
 		return nil
+	}
+	if t.m.version < clusterversion.V5 && to >= clusterversion.V5 {
+		if err := t.tx.BeginJobDays(private.Key{}, now); err != nil {
+			return err
+		}
 	}
 	t.m.version = to
 	return t.tx.PutState(clusterversion.StateName, clusterversion.Encode(to))

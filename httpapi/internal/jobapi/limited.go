@@ -91,3 +91,18 @@ func (v limited) OperateWork(ctx context.Context, a subject.Actor, id string, op
 func (v limited) WorkUnits(context.Context, string) (futago.JobID, *futago.JobUnit, error) {
 	return "", nil, v.Closed("WorkUnits")
 }
+
+func (v limited) PastDays(ctx context.Context, p futago.Period, visit func(*work.Day)) ([]futago.Period, error) {
+	return v.next.PastDays(ctx, p, func(d *work.Day) {
+		if v.Reads("jobs") && v.Role.HasUnit(d.Unit) {
+			visit(d)
+		}
+	})
+}
+
+func (v limited) LastExpired(ctx context.Context, unit futago.JobID) (futago.SessionHead, error) {
+	if !v.Reads("jobs") || !v.Role.HasUnit(unit) {
+		return futago.SessionHead{}, nil
+	}
+	return v.next.LastExpired(ctx, unit)
+}

@@ -88,3 +88,9 @@ func (v limited) MonitorPlan(context.Context, futago.Agent) (monitoring.Plan, er
 func (v limited) MonitorReport(context.Context, futago.Agent, monitoring.Report) error {
 	return v.Closed("MonitorReport")
 }
+
+func (v limited) IssueCallURL(context.Context, string, monitoring.CallURLRequest) (string, error) {
+	return "", v.Closed("IssueCallURL")
+}
+
+func (v limited) TakeCall(context.Context, monitoring.CallRequest) error { return v.Closed("TakeCall") }

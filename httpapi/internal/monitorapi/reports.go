@@ -44,7 +44,7 @@ func reportRoutes(r routes) {
 	})
 	addReport(rest.ForCaller(r.Router), huma.Operation{
 		OperationID: "report-jobs", Path: report.JobsPath, Tags: []string{"jobs"}, Summary: "Report the success and duration of job units",
-		Description: "It counts the stored sessions that started in the period.",
+		Description: "It counts the sessions that started in the period.",
 	}, rest.Reads("jobs"), func(ctx context.Context, c rest.Caller, in *jobReportInput) (report.Jobs, error) {
 		period, err := periodOf(in.When, r.Now())
 		if err != nil {

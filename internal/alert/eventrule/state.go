@@ -287,28 +287,29 @@ func (s *State) awaitAll(set *Set, now time.Time) {
 		if r.Absent == 0 {
 			continue
 		}
-		operates := set.operates(r, now)
+		hours := set.hoursOf(r, now)
 		if r.On == "" {
-			s.await(r, "", now, operates)
+			s.await(r, "", now, hours)
 		}
 		for node := range r.nodes {
-			s.await(r, node, now, operates)
+			s.await(r, node, now, hours)
 		}
 	}
 }
 
-func (s *State) await(r *Compiled, node futago.FacilityID, now time.Time, operates bool) {
+func (s *State) await(r *Compiled, node futago.FacilityID, now time.Time, hours openHours) {
 	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node)}
 	switch t := s.tallies[subject]; {
 	case s.Full():
 	case t != nil && t.Waiting.Sub(now) > farAhead:
 		s.edit(subject).Waiting = now
 	case t != nil && t.Overdue:
-	case !operates: // the wait restarts when the calendar operates again
+	case !hours.open && hours.tooShort:
+	case !hours.open: // the wait restarts when the calendar operates again
 		s.forget(subject)
 	case t == nil:
 		s.edit(subject).Waiting = now
-	case now.Sub(t.Waiting) > r.Absent.D():
+	case now.Sub(t.Waiting) > r.Absent.D() && hours.waited(t.Waiting, now) > r.Absent.D():
 		s.edit(subject).Overdue = true
 		overdue := alert.Signal{Subject: subject, Priority: r.priority(), Message: r.Message}
 		if r.Message == "" {

@@ -79,3 +79,25 @@ var (
 	Unwatched      = declare("unwatched", "on time", "no agent has watched its files on {on} for {time}", "{on} のファイルを監視するエージェントが {time} の間ありません")
 	CalendarEnded  = declare("calendar-ended", "calendar until", "calendar {calendar} has ended: it covers nothing after {until}", "カレンダー {calendar} は終了しています。{until} より後の日がありません")
 )
+
+// The work that cannot go on.
+var (
+	Answer     = declare("answer", "session id", "answer with futago session approve {session} {id}, or futago session deny {session} {id}", "futago session approve {session} {id} または futago session deny {session} {id} で回答してください")
+	Denied     = declare("denied", "job cause", "{job} was denied {cause}", "{job} は却下されました（{cause}）")
+	Decide     = declare("decide", "session id", "check there; then rerun it with futago session start {session} {id}, or accept it with futago session end {session} {id} --value 0", "確認してから、futago session start {session} {id} で再実行するか、futago session end {session} {id} --value 0 で完了にしてください")
+	HostLost   = declare("host-lost", "job nodes run", "{job} was running on {nodes}, whose agent is no longer connected; if the host is lost, use futago runs stop --force {run}", "{job} を実行中の {nodes} のエージェントが接続していません。ホストが失われた場合は futago runs stop --force {run} を実行してください")
+	AwaitsUnit = declare("awaits-unit", "job day unit", "{job} for business day {day} still waits for unit {unit}; see futago jobs owed {unit}", "業務日 {day} の {job} がユニット {unit} を待ち続けています。futago jobs owed {unit} で確認してください")
+	Restored   = declare("restored", "job session", "{job} is held, because it may have gone on between a backup and its restore; check that, then use futago session release {session}", "{job} はバックアップから復元までの間に進んだ可能性があるため保留されています。確認してから futago session release {session} を実行してください")
+	Sessions   = declare("sessions", "count", "{count} sessions have this problem", "{count} 件のセッションに同じ問題があります")
+	LateOver   = declare("late-over", "job", "{job} is no longer overdue", "{job} の期限超過は終了しました")
+)
+
+// The jobs that run elsewhere, and call a monitor.
+var (
+	CallOK       = declare("call-ok", "at", "the job reported success at {at}", "ジョブは {at} に成功を報告しました")
+	CallFailed   = declare("call-failed", "at code", "the job reported a failure at {at}[ with exit code {code}]", "ジョブは {at} に失敗を報告しました[（終了コード {code}）]")
+	CallMissing  = declare("call-missing", "due grace", "the job was due at {due}, and has not called within {grace}", "{due} に予定されたジョブから {grace} 以内に報告がありません")
+	CallUnended  = declare("call-unended", "at grace", "the job started at {at}, and has not ended within {grace}", "{at} に開始したジョブが {grace} 以内に終了していません")
+	CallAwaited  = declare("call-awaited", "due", "waiting for the call that is due at {due}", "{due} に予定された報告を待っています")
+	CallUnissued = declare("call-unissued", "monitor", "it has no URL yet; create one with futago monitor url {monitor}", "URL がまだありません。futago monitor url {monitor} で作成してください")
+)

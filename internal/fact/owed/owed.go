@@ -65,8 +65,8 @@ var (
 		"作業またはセッション {work} はありません", "futago jobs owed を参照してください")
 	StillOpen = advise("still-open", "session", "session {session} is still open for the same work", "wait for that session, or stop it",
 		"同じ作業のセッション {session} がまだ終了していません", "そのセッションの終了を待つか、停止してください")
-	Undecided = advise("undecided", "jobs unit work", "{jobs} of {unit} may or may not have run", "check there; then start or end the job in its session, or use futago jobs waive {work}, or repeat everything with --again",
-		"{unit} の {jobs} が実行されたかは不明です", "確認してから、セッション内でジョブを開始または終了するか、futago jobs waive {work} で免除するか、--again ですべて再実行してください")
+	Undecided = advise("undecided", "jobs unit work", "{jobs} of {unit} may or may not have run", "check there; then start or end the job in its session, or use futago jobs waive {work}, or run it with futago jobs continue {work} --unknown",
+		"{unit} の {jobs} が実行されたかは不明です", "確認してから、セッション内でジョブを開始または終了するか、futago jobs waive {work} で免除するか、futago jobs continue {work} --unknown で実行してください")
 	UndecidedOpen = advise("undecided-open", "jobs unit session", "{jobs} of {unit} may or may not have run", "check there; then use futago session start {session} JOB, or futago session end {session} JOB --value 0",
 		"{unit} の {jobs} が実行されたかは不明です", "確認してから、futago session start {session} JOB または futago session end {session} JOB --value 0 を実行してください")
 	Ambiguous = advise("ambiguous", "day work run due", "{day} already has work {work} ({run}), but its run is now {due}",
@@ -81,4 +81,28 @@ var (
 		"once that session has ended, futago jobs continue {work} runs only what is owed; within it, skip or end the job",
 		"{job} はセッション {by} で成功済みですが、セッション {session} は再実行してしまいます",
 		"そのセッションの終了後、futago jobs continue {work} は未完了分だけを実行します。セッション内ではジョブをスキップまたは終了してください")
+)
+
+// What several pieces of work with one alert have in common, and how to go on safely.
+var (
+	Several     = declare("several", "count day", "{count} pieces of work since business day {day} have this problem", "業務日 {day} 以降の {count} 件の作業に同じ問題があります")
+	ContinueAll = declare("continue-all", "unit", "continue them with futago jobs continue --unit {unit}", "futago jobs continue --unit {unit} でまとめて続行できます")
+	DecideAll   = declare("decide-all", "unit", "check each with futago jobs owed {unit}, or give all up with futago jobs waive --unit {unit}", "futago jobs owed {unit} で個別に確認するか、futago jobs waive --unit {unit} でまとめて免除してください")
+	Verify      = declare("verify", "work", "check the result; if it has run, use futago jobs waive {work}, and otherwise futago jobs continue {work} --unknown", "結果を確認し、実行済みなら futago jobs waive {work}、未実行なら futago jobs continue {work} --unknown を実行してください")
+	Accept      = declare("accept", "session job", "to accept the warning and go on, use futago session end {session} {job} --value 0", "警告を容認して続行するには futago session end {session} {job} --value 0 を実行してください")
+	Undone      = declare("undone", "cleanup preparation session", "caution: {cleanup} runs after the failure and may undo {preparation}; to repeat {preparation} first, use futago session start {session} {preparation} instead of continuing", "注意: {cleanup} は失敗後に実行され、{preparation} を元に戻す可能性があります。{preparation} からやり直すには、続行せずに futago session start {session} {preparation} を実行してください")
+	OnNodes     = declare("on-nodes", "nodes", "owed on {nodes}", "未完了のノード: {nodes}")
+	Superseded  = declare("superseded", "unit session", "superseded by session {session} of {unit}, which succeeded; the earlier work was not repeated", "{unit} のセッション {session} の成功により置き換えられました。以前の作業は再実行されていません")
+	LostFiles   = declare("lost-files", "trigger work", "files that reached trigger {trigger} between a backup and its restore may or may not have been processed; check them, start what is missing with futago jobs run, and then use futago jobs waive {work}", "バックアップから復元までの間にトリガー {trigger} に届いたファイルが処理されたかは不明です。確認して不足分を futago jobs run で実行し、futago jobs waive {work} を実行してください")
+	FilesWait   = declare("files-wait", "node cause", "this file and any later ones wait on {node}[: {cause}]", "このファイルと後続のファイルが {node} で待機しています[: {cause}]")
+	NotKnown    = declare("not-known", "", "it is no longer known whether this day's run took place", "この日の実行が行われたかどうかは記録に残っていません")
+	LeftUnknown = declare("left-out-unknown", "", "left out: it is no longer known whether this day's run took place; to run it anyway, omit --missing", "この日の実行が行われたかは記録に残っていないため除外します。実行するには --missing を外してください")
+	ReportGap   = declare("report-gap", "from until", "sessions[ from {from}] until {until} are not known", "[{from} から ]{until} までのセッションは記録に残っていません")
+
+	Doubted = advise("doubted", "work", "work {work} may have been continued between a backup and its restore", "check the result; then use futago jobs waive {work}, or futago jobs continue {work} --unknown",
+		"作業 {work} はバックアップから復元までの間に続行された可能性があります", "結果を確認してから、futago jobs waive {work} または futago jobs continue {work} --unknown を実行してください")
+	Outdated = advise("outdated", "work session", "work {work} was superseded by session {session}", "to make up its day anyway, use futago jobs run with --day and --missing",
+		"作業 {work} はセッション {session} により置き換えられました", "その日の分を実行するには futago jobs run に --day と --missing を指定してください")
+	Alone = advise("alone", "trigger session", "trigger {trigger} runs alone, and its session {session} is still open", "wait for that session, or stop it",
+		"トリガー {trigger} は多重起動できませんが、セッション {session} がまだ終了していません", "そのセッションの終了を待つか、停止してください")
 )

@@ -40,6 +40,11 @@ type Archive interface {
 	Session(id string) (Session, bool)
 }
 
+// Debts is the part of the engine's world that knows the business days with unfinished work.
+type Debts interface {
+	Owes(unit futago.JobID, day string) bool
+}
+
 // Find returns the job with an ID in a net, the net itself for "", or nil.
 func Find(net *futago.Job, id futago.JobID) *futago.Job {
 	return First(net, func(j *futago.Job) bool { return id == "" || j.ID == id })

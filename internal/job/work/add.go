@@ -12,16 +12,19 @@ import (
 // Add enters the results of a session, if they count. Adding a session again changes nothing.
 //
 // Among the record's own sessions, a job's latest result stands. A session of other work can
-// only settle what was left before its job began: see [credit].
+// only settle what was left before its job began, or supersede it: see [credit] and [Record.doneBy].
 func (r *Record) Add(s *batch.Session) {
 	if !r.Counts(s) {
 		return
 	}
 	a := newAttempt(s)
-	if s.Start.Work.ID == r.ID {
+	switch {
+	case s.Start.Work.ID == r.ID:
 		r.addOwn(a)
-	} else {
+	case r.doneBy(&s.Start):
 		r.addOther(a)
+	default:
+		r.supersede(s)
 	}
 	if whole(&s.Start) == r.Unit && s.Start.Unit.Revision > r.Revision {
 		r.DropRemoved(func(id futago.JobID) bool { return a.byID[id] != nil }, s.Start.StartedAt)
@@ -50,6 +53,7 @@ func (r *Record) addOwn(a *attempt) {
 	r.Jobs = append(r.Jobs, added...)
 	if a.Number == r.LatestNumber {
 		r.noteFound(&a.Start.Unit, a.byID)
+		r.noteUndo(a)
 	}
 }
 
@@ -240,7 +244,10 @@ func (r *Record) Follow(id futago.JobID, nested *Record) {
 	if at.Before(j.At) {
 		at = j.At
 	}
+	j.Why = ""
 	switch {
+	case nested.Superseded():
+		j.Why = Superseded
 	case r.Waiver != nil && !nested.Complete(): // the job is owed again if the work is continued after all
 	case nested.Waiver != nil:
 		*j = JobRecord{Job: id, Result: Result{State: Waived, Why: NestedWaived, By: nested.Waiver.By}, At: at}

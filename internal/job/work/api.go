@@ -25,17 +25,20 @@ type UnfinishedWork struct {
 	Due    time.Time         `json:"due"`
 	Cause  futago.JobTrigger `json:"cause" doc:"Without the trigger's values."`
 	Inputs map[string]string `json:"inputs,omitempty" doc:"What tells it apart from other work of the unit."`
-	State  string            `json:"state" enum:"failed,warning,missed,unknown,running"`
+	State  string            `json:"state" enum:"failed,warning,missed,unknown,running,stuck,waiting"`
 	Parent string            `json:"parent,omitempty" doc:"The work that started it."`
 	// Session is the latest of its own. It may have expired.
-	Session string      `json:"session,omitempty"`
-	Jobs    []JobRecord `json:"jobs"`
+	Session  string       `json:"session,omitempty"`
+	Jobs     []JobRecord  `json:"jobs"`
+	Obstacle *futago.Fact `json:"obstacle,omitzero" doc:"Why it cannot go on."`
+	EveryRun bool         `json:"every_run,omitzero" doc:"No later success supersedes it."`
 }
 
 // Listed returns the record as the API lists it. running says that its latest session is open.
 func (r *Record) Listed(running bool) UnfinishedWork {
 	w := UnfinishedWork{ID: r.ID, Unit: r.Unit, Day: r.Day, Due: r.Due, Cause: r.Cause, Inputs: r.shownInputs(), Parent: r.Parent, Session: r.Latest, Jobs: slices.Clone(r.Jobs)}
 	w.Cause.Values = nil
+	w.EveryRun = r.Exact
 	for i := range w.Jobs {
 		w.Jobs[i].Output = nil
 	}
@@ -80,6 +83,7 @@ type WorkOperation struct { //nolint:revive // the name of its schema
 	Verb    string `json:"verb" enum:"continue,waive"`
 	Current bool   `json:"current,omitempty" doc:"Continue with the unit as it is defined now."`
 	Again   bool   `json:"again,omitempty" doc:"Run every job of the current unit, also those that are done or unknown."`
+	Unknown bool   `json:"unknown,omitempty" doc:"Also run the jobs whose outcome is unknown."`
 	DryRun  bool   `json:"dry_run,omitempty" doc:"Only say what would happen."`
 	Comment string `json:"comment,omitempty" maxLength:"1000"`
 }
@@ -144,7 +148,7 @@ func (w UnfinishedWork) Left() *futago.Fact {
 			lists[owed.Warnings] = append(lists[owed.Warnings], j.Job)
 		}
 	}
-	var parts []*futago.Fact
+	parts := []*futago.Fact{w.Obstacle}
 	for _, kind := range []*fact.Kind{owed.Unknown, owed.Owed, owed.Warnings, owed.NotRun} {
 		if lists[kind] != nil {
 			parts = append(parts, kind.New(Names(lists[kind])))
@@ -158,21 +162,14 @@ func (r *Record) Subject() *futago.Fact {
 	return owed.Subject.New(r.Day, UnfinishedWork{Inputs: r.shownInputs()}.InputText())
 }
 
-// Rest names the work, the jobs that are left, and the command that deals with them.
-func (r *Record) Rest() *futago.Fact {
-	w, next := r.Listed(false), owed.Continue
-	if w.State == "unknown" || w.State == "warning" {
-		next = owed.Decide
-	}
-	return fact.All(r.Subject(), w.Left(), next.New(r.ID))
-}
-
 // Waivers says why finished work is not complete. It returns nil if it is.
 func (r *Record) Waivers() *futago.Fact {
 	if w := r.Waiver; w != nil {
 		switch w.Why {
 		case UnitRemoved:
 			return owed.UnitRemoved.New(r.Unit)
+		case Superseded:
+			return owed.Superseded.New(r.Unit, w.Session)
 		case TooMany:
 			return owed.TooMany.New(r.Unit, MaxUnfinished)
 		default:

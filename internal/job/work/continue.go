@@ -34,7 +34,7 @@ func (r *Record) Continue(s *futago.JobSession, members Members) Plan {
 // Repeat makes a prepared session an attempt at the record that runs every job. One for a part
 // of the unit is given the values that the jobs outside it have found.
 func (r *Record) Repeat(s *futago.JobSession) {
-	s.Work = &futago.JobWork{ID: r.ID, Uses: s.Work.Uses, Parent: r.Parent, MakeUp: s.Work.MakeUp}
+	s.Work = &futago.JobWork{ID: r.ID, Uses: s.Work.Uses, Parent: r.Parent, MakeUp: s.Work.MakeUp, ByHand: s.Work.ByHand}
 	top, given := batch.Find(&s.Unit.Job, s.Job), map[string]string{}
 	for _, v := range s.Unit.Variables {
 		source := r.Job(v.Job)
@@ -246,4 +246,13 @@ func (r *Record) Covers(s *batch.Session) (has, resumes bool) {
 		resumes = resumes && j.around(handles) == nil && (!j.ended() || j.mayRun())
 	}
 	return true, resumes
+}
+
+// OweUnknown takes the jobs of unknown outcome as not run.
+func (r *Record) OweUnknown() {
+	for i := range r.Jobs {
+		if r.Jobs[i].State == Unknown {
+			r.Jobs[i].State = Owed
+		}
+	}
 }

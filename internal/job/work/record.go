@@ -64,6 +64,7 @@ const (
 	UnitRemoved  Why = "unit-removed"
 	NestedWaived Why = "nested-waived" // the work that the job started was waived
 	TooMany      Why = "limit"         // see MaxUnfinished
+	Superseded   Why = "superseded"    // by a later success; on an owed job, its nested work was
 )
 
 // Result is the state of a job, or of a job on some nodes.
@@ -116,6 +117,9 @@ type Waiver struct {
 	By      string    `json:"by,omitempty"`
 	Comment string    `json:"comment,omitempty"`
 	At      time.Time `json:"at"`
+	// Session is the one that has superseded the work. Recovery says that it did all of it, on the same business day.
+	Session  string `json:"session,omitzero" since:"5"`
+	Recovery bool   `json:"recovery,omitzero" since:"5"`
 }
 
 // Record is one piece of work.
@@ -154,6 +158,8 @@ type Record struct {
 	// Troubled is set from a failure or missed start until nothing is left.
 	Troubled bool    `json:"troubled,omitempty"`
 	Waiver   *Waiver `json:"waiver,omitempty"`
+	// Undo is set if continuing may lack a preparation.
+	Undo Undo `json:"undo,omitzero" since:"5"`
 
 	Alerts Alerts `json:"alerts,omitzero"`
 }
@@ -176,6 +182,15 @@ type Alerts struct {
 	Shared bool `json:"shared,omitempty"`
 	// Unproven says that other work has left the shared alert without a success.
 	Unproven bool `json:"unproven,omitempty"`
+
+	// Owner and StartOwner name its job-failed and job-not-started alerts, if other work opened those.
+	Owner      string `json:"owner,omitzero" since:"5"`
+	StartOwner string `json:"start_owner,omitzero" since:"5"`
+	// Inner is the unit of its job-failed alert, if that is the alert of nested work.
+	Inner futago.JobID `json:"inner,omitzero" since:"5"`
+	// Problems are the jobs that have failed, each with its kind of cause. Nodes are where.
+	Problems []string            `json:"problems,omitzero" since:"5"`
+	Nodes    []futago.FacilityID `json:"nodes,omitzero" since:"5"`
 }
 
 // New returns the empty record of a session's work.
@@ -183,9 +198,9 @@ func New(s *futago.JobSession) *Record {
 	r := &Record{
 		JobWork: futago.JobWork{ID: s.Work.ID, Uses: s.Work.Uses, Parent: s.Work.Parent},
 		Unit:    s.Unit.ID, Revision: s.Unit.Revision, Cause: s.Trigger, Given: s.Given, Inputs: Inputs(s),
-		Day: s.Day, Due: s.Due(), Since: s.StartedAt, Exact: s.Work.MakeUp || s.Unit.EveryRun,
+		Day: s.Day, Due: s.Due(), Since: s.StartedAt,
 	}
-	r.Exact = r.Exact || r.OfFile()
+	r.Exact = s.Work.MakeUp || r.CountsItself(&s.Unit, ByHand(s))
 	if whole(s) != s.Unit.ID {
 		r.Part = s.Job
 	}
@@ -387,7 +402,7 @@ func (r *Record) Counts(s *batch.Session) bool {
 	switch {
 	case w.ID == r.ID:
 		return true
-	case !r.Troubled && len(r.Alerts.Results) == 0, s.Start.Unit.ID != r.Unit, s.Number < r.Number, s.Start.Day < r.Day:
+	case (!r.Troubled || r.Superseded()) && len(r.Alerts.Results) == 0, s.Start.Unit.ID != r.Unit, s.Number < r.Number, s.Start.Day < r.Day:
 		return false
 	case r.Exact && w.Helps != r.ID:
 		return false
@@ -399,6 +414,9 @@ func (r *Record) Counts(s *batch.Session) bool {
 func (r *Record) MayCount(h *futago.SessionStart) bool {
 	if h.Work == r.ID {
 		return true
+	}
+	if r.Superseded() {
+		return false
 	}
 	for name, value := range r.Inputs {
 		given, isVariable := h.Given[name]

@@ -7,13 +7,16 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
 )
 
 // Jobs is the results of the sessions that started in a period.
 type Jobs struct {
 	Period
-	Rows []UnitRow `json:"rows" doc:"The most failures first."`
+	Rows []UnitRow    `json:"rows" doc:"The most failures first."`
+	Gap  *futago.Fact `json:"gap,omitzero" doc:"Says which parts of the period are not known."`
 }
 
 // UnitRow counts the sessions of one job unit.
@@ -30,6 +33,7 @@ type UnitRow struct {
 	Longest   *float64     `json:"longest_seconds,omitempty" doc:"Of the sessions that succeeded."`
 
 	seconds []float64
+	longest time.Duration
 }
 
 // JobSource is the API's backend, or a role's view of it.
@@ -38,9 +42,10 @@ type JobSource interface {
 	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
 }
 
-// Work knows the starts that were missed. It is nil for a server that keeps no records of work.
+// Work knows the starts that were missed, and the sessions that have expired. It is nil for a server that keeps no records of work.
 type Work interface {
 	UnfinishedWork(ctx context.Context, unit futago.JobID) ([]work.UnfinishedWork, error)
+	PastDays(ctx context.Context, p futago.Period, visit func(*work.Day)) ([]futago.Period, error)
 }
 
 // addMissed counts the starts that were due in a period, and that no session has taken up.
@@ -84,13 +89,17 @@ func JobResults(ctx context.Context, source JobSource, owing Work, p Period, uni
 	if err == nil {
 		err = addMissed(ctx, owing, p, unit, rows)
 	}
+	var gap *futago.Fact
+	if err == nil && owing != nil {
+		gap, err = addExpired(ctx, owing, p, unit, rows)
+	}
 	if err != nil {
 		return Jobs{}, explainTimeout(ctx, err)
 	}
 	if unit != "" && len(rows) == 0 {
 		return Jobs{}, futago.Errorf(futago.CodeNotFound, "there is no job unit %q", unit)
 	}
-	out := Jobs{p, []UnitRow{}}
+	out := Jobs{p, []UnitRow{}, gap}
 	for id, r := range rows {
 		r.Unit = id
 		if r.Succeeded+r.Warned+r.Failed > 0 {
@@ -98,7 +107,7 @@ func JobResults(ctx context.Context, source JobSource, owing Work, p Period, uni
 		}
 		if n := len(r.seconds); n > 0 {
 			slices.Sort(r.seconds)
-			r.Median, r.Longest = new((r.seconds[(n-1)/2]+r.seconds[n/2])/2), new(r.seconds[n-1])
+			r.Median, r.Longest = new((r.seconds[(n-1)/2]+r.seconds[n/2])/2), new(r.longest.Seconds())
 		}
 		out.Rows = append(out.Rows, r)
 	}
@@ -106,20 +115,49 @@ func JobResults(ctx context.Context, source JobSource, owing Work, p Period, uni
 	return out, nil
 }
 
+// addExpired counts the sessions that have expired, and says which are not known.
+func addExpired(ctx context.Context, past Work, p Period, unit futago.JobID, rows map[futago.JobID]UnitRow) (*futago.Fact, error) {
+	gaps, err := past.PastDays(ctx, futago.Period{From: p.From, Until: p.To}, func(d *work.Day) {
+		for _, t := range d.Hours {
+			within := !t.At.Before(p.From) && t.At.Before(p.To)
+			if within && (unit == "" || d.Unit == unit) {
+				rows[d.Unit] = rows[d.Unit].plus(t)
+			}
+		}
+	})
+	var said []*futago.Fact
+	for _, g := range gaps {
+		switch {
+		case !g.From.Before(p.To) || !g.Until.After(p.From):
+		case g.From.IsZero():
+			said = append(said, owed.ReportGap.New(nil, g.Until.Format(time.RFC3339)))
+		default:
+			said = append(said, owed.ReportGap.New(g.From.Format(time.RFC3339), g.Until.Format(time.RFC3339)))
+		}
+	}
+	return fact.All(said...), err
+}
+
 func (r UnitRow) with(s *futago.SessionHead) UnitRow {
-	r.Sessions++
-	switch j := &s.Whole; {
-	case j.State != futago.JobEnded:
+	if s.Whole.State != futago.JobEnded {
+		r.Sessions++
 		r.Open++
-	case j.Status == futago.JobAbnormal || j.Reason == futago.JobStopped || j.Reason == futago.JobFailed:
-		r.Failed++
-	case j.Reason == futago.JobSkipped || j.Reason == futago.JobUnmet || j.StartedAt.IsZero():
-		r.NotRun++
-	case j.Status == futago.JobNormal:
-		r.Succeeded++
-		r.seconds = append(r.seconds, max(0, j.EndedAt.Sub(j.StartedAt)).Round(time.Millisecond).Seconds())
-	default:
-		r.Warned++
+		return r
+	}
+	var t work.Tally
+	t.Count(&s.Whole)
+	return r.plus(t)
+}
+
+func (r UnitRow) plus(t work.Tally) UnitRow {
+	r.Sessions += t.Succeeded + t.Warned + t.Failed + t.NotRun
+	r.Succeeded += t.Succeeded
+	r.Warned += t.Warned
+	r.Failed += t.Failed
+	r.NotRun += t.NotRun
+	r.longest = max(r.longest, t.Longest)
+	for range t.Succeeded {
+		r.seconds = append(r.seconds, t.Total.Seconds()/float64(t.Succeeded))
 	}
 	return r
 }

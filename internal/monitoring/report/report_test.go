@@ -79,6 +79,10 @@ func (s sessions) Sessions(_ context.Context, q futago.SessionQuery) (futago.Ses
 
 type owing struct{}
 
+func (owing) PastDays(context.Context, futago.Period, func(*work.Day)) ([]futago.Period, error) {
+	return nil, nil
+}
+
 func (owing) UnfinishedWork(context.Context, futago.JobID) ([]work.UnfinishedWork, error) {
 	return []work.UnfinishedWork{
 		{Unit: "night", State: "missed", Due: now.Add(-time.Hour)},

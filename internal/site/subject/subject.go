@@ -124,6 +124,10 @@ type Monitors interface {
 	TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monitoring.Status, error)
 	WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error)
 
+	// IssueCallURL returns the path that a job requests, and TakeCall takes such a request.
+	IssueCallURL(ctx context.Context, monitor string, req monitoring.CallURLRequest) (string, error)
+	TakeCall(ctx context.Context, call monitoring.CallRequest) error
+
 	MetricHistory(ctx context.Context) (timeseries.Source, error)
 	// SeriesCensus and PrometheusReceiver fail unless this manager leads.
 	SeriesCensus(ctx context.Context) (timeseries.Census, error)
@@ -148,6 +152,11 @@ type Jobs interface {
 	// WorkUnits returns the unit of a piece of work, "" if there is none, and the definition in its latest session, if any.
 	WorkUnits(ctx context.Context, id string) (futago.JobID, *futago.JobUnit, error)
 	OperateWork(ctx context.Context, a Actor, id string, op work.WorkOperation) (work.WorkOutcome, error)
+
+	// PastDays visits the rows of the expired sessions that started in a period, and returns all periods that are not known.
+	PastDays(ctx context.Context, p futago.Period, visit func(*work.Day)) ([]futago.Period, error)
+	// LastExpired returns the newest expired session of a unit, or zero.
+	LastExpired(ctx context.Context, unit futago.JobID) (futago.SessionHead, error)
 }
 
 // Groups serves the load balancer and guest probes.

@@ -50,11 +50,11 @@ func TestSimRepairedChildResolvesItsParent(t *testing.T) {
 			s.Errorf("the child has another business day: %+v, %v", p, err)
 		}
 		operate(s, child, "a", futago.JobVerbDeny)
-		wantNotices(s, ops, "job-failed", "critical critical")
+		wantNotices(s, ops, "job-failed", "critical")
 		operate(s, child, "a", futago.JobVerbStart)
 		s.Restart(s.Leader().Env.Member)
 		operate(s, child, "a", futago.JobVerbApprove)
-		wantNotices(s, ops, "job-failed", "critical critical ok ok")
+		wantNotices(s, ops, "job-failed", "critical ok")
 	})
 }
 
@@ -125,8 +125,8 @@ func TestSimEarlierDayResolvesNoLaterFailure(t *testing.T) {
 		run(0, futago.JobVerbDeny, "critical")
 		run(7, futago.JobVerbApprove, "critical")
 		run(6, futago.JobVerbDeny, "critical critical")
-		run(6, futago.JobVerbApprove, "critical critical ok")
-		run(0, futago.JobVerbApprove, "critical critical ok ok")
+		run(6, futago.JobVerbApprove, "critical critical")
+		run(0, futago.JobVerbApprove, "critical critical ok")
 	})
 }
 

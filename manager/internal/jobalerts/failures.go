@@ -49,17 +49,21 @@ func subject(x *work.Record, name, key string) alert.Subject {
 	return s
 }
 
-func failedSubject(x *work.Record) alert.Subject { return subject(x, jobFailed, string(x.Unit)) }
+func failedSubject(x *work.Record) alert.Subject {
+	s := subject(x, jobFailed, string(cmp.Or(x.Alerts.Inner, x.Unit)))
+	s.Work = cmp.Or(x.Alerts.Owner, s.Work)
+	return s
+}
 
 // share decides, before a record's first alert, whether it can have alerts of its own.
 func (r *round) share(x *work.Record) {
 	if x.Alerts.Priority == "" && len(x.Alerts.Results) == 0 {
 		shared := r.replica.Machine.Version(private.Key{}) < clusterversion.V4
-		x.Alerts = work.Alerts{Shared: shared, NotStarted: x.Alerts.NotStarted}
+		x.Alerts = work.Alerts{Shared: shared, NotStarted: x.Alerts.NotStarted, StartOwner: x.Alerts.StartOwner}
 	}
 }
 
-// sharing returns the other records that keep one of a record's alerts open.
+// sharing returns the other records that keep one of a record's job-result alerts open.
 func (r *round) sharing(x *work.Record, s alert.Subject) []*work.Record {
 	if s.Work != "" {
 		return nil
@@ -132,39 +136,58 @@ func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []fa
 		}
 		detail += output
 	}
+	problems, nodes, err := r.problemsOf(ctx, s, x, list)
+	if err != nil {
+		return err
+	}
 	r.share(x)
+	news := r.join(x, problems)
+	if r.groups() {
+		x.Alerts.Nodes = union(nil, nodes)
+	}
 	said := fit(fact.All(few(facts)...), alert.MaxText)
 	x.Alerts.Failure, x.Alerts.FailureFact, x.Alerts.Session = fact.Text(said), nil, s.id
 	if r.replica.Machine.Version(private.Key{}) >= clusterversion.V4 {
 		x.Alerts.FailureFact = said
 	}
-	signal := r.failedSignal(x, jobPriority[worst])
-	signal.Kind, signal.Event, signal.Detail = occurrence(again), s.event, strings.TrimSpace(detail)
-	r.size += len(detail)
-	r.sendFailure(x, signal)
-	return nil
-}
-
-func (r *round) sendFailure(x *work.Record, signal alert.Signal) {
-	x.Alerts.Priority, x.Alerts.Message = string(signal.Priority), signal.Message
-	for _, o := range r.sharing(x, signal.Subject) {
-		if o.Alerts.Priority == string(alert.Critical) {
-			signal.Priority = alert.Critical
-		}
+	x.Alerts.Priority = string(jobPriority[worst])
+	x.Alerts.Message = ownMessage(x)
+	g := r.groupOf(failedSubject(x), x)
+	signal := g.failedSignal()
+	switch {
+	case x.Alerts.Inner != "": // the nested work has said it
+		r.correct(signal)
+		return nil
+	case g.count > 1 && !x.Alerts.Shared:
+		again = news
 	}
+	signal.Kind, signal.Event, signal.Detail = occurrence(again), s.event, strings.TrimSpace(detail)
+	signal.Renews = news
+	r.size += len(detail)
 	r.alerts.Send(signal)
+	return nil
 }
 
 // failedSignal says what has failed, which work it is, what is left and how to go on. If it is
 // too long, the failure is cut.
-func (r *round) failedSignal(x *work.Record, p alert.Priority) alert.Signal {
-	rest, failure := x.Rest(), owed.Failed.New(x.Unit)
+func (g *group) failedSignal() alert.Signal {
+	x := g.speaker
+	rest, failure := x.Rest(g.count, g.since), owed.Failed.New(x.Unit)
+	if x.Caution() == nil {
+		rest = fact.All(g.caution, rest)
+	}
 	if x.Alerts.Failure != "" {
 		room := alert.MaxText - len("; "+fact.Text(rest)+alert.SessionPointer+x.Alerts.Session)
 		failure = fit(cmp.Or(x.Alerts.FailureFact, fact.Sentence(x.Alerts.Failure)), max(room, 0))
 	}
-	return signalOf(x, failedSubject(x), p, fact.All(failure, rest), cmp.Or(x.Alerts.Session, x.Latest))
+	signal := signalOf(x, failedSubject(x), g.priority, fact.All(failure, rest), cmp.Or(x.Alerts.Session, x.Latest))
+	signal.Unit = signal.Key
+	signal.Affects = g.affects
+	return signal
 }
+
+// ownMessage returns what job-failed would say of one record alone. It shows whether that has changed.
+func ownMessage(x *work.Record) string { return (&group{speaker: x}).failedSignal().Message }
 
 func signalOf(x *work.Record, s alert.Subject, p alert.Priority, f *futago.Fact, session string) alert.Signal {
 	return about(session, alert.Signal{Subject: s, Priority: p, Unit: string(x.Unit)}.Saying(f))
@@ -209,45 +232,43 @@ func (r *round) followFailure(x *work.Record) {
 		return
 	case before == "":
 		r.share(x)
+		r.join(x, nil)
 	}
 	if !slices.ContainsFunc(x.Jobs, func(j work.JobRecord) bool { return j.Failed() && j.Session == x.Alerts.Session }) {
 		x.Alerts.Failure, x.Alerts.FailureFact = "", nil // it was repaired
 	}
-	signal := r.failedSignal(x, cmp.Or(jobPriority[x.Worst()], before))
-	if signal.Priority == before {
-		signal.Kind = alert.Refresh
-	}
-	if signal.Priority != before || signal.Message != x.Alerts.Message {
-		r.sendFailure(x, signal)
+	priority, message := cmp.Or(jobPriority[x.Worst()], before), ownMessage(x)
+	if priority != before || message != x.Alerts.Message {
+		x.Alerts.Priority = string(priority)
+		x.Alerts.Message = message
+		r.correct(r.groupOf(failedSubject(x), x).failedSignal())
 	}
 }
 
-// endFailure closes job-failed. That is a recovery only if everything has ended normal.
+// correct updates an alert, which is notified only if its priority changes.
+func (r *round) correct(signal alert.Signal) {
+	if r.alerts.Get(signal.Subject).Priority == signal.Priority {
+		signal.Kind = alert.Refresh
+	}
+	r.alerts.Send(signal)
+}
+
+// endFailure takes a record out of its job-failed alert.
 func (r *round) endFailure(x *work.Record) {
-	s, why := failedSubject(x), x.Waivers()
-	if why == nil && x.Alerts.Unproven {
-		why = owed.Unproven.New(x.Unit)
-	}
-	x.Alerts.Priority, x.Alerts.Message = "", ""
-	x.Alerts.Failure, x.Alerts.FailureFact = "", nil
-	others := r.sharing(x, s)
-	switch {
-	case others != nil:
-		next := others[len(others)-1]
-		next.Alerts.Unproven = next.Alerts.Unproven || why != nil
-		signal := r.failedSignal(next, alert.Priority(next.Alerts.Priority))
-		signal.Kind = alert.Refresh
-		r.sendFailure(next, signal)
-		r.changed[next.ID] = next
-	default:
-		r.alerts.Send(endSignal(x, s, why))
-	}
+	s := failedSubject(x)
+	was := x.Alerts
+	x.Alerts = work.Alerts{Session: was.Session, NotStarted: was.NotStarted, StartOwner: was.StartOwner, Results: was.Results, Shared: was.Shared, Unproven: was.Unproven}
+	r.leave(x, s, (*group).failedSignal)
 }
 
-// endSignal closes an alert of finished work. why is what keeps that from being a recovery, or nil.
-func endSignal(x *work.Record, s alert.Subject, why *futago.Fact) alert.Signal {
-	if why != nil {
-		return signalOf(x, s, alert.Removed, fact.All(why, x.Subject()), x.Latest)
+// endSignal closes an alert with its last work. That is a recovery only if none of its work was given up.
+func endSignal(x *work.Record, s alert.Subject) alert.Signal {
+	why := x.Waivers()
+	switch {
+	case x.Superseded() && x.Waiver.Recovery:
+		return signalOf(x, s, alert.OK, why, x.Waiver.Session)
+	case why != nil || x.Alerts.Unproven || x.Unfinished():
+		return signalOf(x, s, alert.Removed, fact.All(cmp.Or(why, owed.Unproven.New(x.Unit)), x.Subject()), x.Latest)
 	}
 	return signalOf(x, s, alert.OK, fact.All(owed.Complete.New(x.Unit), x.Subject()), x.Last().Session)
 }

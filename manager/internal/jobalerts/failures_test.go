@@ -88,7 +88,7 @@ func TestSimOnlyASuccessIsARecovery(t *testing.T) {
 			runUnit(s, "u", "a n02")
 			s.Transfer()
 			runUnit(s, "u")
-		}, "critical critical removed ok", "every job of u has succeeded"},
+		}, "critical removed", "not all the failed work of u has succeeded"},
 		"another job fails in between": {func(s *tasktest.Sim) {
 			runUnit(s, "u", "a n01")
 			s.RemoveNode("n01")

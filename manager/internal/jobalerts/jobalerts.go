@@ -8,8 +8,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/repository"
 )
 
 const (
@@ -30,6 +32,8 @@ type Runner struct {
 	OpenOrder func(*futago.RunOrder)
 	// Connected reports whether an agent serves a node. It is optional.
 	Connected func(futago.FacilityID) bool
+	// Agentless returns a test for the nodes whose commands the leader runs itself.
+	Agentless func(context.Context, task.Env, *repository.Index) func(futago.FacilityID) bool
 }
 
 // Run works until ctx is done.
@@ -43,6 +47,8 @@ type watch struct {
 	events  *task.Reports
 	jobs    jobWatch
 	records
+	stuck
+	owedDays  mirror[string]
 	converted bool // see convertLegacy
 	late      map[alert.Subject]lateJob
 }
@@ -88,7 +94,7 @@ func (w *watch) load(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(w.loadJobs(ctx), w.loadRecords(ctx)); err != nil {
+	if err := errors.Join(w.loadJobs(ctx), w.loadRecords(ctx), w.loadStuck(ctx), w.owedDays.load(ctx, w, work.OwedDays)); err != nil {
 		return err
 	}
 	return w.submit(ctx)

@@ -5,14 +5,12 @@ import (
 	"errors"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
-	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
@@ -97,7 +95,7 @@ func (w *watch) jobAlerts(ctx context.Context) error {
 	changes := w.replica.Store.RunChanges()
 	changed := !j.loaded || j.backlog || changes != j.changes
 	if changed {
-		if err := w.waitingJobs(ctx); err != nil {
+		if err := w.scanOpen(ctx); err != nil {
 			return err
 		}
 	}
@@ -136,7 +134,15 @@ func (r *round) run(ctx context.Context, changed bool) error {
 	sweep := time.Since(r.jobs.swept) >= sweepInterval
 	if sweep {
 		r.jobs.swept = time.Now()
-		if err := errors.Join(r.dropRemoved(ctx), r.pruneClosed(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx)); err != nil {
+		if err := errors.Join(r.dropRemoved(ctx), r.pruneClosed(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx), r.tendDays(ctx), r.pruneBacklogs(ctx)); err != nil {
+			return err
+		}
+	}
+	if err := r.survey(ctx); err != nil {
+		return err
+	}
+	if sweep || len(r.changed) > 0 {
+		if err := r.indexOwedDays(); err != nil {
 			return err
 		}
 	}
@@ -178,9 +184,9 @@ func (w *watch) loadJobs(ctx context.Context) error {
 	return errors.Join(err1, err2, err3)
 }
 
-// waitingJobs reports the jobs that wait for a person.
-func (w *watch) waitingJobs(ctx context.Context) error {
-	var waiting []alert.Signal
+// scanOpen notes the open sessions to follow, and whether other jobs wait for a person now.
+func (w *watch) scanOpen(ctx context.Context) error {
+	var waiting []sessionJob
 	unfollowed := w.jobs.unfollowed
 	w.jobs.repairs, w.jobs.unfollowed = map[string]uint64{}, map[string]bool{}
 	for q := (futago.SessionQuery{Open: true, Limit: futago.MaxPage}); ; {
@@ -196,38 +202,18 @@ func (w *watch) waitingJobs(ctx context.Context) error {
 				w.jobs.following[s.ID] = true
 			}
 			for _, p := range s.Persons {
-				title := jobfact.OfUnit.New(p.Job, s.Unit)
-				message := jobfact.AwaitsApproval.New(title)
-				if p.Node != "" {
-					message = jobfact.AwaitsDecision.New(title, p.Node)
-				}
-				waiting = append(waiting, about(s.ID, jobSignal(jobWaiting, s.ID+"/"+string(p.Job), s.Unit, alert.Warning, message)))
+				waiting = append(waiting, sessionJob{s.ID, p.Job})
 			}
 		}
 		q.Before = page.Next
 		if page.Next == 0 {
-			for _, over := range w.alerts.SetAll(jobWaiting, waiting) {
-				err = errors.Join(err, w.endWaiting(ctx, over))
+			if !slices.Equal(waiting, w.asking) {
+				w.nextSurvey = time.Time{}
 			}
-			return err
+			w.asking = waiting
+			return nil
 		}
 	}
-}
-
-// endWaiting closes job-waiting. That is ok only if the job was decided, and not cut short.
-func (w *watch) endWaiting(ctx context.Context, over alert.Subject) error {
-	id, job, _ := strings.Cut(over.Key, "/")
-	s, err := w.ledger().Session(ctx, id)
-	if err != nil {
-		return err
-	}
-	end := alert.System(jobWaiting, over.Key, alert.Removed, owed.NotDecided.New())
-	if s != nil && !cutShort(s.Job(futago.JobID(job))) {
-		end = alert.System(jobWaiting, over.Key, alert.OK, jobfact.WaitsNoLonger.New())
-	}
-	end.Session = w.alerts.Get(over).Session
-	w.alerts.Send(end)
-	return nil
 }
 
 // cutShort reports whether a job was stopped, or has ended with its net and without a result.
@@ -297,8 +283,7 @@ func (r *round) jobEvent(ctx context.Context, event *futago.Event) (handled bool
 		s = &session{id: e.session}
 	}
 	if e.must != "" {
-		r.raiseLate(s, e)
-		return true, nil
+		return true, r.raiseLate(s, e)
 	}
 	s.event = e.ID
 	// A command's failure counts although the next round of its net has replaced it.
@@ -371,6 +356,9 @@ func (r *round) readSessions(ctx context.Context) error {
 // review notifies what is new in a session.
 func (r *round) review(ctx context.Context, s *session) error {
 	if withdrawn, err := r.withdrawn(ctx, s); s.whole == nil || withdrawn || err != nil {
+		return err
+	}
+	if err := r.reviewNested(ctx, s); err != nil {
 		return err
 	}
 	name := alert.DocName(s.number)

@@ -1,6 +1,7 @@
 package jobalerts_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,14 +50,14 @@ func TestSimFailedSessions(t *testing.T) {
 		setUnit(s, payUnit)
 		time.Sleep(time.Second)
 		var last string
-		for _, want := range []string{"critical", "critical critical"} {
+		for _, want := range []string{"critical", "critical"} {
 			last = startSession(s, "pay")
 			operate(s, last, "transfer", "deny")
 			wantNotices(s, ops, "job-failed", want)
 			operate(s, last, "tidy", "approve")
 			wantNotices(s, ops, "job-failed", want)
 		}
-		if n := ops.Notices("job-failed")[1]; n.Unit != "pay" || !strings.Contains(n.Message, "job transfer of pay failed") || !strings.Contains(n.Message, last) {
+		if n := openAlerts(s, "job-failed")[0]; n.Unit != "pay" || !strings.Contains(n.Message, "job transfer of pay was denied") || !strings.Contains(n.Message, last) {
 			s.Errorf("got %+v", n)
 		}
 		s.Transfer()
@@ -64,14 +65,14 @@ func TestSimFailedSessions(t *testing.T) {
 		skipped := startSession(s, "pay")
 		operate(s, skipped, "tidy", "approve")
 		operate(s, skipped, "transfer", "stop")
-		wantNotices(s, ops, "job-failed", "critical critical critical")
+		wantNotices(s, ops, "job-failed", "critical critical")
 
 		operate(s, last, "transfer", "start")
 		operate(s, last, "transfer", "deny")
-		wantNotices(s, ops, "job-failed", "critical critical critical critical")
+		wantNotices(s, ops, "job-failed", "critical critical")
 		operate(s, last, "transfer", "start")
 		operate(s, last, "transfer", "approve")
-		wantNotices(s, ops, "job-failed", "critical critical critical critical ok ok") // the third session came after it
+		wantNotices(s, ops, "job-failed", "critical critical ok") // the third session came after it
 	})
 }
 
@@ -94,7 +95,7 @@ func TestSimFailureOutlastsSkipsAndEndsWithItsJob(t *testing.T) {
 	})
 }
 
-// Whatever happens to the managers, each start, normal end and failed session is notified once.
+// Whatever happens to the managers, each start, normal end and series of failures is notified once.
 func TestSimJobNoticesUnderFailover(t *testing.T) {
 	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
 		ops := s.Channel("owner")
@@ -102,6 +103,7 @@ func TestSimJobNoticesUnderFailover(t *testing.T) {
 		setUnit(s, payUnit)
 		time.Sleep(time.Second)
 		var want []string
+		failing := false
 		for range 6 {
 			id := startSession(s, "pay")
 			operate(s, id, "tidy", "approve")
@@ -109,8 +111,12 @@ func TestSimJobNoticesUnderFailover(t *testing.T) {
 			time.Sleep(time.Duration(s.Rand.IntN(2000)) * time.Millisecond)
 			if s.Rand.IntN(2) == 0 {
 				operate(s, id, "transfer", "deny")
-				want = append(want, "job-failed pay "+id)
+				if !failing {
+					want = append(want, "job-failed pay "+id)
+				}
+				failing = true
 			} else {
+				failing = false
 				operate(s, id, "transfer", "approve")
 				want = append(want, "job-ended pay "+id)
 			}
@@ -124,7 +130,7 @@ func TestSimJobNoticesUnderFailover(t *testing.T) {
 		for _, m := range ops.Accepted() {
 			for _, n := range m.Alerts {
 				if !seen[m.ID] && (n.Priority == alert.Critical || n.Priority == alert.Info) {
-					got = append(got, fmt.Sprint(n.Name, " ", n.Key, n.Message[strings.LastIndex(n.Message, " "):]))
+					got = append(got, fmt.Sprint(n.Name, " ", n.Key, " ", cmp.Or(n.Work, n.Session)))
 				}
 			}
 			seen[m.ID] = true
@@ -173,7 +179,7 @@ func TestSimMissedStarts(t *testing.T) {
 				if blocked != (count == 0) || count == 1 {
 					s.Fatalf("%d starts are owed", count)
 				}
-				raised := strings.TrimSpace(strings.Repeat("critical ", max(count, 1)))
+				raised := "critical"
 				wantNotices(s, ops, "job-not-started", raised)
 				for _, n := range ops.Notices("job-not-started") {
 					if n.Key != "edit" || n.Unit != "edit" || blocked != (n.Work == "") || !strings.Contains(n.Message, c.cause) {
@@ -191,12 +197,12 @@ func TestSimMissedStarts(t *testing.T) {
 				wantNotices(s, ops, "job-not-started", raised) // nor does a start make up an earlier one
 				setUnit(s, strings.Replace(slow, "approval: {question: 'B?'}", "on: n1, run: {command: x}", 1))
 				s.AddNodes("n1")
-				for _, e := range unfinished(s, "edit") {
+				for _, e := range work.ToContinue(listed(s, "edit"), false) {
 					id, err := tryContinue(s, e.ID, work.WorkOperation{})
 					s.Must(err)
 					play(s, id)
 				}
-				wantNotices(s, ops, "job-not-started", raised+strings.Repeat(" ok", count))
+				wantNotices(s, ops, "job-not-started", "critical ok")
 			})
 		})
 	}

@@ -58,8 +58,8 @@ func (s *session) describeLate(e report) *futago.Fact {
 		stamp = deadline.In(home).Format(time.RFC3339)
 	}
 	title := jobfact.OfSession.New(e.job, e.session)
-	if e.whole {
-		title = jobfact.Session.New(e.session, e.job)
+	if s.unit != "" {
+		title = titleOf(s.unit, e.job)
 	}
 	if e.must == "start" {
 		return jobfact.LateStart.New(title, stamp, verb)
@@ -184,7 +184,7 @@ func (r *round) convertFailures(ctx context.Context, s alert.Subject) error {
 			if r.active[x.ID] == nil || x.Alerts.Priority == "" {
 				x.Alerts.Shared, x.Alerts.Unproven = true, old.Unproven != nil
 				x.Alerts.Priority = string(cmp.Or(jobPriority[x.Worst()], open.Priority))
-				x.Alerts.Message = r.failedSignal(x, open.Priority).Message // the alert keeps its text until something changes
+				x.Alerts.Message = ownMessage(x) // the alert keeps its text until something changes
 				r.active[x.ID], r.changed[x.ID], list = x, x, append(list, x)
 			}
 		}
@@ -226,4 +226,33 @@ func (r *round) legacyRecord(ctx context.Context, id string) (*work.Record, erro
 		return nil, err
 	}
 	return e.Record, nil
+}
+
+// adoptLate keeps a job-late alert of release 0.4.0 from expiring while its job is still overdue.
+func (w *watch) adoptLate(a *alert.Alert) bool {
+	job, bySession := strings.CutPrefix(a.Key, a.Session+"/")
+	if bySession {
+		said, _, _ := strings.Cut(a.Message, alert.SessionPointer)
+		m := missedDeadline{Session: a.Session, Unit: futago.JobID(a.Unit), Job: futago.JobID(job), Must: "end", At: a.ChangedAt, Fact: fact.Sentence(said)}
+		w.adopted = append(w.adopted, m)
+	}
+	return bySession
+}
+
+// endUnlisted ends the job-waiting alerts that release 0.4.0 has raised for each session.
+func (r *round) endUnlisted(ctx context.Context) error {
+	listed := map[string]bool{}
+	for _, b := range r.blockages.docs {
+		listed[b.Name+b.Key] = true
+	}
+	for _, s := range r.alerts.Open(jobWaiting) {
+		if listed[s.Name+s.Key] || r.obstructed[s.Key] || r.full() {
+			continue
+		}
+		id, job, _ := strings.Cut(s.Key, "/")
+		if err := r.endBlockage(ctx, blockage{Name: s.Name, Key: s.Key, Session: id, Job: futago.JobID(job)}); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package jobalerts_test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,6 +29,7 @@ type piece struct {
 	missed   bool // its trigger did not start it
 	// differs says that job a has found the other value, which job b uses.
 	differs bool
+	doubted bool // it has had no attempt since a restore
 }
 
 // stages are the runs of the random work. Each depends on those before it.
@@ -131,6 +133,12 @@ func TestSimRandomWork(t *testing.T) {
 				p.id = miss(s, p.start.JobStart)
 			case p.id == "":
 				id, err = byHand(s, p.start)
+			case p.doubted && !complete:
+				if _, err := tryContinue(s, p.id, work.WorkOperation{}); err == nil {
+					s.Fatalf("step %d: work %s continues unasked after a restore", step, p.id)
+				}
+				id, err = tryContinue(s, p.id, work.WorkOperation{Unknown: true})
+				p.doubted = false
 			case choice == 0 && p.start.Day == "" && !p.arrival && !complete: // a plain run, of all or of a part
 				helper := p.start
 				helper.Job = []futago.JobID{"", "a", "c", "b"}[s.Rand.IntN(4)]
@@ -181,6 +189,9 @@ func TestSimRandomWork(t *testing.T) {
 			switch s.Rand.IntN(12) {
 			case 0:
 				s.Restore(s.Backup(), time.Second)
+				for _, p := range pieces {
+					p.doubted = len(p.done) < len(runs)
+				}
 			case 1, 2:
 				s.Disturb()
 				time.Sleep(s.Within(2 * time.Second))
@@ -242,18 +253,25 @@ func compareAlerts(s *tasktest.Sim, pieces []*piece, runs int) error {
 			failed = append(failed, p.id)
 		}
 	}
-	for _, a := range openAlerts(s, "job-not-started") {
-		if a.Key == "u" || a.Key == "skipping" {
-			notStarted = append(notStarted, a.Work)
+	open := slices.Concat(openAlerts(s, "job-not-started"), openAlerts(s, "job-failed"))
+	held := map[uint64]bool{}
+	for _, e := range unfinished(s, "") {
+		outer := []string{}
+		if e.Unit == "u" {
+			outer = []string{e.ID}
+		}
+		listed = append(listed, outer...)
+		for _, a := range open {
+			switch {
+			case a.Name == "job-failed" && e.Alerts.Priority != "" && a.Work == cmp.Or(e.Alerts.Owner, e.ID):
+				alerted, held[a.ID] = append(alerted, outer...), true
+			case a.Name == "job-not-started" && e.Alerts.NotStarted != "" && a.Work == cmp.Or(e.Alerts.StartOwner, e.ID):
+				notStarted, held[a.ID] = append(notStarted, outer...), true
+			}
 		}
 	}
-	for _, a := range openAlerts(s, "job-failed") {
-		if a.Key == "u" {
-			alerted = append(alerted, a.Work)
-		}
-	}
-	for _, e := range unfinished(s, "u") {
-		listed = append(listed, e.ID)
+	if len(held) != len(open) {
+		return fmt.Errorf("of the alerts %+v, only %v have unfinished work", open, held)
 	}
 	for _, list := range [][]string{want, failed, alerted, listed, missed, notStarted} {
 		slices.Sort(list)

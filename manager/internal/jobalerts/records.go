@@ -12,7 +12,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/ledger"
@@ -98,14 +97,14 @@ func (r *round) inherit(ctx context.Context, x *work.Record, s *session) error {
 		parent, err = r.rebuild(ctx, outer)
 	}
 	if err == nil {
-		x.Exact = parent.Exact || s.stored.Start.Unit.EveryRun
+		x.Exact = parent.Exact || x.CountsItself(&s.stored.Start.Unit, work.ByHand(&s.stored.Start))
 	}
 	return err
 }
 
 // catchUp enters the other work that has helped a waived record, which gets no credit while it is closed.
 func (r *round) catchUp(ctx context.Context, x *work.Record) error {
-	if x.Waiver == nil {
+	if x.Waiver == nil || x.Superseded() {
 		return nil
 	}
 	for _, j := range slices.Clone(x.Jobs) { // first, because what follows nested work is settled only after it
@@ -267,8 +266,8 @@ func (r *round) waive(ctx context.Context, x *work.Record, w work.Waiver) error 
 
 // takeMissed makes the starts that triggers have missed active.
 func (r *round) takeMissed(ctx context.Context) error {
-	list, err := work.Missed.Scan(ctx, r.replica.Records(), record.Range{Limit: inboxPage})
-	r.more = r.more || len(list) == inboxPage
+	list, err := work.Missed.Scan(ctx, r.replica.Records(), record.Range{Limit: 2 * work.MaxMissed})
+	slices.SortStableFunc(list, func(a, b work.Record) int { return a.Due.Compare(b.Due) }) // the oldest names the alert
 	for i := 0; err == nil && i < len(list) && !r.full(); i++ {
 		x := cmp.Or(r.changed[list[i].ID], r.active[list[i].ID])
 		if x != nil {
@@ -286,6 +285,7 @@ func (r *round) takeMissed(ctx context.Context) error {
 // takeWaivers enters the operators' waivers. Each stays until its record is stored.
 func (r *round) takeWaivers(ctx context.Context) error {
 	list, err := work.Waivers.Scan(ctx, r.replica.Records(), record.Range{Limit: inboxPage})
+	r.more = r.more || len(list) == inboxPage
 	for i := 0; err == nil && i < len(list) && !r.full(); i++ {
 		var x *work.Record
 		x, err = r.find(ctx, list[i].Work)
@@ -400,7 +400,7 @@ func (r *round) unit(ctx context.Context, id futago.JobID) (*futago.JobUnit, err
 	return def, nil
 }
 
-// pruneClosed deletes the closed records whose sessions have expired.
+// pruneClosed deletes the closed records whose sessions have expired, unless a day needs them.
 func (r *round) pruneClosed(ctx context.Context) error {
 	list, err := work.Closed.Scan(ctx, r.replica.Records(), record.Range{After: r.pruned, Limit: prunePage / 10})
 	r.pruned = ""
@@ -410,8 +410,11 @@ func (r *round) pruneClosed(ctx context.Context) error {
 			return err
 		}
 		r.pruned = x.ID
-		young := x.Latest == "" && r.Env.Expiry().Sub(x.Since) < batch.MakeUpWindow
-		if s == nil && !young && r.changed[x.ID] == nil {
+		needed, err := r.decidesDay(ctx, &x)
+		if err != nil {
+			return err
+		}
+		if s == nil && !needed && r.changed[x.ID] == nil {
 			work.Closed.Delete(&r.batch, x.ID)
 		}
 	}

@@ -140,6 +140,10 @@ func (r *round) followResults(ctx context.Context, x *work.Record, s *session) e
 	if err != nil {
 		return err
 	}
+	credited := x // job-result is about the job's latest end, whichever work that was for
+	if s != nil {
+		credited = x.Credited(s.stored)
+	}
 	for _, id := range slices.Sorted(maps.Keys(x.Alerts.Results)) {
 		var def *futago.Job
 		if unit != nil {
@@ -149,7 +153,7 @@ func (r *round) followResults(ctx context.Context, x *work.Record, s *session) e
 			r.endResult(x, id, alert.Removed, jobfact.NotNotified.New(), "")
 			continue
 		}
-		failedAt, part := x.Alerts.Results[id], x.Within(func(job futago.JobID) bool { return findJob(def, job) != nil })
+		failedAt, part := x.Alerts.Results[id], credited.Within(func(job futago.JobID) bool { return findJob(def, job) != nil })
 		changed := slices.ContainsFunc(part.Jobs, func(j work.JobRecord) bool { return j.At.After(failedAt) })
 		switch {
 		case changed && part.Complete():

@@ -9,7 +9,9 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
 )
 
 // session is a stored job session as a tree.
@@ -173,6 +175,9 @@ const maxNamed = 3
 
 // describe says where and how a job failed.
 func (s *session) describe(j *job) *futago.Fact {
+	if j.denied() {
+		return jobfact.Denied.New(s.title(j), jobfact.Detail(j.runs[0].Detail))
+	}
 	how, runs := jobfact.Failed, j.failedRuns()
 	switch {
 	case j.Reason == futago.JobStopped:
@@ -189,7 +194,12 @@ func (s *session) describe(j *job) *futago.Fact {
 				parts, seen[r.Node] = append(parts, fact.Output(string(r.Node))), true
 			}
 		}
-		return jobfact.WithValue.New(end, j.Value, jobfact.Detail(j.Detail), few(parts))
+		said := jobfact.WithValue.New(end, j.Value, jobfact.Detail(j.Detail), few(parts))
+		left := j.owedNodes()
+		if len(left) != len(seen) || slices.ContainsFunc(left, func(n futago.FacilityID) bool { return !seen[n] }) {
+			return withOwedNodes(said, left)
+		}
+		return said
 	}
 	for i := range runs {
 		parts = append(parts, j.describeRun(&runs[i]))
@@ -223,4 +233,29 @@ func few(parts []*futago.Fact) []*futago.Fact {
 		return parts
 	}
 	return append(parts[:maxNamed:maxNamed], jobfact.More.New(len(parts)-maxNamed))
+}
+
+func withOwedNodes(said *futago.Fact, nodes []futago.FacilityID) *futago.Fact {
+	if len(nodes) == 0 {
+		return said
+	}
+	return fact.All(said, owed.OnNodes.New(work.Names(nodes)))
+}
+
+func (j *job) denied() bool {
+	return j.def.Approval != nil && j.Reason == futago.JobRan && len(j.runs) == 1 && j.runs[0].Value == 1
+}
+
+// owedNodes returns the nodes on which a job, or one within it, has not ended normal.
+func (j *job) owedNodes() (nodes []futago.FacilityID) {
+	for _, run := range j.runs {
+		if run.Node != "" && j.Status != futago.JobNormal && (run.Status != futago.JobNormal || run.Interrupted) {
+			nodes = append(nodes, run.Node)
+		}
+	}
+	for _, k := range j.inner {
+		nodes = append(nodes, k.owedNodes()...)
+	}
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
 }

@@ -2,7 +2,6 @@ package jobalerts_test
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -135,18 +134,14 @@ func TestSimEachSkippedEventHasARecord(t *testing.T) {
 					s.Syslog(fmt.Sprint("order o", i+1))
 				}
 				var orders []string
-				want := "critical critical critical"
-				wantNotices(s, ops, "job-not-started", want)
+				time.Sleep(time.Second)
+				play(s, openSession(s, "u"))
 				for _, e := range unfinished(s, "u") {
+					wantNotices(s, ops, "job-not-started", "critical")
 					wantRuns(s, continueWork(s, e.ID), "a n1")
-					want += " ok"
-					wantNotices(s, ops, "job-not-started", want)
-					ended := ops.Notices("job-not-started")[len(orders)+3]
-					if ended.Work != e.ID || ended.Key != "t" || !strings.Contains(ended.Message, e.Inputs["trigger.order"]) {
-						s.Errorf("the work of %s has ended %+v", e.ID, ended)
-					}
 					orders = append(orders, e.Inputs["trigger.order"])
 				}
+				wantNotices(s, ops, "job-not-started", "critical ok")
 				if !slices.Equal(orders, []string{"o2", "o3", "o4"}) {
 					s.Errorf("%q were owed", orders)
 				}
@@ -155,29 +150,19 @@ func TestSimEachSkippedEventHasARecord(t *testing.T) {
 	}
 }
 
-func TestSimMissedStartsAreAcknowledgedAndResolvedSeparately(t *testing.T) {
+func TestSimMissedStartsAreResolvedTogether(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()
 		setUnit(s, "{id: u, jobs: [{id: a, approval: {question: '{{trigger.message}}'}}]}")
 		setTrigger(s, "{name: t, start: {unit: u}, event: {pattern: order}, alone: true}")
 		time.Sleep(time.Second)
 		s.Syslog("order 1", "order 2", "order 3", "order 4")
-		wantNotices(s, ops, "job-not-started", "critical critical critical")
-		open := openAlerts(s, "job-not-started")
-		for _, want := range []string{"has not ended", "trigger.message=order", "did not run: a", "futago jobs continue " + open[0].Work} {
-			if !strings.Contains(open[0].Message, want) {
-				s.Errorf("%q lacks %q", open[0].Message, want)
-			}
-		}
-		s.Operate(alert.Operation{Action: alert.ActionAck, IDs: []uint64{open[0].ID}})
-		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{open[1].ID}})
-		wantNotices(s, ops, "job-not-started", "critical critical critical removed")
-		left := map[string]bool{}
-		for _, a := range openAlerts(s, "job-not-started") {
-			left[a.Work] = a.Ack != nil
-		}
-		if !maps.Equal(left, map[string]bool{open[0].Work: true, open[2].Work: false}) || len(unfinished(s, "u")) != 2 {
-			s.Errorf("got the acknowledgements %v and the work %+v", left, unfinished(s, "u"))
+		wantNotices(s, ops, "job-not-started", "critical")
+		open := wantSaid(s, "job-not-started", "has not ended", "trigger.message=order", "did not run: a", "3 pieces", "futago jobs continue --unit u")
+		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{open.ID}})
+		wantNotices(s, ops, "job-not-started", "critical removed")
+		if len(unfinished(s, "u")) > 0 {
+			s.Errorf("got the work %+v, want none", unfinished(s, "u"))
 		}
 	})
 }
@@ -211,15 +196,13 @@ func TestSimStartWithoutARecordIsNeverMadeUp(t *testing.T) {
 			s.Syslog(message)
 		}
 		wantNotices(s, ops, "job-not-started", "critical critical")
+		play(s, openSession(s, "u"))
 		wantRuns(s, continueWork(s, unfinished(s, "u")[0].ID), "a n1")
 		wantNotices(s, ops, "job-not-started", "critical critical ok")
 		open := openAlerts(s, "job-not-started")
 		if len(open) != 1 || open[0].Work != "" || !strings.Contains(open[0].Message, "its pattern takes too long") {
 			s.Errorf("got %+v, want the trigger's own alert", open)
 		}
-		page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Open: true})
-		s.Must(err)
-		play(s, page.Sessions[0].ID)
 		s.Syslog("again=1;")
 		wantNotices(s, ops, "job-not-started", "critical critical ok removed")
 	})
@@ -260,12 +243,12 @@ func TestSimStopDecidesNoUnknownOutcome(t *testing.T) {
 		r := sessionRuns(s, id)[0]
 		beginRun(s, r)
 		s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunIndeterminate}}))
-		wantNotices(s, ops, "job-waiting", "warning")
+		wantNotices(s, ops, "job-waiting", "critical")
 		_, err := tryContinue(s, id, work.WorkOperation{})
 		if err == nil || !strings.Contains(err.Error(), "session start "+id) || strings.Contains(err.Error(), "waive") {
 			s.Errorf("got %v, want advice that works while the session is open", err)
 		}
 		operate(s, id, "u", futago.JobVerbStop)
-		wantNotices(s, ops, "job-waiting", "warning removed")
+		wantNotices(s, ops, "job-waiting", "critical removed")
 	})
 }

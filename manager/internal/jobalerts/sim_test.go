@@ -42,7 +42,7 @@ func TestSimJobs(t *testing.T) {
 		session := startSession(s, "nightly")
 		ops.Await("job-waiting", alert.Warning)
 		s.Kill(tasktest.A)
-		if late := ops.Await("job-late", alert.Warning); late.Since.Sub(tasktest.Epoch) < 20*time.Second {
+		if late := ops.Await("job-late", alert.Critical); late.Since.Sub(tasktest.Epoch) < 20*time.Second {
 			s.Errorf("the job is late before its deadline: %+v", late)
 		}
 		s.Must(s.Propose(&command.OperateSession{Operation: futago.JobOperation{Session: session, Job: "ask", Verb: "end", Value: new(9), By: "test"}}))

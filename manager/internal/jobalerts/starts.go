@@ -1,45 +1,72 @@
 package jobalerts
 
 import (
+	"cmp"
+	"time"
+
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
 )
 
+// sameOutage is the time within which missed starts of several business days are one piece of news.
+const sameOutage = 30 * time.Second
+
 // startSubject returns the subject of a missed start's alert. Its key is the trigger.
 func startSubject(x *work.Record) alert.Subject {
-	return alert.Subject{Source: alert.FromSystem, Name: jobNotStarted, Key: x.Cause.By, Work: x.ID}
+	return alert.Subject{Source: alert.FromSystem, Name: jobNotStarted, Key: x.Cause.By, Work: cmp.Or(x.Alerts.StartOwner, x.ID)}
 }
 
-// followStart keeps the job-not-started alert of a missed start open exactly while its work is unfinished.
+// followStart keeps a missed start in a job-not-started alert exactly while its work is unfinished.
 func (r *round) followStart(x *work.Record) {
 	before := x.Alerts.NotStarted
 	if x.Start == "" || !x.Unfinished() {
 		x.Alerts.NotStarted = ""
 		if before != "" {
-			r.alerts.Send(endSignal(x, startSubject(x), x.Waivers()))
+			r.leave(x, startSubject(x), (*group).startSignal)
 		}
 		return
 	}
-	signal := startSignal(x)
+	news := before == "" && r.groups() && r.joinStart(x)
+	x.Alerts.NotStarted = (&group{speaker: x}).startSignal().Message
+	if x.Alerts.NotStarted == before {
+		return
+	}
+	signal := r.groupOf(startSubject(x), x).startSignal()
+	signal.Kind = occurrence(news)
+	signal.Renews = news
 	if before != "" {
 		signal.Kind = alert.Refresh
 	}
-	if signal.Message != before {
-		x.Alerts.NotStarted = signal.Message
-		r.alerts.Send(signal)
+	r.alerts.Send(signal)
+}
+
+// joinStart gives a missed start the alert of its trigger's others, and reports whether its business day is news.
+func (r *round) joinStart(x *work.Record) (news bool) {
+	news = true
+	x.Alerts.StartOwner = ""
+	for _, o := range r.active {
+		alike := o.Cause.By == x.Cause.By && o.Unit == x.Unit && o.Start == x.Start
+		if alike && o.Alerts.NotStarted != "" {
+			x.Alerts.StartOwner = max(x.Alerts.StartOwner, startSubject(o).Work)
+			news = news && o.Day != x.Day && x.Since.Sub(o.Since).Abs() > sameOutage
+		}
 	}
+	return news
 }
 
 // startSignal says which start was missed and why, what is left and how to go on. If it is too long, the cause is cut.
-func startSignal(x *work.Record) alert.Signal {
+func (g *group) startSignal() alert.Signal {
+	x := g.speaker
 	due := x.Due.Format("2006-01-02 15:04 MST")
-	missed := owed.Missed.New(x.Unit, due, x.Obstacle)
-	if x.Start == work.Unknown {
+	missed, rest := owed.Missed.New(x.Unit, due, x.Obstacle), x.Rest(g.count, g.since)
+	switch {
+	case x.LostFiles():
+		missed, rest = owed.Failed.New(x.Unit), owed.LostFiles.New(x.Cause.By, x.ID)
+	case x.Start == work.Unknown:
 		missed = owed.Restored.New(x.Unit, due)
 	}
-	rest := x.Rest()
 	room := alert.MaxText - len("; "+fact.Text(rest))
 	return signalOf(x, startSubject(x), alert.Critical, fact.All(fit(missed, max(room, 0)), rest), "")
 }

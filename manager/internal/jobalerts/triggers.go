@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/fact/runfact"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
@@ -50,6 +51,7 @@ const classMiss record.Class[miss] = "missed trigger start"
 // watchedTrigger is an enabled trigger.
 type watchedTrigger struct {
 	futago.Trigger
+	compiled  *triggers.Trigger
 	invalid   error
 	calendars []futago.Calendar // all of them
 }
@@ -68,11 +70,11 @@ func watchTriggers() *task.View[[]watchedTrigger] {
 			if t.Disabled {
 				continue
 			}
-			_, err := triggers.New(t, times.Compiled)
+			compiled, err := triggers.New(t, times.Compiled)
 			if err == nil {
 				err = checkNodes(&t, nodes)
 			}
-			list = append(list, watchedTrigger{t, err, definitions})
+			list = append(list, watchedTrigger{t, compiled, err, definitions})
 		}
 		return list, nil
 	}, task.Triggers, task.Nodes, calendars)
@@ -252,4 +254,23 @@ func hasEnded(c *futago.Calendar, now time.Time) bool {
 		now = now.In(location)
 	}
 	return futago.DateOf(now) > c.Until
+}
+
+// pruneBacklogs forgets the waiting files that no trigger watches any more.
+func (r *round) pruneBacklogs(ctx context.Context) error {
+	list, err := r.jobs.triggers.Get(ctx, r.replica)
+	if err != nil {
+		return err
+	}
+	nodes := r.replica.Machine.Index(private.Key{})
+	backlogs, err := work.Backlogs.Scan(ctx, r.replica.Records(), record.Range{})
+	for _, b := range backlogs {
+		watched := slices.ContainsFunc(list, func(t watchedTrigger) bool {
+			return t.Name == b.Trigger && t.File != nil && slices.Contains(nodes.Nodes(t.File.On), b.Facility)
+		})
+		if !watched && !r.full() {
+			work.Backlogs.Delete(&r.batch, b.Trigger+"/"+string(b.Facility))
+		}
+	}
+	return err
 }

@@ -112,19 +112,19 @@ func TestSimAttemptsAtWork(t *testing.T) {
 		"a file by hand":           "A=arrive f ! a; run f trigger.file=orders.csv; open 0; resume A > ERROR nothing left",
 		"a file that is not used":  "arrive u ! b; arrive u; open 0",
 		"nested and helped":        "P=run p ! b; run p; resume P > ERROR nothing left; open 0",
-		"nested, waived, helped":   "P=run p ! b; open 2; waive P; open 0; run p; resume P > ERROR nothing left",
+		"nested, waived, helped":   "P=run p ! b; open 1; waive P; open 0; run p; resume P > ERROR nothing left",
 		"a nested unit":            "P=run p day ! b; run p day > b c z; open 0; resume P/ > ERROR nothing left",
 		"only the nested unit":     "P=run p day ! b; run u day > b c; open 1 did not run: z; resume P > z; open 0",
 		"a corrected nested unit":  "P=run p ! b; current P/ > b c; resume P > z; open 0",
 		"helped while waived":      "S=run u ! a; open 1; waive S; open 0; run u/a > a; M=current S ! b > b; open 1; resume M > b c; open 0",
 		"nested in a continuation": "P=run q ! first; current P ! b; open 2; run q; open 0",
-		"nested in every run":      "run pe ! b; open 2; run pe ! b; open 4; run pe; open 4",
-		"nested in a plain run":    "run pe ! b; open 2; run pe; open 0",
+		"nested in every run":      "run pe ! b; open 1; run pe ! b; open 1 2 pieces; run pe; open 1 2 pieces",
+		"nested in a plain run":    "run pe ! b; open 1; run pe; open 0",
 		"before a repetition":      "S=run u day ! c; run u day again ! a; resume S > a b c; open 0",
 		"a sealed input":           "run u R=x{{sealed:QUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJDQUJD}} ! a; open 1 R=x" + futago.Masked,
 		"another found value":      "S=run v ! b; run v ! a-differs; open 1 V=42; run v; open 0",
 		"a found value replaced":   "run v ! a; run v ! a-differs; open 0",
-		"waived with its child":    "P=run p ! b; open 2; waive P; open 0; resume P ! c > b c; open 2",
+		"waived with its child":    "P=run p ! b; open 1; waive P; open 0; resume P ! c > b c; open 1",
 	} {
 		t.Run(name, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
@@ -221,7 +221,7 @@ func parseRun(words []string) batch.BusinessDays {
 	return req
 }
 
-func TestSimEachWorkHasItsOwnAlert(t *testing.T) {
+func TestSimAnotherDayEndsTheAcknowledgement(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := routeKey(s, "ops", "u")
 		s.AddNodes("n1")
@@ -231,8 +231,8 @@ func TestSimEachWorkHasItsOwnAlert(t *testing.T) {
 		first := openAlerts(s, "job-failed")[0]
 		s.Operate(alert.Operation{Action: alert.ActionAck, IDs: []uint64{first.ID}})
 		play(s, startForDay(s, 0), "a n1")
-		if list := openAlerts(s, "job-failed"); len(list) != 2 || (list[0].Ack == nil) == (list[1].Ack == nil) {
-			s.Fatalf("got %+v, want two alerts of which one is acknowledged", list)
+		if list := openAlerts(s, "job-failed"); len(list) != 1 || list[0].Ack != nil {
+			s.Fatalf("got %+v, want one alert that is no longer acknowledged", list)
 		}
 		n := ops.Await("job-failed", alert.Critical)
 		if n.Runbook != "Call the bank" || !strings.Contains(n.Message, "business day 2027-01-03") || !strings.Contains(n.Message, "futago jobs continue "+n.Work) {
@@ -240,8 +240,8 @@ func TestSimEachWorkHasItsOwnAlert(t *testing.T) {
 		}
 		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{first.ID}})
 		time.Sleep(3 * time.Second)
-		if list := unfinished(s, "u"); len(list) != 1 || list[0].Day != "2027-01-04" {
-			s.Errorf("got %+v, want only the second day", list)
+		if list := unfinished(s, "u"); len(list) > 0 {
+			s.Errorf("got %+v, want both days waived", list)
 		}
 	})
 }
@@ -420,8 +420,9 @@ func TestSimManyFailuresShareAMessage(t *testing.T) {
 			s.Must(s.Propose(&command.StartSession{Session: js}))
 		}
 		time.Sleep(time.Minute)
-		if notices, messages := len(ops.Notices("job-failed")), len(ops.Accepted()); notices != files || messages != 1 {
-			s.Errorf("got %d notices in %d messages, want %d in one", notices, messages, files)
+		if notices, messages := len(ops.Notices("job-failed")), len(ops.Accepted()); notices != 1 || messages != 1 {
+			s.Errorf("got %d notices in %d messages, want one", notices, messages)
 		}
+		wantSaid(s, "job-failed", fmt.Sprint(files, " pieces"))
 	})
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/balancer"
+	"github.com/futago/futago/manager/internal/calls"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/clusteralerts"
 	"github.com/futago/futago/manager/internal/coordinator"
@@ -70,6 +71,7 @@ type Term struct {
 	SignIns  *signin.Gate
 	Alerts   *alerting.Engine
 	Monitors *monitors.Engine
+	Calls    *calls.Registry
 	Guests   *guests.Registry
 	Samples  *history.Recorder
 	Remote   *remote.Runner
@@ -93,6 +95,7 @@ func New(ctx context.Context, h Host) *Term {
 	h.Monitors.Keys, h.Monitors.Agents, h.Monitors.Metrics = h.Keys, h.Agents, monitors.NewMetrics(h.Metrics)
 	h.Monitors.Alerts, h.Monitors.History = t.Alerts, t.Samples
 	t.Monitors = monitors.New(ctx, h.Env, h.Monitors)
+	t.Calls = calls.New(h.Env)
 
 	h.Remote.Keys = h.Keys
 	t.Remote = remote.New(h.Env, h.Remote)
@@ -106,6 +109,7 @@ func New(ctx context.Context, h Host) *Term {
 	}
 	h.ClusterAlerts.Env, h.ClusterAlerts.Sink = h.Env, t.Alerts
 	h.JobAlerts.Env, h.JobAlerts.Sink = h.Env, t.Alerts
+	h.JobAlerts.Agentless = remote.Serves
 	h.Backups.Env, h.Backups.Keys, h.Backups.Alerts = h.Env, h.Keys, t.Alerts
 	t.ctx, t.host = ctx, h
 	return t
@@ -135,6 +139,7 @@ func (t *Term) tasks() []func(context.Context) {
 	return append(everywhere,
 		t.Groups.Run,
 		t.Monitors.Run,
+		t.Calls.Run,
 		scans.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Probe: t.probe}.Run,
 		t.Balancer.Run,
 		task.Jobs{Env: env, Kinds: []func(*futago.RunOrder) task.Job{t.Monitors.Job, t.Balancer.Job}}.Run,

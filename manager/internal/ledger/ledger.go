@@ -12,6 +12,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -59,7 +61,9 @@ func (l Ledger) Identify(ctx context.Context, s *futago.JobSession) (*futago.Job
 	if parent == nil {
 		return work.Identify(s, uses, nil), err
 	}
-	return work.Identify(s, uses, parent.Start.Work), err
+	w := work.Identify(s, uses, parent.Start.Work)
+	w.ByHand = parent.Start.ClusterVersion >= clusterversion.V5 && work.ByHand(&parent.Start)
+	return w, err
 }
 
 // usesDay reports whether a stored unit, or one that it starts, uses the business day.
@@ -95,11 +99,14 @@ func (l Ledger) Stored(ctx context.Context, id string) (*work.Record, error) {
 	return nil, nil //nolint:nilnil // most work has no record
 }
 
-// OweAll gives a missed start the jobs of its unit.
+// OweAll gives a missed start the jobs of its unit, and its rule for later runs.
 func (l Ledger) OweAll(ctx context.Context, r *work.Record) error {
 	u, err := l.Store.JobUnit(ctx, r.Unit)
 	u.ID = r.Unit
 	r.OweAll(&u)
+	if l.Machine.Version(private.Key{}) >= clusterversion.V5 {
+		r.Exact = r.CountsItself(&u, false)
+	}
 	return ignoreNotFound(err)
 }
 
@@ -152,7 +159,7 @@ func (l Ledger) Load(ctx context.Context, unit futago.JobID, day, id string) (*E
 		return nil, err
 	}
 	q := futago.SessionQuery{Unit: unit, Day: day}
-	if r != nil && (!r.Exact || r.OfFile()) {
+	if r != nil && (!r.Exact || r.OfFile() || (work.Dated(r.Inputs) && r.Inputs[work.DayInput] == "")) {
 		q.Day, q.From = "", r.Since
 	}
 	heads, err := Sessions(ctx, l.Replica, q)

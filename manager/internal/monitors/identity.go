@@ -70,7 +70,7 @@ func (e *Engine) strangerAt(node futago.FacilityID) (_ monitoring.Difference, fo
 
 // reachesNode reports whether the check goes to the node over the network.
 func (in *instance) reachesNode() bool {
-	return !in.onOwnAgent() && in.policy.PromQL == nil && in.policy.Agent == nil && !in.followsTargets()
+	return !in.onOwnAgent() && in.policy.PromQL == nil && in.policy.Agent == nil && in.policy.Call == nil && !in.followsTargets()
 }
 
 func (in *instance) followsTargets() bool {
@@ -113,6 +113,7 @@ func (e *Engine) verifyIdentity(in *instance, at time.Time, r monitoring.Result,
 		}
 		problem := e.identify(id, in, n.Inventory, at, r)
 		if current && !sameInventory(before, id.strangers[source]) {
+			in.newCause = before == nil
 			delete(e.inventories, in.node)
 			e.storeStrangers(in.node)
 		}

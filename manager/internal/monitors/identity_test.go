@@ -130,6 +130,22 @@ func (a *address) stored() futago.Inventory {
 	return *n.Inventory
 }
 
+func TestSimStrangerAfterSilenceIsNotified(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		a := newAddress(s, oldDevice("core", "S1", "e1", "k"))
+		other := oldDevice("other", "S2", "e2", "k")
+		a.show(other, map[monitoring.IdentitySource]manner{monitoring.FromSNMP: silent})
+		a.show(other, nil)
+		s.Transfer()
+		a.show(other, nil)
+		got := ops.Notices("system")
+		if len(got) != 2 || got[0].Message == got[1].Message {
+			s.Errorf("got %+v, want the silence and then the other device", got)
+		}
+	})
+}
+
 func TestSimIdentityNeedsAMatch(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		const other, unverified, healthy = "critical unknown unknown", "unknown ok ok", "ok ok ok"

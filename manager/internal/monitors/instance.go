@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/checks"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/text/charset"
+	"github.com/futago/futago/manager/internal/calls"
 	"github.com/futago/futago/memlimit"
 )
 
@@ -49,6 +50,7 @@ type instance struct {
 	demand    *demand        // for a fresh result, if any
 	sources   []seriesSource // that have reported its labelled series
 	sampling  sampling
+	newCause  bool // another device has just been found, which an open alert must notify
 	stopped   bool
 }
 
@@ -159,6 +161,9 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 	check, err := in.filledCheck(e.o.Keys)
 	if err != nil {
 		return monitoring.Constant(err)
+	}
+	if check.Call != nil {
+		return calls.Checker(e.env, check.Call, in.monitor, in.node)
 	}
 	if check.Agent != nil {
 		return e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection)

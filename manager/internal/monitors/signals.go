@@ -71,6 +71,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(), Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels})
 		e.notify()
 	}
+	e.tellNewCause(in)
 	e.satisfy(in, at, r)
 	e.refresh(in)
 	e.remember(in)
@@ -266,4 +267,16 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 		e.evaluate(in, e.wall(now), monitoring.Unknown(message), false)
 	}
 	return nil
+}
+
+// tellNewCause notifies a problem again whose cause has changed, although its priority has not. The caller holds mu.
+func (e *Engine) tellNewCause(in *instance) {
+	if !in.newCause {
+		return
+	}
+	in.newCause = false
+	for _, v := range in.state.Refresh() {
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Fact: v.Said(), Kind: alert.Again})
+		e.notify()
+	}
 }

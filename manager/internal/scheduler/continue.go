@@ -55,6 +55,12 @@ func (s *Scheduler) Continue(ctx context.Context, r Request, id string, op work.
 		return out, nil, err
 	}
 	out.Work, out.Unit = e.ID, e.Unit
+	if err := refuseUnsafe(ctx, l, e, op); err != nil {
+		return out, nil, err
+	}
+	if op.Unknown && len(e.Open) == 0 {
+		e.OweUnknown()
+	}
 	latest, inPlace, err := s.basis(ctx, l, e, op)
 	if err != nil {
 		return out, nil, err
@@ -64,6 +70,11 @@ func (s *Scheduler) Continue(ctx context.Context, r Request, id string, op work.
 		return out, nil, err
 	}
 	var notes []*futago.Fact
+	if !op.Again {
+		if notes, err = cautions(ctx, l, e.Record); err != nil {
+			return out, nil, err
+		}
+	}
 	if latest == nil {
 		notes = append(notes, marks(e.Record, &js))
 	}
@@ -106,6 +117,10 @@ func (s *Scheduler) basis(ctx context.Context, l ledger.Ledger, e *ledger.Entry,
 	has, resumes := e.Covers(latest)
 	if op.Current || op.Again || !has {
 		return nil, false, refuseOpen(e, "")
+	}
+	doubtful := slices.ContainsFunc(latest.Runs, func(r futago.SessionRun) bool { return r.Interrupted || r.End == futago.RunIndeterminate })
+	if op.Unknown && doubtful && len(e.Open) == 0 { // the session itself would refuse
+		resumes = false
 	}
 	if resumes && latest.Start.ClusterVersion >= clusterversion.V3 {
 		err = refuseGoingOn(ctx, l, latest)

@@ -46,6 +46,9 @@ func (s *Scheduler) Operate(ctx context.Context, r Request, op futago.JobOperati
 	case err != nil:
 	case op.Verb == batch.Resume:
 		var outdated bool
+		if err := refuseResume(ctx, l, session); err != nil {
+			return nil, err
+		}
 		outdated, err = isOutdated(ctx, l, session)
 		if outdated && id == whole && session.Job(whole).State == futago.JobEnded {
 			_, next, err := s.Continue(ctx, r, op.Session, work.WorkOperation{Comment: op.Comment})

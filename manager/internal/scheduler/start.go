@@ -100,7 +100,7 @@ func noteSameInputs(ctx context.Context, l ledger.Ledger, js *futago.JobSession,
 	list, err := sameInputs(ctx, l, js)
 	var exact []string
 	for _, e := range list {
-		if e.Exact && (e.Day == js.Day || e.OfFile()) && e.Start == "" {
+		if e.Exact && (e.Day == js.Day || e.OfFile() || work.Dated(e.Inputs)) && e.Start == "" {
 			exact = append(exact, e.ID)
 		}
 		if len(e.Open) == 0 {
@@ -120,8 +120,19 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 	if rival != nil {
 		return true, noteRival(rival, js, req, day)
 	}
-	if e == nil || err != nil {
-		return true, err
+	if err != nil {
+		return false, err
+	}
+	past, err := known.past(ctx, js, start)
+	if err != nil {
+		return false, err
+	}
+	if e == nil || (past.doneIn != "" && !e.Troubled && len(e.Open) == 0) {
+		return past.note(req, day), nil
+	}
+	doubted, err := l.Doubted(ctx, e)
+	if err != nil {
+		return false, err
 	}
 	notes := []*futago.Fact{marks(e.Record, js)}
 	err = refuseOpen(e, "")
@@ -134,16 +145,18 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 	unfinished := e.Troubled && slices.ContainsFunc(e.Runnable(), func(j work.JobRecord) bool { return !j.Net && batch.Find(top, j.Job) != nil })
 	job, by := e.Within(func(id futago.JobID) bool { return runsJob(js, id) }).Progress()
 	switch {
-	case req.Missing && e.Waiver != nil:
+	case req.Missing && e.Waiver != nil && !e.Superseded():
 		day.Note = fact.Text(owed.LeftWaived.New(e.ID))
 		return false, nil
 	case req.Missing && len(plan.Runs)+len(plan.Unknown) == 0:
 		day.Note = fact.Text(owed.LeftOut.New())
 		return false, nil
+	case doubted && !req.Again:
+		return false, owed.Doubted.Error(futago.CodeConflict, e.ID)
 	case req.Missing || (unfinished && !req.Again && keepsResults(l.Replica)):
 		*js, day.Continues = next, e.ID
-		notes = append(notes, continues(e.Record, plan))
-		err = refuseUnknown(e, plan)
+		notes = append(notes, e.Caution(), continues(e.Record, plan))
+		err = cmp.Or(refuseUnknown(e, plan), refuseOverlap(ctx, l, e))
 	default:
 		e.Repeat(js)
 		day.Repeats = job != ""

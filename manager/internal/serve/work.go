@@ -2,6 +2,7 @@ package serve
 
 import (
 	"context"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
@@ -17,11 +18,58 @@ func (s Jobs) UnfinishedWork(ctx context.Context, unit futago.JobID) (list []wor
 	if err != nil {
 		return nil, err
 	}
-	entries, err := ledger.Ledger{Replica: replica}.Unfinished(ctx, unit)
-	for _, e := range entries {
-		list = append(list, e.Listed(len(e.Open) > 0))
+	return ledger.Ledger{Replica: replica}.List(ctx, unit)
+}
+
+// PastDays visits the rows of expired sessions, and one for each missed start that was superseded.
+func (s Jobs) PastDays(ctx context.Context, p futago.Period, visit func(*work.Day)) ([]futago.Period, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
 	}
-	return list, err
+	if err := visitSuperseded(ctx, replica.Records(), visit); err != nil {
+		return nil, err
+	}
+	page := record.Range{After: p.From.UTC().Format(time.DateOnly), Before: p.Until.UTC().AddDate(0, 0, 1).Format(time.DateOnly), Limit: futago.MaxPage}
+	for {
+		days, err := work.Days.Scan(ctx, replica.Records(), page)
+		if err != nil {
+			return nil, err
+		}
+		for i := range days {
+			visit(&days[i])
+			page.After = work.DayName(days[i].Day, days[i].Unit)
+		}
+		if len(days) < page.Limit {
+			return work.Gaps(ctx, replica.Records(), s.Env.Now().UTC())
+		}
+	}
+}
+
+func visitSuperseded(ctx context.Context, r record.Reader, visit func(*work.Day)) error {
+	for page := (record.Range{Limit: futago.MaxPage}); ; {
+		closed, err := work.Closed.Scan(ctx, r, page)
+		for i := range closed {
+			x := &closed[i]
+			page.After = x.ID
+			if x.Start == work.Owed && x.First == "" && x.Superseded() {
+				visit(&work.Day{Unit: x.Unit, Day: x.Day, Hours: []work.Tally{{At: x.Due, NotRun: 1}}})
+			}
+		}
+		if err != nil || len(closed) < page.Limit {
+			return err
+		}
+	}
+}
+
+// LastExpired returns the newest expired session of a unit.
+func (s Jobs) LastExpired(ctx context.Context, unit futago.JobID) (futago.SessionHead, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return futago.SessionHead{}, err
+	}
+	last, _, err := work.LastSessions.Get(ctx, replica.Records(), string(unit))
+	return last, err
 }
 
 // WorkUnits returns the definitions with which a piece of work may continue.

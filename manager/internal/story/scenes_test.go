@@ -1,6 +1,7 @@
 package story
 
 import (
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -114,6 +115,42 @@ var scenes = map[string]func(*scene){
 		})
 		c.tells(alert.OK)
 		c.runs(2)
+	},
+	"repeating-failure": func(c *scene) {
+		c.set(kinds.JobUnits, strings.Replace(oneCommand, "{", `{"time_zone":"Asia/Tokyo",`, 1)) // no midnight falls into it
+		c.set(kinds.Triggers, `{"name":"$","start":{"unit":"$"},"event":{"pattern":"$ due"}}`)
+		c.wait(1)
+		c.then(func() { c.exits[c.node] = 3 })
+		c.logs("due 1")
+		c.tells(alert.Critical)
+		c.logs("due 2")
+		c.logs("due 3")
+		c.wait(1)
+		c.then(func() { c.exits[c.node] = 0 })
+		c.logs("due 4")
+		c.tells(alert.OK)
+		c.runs(4)
+	},
+	"cron-job": func(c *scene) {
+		c.set(monitoring.Monitors, `{"name":"$","on":"$","call":{"period":"2m","grace":"1m"}}`)
+		call := monitoring.CallRequest{Monitor: string(c.node), Node: c.node}
+		c.then(func() {
+			path, err := c.Services().Monitors.IssueCallURL(c.Context(), call.Monitor, monitoring.CallURLRequest{})
+			c.Must(err)
+			call.Secret = path[strings.LastIndex(path, "/")+1:]
+		})
+		exits := func(code string) {
+			c.then(func() {
+				call.Signal = code
+				c.Must(c.Services().Monitors.TakeCall(c.Context(), call))
+			})
+		}
+		exits("0")
+		c.wait(1)
+		exits("3")
+		c.tells(alert.Critical)
+		exits("0")
+		c.tells(alert.OK)
 	},
 	"daily-job": func(c *scene) {
 		berlin, err := zone.Load("Europe/Berlin")

@@ -29,7 +29,7 @@ import (
 var withinDelay = gocmp.Comparer(func(a, b time.Duration) bool { return (a - b).Abs() <= longestDelay })
 
 func aboutCluster(s alert.Subject) bool {
-	return s.Source == alert.FromSystem && slices.Contains([]string{"failover", "redundancy", "no-quorum"}, s.Name)
+	return s.Source == alert.FromSystem && slices.Contains([]string{"failover", "redundancy", "no-quorum", "restored"}, s.Name)
 }
 
 // messages returns what the operators' channel has received, by the name of the scene's objects.

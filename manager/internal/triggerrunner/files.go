@@ -42,7 +42,7 @@ func (r *Runner) FileFound(ctx context.Context, f futago.FileFound) error {
 		return err
 	}
 	step, err := a.OnFile(a.state, f.Age.D(), a.FileValues(&f), now)
-	if err != nil {
+	if err := cmp.Or(r.noteBacklog(ctx, &f, err), err); err != nil {
 		return err
 	}
 	err = r.commit(ctx, a, step, &command.FileMark{Journal: f.Journal, Number: f.Number})

@@ -45,7 +45,7 @@ func (r *Runner) reportMisses(ctx context.Context, e *command.StepTrigger, a *ac
 
 // noteRestore records the runs that a schedule had due between a backup and its restore. The caller holds mu.
 func (r *Runner) noteRestore(ctx context.Context, a *activeTrigger) error {
-	if a.checked || a.Schedule == nil || !r.recordsMisses() {
+	if a.checked || a.Event != nil || !r.recordsMisses() {
 		return nil
 	}
 	a.checked = true
@@ -64,4 +64,14 @@ func (r *Runner) noteRestore(ctx context.Context, a *activeTrigger) error {
 		a.state, a.next = e.State, a.Next(e.State)
 	}
 	return err
+}
+
+// everyRunCounts reports whether a schedule's unit needs each due time.
+func (r *Runner) everyRunCounts(ctx context.Context, a *activeTrigger) (bool, error) {
+	u, err := r.replica.Store.JobUnit(ctx, a.Start.Unit)
+	if futago.CodeOf(err) == futago.CodeNotFound {
+		return false, nil
+	}
+	everyRun, _ := work.Counting(&u)
+	return everyRun && r.recordsMisses(), err
 }

@@ -6,7 +6,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -17,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	patterns "github.com/futago/futago/internal/text/compiled"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
@@ -36,7 +36,7 @@ type Runner struct {
 	stored    *task.View[*compiledSet]
 	sources   task.Sources // stored and the nodes
 
-	mu                sync.Mutex // guards the fields below; held throughout a state transition
+	mu                task.Mutex // guards the fields below; held throughout a state transition
 	replica           *task.Replica
 	loaded            task.Revision
 	active            map[string]*activeTrigger
@@ -66,7 +66,7 @@ func New(env task.Env, jobs *scheduler.Scheduler, notify func(...futago.Facility
 	stored := watchTriggers()
 	return &Runner{
 		env: env, scheduler: jobs, notify: notify, stored: stored, sources: task.From(stored, task.Nodes),
-		skips: map[string]*skips{},
+		skips: map[string]*skips{}, mu: task.NewMutex(),
 	}
 }
 
@@ -240,6 +240,9 @@ func (r *Runner) fireDue(ctx context.Context, a *activeTrigger) error {
 		}
 		step := triggers.Step{State: a.state}
 		if a.Schedule != nil {
+			if now.EveryRun, err = r.everyRunCounts(ctx, a); err != nil {
+				return err
+			}
 			step = a.Due(a.state, now)
 		}
 		if !step.Worth() {
@@ -262,6 +265,14 @@ func (r *Runner) now(ctx context.Context, a *activeTrigger) (now triggers.Now, e
 	now.Time = r.clock()
 	if a.Alone && a.state.Session != "" {
 		now.Running, err = r.replica.Store.SessionOpen(ctx, a.state.Session)
+	}
+	if a.Alone && !now.Running && err == nil {
+		var continuing string
+		continuing, err = ledger.Ledger{Replica: r.replica}.Running(ctx, &a.Trigger.Trigger, "")
+		if continuing != "" {
+			now.Running = true
+			a.state.Session = continuing
+		}
 	}
 	return now, err
 }

@@ -77,7 +77,7 @@ func (p *process) startTasks(ctx context.Context) *Term {
 		Remote:        remote.Options{Deliver: func(*futago.RunOrder) error { return errors.New("the simulation has no remote shells") }},
 		Backups:       backups.Runner{Cluster: ClusterName, DataDir: p.path, Backup: p.backup},
 		ClusterAlerts: clusteralerts.Runner{Status: p.status},
-		JobAlerts:     jobalerts.Runner{Connected: func(futago.FacilityID) bool { return false }},
+		JobAlerts:     jobalerts.Runner{Connected: func(n futago.FacilityID) bool { return simAgents{p.sim}.Presence(n).Connected }},
 		Dial:          p.dial, Sweep: p.sim.sweep,
 	})
 	t.Start(p.running.Go)

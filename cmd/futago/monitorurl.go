@@ -1,0 +1,21 @@
+package main
+
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/display"
+)
+
+type monitorURLCmd struct {
+	Name  string            `arg:"" help:"Name of the monitor."`
+	On    futago.FacilityID `help:"The node, if the monitor has several."`
+	Renew bool              `help:"Revoke the existing URL."`
+}
+
+// Run prints the URL at each manager.
+func (c *monitorURLCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *display.Link) error {
+		return order(e.ctx, cl, objectPath(monitoring.Monitors.Info, c.Name)+"/url", monitoring.CallURLRequest{Node: c.On, Renew: c.Renew}, out)
+	}, printLink)
+}

@@ -1,0 +1,70 @@
+package calls_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+)
+
+func TestSimCalls(t *testing.T) {
+	for name, when := range map[string]string{"period": `"period":"1m"`, "cron": `"cron":"* * * * *"`} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				ops := s.RouteAll()
+				s.AddNodes("n1")
+				s.Set(monitoring.Monitors, `{"name":"backup","on":"n1","call":{%s,"grace":"10s"}}`, when)
+				path, err := s.Services().Monitors.IssueCallURL(s.Context(), "backup", monitoring.CallURLRequest{})
+				s.Must(err)
+				call := func(signal string) error {
+					return s.Services().Monitors.TakeCall(s.Context(), monitoring.CallRequest{Monitor: "backup", Node: "n1", Secret: strings.TrimPrefix(path, "/call/backup/n1/"), Signal: signal})
+				}
+				told := 0
+				expect := func(seconds time.Duration, want ...string) {
+					s.Helper()
+					time.Sleep(seconds * time.Second)
+					got := ops.Notices("backup")[told:]
+					told += len(got)
+					if !slices.EqualFunc(got, want, func(n alert.Notice, text string) bool { return strings.Contains(n.Message, text) }) {
+						s.Fatalf("got %+v, want %q", got, want)
+					}
+				}
+				s.Must(call(""))
+				expect(10)
+				s.Outage(time.Hour)
+				expect(40)
+				expect(50, "has not called")
+				s.Transfer()
+				s.Must(call("start"))
+				expect(6)
+				s.Must(call("0"))
+				expect(6, "success")
+				s.Must(call("3"))
+				expect(6, "exit code 3")
+				s.Must(call(""))
+				s.Must(call("start"))
+				expect(17, "success", "has not ended")
+
+				if futago.CodeOf(call("256")) != futago.CodeInvalid {
+					s.Error("the exit code 256 is accepted")
+				}
+				for range monitoring.MaxCalls {
+					_ = call("") // the last ones may already be refused
+				}
+				if !errors.Is(call(""), monitoring.ErrTooManyCalls) {
+					s.Error("the rate has no limit")
+				}
+				_, err = s.Services().Monitors.IssueCallURL(s.Context(), "backup", monitoring.CallURLRequest{Renew: true})
+				if err != nil || futago.CodeOf(call("")) != futago.CodeNotFound {
+					s.Errorf("the old URL is not revoked: %v", err)
+				}
+			})
+		})
+	}
+}

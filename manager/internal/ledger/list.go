@@ -1,0 +1,111 @@
+package ledger
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
+)
+
+// Doubted reports whether work was unfinished in a restored backup, and has had no attempt since.
+// The lost cluster may have continued it.
+func (l Ledger) Doubted(ctx context.Context, e *Entry) (bool, error) {
+	restores, err := work.Restores.Scan(ctx, l.Records(), record.Range{})
+	return e.doubted(restores), err
+}
+
+func (e *Entry) doubted(restores []futago.Period) bool {
+	before := func(p futago.Period) bool { return !e.Since.After(p.From) && !e.Last().At.After(p.From) }
+	return slices.ContainsFunc(restores, before) && e.Troubled && len(e.Open) == 0 && len(e.Runnable()) > 0
+}
+
+// List returns the work of a unit, or of all for "", that is unfinished, is stuck or waits at an agent. The oldest comes first.
+func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.UnfinishedWork, _ error) {
+	entries, err := l.Unfinished(ctx, unit)
+	if err != nil {
+		return nil, err
+	}
+	restores, err := work.Restores.Scan(ctx, l.Records(), record.Range{})
+	if err != nil {
+		return nil, err
+	}
+	for _, e := range entries {
+		w := e.Listed(len(e.Open) > 0)
+		switch {
+		case e.LostFiles():
+			w.Obstacle = owed.LostFiles.New(e.Cause.By, e.ID)
+		case e.doubted(restores):
+			w.State = "unknown"
+			w.Obstacle = owed.Doubted.New(e.ID)
+		}
+		list = append(list, w)
+	}
+	if list, err = l.withStuck(ctx, list); err != nil {
+		return nil, err
+	}
+	files, err := l.waitingFiles(ctx)
+	list = slices.DeleteFunc(append(list, files...), func(w work.UnfinishedWork) bool { return unit != "" && w.Unit != unit })
+	slices.SortStableFunc(list, func(a, b work.UnfinishedWork) int { return a.Due.Compare(b.Due) })
+	return list, err
+}
+
+func (l Ledger) withStuck(ctx context.Context, list []work.UnfinishedWork) ([]work.UnfinishedWork, error) {
+	stalls, err := work.Stalls.Scan(ctx, l.Records(), record.Range{})
+	for _, stall := range stalls {
+		s, err := l.Session(ctx, stall.Session)
+		if err != nil {
+			return nil, err
+		}
+		if s == nil || s.Job(cmp.Or(s.Start.Job, s.Start.Unit.ID)).State == futago.JobEnded {
+			continue
+		}
+		i := slices.IndexFunc(list, func(w work.UnfinishedWork) bool { return w.ID == s.Start.Work.ID })
+		if i < 0 {
+			r := work.New(&s.Start)
+			r.Add(s)
+			i = len(list)
+			list = append(list, r.Listed(true))
+		}
+		if list[i].State != "unknown" {
+			list[i].State = "stuck"
+			list[i].Obstacle = stall.Why
+		}
+	}
+	return list, err
+}
+
+// waitingFiles has a row for the next file of each trigger and node. It is no work yet, so it has no ID.
+func (l Ledger) waitingFiles(ctx context.Context) (list []work.UnfinishedWork, _ error) {
+	backlogs, err := work.Backlogs.Scan(ctx, l.Records(), record.Range{})
+	for _, b := range backlogs {
+		t, err := l.Store.Trigger(ctx, b.Trigger)
+		if ignoreNotFound(err) != nil {
+			return nil, err
+		}
+		if t.File != nil && !t.Disabled {
+			list = append(list, work.UnfinishedWork{
+				Unit: t.Start.Unit, Day: b.Since.Format(time.DateOnly), Due: b.Since, State: "waiting", Jobs: []work.JobRecord{},
+				Cause: futago.JobTrigger{Kind: "file", By: t.Name}, Inputs: map[string]string{"trigger.path": b.Path},
+				Obstacle: owed.FilesWait.New(b.Facility, b.Why),
+			})
+		}
+	}
+	return list, err
+}
+
+// Running returns a session that runs for a trigger, also one that continues its work, or "".
+func (l Ledger) Running(ctx context.Context, t *futago.Trigger, except string) (string, error) {
+	open, err := Sessions(ctx, l.Replica, futago.SessionQuery{Unit: t.Start.Unit, Open: true})
+	for i := range open {
+		h := &open[i]
+		if h.ID != except && h.Trigger.Values["name"] == t.Name && h.Whole.State != futago.JobWaiting {
+			return h.ID, err
+		}
+	}
+	return "", err
+}

@@ -1,0 +1,116 @@
+package scheduler
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/manager/internal/ledger"
+)
+
+// refuseUnsafe refuses to continue work that may be done, that is no longer needed, or whose trigger runs alone and is busy.
+func refuseUnsafe(ctx context.Context, l ledger.Ledger, e *ledger.Entry, op work.WorkOperation) error {
+	doubted, err := l.Doubted(ctx, e)
+	switch {
+	case err != nil:
+		return err
+	case e.LostFiles():
+		return owed.LostFiles.Error(futago.CodeConflict, e.Cause.By, e.ID)
+	case op.Again:
+	case e.Superseded() && len(e.Open) == 0:
+		return owed.Outdated.Error(futago.CodeConflict, e.ID, e.Waiver.Session)
+	case doubted && !op.Unknown:
+		return owed.Doubted.Error(futago.CodeConflict, e.ID)
+	}
+	return refuseOverlap(ctx, l, e)
+}
+
+// refuseOverlap applies the alone of the trigger whose work this is.
+func refuseOverlap(ctx context.Context, l ledger.Ledger, e *ledger.Entry) error {
+	t, err := l.Store.Trigger(ctx, e.Cause.Values["name"])
+	if futago.CodeOf(err) == futago.CodeNotFound {
+		return nil
+	}
+	if err != nil || !t.Alone || len(e.Open) > 0 {
+		return err
+	}
+	other, err := l.Running(ctx, &t, e.Latest)
+	if other != "" {
+		return owed.Alone.Error(futago.CodeConflict, t.Name, other)
+	}
+	return err
+}
+
+// refuseResume is [refuseUnsafe] for a session. One that takes turns waits by itself.
+func refuseResume(ctx context.Context, l ledger.Ledger, s *batch.Session) error {
+	e, err := l.Of(ctx, s)
+	if err != nil {
+		return err
+	}
+	err = refuseUnsafe(ctx, l, e, work.WorkOperation{})
+	if err != nil && s.Start.Alone && fact.Is(fact.Of(err), owed.Alone) {
+		return nil
+	}
+	return err
+}
+
+// cautions warns of the preparations that some work, or that around it, may have undone.
+func cautions(ctx context.Context, l ledger.Ledger, r *work.Record) (list []*futago.Fact, err error) {
+	for r != nil && err == nil {
+		list = append(list, r.Caution())
+		r, err = l.Stored(ctx, r.Parent)
+	}
+	return list, err
+}
+
+// pastRun is what is left of a day's run whose sessions have expired, or were lost with their cluster.
+type pastRun struct {
+	doneIn  string // the session
+	unknown bool
+}
+
+// past looks for the run that a session with --day is for.
+func (k *knownWork) past(ctx context.Context, js *futago.JobSession, start *Manual) (p pastRun, _ error) {
+	day, _, err := work.Days.Get(ctx, k.Records(), work.DayName(js.Day, js.Unit.ID))
+	if err != nil {
+		return p, err
+	}
+	p.unknown = day.More
+	for _, run := range day.Runs {
+		if run.Work == js.Work.ID && run.DoneIn != "" {
+			return pastRun{doneIn: run.DoneIn}, nil
+		}
+		another := !run.Due.Equal(js.Due()) && (k.req.Time != "" || (!run.Due.IsZero() && start.planned(run.Due)))
+		p.unknown = p.unknown || !another
+	}
+	from, until := js.Due(), js.Due()
+	if start.schedule == nil { // it could have run at any time of its day
+		from, until = from.Add(-12*time.Hour), until.Add(12*time.Hour)
+	}
+	gaps, err := work.Gaps(ctx, k.Records(), js.StartedAt)
+	p.unknown = p.unknown || slices.ContainsFunc(gaps, func(g futago.Period) bool { return g.From.Before(until) && g.Until.After(from) })
+	return p, err
+}
+
+// note says so in the answer, and reports whether the day runs.
+func (p pastRun) note(req *batch.BusinessDays, day *batch.StartedDay) (runs bool) {
+	switch {
+	case p == pastRun{}:
+		return true
+	case p.unknown && req.Missing:
+		day.Note = fact.Text(owed.LeftUnknown.New())
+	case p.unknown:
+		day.Note += "; " + fact.Text(owed.NotKnown.New())
+	case req.Missing:
+		day.Note = fact.Text(owed.LeftOut.New())
+	default:
+		day.Repeats = true
+		day.Note += "; " + fact.Text(owed.Repeats.New(req.Unit, p.doneIn))
+	}
+	return !req.Missing
+}

@@ -1,0 +1,47 @@
+package triggers
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
+)
+
+// Warnings says what an operator may not expect of a schedule that is being set. before is the
+// trigger that it replaces, or nil.
+func (x *Trigger) Warnings(_ private.Key, before *Trigger, u *futago.JobUnit, now time.Time) (list []string) {
+	if x.schedule == nil || x.Disabled {
+		return nil
+	}
+	own := x.Zone(private.Key{})
+	name := cmp.Or(u.TimeZone, "UTC")
+	home, err := zone.Load(name)
+	if err == nil && slices.Contains(work.Uses(u), work.DayInput) {
+		for _, due := range x.Plan(now, now.AddDate(1, 0, 0), 366) {
+			day := due.In(home).Format(time.DateOnly)
+			if day != due.In(own).Format(time.DateOnly) {
+				list = append(list, fmt.Sprintf("its run at %s has the business day %s, because unit %s is in %s; give both the same time_zone", clock(due.In(own)), day, u.ID, name))
+				break
+			}
+		}
+	}
+	if before == nil || before.schedule == nil || before.Disabled {
+		return list
+	}
+	year, month, day := now.In(own).Date()
+	midnight := time.Date(year, month, day, 0, 0, 0, 0, own)
+	was, next := before.Plan(midnight, midnight.AddDate(0, 0, 1), 2), x.Plan(midnight, midnight.AddDate(0, 0, 1), 2)
+	switch {
+	case len(was) != 1 || len(next) != 1 || was[0].After(now) == next[0].After(now):
+	case next[0].After(now):
+		list = append(list, fmt.Sprintf("it was due at %s, and now runs again today; to prevent that, use futago trigger cancel %s next", clock(was[0]), x.Name))
+	default:
+		list = append(list, fmt.Sprintf("it no longer runs today, because %s has passed; to make that up, use futago jobs run %s --day %s --missing", clock(next[0]), u.ID, midnight.Format(time.DateOnly)))
+	}
+	return list
+}

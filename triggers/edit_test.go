@@ -1,0 +1,31 @@
+package triggers_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/triggers"
+)
+
+func TestWarningsOfAnEdit(t *testing.T) {
+	at := func(hour int) *triggers.Trigger {
+		schedule := &futago.Schedule{Cron: fmt.Sprintf("0 %d * * *", hour), TimeZone: "America/New_York"}
+		x, err := triggers.New(futago.Trigger{Name: "t", Start: futago.JobStart{Unit: "u"}, Schedule: schedule}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return x
+	}
+	u := &futago.JobUnit{Job: futago.Job{ID: "u", Run: &futago.JobCommand{Command: "x {{session.day}}"}}}
+	noon := time.Date(2027, 1, 4, 17, 0, 0, 0, time.UTC)
+	for hours, want := range map[[2]int]string{{9, 10}: "", {9, 14}: "again today", {14, 9}: "no longer runs today", {14, 22}: "business day 2027-01-05"} {
+		got := at(hours[1]).Warnings(private.Key{}, at(hours[0]), u, noon)
+		if len(got) != min(len(want), 1) || !strings.Contains(fmt.Sprint(got), want) {
+			t.Errorf("%v: got %q, want %q", hours, got, want)
+		}
+	}
+}
