@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
@@ -32,6 +33,8 @@ type Runner struct {
 	OpenOrder func(*futago.RunOrder)
 	// Connected reports whether an agent serves a node. It is optional.
 	Connected func(futago.FacilityID) bool
+	// Agents is asked to check the quiet agents of running jobs.
+	Agents monitoring.Agents
 	// Agentless returns a test for the nodes whose commands the leader runs itself.
 	Agentless func(context.Context, task.Env, *repository.Index) func(futago.FacilityID) bool
 }

@@ -18,6 +18,8 @@ import (
 const (
 	// lostGrace lets the agent of a running job restart, or find a new leader.
 	lostGrace = time.Minute
+	// quietAgent is the age of a long poll from which that agent must send a new one. A dead host's would last for minutes.
+	quietAgent = time.Minute
 	// longestWait is how long a session without a schedule may wait for another unit.
 	longestWait = 24 * time.Hour
 
@@ -141,6 +143,10 @@ func (f *finder) inRuns(s *session, j *job) {
 func (f *finder) isLost(s *session, j *job, run *futago.SessionRun) bool {
 	open, found := f.replica.Machine.OpenRun(run.Run)
 	begun := found && open.State == futago.RunStateGranted
+	p := f.Agents.Presence(run.Node)
+	if begun && p.Connected && p.Doubt == "" && time.Since(p.Polled) >= quietAgent {
+		f.Agents.Prod(run.Node)
+	}
 	if !begun || f.Connected == nil || f.Connected(run.Node) || f.agentless(run.Node) {
 		return false
 	}

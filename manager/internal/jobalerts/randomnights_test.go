@@ -27,6 +27,7 @@ type nights struct {
 	// problems counts each distinct one for each business day.
 	problems    map[string]bool
 	pollOutages int
+	overran     bool // on an earlier night, which makes the forecast warn
 }
 
 // startDue starts a unit as a schedule does.
@@ -127,6 +128,8 @@ func (n *nights) firstJob(id string) {
 	fault := []string{"hang", "lost", "reboot", "none", "none"}[n.Rand.IntN(5)]
 	n.Note("job a has the fault %s", fault)
 	n.problems[fmt.Sprint(today(), "job-late", "session show")] = fault != "none" // each takes time
+	n.problems[today()+"job-delayed"] = n.overran
+	n.overran = n.overran || fault != "none"
 	switch fault {
 	case "hang":
 		n.advice("job-late", alert.Critical, "session show")

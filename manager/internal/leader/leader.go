@@ -110,6 +110,7 @@ func New(ctx context.Context, h Host) *Term {
 	h.ClusterAlerts.Env, h.ClusterAlerts.Sink = h.Env, t.Alerts
 	h.JobAlerts.Env, h.JobAlerts.Sink = h.Env, t.Alerts
 	h.JobAlerts.Agentless = remote.Serves
+	h.JobAlerts.Agents = h.Agents
 	h.Backups.Env, h.Backups.Keys, h.Backups.Alerts = h.Env, h.Keys, t.Alerts
 	t.ctx, t.host = ctx, h
 	return t
