@@ -22,12 +22,9 @@ func (p *Problem) inLanguage(acceptLanguage string, setHeader func(name, value s
 	translated.Detail = japanese.Sentence(p.Detail)
 	translated.Action = japanese.Sentence(p.Action)
 	if fact.Known(p.Fact) {
-		// Those who wrapped the error have said where it is.
-		place, wrapped := strings.CutSuffix(p.Detail, ": "+fact.Statement(p.Fact))
-		if wrapped {
-			translated.Detail = japanese.Sentence(place) + ": " + japanese.Language.Statement(p.Fact)
-		} else if p.Detail == fact.Statement(p.Fact) {
-			translated.Detail = japanese.Language.Statement(p.Fact)
+		place, ends := strings.CutSuffix(p.Detail, fact.Statement(p.Fact))
+		if ends {
+			translated.Detail = placeInJapanese(place) + japanese.Language.Statement(p.Fact)
 		}
 	}
 	if fact.Known(p.Fact) && p.Action == fact.Advice(p.Fact) {
@@ -55,4 +52,13 @@ func wrongFields(list ...FieldError) *futago.Fact {
 		fields[i] = inputfact.InField.New(e.Field, inputfact.Violation(e.Message))
 	}
 	return inputfact.WrongFields.New(fields)
+}
+
+// placeInJapanese translates what the wrappers of an error have put before it: an object, and the start of a field's path.
+func placeInJapanese(place string) string {
+	end := strings.LastIndex(place, ": ")
+	if end < 0 {
+		return place
+	}
+	return japanese.Sentence(place[:end]) + place[end:]
 }

@@ -4,6 +4,7 @@ package monitoring
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -96,11 +97,11 @@ func (m *Monitor) Validate() error {
 	}
 	t := types[0]
 	if err := cmp.Or(m.validate(), m.validateVariables()); err != nil {
-		return invalidf("%s.%v", t.Name, err)
+		return fmt.Errorf("%s.%w", t.Name, asInvalid(err))
 	}
 	for i, o := range m.Overrides {
 		if err := o.Thresholds.validate(t.Metrics); err != nil {
-			return invalidf("overrides[%d].%v", i, err)
+			return fmt.Errorf("overrides[%d].%w", i, asInvalid(err))
 		}
 	}
 	return cmp.Or(m.validateVia(t), m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics), m.validateRule())
@@ -161,6 +162,14 @@ func (p Pattern) validate(field string) error {
 
 func invalidf(format string, args ...any) error {
 	return futago.Errorf(futago.CodeInvalid, format, args...)
+}
+
+// asInvalid gives an error that code, and keeps its fact.
+func asInvalid(err error) error {
+	if futago.CodeOf(err) == futago.CodeInvalid {
+		return err
+	}
+	return invalidf("%v", err)
 }
 
 func require(ok bool, message string) error {
