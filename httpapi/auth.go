@@ -130,6 +130,8 @@ type authenticator struct {
 	// which sends one with each request does not cost 64 MiB of hashing each time.
 	mu    sync.Mutex
 	known map[[32]byte]time.Time
+	// checking has a channel for each password whose check is in progress.
+	checking map[[32]byte]chan struct{}
 }
 
 const (
@@ -142,7 +144,7 @@ const (
 
 func newAuthenticator(o Options) *authenticator {
 	a := &authenticator{
-		o: o, throttle: newThrottle(o.Now), known: map[[32]byte]time.Time{},
+		o: o, throttle: newThrottle(o.Now), known: map[[32]byte]time.Time{}, checking: map[[32]byte]chan struct{}{},
 		directories: directoryCache{throttle: newThrottle(o.Now), lookups: make(chan struct{}, maxLookups)}, quiet: quiet.New(o.Now),
 	}
 	a.sso = singleSignOn{a: a, throttle: newThrottle(o.Now), devices: newThrottle(o.Now)}
@@ -185,16 +187,16 @@ func (a *authenticator) token(ctx context.Context, text string) (caller, error) 
 		if err != nil {
 			return t, err
 		}
-		if !account.SameHash(t.SecretHash, hash) || (!t.ExpiresAt.IsZero() && !a.o.Now().Before(t.ExpiresAt)) {
+		if !account.SameHash(t.SecretHash, hash) {
 			return t, bad
 		}
-		return t, nil
+		return t, a.checkEnd(ctx, t)
 	}
 	t, err := find(ctx)
 	if err != nil {
 		return caller{}, err
 	}
-	return caller{name: "token " + t.Name, role: t.Role, check: func(ctx context.Context) error {
+	return caller{name: access.TokenCaller(t), role: t.Role, check: func(ctx context.Context) error {
 		_, err := find(ctx)
 		return err
 	}}, nil
@@ -272,6 +274,7 @@ func (a *authenticator) password(r *http.Request, name, password string) (futago
 	if err := a.allowPassword(r.Context(), u.Name); err != nil {
 		return futago.User{}, err
 	}
+	defer a.awaitEqual(r.Context(), sum)()
 	if u.Name == "" {
 		if d, _, err := a.directoryOf(r.Context(), name); err != nil {
 			return u, err

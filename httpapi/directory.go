@@ -52,7 +52,7 @@ func (a *authenticator) directoryUser(ctx context.Context, name string, password
 	} else if d == nil {
 		return futago.User{}, access.ErrCredentials
 	}
-	m, err := a.directoryMember(ctx, d, login, password)
+	m, err := a.directoryMember(ctx, d, name, login, password)
 	if err != nil {
 		return futago.User{}, err
 	}
@@ -67,7 +67,7 @@ func (a *authenticator) directoryUser(ctx context.Context, name string, password
 	return futago.User{Name: m.Name, Role: m.Role, PasswordHash: directoryHash}, nil
 }
 
-func (a *authenticator) directoryMember(ctx context.Context, d *access.Directory, login access.Login, password *string) (access.Member, error) {
+func (a *authenticator) directoryMember(ctx context.Context, d *access.Directory, name string, login access.Login, password *string) (access.Member, error) {
 	c, key := &a.directories, memberKey{d.Revision(), login}
 	c.mu.Lock()
 	cached := c.members[key]
@@ -75,22 +75,22 @@ func (a *authenticator) directoryMember(ctx context.Context, d *access.Directory
 	if password == nil && a.o.Now().Before(cached.until) {
 		return cached.Member, nil
 	}
-	unavailable := futago.Errorf(futago.CodeUnavailable, "the directory is unavailable").WithAction("try again, or sign in as a local user; the manager's log has the cause")
-	select {
-	case c.lookups <- struct{}{}:
-		defer func() { <-c.lookups }()
-	case <-time.After(hashTimeout):
-		return access.Member{}, unavailable
-	}
-	m, err := d.Lookup(ctx, login, password)
-	if futago.CodeOf(err) == futago.CodeUnauthorized {
-		draftOf(ctx).Who = m.Name
+	m, err := a.askDirectory(ctx, d, login, password)
+	accounts := a.o.Services.Accounts
+	switch {
+	case err == nil:
+		accounts.NoteMember(ctx, d, m)
+	case password != nil:
 		return access.Member{}, err
-	} else if err != nil {
-		if repeated, due := a.quiet.Due(d.Name); due {
-			a.o.Logger.Warn("directory lookup failed", "directory", d.Name, "err", err, "repeated", repeated)
+	case futago.CodeOf(err) == futago.CodeUnauthorized:
+		accounts.NoteMember(ctx, d, access.Member{Name: name})
+		return access.Member{}, err
+	default: // the directory is down, so what was known of the session stays
+		role, unread := accounts.LastRole(ctx, d, name)
+		if role == "" || unread != nil {
+			return access.Member{}, err
 		}
-		return access.Member{}, unavailable
+		m = access.Member{Name: name, Role: role}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -120,4 +120,26 @@ func (a *authenticator) directoryPassword(r *http.Request, name, password string
 	a.remember(sum)
 	draftOf(r.Context()).Outcome = access.SignedIn
 	return u, nil
+}
+
+func (a *authenticator) askDirectory(ctx context.Context, d *access.Directory, login access.Login, password *string) (access.Member, error) {
+	c := &a.directories
+	unavailable := futago.Errorf(futago.CodeUnavailable, "the directory is unavailable").WithAction("try again, or sign in as a local user; the manager's log has the cause")
+	select {
+	case c.lookups <- struct{}{}:
+		defer func() { <-c.lookups }()
+	case <-time.After(hashTimeout):
+		return access.Member{}, unavailable
+	}
+	m, err := d.Lookup(ctx, login, password)
+	if futago.CodeOf(err) == futago.CodeUnauthorized {
+		draftOf(ctx).Who = m.Name
+		return access.Member{}, err
+	} else if err != nil {
+		if repeated, due := a.quiet.Due(d.Name); due {
+			a.o.Logger.Warn("directory lookup failed", "directory", d.Name, "err", err, "repeated", repeated)
+		}
+		return access.Member{}, unavailable
+	}
+	return m, nil
 }

@@ -9,6 +9,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"time"
@@ -110,6 +111,12 @@ func (s singleSignOn) ask(r *http.Request, step func(context.Context, sso.Servic
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout)
 	defer cancel()
+	warn := service.Warn
+	service.Warn = func(cause string) {
+		warn(cause)
+		draftOf(ctx).Outcome = access.Refused
+		draftOf(ctx).Detail = cause
+	}
 	err = step(ctx, service)
 	end(futago.CodeOf(err) == futago.CodeUnauthorized)
 	return err
@@ -177,6 +184,7 @@ func (s singleSignOn) Finish(w http.ResponseWriter, r *http.Request) (string, er
 	}
 	setAttempt(w, "", -1)
 	if query.Has("error") {
+		draftOf(r.Context()).Detail = fmt.Sprintf("%.64q %.300q", query.Get("error"), query.Get("error_description"))
 		return string(next), futago.Errorf(futago.CodeUnauthorized, "the identity provider answered %.64q", query.Get("error"))
 	}
 	_, secret, err := s.signIn(r, func(ctx context.Context, service sso.Service, id string) (sso.User, error) {

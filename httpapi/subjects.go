@@ -23,6 +23,7 @@ func registerSubjects(r rest.Router) {
 	groupapi.Register(r)
 	agentapi.Register(r)
 	clusterapi.Register(r)
+	ssoSessionRoutes(r)
 }
 
 // limitServices returns the services of a custom role. A subject without limits of its own is nil.

@@ -125,14 +125,17 @@ func TestDirectorySignIn(t *testing.T) {
 
 	stop()
 	ahead.Store(int64(2 * time.Minute))
-	s.require("the cached membership to expire", func() error { // once the managers have accepted the step
-		res := browser.open("GET", "whoami", "", "Cookie", cookie)
-		defer res.Body.Close()
-		if res.StatusCode != 503 {
-			return fmt.Errorf("status %d", res.StatusCode)
+	s.require("the cached password to expire", func() error { // once the managers have accepted the step
+		got := as("alice:pw-alice").status("GET", "whoami", "")
+		if got != 503 {
+			return fmt.Errorf("status %d", got)
 		}
 		return nil
 	})
+	for _, at := range []futago.MemberID{admin.at, browser.at} { // the session keeps its last role
+		remote{s: s, at: at}.do(200, "GET", "whoami", "", "Cookie", cookie)
+		remote{s: s, at: at}.do(403, "PUT", "job-queues/q", `{"places":1}`, "Cookie", cookie)
+	}
 	as("local:a long password").do(200, "GET", "users", "")
 }
 

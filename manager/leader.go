@@ -42,7 +42,7 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 	timers, agents := m.cfg.Timing.Timers(), m.agents.Monitored(private.Key{})
 	h := leader.Host{
 		Env: m.taskEnv(), Keys: m.dir.Keys(), Metrics: m.registry, Agents: agents,
-		Scheduler: m.jobScheduler(), Courier: m.courier(),
+		Scheduler: m.jobScheduler(), Courier: m.courier(), Audit: m.trail.Add,
 		Free:     func() (uint64, error) { return freeBytes(m.dir.Path()) },
 		KeepRuns: m.cfg.Runs.Keep.D(), ResealStarts: m.resealStarts,
 		Monitors: monitors.Options{Memory: m.room.setMonitors},

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"net/url"
 	"text/tabwriter"
 	"time"
 
@@ -18,6 +19,31 @@ type oidcCmd struct {
 	Edit   kindEditCmd[sso.Provider]   `cmd:"" help:"Change the provider in your editor."`
 	Remove kindRemoveCmd[sso.Provider] `cmd:"" help:"Remove the provider, which ends its sessions."`
 	Test   oidcTestCmd                 `cmd:"" help:"Test the saved provider, and show which step fails."`
+
+	Sessions oidcSessionsCmd `cmd:"" help:"List who is signed in through the provider."`
+	End      oidcEndCmd      `cmd:"" help:"End one session, or all sessions of a user."`
+}
+
+type oidcSessionsCmd struct{}
+
+// Run prints the sessions, oldest first.
+func (*oidcSessionsCmd) Run(e *env) error {
+	read := func(cl *client.Client, out *[]sso.Listed) error { return cl.Get(e.ctx, sso.SessionsPath, nil, out) }
+	return call(e, read, func(t *tabwriter.Writer, list []sso.Listed) {
+		row(t, "ID", "USER", "ROLE", zoned("STARTED"), "EXPIRES")
+		for _, s := range list {
+			row(t, s.ID, printable(s.User), s.Role, s.Started.Local().Format(time.DateTime), s.Expires.Local().Format(time.DateTime))
+		}
+	})
+}
+
+type oidcEndCmd struct {
+	Session string `arg:"" help:"ID of a session, or a user such as ann@sso."`
+}
+
+// Run ends the sessions at both managers.
+func (c *oidcEndCmd) Run(e *env) error {
+	return removeFlags{}.remove(e, sso.SessionsPath+"/"+url.PathEscape(c.Session), "Session "+c.Session, "ended")
 }
 
 const oidcTestPath = "/api/v1/oidc-tests"

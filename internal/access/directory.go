@@ -16,6 +16,7 @@ import (
 	"github.com/go-ldap/ldap/v3"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/host/trust"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -174,6 +175,9 @@ func (d *Directory) ask(ctx context.Context, server string, l Login, password *s
 	if err == nil && password != nil {
 		err = c.Bind(user.dn, *password)
 	}
+	if mustChangePassword(err) {
+		return m, alertfact.PasswordMustChange.Error(futago.CodeUnauthorized)
+	}
 	if futago.CodeOf(err) == futago.CodeUnauthorized || ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials) {
 		err = ErrCredentials
 	}
@@ -234,4 +238,12 @@ func (d *Directory) connect(ctx context.Context, server string) (*ldap.Conn, err
 		}
 	}
 	return c, nil
+}
+
+// mustChangePassword recognises Active Directory's answers to a right password that has expired (532) or was reset (773).
+func mustChangePassword(err error) bool {
+	if !ldap.IsErrorWithCode(err, ldap.LDAPResultInvalidCredentials) {
+		return false
+	}
+	return strings.Contains(err.Error(), "data 532,") || strings.Contains(err.Error(), "data 773,")
 }

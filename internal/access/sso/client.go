@@ -28,17 +28,20 @@ const (
 // that, so new and withdrawn signing keys apply at once.
 type client struct {
 	*Provider
-	http     *http.Client
-	remote   *oidc.Provider
-	oauth    oauth2.Config
-	verifier *oidc.IDTokenVerifier
-	keysURL  string
+	http      *http.Client
+	remote    *oidc.Provider
+	oauth     oauth2.Config
+	verifier  *oidc.IDTokenVerifier
+	keysURL   string
+	transport *transport
+	// takesForm says that the provider offers client_secret_post.
+	takesForm bool
 }
 
 // connect reads the provider's discovery document. The secret must be in plain text.
 func connect(ctx context.Context, p *Provider, now func() time.Time) (*client, error) {
 	t := &transport{provider: p}
-	c := &client{Provider: p, http: &http.Client{
+	c := &client{Provider: p, transport: t, http: &http.Client{
 		Transport: t, Timeout: requestTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
@@ -66,8 +69,9 @@ func connect(ctx context.Context, p *Provider, now func() time.Time) (*client, e
 	// The library would try both styles, and so send each refused request twice.
 	endpoint.AuthStyle = oauth2.AuthStyleInParams
 	if p.ClientSecret != "" && (offers.Methods == nil || slices.Contains(offers.Methods, "client_secret_basic")) {
-		endpoint.AuthStyle, t.basicAt = oauth2.AuthStyleInHeader, endpoint.DeviceAuthURL
+		endpoint.AuthStyle = oauth2.AuthStyleInHeader
 	}
+	c.takesForm = slices.Contains(offers.Methods, "client_secret_post")
 	c.oauth = oauth2.Config{ClientID: p.ClientID, ClientSecret: string(p.ClientSecret), Endpoint: endpoint, Scopes: append([]string{oidc.ScopeOpenID}, scopes...)}
 	c.verifier, c.keysURL = c.remote.Verifier(&oidc.Config{ClientID: p.ClientID, Now: now}), offers.KeysURL
 	return c, nil
@@ -75,18 +79,27 @@ func connect(ctx context.Context, p *Provider, now func() time.Time) (*client, e
 
 func (c *client) context(ctx context.Context) context.Context { return oidc.ClientContext(ctx, c.http) }
 
-// startDevice begins the device flow of RFC 8628.
-func (c *client) startDevice(ctx context.Context) (*oauth2.DeviceAuthResponse, error) {
-	var options []oauth2.AuthCodeOption
-	if c.ClientSecret != "" && c.oauth.Endpoint.AuthStyle == oauth2.AuthStyleInParams {
-		options = append(options, oauth2.SetAuthURLParam("client_secret", c.oauth.ClientSecret))
+// startDevice begins the device flow of RFC 8628. It sends the secret in the form if the provider
+// offers that, because Dex reads it only there and reports its absence only after the user's approval.
+func (c *client) startDevice(ctx context.Context, verifier string) (*oauth2.DeviceAuthResponse, error) {
+	challenge := oauth2.S256ChallengeOption(verifier)
+	takesHeader := c.oauth.Endpoint.AuthStyle == oauth2.AuthStyleInHeader
+	if c.ClientSecret != "" && (c.takesForm || !takesHeader) {
+		d, err := c.oauth.DeviceAuth(c.context(ctx), challenge, oauth2.SetAuthURLParam("client_secret", c.oauth.ClientSecret))
+		_, refused := errors.AsType[*oauth2.RetrieveError](err)
+		if !refused || !takesHeader {
+			return d, err
+		}
 	}
-	return c.oauth.DeviceAuth(c.context(ctx), options...)
+	if takesHeader {
+		c.transport.basicAt = c.oauth.Endpoint.DeviceAuthURL
+	}
+	return c.oauth.DeviceAuth(c.context(ctx), challenge)
 }
 
 // pollDevice asks once. The library's own method waits until the user has answered.
-func (c *client) pollDevice(ctx context.Context, code string) (*oauth2.Token, error) {
-	return c.oauth.Exchange(c.context(ctx), "",
+func (c *client) pollDevice(ctx context.Context, code, verifier string) (*oauth2.Token, error) {
+	return c.oauth.Exchange(c.context(ctx), "", oauth2.VerifierOption(verifier),
 		oauth2.SetAuthURLParam("grant_type", "urn:ietf:params:oauth:grant-type:device_code"), oauth2.SetAuthURLParam("device_code", code))
 }
 

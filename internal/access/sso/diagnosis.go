@@ -13,6 +13,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/peer"
 )
 
 // Step is the result of one step of a provider's test.
@@ -96,4 +97,20 @@ func (c *client) checkClient(ctx context.Context) error {
 		return nil
 	}
 	return err
+}
+
+// Health tests the provider as [Provider.Diagnose] does, and returns the first failure.
+func (p *Provider) Health(ctx context.Context) (_ peer.Outcome, cause string) {
+	c, err := connect(ctx, p, time.Now)
+	if err == nil {
+		err = c.checkKeys(ctx)
+	}
+	if err == nil {
+		err = c.checkClient(ctx)
+	}
+	outcome := peer.OfOAuth(errorCode(err))
+	if err == nil || outcome == peer.ItemRefused { // which is the invented code
+		return peer.Works, ""
+	}
+	return outcome, p.cause(err)
 }

@@ -21,6 +21,8 @@ type identity struct {
 	user string
 	// groups has only those that give a role.
 	groups []string
+	// arrived describes the whole claim of groups, for the audit trail.
+	arrived string
 }
 
 // claims are the members of an ID token or of a UserInfo reply.
@@ -84,6 +86,10 @@ func (c *client) identify(ctx context.Context, t *oauth2.Token, subject string) 
 	}
 	who.user = strings.ToLower(names[0])
 	groups := said.values(c.groupsClaim())
+	who.arrived = fmt.Sprintf("the claim %s has %.100q", c.groupsClaim(), groups[:min(len(groups), 20)])
+	if groups == nil && said.values("_claim_names."+c.groupsClaim()) != nil {
+		who.arrived = "the provider has left out the claim " + c.groupsClaim() + " (_claim_names), as Entra ID does above 200 groups"
+	}
 	for _, g := range c.Groups {
 		if slices.Contains(groups, g.Name) {
 			who.groups = append(who.groups, g.Name)

@@ -3,12 +3,15 @@ package sso
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"golang.org/x/oauth2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
@@ -20,7 +23,11 @@ const reviewInterval = 5 * time.Minute
 // Only the leader has one, because a refresh token may be valid for a single use.
 type Reviewer struct {
 	Service
-	asked map[string]time.Time // by session
+	// Ended, if set, is told why the provider has ended a user's session.
+	Ended func(user, reason string)
+
+	asked    map[string]time.Time // by session
+	failures map[string]string    // of the last check, by session
 }
 
 // Review is the outcome of one round.
@@ -29,7 +36,7 @@ type Review struct {
 	Sessions int
 	// Answered counts the sessions that the provider has confirmed or refused.
 	Answered int
-	// Failure is why a session could not be checked. Such a session continues.
+	// Failure is why a session could not be checked when it was last due. Such a session continues.
 	Failure string
 }
 
@@ -64,27 +71,37 @@ func (r *Reviewer) Round(ctx context.Context, expiry time.Time) (review Review, 
 		}
 	}
 	r.asked = asked
-	if due == nil {
-		return review, nil
+	maps.DeleteFunc(r.failures, func(id, _ string) bool { return asked[id].IsZero() })
+	if due != nil {
+		err = r.checkAll(ctx, p, due, &review)
 	}
-	return review, r.checkAll(ctx, p, due, &review)
+	for _, failure := range r.failures {
+		review.Failure = max(review.Failure, failure)
+	}
+	return review, err
 }
 
 func (r *Reviewer) checkAll(ctx context.Context, p *Provider, due []session, review *Review) error {
+	if r.failures == nil {
+		r.failures = map[string]string{}
+	}
 	var c *client
 	failure := resource.Open(p, r.Keys)
 	if failure == nil {
 		c, failure = connect(ctx, p, r.Now)
 	}
 	if failure != nil {
-		review.Failure = p.cause(failure)
+		for _, s := range due {
+			r.failures[s.ID] = p.cause(failure)
+		}
 		return ctx.Err()
 	}
 	for _, s := range due {
 		next, failure := r.renew(ctx, c, s)
 		if failure != nil {
-			review.Failure = p.cause(failure)
+			r.failures[s.ID] = p.cause(failure)
 		} else {
+			delete(r.failures, s.ID)
 			review.Answered++
 		}
 		if err := r.store(ctx, s, next); err != nil {
@@ -102,7 +119,8 @@ func (r *Reviewer) renew(ctx context.Context, c *client, s session) (session, er
 		return session{}, err
 	}
 	t, err := c.oauth.TokenSource(c.context(ctx), &oauth2.Token{RefreshToken: old}).Token()
-	if slices.Contains([]string{"invalid_grant", "access_denied"}, errorCode(err)) {
+	if peer.OfOAuth(errorCode(err)) == peer.ItemRefused {
+		r.report(s, strings.ReplaceAll(c.cause(err), old, futago.Masked))
 		return session{}, nil
 	}
 	if err != nil {
@@ -117,7 +135,16 @@ func (r *Reviewer) renew(ctx context.Context, c *client, s session) (session, er
 	if err == nil {
 		s.Groups = who.groups
 	}
+	if len(s.Groups) == 0 {
+		r.report(s, who.arrived)
+	}
 	return s, err
+}
+
+func (r *Reviewer) report(s session, reason string) {
+	if r.Ended != nil {
+		r.Ended(s.User, reason)
+	}
 }
 
 var errSignedOut = errors.New("the session no longer exists")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -55,7 +56,7 @@ type Service struct {
 	Write func(ctx context.Context, fill func(*record.Batch) error) error
 	Keys  resource.Keys
 	Now   func() time.Time
-	// Warn logs why a sign-in failed.
+	// Warn records why a sign-in failed.
 	Warn func(cause string)
 }
 
@@ -134,6 +135,7 @@ func (s Service) begin(ctx context.Context, id string, p *Provider, who identity
 		Started: now, Expires: now.Add(uncheckedLife),
 	}
 	if len(who.groups) == 0 {
+		s.Warn(who.arrived)
 		return User{Name: next.User}, futago.Errorf(futago.CodeForbidden, "%s is in none of the groups that have a role", next.User).WithAction("ask an admin")
 	}
 	if usable(refreshToken) {
@@ -186,5 +188,55 @@ func (s Service) End(ctx context.Context, id string) error {
 	return s.Write(ctx, func(b *record.Batch) error {
 		sessions.Delete(b, id)
 		return nil
+	})
+}
+
+// SessionsPath is the REST path of the sessions.
+const SessionsPath = "/api/v1/oidc-sessions"
+
+// Listed is a session as an admin sees it.
+type Listed struct {
+	ID      string      `json:"id"`
+	User    string      `json:"user"`
+	Role    futago.Role `json:"role"`
+	Started time.Time   `json:"started"`
+	Expires time.Time   `json:"expires"`
+}
+
+// listedID is the length of the IDs in a list.
+const listedID = 16
+
+// List returns the sessions that have not ended, oldest first.
+func (s Service) List(ctx context.Context) ([]Listed, error) {
+	p, err := s.Provider(ctx)
+	if err != nil {
+		return nil, err
+	}
+	all, err := sessions.Scan(ctx, s.Records, record.Range{})
+	list := []Listed{}
+	for _, v := range all {
+		if !v.ended(p, s.Now()) {
+			list = append(list, Listed{v.shortID(), v.User, p.roleOf(v.Groups), v.Started, v.Expires})
+		}
+	}
+	slices.SortStableFunc(list, func(a, b Listed) int { return a.Started.Compare(b.Started) })
+	return list, err
+}
+
+func (s *session) shortID() string { return s.ID[:min(len(s.ID), listedID)] }
+
+// EndListed ends the session with a listed ID, or all sessions of a user.
+func (s Service) EndListed(ctx context.Context, which string) error {
+	return s.Write(ctx, func(b *record.Batch) error {
+		all, err := sessions.Scan(ctx, s.Records, record.Range{})
+		for _, v := range all {
+			if v.shortID() == which || v.User == which {
+				sessions.Delete(b, v.ID)
+			}
+		}
+		if err == nil && len(b.Writes) == 0 {
+			return alertfact.NoSuchSignIn.Error(futago.CodeNotFound, which)
+		}
+		return err
 	})
 }

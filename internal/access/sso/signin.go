@@ -7,7 +7,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"net/http"
-	"slices"
+	"strings"
 	"time"
 
 	"github.com/coreos/go-oidc/v3/oidc"
@@ -127,7 +127,7 @@ func (s Service) AuthURL(ctx context.Context, a Attempt) (string, error) {
 	}
 	c.oauth.RedirectURL = a.RedirectURL
 	options := []oauth2.AuthCodeOption{oidc.Nonce(a.derive("nonce")), oauth2.S256ChallengeOption(a.derive("verifier"))}
-	if slices.Contains(c.oauth.Scopes, oidc.ScopeOfflineAccess) { // OpenID Connect Core, section 11: otherwise there is no refresh token
+	if c.AskConsent {
 		options = append(options, oauth2.SetAuthURLParam("prompt", "consent"))
 	}
 	return c.oauth.AuthCodeURL(a.derive("state"), options...), nil
@@ -154,6 +154,9 @@ func (s Service) Finish(ctx context.Context, a Attempt, code, id string) (User, 
 	return s.begin(ctx, id, c.Provider, who, t.RefreshToken)
 }
 
+// verifierMark joins a device code and its PKCE verifier. The client keeps both, so either manager can answer its polls.
+const verifierMark = " pkce:"
+
 // StartDevice begins a sign-in of the command line.
 func (s Service) StartDevice(ctx context.Context) (DeviceCode, error) {
 	c, err := s.connect(ctx)
@@ -163,12 +166,13 @@ func (s Service) StartDevice(ctx context.Context) (DeviceCode, error) {
 	if c.oauth.Endpoint.DeviceAuthURL == "" {
 		return DeviceCode{}, futago.Errorf(futago.CodeConflict, "the identity provider does not offer the device flow").WithAction("use an API token")
 	}
-	d, err := c.startDevice(ctx)
+	verifier := oauth2.GenerateVerifier()
+	d, err := c.startDevice(ctx, verifier)
 	if err != nil {
 		return DeviceCode{}, s.unavailable(c.Provider, err)
 	}
 	interval := cmp.Or(time.Duration(d.Interval)*time.Second, DefaultInterval)
-	return DeviceCode{d.DeviceCode, d.UserCode, cmp.Or(d.VerificationURIComplete, d.VerificationURI), futago.Duration(interval)}, nil
+	return DeviceCode{d.DeviceCode + verifierMark + verifier, d.UserCode, cmp.Or(d.VerificationURIComplete, d.VerificationURI), futago.Duration(interval)}, nil
 }
 
 // PollDevice stores a session under id if the user has approved. Until then it fails with
@@ -178,7 +182,8 @@ func (s Service) PollDevice(ctx context.Context, code, id string) (User, error) 
 	if err != nil {
 		return User{}, err
 	}
-	t, err := c.pollDevice(ctx, code)
+	code, verifier, _ := strings.Cut(code, verifierMark)
+	t, err := c.pollDevice(ctx, code, verifier)
 	if err != nil {
 		return User{}, s.failed(c.Provider, err)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/access/sso/ssotest"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/record/recordtest"
 )
@@ -269,4 +270,53 @@ func TestDiagnose(t *testing.T) {
 			t.Errorf("%q failed, want %q", failed, want)
 		}
 	}
+}
+
+func TestErrorCodeDecidesWhoIsRefused(t *testing.T) {
+	for code, ends := range map[string]bool{"invalid_request": true, "interaction_required": true, "server_error": false, "invalid_client": false} {
+		s := newSite(t)
+		var audited string
+		s.Ended = func(user, reason string) { audited = user + " " + reason }
+		s.remote.Change(func(p *ssotest.State) { p.Users["bob"] = []string{"ops"} })
+		s.must(s.signIn("bob", "bob"))
+		s.now = s.now.Add(time.Minute)
+		s.must(s.signIn("ann", "ann"))
+		s.remote.Change(func(p *ssotest.State) { p.Refusal = code; delete(p.Users, "bob") })
+		s.reviewAfter(4 * time.Minute)
+		got := s.reviewAfter(time.Minute) // confirms only ann
+		if (got.Failure == "") != ends || strings.Contains(audited, code) != ends {
+			t.Errorf("%s: got %+v and the reason %q; want the session ended: %t", code, got, audited, ends)
+		}
+		s.expect("bob", map[bool]futago.Role{false: futago.RoleOperator}[ends])
+		s.expect("ann", futago.RoleOperator)
+	}
+}
+
+func TestHealthNamesTheCredential(t *testing.T) {
+	s := newSite(t)
+	expect := func(want peer.Outcome) {
+		t.Helper()
+		got, cause := s.settings.Health(t.Context())
+		if got != want {
+			t.Errorf("got %v (%s), want %v", got, cause, want)
+		}
+	}
+	expect(peer.CredentialRefused)
+	s.settings.ClientSecret = ssotest.ClientSecret
+	expect(peer.Works)
+	s.remote.Change(func(p *ssotest.State) { p.Down = true })
+	expect(peer.Silent)
+}
+
+func TestAdminEndsSessions(t *testing.T) {
+	s := newSite(t)
+	s.must(s.signIn("ann", "first"))
+	s.must(s.signIn("ann", "second"))
+	s.must(s.EndListed(t.Context(), "first"))
+	list, err := s.List(t.Context())
+	if err != nil || len(list) != 1 || list[0].ID != "second" {
+		t.Fatalf("got %+v, %v; want the second session", list, err)
+	}
+	s.must(s.EndListed(t.Context(), "ann@sso"))
+	s.expect("second", "")
 }

@@ -205,5 +205,10 @@ type Accounts interface {
 	AuditTrail(ctx context.Context, q access.Query) (access.Page, error)
 	// Directory returns the directory of a name, or nil, and the user's name there, which may be empty.
 	Directory(ctx context.Context, name string) (*access.Directory, string, error)
+	// NoteMember records a directory's answer about a user, and LastRole returns the role in the last one.
+	NoteMember(ctx context.Context, d *access.Directory, m access.Member)
+	LastRole(ctx context.Context, d *access.Directory, user string) (futago.Role, error)
+	// NoteToken records that a request had a token with an end date.
+	NoteToken(ctx context.Context, t futago.Token)
 	SingleSignOn() (sso.Service, error)
 }

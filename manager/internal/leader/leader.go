@@ -9,6 +9,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
@@ -45,6 +46,8 @@ type Host struct {
 	Agents    monitoring.Agents
 	Scheduler *scheduler.Scheduler
 	Courier   alerting.Courier
+	// Audit, if set, adds an entry to the audit trail.
+	Audit func(access.Entry)
 	// Free returns the free bytes of the data disk.
 	Free func() (uint64, error)
 	// KeepRuns is how long runs are kept if the retention policy does not say.
@@ -156,7 +159,7 @@ func (t *Term) tasks() []func(context.Context) {
 		h.ResealStarts,
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,
 		logins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Directories,
-		logins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Sessions,
+		logins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Audit: h.Audit}.Sessions,
 		h.Backups.Run,
 		env.Unless(safemode.Retention, t.Enforcer().Run),
 		expiry.SizeWarnings{Env: env, Alerts: t.Alerts, KeepRuns: h.KeepRuns}.Run,

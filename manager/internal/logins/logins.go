@@ -3,6 +3,7 @@ package logins
 
 import (
 	"context"
+	"reflect"
 	"slices"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
@@ -31,6 +33,8 @@ type Runner struct {
 	Env    task.Env
 	Keys   resource.Keys
 	Alerts alert.Sink
+	// Audit, if set, adds an entry to the audit trail.
+	Audit func(access.Entry)
 }
 
 // rounds calls round at intervals, and commits its signals.
@@ -84,7 +88,7 @@ func (r Runner) Directories(ctx context.Context) {
 			alerts.RetireGone(directoryFailing, alertfact.DirectoryRemoved.New(), func(name string) bool {
 				return slices.ContainsFunc(all, func(d access.Directory) bool { return d.Name == name })
 			})
-			return ctx.Err()
+			return access.ForgetMembers(ctx, r.Env.RecordLog(replica), r.Env.Expiry())
 		})
 	})
 }
@@ -120,19 +124,63 @@ func (r Runner) Sessions(ctx context.Context) {
 			Records: log, Keys: r.Keys, Now: r.Env.Now,
 			Write: func(ctx context.Context, fill func(*record.Batch) error) error { return sso.Write(ctx, log, fill) },
 		}}
+		reviewer.Ended = r.auditEnd
+		var test providerTest
 		return r.rounds(ctx, replica, providerFailing, func(alerts *task.Alerts) error {
 			review, err := reviewer.Round(ctx, r.Env.Expiry())
+			if err != nil {
+				return err
+			}
+			p, err := reviewer.Provider(ctx)
+			if err != nil {
+				return err
+			}
+			tested := p != nil && !p.SkipTest
+			if tested {
+				test.repeat(ctx, *p, r.Keys)
+			}
 			s := alert.System(providerFailing, "", alert.Warning, nil)
 			switch {
-			case err != nil:
+			case tested && test.outcome == peer.CredentialRefused:
+				alerts.Update(s.Saying(alertfact.ProviderRefusesClient.New(p.ClientID, fact.Output(test.cause))))
+			case tested && test.outcome != peer.Works:
+				alerts.Update(s.Saying(alertfact.ProviderUnavailable.New(fact.Output(test.cause))))
 			case review.Failure != "":
 				alerts.Update(s.Saying(alertfact.ProviderUnavailable.New(fact.Output(review.Failure))))
-			case review.Answered > 0:
+			case tested || review.Answered > 0:
 				alerts.Recover(s.Subject, alertfact.ProviderWorks.New())
 			case review.Sessions == 0:
 				alerts.Retire(s.Subject, alertfact.ProviderUnused.New())
 			}
-			return err
+			return ctx.Err()
 		})
 	})
+}
+
+func (r Runner) auditEnd(user, reason string) {
+	if r.Audit != nil {
+		r.Audit(access.Entry{At: r.Env.Now().UTC(), Who: user, Request: "session review", Outcome: access.Refused, Detail: reason})
+	}
+}
+
+// providerTest is the last test of the provider, which finds an expired secret while nobody is signed in.
+type providerTest struct {
+	settings sso.Provider
+	at       time.Time
+	outcome  peer.Outcome
+	cause    string
+}
+
+// repeat tests again if that is due, or the settings have changed.
+func (t *providerTest) repeat(ctx context.Context, p sso.Provider, keys resource.Keys) {
+	if time.Since(t.at) < directoryInterval && reflect.DeepEqual(p, t.settings) {
+		return
+	}
+	*t = providerTest{settings: p, at: time.Now()}
+	if err := resource.Open(&p, keys); err != nil {
+		t.outcome = peer.Silent
+		t.cause = err.Error()
+		return
+	}
+	t.outcome, t.cause = p.Health(ctx)
 }

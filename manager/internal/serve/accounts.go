@@ -2,9 +2,13 @@ package serve
 
 import (
 	"context"
+	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/access/sso"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/subject"
@@ -40,4 +44,43 @@ func (s Accounts) Directory(ctx context.Context, name string) (*access.Directory
 		err = resource.Open(d, s.Keys)
 	}
 	return d, login.User, err
+}
+
+// noteTimeout bounds how long a note may delay the request that causes it.
+const noteTimeout = time.Second
+
+// note commits what fill adds, if anything. It gives up soon, because a later request notes the same.
+func (s Accounts) note(ctx context.Context, sequence string, fill func(record.Reader, *record.Batch) error) {
+	replica, err := s.Env.Replica()
+	if err != nil || replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+		return
+	}
+	var news record.Batch
+	_, hasLeader := replica.Raft.Leader()
+	if !hasLeader || fill(replica.Records(), &news) != nil || len(news.Writes) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, noteTimeout)
+	defer cancel()
+	self := subject.Actor{Name: string(s.Env.Member), Proposal: task.NewID(), Local: true}
+	err = s.WriteRecords(ctx, self, sequence, func(b *record.Batch) error { return fill(replica.Records(), b) })
+	if err != nil {
+		s.Env.Log.Debug("a sign-in was not noted", "sequence", sequence, "err", err)
+	}
+}
+
+func (s Accounts) NoteMember(ctx context.Context, d *access.Directory, m access.Member) {
+	s.note(ctx, access.MemberSequence, func(r record.Reader, b *record.Batch) error { return d.Note(ctx, r, b, m, s.Env.Now()) })
+}
+
+func (s Accounts) LastRole(ctx context.Context, d *access.Directory, user string) (futago.Role, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return "", err
+	}
+	return d.LastRole(ctx, replica.Records(), user)
+}
+
+func (s Accounts) NoteToken(ctx context.Context, t futago.Token) {
+	s.note(ctx, access.TokenSequence, func(r record.Reader, b *record.Batch) error { return access.NoteToken(ctx, r, b, t, s.Env.Now()) })
 }

@@ -2,6 +2,7 @@
 package ssotest
 
 import (
+	"cmp"
 	"crypto/ed25519"
 	"crypto/rand"
 	"encoding/base64"
@@ -46,6 +47,8 @@ type State struct {
 	// DeviceUser approves each device code. It is "" while nobody has.
 	DeviceUser           string
 	NoRefreshToken, Down bool
+	// Refusal, if set, is the error code for a user who does not exist, with the status 500 as in Dex.
+	Refusal string
 }
 
 // Provider serves until its test ends. Codes and refresh tokens are valid for one use.
@@ -129,7 +132,7 @@ func (p *Provider) answer(r *http.Request) (status int, body string) {
 		return http.StatusUnauthorized, encode(map[string]string{"error": "invalid_client", "error_description": "wrong secret " + secret})
 	case r.URL.Path == "/device":
 		code := rand.Text()
-		p.grants[code] = grant{}
+		p.grants[code] = grant{challenge: cmp.Or(r.PostFormValue("code_challenge"), "is required")}
 		return http.StatusOK, `{"device_code":"` + code + `","user_code":"ABCD-EFGH","verification_uri":"` + p.URL + `/approve","interval":1}`
 	}
 	return p.token(r)
@@ -146,6 +149,9 @@ func (p *Provider) token(r *http.Request) (status int, body string) {
 	}
 	delete(p.grants, code)
 	groups, exists := p.state.Users[g.user]
+	if !exists && p.state.Refusal != "" {
+		return http.StatusInternalServerError, encode(map[string]string{"error": p.state.Refusal})
+	}
 	if !exists || g.challenge != "" && g.challenge != oauth2.S256ChallengeFromVerifier(r.PostFormValue("code_verifier")) {
 		return http.StatusBadRequest, `{"error":"invalid_grant"}`
 	}

@@ -1,0 +1,28 @@
+// Package peer says what the answers of neighbouring systems mean. No failure is ever good news.
+package peer
+
+// Outcome is what a failed exchange with a peer means.
+type Outcome int
+
+const (
+	// Works says that nothing has failed.
+	Works Outcome = iota
+	// Silent says that the peer does not answer, or is broken. What was known stays, and an alert names the peer.
+	Silent
+	// CredentialRefused is Silent because of a credential between the two, which the alert names.
+	CredentialRefused
+	// ItemRefused says that the peer refuses one user or item. Only that one ends.
+	ItemRefused
+)
+
+// OfOAuth returns the outcome of a failed request for a token. The error code decides, because
+// providers differ in their HTTP statuses. It is empty if the provider has sent none.
+func OfOAuth(code string) Outcome {
+	switch code {
+	case "invalid_client", "unauthorized_client":
+		return CredentialRefused
+	case "invalid_grant", "invalid_request", "access_denied", "interaction_required", "login_required", "consent_required":
+		return ItemRefused
+	}
+	return Silent
+}
