@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/manager/internal/enddates"
 	"github.com/futago/futago/manager/internal/expiry"
 )
 
@@ -75,6 +76,10 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	st.Budget = m.budget.Use(ctx, s.replica)
 	finding.AdviseText(st, catalog.Exceeded(st.Budget)...)
 	m.secrets.Report(ctx, s.replica, m.dir.Keys(), st)
+	ends, _ := enddates.Next(ctx, s.replica.Records()) // the replica's failure has its own finding
+	for _, end := range ends {
+		finding.Advise(st, end)
+	}
 	backups.Report(ctx, s.replica.Records(), st)
 	if st.ClusterVersion >= clusterversion.V2 {
 		if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {

@@ -125,6 +125,8 @@ type Signal struct {
 	Affects Affected
 	// Renews says that the problem has spread, which ends the alert's acknowledgement and its own silence.
 	Renews bool
+	// Sender is the caller that has posted the alert, if any.
+	Sender string
 	// Session is the ID of the job session that the signal reports, if any.
 	Session string
 	// Labels are those of an alert in the manner of Prometheus. Nil leaves an open alert's as they are.
@@ -231,6 +233,7 @@ type Alert struct {
 	DataChangedAt time.Time `json:"data_changed_at,omitzero" since:"4" doc:"When it last lost or regained its data without a change of priority."`
 	// ExpiresAt is when the alert resolves unless another problem signal arrives.
 	ExpiresAt time.Time `json:"expires_at,omitzero"`
+	Sender    string    `json:"sender,omitzero" since:"5" doc:"Who has posted it. It does not expire while that sender is silent or refused."`
 	// Problem is the last state before the recovery.
 	Problem    *Problem `json:"problem,omitempty"`
 	Worst      Priority `json:"worst,omitzero" since:"3" doc:"The worst priority that the alert has left for a better one while it was open."`

@@ -1,5 +1,8 @@
 package alert
 
+// CalendarExpiry is the alert of a calendar that is in use and ends. Its key is the calendar.
+const CalendarExpiry = "calendar-expiry"
+
 // BuiltIn names the alerts that Futago raises without a monitor or rule. A route that names
 // any other alert gets a warning. docs/built-in-alerts.md describes each.
 var BuiltIn = []string{
@@ -9,6 +12,7 @@ var BuiltIn = []string{
 	"agent-connection",
 	"archive-failed",
 	"backup-failed",
+	CalendarExpiry,
 	"certificate-expiry",
 	"channel-failing",
 	"clock-skew",
@@ -44,7 +48,9 @@ var BuiltIn = []string{
 	"rules-overloaded",
 	"safe-mode",
 	"secret-unreadable",
+	"sender-silent",
 	"task-panic",
+	"token-expiry",
 	"too-many-alerts",
 	"too-many-messages",
 	"too-many-monitors",

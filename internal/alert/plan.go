@@ -149,6 +149,7 @@ func (s *State) expire(a *Alert, now time.Time) {
 	case a.ExpiresAt.IsZero() || now.Before(a.ExpiresAt) || now.Before(s.ExpireFrom):
 	case a.Quiet():
 		s.close(a, now, Resolved, Signal{}.Saying(alertfact.Settled.New(flapQuiet)))
+	case s.awaitsSender(a, now):
 	default:
 		s.close(a, now, Expired, Signal{}.Saying(alertfact.Expired.New()))
 	}
@@ -315,7 +316,8 @@ func (p *policy) routesOf(a *Alert) (routes []*Route, closed string) {
 			continue
 		}
 		p.work += int64(4 + len(r.Channels)*(1+len(a.Notified)/4))
-		if p.operates(r.Calendar) {
+		reportsItsEnd := a.Priority == Critical && a.Subject == Subject{Source: FromSystem, Name: CalendarExpiry, Key: r.Calendar}
+		if p.operates(r.Calendar) || reportsItsEnd {
 			routes = append(routes, r)
 		} else {
 			closed = "route " + r.Name + " is outside calendar " + r.Calendar

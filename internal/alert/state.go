@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
@@ -34,6 +35,8 @@ type State struct {
 	Version clusterversion.Version
 	// ExpireFrom postpones expiry, so that a new leader's sources can report first.
 	ExpireFrom time.Time
+	// Senders returns the standing of one that posts alerts. It may be nil.
+	Senders func(name string) peer.Standing
 	// Alone says that this is one manager's own state. It has no heartbeats, and no alerts about channels.
 	Alone bool
 
@@ -260,6 +263,9 @@ func (s *State) signal(now time.Time, sig Signal) {
 	a.say(sig)
 	a.NoData, a.Event, a.ExpiresAt = sig.NoData, sig.Event, time.Time{}
 	a.Exceeded, a.Exact, a.Detail, a.Unit, a.Healthy = sig.Exceeded, sig.Exact, sig.Detail, sig.Unit, false
+	if s.Version >= clusterversion.V5 {
+		a.Sender = sig.Sender
+	}
 	a.Count++
 	if sig.Expire > 0 {
 		a.ExpiresAt = now.Add(sig.Expire)

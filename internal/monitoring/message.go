@@ -103,3 +103,10 @@ func (b breach) side() *fact.Kind {
 	}
 	return alertfact.Above
 }
+
+// Saying returns the item with the message of a problem that the leader has found itself.
+func (i Item) Saying(said *futago.Fact) Item {
+	i.Message = fact.Text(said)
+	i.said = said
+	return i
+}

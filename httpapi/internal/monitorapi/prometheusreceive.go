@@ -40,7 +40,7 @@ func (a receiver) mount(r chi.Router) {
 	r.With(a.onlyWriteVersion1).Post("/prometheus/api/v1/write", write)
 	r.Post("/api/v2/alerts", a.receive(PostAlertsRoute, maxPostedBytes, http.StatusOK, func(ctx context.Context, to promalert.Receiver, body []byte) error {
 		valid, refused := promalert.ParsePosted(body)
-		return cmp.Or(to.Post(ctx, valid), refused)
+		return cmp.Or(to.Post(ctx, a.Caller(ctx).Name, valid), refused)
 	}))
 }
 

@@ -26,3 +26,13 @@ func OfOAuth(code string) Outcome {
 	}
 	return Silent
 }
+
+// Standing is what is known of a peer that sends data.
+type Standing struct {
+	Outcome Outcome
+	// Awaited says that its data may be missing although it has not failed: it is late, or has only just resumed.
+	Awaited bool
+}
+
+// Current reports whether the absence of something from its data is evidence.
+func (s Standing) Current() bool { return s == Standing{} }

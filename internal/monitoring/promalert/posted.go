@@ -110,5 +110,5 @@ func (p *Posted) Signal(nodes *repository.Index, now time.Time) alert.Signal {
 type Receiver interface {
 	Write(ctx context.Context, sender string, series exposition.Packed) error
 	DeleteSeries(ctx context.Context, ids []uint32) error
-	Post(ctx context.Context, alerts []Posted) error
+	Post(ctx context.Context, sender string, alerts []Posted) error
 }

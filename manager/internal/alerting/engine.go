@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
@@ -31,6 +32,8 @@ type Engine struct {
 	inputs  chan submission
 	results chan alert.Attempt
 	wake    chan struct{}
+	// Senders is [alert.State.Senders]. It is set before Run.
+	Senders func(name string) peer.Standing
 	// Open and Queued count open alerts and queued messages.
 	Open, Queued atomic.Int64
 	// RefusedPosts changes whenever an alert of a Prometheus server finds no space.
@@ -106,6 +109,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 	close(always)
 	cfg, clock := new(config), newClock(e.env)
 	state.ExpireFrom = e.now().Add(expiryGrace)
+	state.Senders = e.Senders
 	for {
 		if cfg, err = e.refresh(ctx, replica, cfg, state); err != nil {
 			return err

@@ -36,7 +36,7 @@ const (
 // alertNames are those that last until this task ends them.
 var alertNames = []string{
 	redundancy, diskSpace, clockSkew, clockJump, agentClock, agentConflict, addressTaken,
-	certificateExpiry, credentialsRejected, safeMode, taskPanic,
+	credentialsRejected, safeMode, taskPanic,
 }
 
 // Runner raises the alerts about the cluster.
@@ -112,7 +112,7 @@ func (w *watch) checkStatus(ctx context.Context, now time.Time) error {
 	w.addresses(st)
 	w.resets(st)
 	w.streams(st)
-	return errors.Join(w.certificates(ctx), w.agentClocks(ctx))
+	return w.agentClocks(ctx)
 }
 
 // round checks what is cheap to ask, and commits.

@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/clusteralerts"
 	"github.com/futago/futago/manager/internal/coordinator"
+	"github.com/futago/futago/manager/internal/enddates"
 	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/manager/internal/forwarding"
 	"github.com/futago/futago/manager/internal/guests"
@@ -34,6 +35,7 @@ import (
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/scans"
 	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/manager/internal/senders"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/triggerrunner"
 )
@@ -77,6 +79,7 @@ type Term struct {
 	Calls    *calls.Registry
 	Guests   *guests.Registry
 	Samples  *history.Recorder
+	Senders  *senders.Watch
 	Remote   *remote.Runner
 	Balancer *balancer.Balancer
 	Triggers *triggerrunner.Runner
@@ -90,6 +93,9 @@ type Term struct {
 func New(ctx context.Context, h Host) *Term {
 	t := &Term{SignIns: &signin.Gate{Alerts: true}, Alerts: alerting.New(h.Env, h.Courier)}
 	ctx = t.SignIns.With(ctx, signin.Routine)
+	t.Senders = senders.New(h.Env, t.Alerts)
+	t.Alerts.Senders = t.Senders.Standing
+	h.Monitors.Senders = t.Senders
 	t.Triggers = triggerrunner.New(h.Env, h.Scheduler, h.Agents.News)
 	t.Triggers.Alerts = t.Alerts
 	t.Guests = guests.New(ctx, h.Env, t.Alerts)
@@ -160,6 +166,8 @@ func (t *Term) tasks() []func(context.Context) {
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,
 		logins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Directories,
 		logins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Audit: h.Audit}.Sessions,
+		t.Senders.Run,
+		enddates.Runner{Env: env, Alerts: t.Alerts}.Run,
 		h.Backups.Run,
 		env.Unless(safemode.Retention, t.Enforcer().Run),
 		expiry.SizeWarnings{Env: env, Alerts: t.Alerts, KeepRuns: h.KeepRuns}.Run,

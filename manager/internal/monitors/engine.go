@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/manager/internal/senders"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -39,6 +40,8 @@ type Options struct {
 	Memory func(bytes int)
 	// History, if set, receives every numeric result.
 	History monitoring.History
+	// Senders, if set, says whose pushed samples are current.
+	Senders *senders.Watch
 	// Checker, if set, replaces the checks that use the network.
 	Checker func(*monitoring.Check, *futago.Node) monitoring.Checker
 }

@@ -178,7 +178,7 @@ func registeredInKey(nodes *repository.Index, key string) futago.FacilityID {
 	return ""
 }
 
-// needingSamples keeps a query's alert open if its series has left the result while a scrape that
+// needingSamples keeps a query's alert open if its series has left the result while a scrape or sender that
 // may feed it is silent. That is no evidence of a recovery.
 func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitoring.Checker {
 	return func(ctx context.Context) monitoring.Result {
@@ -199,7 +199,10 @@ func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitori
 			silent = e.silentScrapes(e.config.Load())
 		}
 		e.mu.Unlock()
-		var kept monitoring.Result
+		kept, gone, err := e.awaitingSenders(ctx, in, gone)
+		if err != nil {
+			return monitoring.Unknown(err.Error())
+		}
 		for _, v := range gone {
 			scrape := feeder(silent, in, e.config.Load().nodes, v)
 			if scrape == nil {

@@ -39,6 +39,7 @@ func (s Monitors) PrometheusReceiver() (promalert.Receiver, error) {
 }
 
 func (p prometheusReceiver) Write(ctx context.Context, sender string, series exposition.Packed) error {
+	p.Senders.Heard(sender, true)
 	return p.Samples.WriteSeries(ctx, monitoring.SeriesSet{
 		Series: series, Owner: samples.SenderPrefix + sender,
 		NodeOf: func(labels exposition.Labels) futago.FacilityID { return promalert.Registered(p.nodes, labels) },
@@ -50,12 +51,14 @@ func (p prometheusReceiver) DeleteSeries(ctx context.Context, ids []uint32) erro
 	return p.Samples.Delete(ctx, ids)
 }
 
-func (p prometheusReceiver) Post(ctx context.Context, list []promalert.Posted) error {
+func (p prometheusReceiver) Post(ctx context.Context, sender string, list []promalert.Posted) error {
+	p.Senders.Heard(sender, false)
 	refused := p.Alerts.RefusedPosts.Load()
 	for part := range slices.Chunk(list, alert.MaxSignals) {
 		signals := make([]alert.Signal, len(part))
 		for i := range part {
 			signals[i] = part[i].Signal(p.nodes, p.env.Now())
+			signals[i].Sender = sender
 		}
 		if err := p.Alerts.Submit(ctx, alert.Input{Signals: signals}); err != nil {
 			return futago.Errorf(futago.CodeUnavailable, "the alerts may not have been committed").WithAction("retry").Wrap(err)

@@ -1,0 +1,233 @@
+// Package senders watches the systems that push samples and alerts, so that their silence is
+// never taken for a recovery. The alert of an expired token belongs to package enddates.
+package senders
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"iter"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/host/peer"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+const (
+	silentAlert = "sender-silent"
+	interval    = 5 * time.Second
+	// A sender is steady once it has sent samples for steadyAfter, with no pause over steadyPause.
+	steadyAfter = 5 * time.Minute
+	steadyPause = 2 * time.Minute
+	// silentAfter is below the 5 minutes for which a query still sees a sample.
+	silentAfter = 3 * time.Minute
+	// catchUp is how long a sender that resumes may need to send its backlog and its alerts.
+	catchUp = 2 * time.Minute
+	// minLate is the shortest pause after which a steady sender is awaited.
+	minLate    = 15 * time.Second
+	maxSenders = 1000
+)
+
+// steadySender is the record of a steady sender, by its name. It is written from cluster version 5.
+type steadySender struct {
+	Name string `json:"name"`
+	// Silent says that its alert was raised. If that is closed, an operator has retired the sender.
+	Silent bool `json:"silent,omitempty"`
+}
+
+const steadySenders record.Class[steadySender] = "steady sender"
+
+// contact is what one leader has received from a sender.
+type contact struct {
+	// first and last bound its current run of samples, and pause is the longest within that.
+	first, last time.Time
+	pause       time.Duration
+	// accepted is the date of its last request, and resumed when that first followed a failure.
+	accepted, resumed time.Time
+}
+
+// Watch belongs to one leadership term. Its methods are safe for concurrent use.
+type Watch struct {
+	env   task.Env
+	sink  alert.Sink
+	began time.Time
+
+	mu       sync.Mutex
+	contacts map[string]contact
+	steady   map[string]steadySender // nil until it is read
+	refused  map[string]time.Time    // when the expired token of a sender was first refused
+}
+
+// New creates the watch of a term.
+func New(env task.Env, sink alert.Sink) *Watch {
+	return &Watch{env: env, sink: sink, began: time.Now(), contacts: map[string]contact{}}
+}
+
+// Heard notes an accepted request, which had samples or alerts.
+func (w *Watch) Heard(name string, samples bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	c, known := w.contacts[name]
+	_, steady := w.steady[name]
+	if !known && !steady && len(w.contacts) >= maxSenders {
+		return
+	}
+	now := time.Now()
+	if w.standing(name).Outcome != peer.Works {
+		c.resumed = now
+	}
+	c.accepted = w.env.Now()
+	if samples {
+		c.pause = max(c.pause, now.Sub(c.last))
+		if c.pause > steadyPause {
+			c.first = now
+			c.pause = 0
+		}
+		c.last = now
+	}
+	w.contacts[name] = c
+}
+
+// Standing says whether the data of a sender is current.
+func (w *Watch) Standing(name string) peer.Standing {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.standing(name)
+}
+
+func (w *Watch) standing(name string) peer.Standing {
+	c := w.contacts[name]
+	stored, steady := w.steady[name]
+	quiet := min(time.Since(c.last), time.Since(w.began))
+	switch {
+	case w.refused[name].After(c.accepted):
+		return peer.Standing{Outcome: peer.CredentialRefused}
+	case steady && quiet > silentAfter, stored.Silent && c.last.IsZero():
+		return peer.Standing{Outcome: peer.Silent}
+	}
+	late := steady && time.Since(c.last) > max(minLate, c.pause*3/2)
+	return peer.Standing{Awaited: w.steady == nil || late || time.Since(c.resumed) < catchUp}
+}
+
+// AllCurrent reports whether no sender has failed or is awaited.
+func (w *Watch) AllCurrent() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, names := range []iter.Seq[string]{maps.Keys(w.contacts), maps.Keys(w.steady), maps.Keys(w.refused)} {
+		for name := range names {
+			if !w.standing(name).Current() {
+				return false
+			}
+		}
+	}
+	return w.steady != nil
+}
+
+// Run works until ctx is done.
+func (w *Watch) Run(ctx context.Context) {
+	w.env.Loop(ctx, "senders", func(ctx context.Context, r *task.Replica) error {
+		if err := w.load(ctx, r); err != nil {
+			return err
+		}
+		if r.Machine.Version(private.Key{}) >= clusterversion.V5 {
+			if err := w.review(ctx, r); err != nil {
+				return err
+			}
+		}
+		task.Sleep(ctx, task.Beat(interval))
+		return nil
+	})
+}
+
+func (w *Watch) load(ctx context.Context, r *task.Replica) error {
+	list, err := steadySenders.Scan(ctx, r.Records(), record.Range{})
+	if err != nil {
+		return err
+	}
+	uses, err := r.Records().Scan(ctx, string(access.TokenUses), record.Range{})
+	if err != nil {
+		return err
+	}
+	refused := map[string]time.Time{}
+	for _, d := range uses {
+		var use access.TokenUse
+		if err := json.Unmarshal(d.Value, &use); err != nil {
+			return err
+		}
+		t, exists := r.Machine.Token(d.Name)
+		name := access.TokenCaller(t)
+		if exists && !use.Refused.IsZero() && use.Refused.After(refused[name]) {
+			refused[name] = use.Refused
+		}
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for name := range w.refused {
+		if refused[name].IsZero() { // its token was removed, and the next one may be about to arrive
+			c := w.contacts[name]
+			c.resumed = time.Now()
+			w.contacts[name] = c
+		}
+	}
+	w.refused = refused
+	w.steady = map[string]steadySender{}
+	for _, s := range list {
+		w.steady[s.Name] = s
+	}
+	return nil
+}
+
+// review commits each change of a sender's record together with its alert.
+func (w *Watch) review(ctx context.Context, r *task.Replica) (err error) {
+	alerts := task.NewAlerts(w.sink, silentAlert)
+	// Only this goroutine writes w.steady.
+	if slices.ContainsFunc(slices.Collect(maps.Values(w.steady)), func(s steadySender) bool { return s.Silent }) {
+		alerts, err = r.Alerts(ctx, w.sink, silentAlert)
+		if err != nil {
+			return err
+		}
+	}
+	b, err := w.changes(alerts)
+	if err != nil {
+		return err
+	}
+	return alerts.Commit(ctx, b.Writes...)
+}
+
+func (w *Watch) changes(alerts *task.Alerts) (b record.Batch, err error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for name, s := range w.steady {
+		problem := alert.System(silentAlert, name, alert.Critical, alertfact.SenderSilent.New(name))
+		c := w.contacts[name]
+		switch {
+		case len(b.Writes) >= alert.MaxSignals:
+		case s.Silent && time.Since(c.last) < silentAfter:
+			alerts.Recover(problem.Subject, alertfact.SenderWorks.New())
+			err = errors.Join(err, steadySenders.Put(&b, name, steadySender{Name: name}))
+		case s.Silent && !alerts.IsOpen(problem.Subject):
+			steadySenders.Delete(&b, name)
+			delete(w.contacts, name)
+		case !s.Silent && w.standing(name).Outcome == peer.Silent:
+			alerts.Send(problem)
+			err = errors.Join(err, steadySenders.Put(&b, name, steadySender{name, true}))
+		}
+	}
+	for name, c := range w.contacts {
+		_, steady := w.steady[name]
+		fits := len(b.Writes) < alert.MaxSignals && len(w.steady)+len(b.Writes) < maxSenders
+		if !steady && fits && c.last.Sub(c.first) >= steadyAfter {
+			err = errors.Join(err, steadySenders.Put(&b, name, steadySender{Name: name}))
+		}
+	}
+	return b, err
+}
