@@ -58,13 +58,20 @@ func (c *Channel) compose(m alert.Message) (*letter, error) {
 }
 
 // headline chooses the alert for the default subject from a list that starts with the worst.
-// The subject must not say OVER while a problem is open, or OK unless everything has recovered.
+// The subject must not say ACKNOWLEDGED or OVER while another problem is open, or OK unless everything has recovered.
 func headline(list []alert.Notice) int {
-	i := slices.IndexFunc(list, func(n alert.Notice) bool { return n.Priority.Rank() > 0 && !n.Over() })
-	if i < 0 {
-		i = slices.IndexFunc(list, func(n alert.Notice) bool { return n.Label() != alert.OK })
+	open := func(n alert.Notice) bool { return n.Priority.Rank() > 0 && !n.Over() }
+	for _, heads := range []func(alert.Notice) bool{
+		func(n alert.Notice) bool { return open(n) && n.Reason != alert.Acknowledged },
+		open,
+		func(n alert.Notice) bool { return n.Label() != alert.OK },
+	} {
+		i := slices.IndexFunc(list, heads)
+		if i >= 0 {
+			return i
+		}
 	}
-	return max(i, 0)
+	return 0
 }
 
 func (l *letter) language() language {

@@ -67,27 +67,21 @@ func (w *Webhook) validate() error {
 }
 
 func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
-	body := w.Body
 	switch w.Preset {
 	case pagerDuty:
 		return w.page(ctx, l)
 	case amPreset:
 		return post(ctx, w.Endpoint, l, amMessageOf(&l.Message))
-	case "teams":
-		body, l.Text = fmt.Sprintf(teamsBody, ""), cut(l.Text, maxChatText)
-		if l.Alert.Link != "" {
-			actions := fmt.Sprintf(teamsLink, l.language().word(openLink), "Link")
-			if l.Alert.AckLink != "" {
-				actions += "," + fmt.Sprintf(teamsLink, l.language().word(ackLink), "AckLink")
-			}
-			body = fmt.Sprintf(teamsBody, `,"actions":[`+actions+`]`)
-		}
-	case slack:
-		body, l.Text = fmt.Sprintf(slackBody, l.channel.Subject+l.channel.Text != ""), cut(l.Subject+"\n"+l.Text, maxChatText)
+	case "teams", slack:
+		return w.chat(ctx, l)
 	}
-	if body == "" {
+	if w.Body == "" {
 		return post(ctx, w.Endpoint, l, l.Message)
 	}
+	return w.postRendered(ctx, l, w.Body)
+}
+
+func (w *Webhook) postRendered(ctx context.Context, l *letter, body string) error {
 	doc, err := l.renderJSON(body)
 	if err != nil {
 		return &Failure{Err: err, Permanent: true}

@@ -27,6 +27,11 @@ var (
 		Japanese:       "パスワードの有効期限が切れているか、変更が必要です",
 		JapaneseAdvice: "ディレクトリで変更してください",
 	})
+	UnnamedAlerts = fact.Declare(fact.Kind{
+		Code: "unnamed-alerts", Params: "count",
+		English:  "and {count} more; see futago alerts",
+		Japanese: "ほか {count} 件。futago alerts を確認してください",
+	})
 	SenderSilent = fact.Declare(fact.Kind{
 		Code: "sender-silent", Params: "sender",
 		English:        "{sender} has stopped sending samples, so the alerts that depend on it stay open without data",

@@ -1,0 +1,88 @@
+package notify
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago/internal/fact/alertfact"
+)
+
+const (
+	// maxChatPosts is how many posts one message may become.
+	maxChatPosts = 5
+	// maxChatLine bounds what such a post says of one alert.
+	maxChatLine = 160
+)
+
+// chatPost is one post, with the parts of the message that it completes.
+type chatPost struct {
+	text  string
+	parts []string
+}
+
+// chat sends a message to Slack or Teams. One that is too long becomes a line for each alert.
+func (w *Webhook) chat(ctx context.Context, l *letter) error {
+	if len(l.Alerts) == 1 || len(l.Subject)+1+len(l.Text) <= maxChatText {
+		return w.postChat(ctx, *l, l.Text)
+	}
+	done := slices.Clone(l.Done)
+	for _, p := range l.chatPosts() {
+		if !slices.ContainsFunc(p.parts, func(part string) bool { return !slices.Contains(l.Done, part) }) {
+			continue
+		}
+		if err := w.postChat(ctx, *l, p.text); err != nil {
+			f, ok := errors.AsType[*Failure](err)
+			if !ok {
+				f = &Failure{Err: err}
+			}
+			f.Done = done
+			return f
+		}
+		done = append(done, p.parts...)
+	}
+	return nil
+}
+
+// chatPosts names as many alerts as fit, and counts the rest.
+func (l *letter) chatPosts() []chatPost {
+	space := maxChatText - len(l.Subject) - maxChatLine // the last line may count the rest
+	posts := []chatPost{{}}
+	unnamed := 0
+	for _, n := range l.language().translated(l.Alerts) {
+		name := fmt.Sprintf("[%s] %s", strings.ToUpper(l.language().word(string(n.Label()))), oneLine(n.Title()))
+		line := cut(name+": "+oneLine(n.Message), max(maxChatLine, len(name)+len(": …"))) + "\n"
+		if len(posts[len(posts)-1].text)+len(line) > space && len(posts) < maxChatPosts {
+			posts = append(posts, chatPost{})
+		}
+		last := &posts[len(posts)-1]
+		last.parts = append(last.parts, n.Part())
+		if len(last.text)+len(line) > space {
+			unnamed++
+		} else {
+			last.text += line
+		}
+	}
+	if unnamed > 0 {
+		posts[len(posts)-1].text += l.language().facts.Text(alertfact.UnnamedAlerts.New(unnamed))
+	}
+	return posts
+}
+
+func (w *Webhook) postChat(ctx context.Context, l letter, text string) error {
+	if w.Preset == slack {
+		l.Text = cut(l.Subject+"\n"+text, maxChatText)
+		return w.postRendered(ctx, &l, fmt.Sprintf(slackBody, l.channel.Subject+l.channel.Text != ""))
+	}
+	l.Text = cut(text, maxChatText)
+	if l.Alert.Link == "" {
+		return w.postRendered(ctx, &l, fmt.Sprintf(teamsBody, ""))
+	}
+	actions := fmt.Sprintf(teamsLink, l.language().word(openLink), "Link")
+	if l.Alert.AckLink != "" {
+		actions += "," + fmt.Sprintf(teamsLink, l.language().word(ackLink), "AckLink")
+	}
+	return w.postRendered(ctx, &l, fmt.Sprintf(teamsBody, `,"actions":[`+actions+`]`))
+}
