@@ -6,11 +6,12 @@ import (
 
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/manager/internal/alerting"
 )
 
 // sender returns what sends notifications from this manager.
 func (m *Manager) sender() *notify.Sender {
-	return &notify.Sender{StartJob: m.jobScheduler().StartOnce}
+	return &notify.Sender{StartJob: m.jobScheduler().StartOnce, Replaced: alerting.Tokens{Env: m.taskEnv(), Keys: m.dir.Keys()}}
 }
 
 // consoleURL is where the links in messages lead: to the floating address, which outlives

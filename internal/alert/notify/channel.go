@@ -171,6 +171,8 @@ type Sender struct {
 	StartJob func(ctx context.Context, key string, start futago.JobStart, trigger futago.JobTrigger) error
 	// Dial, if set, replaces the network, and with it proxies and implicit TLS outside HTTP.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
+	// Replaced, if set, keeps the refresh tokens that providers issue in place of the configured ones.
+	Replaced TokenStore
 
 	mu     sync.Mutex
 	tokens map[string]cachedToken // by channel

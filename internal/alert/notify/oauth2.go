@@ -26,9 +26,19 @@ type OAuth2 struct {
 	Scopes       []string        `json:"scopes,omitempty"`
 }
 
+// TokenStore has the successor of each configured refresh token, for both managers.
+type TokenStore interface {
+	// Newest returns "" for a token that was never replaced.
+	Newest(ctx context.Context, configured string) string
+	// Replace reports whether the successor was stored.
+	Replace(ctx context.Context, configured, successor string) bool
+}
+
 type cachedToken struct {
 	settings *OAuth2
 	token    *oauth2.Token
+	// unsaved says that only this manager knows the refresh token.
+	unsaved bool
 }
 
 // token returns a valid access token, from the cache if possible.
@@ -37,7 +47,11 @@ func (s *Sender) token(ctx context.Context, c *Channel, o *OAuth2) (string, erro
 	cached := s.tokens[c.Name]
 	s.mu.Unlock()
 	if !reflect.DeepEqual(cached.settings, o) {
-		cached.token = &oauth2.Token{RefreshToken: string(o.RefreshToken)}
+		cached = cachedToken{token: &oauth2.Token{RefreshToken: string(o.RefreshToken)}}
+	}
+	shared := s.Replaced != nil && o.RefreshToken != ""
+	if shared && !cached.unsaved && !cached.token.Valid() {
+		cached.token = &oauth2.Token{RefreshToken: cmp.Or(s.Replaced.Newest(ctx, string(o.RefreshToken)), cached.token.RefreshToken)}
 	}
 	ctx = context.WithValue(ctx, oauth2.HTTPClient, s.httpClient(c))
 	id, secret := o.ClientID, string(o.ClientSecret)
@@ -54,12 +68,15 @@ func (s *Sender) token(ctx context.Context, c *Channel, o *OAuth2) (string, erro
 		req, _ := http.NewRequestWithContext(ctx, http.MethodPost, o.TokenURL, nil) // the URL is valid
 		return "", proxyerr.Wrap(s.httpClient(c), req, err)
 	}
+	if shared && (cached.unsaved || token.RefreshToken != cached.token.RefreshToken) {
+		cached.unsaved = !s.Replaced.Replace(ctx, string(o.RefreshToken), token.RefreshToken)
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.tokens == nil {
 		s.tokens = map[string]cachedToken{}
 	}
-	s.tokens[c.Name] = cachedToken{o, token}
+	s.tokens[c.Name] = cachedToken{o, token, cached.unsaved}
 	return token.AccessToken, nil
 }
 
@@ -68,6 +85,6 @@ func (s *Sender) dropToken(c *Channel) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if cached, ok := s.tokens[c.Name]; ok {
-		s.tokens[c.Name] = cachedToken{cached.settings, &oauth2.Token{RefreshToken: cached.token.RefreshToken}}
+		s.tokens[c.Name] = cachedToken{cached.settings, &oauth2.Token{RefreshToken: cached.token.RefreshToken}, cached.unsaved}
 	}
 }
