@@ -593,6 +593,9 @@ components:
           format: int64
           minimum: 0
           type: integer
+        sender:
+          description: Who has posted it. It does not expire while that sender is silent or refused.
+          type: string
         session:
           description: The job session that the message is about.
           type: string
@@ -10564,9 +10567,34 @@ components:
         - name
         - role
       type: object
+    SsoListed:
+      properties:
+        expires:
+          format: date-time
+          type: string
+        id:
+          type: string
+        role:
+          description: admin, operator, viewer, or the names of custom roles, separated by commas.
+          type: string
+        started:
+          format: date-time
+          type: string
+        user:
+          type: string
+      required:
+        - id
+        - user
+        - role
+        - started
+        - expires
+      type: object
     SsoProvider:
       additionalProperties: false
       properties:
+        ask_consent:
+          description: Ask for consent at each sign-in, for a provider that otherwise issues no refresh token.
+          type: boolean
         ca:
           description: "PEM. Default: the system's CAs."
           type: string
@@ -22945,6 +22973,129 @@ paths:
         "507":
           $ref: "#/components/responses/Problem"
       summary: Set one oidc
+      tags:
+        - accounts
+      x-futago-role: admin
+  /api/v1/oidc-sessions:
+    get:
+      description: The oldest first. Requires the role admin.
+      operationId: list-oidc-sessions
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Start after this name or ID.
+          in: query
+          name: after
+          schema:
+            type: string
+        - description: Page size. The default is all objects.
+          in: query
+          name: limit
+          schema:
+            maximum: 10000
+            minimum: 1
+            type: integer
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/SsoListed"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the sessions of single sign-on
+      tags:
+        - accounts
+      x-futago-role: admin
+  /api/v1/oidc-sessions/{id}:
+    delete:
+      description: The user can sign in again while the provider allows it. Requires the role admin.
+      operationId: end-oidc-session
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Of a session, or the name of a user for all of that user's sessions.
+          in: path
+          name: id
+          required: true
+          schema:
+            description: Of a session, or the name of a user for all of that user's sessions.
+            maxLength: 400
+            type: string
+      responses:
+        "204":
+          description: No Content
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: End sessions of single sign-on
       tags:
         - accounts
       x-futago-role: admin
