@@ -2,6 +2,7 @@ package manager
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -25,15 +26,31 @@ func (s clusterService) Purge(ctx context.Context, a subject.Actor, req retentio
 		return res, err
 	}
 	s.m.space.beginPurge()
-	ses, err := s.m.awaitLeader(ctx)
-	if err != nil {
-		return res, err
+	res, err = s.purgeOnce(ctx, req)
+	if errors.Is(err, errSessionOver) { // it was already stopping for lack of space
+		res, err = s.purgeOnce(ctx, req)
 	}
-	enforcer := expiry.Enforcer{Env: s.m.taskEnv(), Free: func() (uint64, error) { return freeBytes(s.m.dir.Path()) }}
-	res, err = enforcer.Purge(ctx, ses.replica, req)
 	if res.Events > 0 && !req.DryRun {
 		s.m.reports.report("purge", futago.SeverityNotice,
 			fmt.Sprintf("%s purged %d events from before %s", a.Name, res.Events, req.Before.UTC().Format(time.RFC3339)))
+	}
+	return res, err
+}
+
+var errSessionOver = errors.New("the manager was stopping")
+
+// purgeOnce wraps errSessionOver if the session ended before anything was done.
+func (s clusterService) purgeOnce(ctx context.Context, req retention.PurgeRequest) (retention.PurgeResult, error) {
+	ses, err := s.m.awaitLeader(ctx)
+	if err != nil {
+		return retention.PurgeResult{}, err
+	}
+	enforcer := expiry.Enforcer{Env: s.m.taskEnv(), Free: func() (uint64, error) { return freeBytes(s.m.dir.Path()) }}
+	res, err := enforcer.Purge(ctx, ses.replica, req)
+	current, _ := s.m.session() // nil while it is stopped
+	deleted := res.Events > 0 && !req.DryRun
+	if err != nil && current != ses && !deleted {
+		err = errors.Join(err, errSessionOver)
 	}
 	return res, err
 }

@@ -56,8 +56,14 @@ func (p *prometheus) send(length time.Duration, failed float64) {
 func (p *prometheus) expect(name, want string) {
 	p.Helper()
 	var got []string
-	for _, n := range p.ops.Notices(name) {
-		got = append(got, string(n.Label())+map[bool]string{true: "?"}[n.NoData])
+	seen := map[string]bool{} // a new leader may repeat a message, with its ID
+	for _, m := range p.ops.Accepted() {
+		for _, n := range m.Alerts {
+			if n.Name == name && !seen[m.ID] {
+				got = append(got, string(n.Label())+map[bool]string{true: "?"}[n.NoData])
+			}
+		}
+		seen[m.ID] = true
 	}
 	if strings.Join(got, " ") != want {
 		p.Errorf("%s: got %q, want %q", name, got, want)
