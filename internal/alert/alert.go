@@ -131,6 +131,8 @@ type Signal struct {
 	Session string
 	// Labels are those of an alert in the manner of Prometheus. Nil leaves an open alert's as they are.
 	Labels map[string]string
+	// Annotations accompany Labels. Nil leaves them as they are.
+	Annotations map[string]string
 }
 
 // SignalKind is what a signal does to an open alert.
@@ -211,8 +213,10 @@ type Alert struct {
 	Session  string       `json:"session,omitzero" since:"4" doc:"The job session that the message is about."`
 	// Labels are stored only if they are Prometheus's; see [Alert.AllLabels].
 	Labels map[string]string `json:"labels,omitzero" since:"4" doc:"Prometheus's labels, or else alertname, node, severity and the node's variables."`
-	NoData bool              `json:"no_data,omitempty"`
-	Event  uint64            `json:"event,omitempty"`
+	// Annotations is nil unless the alert was raised with Labels at cluster version 5 or later.
+	Annotations map[string]string `json:"annotations,omitzero" since:"5" doc:"Prometheus's annotations."`
+	NoData      bool              `json:"no_data,omitempty"`
+	Event       uint64            `json:"event,omitempty"`
 	// Exceeded is absent, rather than empty, if an older release wrote the alert last. Such a
 	// leader drops the field when it rewrites the alert, so it is never out of date.
 	Exceeded []string `json:"exceeded,omitzero" doc:"The metrics of a monitor that are beyond a threshold and have not recovered."`
@@ -313,6 +317,7 @@ type Notified struct {
 	At       time.Time `json:"at"`
 	NoData   bool      `json:"no_data,omitzero" since:"4"`
 	Owner    string    `json:"owner,omitzero" since:"4" doc:"Who had acknowledged the alert by then."`
+	Group    string    `json:"group,omitzero" since:"5" doc:"The key of its group, if the receiver keeps an incident for each."`
 	// Repeats says which occurrence it was about.
 	Repeats uint64 `json:"repeats,omitzero" since:"3"`
 	// Delivery is the number of its message.
@@ -431,6 +436,8 @@ type Message struct {
 	Only []string `json:"-"`
 	// ValidUntil, if set, is a time before which a receiver that forgets gets its open alerts again.
 	ValidUntil time.Time `json:"-"`
+	// Groups is set for a channel with [Traits.Grouped].
+	Groups Groups `json:"-"`
 }
 
 // The statuses of a message. It is Resolved if all its alerts are, "removed" if they are closed but not all resolved,
@@ -468,8 +475,11 @@ type Notice struct {
 	Detail   string       `json:"detail,omitzero" since:"3"`
 	Unit     string       `json:"unit,omitzero" since:"3"`
 	// Labels are stored only if they are Prometheus's; see [Notice.AllLabels].
-	Labels map[string]string `json:"labels,omitzero" since:"4"`
-	Owner  string            `json:"owner,omitzero" since:"4" doc:"Who has acknowledged it."`
+	Labels      map[string]string `json:"labels,omitzero" since:"4"`
+	Annotations map[string]string `json:"annotations,omitzero" since:"5"`
+	// Group is that of [Notified].
+	Group string `json:"group,omitzero" since:"5"`
+	Owner string `json:"owner,omitzero" since:"4" doc:"Who has acknowledged it."`
 	// ChangedAt is when the reported occurrence, change of priority or end took place; see [Notice.At].
 	ChangedAt time.Time `json:"changed_at,omitzero" since:"3"`
 	// EndedAt is set in a recovery or removal, and if the problem is already over.

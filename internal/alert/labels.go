@@ -19,24 +19,39 @@ const (
 	LabelSeverity = "severity"
 )
 
-// MaxLabelBytes limits the labels of an alert, so that a full batch fits into one log entry.
+// MaxLabelBytes limits the labels and annotations of an alert, so that a full batch fits into one log entry.
 const MaxLabelBytes = 4096
 
 // boundLabels returns the labels that fit into MaxLabelBytes. The short ones, which routes select
 // by, are taken first. As in Prometheus, an empty value is no label.
 func boundLabels(labels map[string]string) map[string]string {
+	return boundPairs(labels, MaxLabelBytes)
+}
+
+// boundAnnotations returns the annotations that fit into MaxLabelBytes beside the labels.
+func boundAnnotations(annotations, labels map[string]string) map[string]string {
+	free := MaxLabelBytes
+	for name, value := range labels {
+		free -= textSize(name) + textSize(value) + pairBytes
+	}
+	return boundPairs(annotations, free)
+}
+
+const pairBytes = len(`"":"",`)
+
+func boundPairs(labels map[string]string, free int) map[string]string {
 	if labels == nil {
 		return nil
 	}
 	names := slices.SortedFunc(maps.Keys(labels), func(a, b string) int {
 		return cmp.Or(len(a)+len(labels[a])-len(b)-len(labels[b]), strings.Compare(a, b))
 	})
-	kept, free := make(map[string]string, len(labels)), MaxLabelBytes
+	kept := make(map[string]string, len(labels))
 	for _, name := range names {
 		if labels[name] == "" {
 			continue
 		}
-		free -= textSize(name) + len(`"":"",`)
+		free -= textSize(name) + pairBytes
 		if free <= 0 {
 			break
 		}

@@ -286,6 +286,7 @@ func (s *State) PauseEnd(now time.Time) (end time.Time) {
 func (s *State) outgoing(now time.Time, q *queue, d *Delivery, only []string) Delivery {
 	out := *d
 	out.Alerts, out.Done, out.Only, out.ValidUntil = slices.Clone(d.Alerts), slices.Clone(d.Parts), only, s.validUntil(now)
+	out.Groups = s.groupsOf(&d.Message)
 	for i := range out.Alerts {
 		n := &out.Alerts[i]
 		switch a := s.live[n.ID]; {

@@ -25,6 +25,8 @@ type Traits struct {
 	Acknowledges bool
 	// Ownerless says that its format cannot name who took an alert.
 	Ownerless bool
+	// Grouped says that its receiver keeps an incident for each group of alerts.
+	Grouped bool
 	// Renew says that its receiver needs the open alerts again at intervals.
 	Renew bool
 	// Heartbeat is the interval of a channel that only reports that alerting works.
@@ -135,7 +137,8 @@ func (s *State) routineMessage(now time.Time, channel string) (d Delivery, due b
 				!slices.ContainsFunc(q.waiting[a.strand()], func(d *Delivery) bool { return d.about(a.Subject) }) {
 				d.Alerts = append(d.Alerts, Notice{
 					ID: a.ID, Subject: a.Subject, Priority: a.Notified[a.notified(channel)].Priority, Message: a.Message, Since: a.Since,
-					Reason: "reminder", NoData: a.NoData, Flapping: a.Flapping, Detail: a.Detail, Unit: a.Unit, Fact: a.Fact, Session: a.Session, Labels: a.Labels,
+					Reason: "reminder", NoData: a.NoData, Flapping: a.Flapping, Detail: a.Detail, Unit: a.Unit, Fact: a.Fact, Session: a.Session,
+					Labels: a.Labels, Annotations: a.Annotations,
 				})
 			}
 		}
@@ -155,7 +158,7 @@ func (s *State) recordRoutine(now time.Time, q *queue, result Attempt) {
 		r.failures++
 		r.running, r.at = false, now.Add(min(max(backoff(r.failures, maxPause), result.RetryAfter), cmp.Or(t.Heartbeat, renewInterval)))
 		if r.failures >= failingAfter && !result.Removed {
-			s.failing(now, result.Channel, result.Error, false)
+			s.failing(now, result, false)
 		}
 		return
 	case t.Heartbeat > 0:

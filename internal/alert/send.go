@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/futago/futago/internal/fact"
@@ -141,34 +140,15 @@ func (s *State) delay(now time.Time, groups [][]due, reason string) {
 // ripeGroups groups notifications, and returns the groups whose wait is over.
 func (p *policy) ripeGroups(list []due, byUrgency bool) (groups [][]due) {
 	type key struct {
-		id         uint64
-		name, node string
-		priority   Priority
-		ending     string
-		labels     string
-		critical   bool
+		grouping
+		ending   string
+		critical bool
 	}
 	index := map[key]int{}
 	for _, d := range list {
-		k := key{critical: byUrgency && d.critical()}
+		k := key{grouping: p.groupingOf(d), critical: byUrgency && d.critical()}
 		if d.ends() || d.alert.Priority == Info {
 			k.ending = string(d.alert.Priority)
-		}
-		if d.route.wait() == 0 || slices.Contains(d.route.GroupByLabels, "...") {
-			k.id = d.alert.ID
-		}
-		for _, name := range d.route.GroupByLabels {
-			k.labels += strconv.Quote(p.labelsOf(d.alert)[name])
-		}
-		for _, by := range d.route.GroupBy {
-			switch by {
-			case "name":
-				k.name = d.alert.Name
-			case "node":
-				k.node = d.alert.Node
-			case "priority":
-				k.priority = d.priority()
-			}
 		}
 		if _, known := index[k]; !known {
 			index[k], groups = len(groups), append(groups, nil)
@@ -193,6 +173,8 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			next = 0
 		}
 		n.Unit, n.Fact, n.Session, n.Labels = a.Unit, a.Fact, a.Session, a.Labels
+		n.Annotations = a.Annotations
+		n.Group = s.groupKey(d)
 		if a.Ack != nil && a.Open() {
 			n.Owner = a.Ack.Owner
 		}
@@ -233,7 +215,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			if o.Repeats > next && !job && !d.route.Strict {
 				n.saying(alertfact.Unnotified.New(Said(n.Source, n.Message, n.Fact), o.Repeats-next, a.ID))
 			}
-			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, NoData: n.NoData, Owner: n.Owner, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
+			a.Notified = append(a.Notified, Notified{Channel: m.Channel, Route: m.Route, Priority: n.Priority, NoData: n.NoData, Owner: n.Owner, Group: n.Group, At: now, Repeats: o.Repeats, Delivery: m.Number, Resent: resent})
 		}
 		if s.v3() && !at.Equal(a.Since) {
 			n.ChangedAt = at

@@ -221,6 +221,9 @@ func (s *State) signal(now time.Time, sig Signal) {
 		return
 	case a == nil:
 		a, again = s.raise(now, sig.Subject), false
+		if sig.Labels != nil && s.Version >= clusterversion.V5 {
+			a.Annotations = map[string]string{}
+		}
 	case again:
 		a.Earlier = append(a.Earlier[max(0, len(a.Earlier)+1-maxEarlier):], Occurrence{a.LastProblem(), a.earlierDetail(), a.Repeats, a.Hold != "", a.ChangedAt})
 		a.Repeats++
@@ -281,6 +284,9 @@ func (a *Alert) say(sig Signal) {
 // label gives an alert a signal's labels. They change only if it was stored without any, or its rule was edited.
 func (s *State) label(a *Alert, sig Signal) {
 	s.affect(a, sig.Affects)
+	if a.Annotations != nil && sig.Annotations != nil {
+		a.Annotations = boundAnnotations(sig.Annotations, sig.Labels)
+	}
 	if sig.Labels == nil || maps.Equal(a.Labels, sig.Labels) {
 		return
 	}

@@ -81,8 +81,9 @@ type Verdict struct {
 	// Exceeded and Exact are for the alert. They are set in the changes that [State.Observe] returns.
 	Exceeded []string `json:"-"`
 	Exact    bool     `json:"-"`
-	// Labels are the item's, for the alert.
-	Labels map[string]string `json:"-"`
+	// Labels and Annotations are the item's, for the alert.
+	Labels      map[string]string `json:"-"`
+	Annotations map[string]string `json:"-"`
 }
 
 // Measurements formats the values.
@@ -99,7 +100,7 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 	if p.Command.printsNumber() && item.Outcome == "" && len(item.Values) == 0 { // it was run as a Nagios plugin
 		item.Outcome, item.Message, item.Author = NoData, "the agent does not know this check; upgrade it", ByFutago
 	}
-	v = Verdict{Key: item.Key, Priority: alert.OK, Message: item.Message, Fact: p.itemFact(item), Values: item.Values, Labels: item.Labels}
+	v = Verdict{Key: item.Key, Priority: alert.OK, Message: item.Message, Fact: p.itemFact(item), Values: item.Values, Labels: item.Labels, Annotations: item.Annotations}
 	thresholds := p.ThresholdsOf(item.Key)
 	switch o := item.Outcome; {
 	case o == NoData || o == Pending:

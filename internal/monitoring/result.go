@@ -128,8 +128,9 @@ type Item struct {
 	AgentUptime *futago.Duration `json:"agent_uptime,omitempty"`
 	// Author says who wrote Message, if that is not what the type of check implies. An older agent omits it.
 	Author Author `json:"author,omitempty"`
-	// Labels are those of a series that a query on the leader has returned, for its alert.
-	Labels map[string]string `json:"-"`
+	// Labels and Annotations are those of a series that a query on the leader has returned, for its alert.
+	Labels      map[string]string `json:"-"`
+	Annotations map[string]string `json:"-"`
 	// Unlisted says that the item is a source of other items, which could not be listed.
 	Unlisted bool `json:"-"`
 

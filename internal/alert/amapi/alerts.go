@@ -3,6 +3,7 @@ package amapi
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -43,6 +44,8 @@ type AlertQuery struct {
 	Inhibited bool     `query:"inhibited" default:"true"`
 	// Unprocessed is accepted, but every alert has been processed.
 	Unprocessed bool `query:"unprocessed"`
+	// Muted is accepted, but no group is muted as a whole.
+	Muted bool `query:"muted"`
 }
 
 // Lister returns a page of Futago's alerts, with all their labels.
@@ -93,6 +96,7 @@ func alertOf(a *alert.Alert, now time.Time) Alert {
 		StartsAt: a.Since, UpdatedAt: a.ChangedAt, EndsAt: a.ExpiresAt,
 		Status: AlertStatus{State: "active", SilencedBy: []string{}, InhibitedBy: []string{}},
 	}
+	maps.Copy(out.Annotations, a.Annotations)
 	if out.Labels == nil { // the reader's role does not see the node's variables
 		out.Labels = map[string]string{alert.LabelName: a.Name}
 	}

@@ -2,8 +2,9 @@ package notify
 
 import (
 	"crypto/sha256"
-	"fmt"
+	"encoding/hex"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
@@ -35,12 +36,29 @@ type amAlert struct {
 	Fingerprint  string            `json:"fingerprint"`
 }
 
-// amMessageOf converts a message. It has only the alerts that have news, where Alertmanager repeats
-// a whole group. So the group's key names those alerts, lest one recovery close the others' incident.
-func amMessageOf(m *alert.Message) amMessage {
+// byGroup splits alerts into their groups. One that has none stands alone.
+func byGroup(alerts []alert.Notice) (groups [][]alert.Notice) {
+	for _, n := range alerts {
+		i := slices.IndexFunc(groups, func(g []alert.Notice) bool { return n.Group != "" && g[0].Group == n.Group })
+		if i < 0 {
+			groups = append(groups, []alert.Notice{n})
+		} else {
+			groups[i] = append(groups[i], n)
+		}
+	}
+	return groups
+}
+
+// amMessageOf converts one group of a message. It has only the alerts with news, where Alertmanager
+// repeats the whole group. The others count as truncated, and keep the group firing.
+func amMessageOf(m *alert.Message, group []alert.Notice) amMessage {
 	out := amMessage{Version: "4", Status: alert.Resolved, Receiver: m.Channel}
-	group := sha256.New()
-	for i, n := range m.Alerts {
+	out.GroupKey = group[0].Group
+	out.TruncatedAlerts = m.Groups.Others[out.GroupKey]
+	if out.TruncatedAlerts > 0 {
+		out.Status = alert.Firing
+	}
+	for i, n := range group {
 		a := amAlert{
 			Status: alert.Firing, Labels: map[string]string{alert.LabelName: n.Name}, StartsAt: n.Since, GeneratorURL: n.Link,
 			Annotations: map[string]string{"summary": n.Title(), "description": n.Message}, Fingerprint: dedupKey(n.Subject)[:16],
@@ -49,6 +67,7 @@ func amMessageOf(m *alert.Message) amMessage {
 		if n.Runbook != "" {
 			a.Annotations["runbook_url"] = n.Runbook
 		}
+		maps.Copy(a.Annotations, n.Annotations)
 		if n.Priority.Closes() {
 			a.Status, a.EndsAt = alert.Resolved, n.At()
 		} else {
@@ -60,8 +79,13 @@ func amMessageOf(m *alert.Message) amMessage {
 		maps.DeleteFunc(out.CommonLabels, func(name, value string) bool { return a.Labels[name] != value })
 		maps.DeleteFunc(out.CommonAnnotations, func(name, value string) bool { return a.Annotations[name] != value })
 		out.Alerts = append(out.Alerts, a)
-		group.Write([]byte(a.Fingerprint))
 	}
-	out.GroupKey, out.GroupLabels = fmt.Sprintf("%x", group.Sum(nil)[:8]), out.CommonLabels
+	out.GroupLabels = maps.Clone(out.CommonLabels)
+	if out.GroupKey == "" {
+		sum := sha256.Sum256([]byte(out.Alerts[0].Fingerprint))
+		out.GroupKey = hex.EncodeToString(sum[:8])
+	} else {
+		maps.DeleteFunc(out.GroupLabels, func(name, _ string) bool { return !slices.Contains(m.Groups.By, name) })
+	}
 	return out
 }

@@ -111,6 +111,10 @@ func escaped(m alert.Message, escape func(string) string) alert.Message {
 		for name, value := range n.Labels {
 			n.Labels[name] = escape(value)
 		}
+		n.Annotations = maps.Clone(n.Annotations)
+		for name, value := range n.Annotations {
+			n.Annotations[name] = escape(value)
+		}
 		n.Fact = fact.EditArgs(n.Fact, escape)
 		list[i] = n
 	}

@@ -8,18 +8,26 @@ import (
 	"github.com/futago/futago/internal/alert"
 )
 
-// eachAlert sends the alerts that earlier attempts left, each on its own. One that is refused
-// does not stop the others; a receiver that is busy or out of order does.
+// eachAlert is eachPart with one alert in each.
 func (l *letter) eachAlert(send func(alert.Notice) error) error {
+	parts := slices.Collect(slices.Chunk(l.Alerts, 1))
+	return l.eachPart(parts, func(part []alert.Notice) error { return send(part[0]) })
+}
+
+// eachPart sends the parts that earlier attempts left, each on its own. One that is refused
+// does not stop the others; a receiver that is busy or out of order does.
+func (l *letter) eachPart(parts [][]alert.Notice, send func([]alert.Notice) error) error {
 	done := slices.Clone(l.Done)
 	var result *Failure
-	for _, n := range l.Alerts {
-		if slices.Contains(l.Done, n.Part()) {
+	for _, part := range parts {
+		if slices.Contains(l.Done, part[0].Part()) {
 			continue
 		}
-		err := send(n)
+		err := send(part)
 		if err == nil {
-			done = append(done, n.Part())
+			for _, n := range part {
+				done = append(done, n.Part())
+			}
 			continue
 		}
 		f, ok := errors.AsType[*Failure](err)

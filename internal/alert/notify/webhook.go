@@ -71,7 +71,9 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 	case pagerDuty:
 		return w.page(ctx, l)
 	case amPreset:
-		return post(ctx, w.Endpoint, l, amMessageOf(&l.Message))
+		return l.eachPart(byGroup(l.Alerts), func(group []alert.Notice) error {
+			return post(ctx, w.Endpoint, l, amMessageOf(&l.Message, group))
+		})
 	case "teams", slack:
 		return w.chat(ctx, l)
 	}

@@ -90,7 +90,8 @@ func (p *Posted) Signal(nodes *repository.Index, now time.Time) alert.Signal {
 	labels := exposition.FromMap(p.Labels).Without(labelAlertName)
 	s := alert.Signal{
 		Subject:  alert.Subject{Source: alert.FromPrometheus, Name: p.Labels[labelAlertName], Key: keyOf(labels)},
-		Priority: alert.Critical, Message: cmp.Or(messageOf(p.Annotations), "firing in Prometheus"), Expire: resolveTimeout, Labels: p.Labels,
+		Priority: alert.Critical, Message: cmp.Or(messageOf(p.Annotations), "firing in Prometheus"), Expire: resolveTimeout,
+		Labels: p.Labels, Annotations: p.Annotations,
 	}
 	s.Node = cmp.Or(string(Registered(nodes, labels)), HostOf(labels.Get(exposition.Instance)))
 	s.Detail = strings.Join(slices.DeleteFunc([]string{p.GeneratorURL, string(labels.Append(nil))}, func(s string) bool { return s == "" }), "\n")

@@ -49,7 +49,8 @@ type Firing struct {
 	Key, Message string
 	Warning      bool
 	// Labels lack alertname, unless the rule sets it.
-	Labels map[string]string
+	Labels      map[string]string
+	Annotations map[string]string
 }
 
 // Expand fills in the templates for one series. The key starts with the series' node, if nodeOf
@@ -86,7 +87,7 @@ func (r *Rule) Expand(series exposition.Labels, value float64, nodeOf func(expos
 	for name, t := range r.annotations {
 		annotations[name] = t.expand(data)
 	}
-	return Firing{keyOf(key), cmp.Or(messageOf(annotations), "the query matches: "+monitoring.Value{Metric: "value", Value: value}.String()), IsWarning(all.Get(labelSeverity)), r.alertLabels(all)}
+	return Firing{keyOf(key), cmp.Or(messageOf(annotations), "the query matches: "+monitoring.Value{Metric: "value", Value: value}.String()), IsWarning(all.Get(labelSeverity)), r.alertLabels(all), annotations}
 }
 
 // alertLabels adds the rule's defaults. As in Prometheus, a series' own alertname does not name the alert.
@@ -114,7 +115,7 @@ type activeSeries struct {
 func Resume(open []monitoring.Verdict, seen time.Time) Active {
 	a := Active{}
 	for _, v := range open {
-		a[v.Key] = activeSeries{Firing: Firing{v.Key, v.Message, v.Priority == alert.Warning, v.Labels}, seen: seen, firing: true}
+		a[v.Key] = activeSeries{Firing: Firing{v.Key, v.Message, v.Priority == alert.Warning, v.Labels, nil}, seen: seen, firing: true}
 	}
 	return a
 }
@@ -131,7 +132,7 @@ func (a Active) Update(c *monitoring.PromQL, found []Firing, now time.Time, inte
 		a[f.Key] = s
 	}
 	for key, s := range a {
-		item := monitoring.Item{Key: key, Outcome: monitoring.Failed, Message: s.Message, Labels: s.Labels}
+		item := monitoring.Item{Key: key, Outcome: monitoring.Failed, Message: s.Message, Labels: s.Labels, Annotations: s.Annotations}
 		switch {
 		case !s.seen.Equal(now) && (!s.firing || now.Sub(s.seen)+jitter >= interval+c.KeepFiringFor.D() || c.KeepFiringFor == 0):
 			delete(a, key)

@@ -68,7 +68,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	changes := in.state.Observe(in.policy, r)
 	for _, v := range changes {
 		v.Message = cmp.Or(v.Message, strings.TrimSuffix("healthy: "+v.Measurements(), ": "))
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(), Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(), Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels, Annotations: v.Annotations})
 		e.notify()
 	}
 	e.tellNewCause(in)
@@ -113,7 +113,7 @@ func (e *Engine) refresh(in *instance) {
 		return
 	}
 	for _, v := range in.state.Refresh() {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Fact: v.Said(), Kind: alert.Refresh, Labels: v.Labels})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Fact: v.Said(), Kind: alert.Refresh, Labels: v.Labels, Annotations: v.Annotations})
 		in.refreshed = time.Now()
 	}
 }
