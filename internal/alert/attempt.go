@@ -37,6 +37,8 @@ type Attempt struct {
 	Routine bool
 	// Error is empty after a success.
 	Error string
+	// Credential names the fields with the credential that the receiver refused, if it did.
+	Credential string
 	// Permanent says that the receiver will never take this message.
 	Permanent bool
 	// Refused says that the receiver may object to this message's content.
@@ -97,7 +99,7 @@ func (s *State) Record(now time.Time, r Attempt) {
 		s.store(Outbox, d)
 	case r.Partial:
 		d.Partial = true
-		s.failing(now, r.Channel, r.Error, true)
+		s.failing(now, r, true)
 		s.abandon(now, d)
 	case ended:
 		s.delivered(now, q, d)
@@ -151,13 +153,17 @@ func (s *State) delivered(now time.Time, q *queue, d *Delivery) {
 }
 
 // failing raises channel-failing. Partial says that the message has reached some recipients.
-func (s *State) failing(now time.Time, channel, reason string, partial bool) {
+func (s *State) failing(now time.Time, r Attempt, partial bool) {
 	if s.Alone {
 		return
 	}
+	channel, cause := r.Channel, fact.Sentence(r.Error)
+	if r.Credential != "" {
+		cause = alertfact.CheckCredential.New(cause, r.Credential)
+	}
 	subject := failingChannel(channel)
 	partial = partial && (s.open[subject] == nil || s.open[subject].Partial || s.open[subject].Quiet() || s.delivers(channel))
-	s.signal(now, Signal{Subject: subject, Priority: Critical}.Saying(alertfact.ChannelFailing.New(channel, fact.Sentence(reason))))
+	s.signal(now, Signal{Subject: subject, Priority: Critical}.Saying(alertfact.ChannelFailing.New(channel, cause)))
 	if a := s.open[subject]; a != nil {
 		a.Partial = partial
 	}
@@ -195,7 +201,7 @@ func (s *State) failed(now time.Time, q *queue, d *Delivery, r Attempt, progress
 		d.suspect = r.Permanent || r.Refused || d.overtaken && d.failures >= failingAfter
 	}
 	if failing {
-		s.failing(now, r.Channel, r.Error, d.recipients() != nil)
+		s.failing(now, r, d.recipients() != nil)
 	}
 	// Without another message to compare it with, only its halves can show where the fault lies.
 	probe := r.Crashed && d.failures >= failingAfter && d.Order == 0 && q.streak == d.failures

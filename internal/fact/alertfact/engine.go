@@ -111,3 +111,12 @@ var (
 		Japanese: "{count} 件が該当しました。最後の 1 件: {cause}",
 	})
 )
+
+// A refusal by the receiver of a channel or destination.
+var (
+	CheckCredential = fact.Declare(fact.Kind{
+		Code: "check-credential", Params: "cause fields",
+		English:  "{cause}; check the credential in {fields}",
+		Japanese: "{cause}。{fields} の認証情報を確認してください",
+	})
+)

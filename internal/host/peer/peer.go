@@ -1,6 +1,10 @@
 // Package peer says what the answers of neighbouring systems mean. No failure is ever good news.
 package peer
 
+import (
+	"net/http"
+)
+
 // Outcome is what a failed exchange with a peer means.
 type Outcome int
 
@@ -23,6 +27,20 @@ func OfOAuth(code string) Outcome {
 		return CredentialRefused
 	case "invalid_grant", "invalid_request", "access_denied", "interaction_required", "login_required", "consent_required":
 		return ItemRefused
+	}
+	return Silent
+}
+
+// OfStatus returns the outcome of an HTTP request. The status is 0 if there was no reply.
+func OfStatus(status int) Outcome {
+	switch status {
+	case http.StatusUnauthorized, http.StatusForbidden:
+		return CredentialRefused
+	case http.StatusBadRequest, http.StatusConflict:
+		return ItemRefused
+	}
+	if status/100 == 2 {
+		return Works
 	}
 	return Silent
 }

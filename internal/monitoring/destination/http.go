@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/host/proxyerr"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
@@ -26,6 +27,9 @@ const sendTimeout = 30 * time.Second
 
 // ErrRejected marks samples that the receiver will never accept.
 var ErrRejected = errors.New("the receiver rejected samples")
+
+// CredentialError says that the receiver refused the password or headers.
+type CredentialError struct{ error }
 
 // Dial replaces the network, and with it proxies and the TLS of syslog.
 type Dial func(ctx context.Context, network, address string) (net.Conn, error)
@@ -63,6 +67,9 @@ func (c *Client) post(ctx context.Context, s *Server, header http.Header, body [
 		if err != nil {
 			err = masker().Err(err)
 		}
+		if peer.OfStatus(status) == peer.CredentialRefused {
+			err = CredentialError{err}
+		}
 	}()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, s.URL, bytes.NewReader(body))
 	if err != nil {
@@ -95,7 +102,7 @@ func (c *Client) SendSamples(ctx context.Context, body []byte) error {
 		"Content-Encoding": {"snappy"}, "Content-Type": {"application/x-protobuf"}, "X-Prometheus-Remote-Write-Version": {"0.1.0"},
 	}, body)
 	// VictoriaMetrics answers an unknown path with 400.
-	if status == http.StatusBadRequest && !strings.Contains(err.Error(), "unsupported path") || status == http.StatusConflict {
+	if peer.OfStatus(status) == peer.ItemRefused && !strings.Contains(err.Error(), "unsupported path") {
 		return fmt.Errorf("%w: %w", ErrRejected, err)
 	}
 	return err

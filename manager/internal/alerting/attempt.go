@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/host/peer"
 	managerclock "github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -30,6 +31,9 @@ func attempt(ctx context.Context, courier Courier, cfg *config, d alert.Delivery
 		a.Error = strings.ReplaceAll(err.Error(), "\n", "; ") // one line for each server
 		if f, ok := errors.AsType[*notify.Failure](err); ok {
 			a.Permanent, a.Partial, a.RetryAfter, a.Done = f.Permanent, f.Partial, f.RetryAfter, f.Done
+			if peer.OfStatus(f.Status) == peer.CredentialRefused {
+				a.Credential = "url, headers"
+			}
 			a.Crashed = f.Status == http.StatusInternalServerError
 			a.Busy, a.Refused = f.Status == http.StatusTooManyRequests, slices.Contains(refusals, f.Status)
 		}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/private"
@@ -30,6 +32,7 @@ const (
 
 	batchBytes     = 256 << 10
 	requestSamples = 5000
+	maxSplits      = 4
 )
 
 // sender serves one destination.
@@ -79,7 +82,7 @@ func (s *sender) run(ctx context.Context) {
 		case err != nil:
 			failures, healthy = failures+1, false
 			if failures >= alertAfter {
-				s.submit(ctx, failure(s.to.Name, alert.Warning, err.Error()))
+				s.failed(ctx, err)
 			}
 			task.Sleep(ctx, min(pollInterval<<min(failures-1, 8), maxBackoff))
 		case !healthy && s.cursor != before:
@@ -112,6 +115,14 @@ func (s *sender) submit(ctx context.Context, in alert.Input) bool {
 		s.Env.Log.Warn("the state of a destination cannot be recorded", "destination", s.to.Name, "err", err)
 	}
 	return err == nil
+}
+
+func (s *sender) failed(ctx context.Context, err error) {
+	in := failure(s.to.Name, alert.Warning, err.Error())
+	if errors.As(err, new(destination.CredentialError)) {
+		in.Signals[0] = in.Signals[0].Saying(alertfact.CheckCredential.New(fact.Sentence(err.Error()), "password, headers"))
+	}
+	s.submit(ctx, in)
 }
 
 func (s *sender) lost(ctx context.Context, message string) {
@@ -161,17 +172,34 @@ func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, err e
 	}
 	s.encoder.Reader, s.encoder.Labels = s.replica.Metrics, s.to.RemoteWrite.Labels
 	for part := range slices.Chunk(list, requestSamples) {
-		body, err := s.encoder.Encode(ctx, part)
-		if err == nil {
-			err = s.client.SendSamples(ctx, body)
-		}
-		if errors.Is(err, destination.ErrRejected) {
-			s.lost(ctx, err.Error())
-		} else if err != nil {
+		if err := s.sendRequest(ctx, part, maxSplits); err != nil {
 			return 0, false, err
 		}
 	}
 	return last, size >= batchBytes, nil
+}
+
+// sendRequest sends samples. Prometheus rejects a whole request for one late sample, so a rejected
+// one is sent again as the two halves of its time span, up to splits times.
+func (s *sender) sendRequest(ctx context.Context, list []timeseries.Sample, splits int) error {
+	body, err := s.encoder.Encode(ctx, list)
+	if err == nil {
+		err = s.client.SendSamples(ctx, body)
+	}
+	if !errors.Is(err, destination.ErrRejected) {
+		return err
+	}
+	slices.SortStableFunc(list, func(a, b timeseries.Sample) int { return cmp.Compare(a.T, b.T) })
+	first, last := list[0].T, list[len(list)-1].T
+	if splits == 0 || last-first < time.Minute.Milliseconds() {
+		s.lost(ctx, err.Error())
+		return nil
+	}
+	newer := slices.IndexFunc(list, func(x timeseries.Sample) bool { return x.T > (first+last)/2 })
+	if err := s.sendRequest(ctx, list[:newer], splits-1); err != nil {
+		return err
+	}
+	return s.sendRequest(ctx, list[newer:], splits-1)
 }
 
 // sendEvents hides SNMP communities, as for a viewer.

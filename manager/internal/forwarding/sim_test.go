@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/snappy"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task/tasktest"
@@ -140,6 +141,34 @@ func TestSimNewDestinationGetsTheNextEvent(t *testing.T) {
 		time.Sleep(time.Minute)
 		if before, after := clickHouse.has("before it"), clickHouse.has("after it"); before || !after {
 			s.Errorf("it has the event before it: %t, after it: %t", before, after)
+		}
+	})
+}
+
+func TestSimOnlyLateSamplesAreLost(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops, taken := s.RouteAll(), &sink{}
+		s.Serve("prometheus.test", func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			data, err := snappy.Decode(nil, body)
+			if strings.Contains(string(data), "late_total") {
+				http.Error(w, "out of bounds", http.StatusBadRequest)
+				return
+			}
+			taken.take(data, err)
+		})
+		s.Set(destination.Destinations, `{"name":"p","remote_write":{"url":"http://prometheus.test/api/v1/write"}}`)
+		time.Sleep(2 * time.Second)
+		var series exposition.Packer
+		s.Must(series.Add(&exposition.Sample{Name: "fresh_total", Timed: true, Time: time.Now().UnixMilli()}))
+		s.Must(series.Add(&exposition.Sample{Name: "late_total", Timed: true, Time: time.Now().Add(-2 * time.Hour).UnixMilli()}))
+		to, err := s.Services().Monitors.PrometheusReceiver()
+		s.Must(err)
+		s.Must(to.Write(s.Context(), "sender", series.Packed))
+		ops.Await("destination-gap", alert.Warning)
+		time.Sleep(time.Second)
+		if !taken.has("fresh_total") {
+			s.Error("the fresh sample was lost")
 		}
 	})
 }
