@@ -39,7 +39,7 @@ func newAdmission() admission {
 	}
 	class("event searches", 4, "list-events")
 	class("timelines", 4, "get-timeline")
-	class("lists of all alerts", 2, "am-list-alerts")
+	class("lists of all alerts", 2, "am-list-alerts", "am-list-groups")
 	class("job session reads", 2, "get-session")
 	class("job history exports", 1, "export-sessions")
 	class("metric queries", 4, monitorapi.QueryRoute, "top-series", "delete-series")

@@ -10,7 +10,7 @@ import (
 // amErrors gives the routes of Alertmanager's API its form of errors, a JSON string. Its clients cannot read a problem document.
 func amErrors(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		listsAlerts := r.Method == http.MethodGet && r.URL.Path == "/api/v2/alerts"
+		listsAlerts := r.Method == http.MethodGet && strings.HasPrefix(r.URL.Path, "/api/v2/alerts")
 		if !listsAlerts && !strings.HasPrefix(r.URL.Path, "/api/v2/silence") {
 			next.ServeHTTP(w, r)
 			return

@@ -114,6 +114,15 @@ remote_write:
 		t.Errorf("the alert of Prometheus: %s", got)
 	}
 
+	admin.await("/api/v2/alerts/groups", `"labels":{"alertname":"Backup"}`)
+	admin.await("/api/v2/status", `"versionInfo"`)
+	admin.do(200, "PUT", "monitors/slow", `{"name":"slow","on":"n1","every":"1s","promql":{"query":"backup_failed","for":"1h"}}`)
+	admin.do(200, "PUT", "monitors/quick", `{"name":"quick","on":"n1","every":"1s","promql":{"query":"up","annotations":{"job":"is {{ $labels.job }}"}}}`)
+	atStandby := s.withToken(standby, "operator")
+	atStandby.await(promAPI+"/rules", `"state":"pending"`)
+	atStandby.await(promAPI+"/rules?type=alert", `"annotations":{"job":"is node"},"state":"firing"`)
+	admin.await("alerts", `"annotations":{"job":"is node"}`)
+
 	s.awaitQuery(standby, `count(backup_failed)`, "2")
 	page("")
 	s.awaitQuery(standby, `absent(backup_failed)`, "1")

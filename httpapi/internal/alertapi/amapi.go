@@ -24,6 +24,10 @@ func amRoutes(r routes) {
 		return huma.Operation{OperationID: id, Method: method, Path: "/api/v2/" + path, Hidden: true, DefaultStatus: http.StatusOK}
 	}
 	rest.Handle(r, operation("am-list-alerts", http.MethodGet, "alerts"), rest.Reads("alerts"), amAlerts)
+	rest.Handle(r, operation("am-list-groups", http.MethodGet, "alerts/groups"), rest.Reads("alerts"), amGroups)
+	status := amapi.NewStatus(time.Now())
+	rest.Handle(r, operation("am-status", http.MethodGet, "status"), rest.Reads("alerts"),
+		func(context.Context, subject.Alerts, *struct{}) (amReply, error) { return json.Marshal(status) })
 	rest.Handle(silences, operation("am-list-silences", http.MethodGet, "silences"), rest.Reads("silences"), amSilences)
 	rest.Handle(silences, operation("am-get-silence", http.MethodGet, "silence/{name}"), rest.Reads("silences"), amSilence)
 	rest.Handle(silences, operation("am-post-silence", http.MethodPost, "silences"), rest.Writes("silences"),
@@ -48,6 +52,10 @@ func amReplyOf[T any](v T, err error) (amReply, error) {
 
 func amAlerts(ctx context.Context, alerts subject.Alerts, in *amapi.AlertQuery) (amReply, error) {
 	return amReplyOf(in.Alerts(ctx, alerts.Alerts, time.Now()))
+}
+
+func amGroups(ctx context.Context, alerts subject.Alerts, in *amapi.AlertQuery) (amReply, error) {
+	return amReplyOf(in.Groups(ctx, alerts.Alerts, time.Now()))
 }
 
 type amFilter struct {

@@ -24,6 +24,11 @@ func MountPrometheus(r chi.Router, server rest.Server) {
 		r.Get("/prometheus/api/v1"+path, serve)
 		r.Post("/prometheus/api/v1"+path, serve)
 	}
+	r.Get("/prometheus/api/v1/rules", server.Guard(QueryRoute, rest.Reads("monitors"), func(w http.ResponseWriter, r *http.Request) {
+		if err := serveRules(server, w, r); err != nil {
+			timeseries.WriteError(w, err)
+		}
+	}))
 	receiver{server}.mount(r)
 }
 

@@ -42,7 +42,7 @@ func Endpoints() map[string]Endpoint {
 }
 
 func constant(data string) Endpoint {
-	return func(_ Source, w http.ResponseWriter, _ *http.Request) error { return succeed(w, json.RawMessage(data)) }
+	return func(_ Source, w http.ResponseWriter, _ *http.Request) error { return Succeed(w, json.RawMessage(data)) }
 }
 
 // Serve answers a request, and reports errors in the format of Prometheus's API.
@@ -82,7 +82,8 @@ func WriteError(w http.ResponseWriter, err error) {
 	_ = json.NewEncoder(w).Encode(map[string]string{"status": "error", "errorType": kind, "error": err.Error()}) // the client may be gone
 }
 
-func succeed[T any](w http.ResponseWriter, data T) error {
+// Succeed answers in the format of Prometheus's API.
+func Succeed[T any](w http.ResponseWriter, data T) error {
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(struct { // the client may be gone
 		Status string `json:"status"`
