@@ -12,6 +12,10 @@ import (
 // Accept is the header that asks for the formats that [Parse] reads, in Prometheus's order of preference.
 const Accept = "application/openmetrics-text;version=1.0.0,application/openmetrics-text;version=0.0.1;q=0.75,text/plain;version=0.0.4;q=0.5,*/*;q=0.1"
 
+// AcceptUTF8 also asks for names as they are, where exporters otherwise write queue_depth for queue.depth.
+const AcceptUTF8 = "application/openmetrics-text;version=1.0.0;escaping=allow-utf-8,text/plain;version=1.0.0;escaping=allow-utf-8;q=0.75," +
+	"text/plain;version=0.0.4;escaping=allow-utf-8;q=0.5,*/*;q=0.1"
+
 // Parse visits the samples of Prometheus's text format, or of OpenMetrics if the content type
 // says so. It skips comments, metadata and exemplars. A sample is only valid during the call.
 func Parse(text, contentType string, visit func(*Sample) error) error {

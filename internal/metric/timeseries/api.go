@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	maxFormBytes = 64 << 10
+	maxFormBytes = 1 << 20
 	maxSelectors = 20
 	// languageVersion is the Prometheus release whose engine is built in.
 	languageVersion = "3.16.0"

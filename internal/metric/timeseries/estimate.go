@@ -8,7 +8,6 @@ import (
 
 	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/promql/parser"
-	"github.com/prometheus/prometheus/util/strutil"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/text/compiled"
@@ -47,16 +46,10 @@ func (sum *patternCost) add(pattern string) error {
 
 // addMatchers works on the text, because the parser compiles them.
 func (sum *patternCost) addMatchers(query string) error {
-	var item parser.Item
-	for lexer, regular := parser.Lex(query), false; item.Typ != parser.EOF && item.Typ != parser.ERROR; {
-		lexer.NextItem(&item)
-		if item.Typ == parser.STRING && regular {
-			pattern, _ := strutil.Unquote(item.Val) // the parser reports it
-			if err := sum.add(pattern); err != nil {
-				return err
-			}
+	for _, pattern := range patternsOf(query) {
+		if err := sum.add(pattern); err != nil {
+			return err
 		}
-		regular = item.Typ == parser.EQL_REGEX || item.Typ == parser.NEQ_REGEX || regular && item.Typ == parser.COMMENT
 	}
 	return nil
 }

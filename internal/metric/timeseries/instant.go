@@ -65,12 +65,12 @@ func (s Source) element(sample promql.Sample, o *offer) Element {
 // Reads returns the metric names that a query selects, and how far back it reads. A selector
 // without a fixed name adds "".
 func Reads(query string) (names []string, reach time.Duration, _ error) {
-	expr, err := parse(query, 0, new(patternCost))
+	expr, err := parse(valueLists{}.shorten(query), 0, new(patternCost))
 	if err != nil {
 		return nil, 0, err
 	}
 	for _, matchers := range parser.ExtractSelectors(expr) {
-		names = append(names, newSelector(matchers, 0).filter.Name)
+		names = append(names, newSelector(matchers, nil, 0).filter.Name)
 	}
 	now := time.Now().Truncate(time.Millisecond)
 	first, _ := promql.FindMinMaxTime(&parser.EvalStmt{Expr: expr, Start: now, End: now, LookbackDelta: lookback})

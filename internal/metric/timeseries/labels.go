@@ -101,17 +101,18 @@ type selector struct {
 	summary string
 	// badSummary is a matcher on summary that names no such field.
 	badSummary *labels.Matcher
-	matchers   []*labels.Matcher
+	matchers   []matcher
 }
 
-func newSelector(matchers []*labels.Matcher, from int64) selector {
+func newSelector(matchers []*labels.Matcher, lists valueLists, from int64) selector {
 	// A sample may be a few minutes ahead of its arrival.
-	s := selector{matchers: matchers, filter: samples.Filter{Since: from/Day - 1}}
+	s := selector{filter: samples.Filter{Since: from/Day - 1}}
 	for _, m := range matchers {
+		s.matchers = append(s.matchers, lists.matcher(m))
 		switch equal := m.Type == labels.MatchEqual; {
 		case m.Name == labelSummary && (!equal || summaryFields[m.Value] == nil):
 			s.badSummary = m
-		case !equal:
+		case !equal, isBound(m.Name):
 		case m.Name == labelSummary:
 			s.summary = m.Value
 		case m.Name == labelName:
@@ -139,17 +140,16 @@ func (sel selector) summaryOf(own labels.Labels) string {
 
 // inScope is true if any scope of the node matches, or for a negative matcher if all do.
 // A series without a node has the empty scope.
-func (s Source) inScope(node futago.FacilityID, m *labels.Matcher) bool {
+func (s Source) inScope(node futago.FacilityID, m matcher) bool {
 	scopes := s.Nodes.ScopesOf(node)
 	if len(scopes) == 0 {
 		return m.Matches("")
 	}
-	negative := m.Type == labels.MatchNotEqual || m.Type == labels.MatchNotRegexp
-	return negative != slices.ContainsFunc(scopes, func(scope futago.FacilityID) bool { return m.Matches(string(scope)) != negative })
+	return m.negative != slices.ContainsFunc(scopes, func(scope futago.FacilityID) bool { return m.Matches(string(scope)) != m.negative })
 }
 
 // matches compares a series' own label, or else what Futago offers under that name.
-func (s Source) matches(sel selector, m *labels.Matcher, series *samples.Series, own labels.Labels) bool {
+func (s Source) matches(sel selector, m matcher, series *samples.Series, own labels.Labels) bool {
 	value := own.Get(m.Name)
 	switch {
 	case value != "", s.OwnLabels:

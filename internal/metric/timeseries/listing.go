@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/futago/futago"
@@ -20,14 +21,18 @@ import (
 // eachMatch visits the series of some selectors, or all, that had samples since about a time.
 func (s Source) eachMatch(ctx context.Context, selectors []string, since int64, visit func(samples.Series, labels.Labels) error) error {
 	var patterns patternCost
+	lists := valueLists{}
+	var shortened []string
 	for _, selector := range selectors {
+		selector = lists.shorten(selector)
+		shortened = append(shortened, selector)
 		if len(selector) > maxQueryBytes {
 			return futago.Errorf(futago.CodeInvalid, "match[]: a selector is longer than %d bytes", maxQueryBytes)
 		} else if err := patterns.addMatchers(selector); err != nil {
 			return err
 		}
 	}
-	sets, err := promQL().ParseMetricSelectors(selectors)
+	sets, err := promQL().ParseMetricSelectors(shortened)
 	switch {
 	case err != nil:
 		return futago.Errorf(futago.CodeInvalid, "match[]: %v", err)
@@ -37,7 +42,7 @@ func (s Source) eachMatch(ctx context.Context, selectors []string, since int64, 
 		sets = [][]*labels.Matcher{nil}
 	}
 	for _, matchers := range sets {
-		if err := s.each(ctx, newSelector(matchers, since), visit); err != nil {
+		if err := s.each(ctx, newSelector(matchers, lists, since), visit); err != nil {
 			return err
 		}
 	}
@@ -107,7 +112,7 @@ func (s Source) serveSeries(w http.ResponseWriter, r *http.Request) error {
 // serveLabels lists the names of labels, or the values of the one in the path. Those of scope are
 // the scopes of the series' nodes.
 func (s Source) serveLabels(w http.ResponseWriter, r *http.Request) error {
-	name, nodes := r.PathValue("name"), map[futago.FacilityID]bool{}
+	name, nodes := labelInPath(r), map[futago.FacilityID]bool{}
 	var entries []string
 	collect := func(l *listing, series samples.Series, set labels.Labels) error {
 		entries = entries[:0]
@@ -140,4 +145,9 @@ func (s Source) serveLabels(w http.ResponseWriter, r *http.Request) error {
 		doc, _ := json.Marshal(text) // strings always encode
 		return append(b, doc...)
 	})
+}
+
+// labelInPath reads a name in the encoding of Prometheus 3, where service.name is U__service_2e_name.
+func labelInPath(r *http.Request) string {
+	return model.UnescapeName(r.PathValue("name"), model.ValueEncodingEscaping)
 }

@@ -108,6 +108,7 @@ type querier struct {
 	offer                *offer
 	keepsPoints          bool // the result has all that is read
 	patterns             patternCost
+	lists                valueLists
 	estimate             estimate
 	engineBytes          float64 // the estimate's last result
 	failure              error   // of a selector
@@ -151,7 +152,7 @@ func (q *querier) Select(ctx context.Context, _ bool, hints *storage.SelectHints
 }
 
 func (q *querier) find(ctx context.Context, hints *storage.SelectHints, matchers []*labels.Matcher) (*seriesSet, error) {
-	sel, longest := newSelector(matchers, hints.Start), map[string]float64{}
+	sel, longest := newSelector(matchers, q.lists, hints.Start), map[string]float64{}
 	var stored []samples.Series // only their IDs
 	var found []selected
 	err := q.each(ctx, sel, func(s samples.Series, own labels.Labels) error {
@@ -291,10 +292,14 @@ func (*seriesSet) Warnings() annotations.Annotations { return nil }
 
 // prepare parses a query, and reserves what it needs before any series is selected.
 func (q *querier) prepare(ctx context.Context, query string, start, end time.Time, step time.Duration) (prepared promql.Query, _ error) {
+	q.lists = valueLists{}
+	whole := len(query)
+	query = q.lists.shorten(query)
 	expr, err := parse(query, end.Sub(start), &q.patterns)
 	if err != nil {
 		return nil, err
 	}
+	q.patterns += patternCost((whole - len(query)) * listCopies / 2)
 	q.selectors = len(parser.ExtractSelectors(expr))
 	q.estimate = estimate{grid: grid{steps: 1}, selected: map[*labels.Matcher]shape{}, guards: map[parser.Expr]*guard{}, children: map[parser.Expr][]parser.Expr{}}
 	queryable := storage.QueryableFunc(func(_, _ int64) (storage.Querier, error) { return q, nil })

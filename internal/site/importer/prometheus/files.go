@@ -39,6 +39,7 @@ type global struct {
 	ScrapeTimeout      model.Duration `yaml:"scrape_timeout"`
 	EvaluationInterval model.Duration `yaml:"evaluation_interval"`
 	SampleLimit        int            `yaml:"sample_limit"`
+	Naming             naming         `yaml:",inline"`
 	Other              unknown        `yaml:",inline"`
 }
 
@@ -57,6 +58,7 @@ type job struct {
 	DNSSD           []dnsSD             `yaml:"dns_sd_configs"`
 	Relabel         relabelRules        `yaml:"relabel_configs"`
 	MetricRelabel   relabelRules        `yaml:"metric_relabel_configs"`
+	Naming          naming              `yaml:",inline"`
 
 	BasicAuth       basicAuth         `yaml:"basic_auth"`
 	Authorization   authorization     `yaml:"authorization"`

@@ -51,6 +51,7 @@ type converter struct {
 	names     map[string]bool // of all monitors
 	added     map[futago.FacilityID]bool
 	sources   []source // that were read
+	usesUTF8  bool     // a rule has a name that needs quotes
 }
 
 // Convert reads configuration and rule files, and the files that they name. It fails if one of
@@ -74,6 +75,7 @@ func Convert(paths []string, site Site) (Result, error) {
 			}
 		}
 	}
+	c.chooseNames()
 	for _, name := range c.earlier.unclaimed(c.sources) {
 		c.note(Approximated, "monitor "+name, "an earlier import created it and this one did not; it runs until you remove it")
 	}

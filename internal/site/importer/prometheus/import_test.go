@@ -145,3 +145,42 @@ groups:
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestConvert_Prometheus3(t *testing.T) {
+	convert := func(s Site, setting, expr string) (_ Result, utf8 bool) {
+		path := filepath.Join(t.TempDir(), "prometheus.yml")
+		text := "scrape_configs: [{job_name: j, static_configs: [{targets: ['web1:80']}], %s}]\ngroups: [{name: g, rules: [{alert: A, expr: %q}]}]"
+		if err := os.WriteFile(path, fmt.Appendf(nil, text, setting, expr), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		r, err := Convert([]string{path}, s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r, strings.Contains(r.Monitors[0].Scrape.Headers["Accept"], "allow-utf-8")
+	}
+	for _, c := range []struct {
+		setting, expr string
+		utf8, native  bool
+	}{
+		{"", `{"queue.depth"} > 100`, true, false},
+		{"", `sum by ("service.name") (x)`, true, false},
+		{"metric_name_validation_scheme: utf8", `up`, true, false},
+		{"metric_name_validation_scheme: legacy", `{"a.b"}`, false, false},
+		{"", `histogram_quantile(0.9, rate(x_seconds[1m]))`, false, true},
+		{"", `histogram_count(x)`, false, true},
+		{"", `histogram_quantile(0.9, rate(x_bucket[1m]))`, false, false},
+	} {
+		s := site()
+		r, utf8 := convert(s, c.setting, c.expr)
+		if utf8 != c.utf8 || strings.Contains(fmt.Sprint(r.Notes), "native histograms") != c.native {
+			t.Errorf("%+v: UTF-8 is %t, with %v", c, utf8, r.Notes)
+		}
+		s.Monitors = r.Monitors
+		for _, expr := range []string{`up`, `{"a.b"}`} {
+			if _, again := convert(s, "", expr); again != utf8 {
+				t.Errorf("%+v: importing %s renames the series", c, expr)
+			}
+		}
+	}
+}

@@ -49,6 +49,7 @@ func (c *converter) job(path, dir string, j *job) (err error) {
 		return nil
 	}
 	c.leaveOut(s.where, j.Other)
+	setAccept(&s.shared, cmp.Or(s.shared.Headers[acceptHeader], j.Naming.accept(), c.global.Naming.accept()))
 	s.shared.HonorLabels, s.shared.IgnoreTimestamps = j.HonorLabels, j.HonorTimestamps != nil && !*j.HonorTimestamps
 	s.shared.SampleLimit = cmp.Or(j.SampleLimit, c.global.SampleLimit)
 	if s.shared.SampleLimit > exposition.MaxSamples {

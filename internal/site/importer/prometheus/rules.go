@@ -164,6 +164,7 @@ func (c *converter) query(where, expr string, recorded []string) (query string, 
 	if i := slices.IndexFunc(metrics, func(name string) bool { return name != "" && slices.Contains(recorded, name) }); i >= 0 {
 		c.note(Approximated, where, "rules run independently, so it may read %s one interval late", metrics[i])
 	}
+	c.noteNeeds(where, query)
 	return query, true
 }
 
