@@ -104,6 +104,10 @@ test-features: deps build ## lab: the part of test-lab that CI runs: at least on
 compat: ## check: compare the Go API, REST API and command line with each release
 	$(COMPILE) integration/compat.sh
 
+.PHONY: bench-reads
+bench-reads: deps ## bench: a dashboard's PromQL queries, beside Prometheus
+	go test ./manager/internal/history -run '^$$' -bench Dashboard -benchtime 41x
+
 .PHONY: cross test-sim
 cross: ## check: go vet for the Windows agent, and a type check for arm64
 	$(COMPILE) integration/cross.sh

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"encoding/json"
+	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
@@ -84,6 +85,29 @@ func seriesQuery(f samples.Filter) string {
 }
 
 func (r sampleReader) Series(ctx context.Context, f samples.Filter, visit func(samples.Series) error) error {
+	return r.series(ctx, visit, seriesQuery(f), f.Since, int64(f.ID), string(f.Node), f.Name, f.Monitor, f.Label, sqlBool(f.Own), f.NodeOrLabel)
+}
+
+func (r sampleReader) SeriesByID(ctx context.Context, ids []uint32, since int64, visit func(samples.Series) error) error {
+	for part := range slices.Chunk(ids, samples.MaxRows) {
+		err := r.series(ctx, visit, "SELECT s.* FROM json_each(?) AS i CROSS JOIN series AS s ON s.id = i.value WHERE s.day >= ?", idList(part), since)
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r sampleReader) SeriesAfter(ctx context.Context, id uint32, limit int, visit func(samples.Series) error) error {
+	return r.series(ctx, visit, "SELECT * FROM series WHERE id > ? ORDER BY id LIMIT ?", int64(id), int64(limit))
+}
+
+func idList(ids []uint32) string {
+	list, _ := json.Marshal(ids) // numbers always encode
+	return string(list)
+}
+
+func (r sampleReader) series(ctx context.Context, visit func(samples.Series) error, sql string, args ...any) error {
 	return r.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		return c.Query(ctx, func(row litedb.Row) error {
 			s, err := parseSeries(c, row)
@@ -91,7 +115,7 @@ func (r sampleReader) Series(ctx context.Context, f samples.Filter, visit func(s
 				return err
 			}
 			return visit(s)
-		}, seriesQuery(f), f.Since, int64(f.ID), string(f.Node), f.Name, f.Monitor, f.Label, sqlBool(f.Own), f.NodeOrLabel)
+		}, sql, args...)
 	})
 }
 
@@ -140,17 +164,20 @@ func (r sampleReader) Blocks(ctx context.Context) (list []samples.Block, err err
 }
 
 func (r sampleReader) Chunks(ctx context.Context, blocks []uint32, series uint32, visit func([]byte) error) error {
+	return r.ChunksOf(ctx, blocks, []uint32{series}, func(_ uint32, data []byte) error { return visit(data) })
+}
+
+func (r sampleReader) ChunksOf(ctx context.Context, blocks, series []uint32, visit func(uint32, []byte) error) error {
 	if len(blocks) == 0 {
 		return nil
 	}
-	list, _ := json.Marshal(blocks) // numbers always encode
 	return r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		return c.Query(ctx, func(row litedb.Row) error {
 			if err := checkBlob(c, "sample_chunks", row); err != nil {
 				return err
 			}
-			return visit(row.Bytes(2))
-		}, "SELECT c.* FROM json_each(?) AS b CROSS JOIN sample_chunks AS c ON c.id = (b.value << 32 | ?)", string(list), int64(series))
+			return visit(uint32(row.Int(0)), row.Bytes(2))
+		}, "SELECT c.* FROM json_each(?) AS s CROSS JOIN json_each(?) AS b CROSS JOIN sample_chunks AS c ON c.id = (b.value << 32 | s.value)", idList(series), idList(blocks))
 	})
 }
 

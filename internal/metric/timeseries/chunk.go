@@ -47,6 +47,23 @@ func EncodeChunk(points []Point) (b []byte) {
 }
 
 func decodeChunk(points []Point, data []byte) ([]Point, error) {
+	return decodeRange(points, data, math.MinInt64, math.MaxInt64)
+}
+
+// startsBy reports whether a list of parts has a first sample that is not after a time.
+func startsBy(parts []byte, t int64) bool {
+	d := decoder{rest: parts}
+	d.varint()
+	part := d.take(d.varint())
+	if len(part) <= 2 {
+		return false
+	}
+	first, n := binary.Varint(part[2:]) // after the number of samples
+	return n > 0 && first <= t
+}
+
+// decodeRange appends the points of a time range, both ends included.
+func decodeRange(points []Point, data []byte, from, to int64) ([]Point, error) {
 	var c chunkenc.XORChunk
 	var it chunkenc.Iterator
 	for d := (decoder{rest: data}); len(d.rest) > 0; {
@@ -55,10 +72,19 @@ func decodeChunk(points []Point, data []byte) ([]Point, error) {
 		if len(part) < 2 || n < 0 || n > maxDecimals {
 			return nil, errMalformed
 		}
+		if startsBy(d.rest, from) {
+			continue
+		}
 		c.Reset(part)
 		factor := math.Pow10(int(n))
 		for it = c.Iterator(it); it.Next() != chunkenc.ValNone; {
 			t, v := it.At()
+			if t > to {
+				return points, nil
+			}
+			if t < from {
+				continue
+			}
 			if !math.IsNaN(v) {
 				v /= factor
 			}

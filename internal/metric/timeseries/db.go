@@ -39,6 +39,7 @@ type DB struct {
 	samples.Reader
 	Records record.Reader
 	memory  func(bytes int)
+	index   *labelIndex
 
 	lock   *semaphore.Weighted // guards the rest
 	head   Head
@@ -51,7 +52,7 @@ type DB struct {
 // NewDB returns a reader that loads recent samples into memory when they are first needed.
 // It reports the size of those to memory.
 func NewDB(r samples.Reader, records record.Reader, memory func(bytes int)) *DB {
-	return &DB{Reader: r, Records: records, memory: memory, lock: semaphore.NewWeighted(1), head: Head{series: map[uint32]*run{}}}
+	return &DB{Reader: r, Records: records, memory: memory, index: newLabelIndex(), lock: semaphore.NewWeighted(1), head: Head{series: map[uint32]*run{}}}
 }
 
 // refresh reads the batches before the blocks. A batch that is sealed meanwhile is then
@@ -141,6 +142,7 @@ type view struct {
 	raw, recent, summaries []uint32
 	// expired says that only summaries are left of the start of the range.
 	expired bool
+	ahead   readAhead
 }
 
 func (db *DB) view(ctx context.Context, series []samples.Series, from, to int64) (*view, error) {
@@ -148,7 +150,7 @@ func (db *DB) view(ctx context.Context, series []samples.Series, from, to int64)
 	for i := range series {
 		ids[i] = series[i].ID
 	}
-	v := &view{db: db, from: from, to: to}
+	v := &view{db: db, from: from, to: to, ahead: readAhead{order: ids}}
 	if err := db.current(ctx, func() { v.head, v.blocks = db.snapshot(ids), db.blocks }); err != nil {
 		return nil, err
 	}
@@ -181,7 +183,7 @@ func (db *DB) Points(ctx context.Context, blocks []uint32, series uint32, limit 
 	err = db.Chunks(ctx, blocks, series, func(data []byte) (err error) {
 		points, err = decodeChunk(points, data)
 		if len(points) > limit {
-			return futago.Errorf(futago.CodeInvalid, "a series has more than %d samples in this range; shorten it or select hourly summaries", limit)
+			return errTooManyPoints(limit)
 		}
 		return err
 	})
@@ -196,9 +198,29 @@ func (v *view) read(ctx context.Context, blocks []uint32, series uint32) ([]Poin
 	return normalise(decodeRun(points, v.head.runs[series])), err
 }
 
+func errTooManyPoints(limit int) error {
+	return futago.Errorf(futago.CodeInvalid, "a series has more than %d samples in this range; shorten it or select hourly summaries", limit)
+}
+
 func (v *view) points(ctx context.Context, series uint32) ([]Point, error) {
-	points, err := v.read(ctx, v.raw, series)
-	return slices.DeleteFunc(points, func(p Point) bool { return p.T < v.from || p.T > v.to }), err
+	return v.pointsInto(ctx, nil, series)
+}
+
+// pointsInto returns the samples of a series in the view's range. It reuses the memory of a list.
+func (v *view) pointsInto(ctx context.Context, points []Point, series uint32) ([]Point, error) {
+	points = points[:0]
+	err := v.eachChunk(ctx, series, func(data []byte) (err error) {
+		points, err = decodeRange(points, data, v.from, v.to)
+		if len(points) > maxPoints {
+			return errTooManyPoints(maxPoints)
+		}
+		return err
+	})
+	if v.head.First <= v.to && v.head.Last >= v.from {
+		points = decodeRun(points, v.head.runs[series])
+		points = slices.DeleteFunc(points, func(p Point) bool { return p.T < v.from || p.T > v.to })
+	}
+	return normalise(points), err
 }
 
 // hours returns the stored summaries, and summarises the samples that are in none yet.

@@ -161,10 +161,10 @@ func (e *estimate) of(node parser.Expr, g grid) shape {
 	if size > maxLabelBytes {
 		e.err, s.labels = futago.Errorf(futago.CodeInvalid, "the query can build labels of more than %d KiB for one series", maxLabelBytes>>10), nil
 	}
-	s.series = min(s.series, maxQuerySamples)
+	s.series = min(s.series, float64(maxQuerySamples()))
 	s.bytes = s.series * (seriesBytes + 2*size + pointBytes*min(g.steps, preallocated))
 	if g.steps > preallocated {
-		s.bytes += 2 * pointBytes * min(s.series*g.steps, maxQuerySamples)
+		s.bytes += 2 * pointBytes * min(s.series*g.steps, float64(maxQuerySamples()))
 	}
 	s.peak = max(peak, held+s.bytes)
 	return s

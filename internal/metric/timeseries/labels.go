@@ -168,7 +168,42 @@ func (s Source) matches(sel selector, m matcher, series *samples.Series, own lab
 // each visits the visible series that match, with their own labels.
 func (s Source) each(ctx context.Context, sel selector, visit func(samples.Series, labels.Labels) error) error {
 	sel.filter.Node = s.Only
-	return s.DB.Series(ctx, sel.filter, func(series samples.Series) error {
+	return s.DB.eachCandidate(ctx, sel, s.matching(ctx, sel, visit))
+}
+
+// eachValue is each for a caller that needs only one series for each value of a label. It first
+// tries the newest series of each.
+func (s Source) eachValue(ctx context.Context, sel selector, label string, visit func(samples.Series, labels.Labels) error) error {
+	sel.filter.Node = s.Only
+	unseen, err := s.DB.candidatesByValue(ctx, sel, label)
+	if err != nil {
+		return err
+	}
+	if unseen == nil {
+		return s.each(ctx, sel, visit)
+	}
+	check := s.matching(ctx, sel, func(series samples.Series, own labels.Labels) error {
+		delete(unseen, own.Get(label))
+		return visit(series, own)
+	})
+	var newest, others []uint32
+	for _, ids := range unseen {
+		newest = append(newest, ids[len(ids)-1])
+	}
+	slices.Sort(newest)
+	if err := s.DB.SeriesByID(ctx, newest, sel.filter.Since, check); err != nil {
+		return err
+	}
+	for _, ids := range unseen {
+		others = append(others, ids[:len(ids)-1]...)
+	}
+	slices.Sort(others)
+	return s.DB.SeriesByID(ctx, others, sel.filter.Since, check)
+}
+
+// matching returns a visitor that passes on the visible series which match.
+func (s Source) matching(ctx context.Context, sel selector, visit func(samples.Series, labels.Labels) error) func(samples.Series) error {
+	return func(series samples.Series) error {
 		if !s.sees(series.Node) {
 			return nil
 		}
@@ -185,5 +220,5 @@ func (s Source) each(ctx context.Context, sel selector, visit func(samples.Serie
 			}
 		}
 		return visit(series, own)
-	})
+	}
 }

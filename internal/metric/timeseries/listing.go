@@ -19,7 +19,8 @@ import (
 )
 
 // eachMatch visits the series of some selectors, or all, that had samples since about a time.
-func (s Source) eachMatch(ctx context.Context, selectors []string, since int64, visit func(samples.Series, labels.Labels) error) error {
+// With a label, it may leave out series whose value it has already visited.
+func (s Source) eachMatch(ctx context.Context, selectors []string, since int64, label string, visit func(samples.Series, labels.Labels) error) error {
 	var patterns patternCost
 	lists := valueLists{}
 	var shortened []string
@@ -42,7 +43,7 @@ func (s Source) eachMatch(ctx context.Context, selectors []string, since int64, 
 		sets = [][]*labels.Matcher{nil}
 	}
 	for _, matchers := range sets {
-		if err := s.each(ctx, newSelector(matchers, lists, since), visit); err != nil {
+		if err := s.eachValue(ctx, newSelector(matchers, lists, since), label, visit); err != nil {
 			return err
 		}
 	}
@@ -83,7 +84,7 @@ func (s Source) serveListing(w http.ResponseWriter, r *http.Request, collect fun
 	}
 	l := &listing{reservation: reservation{pool: clientPool()}, found: map[string]bool{}, limit: limitOf(r.Form)}
 	defer l.release()
-	err = s.eachMatch(r.Context(), r.Form["match[]"], start.UnixMilli(), func(series samples.Series, own labels.Labels) error {
+	err = s.eachMatch(r.Context(), r.Form["match[]"], start.UnixMilli(), labelInPath(r), func(series samples.Series, own labels.Labels) error {
 		return collect(l, series, withNode(own, series.Node))
 	})
 	if err != nil && !errors.Is(err, errListed) {

@@ -2,6 +2,7 @@ package timeseries
 
 import (
 	"fmt"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"

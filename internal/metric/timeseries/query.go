@@ -3,6 +3,7 @@ package timeseries
 import (
 	"context"
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -20,11 +21,11 @@ import (
 
 // Limits of one query.
 const (
-	maxQueryBytes   = 16 << 10
-	maxQuerySeries  = 100_000
-	maxQuerySamples = 2_000_000 // in memory at once
-	maxQueryTime    = 20 * time.Second
-	maxSteps        = 11_000
+	maxQueryBytes    = 16 << 10
+	maxQuerySeries   = 100_000
+	maxSubquerySteps = 2_000_000
+	maxQueryTime     = 20 * time.Second
+	maxSteps         = 11_000
 
 	// A series that a selector has found takes selectedBytes, and labelCopies times its labels:
 	// as they are read, parsed, built and given a node.
@@ -36,13 +37,16 @@ var (
 	promQL = sync.OnceValue(func() parser.Parser { return parser.NewParser(parser.Options{}) })
 	engine = sync.OnceValue(func() *promql.Engine {
 		return promql.NewEngine(promql.EngineOpts{
-			MaxSamples: maxQuerySamples, Timeout: maxQueryTime, EnableAtModifier: true, EnableNegativeOffset: true, Parser: promQL(),
+			MaxSamples: maxQuerySamples(), Timeout: maxQueryTime, EnableAtModifier: true, EnableNegativeOffset: true, Parser: promQL(),
 			NoStepSubqueryIntervalFn: func(int64) int64 { return time.Minute.Milliseconds() },
 		})
 	})
 
 	errTooManySeries error = futago.Errorf(futago.CodeInvalid, "the query selects more than %d series", maxQuerySeries)
 )
+
+// maxQuerySamples is how many samples the engine may hold for one query: a quarter of the memory of all.
+func maxQuerySamples() int { return max(2_000_000, int(clientPool().limit/4/pointBytes)) }
 
 // parse also bounds subqueries, for whose steps the engine allocates before it counts samples.
 func parse(query string, span time.Duration, patterns *patternCost) (parser.Expr, error) {
@@ -73,8 +77,8 @@ func parse(query string, span time.Duration, patterns *patternCost) (parser.Expr
 		if step == 0 {
 			step = time.Minute
 		}
-		if sub.RangeExpr != nil || sub.StepExpr != nil || seconds/step.Seconds() > maxQuerySamples {
-			err = futago.Errorf(futago.CodeInvalid, "a subquery needs a literal range and step, and at most %d steps", maxQuerySamples)
+		if sub.RangeExpr != nil || sub.StepExpr != nil || seconds/step.Seconds() > maxSubquerySteps {
+			err = futago.Errorf(futago.CodeInvalid, "a subquery needs a literal range and step, and at most %d steps", maxSubquerySteps)
 		}
 		return nil
 	})
@@ -112,6 +116,7 @@ type querier struct {
 	estimate             estimate
 	engineBytes          float64 // the estimate's last result
 	failure              error   // of a selector
+	scratch              []Point // the last series that was decoded
 }
 
 func (s Source) querier(memory *pool) *querier {
@@ -130,7 +135,7 @@ func (q *querier) reestimate() (err error) {
 func (q *querier) reserve() error {
 	points := 3 * q.held
 	if q.keepsPoints {
-		points += 2 * min(q.read, maxQuerySamples)
+		points += 2 * min(q.read, maxQuerySamples())
 	}
 	return q.raise(q.engineBytes + float64(2*q.patterns) + float64(q.selected)*selectedBytes + float64(q.labelBytes)*labelCopies + float64(points)*pointBytes)
 }
@@ -193,11 +198,14 @@ func (q *querier) find(ctx context.Context, hints *storage.SelectHints, matchers
 // series needs the origins of all selectors, so it runs when the evaluation begins.
 func (q *querier) series(ctx context.Context, v *view, found []selected) []storage.Series {
 	list := make([]storage.Series, len(found))
+	v.ahead.order = v.ahead.order[:0]
 	for i := range found {
 		s := &found[i]
+		v.ahead.order = append(v.ahead.order, s.ids...)
 		s.labels = q.offer.aliased(s.labels)
 		list[i] = &storage.SeriesEntry{Lset: q.offer.distinct(s), SampleIteratorFn: func(done chunkenc.Iterator) chunkenc.Iterator {
-			points, err := v.joined(ctx, s)
+			points, err := v.joined(ctx, s, q.scratch)
+			q.scratch = points
 			return q.open(points, err, done)
 		}}
 	}
@@ -206,7 +214,10 @@ func (q *querier) series(ctx context.Context, v *view, found []selected) []stora
 
 // joined returns the points of all stored series of a selected one. Where one ends as another
 // begins, the sample wins over the stale marker.
-func (v *view) joined(ctx context.Context, s *selected) (points []Point, _ error) {
+func (v *view) joined(ctx context.Context, s *selected, scratch []Point) (points []Point, _ error) {
+	if len(s.ids) == 1 && s.summary == "" {
+		return v.pointsInto(ctx, scratch, s.ids[0])
+	}
 	if len(s.ids) == 1 {
 		return v.selected(ctx, s.ids[0], s.summary)
 	}
@@ -233,8 +244,8 @@ func (v *view) joined(ctx context.Context, s *selected) (points []Point, _ error
 // iterator reads the points of one series, or reports why it has none.
 type iterator struct {
 	chunkenc.Iterator
-	size int
-	err  error
+	floats []promql.FPoint
+	err    error
 }
 
 func (it *iterator) Err() error { return it.err }
@@ -242,8 +253,10 @@ func (it *iterator) Err() error { return it.err }
 // open bounds functions such as timestamp, which open all their series at once. The engine
 // otherwise hands back the previous iterator.
 func (q *querier) open(points []Point, err error, done chunkenc.Iterator) *iterator {
+	var floats []promql.FPoint
 	if previous, ok := done.(*iterator); ok {
-		q.held -= previous.size
+		q.held -= len(previous.floats)
+		floats = previous.floats[:0]
 	}
 	if err == nil && q.held+len(points) > maxPoints {
 		err = futago.Errorf(futago.CodeInvalid, "the query reads more than %d samples at once", maxPoints)
@@ -255,11 +268,11 @@ func (q *querier) open(points []Point, err error, done chunkenc.Iterator) *itera
 	if err != nil {
 		return &iterator{Iterator: chunkenc.NewNopIterator(), err: err}
 	}
-	floats := make([]promql.FPoint, len(points))
+	floats = slices.Grow(floats, len(points))[:len(points)]
 	for i, p := range points {
 		floats[i] = promql.FPoint{T: p.T, F: p.V}
 	}
-	return &iterator{Iterator: promql.NewStorageSeries(promql.Series{Floats: floats}).Iterator(nil), size: len(points)}
+	return &iterator{Iterator: promql.NewStorageSeries(promql.Series{Floats: floats}).Iterator(nil), floats: floats}
 }
 
 // selected returns the samples of a series, or one field of its hourly summaries.

@@ -132,6 +132,10 @@ type Backlog struct {
 type Reader interface {
 	// Series visits series in no particular order.
 	Series(ctx context.Context, f Filter, visit func(Series) error) error
+	// SeriesByID visits those of some series that exist, and whose Day is at least since.
+	SeriesByID(ctx context.Context, ids []uint32, since int64, visit func(Series) error) error
+	// SeriesAfter visits up to limit series in the order of their IDs, which are never reused.
+	SeriesAfter(ctx context.Context, id uint32, limit int, visit func(Series) error) error
 	// Find returns the ID of a series, or 0.
 	Find(ctx context.Context, name string, of Identity) (uint32, error)
 	// Batches returns the batches after a number, until they have about this many bytes.
@@ -141,4 +145,6 @@ type Reader interface {
 	Blocks(ctx context.Context) ([]Block, error)
 	// Chunks visits the chunks of one series in the order of the blocks given.
 	Chunks(ctx context.Context, blocks []uint32, series uint32, visit func(data []byte) error) error
+	// ChunksOf is Chunks for several series, one after another.
+	ChunksOf(ctx context.Context, blocks, series []uint32, visit func(series uint32, data []byte) error) error
 }

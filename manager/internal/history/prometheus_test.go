@@ -44,18 +44,7 @@ func TestSameAsPrometheus(t *testing.T) {
 	if len(r.blocks()) < 3 {
 		t.Fatal("the samples must be in blocks and in the head")
 	}
-	batches, err := r.log.Batches(t.Context(), 0, math.MaxInt)
-	r.Must(err)
-	client := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{Server: destination.Server{URL: peer + "/api/v1/write"}}}, nil)
-	defer client.Close()
-	encoder := timeseries.RemoteWriter{Reader: r.log}
-	for _, b := range batches {
-		list, err := timeseries.DecodeBatch(nil, b.Data)
-		r.Must(err)
-		body, err := encoder.Encode(t.Context(), list)
-		r.Must(err)
-		r.Must(client.SendSamples(t.Context(), body))
-	}
+	r.forward(peer)
 
 	own := httptest.NewServer(r.handler())
 	defer own.Close()
@@ -88,5 +77,22 @@ func TestSameAsPrometheus(t *testing.T) {
 		if want, got := lines(peer), lines(own.URL); len(want) < 2 || !slices.Equal(got, want) {
 			t.Errorf("%s: got %q, want %q", command, got, want)
 		}
+	}
+}
+
+// forward sends the new batches to a Prometheus.
+func (r *rig) forward(peer string) {
+	batches, err := r.log.Batches(r.Context(), r.forwarded, math.MaxInt)
+	r.Must(err)
+	client := destination.NewClient(&destination.Destination{RemoteWrite: &destination.RemoteWrite{Server: destination.Server{URL: peer + "/api/v1/write"}}}, nil)
+	defer client.Close()
+	encoder := timeseries.RemoteWriter{Reader: r.log}
+	for _, b := range batches {
+		list, err := timeseries.DecodeBatch(nil, b.Data)
+		r.Must(err)
+		body, err := encoder.Encode(r.Context(), list)
+		r.Must(err)
+		r.Must(client.SendSamples(r.Context(), body))
+		r.forwarded = b.Number
 	}
 }

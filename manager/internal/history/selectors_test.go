@@ -1,0 +1,66 @@
+package history
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago/internal/monitoring"
+)
+
+func labelled(name, key string, at time.Time, v float64) monitoring.Sample {
+	return monitoring.Sample{Monitor: "m", Key: key, At: at, Value: monitoring.Value{Metric: name, Value: v}}
+}
+
+func TestSelectorsOfPrometheus3(t *testing.T) {
+	r := newRig(t)
+	r.add(labelled("x", `le="1"`, r.Clock, 1), labelled("x", `le="2.0"`, r.Clock, 2), labelled("x", `le="+Inf","service.name"="shop"`, r.Clock, 4))
+	for selector, want := range map[string]float64{
+		`le="1"`: 1, `le="1.0"`: 1, `le="2"`: 2, `le="2.0"`: 2, `le="+Inf"`: 4, `le!="1.0"`: 6, `le=~"1.0|2"`: 3, `le!~"2|7"`: 5, `"service.name"="shop"`: 4,
+	} {
+		r.expect("sum(x{"+selector+"})", want)
+	}
+	if _, body := r.get("/label/U__service_2e_name/values", nil); !strings.Contains(body, `["shop"]`) {
+		t.Error(body)
+	}
+}
+
+func TestLongListOfValues(t *testing.T) {
+	r := newRig(t)
+	r.add(labelled("x", `instance="web7.example.com:9100"`, r.Clock, 1), labelled("x", `instance="web7-example.com:9100"`, r.Clock, 2))
+	var names []string
+	for i := range 5000 {
+		names = append(names, fmt.Sprintf(`web%d\\.example\\.com:9100`, i))
+	}
+	r.expect(fmt.Sprintf(`sum(x{instance=~"(%s)"}) / sum(x{instance!~"(%[1]s)"})`, strings.Join(names, "|")), 0.5)
+}
+
+// A pattern in a group is no list, so it takes the way without the index.
+func TestIndexFindsWhatAScanFinds(t *testing.T) {
+	r, random := newRig(t), rand.New(rand.NewPCG(3, 4))
+	for round := range 6 {
+		var list []monitoring.Sample
+		for range 200 {
+			key := fmt.Sprintf(`a="%d",b="%d",c="%d"`, random.IntN(3), random.IntN(4), random.IntN(30))
+			list = append(list, labelled("x", key, r.Clock, float64(random.IntN(100))))
+		}
+		r.add(list...)
+		r.Clock = r.Clock.Add(3 * time.Hour)
+		r.Must(r.compaction.step(t.Context()))
+		for range 8 {
+			r.Must(r.appender.delete(t.Context(), []uint32{1 + random.Uint32N(r.appender.doc.Series)}))
+		}
+		indexed := fmt.Sprintf(`{a=~"%d|1",b="%d",c!="3"}`, round%3, round%4)
+		scanned := fmt.Sprintf(`{a=~"(?:%d|1)",b=~"(?:%d)",c!="3"}`, round%3, round%4)
+		r.expect(fmt.Sprintf(`sum(sum_over_time(%s[1d])) - sum(sum_over_time(%s[1d]))`, indexed, scanned), 0)
+
+		var values struct{ Data []string }
+		_, body := r.get("/label/c/values", url.Values{"match[]": {indexed}})
+		r.Must(json.Unmarshal([]byte(body), &values))
+		r.expect(`count(count by (c) (last_over_time(`+scanned+`[1d])))`, float64(len(values.Data)))
+	}
+}
