@@ -87,8 +87,9 @@ func (g grid) within(sub *parser.SubqueryExpr) grid {
 // estimate bounds the memory of a query before the engine allocates it. The engine itself
 // counts only samples, and neither labels nor the space that it reserves for points.
 type estimate struct {
-	root parser.Expr
-	grid grid
+	root       parser.Expr
+	grid       grid
+	maxSamples float64
 	// selected has what each selector found, by its first matcher.
 	selected map[*labels.Matcher]shape
 	// guards count the series that depend on the values of samples.
@@ -161,10 +162,10 @@ func (e *estimate) of(node parser.Expr, g grid) shape {
 	if size > maxLabelBytes {
 		e.err, s.labels = futago.Errorf(futago.CodeInvalid, "the query can build labels of more than %d KiB for one series", maxLabelBytes>>10), nil
 	}
-	s.series = min(s.series, float64(maxQuerySamples()))
+	s.series = min(s.series, e.maxSamples)
 	s.bytes = s.series * (seriesBytes + 2*size + pointBytes*min(g.steps, preallocated))
 	if g.steps > preallocated {
-		s.bytes += 2 * pointBytes * min(s.series*g.steps, float64(maxQuerySamples()))
+		s.bytes += 2 * pointBytes * min(s.series*g.steps, e.maxSamples)
 	}
 	s.peak = max(peak, held+s.bytes)
 	return s

@@ -1,7 +1,11 @@
 package timeseries
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"runtime"
 	"strings"
 	"testing"
@@ -99,4 +103,16 @@ func FuzzEstimate(f *testing.F) {
 			t.Fatal(err)
 		}
 	})
+}
+
+func TestSampleLimitFollowsTheMemory(t *testing.T) {
+	const query = `count_over_time((vector(1) or label_replace(vector(1),'a','b','',''))[1050000s:1s])`
+	w := httptest.NewRecorder()
+	WriteError(w, cmp.Or(evaluate(t, &pool{limit: 200 << 20}, query, 0), errors.New("accepted")))
+	if w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), "too many samples") {
+		t.Errorf("with little memory: %d %s", w.Code, w.Body)
+	}
+	if err := evaluate(t, &pool{limit: 1 << 30}, query, 0); err != nil {
+		t.Errorf("with more: %v", err)
+	}
 }

@@ -4,6 +4,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/prometheus/prometheus/promql"
+
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/memlimit"
@@ -13,6 +15,9 @@ import (
 type pool struct {
 	limit int64
 	used  atomic.Int64
+
+	once      sync.Once
+	evaluator *promql.Engine
 }
 
 // Monitors have their own pool, so that clients cannot make them fail.

@@ -35,18 +35,22 @@ const (
 
 var (
 	promQL = sync.OnceValue(func() parser.Parser { return parser.NewParser(parser.Options{}) })
-	engine = sync.OnceValue(func() *promql.Engine {
-		return promql.NewEngine(promql.EngineOpts{
-			MaxSamples: maxQuerySamples(), Timeout: maxQueryTime, EnableAtModifier: true, EnableNegativeOffset: true, Parser: promQL(),
-			NoStepSubqueryIntervalFn: func(int64) int64 { return time.Minute.Milliseconds() },
-		})
-	})
 
 	errTooManySeries error = futago.Errorf(futago.CodeInvalid, "the query selects more than %d series", maxQuerySeries)
 )
 
-// maxQuerySamples is how many samples the engine may hold for one query: a quarter of the memory of all.
-func maxQuerySamples() int { return max(2_000_000, int(clientPool().limit/4/pointBytes)) }
+// maxSamples is how many samples the engine may hold for one query: a quarter of the pool.
+func (p *pool) maxSamples() int { return max(2_000_000, int(p.limit/4/pointBytes)) }
+
+func (p *pool) engine() *promql.Engine {
+	p.once.Do(func() {
+		p.evaluator = promql.NewEngine(promql.EngineOpts{
+			MaxSamples: p.maxSamples(), Timeout: maxQueryTime, EnableAtModifier: true, EnableNegativeOffset: true, Parser: promQL(),
+			NoStepSubqueryIntervalFn: func(int64) int64 { return time.Minute.Milliseconds() },
+		})
+	})
+	return p.evaluator
+}
 
 // parse also bounds subqueries, for whose steps the engine allocates before it counts samples.
 func parse(query string, span time.Duration, patterns *patternCost) (parser.Expr, error) {
@@ -135,7 +139,7 @@ func (q *querier) reestimate() (err error) {
 func (q *querier) reserve() error {
 	points := 3 * q.held
 	if q.keepsPoints {
-		points += 2 * min(q.read, maxQuerySamples())
+		points += 2 * min(q.read, q.maxSamples())
 	}
 	return q.raise(q.engineBytes + float64(2*q.patterns) + float64(q.selected)*selectedBytes + float64(q.labelBytes)*labelCopies + float64(points)*pointBytes)
 }
@@ -314,13 +318,13 @@ func (q *querier) prepare(ctx context.Context, query string, start, end time.Tim
 	}
 	q.patterns += patternCost((whole - len(query)) * listCopies / 2)
 	q.selectors = len(parser.ExtractSelectors(expr))
-	q.estimate = estimate{grid: grid{steps: 1}, selected: map[*labels.Matcher]shape{}, guards: map[parser.Expr]*guard{}, children: map[parser.Expr][]parser.Expr{}}
+	q.estimate = estimate{maxSamples: float64(q.maxSamples()), grid: grid{steps: 1}, selected: map[*labels.Matcher]shape{}, guards: map[parser.Expr]*guard{}, children: map[parser.Expr][]parser.Expr{}}
 	queryable := storage.QueryableFunc(func(_, _ int64) (storage.Querier, error) { return q, nil })
 	if step == 0 {
-		prepared, err = engine().NewInstantQuery(ctx, queryable, nil, query, end)
+		prepared, err = q.engine().NewInstantQuery(ctx, queryable, nil, query, end)
 	} else {
 		q.estimate.grid = grid{end.Sub(start).Seconds(), float64(end.Sub(start)/step + 1)}
-		prepared, err = engine().NewRangeQuery(ctx, queryable, nil, query, start, end, step)
+		prepared, err = q.engine().NewRangeQuery(ctx, queryable, nil, query, start, end, step)
 	}
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "%v", err)

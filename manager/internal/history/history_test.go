@@ -231,7 +231,6 @@ func TestAPI(t *testing.T) {
 		{"/query", "query=1&time=NaN", 400, "time: "},
 		{"/query", `query=disk_used{summary=~".*"}&time=` + now, 400, "use summary="},
 		{"/query", "query=" + strings.Repeat("1", 20000), 400, "longer than"},
-		{"/query", "query=count_over_time((vector(1)+or+label_replace(vector(1),'a','b','',''))[1500000s:1s])", 422, "too many samples"},
 		{"/query_range", "query=1&start=0&end=20000&step=1", 400, "11000 steps"},
 		{"/query_range", "query=1&start=0&end=1&step=0", 400, "step: "},
 		{"/query_range", "query=1&start=2&end=1&step=1", 400, "before start"},
