@@ -93,7 +93,12 @@ func (x *site) acknowledge() {
 		x.Heal()
 		x.Leader()
 		x.Note("acknowledge alert %d", id)
-		x.Operate(alert.Operation{Action: alert.ActionAck, IDs: []uint64{id}})
+		err := x.Services().Alerts.OperateAlerts(x.Context(), tasktest.Actor(), alert.Operation{Action: alert.ActionAck, IDs: []uint64{id}})
+		open := slices.ContainsFunc(x.Alerts(alert.Query{}), func(a alert.Alert) bool { return a.ID == id })
+		if err != nil && !open {
+			return
+		}
+		x.Must(err)
 		x.acknowledged[id] = time.Now()
 	}
 }
