@@ -96,6 +96,15 @@ test: ## start: the quick tier, which needs only Go and no root: PKGS="./manager
 
 test-lab: deps build ## lab: all other tests, as root: namespaces, real servers, virtual machines, model checks
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh lab $(PKGS)
+	$(if $(PKGS),,$(MAKE) test-peers)
+
+.PHONY: test-peers
+CURRENT := $(CURDIR)/build/current/usr/bin
+test-peers: deps ## lab: Active Directory, LemonLDAP::NG, Prometheus 3 and a current Alertmanager; part of test-lab
+	integration/peers.sh
+	FUTAGO_TEST_PEERS=$(CURRENT) PATH="$(CURRENT):$$PATH" go test -vet=off -count=1 -p 1 \
+		./manager ./manager/internal/history ./internal/alert/notify ./internal/site/importer/alertmanager \
+		-run '^Test(RealPeer_.*|BesidePrometheus|SameAsPrometheus|Alertmanager|RoutesAgreeWithAmtool)$$'
 
 .PHONY: test-features
 test-features: deps build ## lab: the part of test-lab that CI runs: at least one test for each feature

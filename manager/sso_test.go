@@ -155,7 +155,7 @@ func (s *site) realProvider() (settings, dir string) {
 			s.t.Fatal("the provider did not start")
 		}
 	}
-	return fmt.Sprintf(`{"name":"sso","issuer":%q,"ca":%q,"client_id":"futago","client_secret":"a secret","groups":[{"name":"ops","role":"operator"}]}`, issuer, chain), dir
+	return fmt.Sprintf(`{"name":"sso","issuer":%q,"ca":%q,"client_id":"futago","client_secret":"a secret","ask_consent":true,"groups":[{"name":"ops","role":"operator"}]}`, issuer, chain), dir
 }
 
 func TestConsoleSingleSignOn(t *testing.T) {

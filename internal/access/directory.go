@@ -17,6 +17,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/host/trust"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -215,7 +216,7 @@ func (d *Directory) connect(ctx context.Context, server string) (*ldap.Conn, err
 		return nil, err
 	}
 	config := trust.Config(d.CA, u.Hostname())
-	tcp, err := new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), defaultPorts[u.Scheme])))
+	tcp, err := peer.Dial(ctx, "tcp", net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), defaultPorts[u.Scheme])))
 	if err != nil {
 		return nil, err
 	}

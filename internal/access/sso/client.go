@@ -14,6 +14,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/host/trust"
 )
 
@@ -120,7 +121,7 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		r.SetBasicAuth(url.QueryEscape(t.provider.ClientID), url.QueryEscape(string(t.provider.ClientSecret)))
 	}
 	config := trust.Config(t.provider.CA, r.URL.Hostname())
-	res, err := (&http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config, DisableKeepAlives: true}).RoundTrip(r)
+	res, err := (&http.Transport{DialContext: peer.Dial, Proxy: http.ProxyFromEnvironment, TLSClientConfig: config, DisableKeepAlives: true}).RoundTrip(r)
 	if err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package monitoringtest
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"net/netip"
@@ -16,6 +17,9 @@ import (
 )
 
 const nobody = 65534
+
+// CurrentPeers is the variable in which make test-peers names a directory with newer servers than the system's.
+const CurrentPeers = "FUTAGO_TEST_PEERS"
 
 // Peer runs real servers without privileges, in a directory of their own. Shell commands
 // find a free loopback port in $PORT.
@@ -50,7 +54,7 @@ func (p *Peer) command(line string) *exec.Cmd {
 	cmd := exec.CommandContext(p.t.Context(), "sh", "-c", line)
 	cmd.Dir, cmd.SysProcAttr = p.Dir, &syscall.SysProcAttr{Setpgid: true}
 	cmd.Env = []string{
-		"PATH=" + strings.Join(append(postgres, "/usr/sbin:/usr/bin:/sbin:/bin"), ":"), fmt.Sprint("PORT=", p.Port),
+		"PATH=" + strings.Join(append(postgres, cmp.Or(os.Getenv(CurrentPeers), "/usr/sbin"), "/usr/sbin:/usr/bin:/sbin:/bin"), ":"), fmt.Sprint("PORT=", p.Port),
 		fmt.Sprint("PGPORT=", p.Port), "PGHOST=" + p.Dir, "PGUSER=postgres",
 	}
 	if os.Geteuid() == 0 {

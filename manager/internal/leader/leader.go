@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/discovery/sweep"
@@ -164,8 +165,8 @@ func (t *Term) tasks() []func(context.Context) {
 		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups}.Run,
 		h.ResealStarts,
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,
-		logins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Directories,
-		logins.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Audit: h.Audit}.Sessions,
+		logins.Runner{Env: env, Dial: peer.DialFunc(h.Dial), Keys: h.Keys, Alerts: t.Alerts}.Directories,
+		logins.Runner{Env: env, Dial: peer.DialFunc(h.Dial), Keys: h.Keys, Alerts: t.Alerts, Audit: h.Audit}.Sessions,
 		t.Senders.Run,
 		enddates.Runner{Env: env, Alerts: t.Alerts}.Run,
 		h.Backups.Run,

@@ -33,6 +33,8 @@ type Runner struct {
 	Env    task.Env
 	Keys   resource.Keys
 	Alerts alert.Sink
+	// Dial, if set, replaces the network.
+	Dial peer.DialFunc
 	// Audit, if set, adds an entry to the audit trail.
 	Audit func(access.Entry)
 }
@@ -68,7 +70,7 @@ func (r Runner) rounds(ctx context.Context, replica *task.Replica, name string, 
 
 // Directories tests each directory, and keeps an alert open while one fails.
 func (r Runner) Directories(ctx context.Context) {
-	r.Env.Loop(ctx, "directories", func(ctx context.Context, replica *task.Replica) error {
+	r.Env.Loop(peer.WithDial(ctx, r.Dial), "directories", func(ctx context.Context, replica *task.Replica) error {
 		due := map[string]time.Time{} // by the revision of a directory
 		return r.rounds(ctx, replica, directoryFailing, func(alerts *task.Alerts) error {
 			all, err := access.Directories.All(ctx, replica.Records())
@@ -118,7 +120,7 @@ func (r Runner) testDirectory(ctx context.Context, d access.Directory, alerts *t
 // Sessions ends the single sign-on sessions that have expired, or that the provider no longer
 // confirms. It keeps an alert open while the provider does not answer.
 func (r Runner) Sessions(ctx context.Context) {
-	r.Env.Loop(ctx, "single sign-on", func(ctx context.Context, replica *task.Replica) error {
+	r.Env.Loop(peer.WithDial(ctx, r.Dial), "single sign-on", func(ctx context.Context, replica *task.Replica) error {
 		log := r.Env.RecordLog(replica)
 		reviewer := sso.Reviewer{Service: sso.Service{
 			Records: log, Keys: r.Keys, Now: r.Env.Now,
