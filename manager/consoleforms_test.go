@@ -148,7 +148,7 @@ func TestConsoleForms(t *testing.T) {
 	c.See("details[open] [data-key=timeout] .warn", "between 10ms and 5m")
 	c.Fill("[name=timeout]", "")
 	save()
-	c.admin.stores("monitors/space", `"disk":{}`, `"free_bytes":{"warning":5000000000}`)
+	c.admin.stores("monitors/space", `"disk":{}`, `"free_bytes":{"below":true,"warning":5000000000}`)
 
 	c.Open(c.base + "/config?kind=silences&new")
 	c.Fill("#form [name=name]", "tonight")

@@ -78,6 +78,7 @@ type Manager struct {
 	space         spaceState
 	editing       chan struct{} // held during a change of configuration
 	dangling      catalog.Dangling
+	inverted      catalog.InvertedLimits
 	budget        *catalog.Budget
 	secrets       catalog.Secrets
 	contact       atomic.Pointer[time.Time] // when a leader was last known

@@ -90,6 +90,7 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 		return
 	}
 	finding.AdviseText(st, m.dangling.Report(ctx, s.replica)...)
+	m.inverted.Report(ctx, s.replica, st)
 	st.Budget = m.budget.Use(ctx, s.replica)
 	finding.AdviseText(st, catalog.Exceeded(st.Budget)...)
 	m.secrets.Report(ctx, s.replica, m.dir.Keys(), st)

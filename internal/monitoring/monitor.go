@@ -114,6 +114,7 @@ var Monitors = resource.Declare(resource.Declaration[Monitor]{
 		Doc:     "A monitor runs one check at an interval on a node or on each node of a scope.",
 		Example: "name: shop\non: web1\nevery: 30s\nhttp: {url: \"http://{{node.address}}/\"}\nthresholds:\n  latency_ms: {warning: 500, critical: 2000}",
 	},
+	Infer:       (*Monitor).infer,
 	Validate:    (*Monitor).Validate,
 	Warn:        func(m *Monitor) string { return m.Command.warning() },
 	Estimate:    (*Monitor).estimate,

@@ -142,7 +142,7 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 		awaited := item.Outcome != "" && !found && t.Recover != nil && slices.Contains(before.exceeded, metric)
 		if priority != alert.OK || awaited {
 			exceeded = append(exceeded, metric)
-		} else if item.Outcome == "" && t != (Threshold{}) && (!found && !p.optional(metric, thresholds) || slices.Contains(item.Incomplete, metric)) {
+		} else if item.Outcome == "" && !t.empty() && (!found && !p.optional(metric, thresholds) || slices.Contains(item.Incomplete, metric)) {
 			priority, reason = alert.Unknown, alertfact.NoValue.New(metric)
 			if found {
 				reason = alertfact.BadValue.New(metric)

@@ -156,7 +156,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 // unjudged returns one of the metrics that was not compared with a threshold, if any.
 func (p *Policy) unjudged(item Item, metrics []string) string {
 	for _, metric := range metrics {
-		if p.ThresholdsOf(item.Key)[metric] == (Threshold{}) || !slices.ContainsFunc(item.Values, func(v Value) bool { return v.Metric == metric }) {
+		if p.ThresholdsOf(item.Key)[metric].empty() || !slices.ContainsFunc(item.Values, func(v Value) bool { return v.Metric == metric }) {
 			return metric
 		}
 	}

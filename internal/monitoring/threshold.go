@@ -16,7 +16,7 @@ type Thresholds map[string]Threshold
 // Threshold makes values above its limits a problem. A value equal to a limit is within it,
 // unless it is inclusive.
 type Threshold struct {
-	Below     bool      `json:"below,omitempty" doc:"Values below the limits are the problem."`
+	Below     *bool     `json:"below,omitempty" doc:"Values below the limits are the problem."`
 	Warning   *float64  `json:"warning,omitempty"`
 	Critical  *float64  `json:"critical,omitempty"`
 	Recover   *float64  `json:"recover,omitempty" doc:"An alert stays open until the value is back within this limit."`
@@ -30,8 +30,11 @@ type LowLimits struct {
 	Critical *float64 `json:"critical,omitempty"`
 }
 
+// Lower reports whether its limits are lower ones.
+func (t Threshold) Lower() bool { return t.Below != nil && *t.Below }
+
 func (t Threshold) lowSide() Threshold {
-	return Threshold{Below: true, Warning: t.Low.Warning, Critical: t.Low.Critical}
+	return Threshold{Below: new(true), Warning: t.Low.Warning, Critical: t.Low.Critical}
 }
 
 func (t Threshold) violates(v float64, limit *float64) bool {
@@ -39,14 +42,14 @@ func (t Threshold) violates(v float64, limit *float64) bool {
 }
 
 func (t Threshold) exceeds(v float64, limit *float64) bool {
-	return limit != nil && (t.Below && v < *limit || !t.Below && v > *limit)
+	return limit != nil && (t.Lower() && v < *limit || !t.Lower() && v > *limit)
 }
 
 // judgesZero reports whether the threshold says what a count of zero means: it is a lower
 // limit, or it allows nothing but zero.
 func (t Threshold) judgesZero() bool {
 	limit := cmp.Or(t.Warning, t.Critical)
-	return t.Low != (LowLimits{}) || limit != nil && (t.Below || t.violates(1, limit))
+	return t.Low != (LowLimits{}) || limit != nil && (t.Lower() || t.violates(1, limit))
 }
 
 func (all Thresholds) validate(metrics []string) error {
@@ -58,7 +61,7 @@ func (all Thresholds) validate(metrics []string) error {
 			return invalidf("thresholds: this check has no metric %q, only %s", name, strings.Join(metrics, ", "))
 		case t.Warning != nil && t.exceeds(*t.Warning, t.Critical):
 			return invalidf("thresholds.%s: warning is beyond critical; below says whether low values are the problem", name)
-		case low != nil && (t.Below || t.violates(*low, cmp.Or(t.Recover, first))):
+		case low != nil && (t.Lower() || t.violates(*low, cmp.Or(t.Recover, first))):
 			return invalidf("thresholds.%s: low must be under the upper limits, and cannot be combined with below", name)
 		case low != nil && t.lowSide().exceeds(*low, t.Low.Critical):
 			return invalidf("thresholds.%s: low.warning is under low.critical", name)
@@ -101,5 +104,10 @@ func (t Threshold) judge(v Value, exceeded bool) (p alert.Priority, _ breach) {
 	default:
 		p, limit = alert.Critical, t.Recover
 	}
-	return p, breach{v, *limit, t.Below}
+	return p, breach{v, *limit, t.Lower()}
+}
+
+// empty reports whether it has no limit, which turns an inherited threshold off.
+func (t Threshold) empty() bool {
+	return cmp.Or(t.Warning, t.Critical, t.Low.Warning, t.Low.Critical) == nil
 }

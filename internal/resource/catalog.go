@@ -179,6 +179,7 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		if before[name], err = c.Reader.Get(ctx, info.Class, name); err != nil {
 			return nil, out, err
 		}
+		submitted := doc
 		if doc, err = c.planOne(ctx, k, doc, before[name], change, patterns); err != nil {
 			return nil, out, fmt.Errorf("%s %q: %w", info.Name, name, err)
 		}
@@ -197,6 +198,10 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 			added++
 		} else if !active && before[name] == nil {
 			out.Notes = append(out.Notes, fmt.Sprintf("%s %q has already ended", info.Name, name))
+		}
+		inferred := k.JSON().inferred(submitted)
+		if inferred != "" && !bytes.Equal(before[name], doc) {
+			out.Notes = append(out.Notes, fmt.Sprintf("%s %q: %s", info.Name, name, inferred))
 		}
 		warning := cmp.Or(k.JSON().warning(doc), k.JSON().idle(ctx, c, doc))
 		if warning != "" {

@@ -26,6 +26,7 @@ type JSON interface {
 	checkPatterns(doc, stored json.RawMessage, used *PatternBudget) error
 	counts(doc json.RawMessage, now time.Time) bool
 	warning(doc json.RawMessage) string
+	inferred(submitted json.RawMessage) string
 	idle(ctx context.Context, c Catalog, doc json.RawMessage) string
 	prepare(doc, stored json.RawMessage, x vault) (json.RawMessage, error)
 	complete(doc, stored json.RawMessage, by string) (json.RawMessage, error)
@@ -63,6 +64,9 @@ func (d typed[T]) prepare(doc, stored json.RawMessage, x vault) (json.RawMessage
 	}
 	if err != nil {
 		return nil, err
+	}
+	if d.Infer != nil {
+		d.Infer(&v)
 	}
 	if d.Validate != nil {
 		if err := d.Validate(&v); err != nil {
@@ -121,6 +125,14 @@ func (d typed[T]) idle(ctx context.Context, c Catalog, doc json.RawMessage) stri
 		return ""
 	}
 	return d.Idle(ctx, c, &v)
+}
+
+func (d typed[T]) inferred(submitted json.RawMessage) string {
+	var v T
+	if d.Infer == nil || json.Unmarshal(submitted, &v) != nil {
+		return ""
+	}
+	return d.Infer(&v)
 }
 
 func (d typed[T]) warning(doc json.RawMessage) string {

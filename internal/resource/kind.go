@@ -110,6 +110,8 @@ func (i Info) RoleFor(docs ...json.RawMessage) futago.Role {
 // All functions are optional.
 type Declaration[T any] struct {
 	Info
+	// Infer fills in what the author has left open, before Validate. It returns a note about that, or "".
+	Infer func(*T) string
 	// Validate checks one object, with its secrets in plain text.
 	Validate func(*T) error
 	// Complete fills in what the cluster records about an object, from cluster version 4 on.

@@ -23,11 +23,12 @@
     if (f.reach.value === "all") return stored.reply.thresholds?.[chart.metric] ?? {};
     return (f.key.value ? chart.lines.find((l) => l.key === f.key.value) : chart).threshold ?? {};
   }
+  const lowIsBad = () => /^(free|available|certificate|charge|level|runtime)_|^(connected|running|active|up)$/.test(chart.metric);
   // Until it is edited, the recovery limit keeps its distance from the first limit.
   function fill() {
     const was = current();
     f.key.parentNode.hidden = f.reach.value === "all" || f.key.length === 1;
-    const runsOut = !Object.keys(was).length && /^(free|available|certificate|charge|runtime)_/.test(chart.metric);
+    const runsOut = !Object.keys(was).length && lowIsBad();
     if (!edited.has("below")) f.below.value = was.below || runsOut ? "1" : "";
     for (const name of limits) if (!edited.has(name)) f[name].value = show(was[name]);
     const moved = was.recover + parse(f.warning.value || f.critical.value) - (was.warning ?? was.critical);
@@ -65,7 +66,7 @@
   }
 
   ui.submits(form, async () => {
-    const monitor = structuredClone(stored.reply), threshold = { ...current(), below: Boolean(f.below.value) };
+    const monitor = structuredClone(stored.reply), threshold = { ...current(), below: Boolean(f.below.value) || (lowIsBad() ? false : undefined) };
     for (const name of limits) {
       threshold[name] = f[name].value.trim() ? parse(f[name].value) : undefined;
       if (!Number.isFinite(threshold[name] ?? 0)) throw new Error(t("{} is not a valid limit for this metric.", f[name].value));

@@ -152,3 +152,14 @@ var (
 		JapaneseAdvice: "futago retention set --help を参照してください",
 	})
 )
+
+// A threshold that was stored before metrics had directions.
+var (
+	InvertedLimit = fact.Declare(fact.Kind{
+		Code: "inverted-limit", Params: "monitor metric",
+		English:        "monitor {monitor} raises alerts for high values of {metric}, and not for low ones",
+		Advice:         "save it again to correct that, or write below: false to keep it",
+		Japanese:       "監視 {monitor} は {metric} が高いときにアラートを発生させ、低いときには発生させません",
+		JapaneseAdvice: "保存し直すと修正されます。このままにするには below: false を指定してください",
+	})
+)

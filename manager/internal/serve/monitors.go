@@ -36,6 +36,7 @@ func (s Monitors) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]moni
 	if err != nil {
 		return nil, err
 	}
+	m.InferDirections()
 	on := m.On
 	if on == futago.ScopeUnregistered { // valid only in a test
 		m.On = futago.ScopeAll

@@ -1,0 +1,58 @@
+package monitoring
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// lowIsBad are the built-in metrics of something that runs out.
+var lowIsBad = []string{
+	"certificate_days", "free_bytes", "available_bytes", "charge_percent", "level_percent", "runtime_minutes",
+	"connected", "running", "active", "up",
+}
+
+// LowIsBad reports whether low values of a metric are the problem, unless its threshold says otherwise.
+func (t Type) LowIsBad(metric string) bool {
+	builtIn := slices.Contains(t.Metrics, metric) && !slices.Contains(t.reported, metric)
+	return builtIn && slices.Contains(lowIsBad, metric)
+}
+
+// statesDirection reports whether a threshold has below, or limits in an order that only fits upper ones.
+func (t Threshold) statesDirection() bool {
+	rises := func(from, to *float64) bool { return from != nil && to != nil && *from < *to }
+	return t.Below != nil || t.Low != (LowLimits{}) || rises(t.Warning, t.Critical) || rises(t.Recover, cmp.Or(t.Warning, t.Critical))
+}
+
+func (m *Monitor) allThresholds() []Thresholds {
+	list := []Thresholds{m.Thresholds}
+	for _, o := range m.Overrides {
+		list = append(list, o.Thresholds)
+	}
+	return list
+}
+
+// InferDirections gives each threshold without a direction that of its metric. It returns the
+// metrics whose limits have thereby become lower ones.
+func (m *Monitor) InferDirections() (metrics []string) {
+	kind := m.Type()
+	for _, all := range m.allThresholds() {
+		for metric, t := range all {
+			if kind.LowIsBad(metric) && !t.empty() && !t.statesDirection() {
+				t.Below = new(true)
+				all[metric] = t
+				metrics = append(metrics, metric)
+			}
+		}
+	}
+	slices.Sort(metrics)
+	return slices.Compact(metrics)
+}
+
+func (m *Monitor) infer() string {
+	metrics := m.InferDirections()
+	if len(metrics) == 0 {
+		return ""
+	}
+	return "low values of " + strings.Join(metrics, ", ") + " are the problem, so below is set; write below: false for upper limits"
+}
