@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"net"
 	"net/http"
 	"strings"
 	"sync"
@@ -60,6 +61,24 @@ func (a *API) managerOrigins(ctx context.Context) []string {
 	return origins
 }
 
+// floatingOrigins returns the floating addresses that a manager holds.
+func (a *API) floatingOrigins(ctx context.Context) []string {
+	origins := []string{}
+	status, _ := a.o.Backend.Status(ctx) // the managers' own addresses work too
+	for _, m := range status.Members {
+		_, port, err := net.SplitHostPort(m.Address)
+		if err != nil {
+			continue
+		}
+		for _, floating := range m.Local.Host.Addresses {
+			if floating.Held {
+				origins = append(origins, "https://"+net.JoinHostPort(floating.Address.Addr().String(), port))
+			}
+		}
+	}
+	return origins
+}
+
 func (a *API) displayLinkOperation(api huma.API) {
 	type input struct {
 		Consistent
@@ -76,7 +95,7 @@ func (a *API) displayLinkOperation(api huma.API) {
 			return nil, err
 		}
 		signer := display.Signer(a.o.SessionKey)
-		link := display.Link{Path: signer.Address(&d), URLs: a.managerOrigins(ctx)}
+		link := display.Link{Path: signer.Address(&d), URLs: append(a.floatingOrigins(ctx), a.managerOrigins(ctx)...)}
 		for i := range link.URLs {
 			link.URLs[i] += link.Path
 		}
@@ -125,6 +144,10 @@ func (a *API) serveDisplay(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		refuse(http.StatusServiceUnavailable)
 		return
+	}
+	if len(d.EmbedIn) > 0 {
+		const policy, frames = "Content-Security-Policy", "frame-ancestors "
+		w.Header().Set(policy, strings.Replace(w.Header().Get(policy), frames+"'none'", frames+strings.Join(d.EmbedIn, " "), 1))
 	}
 	visit := &display.Visit{Display: d, Current: a.o.Backend.Ready(ctx) == nil, Managers: func() []string { return a.managerOrigins(ctx) }}
 	view.console().ServeHTTP(w, r.WithContext(display.WithVisit(context.WithValue(ctx, chi.RouteCtxKey, nil), visit)))

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/futago/futago/calendar/zone"
 	"github.com/futago/futago/httpapi/internal/encoding"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring/report"
@@ -62,30 +61,30 @@ type statusPageBody struct {
 	zone *time.Location
 }
 
-// Time formats a time in the display's zone.
+// Time formats a time in the display's zone, until display.js shows it in the reader's.
 func (b *statusPageBody) Time(t time.Time) string { return t.In(b.zone).Format("2006-01-02 15:04 MST") }
 
 // Look is the colour of a state.
 func (*statusPageBody) Look(s display.State) string {
-	return cmp.Or(map[display.State]string{display.Operational: "good", display.Degraded: "poor", display.PartialOutage: "poor", display.Outage: "bad", display.Maintenance: "busy"}[s], "dim")
+	return cmp.Or(map[display.State]string{display.Operational: "good", display.PartialOutage: "poor", display.Outage: "bad", display.Maintenance: "busy"}[s], "dim")
 }
 
 // DayLook is the colour of a part of a service's history.
 func (*statusPageBody) DayLook(state string) string {
-	return cmp.Or(map[string]string{"up": "good", "dip": "poor", "down": "bad", "maintenance": "busy"}[state], "dim")
+	return cmp.Or(map[string]string{"up": "good", "partial": "good", "dip": "poor", "down": "bad", "maintenance": "busy"}[state], "dim")
 }
 
 // Percent formats an availability.
 func (*statusPageBody) Percent(p *float64) string { return reportForm{}.Percent(p) }
 
-// Day returns the last date of a part of a service's history.
+// Day returns the date of a part of a service's history.
 func (b *statusPageBody) Day(h display.History, i int) string {
-	return h.Period.Slice(i).To.In(b.zone).Format(time.DateOnly)
+	return h.Period.Slice(i).From.Add(12 * time.Hour).In(b.zone).Format(time.DateOnly)
 }
 
 func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *display.Visit) {
 	source := display.Source{
-		Nodes: c.o.Backend.Repository, Statuses: c.o.Services.Monitors.MonitorStatus, Alerts: c.o.Services.Alerts.Alerts, Calendars: c.o.Backend.Calendars, Now: c.o.Now,
+		Nodes: c.o.Backend.Repository, Statuses: c.o.Services.Monitors.MonitorStatus, Calendars: c.o.Backend.Calendars, Now: c.o.Now,
 		Silences: func(ctx context.Context) ([]alert.Silence, error) {
 			return storedObjects(ctx, c.o.Services.Objects, alert.Silences)
 		},
@@ -97,11 +96,7 @@ func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *disp
 			return report.Available(ctx, history, p, q)
 		},
 	}
-	location, err := zone.Load(cmp.Or(visit.TimeZone, "UTC"))
-	if err != nil {
-		location = time.UTC // the page names the zone of each time
-	}
-	b := &statusPageBody{Status: c.board.Get(r.Context(), visit, source), Title: visit.Title, Note: visit.Note, zone: location}
+	b := &statusPageBody{Status: c.board.Get(r.Context(), visit, source), Title: visit.Title, Note: visit.Note, zone: visit.Location()}
 	name := "status-page"
 	if wantsRenewal(r) {
 		name = "services"

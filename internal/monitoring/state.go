@@ -18,6 +18,9 @@ type State struct {
 	hadUsage bool
 	// remembered says that the state continues from a [Memory].
 	remembered bool
+	// measured says that the last result was up or down, and failures counts the consecutive ones that were down.
+	measured bool
+	failures int
 }
 
 type itemState struct {
@@ -62,6 +65,9 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	}
 	i.exact, i.labels = a.Exact, a.Labels
 	i.resend = false
+	if !a.NoData && len(i.exceeded) == 0 {
+		s.failures = p.Confirm // an earlier leader has confirmed it
+	}
 	if !s.remembered { // the alert is all that is known of the item
 		i.used = i.used || !p.measuresPath()
 		i.writable = a.NoData
@@ -104,6 +110,7 @@ func (s *State) Reconcile(open func(key string) bool) {
 
 // Observe takes a result and returns the confirmed changes.
 func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
+	s.countFailure(p, r)
 	renumbered := s.renumbered(r)
 	r = s.withUnmounted(p, s.withVanishedParts(p, s.withVanishedUsage(p, r)))
 	r = p.orEmpty(s.withRemounted(r))
@@ -151,6 +158,24 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	}
 	s.items = kept
 	return changes
+}
+
+func (s *State) countFailure(p *Policy, r Result) {
+	var up float64
+	up, s.measured = p.Up(r)
+	if up == 1 {
+		s.failures = 0
+	} else if s.measured {
+		s.failures++
+	}
+}
+
+// Up is [Policy.Up] of the last result, except that a failure counts only once it is confirmed. It is nil without data.
+func (s *State) Up(p *Policy) *bool {
+	if !s.measured {
+		return nil
+	}
+	return new(s.failures < max(p.Confirm, 1))
 }
 
 // unjudged returns one of the metrics that was not compared with a threshold, if any.

@@ -43,3 +43,12 @@ func Unlisted[T ~string](field, value string, choices []T) error {
 	}
 	return InField.Error(futago.CodeInvalid, field, NotOneOf.New(fmt.Sprintf("%.64q", value), strings.Join(names, ", ")))
 }
+
+// A mistake in a display.
+var (
+	BadOrigins = fact.Declare(fact.Kind{
+		Code: "bad-origins", Params: "limit",
+		English:  "embed_in: takes up to {limit} origins without a path, such as https://intranet.example.com",
+		Japanese: "embed_in: https://intranet.example.com のようなパスのないオリジンを {limit} 個まで指定できます",
+	})
+)

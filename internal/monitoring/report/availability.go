@@ -35,6 +35,8 @@ type Query struct {
 	By      string            `query:"by" enum:"scope,node,monitor,check" default:"node" doc:"What a row stands for. A check is one monitor on one node."`
 	On      futago.FacilityID `query:"on" maxLength:"64" doc:"Only this node or scope."`
 	Monitor string            `query:"monitor" maxLength:"64" doc:"Only this monitor."`
+	// Confirmed counts failures as up unless there are as many in a row as the monitor's confirm. It is for status pages.
+	Confirmed bool
 }
 
 // Availability is the report of a period.
@@ -220,6 +222,9 @@ func (b *builder) readCheck(ctx context.Context, from history, node futago.Facil
 	if err := e.read(ctx, from, c.series); err != nil {
 		return s, err
 	}
+	if b.Confirmed {
+		e.excuse(b.past.confirm[c.monitor])
+	}
 	end := e.period.to
 	if c.configured {
 		e.active.to = end
@@ -229,6 +234,7 @@ func (b *builder) readCheck(ctx context.Context, from history, node futago.Facil
 		return s, nil
 	}
 	s.monitored = s.monitored.add(span{e.active.from, end}.within(e.period))
+	s.monitored = s.monitored.without(b.past.closed[c.monitor].without(e.up).without(e.down))
 	outside := spans{e.period}.without(s.monitored)
 	s.maintenance = b.past.maintenance(b.source.Nodes, node, c.monitor).without(outside)
 	failed := e.down.without(outside)

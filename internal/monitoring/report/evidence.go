@@ -27,6 +27,8 @@ type evidence struct {
 	// estimated says that the order of results within an hour is no longer known.
 	estimated bool
 	pending   result
+	runs      []failedRun
+	failing   bool // the last run continues
 }
 
 // result stands for a span, or until the next result if that comes no later than grace after it.
@@ -40,13 +42,17 @@ func (e *evidence) add(next result) {
 	r := e.pending
 	e.active = span{cmp.Or(e.active.from, next.from), max(e.active.to, next.to)}
 	e.pending = next
+	length := r.to - r.from
 	if next.from <= r.to+r.grace {
 		r.to = next.from
 	}
 	if r.up {
+		e.failing = false
 		e.up = e.up.add(r.within(e.period))
 	} else {
 		e.down = e.down.add(r.within(e.period))
+		every, _ := e.paces.at(r.from)
+		e.addFailed(r.span, length/max(every, 1))
 	}
 }
 
@@ -142,4 +148,33 @@ func (e *evidence) addSummary(h timeseries.Summary) {
 		e.add(result{span{recovered, h.T + covered}, grace, true})
 	}
 	e.estimated = e.estimated || !e.complete(h) && h.T+hour > e.period.from && h.T < e.period.to
+}
+
+// excuse counts each failure of fewer than confirm results as up.
+func (e *evidence) excuse(confirm int) {
+	var brief spans
+	for _, run := range e.runs {
+		if run.results < int64(confirm) {
+			brief = brief.add(run.within(e.period))
+		}
+	}
+	confirmed := e.down.without(brief)
+	e.up = union(e.up, e.down.without(confirmed))
+	e.down = confirmed
+}
+
+// failedRun is consecutive results that were down. Missing data does not end it.
+type failedRun struct {
+	span
+	results int64
+}
+
+func (e *evidence) addFailed(s span, results int64) {
+	if !e.failing {
+		e.failing = true
+		e.runs = append(e.runs, failedRun{span: s})
+	}
+	last := &e.runs[len(e.runs)-1]
+	last.to = s.to
+	last.results += results
 }

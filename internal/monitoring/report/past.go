@@ -25,6 +25,9 @@ type past struct {
 	removed   map[futago.FacilityID]int64 // when each node was last removed
 	// windows are listed under each node or scope that they name, or else under all nodes.
 	windows map[futago.FacilityID][]window
+	// confirm and closed, the times outside its calendar, are those of each monitor as it is today.
+	confirm map[string]int
+	closed  map[string]spans
 }
 
 // window is one version of a silence, with the times when it was in effect.
@@ -67,7 +70,8 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 	if err = cmp.Or(errMonitors, errSilences, errCalendars, err); err != nil {
 		return nil, err
 	}
-	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}}
+	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}, map[string]int{}, map[string]spans{}}
+	p.readSchedules()
 	for i := range monitors {
 		p.paces[monitors[i].Name] = paces{{paceOf(&monitors[i]), math.MaxInt64}}
 	}
@@ -159,4 +163,21 @@ func (p *past) maintenance(nodes *repository.Index, node futago.FacilityID, moni
 		}
 	}
 	return union(all...)
+}
+
+func (p *past) readSchedules() {
+	ofCalendar := map[string]spans{}
+	for i := range p.monitors {
+		m := &p.monitors[i]
+		p.confirm[m.Name] = m.Confirm
+		_, known := ofCalendar[m.Calendar]
+		if !known && p.calendars[m.Calendar] != nil {
+			var open spans
+			for from, to := range p.calendars[m.Calendar].Open(time.UnixMilli(p.period.from), time.UnixMilli(p.period.to)) {
+				open = open.add(Period{from, to}.span())
+			}
+			ofCalendar[m.Calendar] = spans{p.period}.without(open)
+		}
+		p.closed[m.Name] = ofCalendar[m.Calendar]
+	}
 }

@@ -23,7 +23,7 @@ type Row struct {
 	Down         float64  `json:"down_seconds"`
 	Maintenance  float64  `json:"maintenance_seconds"`
 	NoData       float64  `json:"no_data_seconds"`
-	NotMonitored float64  `json:"not_monitored_seconds" doc:"Before the first result, and after removal. It does not count."`
+	NotMonitored float64  `json:"not_monitored_seconds" doc:"Before the first result, after removal, and outside the monitor's calendar. It does not count."`
 	Outages      int      `json:"outages" doc:"The sum over its nodes."`
 	Timeline     []string `json:"timeline" enum:"up,dip,down,maintenance,partial,none,absent" doc:"Equal parts of the period. A dip was down for less than 1% of its measured time; partial lacks data for more than 1%; absent was not monitored."`
 }

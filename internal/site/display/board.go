@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago"
@@ -20,7 +21,7 @@ type State string
 // The states.
 const (
 	Operational   State = "operational"
-	Degraded      State = "degraded"
+	NotMonitored  State = "not monitored"
 	PartialOutage State = "partial outage"
 	Outage        State = "outage"
 	Maintenance   State = "in maintenance"
@@ -51,7 +52,7 @@ type History struct {
 	Days      []string
 }
 
-// Window is maintenance that is planned or in progress.
+// Window is maintenance that is planned or in progress. From is zero if it began without notice.
 type Window struct {
 	From, Until time.Time
 	Services    []string
@@ -61,7 +62,6 @@ type Window struct {
 type Source struct {
 	Nodes        func(context.Context) (*repository.Index, error)
 	Statuses     func(context.Context, monitoring.Query) (monitoring.Page, error)
-	Alerts       func(context.Context, alert.Query) (alert.Page, error)
 	Silences     func(context.Context) ([]alert.Silence, error)
 	Calendars    func(context.Context) ([]futago.CalendarState, error)
 	Availability func(context.Context, report.Period, report.Query) (report.Availability, error)
@@ -77,9 +77,12 @@ const (
 
 // Board caches one status page, so that its visitors cause no work. The zero value is ready.
 type Board struct {
-	mu                sync.Mutex
-	status            Status
-	history           []History
+	mu      sync.Mutex
+	status  Status
+	history [maxServices]atomic.Pointer[History]
+	summing atomic.Bool
+	// changedAt is when a state last changed.
+	changedAt         time.Time
 	triedAt, summedAt time.Time
 }
 
@@ -94,11 +97,14 @@ func (b *Board) Get(ctx context.Context, v *Visit, s Source) Status {
 		status, err := readStates(ctx, &v.Display, s)
 		b.triedAt, b.status.Stale = now, true
 		if err == nil {
+			if !slices.EqualFunc(status.Services, b.status.Services, func(x, y ServiceStatus) bool { return x.State == y.State }) {
+				b.changedAt = now
+			}
 			b.status = status
 		}
 	}
-	if v.Current && now.Sub(b.summedAt).Abs() >= historyFor {
-		b.history, b.summedAt = readHistory(ctx, &v.Display, s), now
+	if v.Current {
+		b.renewHistory(ctx, &v.Display, s)
 	}
 	status := b.status
 	status.Stale = status.Stale || !v.Current
@@ -108,26 +114,12 @@ func (b *Board) Get(ctx context.Context, v *Visit, s Source) Status {
 		if !status.At.IsZero() {
 			status.Services[i].State = b.status.Services[i].State
 		}
-		if b.history != nil {
-			status.Services[i].History = b.history[i]
+		history := b.history[i].Load()
+		if history != nil {
+			status.Services[i].History = *history
 		}
 	}
 	return status
-}
-
-func readHistory(ctx context.Context, d *Display, s Source) []History {
-	ctx, cancel := context.WithTimeout(ctx, readLimit)
-	defer cancel()
-	now := s.Now().Add(-time.Minute) // the latest samples may not be stored yet, and would count as no data
-	period := report.Period{From: now.Add(-historyDays * 24 * time.Hour), To: now}
-	list := make([]History, len(d.Services))
-	for i, service := range d.Services {
-		r, err := s.Availability(ctx, period, report.Query{By: report.ByMonitor, On: service.On, Monitor: service.Monitor})
-		if err == nil {
-			list[i] = History{period, r.Total.Available, r.Total.Timeline}
-		}
-	}
-	return list
 }
 
 func readStates(ctx context.Context, d *Display, s Source) (Status, error) {
@@ -158,10 +150,7 @@ func readStates(ctx context.Context, d *Display, s Source) (Status, error) {
 			}
 		}
 		excused := func(v verdict) bool {
-			return slices.ContainsFunc(current, func(w *alert.Silence) bool {
-				earlier := !v.since.IsZero() && v.since.Before(w.From) // the work has not caused it
-				return !earlier && w.Covers(nodes, v.node, v.name)
-			})
+			return slices.ContainsFunc(current, func(w *alert.Silence) bool { return w.Covers(nodes, v.node, v.name) })
 		}
 		status.Services = append(status.Services, ServiceStatus{State: stateOf(verdicts, excused)})
 	}

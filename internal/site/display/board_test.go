@@ -21,7 +21,6 @@ type world struct {
 	now      time.Time
 	verdicts []alert.Priority
 	silences []alert.Silence
-	alerts   []alert.Alert
 	failure  error
 	reads    int
 }
@@ -34,14 +33,14 @@ func (w *world) source() Source {
 			nightly := futago.Calendar{Name: "nightly", TimeZone: "UTC", Rules: []futago.CalendarRule{{Hours: []string{"02:00-03:00"}}}}
 			return []futago.CalendarState{{Calendar: nightly}, {Calendar: futago.Calendar{Name: "always", TimeZone: "UTC", Rules: []futago.CalendarRule{{}}}}}, nil
 		},
-		Alerts: func(context.Context, alert.Query) (alert.Page, error) { return alert.Page{Alerts: w.alerts}, nil },
 		Nodes: func(context.Context) (*repository.Index, error) {
 			return repository.New([]futago.Node{{ID: "web1"}, {ID: "web2"}, {ID: "db1"}}, []futago.Scope{{ID: "WEB", Nodes: []futago.FacilityID{"web1", "web2"}}}), nil
 		},
 		Statuses: func(context.Context, monitoring.Query) (page monitoring.Page, _ error) {
 			w.reads++
 			for i, p := range w.verdicts {
-				page.Statuses = append(page.Statuses, monitoring.Status{Monitor: "shop", Node: futago.FacilityID(fmt.Sprint("web", i+1)), At: w.now, Items: []monitoring.Verdict{{Priority: p}}})
+				up := map[alert.Priority]*bool{alert.OK: new(true), alert.Warning: new(true), alert.Critical: new(false)}[p]
+				page.Statuses = append(page.Statuses, monitoring.Status{Monitor: "shop", Node: futago.FacilityID(fmt.Sprint("web", i+1)), At: w.now, Up: up, Items: []monitoring.Verdict{{Priority: p}}})
 			}
 			return page, w.failure
 		},
@@ -68,7 +67,9 @@ func TestStates(t *testing.T) {
 		windows  int
 	}{
 		{nil, nil, Unknown, 0},
-		{[]alert.Priority{ok, alert.Warning}, nil, Degraded, 0},
+		{[]alert.Priority{alert.NotMonitored, alert.NotMonitored}, nil, NotMonitored, 0},
+		{[]alert.Priority{down, down}, []alert.Silence{{Until: now.Add(time.Hour)}}, Maintenance, 1},
+		{[]alert.Priority{ok, alert.Warning}, nil, Operational, 0},
 		{[]alert.Priority{ok}, nil, Unknown, 0},
 		{[]alert.Priority{ok, alert.Unknown}, nil, Unknown, 0},
 		{[]alert.Priority{ok, down}, nil, PartialOutage, 0},
@@ -119,13 +120,6 @@ func TestRecurringMaintenance(t *testing.T) {
 	}
 }
 
-func TestAlertsCount(t *testing.T) {
-	w := &world{now: time.Unix(1e9, 0), verdicts: []alert.Priority{alert.OK, alert.OK}, alerts: []alert.Alert{{Subject: alert.Subject{Node: "web2"}, Priority: alert.Critical}}}
-	if got := new(Board).Get(t.Context(), shop(true), w.source()).Services[0].State; got != PartialOutage {
-		t.Errorf("got %s", got)
-	}
-}
-
 // Whatever is silenced, the page says no good word without evidence, and hides no outage that was not planned.
 func TestRandomSites(t *testing.T) {
 	now := time.Unix(1e9, 0)
@@ -144,14 +138,11 @@ func TestRandomSites(t *testing.T) {
 			w.silences = append(w.silences, s)
 		}
 		unplanned := false
-		for range r.IntN(2) {
-			a := alert.Alert{Subject: alert.Subject{Node: fmt.Sprint("web", 1+r.IntN(2)), Name: "rule"}, Priority: alert.Critical, Since: now.Add(minutes() - time.Minute)}
-			w.alerts = append(w.alerts, a)
-			unplanned = !slices.ContainsFunc(w.silences, func(s alert.Silence) bool {
-				return string(s.On[0]) == a.Node && !s.From.IsZero() && !s.From.After(a.Since)
-			})
+		for i, p := range w.verdicts {
+			covers := func(s alert.Silence) bool { return string(s.On[0]) == fmt.Sprint("web", i+1) && !s.From.After(now) }
+			unplanned = unplanned || p == alert.Critical && !slices.ContainsFunc(w.silences, covers)
 		}
-		healthy := slices.Equal(w.verdicts, []alert.Priority{alert.OK, alert.OK}) && w.alerts == nil
+		healthy := len(w.verdicts) == 2 && !slices.Contains(w.verdicts, alert.Critical) && !slices.Contains(w.verdicts, alert.Unknown)
 		got := new(Board).Get(t.Context(), shop(true), w.source()).Services[0].State
 		if got == Operational && !healthy || healthy && got != Operational && got != Maintenance || unplanned && got != Outage && got != PartialOutage {
 			t.Fatalf("seed %d: %s with %+v", seed, got, w)

@@ -12,12 +12,15 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 const (
@@ -29,6 +32,7 @@ const (
 // Limits.
 const (
 	maxServices = 50
+	maxOrigins  = 10
 	maxName     = 200  // bytes
 	maxNote     = 4000 // bytes
 )
@@ -40,7 +44,8 @@ type Display struct {
 	On         futago.FacilityID `json:"on,omitempty" doc:"The scope of a wall. Default: the whole site."`
 	Services   []Service         `json:"services,omitempty" doc:"With services, it is a status page for customers."`
 	Note       string            `json:"note,omitempty" doc:"Shown at the top."`
-	TimeZone   string            `json:"time_zone,omitempty" doc:"Of the times on a status page. Default UTC."`
+	TimeZone   string            `json:"time_zone,omitempty" doc:"The time zone of a status page's days. Default: UTC."`
+	EmbedIn    []string          `json:"embed_in,omitzero" since:"5" doc:"The origins whose pages may show it in a frame."`
 	LinkSerial string            `json:"link_serial,omitempty" doc:"Set by Futago, so that revoked links stay invalid."`
 }
 
@@ -54,12 +59,25 @@ type Service struct {
 // Public reports whether it is a status page.
 func (d *Display) Public() bool { return len(d.Services) > 0 }
 
+// Location is its time zone.
+func (d *Display) Location() *time.Location {
+	location, err := zone.Load(cmp.Or(d.TimeZone, "UTC"))
+	if err != nil {
+		return time.UTC
+	}
+	return location
+}
+
+var origin = lazy.MustCompile(`^https?://[A-Za-z0-9.-]{1,253}(:[0-9]{1,5})?$`)
+
 func (d *Display) validate() error {
 	switch {
 	case d.Public() && d.On != "":
 		return errors.New("on: cannot be combined with services")
 	case len(d.Services) > maxServices:
 		return fmt.Errorf("services: has more than %d entries", maxServices)
+	case len(d.EmbedIn) > maxOrigins || slices.ContainsFunc(d.EmbedIn, func(o string) bool { return !origin.MatchString(o) }):
+		return inputfact.BadOrigins.Error(futago.CodeInvalid, maxOrigins)
 	case len(d.Title) > maxName:
 		return fmt.Errorf("title: is longer than %d bytes", maxName)
 	case len(d.Note) > maxNote:
@@ -116,7 +134,7 @@ var Displays = resource.Declare(resource.Declaration[Display]{
 // Link is the reply that has a display's address.
 type Link struct {
 	Path string   `json:"path" doc:"With the key. It works at any address of either manager."`
-	URLs []string `json:"urls" doc:"At each manager's own address."`
+	URLs []string `json:"urls" doc:"At the floating addresses, and then at each manager's own."`
 }
 
 // Signer makes the keys of links. It is the key of the console's sessions, from which its own is derived.

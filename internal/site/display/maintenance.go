@@ -30,7 +30,7 @@ func compileCalendars(ctx context.Context, s Source) (map[string]*calendar.Calen
 	return calendar.Compile(list)
 }
 
-// plannedMaintenance returns the windows with a set beginning that reports count as maintenance, earliest first.
+// plannedMaintenance returns the windows that reports count as maintenance, earliest first.
 func plannedMaintenance(silences []alert.Silence, calendars map[string]*calendar.Calendar, now time.Time) (list []*alert.Silence) {
 	for i := range silences {
 		w := silences[i].Maintenance()
@@ -38,7 +38,7 @@ func plannedMaintenance(silences []alert.Silence, calendars map[string]*calendar
 		case w == nil:
 		case w.Calendar != "":
 			list = append(list, occurrences(w, calendars[w.Calendar], now)...)
-		case !w.From.IsZero() && w.Until.After(now) && w.From.Before(now.Add(plannedAhead)):
+		case w.Until.After(now) && w.From.Before(now.Add(plannedAhead)):
 			list = append(list, w)
 		}
 	}

@@ -2,8 +2,7 @@ package display
 
 import (
 	"context"
-	"math"
-	"time"
+	"strconv"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -11,22 +10,31 @@ import (
 	"github.com/futago/futago/repository"
 )
 
-// maxPages bounds the checks and the alerts of one service. With more, its state is at best unknown.
+// maxPages bounds the checks of one service. With more, its state is at best unknown.
 const maxPages = 20
 
-// verdict is what a check or an open alert says of a node.
+// verdict is what a check says of a node: Operational, Outage, NotMonitored or Unknown.
 type verdict struct {
-	node     futago.FacilityID
-	name     string
-	priority alert.Priority
-	// since is when an alert began. A check has none.
-	since time.Time
+	node  futago.FacilityID
+	name  string
+	state State
+}
+
+func stateOfCheck(c *monitoring.Status) State {
+	switch {
+	case c.Up != nil && *c.Up:
+		return Operational
+	case c.Up != nil:
+		return Outage
+	case c.Worst() == alert.NotMonitored:
+		return NotMonitored
+	}
+	return Unknown
 }
 
 // verdictsOf has an unknown verdict for each node without a check, unless the service names a monitor.
 func verdictsOf(ctx context.Context, service Service, nodes *repository.Index, s Source) (list []verdict, _ error) {
 	checks := monitoring.Query{On: string(service.On), Monitor: service.Monitor, Limit: futago.MaxPage}
-	alerts := alert.Query{On: string(service.On), Name: service.Monitor, Limit: futago.MaxPage, Cursor: math.MaxUint64}
 	checked := map[futago.FacilityID]bool{}
 	for n := 0; n == 0 || n < maxPages && checks.After != ""; n++ {
 		page, err := s.Statuses(ctx, checks)
@@ -35,47 +43,35 @@ func verdictsOf(ctx context.Context, service Service, nodes *repository.Index, s
 		}
 		for i := range page.Statuses {
 			c := &page.Statuses[i]
-			v := verdict{node: c.Node, name: c.Monitor, priority: c.Worst()}
-			if c.At.IsZero() && v.priority == alert.OK {
-				v.priority = alert.Unknown
+			if c.Monitor != monitoring.AgentConnection { // it has no history
+				list = append(list, verdict{c.Node, c.Monitor, stateOfCheck(c)})
+				checked[c.Node] = true
 			}
-			list, checked[c.Node] = append(list, v), true
 		}
 		checks.After = page.Next
 	}
-	for n := 0; n < maxPages && alerts.Cursor != 0; n++ {
-		page, err := s.Alerts(ctx, alerts)
-		if err != nil {
-			return nil, err
-		}
-		for i := range page.Alerts {
-			a := &page.Alerts[i]
-			list = append(list, verdict{futago.FacilityID(a.Node), a.Name, a.Priority, a.Since})
-		}
-		alerts.Cursor = page.Next
-	}
 	for _, n := range nodes.Members(service.On) {
-		unread := checks.After != "" || alerts.Cursor != 0
+		unread := checks.After != ""
 		if unread || !checked[n.ID] && !n.Unmanaged && service.Monitor == "" {
-			list = append(list, verdict{node: n.ID, priority: alert.Unknown})
+			list = append(list, verdict{node: n.ID, state: Unknown})
 		}
 	}
 	return list, nil
 }
 
-// stateOf counts a node as down if a verdict outside maintenance is critical. A service is
+// stateOf counts a node as down if a check outside maintenance has a confirmed failure. A service is
 // operational only if a check says so, and nothing says otherwise.
 func stateOf(verdicts []verdict, excused func(verdict) bool) State {
 	nodes, down := map[futago.FacilityID]bool{}, map[futago.FacilityID]bool{}
-	seen, worked := map[alert.Priority]bool{}, false
+	seen, worked := map[State]bool{}, false
 	for _, v := range verdicts {
 		nodes[v.node] = true
 		if excused(v) {
 			worked = true
 			continue
 		}
-		seen[v.priority] = true
-		if v.priority == alert.Critical {
+		seen[v.state] = true
+		if v.state == Outage {
 			down[v.node] = true
 		}
 	}
@@ -84,12 +80,24 @@ func stateOf(verdicts []verdict, excused func(verdict) bool) State {
 		return Outage
 	case len(down) > 0:
 		return PartialOutage
-	case seen[alert.Warning]:
-		return Degraded
 	case worked:
 		return Maintenance
-	case seen[alert.Unknown] || !seen[alert.OK]:
+	case seen[Unknown] || len(seen) == 0:
 		return Unknown
+	case !seen[Operational]:
+		return NotMonitored
 	}
 	return Operational
+}
+
+// Overall is the state of the whole page.
+func (s Status) Overall() State {
+	var all []verdict
+	for i, service := range s.Services {
+		if service.State == PartialOutage {
+			return PartialOutage
+		}
+		all = append(all, verdict{node: futago.FacilityID(strconv.Itoa(i)), state: service.State})
+	}
+	return stateOf(all, func(v verdict) bool { return v.state == Maintenance })
 }

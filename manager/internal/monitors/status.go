@@ -52,6 +52,7 @@ func (e *Engine) Status(ctx context.Context, q monitoring.Query) (monitoring.Pag
 func (e *Engine) status(in *instance) monitoring.Status {
 	e.mu.Lock()
 	s := monitoring.Status{Monitor: in.monitor, Node: in.node, Via: cmp.Or(e.relay.current()[in.via].node, in.via), At: in.at.UTC(), Items: in.state.Verdicts()}
+	up := in.state.Up(in.policy)
 	// This also holds if the sweep is blocked, or results are not evaluated.
 	late := time.Since(in.awaited) >= in.patience()
 	var difference monitoring.Difference
@@ -86,6 +87,8 @@ func (e *Engine) status(in *instance) monitoring.Status {
 				s.Items[i] = monitoring.Verdict{Key: v.Key, Priority: alert.Unknown, NoData: true, Message: "no check has completed for more than two intervals"}
 			}
 		}
+	default:
+		s.Up = up
 	}
 	return s
 }

@@ -88,17 +88,9 @@ func (c *scene) readReports() {
 
 // shows says which state a status page must give the node, once the leader has checked it.
 func (c *scene) shows(want display.State) {
-	page := &display.Visit{Current: true, Display: display.Display{Services: []display.Service{{Name: "service", On: c.node}}}}
 	c.then(func() {
 		c.Await("the status page", func() error {
-			services := c.Services()
-			status := new(display.Board).Get(c.Context(), page, display.Source{
-				Nodes: c.Replica().Repository, Statuses: services.Monitors.MonitorStatus, Alerts: services.Alerts.Alerts,
-				Now: time.Now, Availability: c.availability,
-				Calendars: func(context.Context) ([]futago.CalendarState, error) { return nil, nil },
-				Silences:  func(context.Context) ([]alert.Silence, error) { return nil, nil },
-			})
-			got := status.Services[0].State
+			got := statusOf(c.Sim, c.node).State
 			if got == display.Unknown {
 				return errors.New("the state is unknown")
 			}

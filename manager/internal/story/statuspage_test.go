@@ -1,0 +1,77 @@
+package story
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+)
+
+func statusOf(s *tasktest.Sim, node futago.FacilityID) display.ServiceStatus {
+	page := &display.Visit{Current: true, Display: display.Display{Services: []display.Service{{Name: "service", On: node}}}}
+	monitors, replica := s.Services().Monitors, s.Replica()
+	history, err := monitors.MetricHistory(s.Context())
+	s.Must(err)
+	return new(display.Board).Get(s.Context(), page, display.Source{
+		Nodes: replica.Repository, Statuses: monitors.MonitorStatus, Now: time.Now,
+		Calendars: func(context.Context) ([]futago.CalendarState, error) { return nil, nil },
+		Silences:  func(ctx context.Context) ([]alert.Silence, error) { return alert.Silences.All(ctx, replica.Records()) },
+		Availability: func(ctx context.Context, p report.Period, q report.Query) (report.Availability, error) {
+			return report.Available(ctx, history, p, q)
+		},
+	}).Services[0]
+}
+
+// Each node has its own random results. Its bar and percentage show an outage exactly if its state has.
+func TestSimStatusPageAgreesWithItself(t *testing.T) {
+	const nodes, checks = 24, 6
+	tasktest.Seeds(t, 1, func(s *tasktest.Sim) {
+		var mu sync.Mutex
+		results, wanted := map[futago.FacilityID]string{}, map[futago.FacilityID]bool{}
+		for i := range nodes {
+			node := futago.FacilityID(fmt.Sprint("n", i))
+			s.AddNodes(node)
+			for range checks {
+				results[node] += string("FFS.?"[s.Rand.IntN(5)]) // failed, slow, ok, no data
+			}
+			wanted[node] = strings.Contains(strings.ReplaceAll(results[node], "?", ""), "FF")
+		}
+		planned := maps.Clone(results)
+		s.OnCheck(func(_ context.Context, _ *monitoring.Check, n *futago.Node) monitoring.Result {
+			mu.Lock()
+			defer mu.Unlock()
+			next := results[n.ID] + "."
+			results[n.ID] = next[1:]
+			return monitoring.Result{map[byte]monitoring.Item{
+				'F': {Outcome: monitoring.Failed}, '?': {Outcome: monitoring.NoData},
+				'S': monitoring.Item{}.With("latency_ms", 900), '.': monitoring.Item{}.With("latency_ms", 1),
+			}[next[0]]}
+		})
+		s.Set(monitoring.Monitors, `{"name":"port","on":"linux","every":"10s","timeout":"1s","confirm":2,"tcp":{"port":80},"thresholds":{"latency_ms":{"critical":500}}}`)
+		shown := map[futago.FacilityID]bool{}
+		for range 2 * (checks + 3) {
+			time.Sleep(5 * time.Second)
+			for node := range wanted {
+				shown[node] = shown[node] || statusOf(s, node).State == display.Outage
+			}
+		}
+		for node, want := range wanted {
+			got := statusOf(s, node)
+			inBar := slices.Contains(got.Days, "down") || slices.Contains(got.Days, "dip")
+			if shown[node] != want || inBar != want || (*got.Available < 100) != want {
+				s.Errorf("%s: an outage was shown: %t, is in the bar: %t, with %v%%", planned[node], shown[node], inBar, *got.Available)
+			}
+		}
+	})
+}
