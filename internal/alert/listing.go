@@ -3,7 +3,9 @@ package alert
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
@@ -18,6 +20,9 @@ type listing struct {
 	filter  Selector
 
 	candidates []candidate
+	// possible counts the candidates that are not excluded, and more says that the archive has unread ones.
+	possible int
+	more     bool
 	// worst is the priority of each node's worst open alert, whatever the query.
 	worst map[futago.FacilityID]Priority
 }
@@ -44,17 +49,50 @@ func (l *listing) findCandidates(ctx context.Context) error {
 		return err
 	}
 	if l.query.Resolved {
-		within := record.Range{Descending: true, Limit: maxScan + 1}
-		if l.query.Cursor > 0 {
-			within.Before = DocName(l.query.Cursor)
-		}
-		if err := eachDoc(ctx, l.records, string(Archive), within, visit); err != nil {
+		if err := l.findArchived(ctx); err != nil {
 			return err
 		}
 	}
 	slices.SortFunc(l.candidates, func(a, b candidate) int { return cmp.Compare(b.cursor, a.cursor) })
 	l.candidates = slices.CompactFunc(l.candidates, func(a, b candidate) bool { return a.id == b.id }) // archived between the two reads
 	return nil
+}
+
+var errEnough = errors.New("the page needs no older alert")
+
+// findArchived reads from the newest alert until the page can be filled, or the period is long past.
+func (l *listing) findArchived(ctx context.Context) error {
+	q := &l.query
+	within := record.Range{Descending: true, Limit: maxScan + 1}
+	if q.Cursor > 0 {
+		within.Before = DocName(q.Cursor)
+	}
+	var head Alert
+	enough := l.possible + cmp.Or(q.Limit, defaultLimit)
+	recent := func(t time.Time) bool { return q.From.Sub(t) < lookBack }
+	old := 0 // consecutive alerts, because a wrong clock may have dated some
+	err := eachDoc(ctx, l.records, string(Archive), within, func(doc []byte) error {
+		if err := decodeHead(doc, &head); err != nil {
+			return err
+		}
+		l.consider(&head, doc)
+		old++
+		if hasTime(doc, "since", recent) {
+			old = 0
+		}
+		l.more = l.possible > enough && q.Priority == "" // a head does not show the priority
+		if l.more || old == scanStep {
+			return errEnough
+		}
+		return nil
+	})
+	if l.more {
+		l.candidates = slices.DeleteFunc(l.candidates, func(c candidate) bool { return c.id < head.ID })
+	}
+	if errors.Is(err, errEnough) {
+		return nil
+	}
+	return err
 }
 
 func (l *listing) consider(head *Alert, doc []byte) {
@@ -67,6 +105,9 @@ func (l *listing) consider(head *Alert, doc []byte) {
 		return
 	}
 	possible := l.maySelect(head, doc)
+	if possible {
+		l.possible++
+	}
 	if possible || l.query.Resolved {
 		l.candidates = append(l.candidates, candidate{id: head.ID, cursor: head.cursor(), excluded: !possible})
 	}
@@ -105,7 +146,8 @@ func (l *listing) readPage(ctx context.Context) (Page, error) {
 	page := Page{Alerts: make([]Alert, 0, max(0, min(limit, len(l.candidates))))}
 	sent := deliveries{l.records, map[uint64]*Delivery{}}
 	for i, c := range l.candidates {
-		full := len(page.Alerts) == limit || l.query.Resolved && i == maxScan
+		lastRead := l.more && i == len(l.candidates)-1
+		full := len(page.Alerts) == limit || lastRead || l.query.Resolved && i == maxScan
 		if c.excluded && !full {
 			continue
 		}

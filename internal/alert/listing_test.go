@@ -126,3 +126,25 @@ func TestReadersDecodeOnlyTheirAlerts(t *testing.T) {
 		t.Errorf("visited %d alerts, want 5; error: %v", visited, err)
 	}
 }
+
+// The old alerts are damaged, so reading one is an error.
+func TestResolvedPageReadsNoOlderAlerts(t *testing.T) {
+	var b record.Batch
+	for id := uint64(1); id <= 600; id++ {
+		doc := fmt.Appendf(nil, `{"id":%d,"priority":"ok","message":"","since":%q,"changed_at":%[2]q}`, id, minute(0).Format(time.RFC3339))
+		if id < 300 {
+			doc = []byte(`{"id":[]}`)
+		}
+		b.Writes = append(b.Writes, record.Doc{Class: string(alert.Archive), Name: alert.DocName(id), Value: doc})
+	}
+	var log recordtest.Memory
+	if err := log.Write(t.Context(), b); err != nil {
+		t.Fatal(err)
+	}
+	for q, next := range map[alert.Query]uint64{{Resolved: true, Limit: 1}: 600, {Resolved: true, From: minute(0).AddDate(0, 2, 0)}: 0} {
+		page, err := alert.List(t.Context(), &log, repository.New(nil, nil), q, nil)
+		if err != nil || len(page.Alerts) != q.Limit || page.Next != next {
+			t.Errorf("%+v: got %+v, %v", q, page, err)
+		}
+	}
+}

@@ -28,6 +28,7 @@ func (b *builder) readChanges(ctx context.Context) error {
 	}
 	q := access.Query{From: b.From, To: b.To, Limit: futago.MaxPage}
 	return b.pages(func() (bool, error) {
+		q.From = b.floor
 		page, err := b.Audit(ctx, q)
 		for _, request := range slices.Backward(page.Entries) {
 			for _, c := range request.Changes {

@@ -199,7 +199,11 @@ func (w *worker) limitEventSize(ctx context.Context) error {
 	limit := w.policy.Events.MaxMiB << 20
 	for q := w.query(retention.EventClass{}.Before(math.MaxInt64)); limit > 0 && q.From != 0; {
 		used, err := w.history.Used(ctx)
-		if err == nil && used > limit && time.Since(w.measured) > sizesValid {
+		valid := passInterval // measuring reads most tables, so only a deletion needs fresh sizes
+		if used-w.sizes.NonEvents > limit {
+			valid = sizesValid
+		}
+		if err == nil && used > limit && time.Since(w.measured) > valid {
 			if w.sizes, err = w.history.Sizes(ctx); err == nil {
 				w.measured = time.Now()
 				continue
