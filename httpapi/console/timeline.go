@@ -23,6 +23,11 @@ type timelineRow struct {
 	Own bool
 	// Registered says that its node has a page.
 	Registered bool
+	// Repeats counts the earlier lines of the same text that it stands for, and First is when the oldest was.
+	Repeats int
+	First   time.Time
+	// StartsRest says that the important rows end before it.
+	StartsRest bool
 }
 
 // Said returns its text for translation. A person's or a device's text stays as it is.
@@ -129,7 +134,11 @@ func (c *console) readTimeline(r *http.Request, q timeline.Query) *timelineList 
 	for i := 0; errNodes == nil && i < len(page.Entries); i++ {
 		e := page.Entries[i]
 		_, registered := x.Node(futago.FacilityID(e.Node))
-		list.Rows = append(list.Rows, &timelineRow{e, q.Alert != 0 && e.Alert == q.Alert, registered})
+		list.Rows = append(list.Rows, &timelineRow{Entry: e, Own: q.Alert != 0 && e.Alert == q.Alert, Registered: registered})
+	}
+	briefing := q.Alert != 0 || q.From == timeline.LastShift
+	if briefing && !wantsCSV(r) {
+		list.Rows = importantFirst(folded(list.Rows), q.Alert == 0)
 	}
 	return list
 }

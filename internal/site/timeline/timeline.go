@@ -50,6 +50,7 @@ type Entry struct {
 	Diff    []string     `json:"diff,omitempty" doc:"A unified diff of the object as YAML."`
 
 	Alert   uint64       `json:"alert,omitempty"`
+	Open    bool         `json:"open,omitzero" doc:"The alert is still open."`
 	Source  alert.Source `json:"source,omitempty" doc:"What raised the alert."`
 	Event   uint64       `json:"event,omitempty"`
 	Session string       `json:"session,omitempty"`
