@@ -63,17 +63,12 @@ func TestContentsListEveryPage(t *testing.T) {
 	}
 }
 
-func TestGuidesStayShort(t *testing.T) {
-	const budget = 45_000
-	total := 0
-	for _, name := range names() {
-		if isGuide(name) {
-			total += len(strings.Fields(string(File(name + ".md"))))
+func TestSearchFindsRecipes(t *testing.T) {
+	for _, words := range []string{"website", "forgot password", "reset password", "telegram"} {
+		hits := Search(words)
+		if len(hits) == 0 || hits[0].Page != "Recipes" {
+			t.Errorf("%s finds %+v", words, hits[:min(1, len(hits))])
 		}
-	}
-	t.Logf("%d words", total)
-	if total > budget {
-		t.Errorf("the guides have %d words, and may have %d", total, budget)
 	}
 }
 

@@ -18,6 +18,9 @@ const (
 // Generated are the reference pages. They rank below the written ones.
 var Generated = []string{"cli", "configuration", "facts", "fields"}
 
+// unsearched are the contents and the developers' pages.
+var unsearched = []string{Contents, "architecture", "testing"}
+
 // Hit is a section that has every word of a search.
 type Hit struct {
 	URL, Page, Heading, Excerpt string
@@ -36,7 +39,7 @@ func Search(query string) (hits []Hit) {
 		p := Open(name)
 		for _, s := range p.Sections {
 			score := p.score(s, words)
-			if score > 0 && name != Contents {
+			if score > 0 && !slices.Contains(unsearched, name) {
 				hits = append(hits, Hit{Path + "/" + name + "#" + s.Anchor, p.Title, s.Heading, excerpt(s.Text, words[0]), score})
 			}
 		}
