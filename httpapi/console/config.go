@@ -29,6 +29,8 @@ type formBody struct {
 	List *objectList
 	// Proposal is what a scan has found.
 	Proposal *table[proposedRow]
+	// Shared names the nodes that a change reaches, if they are several.
+	Shared *futago.Fact
 }
 
 // OffersNew reports whether the page has the button that creates an object. There is only one retention policy.
@@ -117,6 +119,9 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 	b := formBody{formData: c.formOf(w, r, who, plural), Heading: cmp.Or(name, f(s.Title)), About: s.About, Editing: editing, Scripts: formScripts("config.js")}
 	if editing && name == "" {
 		b.Heading = f("New %[1]s", strings.ReplaceAll(kindOf(plural).Describe().Name, "-", " "), f(s.Title))
+	}
+	if plural == "monitors" && name != "" {
+		b.Shared = c.sharedNote(r.Context(), name)
 	}
 	if !editing {
 		list, err := c.objectListOf(r, b.formData)

@@ -2,6 +2,7 @@ package monitoring
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 )
@@ -55,4 +56,16 @@ func (m *Monitor) infer() string {
 		return ""
 	}
 	return "low values of " + strings.Join(metrics, ", ") + " are the problem, so below is set; write below: false for upper limits"
+}
+
+// Directed returns a copy on which [Monitor.InferDirections] has been called.
+func (m *Monitor) Directed() Monitor {
+	c := *m
+	c.Thresholds = maps.Clone(m.Thresholds)
+	c.Overrides = slices.Clone(m.Overrides)
+	for i := range c.Overrides {
+		c.Overrides[i].Thresholds = maps.Clone(c.Overrides[i].Thresholds)
+	}
+	c.InferDirections()
+	return c
 }

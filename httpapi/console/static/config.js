@@ -4,6 +4,7 @@
   const { h } = ui, page = formPage, { call, get, note, link, query, data } = page, { plural, key, writes } = data;
   const list = `/config?kind=${plural}`, fields = data.fields, pathOf = (name) => page.pathOf(plural, name);
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const shared = [...document.querySelectorAll("#shared")].map((p) => p.textContent);
   const routesOf = (routes, channel) => routes.filter((r) => [r, ...r.escalate ?? []].some((step) => step.channels.includes(channel)));
   const readRoutes = () => plural === "channels" ? get("routes").catch((e) => { if (e.status !== 403) throw e; }) : undefined;
 
@@ -111,6 +112,9 @@
       const value = await read();
       const everything = plural === "silences" && !name && !["on", "alerts", "priorities", "keys", "units", "variables", "subject"].some((k) => value[k]);
       if (everything && !await ui.confirm(t("Silence every alert of every node?"))) return page.report();
+      const variablesOf = (object) => JSON.stringify(object).match(/\{\{node\.[^}]*\}\}/g) ?? [];
+      const losesVariable = shared.length && variablesOf(stored.reply).some((v) => !variablesOf(value).includes(v));
+      if (losesVariable && !await ui.confirm(t("Use the same value for every node?"), shared)) return page.report();
       if (plural === "nodes") value.scopes ??= []; // otherwise they would stay
       if (plural === "users") await call(name ? "PUT" : "POST", name ? pathOf(name) : plural, { name: name ? undefined : value.name, role: value.role.join(), password: value.password }, unchanged);
       else await (name ? call("PUT", pathOf(name), value, unchanged) : page.create(plural, key, value));
@@ -119,7 +123,7 @@
     }
     async function remove() {
       await call("DELETE", `${pathOf(name)}?dry_run=true`, null, unchanged);
-      if (!await ui.confirm(t("Remove {}?", name), (await page.messages(page.warnings)).map((w) => w.replace(/^this/, "This")))) return page.report();
+      if (!await ui.confirm(t("Remove {}?", name), shared.concat((await page.messages(page.warnings)).map((w) => w.replace(/^this/, "This"))))) return page.report();
       await call("DELETE", pathOf(name), null, unchanged);
       page.warnings.length = 0;
       await page.done(t("Removed {}.", name), data.home || list);

@@ -52,3 +52,19 @@ var (
 		Japanese: "embed_in: https://intranet.example.com のようなパスのないオリジンを {limit} 個まで指定できます",
 	})
 )
+
+// Monitors that several nodes share.
+var (
+	SharedMonitor = fact.Declare(fact.Kind{
+		Code: "shared-monitor", Params: "count nodes",
+		English:  "This monitor checks {count} nodes, and a change applies to all of them: {nodes}. To change the address or URL of one, edit that node.",
+		Japanese: "この監視は {count} ノードが対象で、変更はすべてに適用されます: {nodes}。1 つのノードのアドレスや URL は、そのノードを編集して変更してください。",
+	})
+	VariableUnused = fact.Declare(fact.Kind{
+		Code: "variable-unused", Params: "monitor variable",
+		English:        "monitor {monitor} no longer uses {variable}, so it would not check this node's value",
+		Advice:         "put the variable back in that monitor",
+		Japanese:       "監視 {monitor} は {variable} を使わなくなっているため、このノードの値はチェックされません",
+		JapaneseAdvice: "その監視に変数を戻してください",
+	})
+)

@@ -131,6 +131,7 @@ func (t *Template) Render(on futago.FacilityID, values map[string]string) ([]mon
 	}
 	for i := range list {
 		moveRecovery(t.Monitors[i].Thresholds, list[i].Thresholds)
+		list[i] = list[i].Directed()
 		if err := list[i].Validate(); err != nil {
 			return nil, fmt.Errorf("monitor %s: %w", list[i].Name, err)
 		}

@@ -1,8 +1,10 @@
 package templates
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
@@ -369,12 +372,32 @@ func (p *planner) install(u Use) error {
 			return futago.Errorf(futago.CodeConflict, "%s is already monitored as %s, with other settings", u.On, p.Name).WithAction("pass --replace to rewrite its monitors")
 		case old == nil:
 			continue
+		default:
+			if err := p.checkVariables(&m, old); err != nil {
+				return err
+			}
 		}
 		u.Monitors = append(u.Monitors, m.Name)
 	}
 	p.Uses = append(p.Uses, u)
 	if down != "" && (have == nil || p.Replace) {
 		p.depend(u, down)
+	}
+	return nil
+}
+
+// checkVariables refuses a stored monitor that has lost a variable which the request sets. It would
+// report another target's health for this node.
+func (p *planner) checkVariables(rendered, stored *monitoring.Monitor) error {
+	uses := func(m *monitoring.Monitor, variable string) bool {
+		doc, _ := json.Marshal(m.Check) // it came from JSON
+		return bytes.Contains(doc, []byte(variable))
+	}
+	for _, parameter := range p.Parameters {
+		variable := "{{node." + parameter.Name + "}}"
+		if p.Values[parameter.Name] != "" && uses(rendered, variable) && !uses(stored, variable) {
+			return inputfact.VariableUnused.Error(futago.CodeConflict, stored.Name, variable)
+		}
 	}
 	return nil
 }

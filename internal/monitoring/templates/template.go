@@ -119,7 +119,7 @@ func (m Member) validate(earlier []Member) (err error) {
 	resource.EachSecret(&m.Monitor, func(field, _ string) {
 		err = invalidf("%s: a template holds no secrets", field).WithAction("give the nodes a credential, or add the secret to the monitor after applying the template")
 	})
-	return cmp.Or(err, m.Validate())
+	return cmp.Or(err, new(m.Directed()).Validate())
 }
 
 var parameterName = lazy.MustCompile(`^[a-z][a-z0-9_]{0,63}$`)

@@ -254,3 +254,16 @@ func TestPlan_OwnValuesInTheScope(t *testing.T) {
 	add("a", "", "a: b:")
 	add("c", "Blog", "a: b: c:Blog")
 }
+
+func TestSiteNeedsAMonitorThatChecksItsURL(t *testing.T) {
+	web := find(t, "web-site")
+	for url, accepted := range map[string]bool{"{{node.url}}/health": true, "http://other.test/": false} {
+		shared := monitoring.Monitor{Name: "web-page", On: "web-site", Check: monitoring.Check{HTTP: &monitoring.HTTP{}}}
+		shared.HTTP.URL = url
+		site := Site{Index: repository.New(nil, []futago.Scope{{ID: "web-site"}}), Monitors: []monitoring.Monitor{shared}}
+		_, err := web.Plan(site, Request{Names: []string{"shop"}, Values: map[string]string{"url": "http://shop.test/"}})
+		if (err == nil) != accepted {
+			t.Errorf("%s: %v", url, err)
+		}
+	}
+}
