@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -89,6 +90,9 @@ remote_write:
 			s.must(err)
 			defer res.Body.Close()
 			theirs, _ := io.ReadAll(res.Body)
+			if os.Getenv(monitoringtest.CurrentPeers) != "" { // Prometheus 3 stores the exporter's 1 as 1.0
+				theirs = regexp.MustCompile(`("quantile":"\d)\.0"`).ReplaceAll(theirs, []byte(`$1"`))
+			}
 			ours, _ := admin.do(200, "GET", promAPI+"/query?query="+url.QueryEscape(here), "")
 			if want, got := seriesIn(t, string(theirs), values), seriesIn(t, ours, values); len(want) == 0 || !slices.Equal(got, want) {
 				return fmt.Errorf("Prometheus has %.2000s, and Futago %.2000s", fmt.Sprint(want), fmt.Sprint(got))
@@ -104,6 +108,7 @@ remote_write:
 	} {
 		same(query, query, values)
 	}
+	same(`count(go_gc_duration_seconds{quantile=~"1|1.0"})`, `count(go_gc_duration_seconds{quantile="1.0"})`, true)
 	same(`count by (__name__) ({job="sent"})`, `count by (__name__) ({job="sent",monitor="example",scope="linux"})`, true)
 	for path, want := range map[string]string{"/label/scope/values?match[]=up": `"linux"`, "/labels": `"scope"`, "/label/job/values?match[]=up{scope=~%22linux%22}": `["node","sent"]`} {
 		if got, _ := admin.do(200, "GET", promAPI+path, ""); !strings.Contains(got, want) {

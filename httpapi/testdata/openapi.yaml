@@ -425,6 +425,11 @@ components:
         affects:
           $ref: "#/components/schemas/AlertAffected"
           description: The nodes and outer units of a job alert.
+        annotations:
+          additionalProperties:
+            type: string
+          description: Prometheus's annotations.
+          type: object
         blocked:
           type: boolean
         changed_at:
@@ -859,6 +864,9 @@ components:
           format: int64
           minimum: 0
           type: integer
+        group:
+          description: The key of its group, if the receiver keeps an incident for each.
+          type: string
         lost:
           $ref: "#/components/schemas/AlertLoss"
         no_data:
@@ -2687,6 +2695,13 @@ components:
     DisplayDisplay:
       additionalProperties: false
       properties:
+        embed_in:
+          description: The origins whose pages may show it in a frame.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         link_serial:
           description: Set by Futago, so that revoked links stay invalid.
           type: string
@@ -2710,7 +2725,7 @@ components:
             - array
             - "null"
         time_zone:
-          description: Of the times on a status page. Default UTC.
+          description: "The time zone of a status page's days. Default: UTC."
           type: string
         title:
           description: The heading.
@@ -2724,7 +2739,7 @@ components:
           description: With the key. It works at any address of either manager.
           type: string
         urls:
-          description: At each manager's own address.
+          description: At the floating addresses, and then at each manager's own.
           items:
             type: string
           type:
@@ -7233,6 +7248,11 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        up:
+          description: False after a confirmed failure of the check, whatever its thresholds say. Absent without a current result.
+          type:
+            - boolean
+            - "null"
         via:
           description: The relay that runs the check.
           maxLength: 64
@@ -9157,7 +9177,7 @@ components:
           format: int64
           type: integer
         not_monitored_seconds:
-          description: Before the first result, and after removal. It does not count.
+          description: Before the first result, after removal, and outside the monitor's calendar. It does not count.
           format: double
           type: number
         outages:

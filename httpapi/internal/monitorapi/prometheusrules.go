@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
@@ -69,7 +70,7 @@ func ruleGroups(ctx context.Context, service subject.Monitors, monitors []monito
 				listed += 1 + len(status.Items)
 			}
 			if listed > maxListed {
-				return nil, futago.Errorf(futago.CodeInvalid, "there are more than %d rules and alerts", maxListed)
+				return nil, inputfact.ListTooLong.Error(futago.CodeInvalid, maxListed)
 			}
 			q.After = page.Next
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/inputfact"
 )
 
 // Group is the open alerts of one name and receiver.
@@ -46,7 +47,7 @@ func (q *AlertQuery) Groups(ctx context.Context, list Lister, now time.Time) ([]
 			entries++
 		}
 		if entries > maxGrouped {
-			return nil, futago.Errorf(futago.CodeInvalid, "filter: selects more than %d alerts", maxGrouped)
+			return nil, inputfact.ListTooLong.Error(futago.CodeInvalid, maxGrouped)
 		}
 	}
 	return groups, nil

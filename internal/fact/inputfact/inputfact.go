@@ -68,3 +68,12 @@ var (
 		JapaneseAdvice: "その監視に変数を戻してください",
 	})
 )
+
+// A list in the API of Prometheus or Alertmanager, which has no pages.
+var (
+	ListTooLong = fact.Declare(fact.Kind{
+		Code: "list-too-long", Params: "limit",
+		English:  "the list has more than {limit} entries",
+		Japanese: "一覧が {limit} 件を超えています",
+	})
+)

@@ -107,8 +107,11 @@ func FuzzEstimate(f *testing.F) {
 
 func TestSampleLimitFollowsTheMemory(t *testing.T) {
 	const query = `count_over_time((vector(1) or label_replace(vector(1),'a','b','',''))[1050000s:1s])`
+	small := &pool{limit: 100 << 20}
+	small.engine()
+	small.limit = 1 << 30 // or the estimate would refuse it first
 	w := httptest.NewRecorder()
-	WriteError(w, cmp.Or(evaluate(t, &pool{limit: 200 << 20}, query, 0), errors.New("accepted")))
+	WriteError(w, cmp.Or(evaluate(t, small, query, 0), errors.New("accepted")))
 	if w.Code != http.StatusUnprocessableEntity || !strings.Contains(w.Body.String(), "too many samples") {
 		t.Errorf("with little memory: %d %s", w.Code, w.Body)
 	}

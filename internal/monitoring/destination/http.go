@@ -28,6 +28,9 @@ const sendTimeout = 30 * time.Second
 // ErrRejected marks samples that the receiver will never accept.
 var ErrRejected = errors.New("the receiver rejected samples")
 
+// CredentialFields are the fields of a [Server] that a receiver can refuse.
+const CredentialFields = "password, headers"
+
 // CredentialError says that the receiver refused the password or headers.
 type CredentialError struct{ error }
 

@@ -120,7 +120,7 @@ func (s *sender) submit(ctx context.Context, in alert.Input) bool {
 func (s *sender) failed(ctx context.Context, err error) {
 	in := failure(s.to.Name, alert.Warning, err.Error())
 	if errors.As(err, new(destination.CredentialError)) {
-		in.Signals[0] = in.Signals[0].Saying(alertfact.CheckCredential.New(fact.Sentence(err.Error()), "password, headers"))
+		in.Signals[0] = in.Signals[0].Saying(alertfact.CheckCredential.New(fact.Sentence(err.Error()), destination.CredentialFields))
 	}
 	s.submit(ctx, in)
 }
