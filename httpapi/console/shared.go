@@ -2,43 +2,110 @@ package console
 
 import (
 	"context"
-	"encoding/json"
-	"strings"
-
-	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/inputfact"
-	"github.com/futago/futago/internal/monitoring"
+	"sync"
+	"time"
 )
 
-// sharedNote names the nodes of a monitor that has several. The form reports one that cannot be read.
-func (c *console) sharedNote(ctx context.Context, name string) *futago.Fact {
-	const named = 5
-	if c.o.Services.Objects == nil {
-		return nil
+// shared is an answer that is asked for once, however many want it. Its methods are safe for
+// concurrent use.
+type shared[T any] struct {
+	ask func(context.Context) (T, error)
+	now func() time.Time
+	// version, when there is one, tells of changes: an answer is good until the next.
+	// Otherwise it is good for a second, and rest times as long as it took.
+	version func() uint64
+	rest    int
+
+	mu   sync.Mutex // guards what follows
+	turn chan struct{}
+	last answer[T]
+}
+
+type answer[T any] struct {
+	value   T
+	err     error
+	version uint64
+	until   time.Time // zero when nobody has asked yet
+}
+
+const sharedFor = time.Second
+
+func (s *shared[T]) fresh() (a answer[T], ok bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	a = s.last
+	switch {
+	case a.until.IsZero():
+		return a, false
+	case s.version != nil:
+		return a, a.err == nil && a.version == s.version()
 	}
-	var m monitoring.Monitor
-	stored, err := c.o.Services.Objects.GetObject(ctx, monitoring.Monitors, name)
-	if err != nil || json.Unmarshal(stored.Value, &m) != nil {
-		return nil
+	left := a.until.Sub(s.now())
+	return a, left > 0 && left <= sharedFor+time.Minute // a clock that was set back does not keep it
+}
+
+// expire makes the next reader ask again.
+func (s *shared[T]) expire() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.last.until = time.Time{}
+}
+
+// begin waits for the turn to ask. One that gives up has not got it.
+func (s *shared[T]) begin(ctx context.Context) (end func(), err error) {
+	s.mu.Lock()
+	if s.turn == nil {
+		s.turn = make(chan struct{}, 1)
 	}
-	nodes, err := c.o.Backend.Repository(ctx)
+	turn := s.turn
+	s.mu.Unlock()
+	select {
+	case turn <- struct{}{}:
+		return func() { <-turn }, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func (s *shared[T]) get(ctx context.Context) (T, error) {
+	if a, ok := s.fresh(); ok {
+		return a.value, a.err
+	}
+	end, err := s.begin(ctx)
 	if err != nil {
-		return nil
+		var none T
+		return none, err
 	}
-	var reached []string
-	policy := monitoring.NewPolicy(&m)
-	for _, id := range nodes.Nodes(m.On) {
-		_, enabled := policy.ForNode(nodes, id)
-		if enabled {
-			reached = append(reached, string(id))
-		}
+	defer end()
+	if a, ok := s.fresh(); ok {
+		return a.value, a.err
 	}
-	count := len(reached)
-	if count < 2 {
-		return nil
+	var a answer[T]
+	if s.version != nil {
+		a.version = s.version() // first, so that a change meanwhile is seen
 	}
-	if count > named {
-		reached = append(reached[:named], "…")
+	began := s.now()
+	a.value, a.err = s.ask(ctx)
+	if ctx.Err() != nil {
+		return a.value, ctx.Err() // a reader that went away spoils nothing for the others
 	}
-	return inputfact.SharedMonitor.New(count, strings.Join(reached, ", "))
+	now := s.now()
+	a.until = now.Add(sharedFor + min(time.Duration(s.rest)*now.Sub(began), time.Minute))
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.last = a
+	return a.value, a.err
+}
+
+// start asks in the background, so that a page can wait for several answers at once.
+func (s *shared[T]) start(ctx context.Context) (wait func() (T, error)) {
+	done := make(chan answer[T], 1)
+	go func() {
+		value, err := s.get(ctx)
+		done <- answer[T]{value: value, err: err}
+	}()
+	return func() (T, error) {
+		a := <-done
+		return a.value, a.err
+	}
 }
