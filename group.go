@@ -25,6 +25,9 @@ type Group struct {
 	// StopWithin is how long its host has to stop it after it has lost the others, before it
 	// is reset and another host starts the group: 2s to 10m, default [DefaultStopWithin].
 	StopWithin Duration `json:"stop_within,omitempty"`
+	// Lease is how long its host may be out of contact before it stops the group: 2s to 10m.
+	// The timing profile's lease is the default and the minimum.
+	Lease Duration `json:"lease,omitzero" since:"5"`
 
 	Resources []GroupResource `json:"resources"`
 	Monitors  []GroupMonitor  `json:"monitors,omitempty"`
@@ -71,6 +74,7 @@ type GroupResource struct {
 	Unit    *GroupUnit    `json:"unit,omitempty"`
 	Mount   *GroupMount   `json:"mount,omitempty"`
 	VM      *GroupVM      `json:"vm,omitzero" since:"2"`
+	OCF     *groupOCF     `json:"ocf,omitzero" since:"5"`
 	// VirtualService needs an address where clients reach it, which is a resource of its own.
 	VirtualService *GroupVirtualService `json:"virtual_service,omitempty"`
 
@@ -105,6 +109,8 @@ type GroupExec struct {
 	Start string `json:"start"`
 	// Stop ends what Start began; "" kills its processes.
 	Stop string `json:"stop,omitempty"`
+	// Status exits with 0 while the resource runs. It runs on both hosts.
+	Status string `json:"status,omitzero" since:"5"`
 	// Async has the resource run as long as the process of Start does. Otherwise Start ends
 	// when the resource runs, with exit status 0, and may leave processes behind.
 	Async bool `json:"async,omitempty"`
@@ -112,6 +118,15 @@ type GroupExec struct {
 	User string `json:"user,omitempty"`
 	// Log is a file that gets the output of both; "" for the journal.
 	Log string `json:"log,omitempty"`
+}
+
+// groupOCF is a resource that an OCF resource agent manages.
+type groupOCF struct {
+	// Agent is PROVIDER:NAME, such as heartbeat:pgsql.
+	Agent  string            `json:"agent"`
+	Params map[string]string `json:"params,omitempty"`
+	// Interval is the time between two monitor actions: 1s to 1h, default 10s.
+	Interval Duration `json:"interval,omitempty"`
 }
 
 // GroupUnit is a unit of systemd, like smbd.service. The unit must not be enabled, for
@@ -301,12 +316,23 @@ type GroupFinal string
 // The final actions. All but the first two are for the whole host: its other groups go to
 // the other one first.
 const (
-	FinalNone     GroupFinal = ""         // it is reported, and the group stays as it is
+	FinalNone     GroupFinal = ""         // it is reported, and resources that have ended are retried
 	FinalStop     GroupFinal = "stop"     // the group is stopped and waits for a person
 	FinalLeave    GroupFinal = "leave"    // the host runs no groups until a person allows it (futago groups allow)
 	FinalShutdown GroupFinal = "shutdown" // leave, then the host is shut down
 	FinalReboot   GroupFinal = "reboot"   // leave, then the host is started anew
 )
+
+// finalNoRetry is FinalNone without the retries.
+const finalNoRetry GroupFinal = "none"
+
+// MinVersion returns the cluster version that introduced the action.
+func (f GroupFinal) MinVersion() uint32 {
+	if f == finalNoRetry {
+		return 5
+	}
+	return 1
+}
 
 // MonitorResource fails when a resource is not as it was started: a floating address that is
 // gone or that another host has too, a file system that is not mounted any more, a virtual

@@ -51,7 +51,7 @@ func (g *Group) Validate() error {
 			return Errorf(CodeInvalid, "apart: %q is not allowed here", other).WithAction("name other groups, each once")
 		}
 	}
-	if err := cmp.Or(span("stop_within", g.StopWithin, 2*time.Second, 10*time.Minute), bounded("description", g.Description)); err != nil {
+	if err := cmp.Or(span("stop_within", g.StopWithin, 2*time.Second, 10*time.Minute), span("lease", g.Lease, 2*time.Second, 10*time.Minute), bounded("description", g.Description)); err != nil {
 		return err
 	}
 	switch {
@@ -98,8 +98,8 @@ func (g *Group) checkResource(i int) error {
 			return Errorf(CodeInvalid, "after: %q is not another resource of the group", name).WithAction("name resources of this group, each once")
 		}
 	}
-	if err := exactlyOne(r.Address != nil, r.Exec != nil, r.Unit != nil, r.Mount != nil, r.VM != nil, r.VirtualService != nil); err != nil {
-		return err.WithAction("give it one of address, exec, unit, mount, vm and virtual_service")
+	if err := exactlyOne(r.Address != nil, r.Exec != nil, r.Unit != nil, r.Mount != nil, r.VM != nil, r.OCF != nil, r.VirtualService != nil); err != nil {
+		return err.WithAction("give it one of address, exec, unit, mount, vm, ocf and virtual_service")
 	}
 	var err error
 	switch {
@@ -107,7 +107,9 @@ func (g *Group) checkResource(i int) error {
 		err = r.Address.validate()
 	case r.Exec != nil:
 		e := r.Exec
-		err = cmp.Or(commandLine("exec.start", e.Start), bounded("exec.stop", e.Stop), oneLine("exec.user", e.User), optionalPath("exec.log", e.Log))
+		err = cmp.Or(commandLine("exec.start", e.Start), bounded("exec.stop", e.Stop), bounded("exec.status", e.Status), oneLine("exec.user", e.User), optionalPath("exec.log", e.Log))
+	case r.OCF != nil:
+		err = r.OCF.validate()
 	case r.VM != nil:
 		err = cmp.Or(required("vm.domain", r.VM.Domain), oneLine("vm.uri", r.VM.URI))
 	case r.Unit != nil:
@@ -128,9 +130,27 @@ func (g *Group) checkResource(i int) error {
 		within("start_retries", r.StartRetries, 100), within("moves", *cmp.Or(r.Moves, new(0)), 100), r.Final.validate())
 }
 
+const maxOCFParams = 100
+
+func (o *groupOCF) validate() error {
+	provider, name, _ := strings.Cut(o.Agent, ":")
+	if !validName(provider) || !validName(name) {
+		return Errorf(CodeInvalid, "ocf.agent: %q is not a valid name", o.Agent).WithAction("write it like heartbeat:pgsql")
+	}
+	for key, value := range o.Params {
+		if !validName(key) {
+			return badName("ocf.params", key)
+		}
+		if err := bounded("ocf.params."+key, value); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(within("ocf.params", len(o.Params), maxOCFParams), span("ocf.interval", o.Interval, time.Second, time.Hour))
+}
+
 func (f GroupFinal) validate() error {
-	if !slices.Contains([]GroupFinal{FinalNone, FinalStop, FinalLeave, FinalShutdown, FinalReboot}, f) {
-		return Errorf(CodeInvalid, "final: %q is unknown", f).WithAction("use stop, leave, shutdown or reboot, or leave it out to have it reported")
+	if !slices.Contains([]GroupFinal{FinalNone, finalNoRetry, FinalStop, FinalLeave, FinalShutdown, FinalReboot}, f) {
+		return Errorf(CodeInvalid, "final: %q is unknown", f).WithAction("use none, stop, leave, shutdown or reboot, or leave it out to keep retrying")
 	}
 	return nil
 }

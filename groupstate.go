@@ -34,6 +34,15 @@ type GroupState struct {
 	// Within is how long Host has to stop it when it has lost the others: the longest that a
 	// definition has said since the grant.
 	Within Duration `json:"within,omitempty"`
+	// Lease is the longest lease that a definition has chosen since the grant.
+	Lease Duration `json:"lease,omitzero" since:"5"`
+	// Lapsed is the longest promise between the hosts under the earlier grants that ended
+	// without a confirmed stop. It is 0 if nothing can still run under an earlier grant.
+	Lapsed Duration `json:"lapsed,omitzero" since:"5"`
+	// Held means that an operator has suspended all actions on the group. Releasing means that
+	// the hold has ended, and Host has not acknowledged that yet.
+	Held      bool `json:"held,omitzero" since:"5"`
+	Releasing bool `json:"releasing,omitzero" since:"5"`
 
 	// Event is why it was started on Host: the first start, or a failover.
 	Event GroupEvent `json:"event,omitempty"`
@@ -64,8 +73,8 @@ const (
 	GroupFailover GroupEvent = "failover"
 )
 
-// GroupFailure is the failure of a group on a host, where it is not tried again for
-// [GroupCalm] or until a person wants it there.
+// GroupFailure is the failure of a group on a host, which ranks last for [GroupCalm] or until
+// an operator wants the group there.
 type GroupFailure struct {
 	Host    MemberID  `json:"host"`
 	At      time.Time `json:"at"`
@@ -100,7 +109,7 @@ const (
 	GroupStarting GroupPhase = "starting"
 	GroupRunning  GroupPhase = "running"
 	GroupStopping GroupPhase = "stopping"
-	// GroupBroken: it could not be started, or has failed, and the host does no more by itself.
+	// GroupBroken: it could not be started, or has failed, and its restarts are used up.
 	GroupBroken GroupPhase = "broken"
 )
 
@@ -146,6 +155,17 @@ type GroupOnHost struct {
 	UnfitFact *Fact  `json:"unfit_fact,omitzero"`
 	// Stray: the host runs a part of the group by itself, or will from its next start on.
 	Stray string `json:"stray,omitempty"`
+	// Ended means that Resource had started before it failed.
+	Ended bool `json:"ended,omitempty"`
+	// Retrying means that the host will start the failed resources again. Retries counts those
+	// attempts until the group has run for a minute.
+	Retrying bool `json:"retrying,omitempty"`
+	Retries  int  `json:"retries,omitempty"`
+	// StopFailed says why the last stop had to be forced. Blocked means that the resource still runs.
+	StopFailed string `json:"stop_failed,omitempty"`
+	Blocked    bool   `json:"blocked,omitempty"`
+	// Held means that the host follows an operator's hold.
+	Held bool `json:"held,omitempty"`
 }
 
 // ResourceOnHost is a resource on its host.
@@ -183,6 +203,15 @@ type GroupOrder struct {
 	// Within is that of the grant: how long the host has to stop it when the tenure ends,
 	// whatever the definition has come to say.
 	Within Duration `json:"within,omitempty"`
+	// Held and Lapsed are those of the [GroupState], for the host that is to run the group.
+	Held   bool     `json:"held,omitempty"`
+	Lapsed Duration `json:"lapsed,omitempty"`
+	// Renewable lets the other host renew the lease while no leader does.
+	Renewable bool `json:"renewable,omitempty"`
+	// Revoked means that no host is to run the group under Grant any more.
+	Revoked bool `json:"revoked,omitempty"`
+	// Unwatched are the resources whose monitors are paused, so that their exit is no failure.
+	Unwatched []string `json:"unwatched,omitempty"`
 }
 
 // GroupStatus is a group with what is known of it now.

@@ -2,24 +2,21 @@ package groups
 
 import (
 	"slices"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 // broken deals with a group that its host could not start, or that failed there after all
 // restarts.
 func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnHost) {
-	var m futago.GroupMonitor // what could not be started has no monitor
-	if i := slices.IndexFunc(g.Monitors, func(m futago.GroupMonitor) bool { return m.Name == o.Monitor }); i >= 0 && o.Monitor != "" {
-		m = g.Monitors[i]
-	}
+	m := groupdef.OfFailure(g, &o)
 	limited := groupfact.ItsMonitor.New()
-	for _, r := range g.Resources {
-		if o.Monitor == "" && o.Resource == r.Name {
-			m.Moves, m.Final, limited = r.Moves, r.Final, groupfact.Resource.New(r.Name)
-		}
+	if m.Monitor == "" && o.Resource != "" {
+		limited = groupfact.Resource.New(o.Resource)
 	}
 	moves := futago.DefaultMonitorMoves
 	if m.Moves != nil {
@@ -36,13 +33,13 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 	}
 	no := []*futago.Fact{groupfact.LimitReached.New(limited)}
 	used := s.Moves
-	if o.Monitor == "" {
+	if m.Monitor == "" {
 		used = failedStarts(&s)
 	}
 	if used < moves {
-		h, none, await := p.choose(g, &s, s.Host)
+		h, none, await := p.untried(g, &s)
 		if h != "" {
-			if o.Monitor != "" {
+			if m.Monitor != "" {
 				s.Moves++
 				// The record may be of an earlier failure, from which the group had recovered.
 				s.Failed = append(slices.DeleteFunc(slices.Clone(s.Failed), same), p.failureNow(&s, why))
@@ -68,16 +65,49 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 			p.barred(g, s)
 			return
 		}
+		if (m.Moves == nil || used < moves) && p.otherIsDue(g, &s, o) {
+			if m.Monitor != "" {
+				s.Moves++
+			}
+			s.Failed = append(slices.DeleteFunc(slices.Clone(s.Failed), same), p.failureNow(&s, why))
+			p.goes(s, s.Host.Peer(), futago.GroupFailover, groupfact.TriesOther.New(s.Host.Peer(), why))
+			return
+		}
+		if o.Retrying {
+			p.problem(g, groupfact.Retried.New(s.Host, no, why))
+			return
+		}
 		p.problem(g, groupfact.StaysBroken.New(s.Host, no, why))
 		return
 	}
 	p.final(g, s, m.Final, why, no)
 }
 
-// repaired returns the index of a failure whose monitor passes again on the active host, or -1.
+// firstTurn is the shortest time from a failure on a host to the next attempt there. It doubles
+// with each failure, up to four minutes.
+const firstTurn = 15 * time.Second
+
+// otherIsDue reports whether a group that retries have not brought back should try the other host again.
+func (p *planner) otherIsDue(g *futago.Group, s *futago.GroupState, o futago.GroupOnHost) bool {
+	h, _, _ := p.choose(g, s, s.Host)
+	if h == "" || !o.Retrying || o.Retries == 0 {
+		return false
+	}
+	failure := p.failureOn(g, s, h)
+	doublings := min(max(len(s.Failed)-2, 0), 4)
+	return failure == nil || p.settled(failure.At, firstTurn<<doublings)
+}
+
+// repaired returns the index of a failure that is over on the active host, or -1.
 func repaired(s *futago.GroupState, o futago.GroupOnHost) int {
+	if o.Phase != futago.GroupRunning || o.Retries > 0 {
+		return -1
+	}
 	return slices.IndexFunc(s.Failed, func(f futago.GroupFailure) bool {
-		return o.Phase == futago.GroupRunning && slices.ContainsFunc(o.Monitors, func(c futago.CheckStatus) bool {
+		if ofResource(f) {
+			return f.Grant == s.Grant
+		}
+		return slices.ContainsFunc(o.Monitors, func(c futago.CheckStatus) bool {
 			return c.State == futago.CheckOK && c.Detail == "" && sameFailure(f, s, c.Name)
 		})
 	})
@@ -95,10 +125,14 @@ func withoutOutput(obstacles []*futago.Fact, output string) (list []*futago.Fact
 	return list
 }
 
-// failedStarts counts the earlier starts that failed. They have a limit apart from the monitors'.
+func ofResource(f futago.GroupFailure) bool {
+	return fact.Is(f.WhyFact, groupfact.StartFailed, groupfact.ResourceEnded)
+}
+
+// failedStarts counts the earlier failures of resources. They have a limit apart from the monitors'.
 func failedStarts(s *futago.GroupState) (n int) {
 	for _, f := range s.Failed {
-		if f.Grant != s.Grant && fact.Is(f.WhyFact, groupfact.StartFailed) {
+		if f.Grant != s.Grant && ofResource(f) {
 			n++
 		}
 	}
@@ -108,9 +142,13 @@ func failedStarts(s *futago.GroupState) (n int) {
 // final does what is left when restarts and moves have not helped.
 func (p *planner) final(g *futago.Group, s futago.GroupState, f futago.GroupFinal, why *futago.Fact, no []*futago.Fact) {
 	switch f {
-	case futago.FinalNone:
-		if h, _, _ := p.choose(g, &s, s.Host); h == "" && p.host(s.Host).Barred {
+	case futago.FinalNone, groupdef.NoRetry:
+		if h, _, _ := p.untried(g, &s); h == "" && p.host(s.Host).Barred {
 			p.barred(g, s)
+			return
+		}
+		if p.on(s.Host, g.Name).Retrying {
+			p.step(s, groupfact.Retried.New(s.Host, no, why))
 			return
 		}
 		p.step(s, groupfact.StaysAsItIs.New(s.Host, no, why))

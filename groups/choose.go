@@ -9,14 +9,11 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-// choose returns the first host that can run a group, beside one that is left out: the one
-// that a person wants, then in the order of the definition. why says what keeps the others
-// from it, or all; await that a better one is only not heard.
+// choose returns the best host that can run a group, beside one that is left out. why says what
+// keeps the better ones from it, or all; await that a better one is only not heard.
 func (p *planner) choose(g *futago.Group, s *futago.GroupState, but futago.MemberID) (h futago.MemberID, why []*futago.Fact, await bool) {
 	list := g.HostList()
-	if s.To != "" && slices.Contains(list, s.To) {
-		list = append([]futago.MemberID{s.To}, slices.DeleteFunc(list, func(h futago.MemberID) bool { return h == s.To })...)
-	}
+	slices.SortStableFunc(list, func(a, b futago.MemberID) int { return p.rank(g, s, a) - p.rank(g, s, b) })
 	for _, h := range list {
 		if h == but {
 			continue
@@ -56,18 +53,57 @@ func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberI
 	return nil, false
 }
 
-// excluded returns the bar or the recent failure that keeps a group off a host, if any.
+// rank orders the hosts of a group, lowest first. The definition decides between equals.
+func (p *planner) rank(g *futago.Group, s *futago.GroupState, h futago.MemberID) int {
+	switch {
+	case h == s.To:
+		return 0
+	case p.avoided(h) != nil:
+		return 3
+	case p.failureOn(g, s, h) != nil:
+		return 2
+	}
+	return 1
+}
+
+// untried is choose for a group that can also stay: the other host must have no recent failure.
+func (p *planner) untried(g *futago.Group, s *futago.GroupState) (h futago.MemberID, why []*futago.Fact, await bool) {
+	other := s.Host.Peer()
+	failure := p.failureOn(g, s, other)
+	if failure != nil && p.excluded(g, s, other) == nil {
+		return "", []*futago.Fact{failedThere(failure)}, false
+	}
+	return p.choose(g, s, s.Host)
+}
+
+// failureOn returns the latest failure that counts against a host, or nil.
+func (p *planner) failureOn(g *futago.Group, s *futago.GroupState, h futago.MemberID) *futago.GroupFailure {
+	for _, f := range slices.Backward(recent(s.Failed, p.now)) {
+		if f.Host == h && !f.Lost && !p.recovered(g, f) {
+			p.again(f.At.Add(futago.GroupCalm))
+			return &f
+		}
+	}
+	return nil
+}
+
+func failedThere(f *futago.GroupFailure) *futago.Fact {
+	return groupfact.FailedThere.New(f.Host, f.At.UTC().Format(time.TimeOnly), f.WhyFact)
+}
+
+// excluded returns what keeps a group off even its last host: a bar, or a monitor with Always
+// that has not passed since it failed there.
 func (p *planner) excluded(g *futago.Group, s *futago.GroupState, h futago.MemberID) *futago.Fact {
 	if host := p.host(h); host.Barred {
 		return bar(host)
 	}
 	for _, f := range recent(s.Failed, p.now) {
-		if f.Host == h && !f.Lost && !p.recovered(g, f) {
+		if f.Host == h && recheck(g, f) != "" && !p.recovered(g, f) {
 			p.again(f.At.Add(futago.GroupCalm))
 			if unfit := currentFault(g, p.on(h, g.Name), recheck(g, f)); unfit != nil { // the recorded failure may be repaired
 				return groupfact.NotEligible.New(h, unfit)
 			}
-			return groupfact.FailedThere.New(h, f.At.UTC().Format(time.TimeOnly), f.WhyFact)
+			return failedThere(&f)
 		}
 	}
 	return nil
@@ -89,12 +125,8 @@ func Exclusions(_ private.Key, w *World, h futago.MemberID, now time.Time) map[s
 	for i := range p.Groups {
 		g := &p.Groups[i]
 		if s := p.state(g.Name); s != nil {
-			manual := slices.ContainsFunc(recent(s.Failed, now), func(f futago.GroupFailure) bool {
-				return f.Host == h && !f.Lost && recheck(g, f) == ""
-			})
-			if why := p.excluded(g, s, h); manual && !p.host(h).Barred {
-				reasons[g.Name] = groupfact.AwaitsClear.New(g.Name, why)
-			} else if why != nil {
+			why := p.excluded(g, s, h)
+			if why != nil {
 				reasons[g.Name] = why
 			}
 		}

@@ -16,7 +16,7 @@ func IfLost(w *World, h futago.MemberID, now time.Time) (list []futago.GroupFate
 	x := *w
 	x.heard = maps.Clone(w.heard)
 	delete(x.heard, h)
-	x.Elected, x.Answers = now.Add(-w.Lease), nil // it is silent for long enough
+	x.Elected, x.Answers = now.Add(-futago.GroupCalm), nil // it is silent for long enough
 	p := newPlanner(&x, now)
 	p.problems = map[string]*futago.Fact{}
 	for i := range p.Groups {
@@ -41,6 +41,8 @@ func withoutSilence(why *futago.Fact) *futago.Fact {
 	switch {
 	case fact.Is(why, groupfact.NowhereToGo):
 		return groupfact.NoOtherCan.New(why.Parts["obstacles"])
+	case fact.Is(why, groupfact.Held):
+		return groupfact.Held.New(nil)
 	case fact.Is(why, groupfact.AwaitsStart):
 		return groupfact.NeedsStart.New()
 	}

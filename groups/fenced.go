@@ -48,5 +48,5 @@ func (w *World) mustFence(h futago.MemberID, now time.Time) bool {
 
 // AwaitsFence reports whether a group waits for the peer's host to be powered off.
 func (w *World) AwaitsFence(_ private.Key, now time.Time) bool {
-	return slices.ContainsFunc(w.States, func(s futago.GroupState) bool { return s.Leaving && w.mustFence(s.Host, now) })
+	return slices.ContainsFunc(w.States, func(s futago.GroupState) bool { return (s.Leaving || s.Releasing) && w.mustFence(s.Host, now) })
 }

@@ -16,6 +16,10 @@ func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string,
 	if w.Host != "" && !slices.Contains(g.HostList(), w.Host) {
 		return s, futago.Errorf(futago.CodeInvalid, "group %q is not configured to run on host %q", g.Name, w.Host).WithAction("use one of its hosts: %v", g.HostList())
 	}
+	places := w.Verb == futago.GroupVerbStart || w.Verb == futago.GroupVerbStop || w.Verb == futago.GroupVerbMove
+	if places && pinned(&s) {
+		return s, futago.Errorf(futago.CodeConflict, "group %q is held", g.Name).WithAction("run futago groups release %s first", g.Name)
+	}
 	var err error
 	var why *futago.Fact
 	switch w.Verb {
@@ -30,8 +34,12 @@ func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string,
 		forget(&s, "")
 	case "pause", "continue":
 		why, err = pause(&g, &s, by, w)
+	case verbHold:
+		why, err = hold(&s, by)
+	case verbRelease:
+		why, err = release(&s, by, w.Host)
 	default:
-		err = futago.Errorf(futago.CodeInvalid, "%q is not a group operation", w.Verb).WithAction("use start, stop, move, clear, pause or continue")
+		err = futago.Errorf(futago.CodeInvalid, "%q is not a group operation", w.Verb).WithAction("use start, stop, move, clear, pause, continue, hold or release")
 	}
 	if err != nil {
 		return s, err

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 // Orders returns what a host is to do. Their revision follows from what they say and from the
@@ -26,7 +27,9 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 			continue
 		}
 		x, step := futago.GroupOrder{Group: *g, Grant: s.Grant}, uint64(0)
+		x.Revoked = s.Leaving || s.Host == ""
 		if len(s.Paused) > 0 {
+			x.Unwatched = groupdef.Unwatched(g, s.Paused)
 			x.Group.Monitors = slices.DeleteFunc(slices.Clone(g.Monitors), func(m futago.GroupMonitor) bool { return slices.Contains(s.Paused, m.Name) })
 			content = append(content, strings.Join(s.Paused, " ")...)
 		}
@@ -34,6 +37,9 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 			last, step, x.Within = false, s.Step, s.Within
 			if x.Run = !s.Leaving && !w.awaitsPerson(g, s); x.Run {
 				x.Event = s.Event
+				x.Held = s.Held
+				x.Lapsed = s.Lapsed
+				x.Renewable = w.promises
 			}
 		}
 		o.Groups = append(o.Groups, x)

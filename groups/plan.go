@@ -82,7 +82,12 @@ func newPlanner(w *World, now time.Time) *planner {
 // host may also not have begun to start it yet. So its word counts only together with the
 // orders of the present step, after which it starts nothing under this grant.
 func (p *planner) stopped(s *futago.GroupState) bool {
-	return !live(p.on(s.Host, s.Group)) && p.heard[s.Host].Seen == p.was.Orders(s.Host).Revision
+	return !live(p.on(s.Host, s.Group)) && p.current(s.Host)
+}
+
+// current reports whether a host has acknowledged its latest orders.
+func (p *planner) current(h futago.MemberID) bool {
+	return p.heard[h].Seen == p.was.Orders(h).Revision
 }
 
 func (p *planner) run() {
@@ -99,6 +104,10 @@ func (p *planner) run() {
 
 func (p *planner) decide(g *futago.Group, s futago.GroupState) {
 	switch {
+	case s.Held:
+		p.held(g, s)
+	case s.Releasing:
+		p.releasing(g, s)
 	case s.Host == "":
 		p.place(g, s)
 	case s.Leaving:
@@ -187,6 +196,7 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 
 func (p *planner) grant(g *futago.Group, s futago.GroupState, h futago.MemberID, why *futago.Fact) {
 	s.Host, s.Leaving, s.To, s.Within = h, false, "", futago.Duration(g.Within())
+	s.Lease = g.Lease
 	s.Grant++
 	if s.Event == "" {
 		s.Event = futago.GroupStart
@@ -198,8 +208,12 @@ func (p *planner) grant(g *futago.Group, s futago.GroupState, h futago.MemberID,
 func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 	from, silent := s.Host, !p.well(s.Host, p.now)
 	how := groupfact.HasStopped.New(from)
+	on := p.on(from, g.Name)
 	switch {
 	case p.stopped(&s):
+		if on.StopFailed != "" {
+			how = groupfact.StopForced.New(from, groupfact.OfScript(on.StopFailed))
+		}
 	case p.off(from):
 		how = groupfact.ConfirmedOff.New(from)
 	case p.mustFence(from, p.now):
@@ -210,13 +224,15 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 		}
 		return
 	default:
-		gone := p.goneFrom(from, s.Within.D())
+		gone := p.goneFrom(&s)
 		if p.now.Before(gone) {
 			if p.canFence {
 				p.again(p.now.Add(fencePoll))
 			}
 			if p.again(gone); silent {
 				p.problem(g, groupfact.AwaitsLease.New(from, gone.Format(time.TimeOnly)))
+			} else if on.Blocked {
+				p.problem(g, groupfact.StopBlocked.New(from, groupfact.OfScript(on.StopFailed)))
 			} else if s.Wanted {
 				p.problem(g, groupfact.StopsFirst.New(from))
 			}
@@ -224,6 +240,7 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 		}
 		how = groupfact.LeaseRanOut.New(from)
 	}
+	s.Lapsed = p.lapsed(&s, !fact.Is(how, groupfact.LeaseRanOut))
 	h, why, _ := p.choose(g, &s, "")
 	for _, x := range g.HostList() {
 		if x != from && live(p.on(x, g.Name)) && p.well(x, p.now) {
@@ -263,6 +280,8 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		p.step(s, groupfact.AwaitsStart.New(groupfact.CameBack.New(s.Host)))
 	case s.To != "":
 		p.wish(g, s)
+	case o.Blocked:
+		p.problem(g, groupfact.StopBlocked.New(s.Host, groupfact.OfScript(o.StopFailed)))
 	case mine && o.Phase == futago.GroupBroken && !slices.Contains(s.Paused, o.Monitor):
 		p.broken(g, s, o)
 	case mine && p.host(s.Host).Final == futago.FinalNone && repaired(&s, o) >= 0:
@@ -274,6 +293,10 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		p.barred(g, s)
 	case p.beside(g, s) != "":
 		p.part(g, s)
+	case p.networkFails(s.Host):
+		p.unreachable(g, s)
+	case !p.conditions[s.Host].Maintenance.IsZero():
+		p.evacuate(g, s)
 	default:
 		switch {
 		case mine && o.Problem != "":
@@ -285,7 +308,7 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		}
 		p.failback(g, s, mine && o.Phase == futago.GroupRunning)
 	}
-	if now := p.state(g.Name); now.Step == s.Step && !s.Leaving {
+	if now := p.state(g.Name); now.Step == s.Step && p.well(s.Host, p.now) {
 		p.again(p.silentFrom(s.Host))
 	}
 }
@@ -298,8 +321,8 @@ func (p *planner) goes(s futago.GroupState, to futago.MemberID, e futago.GroupEv
 
 // lost deals with a silent host. It has to stop its groups by itself.
 func (p *planner) lost(g *futago.Group, s futago.GroupState) {
-	from := p.silentFrom(s.Host)
-	if p.now.Before(from) { // since the election
+	from := p.lostFrom(g, s.Host)
+	if p.now.Before(from) {
 		p.again(from)
 		p.problem(g, groupfact.NotReported.New(s.Host))
 		return
@@ -315,6 +338,15 @@ func (p *planner) lost(g *futago.Group, s futago.GroupState) {
 		p.problem(g, groupfact.NowhereToGo.New(why, no))
 		return
 	}
+	if p.heard[h].At.Before(from.Add(-p.Lease / 2)) { // both fell silent together, so the leader may be at fault
+		p.problem(g, groupfact.NotReported.New(s.Host))
+		return
+	}
+	p.failOver(s, h, why)
+}
+
+// failOver moves a group because of a fault of its host, which does not lower that host's rank.
+func (p *planner) failOver(s futago.GroupState, h futago.MemberID, why *futago.Fact) {
 	loss := p.failureNow(&s, why)
 	loss.Lost = true
 	s.Failed = append(slices.Clone(s.Failed), loss)
@@ -341,6 +373,9 @@ func (p *planner) down(g *futago.Group, s futago.GroupState) {
 func (p *planner) wish(g *futago.Group, s futago.GroupState) {
 	to := s.To
 	why, await := p.unable(g, &s, to)
+	if why == nil && p.avoided(s.Host) == nil {
+		why = p.avoided(to) // it would come straight back
+	}
 	switch {
 	case why == nil && to == s.Host:
 		p.goes(s, to, futago.GroupStart, groupfact.WantedRestarted.New(s.By, to))
@@ -358,7 +393,7 @@ func (p *planner) wish(g *futago.Group, s futago.GroupState) {
 // can take it.
 func (p *planner) barred(g *futago.Group, s futago.GroupState) {
 	why := groupfact.Barred.New(s.Host, nil)
-	h, no, _ := p.choose(g, &s, s.Host)
+	h, no, _ := p.untried(g, &s)
 	switch o := p.on(s.Host, g.Name); {
 	case h != "":
 		p.goes(s, h, futago.GroupFailover, groupfact.LeavesHost.New(why, h))
@@ -413,7 +448,7 @@ func (p *planner) failback(g *futago.Group, s futago.GroupState, runs bool) {
 	if losses > 1 {
 		calm = futago.GroupCalm
 	}
-	if why, _ := p.unable(g, &s, home); why != nil {
+	if why, _ := p.unable(g, &s, home); why != nil || p.avoided(home) != nil {
 		return // what it waits for makes itself heard, or is a failure
 	}
 	since := s.Since

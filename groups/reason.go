@@ -29,7 +29,7 @@ func Reason(_ private.Key, g *futago.GroupStatus) *futago.Fact {
 	}
 	departure := fact.Part(why, "departure")
 	switch {
-	case fact.Is(why, groupfact.StaysAsItIs):
+	case fact.Is(why, groupfact.StaysAsItIs, groupfact.Retried):
 		return groupfact.RunsAgain.New(why.Cause)
 	case fact.Is(why, groupfact.Stays):
 		return groupfact.Stayed.New(host, why.Cause)
@@ -52,7 +52,7 @@ func need(g *futago.GroupStatus) *futago.Fact {
 		return groupfact.AwaitsOperator.New(g.Name, trouble(g))
 	case phase == futago.GroupWaiting:
 		return groupfact.NotRunning.New(g.Name, trouble(g))
-	case phase == futago.GroupBroken:
+	case phase == futago.GroupBroken, outOfService(g.ProblemFact):
 		return groupfact.Broken.New(g.Name, g.State.Host, trouble(g))
 	case g.State.Wanted && lostHost(g):
 		return groupfact.LostHost.New(g.Name, trouble(g))
@@ -68,8 +68,14 @@ func need(g *futago.GroupStatus) *futago.Fact {
 // lostHost reports whether a group's host is silent, and no failover is in progress.
 func lostHost(g *futago.GroupStatus) bool {
 	problem := g.ProblemFact
-	stranded := fact.Is(problem, groupfact.NowhereToGo) && fact.Is(problem.Cause, groupfact.Silent)
-	return stranded && !g.State.Leaving || fact.Is(problem, groupfact.NotFenced)
+	stranded := fact.Is(problem, groupfact.NowhereToGo, groupfact.Held) && fact.Is(problem.Cause, groupfact.Silent)
+	return stranded && !g.State.Leaving || fact.Is(problem, groupfact.NotFenced, groupfact.AwaitsRelease)
+}
+
+// outOfService reports whether a group is stuck on a host where it cannot serve its clients.
+func outOfService(problem *futago.Fact) bool {
+	unreachable := fact.Is(problem, groupfact.StaysBarred) && fact.Is(problem.Cause, groupfact.NetworkFails)
+	return unreachable || fact.Is(problem, groupfact.StopBlocked)
 }
 
 // trouble returns the most current account of why a group does not run.

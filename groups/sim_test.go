@@ -30,6 +30,7 @@ type sim struct {
 	applied  int // entries
 
 	beforePlan func(i int, d *deputy) // optional
+	hostTick   func(*machine)         // replaces live, if set
 }
 
 // deputy is a manager that believes to lead.
@@ -137,6 +138,10 @@ func (m *sim) step() {
 		}
 	}
 	for _, h := range m.hosts {
+		if m.hostTick != nil {
+			m.hostTick(h)
+			continue
+		}
 		m.live(h)
 	}
 	if m.chance(100) {
@@ -170,6 +175,7 @@ func (m *sim) elect(i int) {
 func (m *sim) apply(d *deputy) {
 	w := d.world
 	d.applied, d.look = m.applied, m.now
+	w.Groups = m.log.Groups
 	w.States, w.Hosts = slices.Clone(m.log.States), slices.Clone(m.log.Hosts)
 	if m.without == "within" {
 		for i := range w.States {

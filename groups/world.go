@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 // World is all that a leader goes by. One is made for each time that a manager is elected.
@@ -32,6 +33,11 @@ type World struct {
 	absent map[string]uint64
 
 	canFence, peerOff bool // see SetFencing
+
+	// See SetHosts and AllowPromises.
+	conditions   map[futago.MemberID]groupdef.Host
+	movesPerHour int
+	promises     bool
 
 	// See SetFenceVote.
 	fenceVote, hadFenceVote bool
@@ -95,10 +101,10 @@ func (w *World) silentFrom(h futago.MemberID) time.Time {
 }
 
 // goneFrom is when a host that is not heard again is certain to have stopped a group, or to
-// have been reset, if it has so long for the stop. Clocks differ by less than a thousandth.
-func (w *World) goneFrom(h futago.MemberID, within time.Duration) time.Time {
-	d := w.longestLease(h) + within
-	return w.last(h).Add(d + d/1000 + clockMargin)
+// have been reset. Clocks differ by less than a thousandth.
+func (w *World) goneFrom(s *futago.GroupState) time.Time {
+	d := w.longestRun(s)
+	return w.last(s.Host).Add(d + d/1000 + clockMargin)
 }
 
 // clockMargin is for the resolution of timers.

@@ -85,7 +85,7 @@ type (
 
 // Schema implements [huma.SchemaProvider].
 func (groupPhaseSchema) Schema(huma.Registry) *huma.Schema {
-	return text("State of a group or resource: broken means that its host takes no further automatic action. A group can also be moving to another host, "+
+	return text("State of a group or resource: broken means that it has failed and its restarts are used up. A group can also be moving to another host, "+
 		"waiting for a host that can run it, and unheard, when its host is silent.",
 		string(futago.GroupStopped), string(futago.GroupStarting), string(futago.GroupRunning), string(futago.GroupStopping), string(futago.GroupBroken),
 		string(futago.GroupMoving), string(futago.GroupWaiting), string(futago.GroupUnheard))
@@ -98,14 +98,14 @@ func (groupEventSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (groupFinalSchema) Schema(huma.Registry) *huma.Schema {
-	return text("Final action when restarts and moves have not helped; by default the failure is only reported. All actions but stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted.",
-		string(futago.FinalNone), string(futago.FinalStop), string(futago.FinalLeave), string(futago.FinalShutdown), string(futago.FinalReboot))
+	return text("Final action when restarts and moves have not helped; by default the failure is reported and resources that have ended are retried. none only reports it. All actions but none and stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted.",
+		string(futago.FinalNone), string(futago.FinalStop), string(futago.FinalLeave), string(futago.FinalShutdown), string(futago.FinalReboot), "none")
 }
 
 // Schema implements [huma.SchemaProvider].
 func (groupVerbSchema) Schema(huma.Registry) *huma.Schema {
-	return text("Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all.",
-		string(futago.GroupVerbStart), string(futago.GroupVerbStop), string(futago.GroupVerbMove), string(futago.GroupVerbClear), "pause", "continue")
+	return text("Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all; hold it as it is; release it, where a host confirms that this host is powered off.",
+		string(futago.GroupVerbStart), string(futago.GroupVerbStop), string(futago.GroupVerbMove), string(futago.GroupVerbClear), "pause", "continue", "hold", "release")
 }
 
 // Schema implements [huma.SchemaProvider].

@@ -23,6 +23,7 @@ missing=()
 for tool in "${!need[@]}"; do
 	command -v "$tool" >/dev/null 2>&1 || [ -x "/usr/sbin/$tool" ] || [ -x "/sbin/$tool" ] || missing+=("${need[$tool]}")
 done
+[ -e /usr/lib/ocf/resource.d/heartbeat/pgsql ] || missing+=(resource-agents)
 compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || missing+=(postgresql)
 [ -x /usr/lib/wine/wine64 ] || missing+=(wine64)
 [ -e /usr/include/stdlib.h ] || missing+=(libc6-dev) # the race detector needs cgo

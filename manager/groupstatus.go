@@ -41,6 +41,9 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 			}
 		}
 		st.Groups = append(st.Groups, place)
+		if g.State.Held {
+			finding.Advise(st, groupfact.IsHeld.New(g.Name))
+		}
 		if len(g.State.Paused) > 0 {
 			finding.Advise(st, groupfact.HasPaused.New(g.Name))
 		}

@@ -60,7 +60,8 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 	}
 	h.Groups = coordinator.Options{
 		Term: term, Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading,
-		Paths:  func() []futago.PathStatus { return m.tether.host().Host.Paths },
+		Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
+		Host:  func() futago.HostStatus { return m.tether.host().Host }, MovesPerHour: m.cfg.Controller.SwitchesPerHour,
 		Fencer: m.fence.Fencer, FenceVote: m.fence.voteHistory,
 	}
 	h.ClusterAlerts = clusteralerts.Runner{

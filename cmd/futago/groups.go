@@ -12,6 +12,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -22,7 +24,7 @@ type groupsCmd struct {
 	Start  groupsStartCmd  `cmd:"" help:"Start a group."`
 	Stop   groupsStopCmd   `cmd:"" help:"Stop a group until it is started again."`
 	Move   groupsMoveCmd   `cmd:"" help:"Move a group to the other host."`
-	Clear  groupsClearCmd  `cmd:"" help:"Clear a group's failures, so that every host is eligible again."`
+	Clear  groupsClearCmd  `cmd:"" help:"Clear a group's failures, so that no host ranks lower."`
 	Set    groupsSetCmd    `cmd:"" help:"Create groups, or replace their definitions, from files in YAML or JSON."`
 	Export groupsExportCmd `cmd:"" help:"Print group definitions in the format that set accepts."`
 	Edit   editGroup       `cmd:"" help:"Change a group in your editor."`
@@ -32,6 +34,8 @@ type groupsCmd struct {
 
 	Pause    groupsPauseCmd    `cmd:"" help:"Pause a group's monitors for maintenance, so that stopping a service moves nothing."`
 	Continue groupsPauseCmd    `cmd:"" aliases:"resume" help:"Continue a group's paused monitors."`
+	Hold     groupsHoldCmd     `cmd:"" help:"Leave a group exactly as it is, even without managers, until it is released."`
+	Release  groupsReleaseCmd  `cmd:"" help:"End the hold of a group."`
 	Template groupsTemplateCmd `cmd:"" help:"Print a sample definition of a file server on two hosts."`
 	Clients  groupsClientsCmd  `cmd:"" help:"As a group resource: make clients reconnect after their server's address moves."`
 	groupsOnHost
@@ -265,8 +269,8 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, w
 		switch {
 		case verb == futago.GroupVerbStop && !s.Wanted && s.Host == "":
 			return e.print(g, func(t *tabwriter.Writer) { row(t, fmt.Sprintf("Group %s is stopped.", c.Name)) })
-		case under:
-		case verb == futago.GroupVerbMove && s.Grant == before.Grant && s.Host != "", s.Awaits, phase == futago.GroupBroken, time.Since(waiting) > groupPatience:
+		case under && !fact.Is(g.ProblemFact, groupfact.StopBlocked):
+		case under, verb == futago.GroupVerbMove && s.Grant == before.Grant && s.Host != "", s.Awaits, phase == futago.GroupBroken, time.Since(waiting) > groupPatience:
 			return futago.Errorf(futago.CodeConflict, "group %s is %s: %s", c.Name, phase, cmp.Or(g.Problem, s.Why)).WithAction("see futago groups show %s", c.Name)
 		case g.BuiltIn && verb == futago.GroupVerbMove && (s.Why == "" || s.Why == before.Why) && time.Since(began) < groupPatience:
 			// The new leader records the switchover a moment after it leads.

@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/groups/host"
 	"github.com/futago/futago/groups/report"
+	"github.com/futago/futago/internal/failover/grouplink"
 	"github.com/futago/futago/internal/failover/reset"
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/host/runstate"
@@ -61,6 +62,7 @@ func (c *groupsServeCmd) Run(e *env) error {
 	o.Host = dir.Node().Member
 	w := newWay(dir, cfg)
 	defer func() { w.Close() }() // its client may be replaced
+	w.Logger = o.Logger
 	o.Leader = w
 	o.ReportFact = func(ctx context.Context, s futago.Severity, message string, f *futago.Fact) {
 		ctx, cancel := context.WithTimeout(ctx, reportPatience)
@@ -113,6 +115,7 @@ func groupOptions(e *env, path string) (cfg config.Config, o host.Options, err e
 // way is the way to the leader. It follows the members to where they are.
 type way struct {
 	*report.Client
+	grouplink.Link
 	dir     *cluster.Dir
 	cfg     config.Config
 	member  futago.MemberID
@@ -122,6 +125,8 @@ type way struct {
 
 func newWay(dir *cluster.Dir, cfg config.Config) *way {
 	w := &way{cfg: cfg, member: dir.Node().Member}
+	w.Listen = cfg.ClusterListen
+	w.Further = cfg.Controller.PeerHosts()
 	w.use(dir)
 	return w
 }
@@ -151,6 +156,7 @@ func (w *way) reloadKeys() {
 }
 
 func (w *way) follow() {
+	w.Use(w.dir)
 	for m, a := range w.dir.Node().Members {
 		w.members.Load().SetAddress(m, a.Cluster)
 	}

@@ -17,7 +17,7 @@ type maintenanceCmd struct {
 
 // Help shows how it goes.
 func (*maintenanceCmd) Help() string {
-	return "A manager in maintenance transfers leadership, leads only if the other cannot, and may be down without an alarm.\n\n" +
+	return "A manager in maintenance transfers leadership, leads only if the other cannot, and may be down without an alarm.\nIts failover groups move first, if the other host can take them.\n\n" +
 		examples(
 			"hostB#  futago maintenance on --for 2h --reason \"new power supply\"",
 			"hostB#  poweroff",
@@ -72,6 +72,7 @@ type maintenanceOnCmd struct {
 // Run begins it, and says whether the host can be worked on.
 func (c *maintenanceOnCmd) Run(e *env) error {
 	leader := futago.MemberID("")
+	var groups []string
 	return call(e, func(cl *client.Client, out *futago.Maintenance) error {
 		id, err := c.manager(e, cl)
 		if err != nil {
@@ -81,6 +82,7 @@ func (c *maintenanceOnCmd) Run(e *env) error {
 		if err := cl.Do(e.ctx, http.MethodPut, maintenancePath+string(id), newKey(), body, out); err != nil {
 			return err
 		}
+		groups = awaitEvacuation(e, cl, id)
 		st, err := cl.Status(e.ctx)
 		leader = st.Leader
 		return err
@@ -90,6 +92,9 @@ func (c *maintenanceOnCmd) Run(e *env) error {
 			row(t, "It still leads, because the other manager cannot: see futago status.")
 		} else if leader != "" {
 			row(t, "Manager "+string(leader)+" leads.")
+		}
+		for _, line := range groups {
+			row(t, printable(line))
 		}
 	})
 }

@@ -3,12 +3,13 @@ package host
 import (
 	"context"
 	"errors"
-	"reflect"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/groups/internal/observe"
 	"github.com/futago/futago/groups/resource"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 // changeTime bounds a change of a resource that runs. A stop has to wait for it.
@@ -21,7 +22,7 @@ func (g *group) change(ctx context.Context, to *futago.Group) []*member {
 	defer g.mu.Unlock()
 	for _, m := range slices.Clone(g.members) {
 		i := slices.IndexFunc(to.Resources, func(r futago.GroupResource) bool { return r.Name == m.def.Name })
-		if i < 0 || m.on.Phase != futago.GroupRunning || same(m.def, to.Resources[i]) {
+		if i < 0 || m.on.Phase != futago.GroupRunning || groupdef.Same(m.def, to.Resources[i]) {
 			continue
 		}
 		g.mu.Unlock()
@@ -40,7 +41,7 @@ func (g *group) stale() (all []*member) {
 	changed := map[string]bool{}
 	for _, m := range g.members {
 		i := slices.IndexFunc(g.order.Group.Resources, func(r futago.GroupResource) bool { return r.Name == m.def.Name })
-		if m.on.Phase == futago.GroupStopping || i < 0 || m.on.Phase != futago.GroupStopped && !same(m.def, g.order.Group.Resources[i]) {
+		if m.on.Phase == futago.GroupStopping || i < 0 || m.on.Phase != futago.GroupStopped && !groupdef.Same(m.def, g.order.Group.Resources[i]) {
 			changed[m.def.Name] = true
 		}
 	}
@@ -58,11 +59,12 @@ func become(ctx context.Context, r resource.Resource, def futago.GroupResource) 
 	return call(ctx, func(ctx context.Context) error { return c.Change(ctx, def) })
 }
 
-// same reports whether a resource need not be started anew to become another one.
-func same(a, b futago.GroupResource) bool {
-	a.After, a.StartTimeout, a.StopTimeout = b.After, b.StartTimeout, b.StopTimeout
-	a.StartRetries, a.Moves, a.Final = b.StartRetries, b.Moves, b.Final
-	return reflect.DeepEqual(a, b)
+// adjust gives a resource the settings of a definition that need no restart.
+func (m *member) adjust(def futago.GroupResource) {
+	r, ok := m.r.(observe.Adjustable)
+	if ok {
+		r.Adjust(def)
+	}
 }
 
 // dependent returns the members of those names that may run, and what depends on them. The

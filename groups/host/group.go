@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"reflect"
@@ -22,6 +23,9 @@ type member struct {
 	// failed: it could not be started.
 	failed bool
 	stuck  control.Instant // since when its stop by force has failed; 0 when it does not
+	// blocked means that it still runs after a forced stop.
+	blocked bool
+	seen    observation
 }
 
 // group is a group on this host. Its worker alone starts and stops.
@@ -35,6 +39,9 @@ type group struct {
 	retried map[string]int
 	// expired is the grant under which the lease's expiry stopped the group, or 0. Only the worker uses it.
 	expired uint64
+	// due is when the worker next steps unprompted, retryAt when a broken group is retried, and
+	// announced when a retry was last reported. Only the worker uses them.
+	due, retryAt, announced time.Time
 
 	mu     sync.Mutex // guards what follows
 	order  futago.GroupOrder
@@ -59,6 +66,7 @@ type group struct {
 	restarts map[string]int
 	calm     time.Time // of the last restart
 	stray    stray
+	warm     warmup
 }
 
 func newGroup(h *Host, name string) *group {
@@ -100,6 +108,9 @@ func (g *group) set(o *futago.GroupOrder) {
 		}
 		g.poke()
 	}
+	if g.on.Held != g.order.Held || was.Held != g.order.Held || !slices.Equal(was.Unwatched, g.order.Unwatched) {
+		g.poke()
+	}
 	if g.order.Run && g.on.Phase != futago.GroupRunning { // the tenure may have ended for a moment, or this process have begun
 		g.poke()
 	}
@@ -128,9 +139,10 @@ func (g *group) enter(s stage) {
 
 // limit is how long the group may take to stop after the tenure.
 func (g *group) limit() time.Duration {
+	leased := g.h.lease(g.name).Within
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.within
+	return min(g.within, cmp.Or(leased, g.within))
 }
 
 // hopeless is when the host has to be reset because a stop by force fails; 0 when none does.
@@ -188,8 +200,12 @@ func (g *group) status() futago.GroupOnHost {
 	defer g.mu.Unlock()
 	on := g.on
 	on.Monitors = g.monitorResults()
+	on.Retrying = on.Phase == futago.GroupBroken && g.willRetry()
 	if on.Stray = g.stray.problem; g.stray.enabled && on.Unfit == "" && !g.alive() {
 		on.Unfit, on.UnfitFact = on.Stray, fact.Sentence(on.Stray)
+	}
+	if on.Unfit == "" && g.stray.unfit != "" && !g.alive() {
+		on.Unfit, on.UnfitFact = g.stray.unfit, fact.Sentence(g.stray.unfit)
 	}
 	for _, n := range g.restarts {
 		on.Restarts += n
@@ -197,8 +213,12 @@ func (g *group) status() futago.GroupOnHost {
 	for _, m := range g.members {
 		r := m.on
 		if r.Phase == futago.GroupRunning {
-			r.Problem = m.r.State().Problem
+			r.Problem = m.problem()
 		}
+		if m.ended() {
+			r.Phase, r.Since = futago.GroupBroken, m.seen.since.UTC()
+		}
+		on.Blocked = on.Blocked || m.blocked
 		if on.Problem == "" && r.Problem != "" {
 			on.Resource, on.Problem = r.Name, r.Name+": "+r.Problem
 		}
@@ -212,9 +232,11 @@ func (g *group) entry() (e entry, live bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	e = entry{
-		Order:  futago.GroupOrder{Group: g.def, Grant: g.grant, Run: true, Event: g.event},
+		Order:  futago.GroupOrder{Group: g.def, Grant: g.grant, Run: true, Event: g.event, Unwatched: g.order.Unwatched},
 		Within: futago.Duration(g.within), Restarts: maps.Clone(g.restarts),
-		Leased: !slices.ContainsFunc(g.members, (*member).outlastsLease),
+		Host:     g.h.o.Host,
+		Starting: g.warm.due || len(g.warm.pending) > 0,
+		Leased:   !slices.ContainsFunc(g.members, (*member).outlastsLease),
 	}
 	for _, m := range g.members {
 		if m.on.Phase != futago.GroupStopped {
@@ -230,6 +252,7 @@ func (g *group) resume(e *entry) error {
 	if g.restarts == nil {
 		g.restarts = map[string]int{}
 	}
+	g.warm.due = e.Starting
 	g.calm = time.Now() // nobody knows when the last restart was, and it may just have been
 	if err := g.adopt(); err != nil {
 		return err
@@ -257,14 +280,12 @@ func (g *group) adopt() error {
 		if i := slices.IndexFunc(g.members, func(m *member) bool { return m.def.Name == def.Name && m.on.Phase != futago.GroupStopped }); i >= 0 {
 			m := g.members[i]
 			m.def = def // what differs has no effect on what runs
+			m.adjust(def)
 			all = append(all, m)
 			continue
 		}
 		m := &member{def: def, on: futago.ResourceOnHost{Name: def.Name, Phase: futago.GroupStopped, Since: time.Now().UTC()}}
-		r, err := resource.New(resource.Env{
-			Group: g.name, Host: g.h.o.Host, Home: o.Group.HostList()[0] == g.h.o.Host, Event: o.Event,
-			Failed: g.diskFailed, Dir: g.h.o.Dir, Cgroup: g.h.o.Cgroup, Logger: g.h.log,
-		}, def)
+		r, err := resource.New(g.env(), def)
 		if err != nil {
 			return err
 		}
@@ -274,6 +295,14 @@ func (g *group) adopt() error {
 	}
 	g.members, g.def, g.grant, g.event = all, o.Group, o.Grant, o.Event
 	return nil
+}
+
+// env describes the group to its resources. The caller holds mu.
+func (g *group) env() resource.Env {
+	return resource.Env{
+		Group: g.name, Host: g.h.o.Host, Home: g.order.Group.HostList()[0] == g.h.o.Host, Event: g.order.Event,
+		Failed: g.diskFailed, Dir: g.h.o.Dir, Cgroup: g.h.o.Cgroup, Logger: g.h.log,
+	}
 }
 
 // diskFailed reports whether a mount resource could not be mounted, or is no longer mounted.

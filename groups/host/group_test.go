@@ -150,7 +150,7 @@ func TestHost_StartsNothingByOldOrders(t *testing.T) {
 		return len(on.Resources) == 2 && on.Resources[0].Phase == futago.GroupRunning && on.Resources[1].Phase == futago.GroupStopped
 	})
 	time.Sleep(500 * time.Millisecond) // it would start at once
-	if s.pid("web") != 0 || !h.allowed() {
+	if s.pid("web") != 0 || !h.permits("files") {
 		t.Fatal("it starts by orders of the past")
 	}
 	if err := os.Rename(s.path("unheard"), s.path("orders")); err != nil {

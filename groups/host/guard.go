@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"os/exec"
@@ -12,7 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/failover/grant"
 )
 
 // guardian keeps the guard running while groups do.
@@ -130,33 +131,36 @@ func Guard(ctx context.Context, o Options) error {
 
 func guard(ctx context.Context, o *Options, j *journal) error {
 	log := newRepeats(o.Logger)
-	var within time.Duration // the shortest that a group may take to stop; 0 before the journal was read
-	var until control.Instant
-	leased := false // the kernel ends all that runs
+	var known []entry // from the last journal that could be read
+	leased := false   // the kernel ends all that runs
 	for ctx.Err() == nil {
-		all, end, err := j.read()
+		all, _, err := j.read()
 		switch {
-		case err != nil && within == 0:
+		case err != nil && known == nil:
 			return err
 		case err != nil: // what it has said before counts on, but for the time
 			log.error("the journal of the groups cannot be read", "err", err)
 			leased = false
 			if t, err := j.tenure(); err == nil {
-				until = max(until, t.Until)
+				for i := range known {
+					known[i].lease = cmp.Or(t.Leases[known[i].Order.Group.Name], known[i].lease)
+				}
 			}
 		case len(all) == 0:
 			return nil
 		default:
-			until, within = end, all[0].Within.D()
-			leased = !slices.ContainsFunc(all, func(e entry) bool { return !e.Leased })
-			for i := range all {
-				within = min(within, all[i].Within.D())
-			}
+			known = all
+			leased = !slices.ContainsFunc(all, func(e entry) bool { return !e.Leased && !e.lease.Held })
+		}
+		until, within := grant.Never, known[0].Within.D() // the first end of a lease, and the shortest time to stop
+		for i := range known {
+			until = min(until, known[i].lease.End())
+			within = min(within, known[i].Within.D())
 		}
 		patience := min(reaction, within/5)
 		now := o.Now().After(o.Slept())
 		if late := until.After(patience); now < late {
-			pause(ctx, late.Sub(now))
+			pause(ctx, min(late.Sub(now), reaction)) // a release or another group can bring that forward
 			continue
 		}
 		// Without a note nobody shows that he acts.
@@ -211,6 +215,8 @@ func takeOver(ctx context.Context, o Options, log *repeats) error {
 		return err
 	}
 	log.error("the managers are unreachable; the guard is stopping the groups")
+	h.guarding = true
+	h.depart()
 	run, stop := context.WithCancel(ctx)
 	end := make(chan error, 1)
 	go func() { end <- h.Run(run) }()

@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -17,6 +18,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/groups/watch"
+	"github.com/futago/futago/internal/failover/grant"
 )
 
 // Leader is the way to the leader, see package report.
@@ -95,20 +97,24 @@ type Host struct {
 	instance string
 	guard    guardian
 	director directorState
+	guarding bool // this process is the guard
 
 	judged  atomic.Int64  // when the tenure was last looked at
 	told    chan struct{} // the leader has something to hear
 	renewed chan struct{} // the tenure has changed, or what it is asked for
+	overdue chan struct{} // a lease needs the other host
 	workers sync.WaitGroup
 	begin   func(*group) // starts its worker, from Run's goroutine
 
-	mu     sync.Mutex    // guards what follows
-	tenure groups.Tenure // in the host's time since its start
-	groups map[string]*group
-	heard  time.Time // the leader's last answer
-	err    string    // why there is none
-	final  final
-	fenced bool
+	mu       sync.Mutex    // guards what follows
+	tenure   groups.Tenure // in the host's time since its start
+	groups   map[string]*group
+	leases   map[string]grant.Lease
+	promises grant.Promises
+	heard    time.Time // the leader's last answer
+	err      string    // why there is none
+	final    final
+	fenced   bool
 }
 
 // New takes the journal's directory for this process, and finds in it what an earlier one
@@ -122,11 +128,13 @@ func New(o Options) (*Host, error) {
 	h := &Host{
 		o: o, log: o.Logger.With("component", "groups"), lock: lock, journal: journal{dir: o.Dir}, instance: rand.Text(),
 		told: make(chan struct{}, 1), renewed: make(chan struct{}, 1), groups: map[string]*group{},
+		overdue: make(chan struct{}, 1), leases: map[string]grant.Lease{},
 	}
 	h.judged.Store(int64(control.Now()))
 	h.again = newRepeats(h.log)
 	h.guard = guardian{dir: o.Dir, command: o.Guard, log: h.again}
 	h.loadPools()
+	h.loadPromises()
 	if err := h.resume(); err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}
@@ -151,6 +159,8 @@ func (h *Host) resume() error {
 	h.tenure.Answered(0, futago.GroupOrders{Lease: futago.Duration(until)})
 	for i := range found {
 		g := h.add(found[i].Order.Group.Name)
+		h.leases[g.name] = found[i].lease
+		h.o.Host = cmp.Or(h.o.Host, found[i].Host) // the guard knows it only from the journal
 		if err := g.resume(&found[i]); err != nil {
 			return err
 		}
@@ -187,6 +197,15 @@ func (h *Host) Run(ctx context.Context) error {
 	}
 	h.workers.Go(func() { h.keepTenure(ctx) })
 	h.workers.Go(func() { h.lookForStrays(ctx) })
+	p, paired := h.o.Leader.(peer)
+	if paired {
+		h.workers.Go(func() { h.servePeer(ctx, p) })
+		h.workers.Go(func() { h.askPeer(ctx, p) })
+	}
+	if !h.idle() && h.guard.dismissOlder() {
+		pause(ctx, lockPause)
+		h.guard.keep(&h.workers)
+	}
 	if h.o.Leader != nil {
 		h.workers.Go(func() { h.keepSync(ctx) })
 		h.talk(ctx)
@@ -196,23 +215,17 @@ func (h *Host) Run(ctx context.Context) error {
 	return nil
 }
 
-// Leave stops all groups. It returns when they are stopped and the leader lets none run here
+// Leave stops all groups but the held ones. It returns when they are stopped and the leader lets none run here
 // any more, or does not answer, or when ctx ends. [Host.Run] goes on meanwhile.
 func (h *Host) Leave(ctx context.Context) error {
-	h.mu.Lock()
-	h.final.leaving = true
-	h.mu.Unlock()
-	wake(h.told)
-	for _, g := range h.all() {
-		g.poke()
-	}
+	h.depart()
 	var stopped control.Instant
 	for {
 		h.mu.Lock()
 		gone := h.final.gone || h.o.Leader == nil
 		h.mu.Unlock()
 		switch now := control.Now(); {
-		case !h.idle():
+		case h.mustStop():
 		case stopped == 0:
 			stopped = now
 		case gone, now.Sub(stopped) > farewellTime:
@@ -226,20 +239,17 @@ func (h *Host) Leave(ctx context.Context) error {
 }
 
 // idle reports whether nothing of any group may run here.
-func (h *Host) idle() bool {
-	for _, g := range h.all() {
-		if g.live() {
-			return false
-		}
-	}
-	return true
-}
+func (h *Host) idle() bool { return len(h.liveGroups()) == 0 }
 
-// allowed reports whether groups may run here now.
-func (h *Host) allowed() bool {
+// depart has the groups stop, and tells the leader that this host is going down.
+func (h *Host) depart() {
 	h.mu.Lock()
-	defer h.mu.Unlock()
-	return !h.final.leaving && h.now() < h.tenure.Until()
+	h.final.leaving = true
+	h.mu.Unlock()
+	wake(h.told)
+	for _, g := range h.all() {
+		g.poke()
+	}
 }
 
 // ordered reports whether the leader has answered this process. What an earlier one was told

@@ -2,10 +2,12 @@ package host
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"sync"
@@ -16,6 +18,7 @@ import (
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/failover/grant"
 )
 
 // Files in the directory of the journal.
@@ -38,6 +41,11 @@ type entry struct {
 	Restarts  map[string]int          `json:"restarts,omitempty"`
 	// Leased: the kernel ends all of those resources with the lease.
 	Leased bool `json:"leased,omitempty"`
+	// Starting means that its monitors have not passed yet.
+	Starting bool            `json:"starting,omitempty"`
+	Host     futago.MemberID `json:"host,omitempty"`
+
+	lease grant.Lease // from the second file
 }
 
 // contents are those of the journal's first file.
@@ -53,6 +61,8 @@ type tenureNote struct {
 	Until control.Instant `json:"until"`
 	// Stopping is when the process was last seen to act on the end of the tenure.
 	Stopping control.Instant `json:"stopping,omitempty"`
+	// Leases are those of the groups. One that is missing lasts until Until.
+	Leases map[string]grant.Lease `json:"leases,omitempty"`
 }
 
 // journal is what a later process has to know. The times are those since the host's start.
@@ -79,7 +89,12 @@ func (j *journal) read() (all []entry, until control.Instant, err error) {
 	if err != nil {
 		return nil, 0, err
 	}
-	return c.Groups, max(c.Until, t.Until), nil
+	until = max(c.Until, t.Until)
+	for i := range c.Groups {
+		e := &c.Groups[i]
+		e.lease = cmp.Or(t.Leases[e.Order.Group.Name], grant.Lease{Grant: e.Order.Grant, Until: until, Within: e.Within.D()})
+	}
+	return c.Groups, until, nil
 }
 
 // tenure returns the note of this start of the host, the zero one when there is none.
@@ -172,7 +187,7 @@ func (h *Host) note(stopping bool) {
 		err = h.journal.write(tenureName, func() any {
 			h.mu.Lock()
 			defer h.mu.Unlock()
-			t := tenureNote{Boot: id, Until: h.tenure.Until()}
+			t := tenureNote{Boot: id, Until: h.tenure.Until(), Leases: maps.Clone(h.leases)}
 			if stopping {
 				t.Stopping = h.now()
 			}

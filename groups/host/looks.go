@@ -43,6 +43,10 @@ func (l *looks) start(ctx context.Context, g *group, def futago.Group, always bo
 	g.forget()
 	g.mu.Lock()
 	g.checks, _ = m.(checkResults)
+	_, rechecks := m.(rechecker)
+	if rechecks && !always && g.warm.due {
+		g.warm.begin(&def)
+	}
 	g.mu.Unlock()
 	ctx, cancel := context.WithCancel(ctx)
 	l.def, l.always, l.cancel, l.end = def, always, cancel, make(chan struct{})
@@ -108,7 +112,10 @@ func (g *group) known(name string) (s resource.State) {
 	defer g.mu.Unlock()
 	for _, m := range g.members {
 		if m.def.Name == name && m.on.Phase == futago.GroupRunning {
-			return m.r.State()
+			s = m.r.State()
+			if s.Problem == "" && m.ended() {
+				s.Problem = m.seen.last.Detail
+			}
 		}
 	}
 	return s
@@ -133,13 +140,15 @@ func (g *group) observe(def *futago.Group, s futago.CheckStatus) {
 			}
 		}
 	}
+	excused := g.warm.excuses(s)
 	switch {
+	case failing && excused:
 	case failing:
 		g.failing = s.Name
 	case g.gaveUp && g.on.Monitor == s.Name: // it is well again before the leader has done anything
 		g.gaveUp = false
 		for _, o := range g.monitors { // another one may have failed meanwhile
-			if o.State == futago.CheckFailing {
+			if o.State == futago.CheckFailing && !g.warm.excuses(o) {
 				g.failing = o.Name
 			}
 		}

@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"errors"
+	"os"
 	"os/exec"
 	"strings"
 	"sync/atomic"
@@ -81,6 +82,22 @@ func ends(ctx context.Context) bool {
 		}
 	}
 	return false
+}
+
+// shutsDown reports whether systemd is shutting the host down, and then has the groups leave.
+// systemd may stop their units before this service, which is no failure.
+func (h *Host) shutsDown(ctx context.Context) bool {
+	if _, err := os.Stat("/run/systemd/system"); err != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTime)
+	defer cancel()
+	state, _ := exec.CommandContext(ctx, "systemctl", "is-system-running").Output() // it fails for any state but running
+	if strings.TrimSpace(string(state)) != "stopping" {
+		return false
+	}
+	h.depart()
+	return true
 }
 
 // judgeTime is how long ago the tenure may have been looked at.

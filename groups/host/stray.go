@@ -1,10 +1,13 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/groups/internal/observe"
 	"github.com/futago/futago/groups/resource"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
@@ -14,6 +17,7 @@ import (
 type stray struct {
 	problem string // "" for nothing
 	enabled bool   // the group cannot be started here
+	unfit   string // why a resource that does not run could not be started here
 }
 
 // strayPause is between two looks for it.
@@ -32,6 +36,7 @@ func (h *Host) lookForStrays(ctx context.Context) {
 func (g *group) lookForStrays(ctx context.Context) {
 	g.mu.Lock()
 	resources, here := g.order.Group.Resources, g.alive()
+	env := g.env()
 	g.mu.Unlock()
 	var (
 		found    stray
@@ -41,6 +46,11 @@ func (g *group) lookForStrays(ctx context.Context) {
 		one, cancel := context.WithTimeout(ctx, findTime)
 		problem, enabled := resource.Stray(one, &resources[i], here)
 		cancel()
+		if problem == "" && !here {
+			var unfit string
+			problem, unfit = observeStandby(ctx, env, resources[i])
+			found.unfit = cmp.Or(found.unfit, unfit)
+		}
 		if problem != "" {
 			problems = append(problems, problem)
 		}
@@ -61,4 +71,21 @@ func (g *group) lookForStrays(ctx context.Context) {
 		g.h.log.Warn("this host runs a part of a group outside its control", "group", g.name, "problem", found.problem)
 		g.report(ctx, groupfact.StrayFound.New(g.h.o.Host, fact.Sentence(found.problem)))
 	}
+}
+
+// observeStandby asks a resource's own status action on a host that does not run its group.
+func observeStandby(ctx context.Context, env resource.Env, def futago.GroupResource) (problem, unfit string) {
+	r, _ := resource.New(env, def) // a start reports an unknown kind
+	standby, ok := r.(observe.Standby)
+	if !ok {
+		return "", ""
+	}
+	found, err := standby.ObserveStandby(ctx)
+	switch {
+	case err != nil:
+		return "", def.Name + ": " + err.Error()
+	case found.Condition == observe.Running:
+		return def.Name + " runs here without the group", ""
+	}
+	return "", ""
 }

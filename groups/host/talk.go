@@ -168,6 +168,9 @@ func Read(dir string) (s Status, err error) {
 	}
 	o := Options{}
 	o.defaults()
+	for _, l := range t.Leases {
+		t.Until = max(t.Until, min(l.End(), o.Now().After(o.Slept()+futago.GroupCalm))) // a hold has no end
+	}
 	if t.Until != 0 {
 		s.Left = futago.Duration(t.Until.Sub(o.Now().After(o.Slept())).Round(time.Millisecond))
 	}

@@ -3,6 +3,7 @@ package host
 import (
 	"context"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -58,13 +59,19 @@ func (h *Host) keepTenure(ctx context.Context) {
 // judge does what the time demands, and returns when to look again.
 func (h *Host) judge() time.Duration {
 	h.judged.Store(int64(control.Now()))
-	h.mu.Lock()
-	until := h.tenure.Until()
-	h.mu.Unlock()
 	now, next, ended, fence := h.now(), control.Instant(math.MaxInt64), false, false
 	for _, g := range h.all() {
 		if !g.live() {
 			continue
+		}
+		lease := h.lease(g.name)
+		until := lease.End()
+		_, due := lease.Due(g.name, now)
+		if due {
+			wake(h.overdue)
+		}
+		if lease.Held {
+			g.hold(h.kernelLease(g.name))
 		}
 		s, change := stageAt(until, now, g.limit())
 		g.enter(s)
@@ -72,7 +79,7 @@ func (h *Host) judge() time.Duration {
 			fence = true
 			h.fence("the managers are unreachable, and group "+g.name+" could not be stopped in time", until.After(g.limit()).Sub(now))
 		}
-		if at := g.hopeless(); at != 0 && s == serving { // a stop that was ordered fails
+		if at := g.hopeless(); at != 0 && s == serving && !lease.Held { // a stop that was ordered fails
 			if at <= now {
 				fence = true
 				h.fence("group "+g.name+" cannot be stopped, even by force", 0)
@@ -113,6 +120,7 @@ func (h *Host) fence(why string, left time.Duration) {
 // answered takes in the leader's answer to a report that was sent at a moment since the
 // host's start.
 func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
+	running := h.liveGroups()
 	h.mu.Lock()
 	if !h.tenure.Answered(sent, o) {
 		h.mu.Unlock()
@@ -120,7 +128,8 @@ func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
 	}
 	again := h.err != ""
 	h.heard, h.err = time.Now(), ""
-	until := h.tenure.Until()
+	h.renewLeases(&o, sent, running)
+	leased := len(h.leases) > 0
 	var fresh, known []*group
 	ordered := map[string]bool{}
 	for i := range o.Groups {
@@ -134,6 +143,10 @@ func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
 		known = append(known, g)
 	}
 	h.mu.Unlock()
+	if leased { // before anything starts, and before a report acknowledges a release
+		expired := func(name string) bool { return h.now() >= h.lease(name).End() }
+		h.note(slices.ContainsFunc(running, expired))
+	}
 	h.takePools(&o)
 	live := false
 	for i := range o.Groups {
@@ -143,10 +156,10 @@ func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
 		if !ordered[g.name] {
 			g.set(nil)
 		}
-		if s, _ := stageAt(until, h.now(), g.limit()); s == serving {
+		if s, _ := stageAt(h.lease(g.name).End(), h.now(), g.limit()); s == serving {
 			g.enter(serving)
 		}
-		g.hold(until.Before(h.o.Slept()))
+		g.hold(h.kernelLease(g.name))
 		live = live || g.live()
 	}
 	for _, g := range fresh {
@@ -159,7 +172,6 @@ func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
 		}
 	}
 	if live {
-		h.note(false)
 		h.guard.keep(&h.workers)
 	}
 	wake(h.renewed)

@@ -13,16 +13,29 @@ import (
 	"github.com/futago/futago/groups/resource"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 // run is the group's worker, until ctx ends.
 func (g *group) run(ctx context.Context) {
 	defer g.look.stop()
+	for g.h.guarding && g.h.spares(g.name) {
+		pause(ctx, lockPause)
+		if ctx.Err() != nil {
+			return
+		}
+	}
 	g.takeUp(ctx)
 	for ctx.Err() == nil {
+		g.due = time.Time{}
 		for g.step(ctx) && ctx.Err() == nil {
 		}
+		var due <-chan time.Time
+		if !g.due.IsZero() {
+			due = time.After(time.Until(g.due))
+		}
 		select {
+		case <-due:
 		case <-ctx.Done():
 		case <-g.wake:
 		}
@@ -58,8 +71,14 @@ const findTime = 5 * time.Second
 // step does the next thing that the order and the time demand. It returns false when there is
 // none.
 func (g *group) step(ctx context.Context) bool {
-	allowed := g.h.allowed()
+	if g.h.lease(g.name).Held {
+		g.keepHeld(ctx)
+		return false
+	}
+	allowed := g.h.permits(g.name)
+	operated, busy := g.operated()
 	g.mu.Lock()
+	g.on.Held = false
 	o, alive, gaveUp, failing := g.order, g.alive(), g.gaveUp, g.failing
 	g.failing = ""
 	run := o.Run && allowed && g.stage == serving
@@ -82,13 +101,19 @@ func (g *group) step(ctx context.Context) bool {
 	case !run:
 		g.stopped(ctx)
 		return false
-	case idle: // it is the leader's now
-		return false
+	case idle:
+		return g.retry(ctx, &o.Group)
 	case len(stale) > 0:
 		g.look.stop()
 		return g.stop(ctx, stale) == nil
+	case operated:
+		return g.awaitOperator(ctx, busy)
 	case failing != "":
 		return g.react(ctx, failing)
+	}
+	ended := g.endedResource()
+	if ended != nil {
+		return g.revive(ctx, ended)
 	}
 	return g.start(ctx)
 }
@@ -113,6 +138,8 @@ func (g *group) stopped(ctx context.Context) {
 	g.gaveUp = false
 	clear(g.restarts)
 	g.members, g.retried = nil, nil
+	g.warm = warmup{}
+	g.on.Retries, g.on.Ended = 0, false
 	def := g.order.Group
 	g.mu.Unlock()
 	g.phase(futago.GroupStopped, "", "")
@@ -121,6 +148,11 @@ func (g *group) stopped(ctx context.Context) {
 
 // react does what follows from a monitor that fails.
 func (g *group) react(ctx context.Context, monitor string) bool {
+	g.askProcesses(ctx)
+	operated, _ := g.operated()
+	if operated || g.h.shutsDown(ctx) {
+		return true
+	}
 	g.mu.Lock()
 	i := slices.IndexFunc(g.def.Monitors, func(m futago.GroupMonitor) bool { return m.Name == monitor })
 	if i < 0 || !g.watches(monitor) {
@@ -133,9 +165,6 @@ func (g *group) react(ctx context.Context, monitor string) bool {
 			detail = s.Detail
 		}
 	}
-	if time.Since(g.calm) > futago.GroupCalm {
-		clear(g.restarts)
-	}
 	names := map[string]bool{}
 	for _, r := range g.members {
 		if m.Target == "" || r.def.Name == m.Target {
@@ -143,25 +172,22 @@ func (g *group) react(ctx context.Context, monitor string) bool {
 		}
 	}
 	said := groupfact.MonitorSaid(&g.order.Group, monitor, detail)
-	again := g.restarts[monitor] < m.Restarts
-	var targets []*member
-	if again {
-		g.restarts[monitor]++
-		g.calm = time.Now()
-		targets = g.dependent(names)
-	} else {
+	again := g.useRestart(monitor, m.Restarts)
+	g.on.Ended = len(g.down()) > 0
+	g.warm.suspect = again && !g.on.Ended
+	if !again {
 		g.gaveUp, g.revision = true, g.order.Group.Revision
+		g.retryAt = time.Now().Add(groupdef.Pause(g.on.Retries))
 	}
 	g.mu.Unlock()
 	if !again {
 		g.phase(futago.GroupBroken, monitor, detail)
-		return false
+		return true
 	}
 	g.h.log.Warn("a monitor failed; restarting its target", "group", g.name, "monitor", monitor, "detail", detail)
 	what := cmp.Or(fact.Output(m.Target), groupfact.WholeGroup.New())
 	g.report(ctx, groupfact.TargetRestarts.New(monitor, g.h.o.Host, what, said))
-	g.look.stop()
-	return g.stop(ctx, targets) == nil
+	return g.restart(ctx, names)
 }
 
 // report tells people of something, and does not wait until they can be told.
@@ -181,11 +207,22 @@ func (g *group) start(parent context.Context) bool {
 	defer cancel()
 	ordered := g.h.ordered()
 	g.mu.Lock()
-	if g.alive() && (g.grant != g.order.Grant || len(g.stale()) > 0) { // another order has come since step looked
+	o, alive := g.order, g.alive()
+	g.mu.Unlock()
+	delay := g.h.startDelay(&o)
+	if !alive && delay > 0 {
+		g.wakeAt(time.Now().Add(delay))
+		return false
+	}
+	g.mu.Lock()
+	if o.Grant != g.order.Grant || g.alive() && (g.grant != g.order.Grant || len(g.stale()) > 0) { // another order has come since step looked
 		g.mu.Unlock()
 		return true
 	}
 	g.gaveUp = false
+	if g.grant != g.order.Grant {
+		g.on.StopFailed = ""
+	}
 	before := g.def
 	err := g.adopt()
 	var missing []*member
@@ -196,6 +233,7 @@ func (g *group) start(parent context.Context) bool {
 				return false
 			}
 			missing = append(missing, m)
+			g.warm.due = true
 			m.on.Phase, m.on.Since = futago.GroupStarting, time.Now().UTC() // the journal has it before it is begun
 		}
 	}
@@ -213,8 +251,8 @@ func (g *group) start(parent context.Context) bool {
 		if !reflect.DeepEqual(def, before) { // so that another process would go by it
 			g.h.changed()
 		}
-		g.look.start(parent, g, def, false) // first, because it drops the results from before this start
-		g.phase(futago.GroupRunning, "", "")
+		g.phase(g.watch(parent, &def), "", "")
+		g.settle()
 		return false
 	}
 	g.look.stop()
@@ -232,16 +270,16 @@ func (g *group) start(parent context.Context) bool {
 		}
 		g.h.changed() // or the guard would find them in the journal
 		if err != nil {
-			g.giveUp("", err.Error())
+			g.startFailed("", err)
 		}
-		return err == nil
+		return true
 	}
 	g.phase(futago.GroupStarting, "", "")
 	var once sync.Once
 	var failure error
 	var failed futago.GroupResource
 	broken := inOrder(missing, false, func(m *member) error {
-		if ctx.Err() != nil || !g.h.allowed() {
+		if ctx.Err() != nil || !g.h.permits(g.name) {
 			g.member(m, futago.GroupStopped, nil)
 			return context.Canceled
 		}
@@ -264,16 +302,24 @@ func (g *group) start(parent context.Context) bool {
 			begun = append(begun, m)
 		}
 	}
+	first := g.on.Retries == 0
 	wanted := g.order.Run && g.stage == serving && g.order.Grant == g.grant && g.order.Group.Revision == g.def.Revision
 	g.mu.Unlock()
 	if err := g.stop(parent, begun); err != nil {
 		return false
 	}
-	if !wanted || failure == nil || g.retryStart(parent, &failed, failure) {
+	if !wanted || failure == nil || g.h.shutsDown(parent) || first && g.retryStart(parent, &failed, failure) {
 		return true
 	}
-	g.giveUp(failed.Name, failure.Error())
-	return false
+	g.startFailed(failed.Name, failure)
+	return true
+}
+
+func (g *group) startFailed(resource string, cause error) {
+	g.mu.Lock()
+	g.on.Ended = false
+	g.mu.Unlock()
+	g.giveUp(resource, cause.Error())
 }
 
 // retryStart reports whether a resource has a retry left, and pauses before that.
@@ -310,17 +356,19 @@ func (g *group) watches(monitor string) bool {
 	return slices.ContainsFunc(g.order.Group.Monitors, func(m futago.GroupMonitor) bool { return m.Name == monitor })
 }
 
-// giveUp leaves the rest to the leader.
+// giveUp lets the leader decide, until the next retry.
 func (g *group) giveUp(resource, problem string) {
 	g.mu.Lock()
 	g.gaveUp, g.revision, g.grant = true, g.order.Group.Revision, g.order.Grant
+	g.retryAt = time.Now().Add(groupdef.Pause(g.on.Retries))
 	g.mu.Unlock()
 	g.phaseOf(futago.GroupBroken, "", resource, problem)
 }
 
 func (g *group) startOne(ctx context.Context, m *member) error {
 	g.lease(m)
-	one, cancel := context.WithTimeout(ctx, timeout(m.def.StartTimeout))
+	limit, _ := m.timeouts(ctx)
+	one, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	err := call(one, m.r.Start)
 	if err == nil {
@@ -339,10 +387,7 @@ func (g *group) startOne(ctx context.Context, m *member) error {
 // lease tells a resource that the kernel ends by itself when that is to be.
 func (g *group) lease(m *member) {
 	if l, ok := m.r.(resource.Leased); ok {
-		g.h.mu.Lock()
-		until := g.h.tenure.Until()
-		g.h.mu.Unlock()
-		l.Hold(until.Before(g.h.o.Slept()))
+		l.Hold(g.h.kernelLease(g.name))
 	}
 }
 
@@ -379,50 +424,23 @@ const (
 func (g *group) stopOne(ctx context.Context, m *member) error {
 	g.mu.Lock()
 	m.on.Phase, m.on.Since = futago.GroupStopping, time.Now().UTC() // its problem stays: why it is stopped
-	forced := g.forced
-	g.mu.Unlock()
-	one, cancel := context.WithTimeout(ctx, timeout(m.def.StopTimeout))
-	defer cancel()
-	go func() {
-		select {
-		case <-forced:
-			cancel()
-		case <-one.Done():
-		}
-	}()
-	err := one.Err()
-	if err == nil {
-		err = call(one, m.r.Stop)
+	if m.seen.cancel != nil {
+		m.seen.cancel()
 	}
-	for first := true; err != nil; first = false {
+	g.mu.Unlock()
+	if err := g.stopInOrder(ctx, m); err != nil {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if first {
-			g.h.log.Warn("stopping a resource by force", "group", g.name, "resource", m.def.Name, "err", err)
-			g.report(ctx, groupfact.StoppedByForce.New(m.def.Name, g.h.o.Host, groupfact.OfScript(err.Error())))
-		}
-		force, cancel := context.WithTimeout(ctx, forceTime)
-		err = call(force, m.r.Force)
-		cancel()
-		if err == nil {
-			break
-		}
-		g.mu.Lock()
-		if m.stuck == 0 {
-			m.stuck = g.h.now()
-		}
-		m.on.Problem = err.Error()
-		g.mu.Unlock()
-		g.h.changed()
-		select {
-		case <-ctx.Done():
-		case <-time.After(forcePause):
+		g.stopFailed(ctx, m, err)
+		if err := g.force(ctx, m); err != nil {
+			return err
 		}
 	}
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	m.stuck = 0
+	m.blocked = false
 	m.on.Phase, m.on.Since, m.on.Problem = futago.GroupStopped, time.Now().UTC(), ""
 	return nil
 }

@@ -30,9 +30,10 @@ type execution struct {
 	def    futago.GroupExec
 	family family
 
-	mu     sync.Mutex // guards what follows
-	record *execRecord
-	ended  string // how the process of an asynchronous Start ended
+	mu           sync.Mutex // guards what follows
+	stop, status string     // the scripts that can change while it runs
+	record       *execRecord
+	ended        string // how the process of an asynchronous Start ended
 }
 
 // execRecord is what a later process of this program knows of a resource that runs.
@@ -44,7 +45,7 @@ func newExec(e Env, def *futago.GroupResource) Resource {
 	if def.Exec == nil {
 		return nil
 	}
-	return &execution{env: e, def: *def.Exec, family: newFamily(&e)}
+	return &execution{env: e, def: *def.Exec, family: newFamily(&e), stop: def.Exec.Stop, status: def.Exec.Status}
 }
 
 func (x *execution) file() string { return filepath.Join(x.env.Dir, x.env.key()+".exec") }
@@ -72,7 +73,7 @@ const settling = 100 * time.Millisecond
 // Start implements [Resource].
 func (x *execution) Start(ctx context.Context) error {
 	// Nothing may be left of what ran before, lest it disturbs what comes.
-	if err := x.Force(ctx); err != nil {
+	if err := x.kill(ctx); err != nil {
 		return err
 	}
 	if err := x.createReasonFile(); err != nil {
@@ -119,7 +120,10 @@ func (x *execution) Start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return atomicfile.WriteSummed(x.file(), b, 0o600)
+	if err := atomicfile.WriteSummed(x.file(), b, 0o600); err != nil {
+		return err
+	}
+	return x.awaitRunning(ctx)
 }
 
 // killTime is how long killed processes are waited for where the caller has no time left.
@@ -213,8 +217,9 @@ func (x *execution) output() (*os.File, error) {
 
 // Stop implements [Resource].
 func (x *execution) Stop(ctx context.Context) error {
-	if x.def.Stop != "" {
-		_, end, err := x.run(ctx, x.def.Stop)
+	stop, _ := x.scripts()
+	if stop != "" {
+		_, end, err := x.run(ctx, stop)
 		if err != nil {
 			return err
 		}
@@ -230,11 +235,21 @@ func (x *execution) Stop(ctx context.Context) error {
 	if err := x.family.end(ctx, unix.SIGTERM); err != nil {
 		return err
 	}
+	if err := x.awaitStopped(ctx); err != nil {
+		return err
+	}
 	return x.forget()
 }
 
 // Force implements [Resource].
 func (x *execution) Force(ctx context.Context) error {
+	if err := x.kill(ctx); err != nil {
+		return err
+	}
+	return x.confirmStopped(ctx)
+}
+
+func (x *execution) kill(ctx context.Context) error {
 	if err := x.family.end(ctx, unix.SIGKILL); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -25,6 +26,7 @@ type mount struct {
 	env Env
 	def futago.GroupMount
 	commands
+	record atomic.Pointer[mountRecord] // nil unless the group has mounted it
 }
 
 func newMount(e Env, def *futago.GroupResource) Resource {
@@ -33,12 +35,15 @@ func newMount(e Env, def *futago.GroupResource) Resource {
 	}
 	m := &mount{env: e, def: *def.Mount}
 	m.def.Path = filepath.Clean(m.def.Path)
+	m.recall()
 	return m
 }
 
 // mounted is a line of /proc/PID/mountinfo (proc_pid_mountinfo(5)).
 type mounted struct {
 	device string // its number, MAJOR:MINOR
+	id     string
+	root   string // the directory of the file system that it shows
 	path   string
 	source string
 }
@@ -57,7 +62,7 @@ func mountsOf(pid string) (all []mounted, err error) {
 		if dash < 6 || len(fields) < dash+3 {
 			continue
 		}
-		all = append(all, mounted{device: fields[2], path: unescape(fields[4]), source: unescape(fields[dash+2])})
+		all = append(all, mounted{id: fields[0], root: unescape(fields[3]), device: fields[2], path: unescape(fields[4]), source: unescape(fields[dash+2])})
 	}
 	return all, s.Err()
 }
@@ -71,7 +76,7 @@ func unescape(s string) string {
 func (m *mount) here() (at *mounted, err error) {
 	all, err := mountsOf("self")
 	for i := range all {
-		if all[i].path == m.def.Path {
+		if all[i].path == m.path() {
 			at = &all[i]
 		}
 	}
@@ -100,10 +105,10 @@ func (m *mount) node() string {
 	return m.def.Device
 }
 
-// is reports whether a mount is of the device that is defined. That of a btrfs has a number of its
+// resembles reports whether a mount is of the device that is defined. That of a btrfs has a number of its
 // own, and is known by its source alone, which can have another name than the definition uses.
-func (m *mount) is(at mounted) bool {
-	if at.source == m.def.Device || at.source == m.node() {
+func (m *mount) resembles(at mounted) bool {
+	if at.source == m.def.Device || at.source == m.node() || m.shows(at) {
 		return true
 	}
 	device := m.device()
@@ -113,7 +118,11 @@ func (m *mount) is(at mounted) bool {
 // Find implements [Resource].
 func (m *mount) Find(context.Context) bool {
 	at, err := m.here()
-	return err == nil && at != nil && m.is(*at)
+	if err != nil || at == nil || !m.is(*at) {
+		return false
+	}
+	_ = m.remember(*at) // without the file, the next process recognises it in the same way
+	return true
 }
 
 // Start implements [Resource].
@@ -124,14 +133,18 @@ func (m *mount) Start(ctx context.Context) error {
 		return err
 	}
 	device := m.device()
+	path := m.def.Path
+	if !slices.ContainsFunc(all, func(at mounted) bool { return at.path == path }) { // its server may hang
+		path = resolved(path)
+	}
 	for _, at := range all {
 		switch {
-		case at.path == m.def.Path && m.is(at):
+		case at.path == path && m.resembles(at):
 			m.refused.Store(false)
-			return nil
-		case at.path == m.def.Path && at.source != "systemd-1": // that one mounts when somebody looks
+			return m.remember(at)
+		case at.path == path && at.source != automount: // that one mounts when somebody looks
 			return futago.Errorf(futago.CodeConflict, "%s is already mounted on %s", at.source, at.path).WithAction("unmount it, and remove it from /etc/fstab")
-		case device != "" && m.is(at):
+		case device != "" && m.resembles(at):
 			return futago.Errorf(futago.CodeConflict, "%s is already mounted on %s", m.def.Device, at.path).
 				WithAction("unmount it there, and remove it from /etc/fstab: the group mounts it")
 		}
@@ -146,10 +159,16 @@ func (m *mount) Start(ctx context.Context) error {
 	if m.def.Options != "" {
 		args = append(args, "-o", m.def.Options)
 	}
+	if m.hasOption("rbind") {
+		args = append(args, "--make-rslave") // or unmounting it would also unmount the originals
+	}
+	if err := m.remember(mounted{path: resolved(m.def.Path)}); err != nil {
+		return err
+	}
 	m.refused.Store(false)
 	_, err = m.run(ctx, "mount", append(args, "--", m.def.Device, m.def.Path)...)
 	if err == nil {
-		return nil
+		return m.rememberMounted()
 	}
 	e := futago.Errorf(futago.CodeUnavailable, "%s cannot be mounted", m.def.Device).Wrap(err)
 	if device != "" {
@@ -173,12 +192,15 @@ func (m *mount) Stop(ctx context.Context) error {
 func (m *mount) Force(ctx context.Context) error {
 	// A server that does not answer is given up; disks make no difference.
 	return m.unmount(ctx, []string{"--force"}, func(at mounted) {
-		pids := users(at.device)
+		pids := m.users(at)
 		if len(pids) > 0 {
 			m.env.Logger.Warn("killing processes that use the file system", "path", at.path, "processes", describe(pids))
 		}
 		for _, pid := range pids {
 			_ = unix.Kill(pid, unix.SIGKILL) // it may have ended
+		}
+		if m.bind() {
+			return
 		}
 		// Services with mounts of their own have a copy, and containers.
 		for _, c := range copies(at.device) {
@@ -196,6 +218,9 @@ func (m *mount) unmount(ctx context.Context, options []string, busy func(mounted
 		return nil
 	}
 	device := m.device()
+	if m.hasOption("rbind") && m.record.Load() != nil && m.record.Load().Own {
+		options = append(options, "--recursive")
+	}
 	var last error
 	for pause := firstLook; ; pause = min(2*pause, lastLook) {
 		at, err := m.here()
@@ -215,7 +240,7 @@ func (m *mount) unmount(ctx context.Context, options []string, busy func(mounted
 		}
 		last = err
 		if err == nil && at == nil {
-			return nil
+			return m.forget()
 		}
 		if err != nil {
 			if at == nil {
@@ -229,7 +254,7 @@ func (m *mount) unmount(ctx context.Context, options []string, busy func(mounted
 		select {
 		case <-ctx.Done():
 			e := futago.Errorf(futago.CodeUnavailable, "%s cannot be unmounted", m.def.Path).Wrap(err)
-			if pids := users(at.device); len(pids) > 0 {
+			if pids := m.users(*at); len(pids) > 0 {
 				return e.WithAction("it is used by %s", describe(pids))
 			}
 			return e.WithAction("no process uses it; look for NFS exports, swap files, loop devices and mounts below it")
@@ -240,7 +265,7 @@ func (m *mount) unmount(ctx context.Context, options []string, busy func(mounted
 
 // released returns an error when this host still has the device mounted anywhere.
 func (m *mount) released(device string) error {
-	if device == "" || strings.HasPrefix(device, "0:") && m.device() == "" {
+	if m.bind() || device == "" || strings.HasPrefix(device, "0:") && m.device() == "" {
 		// No disk: no number tells it apart from others for long, and it may be mounted on many
 		// hosts.
 		return nil

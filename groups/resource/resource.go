@@ -3,7 +3,7 @@
 // in which order, is for groups/host to say.
 //
 // A new kind of resource is a file of its own with a function like the others in kinds,
-// and a line there.
+// and a line there. It also implements observe.Observer.
 package resource
 
 import (
@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/groups/internal/observe"
 )
 
 // Resource is one thing on this host that a group starts and stops. Start, Stop and Force
@@ -78,7 +79,10 @@ type Env struct {
 }
 
 // kinds make a resource from its definition, or nil when it is of another kind.
-var kinds = []func(Env, *futago.GroupResource) Resource{newAddress, newExec, newUnit, newMount, newVM, newVirtualService}
+var kinds = []func(Env, *futago.GroupResource) Resource{newAddress, newExec, newUnit, newMount, newVM, newAgent, newVirtualService}
+
+// Every kind is observed.
+var _ = []observe.Observer{(*floating)(nil), (*execution)(nil), (*unit)(nil), (*mount)(nil), (*vm)(nil), (*agent)(nil), (*virtualService)(nil)}
 
 // New returns the resource that is defined. It starts nothing.
 func New(e Env, def futago.GroupResource) (Resource, error) {

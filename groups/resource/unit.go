@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
+	"github.com/futago/futago/groups/internal/observe"
 )
 
 // unit is a unit of systemd.
@@ -49,7 +50,8 @@ func (u *unit) systemctl(ctx context.Context, args ...string) (string, error) {
 
 // look asks for properties of the unit.
 func (u *unit) look(ctx context.Context) (map[string]string, error) {
-	out, err := u.systemctl(ctx, "show", "--property=ActiveState,SubState,LoadState,UnitFileState,MainPID,ControlGroup,Result", u.name)
+	query := unit{name: u.name} // with commands of its own, so that it waits for no start or stop
+	out, err := query.systemctl(ctx, "show", "--property="+unitProperties, u.name)
 	if err != nil {
 		return nil, err
 	}
@@ -68,8 +70,8 @@ func (u *unit) look(ctx context.Context) (map[string]string, error) {
 
 // Find implements [Resource].
 func (u *unit) Find(ctx context.Context) bool {
-	p, err := u.look(ctx)
-	return err == nil && p["ActiveState"] == "active"
+	found := u.Observe(ctx).Condition
+	return found == observe.Running || found == observe.Changing
 }
 
 // Stray says that this host runs a unit by itself, or will from its next start on; "" when it
@@ -112,6 +114,9 @@ func (u *unit) Start(ctx context.Context) error {
 			WithAction("run on both hosts: systemctl disable %s", u.name)
 	}
 	u.refused.Store(false)
+	if p["ActiveState"] == "failed" {
+		_, _ = u.systemctl(ctx, "reset-failed", u.name) // lifts the start limit; the start reports what remains
+	}
 	if _, err := u.systemctl(ctx, "start", u.name); err != nil {
 		return futago.Errorf(futago.CodeUnavailable, "%s did not start", u.name).Wrap(err).WithAction("see journalctl -u %s on that host", u.name)
 	}
@@ -131,7 +136,8 @@ func (u *unit) Stop(ctx context.Context) error {
 		return nil
 	}
 	if _, err := u.systemctl(ctx, "stop", u.name); err != nil {
-		if p, lerr := u.look(ctx); lerr != nil || p["LoadState"] != "not-found" {
+		// During a shutdown, systemd may refuse the job because it stops the unit itself.
+		if p, lerr := u.look(ctx); lerr != nil || p["LoadState"] != "not-found" && p["ActiveState"] == "active" && p["Job"] == "" {
 			return err
 		}
 	}

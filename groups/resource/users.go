@@ -9,9 +9,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// users returns the processes that use a file system, told by its number MAJOR:MINOR: by
+// users returns the processes that use a file system, whose files match: by
 // open files, directories, programs or mapped files.
-func users(device string) (pids []int) {
+func users(match func(*unix.Statx_t) bool) (pids []int) {
 	entries, err := os.ReadDir("/proc")
 	if err != nil {
 		return nil
@@ -21,23 +21,23 @@ func users(device string) (pids []int) {
 		if err != nil || pid == os.Getpid() || pid == 1 {
 			continue
 		}
-		if uses(filepath.Join("/proc", e.Name()), device) {
+		if uses(filepath.Join("/proc", e.Name()), match) {
 			pids = append(pids, pid)
 		}
 	}
 	return pids
 }
 
-func uses(dir, device string) bool {
+func uses(dir string, match func(*unix.Statx_t) bool) bool {
 	for _, name := range []string{"cwd", "root", "exe"} {
-		if on(filepath.Join(dir, name), device) {
+		if on(filepath.Join(dir, name), match) {
 			return true
 		}
 	}
 	for _, name := range []string{"fd", "map_files"} {
 		files, _ := os.ReadDir(filepath.Join(dir, name)) // it may have ended
 		for _, f := range files {
-			if on(filepath.Join(dir, name, f.Name()), device) {
+			if on(filepath.Join(dir, name, f.Name()), match) {
 				return true
 			}
 		}
@@ -45,11 +45,19 @@ func uses(dir, device string) bool {
 	return false
 }
 
-// on reports whether a file is on the device. It asks no other host, which may not answer.
-func on(path, device string) bool {
+// on reports whether a file matches. It asks no other host, which may not answer.
+func on(path string, match func(*unix.Statx_t) bool) bool {
 	var st unix.Statx_t
-	if unix.Statx(unix.AT_FDCWD, path, unix.AT_STATX_DONT_SYNC|unix.AT_NO_AUTOMOUNT, unix.STATX_INO, &st) != nil {
+	if unix.Statx(unix.AT_FDCWD, path, unix.AT_STATX_DONT_SYNC|unix.AT_NO_AUTOMOUNT, unix.STATX_INO|unix.STATX_MNT_ID, &st) != nil {
 		return false
 	}
-	return fmt.Sprintf("%d:%d", st.Dev_major, st.Dev_minor) == device
+	return match(&st)
+}
+
+// users returns the processes that keep a mount busy. A bind mount shares its device with others.
+func (m *mount) users(at mounted) []int {
+	if m.bind() {
+		return users(func(st *unix.Statx_t) bool { return strconv.FormatUint(st.Mnt_id, 10) == at.id })
+	}
+	return users(func(st *unix.Statx_t) bool { return fmt.Sprintf("%d:%d", st.Dev_major, st.Dev_minor) == at.device })
 }

@@ -34,6 +34,7 @@ resources:
       mv "$own/ganesha.new" "$own/ganesha.conf"
 - name: ganesha
   after: [settings]
+  start_timeout: 4s
   stop_timeout: 5s
   exec:
     async: true

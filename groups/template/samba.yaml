@@ -56,6 +56,7 @@ resources:
       fi
 - name: smbd
   after: [settings]
+  start_timeout: 4s
   stop_timeout: 5s
   exec:
     async: true

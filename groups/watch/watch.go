@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/watch/procs"
 	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/probes/link"
 )
 
@@ -120,6 +121,9 @@ func (m *Monitors) Run(ctx context.Context) {
 
 // Statuses returns the monitors in the order of the definition.
 func (m *Monitors) Statuses() []futago.CheckStatus { return m.checker.Statuses() }
+
+// Recheck runs a monitor's next check now.
+func (m *Monitors) Recheck(_ private.Key, monitor string) { m.checker.LookNow(monitor) }
 
 // watchProcess makes the look of a process monitor.
 func (m *Monitors) watchProcess(o *Options, d *futago.GroupMonitor) *process {

@@ -3645,6 +3645,13 @@ components:
           type:
             - array
             - "null"
+        lease:
+          description: "How long its host may be out of contact before it stops the group: 2s to 10m. Default and minimum: that of the timing profile."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
         manual:
           description: Wait for an operator instead of starting or failing over automatically.
           type: boolean
@@ -3704,6 +3711,9 @@ components:
           type: string
         start:
           description: A command line for /bin/sh.
+          type: string
+        status:
+          description: A command that exits with 0 while the resource runs. It runs on both hosts.
           type: string
         stop:
           description: "Default: kill the processes of start."
@@ -3771,13 +3781,14 @@ components:
         by:
           type: string
         final:
-          description: "Final action when restarts and moves have not helped; by default the failure is only reported. All actions but stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
+          description: "Final action when restarts and moves have not helped; by default the failure is reported and resources that have ended are retried. none only reports it. All actions but none and stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
           enum:
             - ""
             - stop
             - leave
             - shutdown
             - reboot
+            - none
           type: string
         host:
           description: "Member of the cluster: managers a and b, third vote w."
@@ -3824,13 +3835,14 @@ components:
           $ref: "#/components/schemas/MonitorDisk"
           description: Checks a directory's file system.
         final:
-          description: "Final action when restarts and moves have not helped; by default the failure is only reported. All actions but stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
+          description: "Final action when restarts and moves have not helped; by default the failure is reported and resources that have ended are retried. none only reports it. All actions but none and stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
           enum:
             - ""
             - stop
             - leave
             - shutdown
             - reboot
+            - none
           type: string
         guest_probe:
           $ref: "#/components/schemas/MonitorGuestProbe"
@@ -3913,8 +3925,35 @@ components:
         - device
         - path
       type: object
+    GroupOCF:
+      additionalProperties: false
+      properties:
+        agent:
+          description: The provider and the agent, such as heartbeat:pgsql.
+          type: string
+        interval:
+          description: "The time between two monitor actions: 1s to 1h. Default 10s."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        params:
+          additionalProperties:
+            type: string
+          description: The agent's parameters. Passwords are sealed.
+          type: object
+      required:
+        - agent
+      type: object
     GroupOnHostStatus:
       properties:
+        blocked:
+          description: A resource may still run after its stop.
+          type: boolean
+        ended:
+          description: The resource had started before it failed.
+          type: boolean
         grant:
           description: The lease under which the host runs it.
           format: int64
@@ -3927,6 +3966,9 @@ components:
           description: When the host last reported to this leader.
           format: date-time
           type: string
+        held:
+          description: The host follows an operator's hold.
+          type: boolean
         host:
           description: "Member of the cluster: managers a and b, third vote w."
           enum:
@@ -3945,7 +3987,7 @@ components:
             - array
             - "null"
         phase:
-          description: "State of a group or resource: broken means that its host takes no further automatic action. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
+          description: "State of a group or resource: broken means that it has failed and its restarts are used up. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
           enum:
             - stopped
             - starting
@@ -3973,9 +4015,19 @@ components:
           description: How often monitors have restarted it on this host.
           format: int64
           type: integer
+        retries:
+          description: The attempts since the group last ran for a minute.
+          format: int64
+          type: integer
+        retrying:
+          description: The host will start the failed resources again.
+          type: boolean
         since:
           description: When it entered its phase.
           format: date-time
+          type: string
+        stop_failed:
+          description: Why the last stop had to be forced.
           type: string
         stray:
           description: A part of the group that the host starts by itself.
@@ -4009,7 +4061,7 @@ components:
         needs_fact:
           $ref: "#/components/schemas/Fact"
         phase:
-          description: "State of a group or resource: broken means that its host takes no further automatic action. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
+          description: "State of a group or resource: broken means that it has failed and its restarts are used up. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
           enum:
             - stopped
             - starting
@@ -4045,13 +4097,14 @@ components:
           $ref: "#/components/schemas/GroupExec"
           description: Commands that start and stop a service.
         final:
-          description: "Final action when restarts and moves have not helped; by default the failure is only reported. All actions but stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
+          description: "Final action when restarts and moves have not helped; by default the failure is reported and resources that have ended are retried. none only reports it. All actions but none and stop affect the whole host: it is barred from running groups until an operator allows it, and is shut down or rebooted."
           enum:
             - ""
             - stop
             - leave
             - shutdown
             - reboot
+            - none
           type: string
         mount:
           $ref: "#/components/schemas/GroupMount"
@@ -4065,6 +4118,9 @@ components:
         name:
           description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
+        ocf:
+          $ref: "#/components/schemas/GroupOCF"
+          description: A resource that an OCF resource agent manages.
         start_retries:
           description: How often a failed start is retried on the same host.
           format: int64
@@ -4124,12 +4180,29 @@ components:
         group:
           description: The group's name.
           type: string
+        held:
+          description: An operator has suspended all actions on it.
+          type: boolean
         host:
           description: "Member of the cluster: managers a and b, third vote w."
           enum:
             - a
             - b
             - w
+          type: string
+        lapsed:
+          description: The longest promise between the hosts under a grant that ended without a confirmed stop.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+        lease:
+          description: The longest lease that its definition has chosen since the grant.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         leaving:
           description: Its host is to stop it.
@@ -4145,6 +4218,9 @@ components:
           type:
             - array
             - "null"
+        releasing:
+          description: Its host has not yet acknowledged the end of a hold.
+          type: boolean
         since:
           description: When it entered this state.
           format: date-time
@@ -4214,6 +4290,13 @@ components:
           type:
             - array
             - "null"
+        lease:
+          description: "How long its host may be out of contact before it stops the group: 2s to 10m. Default and minimum: that of the timing profile."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
         manual:
           description: Wait for an operator instead of starting or failing over automatically.
           type: boolean
@@ -4397,7 +4480,7 @@ components:
         monitor:
           type: string
         verb:
-          description: "Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all."
+          description: "Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all; hold it as it is; release it, where a host confirms that this host is powered off."
           enum:
             - start
             - stop
@@ -4405,6 +4488,8 @@ components:
             - clear
             - pause
             - continue
+            - hold
+            - release
           type: string
       required:
         - verb
@@ -9353,7 +9438,7 @@ components:
           description: The resource's name.
           type: string
         phase:
-          description: "State of a group or resource: broken means that its host takes no further automatic action. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
+          description: "State of a group or resource: broken means that it has failed and its restarts are used up. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
           enum:
             - stopped
             - starting

@@ -30,6 +30,7 @@ var BuiltIn = []string{
 	"job-ended",
 	"group-monitor",
 	"group-standby",
+	"group-stop",
 	"history-shortened",
 	"host-reset",
 	"job-delayed",

@@ -27,6 +27,7 @@ type JSON interface {
 	counts(doc json.RawMessage, now time.Time) bool
 	warning(doc json.RawMessage) string
 	inferred(submitted json.RawMessage) string
+	disruption(ctx context.Context, r record.Reader, old, next json.RawMessage) string
 	idle(ctx context.Context, c Catalog, doc json.RawMessage) string
 	prepare(doc, stored json.RawMessage, x vault) (json.RawMessage, error)
 	complete(doc, stored json.RawMessage, by string) (json.RawMessage, error)
@@ -133,6 +134,14 @@ func (d typed[T]) inferred(submitted json.RawMessage) string {
 		return ""
 	}
 	return d.Infer(&v)
+}
+
+func (d typed[T]) disruption(ctx context.Context, r record.Reader, old, next json.RawMessage) string {
+	var before, after T
+	if d.Disrupts == nil || json.Unmarshal(old, &before) != nil || json.Unmarshal(next, &after) != nil {
+		return ""
+	}
+	return d.Disrupts(ctx, r, &before, &after)
 }
 
 func (d typed[T]) warning(doc json.RawMessage) string {

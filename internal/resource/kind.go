@@ -135,6 +135,8 @@ type Declaration[T any] struct {
 	Ended func(v *T, now time.Time) bool
 	// Warn returns a warning about an object that is valid but probably mistaken, or "".
 	Warn func(*T) string
+	// Disrupts says what replacing an object interrupts, or returns "".
+	Disrupts func(ctx context.Context, r record.Reader, old, next *T) string
 	// Idle says why a valid object has no effect in the stored configuration, or returns "".
 	Idle func(context.Context, Catalog, *T) string
 	// FixedTarget reports whether an object sends its secrets to the same place whatever its

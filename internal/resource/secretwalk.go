@@ -122,6 +122,9 @@ func (w *secretWalk) walk(v reflect.Value, at position) {
 			}
 			next.name, next.key = f.json, ""
 			next.path = strings.Trim(at.path+"."+next.name, ".")
+			if at.name == "ocf" && next.name == "params" { // they become the agent's environment
+				next.name = "env"
+			}
 			w.walk(value, next)
 		}
 	case reflect.Slice:

@@ -79,6 +79,7 @@ func (t *transaction) putGroup(p *command.PutGroup, entry uint64) (refused *futa
 	} else {
 		// Its host may go by either definition until it has heard of this one.
 		s.Within = max(s.Within, futago.Duration(x.Within()))
+		s.Lease = max(s.Lease, x.Lease)
 	}
 	s.Paused = slices.DeleteFunc(s.Paused, func(name string) bool {
 		return !slices.ContainsFunc(x.Monitors, func(m futago.GroupMonitor) bool { return m.Name == name })

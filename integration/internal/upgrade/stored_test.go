@@ -62,7 +62,7 @@ resources:
 name: sick
 hosts: [a]
 resources:
-- {name: app, exec: {start: "true", stop: "true"}}
+- {name: app, exec: {start: "true", stop: "true"}, start_timeout: 5s}
 monitors:
 - {name: db, interval: 1s, moves: 0, command: {command: "echo replica lag is too high; exit 1"}}
 ---

@@ -87,6 +87,9 @@ func Failure(g *futago.Group, o futago.GroupOnHost) *futago.Fact {
 	case o.Restarts > 1:
 		restarts = AfterRestarts.New(o.Restarts)
 	}
+	if o.Monitor == "" && o.Ended {
+		return ResourceEnded.New(o.Resource, restarts, OfScript(o.Problem))
+	}
 	if o.Monitor == "" {
 		return StartFailed.New(o.Resource, restarts, OfScript(o.Problem))
 	}

@@ -1,10 +1,15 @@
 package kinds
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/ocf"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -38,8 +43,49 @@ var Groups = resource.Declare(resource.Declaration[futago.Group]{
 		}
 		return refs
 	},
-	Check: checkGroup,
+	Check: func(ctx context.Context, r record.Reader, old, next *futago.Group) error {
+		return cmp.Or(checkGroup(ctx, r, old, next), checkAgents(ctx, old, next))
+	},
+	Disrupts: groupDisruption,
 })
+
+// groupDisruption names the running resources that a new definition interrupts.
+func groupDisruption(ctx context.Context, r record.Reader, old, next *futago.Group) string {
+	s, _, err := groupStates.Get(ctx, r, old.Name)
+	restarted, stopped := groupdef.Interrupted(old, next)
+	var effects []string
+	if len(restarted) > 0 {
+		effects = append(effects, "restarts "+strings.Join(restarted, ", "))
+	}
+	if len(stopped) > 0 {
+		effects = append(effects, "stops "+strings.Join(stopped, ", "))
+	}
+	if err != nil || s.Host == "" || effects == nil { // checkGroup reports the error
+		return ""
+	}
+	text := "this change " + strings.Join(effects, " and ") + " on host " + string(s.Host)
+	if s.Held {
+		text += " once the group is released"
+	}
+	return text
+}
+
+// checkAgents compares new and changed OCF resources with the agents on this host.
+func checkAgents(ctx context.Context, old, next *futago.Group) error {
+	if next == nil {
+		return nil
+	}
+	for _, r := range next.Resources {
+		unchanged := old != nil && slices.ContainsFunc(old.Resources, func(o futago.GroupResource) bool { return groupdef.Same(o, r) })
+		if r.OCF == nil || unchanged {
+			continue
+		}
+		if _, err := ocf.Check(ctx, r.OCF.Agent, r.OCF.Params); err != nil {
+			return fmt.Errorf("resource %q: %w", r.Name, err)
+		}
+	}
+	return nil
+}
 
 // checkGroup anticipates what apply refuses, so that a dry run reports it too.
 func checkGroup(ctx context.Context, r record.Reader, old, next *futago.Group) error {

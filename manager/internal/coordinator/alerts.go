@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -21,6 +22,7 @@ const (
 	groupMonitor  = "group-monitor"
 	groupStandby  = "group-standby"
 	groupFailover = "group-failover"
+	groupStop     = "group-stop"
 )
 
 var lastingAlerts = []string{groupDown, groupMonitor, groupStandby}
@@ -235,11 +237,30 @@ func blamedMonitor(f *futago.Fact) string {
 // event raises the alert of a failover or of a monitor's failure. These come from events, because
 // the group's state may have changed again before it is read.
 func (w *watch) event(e *futago.Event) (handled bool, _ error) {
-	if s := occurrence(groupfact.OfEvent(&e.Trap)); s.Name != "" {
-		s.Event = e.ID
-		w.alerts.Send(s)
+	report := groupfact.OfEvent(&e.Trap)
+	for _, s := range []alert.Signal{occurrence(report), failedStop(report)} {
+		if s.Name != "" {
+			s.Event = e.ID
+			w.alerts.Send(s)
+		}
 	}
 	return true, nil
+}
+
+// failedStop returns the signal for a stop that was forced. The host's own event needs its
+// controller, so the leader's account of the departure raises the same alert.
+func failedStop(report *futago.Fact) alert.Signal {
+	if report == nil || report.Cause == nil {
+		return alert.Signal{}
+	}
+	stop := cmp.Or(fact.Part(report.Cause, "departure"), report.Cause)
+	if !fact.Is(stop, groupfact.StoppedByForce, groupfact.StopForced) {
+		return alert.Signal{}
+	}
+	group := fact.Arg(report, "group")
+	s := alert.System(groupStop, group, alert.Warning, groupfact.AlertStopFailed.New(group, fact.Arg(stop, "host"), stop.Cause))
+	s.Expire = task.OccurrenceLife
+	return s
 }
 
 // occurrence returns the signal for the report of a group or a host. Most raise none, and it has no name.
@@ -259,7 +280,7 @@ func occurrence(report *futago.Fact) alert.Signal {
 		s := monitorFailure(group, fact.Arg(step, "monitor"), report)
 		s.Kind = alert.Again // the leader's reactions have alerts of their own, and a restart has not
 		return s
-	case fact.Is(step, groupfact.Moves, groupfact.StaysAsItIs, groupfact.StopsForOperator, groupfact.StopsOnBarredHost):
+	case fact.Is(step, groupfact.Moves, groupfact.StaysAsItIs, groupfact.Retried, groupfact.StopsForOperator, groupfact.StopsOnBarredHost):
 		return monitorFailure(group, groupfact.FailedMonitor(step.Cause), report)
 	case fact.Is(step, groupfact.HostGivesUp) && step.Cause != nil:
 		return monitorFailure(fact.Arg(step.Cause, "group"), groupfact.FailedMonitor(step.Cause.Cause), report)

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/manager/internal/balancer"
@@ -35,6 +36,10 @@ type Options struct {
 	PollTimeout time.Duration
 	// Paths returns the state of the network paths to the other controller.
 	Paths func() []futago.PathStatus
+	// Host returns the controller's view of both hosts' self-checks. It is optional.
+	Host func() futago.HostStatus
+	// MovesPerHour limits how often those checks move a group.
+	MovesPerHour int
 	// NotLeader returns the error for a report that outlasts the term.
 	NotLeader func() error
 	// Balancer receives the tables in reports, and supplies the pools in orders.
@@ -72,9 +77,13 @@ func (c *Coordinator) Run(ctx context.Context) { c.env.Loop(ctx, "group coordina
 // follow plans after each change, report and deadline.
 func (c *Coordinator) follow(ctx context.Context, replica *task.Replica) error {
 	defer c.opts.Fencer.GroupsWait(false)
+	var hosts hostConditions
 	for {
 		changed := replica.Machine.GroupsChanged() // before reading, so that no change is missed
 		if err := c.load(ctx, replica); err != nil {
+			return err
+		}
+		if err := c.readHosts(ctx, replica, &hosts); err != nil {
 			return err
 		}
 		now := time.Now()
@@ -151,10 +160,12 @@ func (c *Coordinator) load(ctx context.Context, replica *task.Replica) error {
 	if err := c.opts.Balancer.Refresh(ctx, replica); err != nil {
 		return err
 	}
+	version := replica.Machine.Version(private.Key{})
 	masker := c.open(list)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.masker = masker
+	c.world.AllowPromises(private.Key{}, version >= clusterversion.V5)
 	c.world.Groups, c.world.States, c.world.Hosts = list, states, hosts
 	close(c.changed)
 	c.changed = make(chan struct{})

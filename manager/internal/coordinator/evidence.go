@@ -23,7 +23,8 @@ func runsHealthy(g *futago.GroupStatus) bool {
 			return false
 		}
 	}
-	return g.Whole() == futago.GroupRunning
+	crashLoop := on.Ended && on.Retries > 1 // until the host finds it stable
+	return g.Whole() == futago.GroupRunning && !crashLoop
 }
 
 // allReported reports whether this leader has heard from each of a group's hosts.

@@ -24,6 +24,7 @@ func maskReport(m *runoutput.Masker, r *futago.GroupReport) {
 	for i := range r.Groups {
 		g := &r.Groups[i]
 		g.Problem, g.Unfit, g.Stray = m.Text(g.Problem), m.Text(g.Unfit), m.Text(g.Stray)
+		g.StopFailed = m.Text(g.StopFailed)
 		g.UnfitFact = fact.EditArgs(g.UnfitFact, m.Text)
 		for j := range g.Resources {
 			g.Resources[j].Problem = m.Text(g.Resources[j].Problem)

@@ -65,10 +65,7 @@ func TestExcludedStandbyIsUnfit(t *testing.T) {
 		"old failure": {failure: futago.GroupFailure{Host: "b", At: now.Add(-futago.GroupCalm)}},
 		"was lost":    {failure: futago.GroupFailure{Host: "b", At: now, Lost: true}},
 		"active host": {failure: futago.GroupFailure{Host: "a", At: now}},
-		"failed": {
-			failure: futago.GroupFailure{Host: "b", At: now, Why: "no disk"},
-			want:    "it failed on b at " + now.UTC().Format(time.TimeOnly) + " UTC (no disk); after the repair, run futago groups clear files",
-		},
+		"failed":      {failure: futago.GroupFailure{Host: "b", At: now, Why: "no disk"}}, // it ranks lower, but takes over
 	} {
 		st := futago.GroupStatus{
 			Group: futago.Group{Name: "files"},

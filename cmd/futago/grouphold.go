@@ -1,0 +1,48 @@
+package main
+
+import (
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+)
+
+type groupsHoldCmd struct{ groupArg }
+
+// Run waits for the group's host, because the operator's next command may stop the managers.
+func (c *groupsHoldCmd) Run(e *env) error {
+	return c.confirm(e, futago.GroupWord{Verb: "hold"}, "is held. It is neither stopped, restarted nor moved until futago groups release "+c.Name, func(g *futago.GroupStatus) bool {
+		on, _ := g.There()
+		return g.State.Held && (g.State.Host == "" || on.Held)
+	})
+}
+
+type groupsReleaseCmd struct {
+	groupArg
+	ConfirmOff string `help:"Confirm that the group's host is powered off. If it is not, the group runs on both hosts." enum:",a,b" default:"" placeholder:"HOST"`
+}
+
+// Run waits until the group's host has acknowledged the release.
+func (c *groupsReleaseCmd) Run(e *env) error {
+	return c.confirm(e, futago.GroupWord{Verb: "release", Host: futago.MemberID(c.ConfirmOff)}, "is released", func(g *futago.GroupStatus) bool {
+		return !g.State.Held && !g.State.Releasing
+	})
+}
+
+// confirm requests an operation, and waits until the group's status shows its effect.
+func (c *groupArg) confirm(e *env, w futago.GroupWord, outcome string, done func(*futago.GroupStatus) bool) error {
+	return call(e, func(cl *client.Client, g *futago.GroupStatus) error {
+		err := cl.OperateGroup(e.ctx, c.Name, newKey(), w)
+		for began := time.Now(); err == nil; time.Sleep(groupLook) {
+			*g, err = c.status(e, cl)
+			if err != nil || done(g) {
+				break
+			}
+			if time.Since(began) > groupPatience {
+				return futago.Errorf(futago.CodeUnavailable, "the %s is stored, but host %s has not confirmed it", w.Verb, g.State.Host).WithAction("see futago groups show %s", c.Name)
+			}
+		}
+		return err
+	}, func(t *tabwriter.Writer, _ futago.GroupStatus) { row(t, "Group "+c.Name+" "+outcome+".") })
+}

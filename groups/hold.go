@@ -1,0 +1,68 @@
+package groups
+
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/groupfact"
+)
+
+const (
+	verbHold    futago.GroupVerb = "hold"
+	verbRelease futago.GroupVerb = "release"
+)
+
+// pinned reports whether a host may run a group without any lease, so that its grant must stay.
+func pinned(s *futago.GroupState) bool { return s.Held || s.Releasing }
+
+func hold(s *futago.GroupState, by string) (*futago.Fact, error) {
+	switch {
+	case s.Held:
+		return nil, futago.Errorf(futago.CodeConflict, "group %q is already held", s.Group)
+	case s.Leaving || s.Host != "" && s.To != "":
+		return nil, futago.Errorf(futago.CodeConflict, "group %q is stopping or moving", s.Group).WithAction("see futago groups show %s", s.Group)
+	}
+	s.Held = true
+	s.Releasing = false
+	return groupfact.HoldOrdered.New(by), nil
+}
+
+// release ends a hold. off is the host that the operator confirms to be powered off, or "".
+func release(s *futago.GroupState, by string, off futago.MemberID) (*futago.Fact, error) {
+	switch {
+	case !pinned(s):
+		return nil, futago.Errorf(futago.CodeConflict, "group %q is not held", s.Group)
+	case off != "" && off != s.Host:
+		return nil, futago.Errorf(futago.CodeConflict, "group %q is not on host %s", s.Group, off)
+	}
+	s.Held = false
+	s.Releasing = s.Host != "" && off == ""
+	return groupfact.ReleaseOrdered.New(by, off), nil
+}
+
+// held only reports what is wrong with a held group.
+func (p *planner) held(g *futago.Group, s futago.GroupState) {
+	var cause *futago.Fact
+	o := p.on(s.Host, g.Name)
+	switch {
+	case s.Host == "":
+	case !p.now.Before(p.lostFrom(g, s.Host)):
+		cause = p.silence(s.Host)
+	case o.Phase == futago.GroupBroken:
+		cause = groupfact.Failure(g, o)
+	}
+	p.problem(g, groupfact.Held.New(cause))
+}
+
+// releasing waits until the host depends on its lease again.
+func (p *planner) releasing(g *futago.Group, s futago.GroupState) {
+	if p.current(s.Host) || p.off(s.Host) {
+		s.Releasing = false
+		p.step(s, groupfact.Released.New())
+		return
+	}
+	if p.canFence {
+		p.again(p.now.Add(fencePoll))
+	}
+	if !p.now.Before(p.silentFrom(s.Host)) {
+		p.problem(g, groupfact.AwaitsRelease.New(s.Host, g.Name))
+	}
+}

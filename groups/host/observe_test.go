@@ -1,0 +1,166 @@
+package host
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/grant"
+	"github.com/futago/futago/internal/failover/groupdef"
+)
+
+// steadySite has a running host whose lease outlasts a busy machine.
+func steadySite(t *testing.T) (*site, *Host) {
+	t.Helper()
+	t.Parallel()
+	s := newSite(t)
+	s.lease = 9 * time.Second
+	h, _ := s.start(nil)
+	return s, h
+}
+
+func (s *site) kill(service string) (pid int) {
+	s.t.Helper()
+	s.until("the service runs", func() bool { pid = s.pid(service); return pid != 0 })
+	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
+		s.t.Fatal(err)
+	}
+	return pid
+}
+
+func TestHost_RestartsAndRetriesWithoutAMonitor(t *testing.T) {
+	s, _ := steadySite(t)
+	s.orders(run(1, files(0, s.script("disk"), s.service("web", "disk"))))
+	s.phase("files", 1, futago.GroupRunning)
+	for retries := range 2 {
+		s.kill("web")
+		s.until("it runs again", func() bool {
+			on := s.on("files")
+			return on.Phase == futago.GroupRunning && on.Problem == "" && on.Restarts == 1 && on.Retries == retries && on.Resources[1].Phase == futago.GroupRunning
+		})
+	}
+	s.wantLog("+disk")
+}
+
+func TestHost_RetriesOnlyWithoutAFinalAction(t *testing.T) {
+	s, _ := steadySite(t)
+	web := s.script("web")
+	web.Exec.Start = "test -e " + s.path("repaired")
+	retried, left := files(0, web), files(0, web)
+	left.Name, left.Resources[0].Final = "left", groupdef.NoRetry
+	s.orders(run(1, retried), run(1, left))
+	s.phase("left", 1, futago.GroupBroken)
+	s.until("a retry has failed", func() bool { on := s.on("files"); return on.Retrying && on.Retries > 0 })
+	note(s.dir, "repaired", "")
+	s.phase("files", 1, futago.GroupRunning)
+	on := s.on("left")
+	if on.Phase != futago.GroupBroken || on.Retrying || on.Retries > 0 {
+		t.Errorf("got %+v, want no retry with final: none", on)
+	}
+}
+
+func TestHost_StartsUntilTheMonitorsPass(t *testing.T) {
+	s, _ := steadySite(t)
+	slow := files(0, s.script("web"))
+	slow.Monitors = []futago.GroupMonitor{{Name: "m", Interval: futago.Duration(time.Hour), Command: &futago.MonitorCommand{Command: "test -e " + s.path("ready")}}}
+	late := files(0, s.script("db"))
+	late.Name, late.Monitors = "late", slow.Monitors
+	late.Resources[0].StartTimeout = futago.Duration(time.Second)
+	s.orders(run(1, slow), run(1, late))
+	if s.phase("late", 1, futago.GroupBroken).Retrying {
+		t.Error("a monitor that fails beside running resources must restart nothing")
+	}
+	s.phase("files", 1, futago.GroupStarting)
+	note(s.dir, "ready", "")
+	s.phase("files", 1, futago.GroupRunning)
+}
+
+func TestHost_FailedStopBlocksWhileTheResourceRuns(t *testing.T) {
+	s, h := steadySite(t)
+	db := s.script("db")
+	db.Exec.Start += "; touch " + s.path("primary")
+	db.Exec.Status = "test -e " + s.path("primary")
+	g := files(0, db)
+	s.orders(run(1, g))
+	s.phase("files", 1, futago.GroupRunning)
+	db.Exec.Stop = "exit 1"
+	s.orders(run(1, g))
+	s.until("the change has arrived", func() bool { return s.report().Seen == "2" })
+	s.orders(futago.GroupOrder{Group: g, Grant: 1})
+	s.until("the stop is blocked", func() bool { return s.on("files").Blocked })
+	if s.on("files").Phase != futago.GroupStopping || h.group("files").hopeless() != 0 {
+		t.Errorf("got %+v, want it stopping without a reset", s.on("files"))
+	}
+	if err := os.Remove(s.path("primary")); err != nil {
+		t.Fatal(err)
+	}
+	on := s.phase("files", 1, futago.GroupStopped)
+	if !strings.Contains(on.StopFailed, "status 1") {
+		t.Errorf("got %+v, want the failed stop", on)
+	}
+	s.wantLog("+db") // the new stop script needed no restart
+	note(s.dir, "primary", "")
+	h.group("files").lookForStrays(t.Context())
+	s.until("the standby reports it", func() bool { return s.on("files").Stray != "" })
+}
+
+func TestHost_HoldOutlastsTheLeaseAndTheService(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	service := s.spawn()
+	held := run(1, files(0, s.service("web")))
+	other := run(1, files(0, s.script("disk")))
+	other.Group.Name = "other"
+	other.Group.Resources[0].Exec.Stop = "echo stopped-on-$FUTAGO_HOST >>" + s.path("log")
+	s.orders(held, other)
+	s.phase("files", 1, futago.GroupRunning)
+	s.phase("other", 1, futago.GroupRunning)
+	held.Held = true
+	s.orders(held, other)
+	s.until("the hold is confirmed", func() bool { return s.on("files").Held })
+	if err := service.Process.Kill(); err != nil {
+		t.Fatal(err)
+	}
+	s.until("the guard has stopped the other group", func() bool {
+		return slices.Contains(s.log(), "stopped-on-a") && !locked(s.path("run"), lockName)
+	})
+	if s.pid("web") == 0 {
+		t.Fatal("the guard has stopped the held group")
+	}
+	s.orders(held)
+	s.start(nil)
+	s.kill("web")
+	s.phase("files", 1, futago.GroupBroken)
+	held.Held = false
+	s.orders(held)
+	s.until("the release restarts it", func() bool { return s.pid("web") != 0 })
+}
+
+func TestHost_KeepsAPromiseAcrossARestart(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	h, stop := s.start(nil)
+	request := []grant.Request{{Group: "files", Grant: 1, For: time.Minute}}
+	if h.promise(request) == nil {
+		t.Fatal("an idle host refuses the promise")
+	}
+	stop()
+	h, _ = s.start(nil)
+	order := run(2, files(0, s.script("disk")))
+	order.Lapsed = futago.Duration(time.Millisecond)
+	other := run(1, files(0, s.service("web")))
+	other.Group.Name = "other"
+	s.orders(order, other)
+	s.phase("other", 1, futago.GroupRunning)
+	s.wantLog()
+	if h.promise(request) != nil {
+		t.Error("it promises for an earlier grant")
+	}
+	order.Lapsed = 0
+	s.orders(order)
+	s.phase("files", 2, futago.GroupRunning)
+}

@@ -1,0 +1,44 @@
+package groups
+
+import (
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+)
+
+// AllowPromises says whether hosts may renew each other's leases. That needs a log which can
+// record [futago.GroupState.Lapsed].
+func (w *World) AllowPromises(_ private.Key, allowed bool) { w.promises = allowed }
+
+// longestRun is how long a group may still run after its last renewal.
+func (w *World) longestRun(s *futago.GroupState) time.Duration {
+	return max(w.longestLease(s.Host), s.Lease.D()) + s.Within.D()
+}
+
+// lostFrom is when a group gives up its silent host.
+func (w *World) lostFrom(g *futago.Group, h futago.MemberID) time.Time {
+	if w.off(h) {
+		return w.last(h)
+	}
+	from := w.last(h).Add(max(w.Lease, g.Lease.D()))
+	// If neither host was heard, the leader was at fault. The first to return must not win the group.
+	back := w.heard[h.Peer()].Since
+	if !w.heard[h].At.IsZero() && back.Add(w.Lease).After(from) {
+		return back.Add(w.Lease)
+	}
+	return from
+}
+
+// lapsed returns [futago.GroupState.Lapsed] for the end of the current grant.
+func (w *World) lapsed(s *futago.GroupState, confirmed bool) futago.Duration {
+	other := w.on(s.Host.Peer(), s.Group)
+	otherStopped := w.off(s.Host.Peer()) || other.Grant == s.Grant && !live(other)
+	switch {
+	case !confirmed && w.promises:
+		return max(s.Lapsed, futago.Duration(w.longestRun(s)))
+	case confirmed && otherStopped:
+		return 0
+	}
+	return s.Lapsed
+}

@@ -1,0 +1,71 @@
+// Package grant decides until when a host may run a failover group, and from when it may start one.
+// It is pure, so that the simulation checks the same rules that a host follows. See groups/DESIGN.md.
+package grant
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/controller/control"
+)
+
+// Never is the end of a held group's lease.
+const Never control.Instant = 1 << 62
+
+// Lease is a host's right to run one group.
+type Lease struct {
+	Grant uint64 `json:"grant"`
+	// Run is that of the latest order.
+	Run  bool `json:"run,omitempty"`
+	Held bool `json:"held,omitempty"`
+	// Until is the end of the leader's lease, and Within the time for the stop after it.
+	Until  control.Instant `json:"until"`
+	Within time.Duration   `json:"within"`
+	// Renewal is the length of a lease from the other host, or 0 if it may give none.
+	Renewal time.Duration `json:"renewal,omitempty"`
+	// Promised is until when the other host starts nothing of the group.
+	Promised control.Instant `json:"promised,omitempty"`
+}
+
+// End is when the host must begin to stop the group.
+func (l *Lease) End() control.Instant {
+	if l.Held {
+		return Never
+	}
+	return max(l.Until, l.Promised.Before(l.Within))
+}
+
+// Ordered applies the answer to a report that was sent at sent. length is the answer's lease.
+func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now control.Instant) {
+	if o.Run && o.Grant != l.Grant {
+		*l = Lease{Grant: o.Grant}
+	}
+	l.Run = o.Run
+	l.Held = o.Run && o.Held
+	l.Renewal = 0
+	switch {
+	case o.Run:
+		length = max(length, o.Group.Lease.D())
+		l.Within = cmp.Or(o.Within.D(), o.Group.Within())
+		if o.Renewable {
+			l.Renewal = length
+		}
+	case now >= l.Until.After(l.Within):
+		return // the leader may have moved the grant, and only a promise delays the other host
+	}
+	l.Until = max(l.Until, sent.After(length))
+}
+
+// Due returns the request for a promise once half of the lease has passed without a renewal.
+func (l *Lease) Due(group string, now control.Instant) (r Request, due bool) {
+	left := l.End().Sub(now)
+	return Request{Group: group, Grant: l.Grant, For: l.Renewal + l.Within}, left > 0 && left < l.Renewal/2
+}
+
+// Renew applies the promise for a request that was sent at sent.
+func (l *Lease) Renew(r Request, sent control.Instant) {
+	if r.Grant == l.Grant {
+		l.Promised = max(l.Promised, sent.After(r.For))
+	}
+}

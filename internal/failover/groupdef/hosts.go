@@ -1,0 +1,13 @@
+package groupdef
+
+import "time"
+
+// Host is what the leader knows of a host besides its reports. Each time is when the leader first
+// saw that condition, and is zero while the condition does not hold.
+type Host struct {
+	Maintenance time.Time
+	// NetworkFault is a failing network check that the other host does not share.
+	NetworkFault time.Time
+	// Healthy means that no self-check fails.
+	Healthy time.Time
+}
