@@ -16,6 +16,7 @@ func IfLost(w *World, h futago.MemberID, now time.Time) (list []futago.GroupFate
 	x := *w
 	x.heard = maps.Clone(w.heard)
 	delete(x.heard, h)
+	x.missed = nil
 	x.Elected, x.Answers = now.Add(-futago.GroupCalm), nil // it is silent for long enough
 	p := newPlanner(&x, now)
 	p.problems = map[string]*futago.Fact{}

@@ -27,6 +27,10 @@ func (w *World) lostFrom(g *futago.Group, h futago.MemberID) time.Time {
 	if !w.heard[h].At.IsZero() && back.Add(w.Lease).After(from) {
 		return back.Add(w.Lease)
 	}
+	overdue := w.missed[h].Add(w.Lease / 3)
+	if overdue.After(from) {
+		return overdue
+	}
 	return from
 }
 

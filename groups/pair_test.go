@@ -174,7 +174,7 @@ func TestPair_Invariants(t *testing.T) {
 }
 
 // firstSeed shortens the search for the rare violations.
-var firstSeed = map[string]uint64{"no renewal after a lapse": 300, "forgotten promise": 570}
+var firstSeed = map[string]uint64{"no renewal after a lapse": 780, "forgotten promise": 570}
 
 func TestPair_EachRuleIsNeeded(t *testing.T) {
 	for rule, c := range map[string]struct {

@@ -32,6 +32,9 @@ type World struct {
 	// heard the present process of theirs.
 	absent map[string]uint64
 
+	// missed is when each host was first found overdue while the other one reported.
+	missed map[futago.MemberID]time.Time
+
 	canFence, peerOff bool // see SetFencing
 
 	// See SetHosts and AllowPromises.
@@ -56,6 +59,7 @@ type Heard struct {
 func (w *World) Hear(r futago.GroupReport, at time.Time) {
 	if w.heard == nil {
 		w.heard, w.absent = map[futago.MemberID]Heard{}, map[string]uint64{}
+		w.missed = map[futago.MemberID]time.Time{}
 	}
 	before := w.heard[r.Host]
 	if at.Before(before.At) {
@@ -70,6 +74,11 @@ func (w *World) Hear(r futago.GroupReport, at time.Time) {
 		r.Groups[i] = groupfact.OfReport(o)
 	}
 	w.heard[r.Host] = Heard{r, at, since}
+	delete(w.missed, r.Host)
+	other := r.Host.Peer()
+	if w.missed[other].IsZero() && at.Sub(w.last(other)) > w.Lease/2 {
+		w.missed[other] = at
+	}
 	if r.Instance == before.Instance {
 		return
 	}

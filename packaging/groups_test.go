@@ -183,6 +183,7 @@ func TestGroups_Systemd(t *testing.T) {
 		p.await("w", "cp "+*upgradeFrom+" "+p.shared+"/old")
 		p.onBoth("mount --bind /srv/old /usr/bin/futago")
 	}
+	p.onBoth("chmod a+r /etc/passwd /etc/group")
 	p.form()
 	p.await("a", "futago groups set /web.yaml")
 	p.await("w", webServer+" | grep -x a")
