@@ -11323,6 +11323,9 @@ components:
           type: string
         node:
           type: string
+        open:
+          description: The alert is still open.
+          type: boolean
         run:
           type: string
         session:
