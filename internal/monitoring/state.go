@@ -65,8 +65,9 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	}
 	i.exact, i.labels = a.Exact, a.Labels
 	i.resend = false
-	if !a.NoData && len(i.exceeded) == 0 {
-		s.failures = p.Confirm // an earlier leader has confirmed it
+	if !a.NoData && len(i.exceeded) == 0 && a.Priority == cmp.Or(p.Failure, alert.Critical) {
+		s.measured = true
+		s.failures = max(p.Confirm, 1) // an earlier leader has confirmed it
 	}
 	if !s.remembered { // the alert is all that is known of the item
 		i.used = i.used || !p.measuresPath()

@@ -75,3 +75,22 @@ func TestSimStatusPageAgreesWithItself(t *testing.T) {
 		}
 	})
 }
+
+func TestSimOutageOutlastsAFailover(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("n1")
+		s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
+			return monitoring.Result{{Outcome: monitoring.Failed}}
+		})
+		s.Set(monitoring.Monitors, `{"name":"port","on":"n1","every":"20s","confirm":3,"tcp":{"port":80}}`)
+		s.RouteAll().Await("port", alert.Critical)
+		s.Transfer()
+		for range 10 {
+			time.Sleep(3 * time.Second)
+			got := statusOf(s, "n1").State
+			if got != display.Outage {
+				s.Fatalf("got %s", got)
+			}
+		}
+	})
+}
