@@ -26,9 +26,9 @@ func TestSimCalls(t *testing.T) {
 					return s.Services().Monitors.TakeCall(s.Context(), monitoring.CallRequest{Monitor: "backup", Node: "n1", Secret: strings.TrimPrefix(path, "/call/backup/n1/"), Signal: signal})
 				}
 				told := 0
-				expect := func(seconds time.Duration, want ...string) {
+				expect := func(seconds int, want ...string) {
 					s.Helper()
-					time.Sleep(seconds * time.Second)
+					time.Sleep(time.Duration(seconds) * time.Second)
 					got := ops.Notices("backup")[told:]
 					told += len(got)
 					if !slices.EqualFunc(got, want, func(n alert.Notice, text string) bool { return strings.Contains(n.Message, text) }) {

@@ -19,7 +19,7 @@ const (
 	setupTime = 10 * time.Minute
 
 	uptimes    record.Class[uptime] = "call uptime"
-	uptimeName                      = "cluster"
+	uptimeName string               = "cluster"
 )
 
 // uptime says when calls could be taken. It is kept while there is a URL.

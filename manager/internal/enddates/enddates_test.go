@@ -18,9 +18,9 @@ import (
 )
 
 // expectAfter lets some days pass, and compares the open alerts of a name.
-func expectAfter(s *tasktest.Sim, days time.Duration, name string, want ...string) {
+func expectAfter(s *tasktest.Sim, days int, name string, want ...string) {
 	s.Helper()
-	s.Outage(days * retention.Day)
+	s.Outage(time.Duration(days) * retention.Day)
 	time.Sleep(30 * time.Second)
 	var got []string
 	for _, a := range s.Alerts(alert.Query{Name: name}) {

@@ -45,9 +45,9 @@ func runDue(s *tasktest.Sim, unit futago.JobID, failing ...string) string {
 
 func today() string { return time.Now().UTC().Format(time.DateOnly) }
 
-func skipDays(s *tasktest.Sim, days time.Duration) {
+func skipDays(s *tasktest.Sim, days int) {
 	time.Sleep(2 * time.Second)
-	s.Outage(days * 24 * time.Hour)
+	s.Outage(time.Duration(days) * 24 * time.Hour)
 	s.Leader()
 	time.Sleep(3 * time.Second)
 }

@@ -19,8 +19,8 @@ func TestSimAbsenceOutlastsOfficeHours(t *testing.T) {
 		s.Must(s.Propose(&command.PutCalendar{Calendar: office}))
 		s.Set(eventrule.Rules, `{"name":"backup","event":{"pattern":"finished"},"absent":"25h","calendar":"office"}`)
 		friday := tasktest.Epoch.AddDate(0, 0, 4)
-		for i, hour := range []time.Duration{10, 20, 72 + 10, 72 + 12} {
-			s.Outage(time.Until(friday.Add(hour * time.Hour)))
+		for i, hour := range []int{10, 20, 72 + 10, 72 + 12} {
+			s.Outage(time.Until(friday.Add(time.Duration(hour) * time.Hour)))
 			time.Sleep(70 * time.Second)
 			if len(ops.Notices("backup")) != i/3 {
 				s.Fatalf("hour %d: got %+v, want an alert only at noon on Monday", hour, ops.Notices("backup"))

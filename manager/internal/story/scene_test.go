@@ -26,7 +26,7 @@ type scene struct {
 func (c *scene) then(do func()) { c.steps = append(c.steps, step{c.cursor, do}) }
 
 // wait lets at least some beats pass.
-func (c *scene) wait(beats time.Duration) { c.cursor += beats*beat + c.Within(beat/8) }
+func (c *scene) wait(beats int) { c.cursor += time.Duration(beats)*beat + c.Within(beat/8) }
 
 func (c *scene) change(k resource.Kind, change resource.Change) {
 	_, err := c.Services().Objects.ChangeObjects(c.Context(), tasktest.Actor(), k, change)

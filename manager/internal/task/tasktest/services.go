@@ -49,5 +49,5 @@ func (p *process) proposeFor(_ context.Context, proposal command.Proposal, a sub
 	if err != nil {
 		return err
 	}
-	return p.sim.commit(data)
+	return p.sim.commit(data) //nolint:contextcheck // it waits for a leader as long as the test runs
 }
