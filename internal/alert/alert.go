@@ -270,7 +270,8 @@ type Alert struct {
 	Closed  []string `json:"closed,omitempty"`
 	History []Entry  `json:"history,omitempty"`
 
-	toldAt time.Time // of its first message, if it was stored below version 3, without clocks
+	reposted bool      // its sender has posted it to this leader
+	toldAt   time.Time // of its first message, if it was stored below version 3, without clocks
 }
 
 // Problem is what a resolved alert reported.

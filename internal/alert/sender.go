@@ -7,6 +7,9 @@ import (
 	"github.com/futago/futago/internal/host/peer"
 )
 
+// repostGrace is how long a new leader waits for a posted alert, whose renewals may have found no leader.
+const repostGrace = 2 * time.Minute
+
 // awaitsSender reports whether a posted alert outlives its end, because its sender may be unable
 // to renew it. While that sender fails, the alert has no data.
 func (s *State) awaitsSender(a *Alert, now time.Time) bool {
@@ -21,5 +24,6 @@ func (s *State) awaitsSender(a *Alert, now time.Time) bool {
 		a.say(lost)
 		a.NoData = true
 	}
-	return !standing.Current()
+	mayBeUnheard := !a.reposted && now.Before(s.ExpireFrom.Add(repostGrace))
+	return mayBeUnheard || !standing.Current()
 }

@@ -268,6 +268,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 	a.Exceeded, a.Exact, a.Detail, a.Unit, a.Healthy = sig.Exceeded, sig.Exact, sig.Detail, sig.Unit, false
 	if s.Version >= clusterversion.V5 {
 		a.Sender = sig.Sender
+		a.reposted = sig.Sender != ""
 	}
 	a.Count++
 	if sig.Expire > 0 {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/exposition"
+	"github.com/futago/futago/internal/replica/samples"
 )
 
 // lookback is how old the sample of an instant selector may be, which is the engine's default.
@@ -75,4 +76,22 @@ func Reads(query string) (names []string, reach time.Duration, _ error) {
 	now := time.Now().Truncate(time.Millisecond)
 	first, _ := promql.FindMinMaxTime(&parser.EvalStmt{Expr: expr, Start: now, End: now, LookbackDelta: lookback})
 	return names, now.Sub(time.UnixMilli(first)), nil
+}
+
+// EachInput visits the series that a query selects, of any age, with their label job.
+func (s Source) EachInput(ctx context.Context, query string, visit func(_ *samples.Series, job string)) error {
+	expr, err := parse(query, 0, new(patternCost))
+	if err != nil {
+		return err
+	}
+	for _, matchers := range parser.ExtractSelectors(expr) {
+		err := s.each(ctx, newSelector(matchers, nil, 0), func(series samples.Series, own labels.Labels) error {
+			visit(&series, own.Get(exposition.Job))
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -23,7 +23,8 @@ const directoryFailing, providerFailing = "directory-failing", "oidc-failing"
 const (
 	roundInterval = 10 * time.Second
 	// directoryInterval is the time between two tests of a directory whose settings are unchanged.
-	directoryInterval = 5 * time.Minute
+	directoryInterval   = 5 * time.Minute
+	unreachableInterval = time.Minute
 	// rejectedInterval applies after a rejected password, so that the tests do not lock the account.
 	rejectedInterval = 15 * time.Minute
 )
@@ -109,6 +110,7 @@ func (r Runner) testDirectory(ctx context.Context, d access.Directory, alerts *t
 		return rejectedInterval
 	case h.Failure != nil:
 		alerts.Update(s.Saying(alertfact.DirectoryUnavailable.New(d.Name, fact.Output(h.Failure.Error()))))
+		return unreachableInterval
 	case h.SkippedGroup != "":
 		alerts.Update(s.Saying(alertfact.DirectoryGroupSkipped.New(d.Name, h.SkippedGroup)))
 	default:

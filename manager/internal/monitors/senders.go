@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/host/peer"
+	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/samples"
@@ -25,7 +27,11 @@ func (e *Engine) awaitingSenders(ctx context.Context, in *instance, gone []monit
 		return nil, nil, err
 	}
 	for _, v := range gone {
-		sender := lacking[registeredInKey(e.config.Load().nodes, v.Key)]
+		node := registeredInKey(e.config.Load().nodes, v.Key)
+		sender, known := lacking[feed{node, v.Labels[exposition.Job]}]
+		if !known { // the rule has set that label
+			sender = lacking[feed{node: node}]
+		}
 		switch {
 		case sender == "" || v.Priority == alert.Unknown:
 			rest = append(rest, v)
@@ -38,26 +44,34 @@ func (e *Engine) awaitingSenders(ctx context.Context, in *instance, gone []monit
 	return kept, rest, nil
 }
 
-// lackingSenders returns, by node, a sender that is not current and has series that a query reads.
-// The empty ID stands for any node.
-func (e *Engine) lackingSenders(ctx context.Context, in *instance) (map[futago.FacilityID]string, error) {
+// feed is the series of a node and a job. An empty field stands for any.
+type feed struct {
+	node futago.FacilityID
+	job  string
+}
+
+// lackingSenders has each feed that a query reads, with one of its senders that is not current, or "".
+func (e *Engine) lackingSenders(ctx context.Context, in *instance) (map[feed]string, error) {
 	replica, err := e.env.Replica()
 	if err != nil {
 		return nil, err
 	}
-	var filter samples.Filter
+	c := e.config.Load()
+	source := timeseries.Source{DB: replica.Metrics, Nodes: c.nodes}
 	if !in.policy.PromQL.AllNodes {
-		filter.Node = in.node
+		source.Only = in.node
 	}
-	lacking := map[futago.FacilityID]string{}
-	for _, filter.Name = range e.config.Load().inputsOf(in.policy.PromQL) {
-		err := replica.Metrics.Series(ctx, filter, func(s samples.Series) error {
+	lacking := map[feed]string{}
+	for _, query := range c.inputsOf(in.policy.PromQL) {
+		source.OwnLabels = query.OwnLabels
+		err := source.EachInput(ctx, query.Query, func(s *samples.Series, job string) {
 			sender, sent := strings.CutPrefix(s.Monitor, samples.SenderPrefix)
-			if sent && !e.o.Senders.Standing(sender).Current() {
-				lacking[s.Node] = sender
-				lacking[""] = sender
+			if !sent || e.o.Senders.Standing(sender).Current() {
+				sender = ""
 			}
-			return nil
+			for _, f := range [...]feed{{s.Node, job}, {node: s.Node}, {job: job}, {}} {
+				lacking[f] = cmp.Or(lacking[f], sender)
+			}
 		})
 		if err != nil {
 			return nil, err
@@ -66,21 +80,19 @@ func (e *Engine) lackingSenders(ctx context.Context, in *instance) (map[futago.F
 	return lacking, nil
 }
 
-// inputsOf returns the metrics that a query reads, also through the monitors that compute them.
-func (c *config) inputsOf(query *monitoring.PromQL) []string {
-	metrics, _, _ := timeseries.Reads(query.Query) // its check reports an invalid query
-	for i := 0; i < len(metrics); i++ {
+// inputsOf returns a query, and those of the monitors that compute what it reads.
+func (c *config) inputsOf(query *monitoring.PromQL) []*monitoring.PromQL {
+	queries := []*monitoring.PromQL{query}
+	for i := 0; i < len(queries); i++ {
+		metrics, _, _ := timeseries.Reads(queries[i].Query) // its check reports an invalid query
 		for _, d := range c.monitors {
-			if d.Policy == nil || d.PromQL == nil || !computes(d.Policy, metrics[i]) {
+			if d.Policy == nil || d.PromQL == nil || slices.Contains(queries, d.PromQL) {
 				continue
 			}
-			further, _, _ := timeseries.Reads(d.PromQL.Query)
-			for _, name := range further {
-				if !slices.Contains(metrics, name) {
-					metrics = append(metrics, name)
-				}
+			if slices.ContainsFunc(metrics, func(name string) bool { return computes(d.Policy, name) }) {
+				queries = append(queries, d.PromQL)
 			}
 		}
 	}
-	return metrics
+	return queries
 }

@@ -40,6 +40,8 @@ const (
 // steadySender is the record of a steady sender, by its name. It is written from cluster version 5.
 type steadySender struct {
 	Name string `json:"name"`
+	// Since is set while it is not steady yet. It is the date at which its run of samples began.
+	Since time.Time `json:"since,omitzero"`
 	// Silent says that its alert was raised. If that is closed, an operator has retired the sender.
 	Silent bool `json:"silent,omitempty"`
 }
@@ -64,6 +66,7 @@ type Watch struct {
 	mu       sync.Mutex
 	contacts map[string]contact
 	steady   map[string]steadySender // nil until it is read
+	starting map[string]time.Time    // the Since of the others
 	refused  map[string]time.Time    // when the expired token of a sender was first refused
 }
 
@@ -180,8 +183,13 @@ func (w *Watch) load(ctx context.Context, r *task.Replica) error {
 	}
 	w.refused = refused
 	w.steady = map[string]steadySender{}
+	w.starting = map[string]time.Time{}
 	for _, s := range list {
-		w.steady[s.Name] = s
+		if s.Since.IsZero() {
+			w.steady[s.Name] = s
+		} else {
+			w.starting[s.Name] = s.Since
+		}
 	}
 	return nil
 }
@@ -219,15 +227,34 @@ func (w *Watch) changes(alerts *task.Alerts) (b record.Batch, err error) {
 			delete(w.contacts, name)
 		case !s.Silent && w.standing(name).Outcome == peer.Silent:
 			alerts.Send(problem)
-			err = errors.Join(err, steadySenders.Put(&b, name, steadySender{name, true}))
+			err = errors.Join(err, steadySenders.Put(&b, name, steadySender{Name: name, Silent: true}))
+		}
+	}
+	err = errors.Join(err, w.qualify(&b))
+	return b, err
+}
+
+// qualify follows the senders that are not steady yet. Their records let a run of samples continue under the next leader.
+func (w *Watch) qualify(b *record.Batch) (err error) {
+	for name, since := range w.starting {
+		c := w.contacts[name]
+		interrupted := min(time.Since(c.last), time.Since(w.began)) > steadyPause
+		switch {
+		case len(b.Writes) >= alert.MaxSignals:
+		case interrupted:
+			steadySenders.Delete(b, name)
+		case !c.last.IsZero() && w.env.Now().Sub(since)-time.Since(c.last) >= steadyAfter:
+			err = errors.Join(err, steadySenders.Put(b, name, steadySender{Name: name}))
 		}
 	}
 	for name, c := range w.contacts {
 		_, steady := w.steady[name]
-		fits := len(b.Writes) < alert.MaxSignals && len(w.steady)+len(b.Writes) < maxSenders
-		if !steady && fits && c.last.Sub(c.first) >= steadyAfter {
-			err = errors.Join(err, steadySenders.Put(&b, name, steadySender{Name: name}))
+		fits := len(b.Writes) < alert.MaxSignals && len(w.steady)+len(w.starting)+len(b.Writes) < maxSenders
+		running := c.last.Sub(c.first) >= minLate && time.Since(c.last) < steadyPause
+		if !steady && w.starting[name].IsZero() && fits && running {
+			since := w.env.Now().Add(-time.Since(c.first)).UTC()
+			err = errors.Join(err, steadySenders.Put(b, name, steadySender{Name: name, Since: since}))
 		}
 	}
-	return b, err
+	return err
 }

@@ -119,3 +119,42 @@ func TestSimOccasionalSenderIsNeverSilent(t *testing.T) {
 		p.expect("token-expiry", "")
 	})
 }
+
+// The sender is healthy while leaders come and go, and stops soon after it has become steady.
+func TestSimFailoversHideNoSender(t *testing.T) {
+	tasktest.Seeds(t, 1, func(s *tasktest.Sim) {
+		p := newPrometheus(s, time.Hour)
+		s.Set(monitoring.Monitors, `{"name":"raid","on":"n1","every":"30s","allow_empty":true,"promql":{"query":"raid_failed > 0"}}`)
+		for range 2 {
+			p.send(time.Minute+s.Within(time.Minute), 1)
+			s.Outage(time.Minute)
+			time.Sleep(20*time.Second + s.Within(30*time.Second))
+		}
+		p.send(time.Minute, 1)
+		p.expect("Posted", "critical")
+		time.Sleep(6 * time.Minute)
+		p.expect("sender-silent", "critical")
+		p.expect("Posted", "critical critical?")
+		p.expect("raid", "critical critical?")
+	})
+}
+
+func TestSimRefusedSenderHoldsOnlyItsSeries(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		p := newPrometheus(s, 20*time.Second)
+		s.Set(monitoring.Monitors, `{"name":"selected","on":"n1","every":"10s","allow_empty":true,"promql":{"query":"raid_failed{job='other'} > 0"}}`)
+		s.Set(monitoring.Monitors, `{"name":"all","on":"n1","every":"10s","allow_empty":true,"promql":{"query":"raid_failed > 1","labels":{"team":"ops"}}}`)
+		for _, value := range []float64{2, 0} {
+			to, err := s.Services().Monitors.PrometheusReceiver()
+			s.Must(err)
+			var series exposition.Packer
+			labels := exposition.FromMap(map[string]string{"instance": "n1:9100", "job": "other"})
+			s.Must(series.Add(&exposition.Sample{Name: "raid_failed", Labels: labels, Value: value, Timed: true, Time: time.Now().UnixMilli()}))
+			s.Must(to.Write(s.Context(), "another", series.Packed))
+			p.send(time.Minute, 1)
+		}
+		p.expect("token-expiry", "critical")
+		p.expect("selected", "critical ok")
+		p.expect("all", "critical ok")
+	})
+}
