@@ -238,6 +238,8 @@ type sessionVerbCmd struct {
 	Session string       `arg:"" help:"ID of the session, from futago sessions."`
 	Job     futago.JobID `arg:"" optional:"" help:"One of its jobs; default is the session itself."`
 	Comment string       `short:"m" help:"Reason to record with the job."`
+
+	onlyUnknown bool
 }
 
 // Run does what the command is called.
@@ -249,6 +251,11 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 	o.Job, o.Verb, o.Comment = c.Job, futago.JobVerb(k.Selected().Name), c.Comment
 	later := ""
 	return call(e, func(cl *client.Client, _ *struct{}) error {
+		if c.onlyUnknown {
+			if err := c.requireUnknown(e, cl); err != nil {
+				return err
+			}
+		}
 		err := cl.Do(e.ctx, http.MethodPost, client.SessionsPath+"/"+url.PathEscape(c.Session)+"/operate", newKey(), o, nil)
 		if err == nil && (o.Verb == futago.JobVerbHold || o.Verb == futago.JobVerbSkip) {
 			s, _ := cl.Session(e.ctx, c.Session) // the operation has succeeded in any case
@@ -264,14 +271,35 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 	})
 }
 
+// requireUnknown refuses a job that no longer waits for a decision about its outcome.
+func (c *sessionVerbCmd) requireUnknown(e *env, cl *client.Client) error {
+	s, err := cl.Session(e.ctx, c.Session)
+	if err != nil {
+		return err
+	}
+	undecided := func(r futago.SessionRun) bool {
+		return r.State == futago.JobRunning && r.End == futago.RunIndeterminate
+	}
+	found := false
+	each(&s.Whole, "", func(j *futago.SessionTree, _ string) {
+		found = found || j.Job == c.Job && slices.ContainsFunc(j.Runs, undecided)
+	})
+	if !found {
+		return futago.Errorf(futago.CodeConflict, "job %q has no unknown outcome, so it was not started", c.Job).WithAction("see futago session %s", c.Session)
+	}
+	return nil
+}
+
 type sessionStartCmd struct {
 	sessionVerbCmd
-	Node  []futago.FacilityID `aliases:"on" help:"Rerun only on this node. Also --on."`
-	Fresh bool                `help:"For a job whose nested session failed: start a new one instead of resuming it."`
+	Node    []futago.FacilityID `aliases:"on" help:"Rerun only on this node. Also --on."`
+	Fresh   bool                `help:"For a job whose nested session failed: start a new one instead of resuming it."`
+	Unknown bool                `help:"Only while its outcome is unknown, so that a second call repeats nothing."`
 }
 
 // Run starts the job.
 func (c *sessionStartCmd) Run(e *env, k *kong.Context) error {
+	c.onlyUnknown = c.Unknown
 	return c.operate(e, k, httpapi.Operation{Nodes: c.Node, Fresh: c.Fresh})
 }
 

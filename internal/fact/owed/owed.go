@@ -67,8 +67,8 @@ var (
 		"同じ作業のセッション {session} がまだ終了していません", "そのセッションの終了を待つか、停止してください")
 	Undecided = advise("undecided", "jobs unit work", "{jobs} of {unit} may or may not have run", "check there; then start or end the job in its session, or use futago jobs waive {work}, or run it with futago jobs continue {work} --unknown",
 		"{unit} の {jobs} が実行されたかは不明です", "確認してから、セッション内でジョブを開始または終了するか、futago jobs waive {work} で免除するか、futago jobs continue {work} --unknown で実行してください")
-	UndecidedOpen = advise("undecided-open", "jobs unit session", "{jobs} of {unit} may or may not have run", "check there; then use futago session start {session} JOB, or futago session end {session} JOB --value 0",
-		"{unit} の {jobs} が実行されたかは不明です", "確認してから、futago session start {session} JOB または futago session end {session} JOB --value 0 を実行してください")
+	UndecidedOpen = advise("undecided-open", "jobs unit session", "{jobs} of {unit} may or may not have run", "check there; then use futago session start {session} JOB --unknown, or futago session end {session} JOB --value 0",
+		"{unit} の {jobs} が実行されたかは不明です", "確認してから、futago session start {session} JOB --unknown または futago session end {session} JOB --value 0 を実行してください")
 	Ambiguous = advise("ambiguous", "day work run due", "{day} already has work {work} ({run}), but its run is now {due}",
 		"select the earlier run with its --time and --set, or use futago jobs continue {work}; for new work beside it, give the new values explicitly",
 		"{day} には作業 {work} ({run}) が既にありますが、現在の実行は {due} です",

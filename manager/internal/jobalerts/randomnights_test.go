@@ -227,7 +227,7 @@ func TestSimRandomNights(t *testing.T) {
 			n.poll()
 			n.night()
 			n.checkMessages()
-			skipDays(s, []time.Duration{1, 1, 35}[s.Rand.IntN(3)])
+			skipDays(s, []int{1, 1, 35}[s.Rand.IntN(3)])
 			for _, day := range n.days {
 				id, err := byHand(s, batch.BusinessDays{JobStart: futago.JobStart{Unit: "night"}, Day: day, Missing: true})
 				if id != "" || err != nil {
