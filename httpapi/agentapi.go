@@ -46,6 +46,7 @@ func (a *API) agentRoutes(r chi.Router) {
 		a.reply(w, r, nil, a.o.Backend.AgentOutput(r.Context(), who, in))
 	}))
 	a.agentMonitorRoutes(r)
+	a.agentProgressRoutes(r)
 	a.agentGuestRoutes(r)
 	a.realServerRoutes(r)
 	r.Put("/agent/v1/files/{run}/{part}", a.leading(a.file(a.putFile)))

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/run/consumed"
 )
 
 // These routes serve enrolled agents, which have no role.
@@ -49,5 +50,24 @@ func (a *API) realServerRoutes(r chi.Router) {
 	}))
 	r.Post(lb.ReportPath, agentCall(a, lb.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in lb.Report) {
 		a.reply(w, r, nil, b.RealServerReport(who, in))
+	}))
+}
+
+func (a *API) agentProgressRoutes(r chi.Router) {
+	b := a.o.Services.Agents
+	if b == nil {
+		return
+	}
+	r.Post(consumed.ClaimPath, agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in consumed.Claim) {
+		files, err := b.ClaimFiles(r.Context(), who, in)
+		a.reply(w, r, files, err)
+	}))
+	r.Post(consumed.ReportPath, agentCall(a, consumed.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in consumed.Report) {
+		holder, err := b.ReportFiles(r.Context(), who, in)
+		a.reply(w, r, holder, err)
+	}))
+	r.Post(monitoring.LogClaimPath, agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in monitoring.LogClaim) {
+		progress, err := b.ClaimLog(r.Context(), who, in)
+		a.reply(w, r, progress, err)
 	}))
 }

@@ -3,6 +3,7 @@ package watch
 import (
 	"io/fs"
 	"syscall"
+	"time"
 )
 
 func identify(info fs.FileInfo) (d Directory) {
@@ -10,4 +11,9 @@ func identify(info fs.FileInfo) (d Directory) {
 		d = Directory{Device: s.Dev, Inode: s.Ino}
 	}
 	return d
+}
+
+// arrivedAt is the latest time at which a file can have come into its directory.
+func arrivedAt(info fs.FileInfo) time.Time {
+	return time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix())
 }

@@ -2,9 +2,6 @@ package watch
 
 import (
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
-	"encoding/json"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -13,6 +10,7 @@ import (
 	"sync/atomic"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/run/consumed"
 )
 
 // Managers is the way to them, see package runs.
@@ -113,7 +111,7 @@ func (w *Watches) Take(o futago.AgentOrders) (news bool) {
 		}
 		wanted := map[string]bool{}
 		for _, f := range t.Watch.Watches {
-			key := keyOf(f)
+			key := consumed.Key(f)
 			wanted[key] = true
 			x := w.all[key]
 			if x == nil {
@@ -129,10 +127,4 @@ func (w *Watches) Take(o futago.AgentOrders) (news bool) {
 		w.revision, news = t.Watch.Revision, true
 	}
 	return news
-}
-
-func keyOf(f futago.FileWatch) string {
-	b, _ := json.Marshal(f) // plain fields
-	sum := sha256.Sum256(b)
-	return hex.EncodeToString(sum[:16])
 }

@@ -56,7 +56,10 @@ func (m *managers) take(in any) (bool, error) {
 }
 
 // Send implements [watch.Managers].
-func (m *managers) Send(ctx context.Context, _ string, in, _ any) error {
+func (m *managers) Send(ctx context.Context, path string, in, _ any) error {
+	if path != "/agent/v1/found" { // as before 0.5.0
+		return futago.Errorf(futago.CodeNotFound, "there is no %s", path)
+	}
 	for {
 		if taken, err := m.take(in); taken {
 			return err

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/glob"
+	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/text/bytetext"
 )
 
@@ -58,6 +59,9 @@ type Tracker struct {
 	Seen
 
 	restless map[string]restless
+	// handled, if set, reports whether a file that would count needs no report. mounted says that
+	// its directory has just appeared.
+	handled func(path string, f consumed.File, mounted bool) bool
 }
 
 // Seen is what looks have found. Who keeps it finds what happens in between, too.
@@ -112,7 +116,8 @@ func (t *Tracker) Look(now time.Time) (found map[string]Stamp, news bool, err er
 	if err != nil {
 		return nil, false, err
 	}
-	if news = at != t.Directory; t.Directory.mounted(at) {
+	mounted := t.Directory.mounted(at)
+	if news = at != t.Directory; mounted {
 		before := t.Known
 		t.Known = maps.Clone(before)
 		maps.Copy(t.Known, t.Away)
@@ -132,6 +137,10 @@ func (t *Tracker) Look(now time.Time) (found map[string]Stamp, news bool, err er
 		if known, there := t.Known[path]; there && (known == stamp || !t.Changed) {
 			news = news || known != stamp
 			t.Known[path] = stamp
+			continue
+		}
+		if t.handled != nil && t.handled(path, stamp.with(t.Identities[path]), mounted) {
+			t.Known[path], news = stamp, true
 			continue
 		}
 		r := restless{stamp, now}

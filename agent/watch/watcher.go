@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/run/consumed"
 )
 
 // watcher is one path on one node.
@@ -28,6 +30,7 @@ type watcher struct {
 	state   state
 	looking context.CancelFunc // nil while nobody looks
 	left    bool               // nobody wants it any more
+	shared  shared
 }
 
 // state is what the disk has of it: which files are known, and what no manager has taken.
@@ -37,12 +40,19 @@ type state struct {
 	Last    uint64           `json:"last"`
 	Seen
 	Found []found `json:"found,omitempty"`
+	// Epoch is that of the last claim of the node's record.
+	Epoch uint64 `json:"epoch,omitempty"`
+	// Inherits says that the record came from another host, and no scan has been compared with it.
+	Inherits bool `json:"inherits,omitempty"`
+	// Skipped is still to be reported.
+	Skipped consumed.Skipped `json:"skipped,omitzero"`
 }
 
 // found is a file that is to be reported.
 type found struct {
 	futago.FileFound
-	At time.Time `json:"at"`
+	At       time.Time `json:"at"`
+	Identity string    `json:"identity,omitempty"`
 }
 
 // report has its age worked out anew for each try.
@@ -88,9 +98,12 @@ func (x *watcher) look(w *Watches, f futago.FileWatch) {
 	if x.looking != nil {
 		return
 	}
-	if x.left { // what came meanwhile is not for it
-		x.state.Seen, x.left = Seen{}, false
+	if x.left && x.state.Epoch == 0 { // what came meanwhile is not for it
+		x.state.Seen = Seen{}
 	}
+	x.left = false
+	x.shared.release(0)
+	x.tell()
 	x.state.Watch = f
 	ctx, stop := context.WithCancel(w.ctx)
 	x.looking = stop
@@ -121,14 +134,12 @@ func (x *watcher) follow(ctx context.Context) {
 	x.mu.Lock()
 	f := x.state.Watch
 	t := &Tracker{Path: filepath.FromSlash(f.Path), Changed: f.Changed, Settled: f.Settled.D(), Seen: x.state.clone()}
+	s := &scanner{Tracker: t, watcher: x, takeovers: x.shared.takeovers}
 	x.mu.Unlock()
 	var said string
 	for ctx.Err() == nil {
 		began := time.Now()
-		files, news, err := t.Look(began)
-		if err == nil && news {
-			err = x.note(ctx, t, files)
-		}
+		err := s.scan(ctx, began)
 		if text := problem(err); text != said {
 			if said = text; err != nil {
 				x.o.Logger.Warn("cannot scan for files", "trigger", f.Trigger, "path", f.Path, "err", err)
@@ -154,10 +165,10 @@ const maxWaiting = 1000
 
 // note keeps what a look has found, and has it sent then. What cannot be kept now is found
 // again by the next look.
-func (x *watcher) note(ctx context.Context, t *Tracker, files map[string]Stamp) error {
+func (x *watcher) note(ctx context.Context, t *scanner, files map[string]Stamp) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if ctx.Err() != nil {
+	if ctx.Err() != nil || t.takeovers != x.shared.takeovers {
 		return nil // somebody else may look already
 	}
 	paths := slices.Sorted(maps.Keys(files))
@@ -168,6 +179,9 @@ func (x *watcher) note(ctx context.Context, t *Tracker, files map[string]Stamp) 
 	}
 	next := x.state
 	next.Seen, next.Found = t.clone(), slices.Clone(next.Found)
+	next.Inherits = false
+	next.Skipped = consumed.Skipped{Count: next.Skipped.Count + t.skipped.Count, Example: cmp.Or(next.Skipped.Example, t.skipped.Example)}
+	x.shared.scanned(x.state.Seen, t.Seen)
 	for i, path := range paths {
 		if i >= room {
 			if delete(next.Known, path); x.state.Known[path] != (Stamp{}) {
@@ -176,7 +190,7 @@ func (x *watcher) note(ctx context.Context, t *Tracker, files map[string]Stamp) 
 			continue
 		}
 		next.Last++
-		next.Found = append(next.Found, found{At: time.Now(), FileFound: futago.FileFound{
+		next.Found = append(next.Found, found{At: time.Now(), Identity: t.Identities[path], FileFound: futago.FileFound{
 			Trigger: next.Watch.Trigger, Facility: next.Watch.Facility, Journal: next.Journal, Number: next.Last,
 			Path: path, Size: files[path].Size, ModTime: time.Unix(0, files[path].ModTime).UTC(),
 		}})
@@ -203,16 +217,13 @@ func (x *watcher) keep(s state) error {
 // written each time.
 const keepEach = time.Second
 
-// foundPath is where managers hear of files.
-const foundPath = "/agent/v1/found"
-
 // send reports what was found, one after another, until ctx ends or nobody wants it any more.
 func (x *watcher) send(w *Watches) {
 	var kept time.Time
-	for {
-		x.mu.Lock()
-		waiting := x.state.Found
-		x.mu.Unlock()
+	for w.ctx.Err() == nil {
+		retry := x.claim(w.ctx)
+		x.share(w.ctx)
+		waiting := x.reportable()
 		if len(waiting) == 0 {
 			if w.remove(x) {
 				return
@@ -220,13 +231,15 @@ func (x *watcher) send(w *Watches) {
 			select {
 			case <-x.news:
 				continue
+			case <-retry:
+				continue
 			case <-w.ctx.Done():
 				return
 			}
 		}
-		err := x.o.Managers.Send(w.ctx, foundPath, report(waiting[0]), nil)
-		if w.ctx.Err() != nil {
-			return
+		err := x.reportFile(w.ctx, waiting[0])
+		if w.ctx.Err() != nil || errors.Is(err, errSuperseded) {
+			continue
 		}
 		if err != nil {
 			w.refused.Add(1)

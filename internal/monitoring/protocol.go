@@ -94,6 +94,12 @@ type Entry struct {
 	Page json.RawMessage `json:"page,omitempty"`
 	// Bookmark is the position in a relayed event log after the preceding lines.
 	Bookmark json.RawMessage `json:"bookmark,omitempty"`
+	// Reader is set on the lines, parts and gaps of a claimed log.
+	Reader LogReader `json:"reader,omitzero"`
+	Part   *LogPart  `json:"part,omitempty"`
+	Gap    *LogGap   `json:"gap,omitempty"`
+	// Joined says that the entry must be in the same report as the previous one.
+	Joined bool `json:"joined,omitempty"`
 }
 
 // Line is a record of a log file.

@@ -3,6 +3,7 @@ package command
 import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // PutTrigger creates a trigger, or replaces it; the revision is as with [PutJobUnit]. It is
@@ -41,6 +42,8 @@ type StepTrigger struct {
 type FileMark struct {
 	Journal string `json:"journal"`
 	Number  uint64 `json:"number"`
+	// Consumed adds the file to its node's record.
+	Consumed *record.Doc `json:"consumed,omitzero" since:"5"`
 }
 
 // PassEvents says that triggers have dealt with all events up to one, so that nobody looks

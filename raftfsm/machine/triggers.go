@@ -96,6 +96,11 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 		if err := t.tx.PutFileMark(name, p.File.Journal, p.File.Number); err != nil {
 			return nil, err
 		}
+		if p.File.Consumed != nil {
+			if err := t.tx.Records(private.Key{}).Write(*p.File.Consumed); err != nil {
+				return nil, err
+			}
+		}
 	}
 	if len(have.Changes)+len(p.State.Changes) > 0 && p.Session == nil {
 		t.touch(payload.Triggers) // an operator may have changed the plan, which the trigger runner must read

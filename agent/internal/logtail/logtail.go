@@ -25,7 +25,11 @@ import (
 
 const (
 	chunkBytes = 256 << 10
-	maxRecords = 2000 // of one call
+	// A batch fits into one report, together with the cursors that it moves. Its cost is the
+	// longest possible JSON of its records, plus fileCost for each of their files.
+	maxRecords = monitoring.MaxReportEntries - MaxParts
+	maxCost    = 480 << 10
+	fileCost   = maxCost / (MaxParts - 1)
 	// settle is how long an unfinished record waits for more text.
 	settle = 3 * time.Second
 	// remember is how long a vanished file may take to reappear under another name.
@@ -36,6 +40,12 @@ const (
 type State struct {
 	Changed time.Time `json:"changed"`
 	Cursors []Cursor  `json:"cursors"`
+	// Epoch is that of the last claim of the node's position.
+	Epoch uint64 `json:"epoch,omitempty"`
+	// Elsewhere are the cursors from other hosts that fit no file here.
+	Elsewhere []Cursor `json:"elsewhere,omitempty"`
+	// Inherits says that this host has seen no file since it took the position over.
+	Inherits bool `json:"inherits,omitempty"`
 }
 
 // Reader reads the files of one monitor.
@@ -62,7 +72,14 @@ type Batch struct {
 	Files int
 	// More says that another call would read more at once.
 	More bool
+	// Skipped counts the unread bytes of files that the previous host did not have.
+	Skipped int64
+
+	cost  int
+	moved map[string]bool // the keys of the cursors that have passed Lines
 }
+
+func (b *Batch) full() bool { return len(b.Lines) >= maxRecords || b.cost >= maxCost }
 
 // Read returns the next records, from the oldest file first. The batch is valid even with an
 // error, because one unreadable file must not hold up the others. Once ctx has ended, patterns
@@ -70,19 +87,26 @@ type Batch struct {
 func (r *Reader) Read(ctx context.Context, before State, now time.Time) (Batch, error) {
 	search := compiled.NewSearch(ctx)
 	first := before.Changed.IsZero()
-	files, err := list(r.log.Path, before.Cursors)
+	files, err := list(r.log.Path, before.sought())
 	if err != nil && len(files) == 0 {
 		if first && errors.Is(err, fs.ErrNotExist) {
 			before.Changed = now // whatever appears there is new
 		}
 		return Batch{State: before}, err
 	}
-	b := Batch{State: State{Changed: before.Changed}}
+	if before.Inherits && !slices.ContainsFunc(files, func(f *file) bool { return f.role == current }) {
+		return Batch{State: before}, err // its disk may not be mounted yet
+	}
+	b := Batch{State: State{Changed: before.Changed, Epoch: before.Epoch}, moved: map[string]bool{}}
 	for _, c := range identify(files, before.Cursors) {
 		c.Missing = cmp.Or(c.Missing, now)
 		if now.Sub(c.Missing) < remember && len(b.State.Cursors) < maxFiles {
 			b.State.Cursors = append(b.State.Cursors, c)
 		}
+	}
+	b.State.Elsewhere = adopt(files, before.Elsewhere, now)
+	if before.Inherits && !r.log.FromStart {
+		b.Skipped = skipForeign(files, before)
 	}
 	for _, f := range files {
 		switch {
@@ -124,9 +148,14 @@ func (r *Reader) advance(search *compiled.Search, f *file, now time.Time, b *Bat
 	}
 	full := len(data) == chunkBytes
 	f.detect(c.Offset, data)
+	earlier := len(b.Lines)
 	used := r.split(search, data, full, now.Sub(c.Grown).Abs() >= settle, f, b)
 	c.consume(data[:used])
-	b.More, c.Done = full || len(b.Lines) >= maxRecords || search.Err() != nil, !full && used == len(data)
+	if len(b.Lines) > earlier {
+		b.cost += fileCost
+		b.moved[c.key()] = true
+	}
+	b.More, c.Done = full || b.full() || search.Err() != nil, !full && used == len(data)
 	return nil
 }
 
@@ -137,7 +166,7 @@ func (r *Reader) split(search *compiled.Search, data []byte, full, settled bool,
 		used = int(c.Offset & 1)
 		data = data[:len(data)-(len(data)-used)&1]
 	}
-	for used < len(data) && len(b.Lines) < maxRecords {
+	for used < len(data) && !b.full() {
 		if hole := form.unit(0); bytes.HasPrefix(data[used:], hole) { // after copytruncate, a writer without O_APPEND leaves a hole
 			used += len(hole)
 			continue
@@ -160,6 +189,7 @@ func (r *Reader) split(search *compiled.Search, data []byte, full, settled bool,
 		if wanted {
 			clipped := monitoring.Clip(text, monitoring.MaxLineBytes)
 			b.Lines = append(b.Lines, monitoring.Line{File: f.path, Text: clipped, Truncated: len(clipped) < len(text)})
+			b.cost += len(`\u0000`) * (len(clipped) + len(f.path))
 		}
 		used, c.Skip = used+size, oversized && (c.Skip || matched) // otherwise the rest is still searched
 	}
@@ -221,6 +251,15 @@ func (r *Reader) Preview(ctx context.Context) (b Batch, _ error) {
 	f.cursor = &Cursor{Offset: max(0, f.Size-monitoring.MaxLineBytes), Skip: f.Size > monitoring.MaxLineBytes}
 	data, unreadable := f.read(f.cursor.Offset, monitoring.MaxLineBytes)
 	f.detect(f.cursor.Offset, data)
-	r.split(search, data, false, true, f, &b)
+	for len(data) > 0 {
+		var part Batch
+		used := r.split(search, data, false, true, f, &part)
+		b.Lines = append(b.Lines, part.Lines...)
+		if !part.full() {
+			break
+		}
+		data = data[used:]
+		f.cursor.Offset += int64(used)
+	}
 	return b, cmp.Or(search.Err(), err, unreadable)
 }

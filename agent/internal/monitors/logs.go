@@ -17,26 +17,26 @@ func (w *worker) tail(life context.Context) monitoring.Checker {
 	if err != nil {
 		return monitoring.Constant(err)
 	}
+	at := &position{w: w, state: state, parts: logtail.Parts{}}
 	found := false // by the previous check
 	return func(ctx context.Context) monitoring.Result {
+		if err := at.claim(ctx); err != nil {
+			if at.failures <= patientClaims {
+				return monitoring.Result{{Outcome: monitoring.Pending}}
+			}
+			return monitoring.Unknown("reading is paused until a manager has sent the position in the log: " + err.Error())
+		}
 		for outbox.size.Load() < maxBacklog {
 			if w.m.pauseLogs.Load() {
 				return monitoring.Unknown("reading is paused until the managers have free disk space")
 			}
 			now := time.Now().UTC()
-			b, failed := reader.Read(ctx, state, now)
-			var entries []monitoring.Entry
-			if w.operates(now) {
-				for i := range b.Lines {
-					entries = append(entries, monitoring.Entry{At: now, Line: &b.Lines[i]})
-				}
-			}
-			if b.State.Changed.Equal(now) && life.Err() == nil {
-				if err := outbox.add(w.Assignment, &b.State, entries...); err != nil {
+			b, failed := reader.Read(ctx, at.state, now)
+			if life.Err() == nil {
+				if err := at.advance(&b, now); err != nil {
 					return monitoring.Unknown("log records cannot be stored: " + err.Error())
 				}
 			}
-			state = b.State
 			if b.More && ctx.Err() == nil {
 				continue
 			}

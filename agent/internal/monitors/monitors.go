@@ -16,6 +16,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/internal/policy"
 	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/signin"
 )
@@ -46,6 +48,8 @@ type Monitors struct {
 	scheduler monitoring.Scheduler
 	// relayed and plugins count the checks of other nodes that are in flight.
 	relayed, plugins atomic.Int32
+	// rejections counts the reports from which the leader dropped the records of a log.
+	rejections atomic.Uint64
 
 	// The rest belongs to Run.
 	outbox    *outbox // nil until there is a plan
@@ -197,7 +201,7 @@ func (m *Monitors) deliver(ctx context.Context) {
 		r, err := accepted, error(nil)
 		if len(r.Entries) == 0 {
 			if r, err = m.outbox.oldest(); err == nil && len(r.Entries) > 0 {
-				err = m.managers.Send(ctx, monitoring.ReportPath, r, nil)
+				err = m.send(ctx, r)
 			}
 		}
 		if err == nil && len(r.Entries) > 0 {
@@ -218,4 +222,14 @@ func (m *Monitors) deliver(ctx context.Context) {
 		case <-ctx.Done():
 		}
 	}
+}
+
+// send delivers one report.
+func (m *Monitors) send(ctx context.Context, r monitoring.Report) error {
+	err := m.managers.Send(ctx, monitoring.ReportPath, r, nil)
+	if fact.Is(fact.InError(err), finding.LogSuperseded) {
+		m.rejections.Add(1)
+		return nil
+	}
+	return err
 }

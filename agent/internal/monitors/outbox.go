@@ -189,13 +189,19 @@ func (o *outbox) add(a *monitoring.Assignment, offsets *logtail.State, entries .
 func (o *outbox) oldest() (r monitoring.Report, err error) {
 	err = o.db.View(func(tx *bolt.Tx) error {
 		size, c := 0, tx.Bucket(entriesBucket).Cursor()
-		for k, v := c.First(); k != nil && len(r.Entries) < monitoring.MaxReportEntries; k, v = c.Next() {
+		whole := 0 // entries before the current group of joined ones
+		for k, v := c.First(); k != nil; k, v = c.Next() {
 			var e monitoring.Entry
 			if err := json.Unmarshal(v, &e); err != nil {
 				return err
 			}
 			size += len(v)
-			if len(r.Entries) > 0 && (size > maxReport || e.Stream != r.Entries[0].Stream) {
+			if !e.Joined {
+				whole = len(r.Entries)
+			}
+			full := size > maxReport || len(r.Entries) == monitoring.MaxReportEntries
+			if len(r.Entries) > 0 && (full || e.Stream != r.Entries[0].Stream) {
+				r.Entries = r.Entries[:cmp.Or(whole, len(r.Entries))]
 				break
 			}
 			r.Entries = append(r.Entries, e)

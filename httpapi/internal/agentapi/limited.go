@@ -3,7 +3,10 @@ package agentapi
 import (
 	"context"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/internal/site/subject"
@@ -38,4 +41,20 @@ func (v limited) RevokeEnrolmentToken(ctx context.Context, a subject.Actor, id s
 
 func (v limited) CallWinRM(context.Context, subject.Actor, winrm.Call) (winrm.CallResult, error) {
 	return winrm.CallResult{}, v.Closed("CallWinRM")
+}
+
+func (v limited) AttachedRuns(context.Context) ([]string, error) {
+	return nil, v.Closed("AttachedRuns")
+}
+
+func (v limited) ClaimFiles(context.Context, futago.Agent, consumed.Claim) (consumed.Record, error) {
+	return consumed.Record{}, v.Closed("ClaimFiles")
+}
+
+func (v limited) ReportFiles(context.Context, futago.Agent, consumed.Report) (consumed.Holder, error) {
+	return consumed.Holder{}, v.Closed("ReportFiles")
+}
+
+func (v limited) ClaimLog(context.Context, futago.Agent, monitoring.LogClaim) (monitoring.LogProgress, error) {
+	return monitoring.LogProgress{}, v.Closed("ClaimLog")
 }

@@ -29,6 +29,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/internal/trap/mib"
@@ -179,6 +180,13 @@ type Agents interface {
 	EnrolmentTokens(ctx context.Context) ([]fleet.EnrolmentToken, error)
 	RevokeEnrolmentToken(ctx context.Context, a Actor, id string) error
 	CallWinRM(ctx context.Context, a Actor, call winrm.Call) (winrm.CallResult, error)
+	// AttachedRuns names the runs over SSH that a change of leader would interrupt.
+	AttachedRuns(ctx context.Context) ([]string, error)
+
+	// Agents call these, to continue where a node's previous host stopped.
+	ClaimFiles(ctx context.Context, a futago.Agent, c consumed.Claim) (consumed.Record, error)
+	ReportFiles(ctx context.Context, a futago.Agent, r consumed.Report) (consumed.Holder, error)
+	ClaimLog(ctx context.Context, a futago.Agent, c monitoring.LogClaim) (monitoring.LogProgress, error)
 }
 
 // Cluster serves the managers themselves.

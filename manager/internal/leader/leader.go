@@ -187,3 +187,8 @@ func (t *Term) probe(ctx context.Context, via futago.FacilityID, q *sweep.Reques
 	}
 	return t.Monitors.Probe(ctx, via, q)
 }
+
+// Served returns the nodes that an agent serves, and those that it served before.
+func (t *Term) Served(a futago.Agent) (current, former []futago.FacilityID, err error) {
+	return t.host.Agents.Served(a)
+}

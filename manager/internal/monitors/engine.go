@@ -65,7 +65,7 @@ type Engine struct {
 	pauseLogs   atomic.Bool
 	requests    requests
 	relay       relayState
-	reporting   sync.Map // IDs of agents with a report in progress, and targets whose event log is being read
+	reporting   sync.Map // IDs of agents with a report in progress, their logs, and targets whose event log is being read
 
 	committing task.Mutex // orders commits; taken before mu
 	doubtful   *queuePart // of a failed commit; guarded by committing
@@ -119,6 +119,9 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		revised := replica.Machine.Revised(private.Key{})
 		if e.views.outdated(e.config.Load(), replica) {
 			if err := e.reload(ctx, replica); err != nil {
+				return err
+			}
+			if err := e.pruneLogs(ctx, e.config.Load()); err != nil {
 				return err
 			}
 			if err := e.pruneBookmarks(ctx, e.config.Load()); err != nil {

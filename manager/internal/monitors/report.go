@@ -45,6 +45,11 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 	if err != nil {
 		return err
 	}
+	logs := e.newHeldLogs(a)
+	defer logs.release()
+	if err := logs.holdAll(ctx, c, r); err != nil {
+		return err
+	}
 	relay := e.newDelivery(c, nodes)
 	defer relay.done(r)
 	var b record.Batch
@@ -57,6 +62,9 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 			cursor = entry.Position
 		}
 		switch in, serves := c.find(target{entry.Monitor, entry.Node}), slices.Contains(nodes, entry.Node); {
+		case logs.covers(&entry):
+			logs.take(&b, &entry)
+		case entry.Part != nil, entry.Gap != nil: // of a position that was deleted
 		case (entry.Line != nil || entry.Bookmark != nil) && relay.member(in) != "", entry.Bookmark != nil && serves && in != nil && in.onOwnAgent():
 			if err := relay.takeRecord(&b, in, &entry); err != nil {
 				return err
@@ -85,7 +93,7 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 		return err
 	}
 	if !changed && len(b.Events)+len(b.Writes) == 0 {
-		return nil
+		return logs.outcome()
 	}
 	if err = cursors.Put(&b, a.ID, cursor); err == nil && changed {
 		err = e.flush()
@@ -96,7 +104,7 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 	if err != nil {
 		return futago.Errorf(futago.CodeUnavailable, "the report may not have been committed").Wrap(err).WithAction("retry")
 	}
-	return nil
+	return logs.outcome()
 }
 
 func (e *Engine) awaitHistory(ctx context.Context, wait func(monitoring.History, context.Context) error) error {

@@ -10,27 +10,33 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 )
 
-// FileFound handles a file that an agent reported. The agent retries on CodeUnavailable.
-func (r *Runner) FileFound(ctx context.Context, f futago.FileFound) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
+// ready loads the triggers for an agent's request. The caller holds mu.
+func (r *Runner) ready(ctx context.Context) error {
 	if r.replica == nil {
 		return agents.ErrNotLeading // triggers are not loaded yet
 	}
-	if err := r.load(ctx, r.replica); err != nil {
-		return err
-	}
+	return r.load(ctx, r.replica)
+}
+
+// takeFile handles a file that an agent reported, and commits its entry in the node's record, if any,
+// together with the session. The agent retries on CodeUnavailable. The caller holds mu.
+func (r *Runner) takeFile(ctx context.Context, f futago.FileFound, entry *record.Doc) error {
 	// The agent is authorised for its node, but the trigger may not cover that node.
 	if !slices.ContainsFunc((*r.watches.Load())[f.Facility], func(w futago.FileWatch) bool { return w.Trigger == f.Trigger }) {
 		return futago.Errorf(futago.CodeNotFound, "no trigger %q watches files on node %s", f.Trigger, f.Facility)
 	}
 	if r.disabled[f.Trigger] != nil {
-		return r.noteIgnored(ctx, &f)
+		err := r.noteIgnored(ctx, &f)
+		if err != nil || entry == nil {
+			return err
+		}
+		return r.writeProgress(ctx, record.Batch{Writes: []record.Doc{*entry}})
 	}
 	a := r.active[f.Trigger]
 	handled, err := r.replica.Store.FileMark(ctx, f.Trigger, f.Journal)
@@ -45,7 +51,7 @@ func (r *Runner) FileFound(ctx context.Context, f futago.FileFound) error {
 	if err := cmp.Or(r.noteBacklog(ctx, &f, err), err); err != nil {
 		return err
 	}
-	err = r.commit(ctx, a, step, &command.FileMark{Journal: f.Journal, Number: f.Number})
+	err = r.commit(ctx, a, step, &command.FileMark{Journal: f.Journal, Number: f.Number, Consumed: entry})
 	r.invalidateOn(err)
 	if futago.CodeOf(err) == futago.CodeConflict {
 		err = futago.Errorf(futago.CodeUnavailable, "the trigger was changed meanwhile").WithAction("repeat this").Wrap(err)
@@ -89,6 +95,7 @@ func (r *Runner) updateWatches(x *repository.Index) {
 		}
 	}
 	if len(changed) > 0 { // an empty list would notify every agent
+		r.progressPruned = false
 		r.notify(changed...)
 	}
 }

@@ -47,6 +47,7 @@ type Runner struct {
 	allowance         patterns.Allowance
 	skips             map[string]*skips // by trigger
 	lagReported       time.Time
+	progressPruned    bool // since the watches last changed
 
 	watches atomic.Pointer[watches] // nil until the triggers are loaded
 	backlog atomic.Uint64
@@ -205,6 +206,9 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 	}
 	r.replica, r.loaded, r.active = replica, current, all
 	r.updateWatches(nodes)
+	if err := r.pruneProgress(ctx); err != nil {
+		return err
+	}
 	return r.forgetIgnored(ctx, replica)
 }
 

@@ -1,0 +1,107 @@
+// Package consumed is the replicated record of the files that a trigger has consumed on a node.
+//
+// One agent at a time holds a record. When the node moves, its new agent claims the record and
+// continues from it, and the leader rejects what the former holder still reports.
+package consumed
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"time"
+
+	"github.com/futago/futago"
+)
+
+// Paths of the agents' API.
+const (
+	ClaimPath  = "/agent/v1/watches/claim"
+	ReportPath = "/agent/v1/watches/report"
+)
+
+// Limits.
+const (
+	// MaxFiles is the size of a record: twice what may match a path, because hosts may have different files.
+	MaxFiles = 20_000
+	// MaxChanges is the number of files in a report.
+	MaxChanges     = 200
+	MaxReportBytes = 2 << 20
+)
+
+// Key identifies a watch.
+func Key(w futago.FileWatch) string {
+	doc, _ := json.Marshal(w) // plain fields
+	sum := sha256.Sum256(doc)
+	return hex.EncodeToString(sum[:16])
+}
+
+// File is one version of a file. It has no device number, because those differ between hosts.
+type File struct {
+	Size    int64 `json:"size"`
+	ModTime int64 `json:"mod_time"`
+	// Identity has the inode with its birth time, and the time of its last change.
+	Identity string `json:"identity,omitempty"`
+}
+
+// Claim asks for the record of a watch. Repeating it changes nothing.
+type Claim struct {
+	Watch futago.FileWatch `json:"watch"`
+	// Journal names the claimant.
+	Journal string    `json:"journal"`
+	Now     time.Time `json:"now"`
+}
+
+// Holder says who holds a record.
+type Holder struct {
+	Journal string `json:"journal"`
+	// Epoch counts the holders. It is 0 while there is no record.
+	Epoch uint64 `json:"epoch"`
+	// Since is when the record began, by its first holder's clock.
+	Since time.Time `json:"since"`
+}
+
+// Supersedes reports whether the record belongs to another journal.
+func (h Holder) Supersedes(journal string) bool { return h.Epoch > 0 && h.Journal != journal }
+
+// Record answers a [Claim].
+type Record struct {
+	Holder
+	Files map[string]File `json:"files,omitempty"`
+}
+
+// Report changes a record. It is answered with the [Holder], and has no effect if that supersedes it.
+type Report struct {
+	Watch   futago.FileWatch `json:"watch"`
+	Journal string           `json:"journal"`
+	// Found starts a session. Files then has only that file.
+	Found *futago.FileFound `json:"found,omitempty"`
+	Files map[string]File   `json:"files,omitempty"`
+	Gone  []string          `json:"gone,omitempty"`
+	// Skipped are files on a new host that are older than the record.
+	Skipped Skipped `json:"skipped,omitzero"`
+}
+
+// Skipped counts files, and names one of them.
+type Skipped struct {
+	Count   int    `json:"count"`
+	Example string `json:"example"`
+}
+
+const maxPath, maxName = 16 << 10, 512
+
+// Check refuses a report that is over the limits.
+func (r *Report) Check() error {
+	valid := r.Journal != "" && len(r.Journal) <= maxName && len(r.Files)+len(r.Gone) <= MaxChanges
+	for path, f := range r.Files {
+		valid = valid && path != "" && len(path) <= maxPath && len(f.Identity) <= maxName
+	}
+	if r.Found != nil {
+		_, listed := r.Files[r.Found.Path]
+		own := r.Found.Trigger == r.Watch.Trigger && r.Found.Facility == r.Watch.Facility && r.Found.Journal == r.Journal
+		valid = valid && listed && own && len(r.Files) == 1
+	}
+	if !valid {
+		return futago.Errorf(futago.CodeInvalid, "the report of a file watch is malformed or too large")
+	}
+	return nil
+}

@@ -1,0 +1,66 @@
+package serve
+
+import (
+	"context"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/manager/internal/leader"
+	"github.com/futago/futago/manager/internal/remote"
+)
+
+// serving returns the leader's tasks if an agent serves a node, or with formerly if it did.
+func (s Agents) serving(a futago.Agent, node futago.FacilityID, formerly bool) (*leader.Term, error) {
+	term := s.Term()
+	if term == nil {
+		return nil, s.notLeading()
+	}
+	current, former, err := term.Served(a)
+	if err != nil {
+		return nil, err
+	}
+	if slices.Contains(current, node) || formerly && slices.Contains(former, node) {
+		return term, nil
+	}
+	return nil, futago.Errorf(futago.CodeForbidden, "agent %s does not serve node %.64q", a.Name, node).WithAction("see futago agents for what it serves")
+}
+
+func (s Agents) ClaimFiles(ctx context.Context, a futago.Agent, c consumed.Claim) (consumed.Record, error) {
+	if err := (&consumed.Report{Journal: c.Journal}).Check(); err != nil {
+		return consumed.Record{}, err
+	}
+	term, err := s.serving(a, c.Watch.Facility, false)
+	if err != nil {
+		return consumed.Record{}, err
+	}
+	return term.Triggers.ClaimFiles(ctx, c)
+}
+
+func (s Agents) ReportFiles(ctx context.Context, a futago.Agent, r consumed.Report) (consumed.Holder, error) {
+	if err := r.Check(); err != nil {
+		return consumed.Holder{}, err
+	}
+	term, err := s.serving(a, r.Watch.Facility, true)
+	if err != nil {
+		return consumed.Holder{}, err
+	}
+	return term.Triggers.ReportFiles(ctx, a.Name, r)
+}
+
+func (s Agents) ClaimLog(ctx context.Context, a futago.Agent, c monitoring.LogClaim) (monitoring.LogProgress, error) {
+	term, err := s.serving(a, c.Node, false)
+	if err != nil {
+		return monitoring.LogProgress{}, err
+	}
+	return term.Monitors.ClaimLog(ctx, a, c)
+}
+
+func (s Agents) AttachedRuns(ctx context.Context) ([]string, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	return remote.Attached(ctx, replica)
+}

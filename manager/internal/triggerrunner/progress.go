@@ -1,0 +1,175 @@
+package triggerrunner
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/triggers"
+)
+
+const (
+	// holders has the holder of each record, by the key of its watch.
+	holders record.Class[consumed.Holder] = "file watch"
+	// consumedFiles has the records' files, by that key followed by the path.
+	consumedFiles record.Class[consumed.File] = "consumed file"
+)
+
+// ClaimFiles makes an agent the holder of a record, and returns it. Below cluster version 5 there is none.
+func (r *Runner) ClaimFiles(ctx context.Context, c consumed.Claim) (rec consumed.Record, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if err := r.ready(ctx); err != nil {
+		return rec, err
+	}
+	watched := slices.Contains((*r.watches.Load())[c.Watch.Facility], c.Watch)
+	if !watched || r.replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+		return rec, nil
+	}
+	key := consumed.Key(c.Watch)
+	rec.Holder, _, err = holders.Get(ctx, r.replica.Records(), key)
+	if err != nil {
+		return rec, err
+	}
+	if rec.Journal != c.Journal {
+		rec.Holder = consumed.Holder{Journal: c.Journal, Epoch: rec.Epoch + 1, Since: cmp.Or(rec.Since, c.Now.UTC())}
+		var b record.Batch
+		if err := holders.Put(&b, key, rec.Holder); err != nil {
+			return rec, err
+		}
+		if err := r.writeProgress(ctx, b); err != nil {
+			return rec, err
+		}
+	}
+	rec.Files, err = r.filesOf(ctx, key)
+	return rec, err
+}
+
+func (r *Runner) filesOf(ctx context.Context, key string) (map[string]consumed.File, error) {
+	within := record.Prefix(key)
+	within.Limit = 2 * consumed.MaxFiles // the holder deletes the excess
+	docs, err := r.replica.Records().Scan(ctx, string(consumedFiles), within)
+	if err != nil {
+		return nil, err
+	}
+	files := make(map[string]consumed.File, len(docs))
+	for _, d := range docs {
+		var f consumed.File
+		if err := json.Unmarshal(d.Value, &f); err != nil {
+			return nil, err
+		}
+		files[d.Name[len(key):]] = f
+	}
+	return files, nil
+}
+
+// ReportFiles commits an agent's report, unless another agent holds the record.
+func (r *Runner) ReportFiles(ctx context.Context, agent string, in consumed.Report) (holder consumed.Holder, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if err := r.ready(ctx); err != nil {
+		return holder, err
+	}
+	key := consumed.Key(in.Watch)
+	holder, recorded, err := holders.Get(ctx, r.replica.Records(), key)
+	switch {
+	case err != nil, holder.Supersedes(in.Journal), !recorded && in.Found == nil:
+		return holder, err
+	case !recorded:
+		return holder, r.takeFile(ctx, *in.Found, nil)
+	}
+	var b record.Batch
+	for path, f := range in.Files {
+		if err := consumedFiles.Put(&b, key+path, f); err != nil {
+			return holder, err
+		}
+	}
+	if in.Found != nil {
+		return holder, r.takeFile(ctx, *in.Found, &b.Writes[0])
+	}
+	for _, path := range in.Gone {
+		consumedFiles.Delete(&b, key+path)
+	}
+	if in.Skipped.Count > 0 {
+		skipped := finding.FilesSkipped.New(in.Watch.Trigger, in.Watch.Facility, agent, in.Skipped.Count, in.Skipped.Example)
+		b.Events = []record.Event{{Topic: triggers.Topic, Severity: futago.SeverityWarning, Message: fact.Text(skipped)}}
+	}
+	return holder, r.writeProgress(ctx, b)
+}
+
+// writeProgress commits changes of records. The caller holds mu.
+func (r *Runner) writeProgress(ctx context.Context, changes record.Batch) error {
+	log := r.env.RecordLog(r.replica)
+	b, err := record.Begin(ctx, log, string(holders))
+	if err != nil {
+		return err
+	}
+	b.Writes = changes.Writes
+	b.Events = changes.Events
+	err = log.Write(ctx, b)
+	if futago.CodeOf(err) == futago.CodeConflict { // with an earlier attempt
+		return futago.Errorf(futago.CodeUnavailable, "the report may not have been committed").Wrap(err).WithAction("retry")
+	}
+	return err
+}
+
+// pruneProgress deletes the records of watches that have ended. The caller holds mu.
+func (r *Runner) pruneProgress(ctx context.Context) error {
+	if r.progressPruned {
+		return nil
+	}
+	docs, err := r.replica.Records().Scan(ctx, string(holders), record.Range{})
+	if err != nil {
+		return err
+	}
+	watched := map[string]bool{}
+	for _, list := range *r.watches.Load() {
+		for _, w := range list {
+			watched[consumed.Key(w)] = true
+		}
+	}
+	var ended []string
+	for _, d := range docs {
+		if !watched[d.Name] {
+			ended = append(ended, d.Name)
+		}
+	}
+	err = r.deleteProgress(ctx, ended...)
+	r.progressPruned = err == nil
+	return err
+}
+
+// deleteProgress deletes each holder after its files, so that an interruption leaves no orphans.
+func (r *Runner) deleteProgress(ctx context.Context, keys ...string) error {
+	var b record.Batch
+	for _, key := range keys {
+		_, recorded, err := holders.Get(ctx, r.replica.Records(), key)
+		if err != nil {
+			return err
+		}
+		files, err := r.replica.Records().Scan(ctx, string(consumedFiles), record.Prefix(key))
+		if err != nil {
+			return err
+		}
+		for _, f := range files {
+			consumedFiles.Delete(&b, f.Name)
+		}
+		if recorded {
+			holders.Delete(&b, key)
+		}
+	}
+	for part := range slices.Chunk(b.Writes, consumed.MaxChanges) {
+		if err := r.writeProgress(ctx, record.Batch{Writes: part}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
