@@ -31,9 +31,11 @@ func (a *API) maintenanceOperations(api huma.API) {
 			"The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. " +
 			"It is refused while the other manager is in maintenance.",
 	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *putInput) (*body[futago.Maintenance], error) {
+		warn := a.noteInterruptions(ctx, futago.MemberID(in.Member))
 		m, err := a.o.Backend.PutMaintenance(ctx, who, futago.Maintenance{
 			Member: futago.MemberID(in.Member), Until: in.Body.Until, Reason: in.Body.Reason,
 		}, in.Body.Force)
+		warn(err)
 		return &body[futago.Maintenance]{m}, err
 	})
 	change(a, api, huma.Operation{

@@ -53,6 +53,9 @@ func (a *API) statusOperations(api huma.API) {
 		OperationID: "switch", Method: http.MethodPost, Path: "/api/v1/switch", Tags: []string{"cluster"}, Summary: "Transfer leadership",
 		Description: "The other manager becomes the leader. The request is rejected if it has not caught up.",
 	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, _ *struct{}) (*nothing, error) {
-		return nil, a.o.Backend.SwitchLeader(ctx, who)
+		warn := a.noteInterruptions(ctx, a.o.Backend.Member())
+		err := a.o.Backend.SwitchLeader(ctx, who)
+		warn(err)
+		return nil, err
 	})
 }

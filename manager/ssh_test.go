@@ -73,6 +73,9 @@ func TestSSH_Runs(t *testing.T) {
 	s.ends(at, s.remoteRun(at, httpapi.NewRuns{Command: `cat; pwd; printf %s "$V" >&2; exit 3`, Directory: dir, Env: map[string]string{"V": value}}), ended, "3|"+dir+"\n|"+value+"|")
 	s.ends(at, s.remoteRun(at, httpapi.NewRuns{Command: "true", Directory: dir + "/none"}), refused, dir+"/none")
 	s.ends(at, s.remoteRun(at, httpapi.NewRuns{Command: "seq 500000"}), ended, "\n500000\n|")
+	s.ends(at, s.remoteRun(at, httpapi.NewRuns{Command: "exit 143"}), ended, "143|")
+	const flood = `head -c 100000000 /dev/zero; [ $(du -sm $(dirname $(readlink /proc/$$/fd/2)) | cut -f1) -le 49 ] && echo capped`
+	s.ends(at, s.remoteRun(at, httpapi.NewRuns{Command: flood}), ended, "capped\n|")
 	s.ends(at, s.remoteJob(at, `{name: V, type: secret, value: 'p w'}`, `run: {command: "echo {{V}}"}`), ended, "0|********\n|")
 	for run, want := range map[string]string{
 		`command: "echo up; sleep 60"`:                                          "SIGTERM",
@@ -92,10 +95,22 @@ func TestSSH_Runs(t *testing.T) {
 	s.awaitReply(at, "/sessions?limit=1", session+`.*"status":"normal"`)
 	c.arrived(content)
 
-	run := s.remoteRun(at, httpapi.NewRuns{Directory: dir, Script: "#!/bin/bash\r\nprintf %s $0 >>starts; [[ 1 ]] && echo up\r\nwhile [ -e $0 -a -e starts ]; do sleep .1; done\r\n"})
+	run := s.remoteRun(at, httpapi.NewRuns{Directory: dir, Script: "#!/bin/bash\r\nprintf %s $0 >>starts; [[ 1 ]] && echo up\r\nwhile [ -e $0 -a -e starts -a ! -e go ]; do sleep .1; done; echo down; exit 7\r\n"})
 	s.prints(at, run, 0, "up\n")
+	const await = "echo up; while [ -e starts -a ! -e go ]; do sleep .1; done"
+	secret := s.remoteJob(at, `{name: V, type: secret, value: 'p w'}`, fmt.Sprintf(`run: {command: ": {{V}}; cd %s; %s"}`, dir, await))
+	vanishing := s.remoteRun(at, httpapi.NewRuns{Directory: dir, Command: await + "; kill -KILL $PPID"})
+	stopped := s.remoteRun(at, httpapi.NewRuns{Command: "echo up; sleep 60"})
+	for _, name := range []string{secret, vanishing, stopped} {
+		s.prints(at, name, 0, "up\n")
+	}
 	s.mustStop(at)
-	s.ends(at.Peer(), run, futago.RunStateIndeterminate, "up\n||the leader changed")
+	s.must(os.WriteFile(dir+"/go", nil, 0o600))
+	s.ends(at.Peer(), run, ended, "7|up\ndown\n||")
+	s.ends(at.Peer(), secret, futago.RunStateIndeterminate, "up\n||the leader changed")
+	s.rest(at.Peer(), 204, "POST", "/runs/"+stopped+"/stop", "{}")
+	s.ends(at.Peer(), stopped, ended, "SIGTERM|up\n|")
+	s.ends(at.Peer(), vanishing, futago.RunStateIndeterminate, "up\n||the process has vanished")
 	s.require("one start, and the script's removal", func() error {
 		script, _ := os.ReadFile(dir + "/starts")
 		if _, err := os.Stat(string(script)); err == nil || bytes.Count(script, []byte("futago-")) != 1 {

@@ -18,6 +18,8 @@ type session struct {
 	Shell    string `json:"shell,omitempty"`
 	Command  string `json:"command,omitempty"`
 	Script   string `json:"script,omitempty"` // a temporary file on the node
+	// Directory holds the output and status of a run over SSH that is detached from its session.
+	Directory string `json:"directory,omitzero" since:"5"`
 	// Output is a checkpoint of stdout and stderr.
 	Output [2]futago.Output `json:"output,omitzero"`
 }

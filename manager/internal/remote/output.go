@@ -28,13 +28,15 @@ type stream struct {
 	masker    *runoutput.Masker
 	search    *runoutput.Search
 	published uint64
+	patterns  map[string]string
 }
 
 func newOutput(saved [2]futago.Output, secrets []string, patterns map[string]string) *output {
 	o := &output{}
-	for i, search := range []*runoutput.Search{runoutput.NewSearch(patterns), runoutput.NewSearch(nil)} {
+	for i, sought := range []map[string]string{patterns, nil} {
+		search := runoutput.NewSearch(sought)
 		search.Add(saved[i].Tail)
-		o.streams[i] = stream{saved[i], o, runoutput.NewMasker(secrets), search, saved[i].Size}
+		o.streams[i] = stream{saved[i], o, runoutput.NewMasker(secrets), search, saved[i].Size, sought}
 	}
 	return o
 }
@@ -47,6 +49,19 @@ func (s *stream) Write(p []byte) (int, error) {
 	defer s.of.mu.Unlock()
 	s.add(s.masker.Next(p, false))
 	return len(p), nil
+}
+
+// seek sets the offset of the next byte. Going back discards a checkpoint, whose bytes are read again.
+func (s *stream) seek(offset uint64) {
+	s.of.mu.Lock()
+	defer s.of.mu.Unlock()
+	if offset < s.Size {
+		s.search = runoutput.NewSearch(s.patterns)
+		s.published = offset
+	}
+	if offset != s.Size {
+		s.Output = futago.Output{Size: offset}
+	}
 }
 
 // add never overwrites bytes, so slices of Tail can be shared.

@@ -63,12 +63,10 @@ func (h *sshHost) open(ctx context.Context, o *futago.RunOrder) (err error) {
 		return err
 	}
 	needsShell := o.Script+o.Directory+o.StopCommand != "" || o.Task != nil || strings.Contains(o.Command, "FUTAGO_")
-	h.preamble = "cd -- " + quote(cmp.Or(o.Directory, ".")) + " 2>&1 || exit\n"
-	for name, value := range o.Env {
+	for name := range o.Env {
 		if !variableName.MatchString(name) {
 			return fmt.Errorf("%q is not a valid name for a shell variable", name)
 		}
-		h.preamble += "export " + name + "=" + quote(value) + "\n"
 		needsShell = needsShell || !strings.HasPrefix(name, "FUTAGO_")
 	}
 	if h.bare && needsShell {
@@ -77,8 +75,21 @@ func (h *sshHost) open(ctx context.Context, o *futago.RunOrder) (err error) {
 	if o.Script != "" {
 		h.session.Script = "/tmp/futago-" + rand.Text()
 	}
+	h.preamble = preambleOf(o, h.session)
 	h.client, err = dialSSH(ctx, &h.node)
 	return err
+}
+
+// preambleOf takes an order that open has accepted.
+func preambleOf(o *futago.RunOrder, s *session) string {
+	lines := []string{"cd -- " + quote(cmp.Or(o.Directory, ".")) + " 2>&1 || exit"}
+	for name, value := range o.Env {
+		lines = append(lines, "export "+name+"="+quote(value))
+	}
+	if s.Script != "" {
+		lines = append(lines, "export FUTAGO_SCRIPT="+s.Script)
+	}
+	return strings.Join(lines, "\n") + "\n"
 }
 
 func (h *sshHost) start(ctx context.Context, o *futago.RunOrder) error {
@@ -88,18 +99,9 @@ func (h *sshHost) start(ctx context.Context, o *futago.RunOrder) error {
 	if h.bare {
 		return h.exec(o.Command)
 	}
-	line, shell := o.Command, "/bin/sh"
-	if o.Script != "" {
-		text, interpreter := unixscript.Native(o.Script)
-		if _, err := h.upload(ctx, "/tmp", file{Name: path.Base(h.session.Script), Size: int64(len(text)), Mode: 0o600}, strings.NewReader(text)); err != nil {
-			return err
-		}
-		h.preamble += "export FUTAGO_SCRIPT=" + h.session.Script + "\n"
-		line = cmp.Or(o.Command, interpreter, shell) + ` "$FUTAGO_SCRIPT"`
-	}
-	command := unixscript.Through("exec "+shell, line)
-	if o.Login {
-		command = `exec "$SHELL" -l -c ` + quote(line)
+	command, err := h.command(ctx, o)
+	if err != nil {
+		return err
 	}
 	if err := h.startShell(); err != nil {
 		return err
@@ -107,6 +109,23 @@ func (h *sshHost) start(ctx context.Context, o *futago.RunOrder) error {
 	// The braces keep sh from running a truncated line. After an error, wait finds out.
 	_, _ = fmt.Fprintf(h.channel, "{ %s </dev/null; }\n", command)
 	return nil
+}
+
+// command uploads the order's script, and returns the line for sh that runs the order.
+func (h *sshHost) command(ctx context.Context, o *futago.RunOrder) (string, error) {
+	line, shell := o.Command, "/bin/sh"
+	if o.Script != "" {
+		text, interpreter := unixscript.Native(o.Script)
+		if _, err := h.upload(ctx, "/tmp", file{Name: path.Base(h.session.Script), Size: int64(len(text)), Mode: 0o600}, strings.NewReader(text)); err != nil {
+			return "", err
+		}
+		line = cmp.Or(o.Command, interpreter, shell) + ` "$FUTAGO_SCRIPT"`
+	}
+	command := unixscript.Through("exec "+shell, line)
+	if o.Login {
+		command = `exec "$SHELL" -l -c ` + quote(line)
+	}
+	return command, nil
 }
 
 // exec fails only if the server certainly did not run the line.
@@ -236,8 +255,14 @@ func (h *sshHost) upload(ctx context.Context, directory string, f file, content 
 func (h *sshHost) release(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, sshTimeout)
 	defer cancel()
-	remove := func() error { return h.run(ctx, "rm -f "+quote(h.session.Script), nil) }
-	if h.session.Script == "" || h.client != nil && remove() == nil {
+	var paths []string
+	for _, p := range []string{h.session.Script, h.session.Directory} {
+		if p != "" {
+			paths = append(paths, quote(p))
+		}
+	}
+	remove := func() error { return h.run(ctx, "rm -rf "+strings.Join(paths, " "), nil) }
+	if len(paths) == 0 || h.client != nil && remove() == nil {
 		return nil
 	}
 	h.close()

@@ -61,6 +61,7 @@ func (w *worker) work(ctx context.Context) (err error) {
 		defer w.host.close()
 	}
 	unusable = cmp.Or(unusable, w.load(&run))
+	w.detach()
 	w.outputs.Store(w.name, w.out)
 	defer w.outputs.Delete(w.name)
 	defer w.out.close()
@@ -79,7 +80,9 @@ func (w *worker) work(ctx context.Context) (err error) {
 	default:
 		w.began = run.GrantedAt
 		result := w.supervise(ctx)
-		note(&result, "output from the time of the failover may be missing")
+		if !w.session.detached() {
+			note(&result, "output from the time of the failover may be missing")
+		}
 		err = w.end(ctx, result)
 	}
 	if err != nil {
