@@ -49,10 +49,11 @@ func Check(ctx context.Context, c config.Agent, report func(Step)) error {
 	if len(managers) == 0 {
 		managers = id.Managers()
 	}
-	for i := 0; i < len(managers); i++ { // a standby may name one that is not among them
-		if k.manager(ctx, managers[i]); k.named != "" && !slices.Contains(managers, k.named) {
-			managers = append(slices.Clip(managers), k.named)
-		}
+	for _, manager := range managers {
+		k.manager(ctx, manager)
+	}
+	if k.leader == "" && k.named != "" && !slices.Contains(managers, k.named) {
+		k.manager(ctx, k.named) // the leader's own address, which a standby has named
 	}
 	if k.leader == "" {
 		if k.failed == nil {
@@ -303,4 +304,5 @@ func (k *check) awake(ctx context.Context, s Status, running bool) {
 		}
 		return fmt.Sprintf("the agent polls when a datagram arrives on UDP port %d; allow it from the managers", s.AwakePort), nil
 	})
+	k.report(Step{Name: "awake", Detail: "tested only from this host, not from the leader: a firewall may still drop it", note: true})
 }

@@ -102,11 +102,12 @@ func (c *Controller) links() (p link.Probe) {
 			p.Addresses = append(p.Addresses, a)
 		}
 	}
-	for _, a := range c.cfg.Floating.Addresses {
-		p.Addresses = append(p.Addresses, a.Addr())
-	}
 	if i := c.cfg.Floating.Interface; i != "" {
 		p.Interfaces = append(p.Interfaces, i)
+		return p // the addresses may be routed to it from another network
+	}
+	for _, a := range c.cfg.Floating.Addresses {
+		p.Addresses = append(p.Addresses, a.Addr())
 	}
 	return p
 }

@@ -118,9 +118,10 @@ func (a *API) visitorOf(r *http.Request) (caller, error) {
 
 func (a *API) handler() http.Handler {
 	r := chi.NewRouter()
-	r.Use(amErrors, a.observe, a.recoverer, secureHeaders, middleware.GetHead)
+	r.Use(a.unproxy, amErrors, a.observe, a.recoverer, secureHeaders, middleware.GetHead)
 	r.Get("/healthz", health)
 	r.Get("/readyz", a.ready)
+	r.Get("/leaderz", a.readyToLead)
 	r.Get("/openapi.json", a.spec.serve(document.serveJSON))
 	r.Get("/openapi.yaml", a.spec.serve(document.serveYAML))
 	if a.o.Join != nil {

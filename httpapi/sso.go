@@ -148,9 +148,9 @@ func setAttempt(w http.ResponseWriter, value string, maxAge int) {
 	http.SetCookie(w, &http.Cookie{Name: attemptCookie, Value: value, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteLaxMode, MaxAge: maxAge})
 }
 
-// attemptOf trusts the Host header, because the provider accepts only registered redirect URIs.
+// attemptOf may use the Host header, because the provider accepts only registered redirect URIs.
 func attemptOf(r *http.Request, seed string) sso.Attempt {
-	return sso.Attempt{Seed: seed, RedirectURL: "https://" + r.Host + sso.CallbackPath}
+	return sso.Attempt{Seed: seed, RedirectURL: "https://" + consoleHost(r) + sso.CallbackPath}
 }
 
 // Start implements [sso.Browser].

@@ -23,7 +23,7 @@ func (m *Manager) openAgents() (err error) {
 		return err
 	}
 	m.agents = agents.New(agents.Options{
-		Index: roster{m}, Runs: orders{service{m}}, Managers: m.apiAddresses, Report: m.reports.report, Logger: m.log, Now: m.now,
+		Index: roster{m}, Runs: orders{service{m}}, Managers: func() []string { return announcedAddresses(m) }, Report: m.reports.report, Logger: m.log, Now: m.now,
 		Count: func() int {
 			if s, err := m.session(); err == nil {
 				return s.machine.Enrolled()

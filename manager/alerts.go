@@ -1,6 +1,9 @@
 package manager
 
 import (
+	"cmp"
+	"context"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/futago/futago/manager/internal/alerting"
@@ -11,7 +14,8 @@ const sessionKeyPurpose = "console sessions"
 
 func (m *Manager) courier() alerting.Courier {
 	return alerting.Courier{Keys: m.dir.Keys(), Sender: m.sender(), Replica: m.taskEnv().Replica, LinkKey: m.dir.Keys().Derive(sessionKeyPurpose), Now: m.now, Console: func() string {
-		return consoleURL(&m.cfg, m.dir.Node().Members[m.node.Member].API, m.acting())
+		outside := clusterService{m}.Endpoint(context.Background()).LinkBase()
+		return cmp.Or(outside, consoleURL(&m.cfg, m.dir.Node().Members[m.node.Member].API, m.acting()))
 	}}
 }
 

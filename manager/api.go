@@ -63,7 +63,7 @@ func (m *Manager) listenAPI(ctx context.Context) (_ *apiServer, err error) {
 	}
 	// Agents show a certificate. Browsers have none of this CA, and so ask nobody for one.
 	serving.ClientAuth, serving.ClientCAs = tls.RequestClientCert, m.agentCA.Pool()
-	serving.GetCertificate = newSiteCertificates(m).get
+	selectCertificates(m, serving)
 	m.dir.Keys().ShareSessions(serving, m.now)
 	errLog := slog.NewLogLogger(a.log.Handler(), slog.LevelDebug) // handshakes of scanners
 	a.server = &http.Server{

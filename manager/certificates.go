@@ -20,7 +20,7 @@ type siteCertificates struct {
 
 func newSiteCertificates(m *Manager) *siteCertificates {
 	s := &siteCertificates{m: m}
-	s.view = task.Watch(s.loadAll, task.Class(access.Certificates.Class))
+	s.view = task.Watch(s.loadAll, task.Class(access.Certificates.Class), m.endpoint)
 	return s
 }
 
@@ -59,7 +59,15 @@ func (s *siteCertificates) current(ctx context.Context) []siteCertificate {
 }
 
 func (s *siteCertificates) loadAll(ctx context.Context, r *task.Replica, before []siteCertificate) (loaded []siteCertificate, _ error) {
+	endpoint, err := s.m.endpoint.Get(ctx, r)
+	if err != nil {
+		return nil, err
+	}
 	all, err := access.Certificates.All(ctx, r.Records())
+	names, _ := endpoint.Hosts()
+	if len(names) > 0 {
+		all = append(all, access.Certificate{Name: access.Endpoints.Name, DNSNames: names})
+	}
 	for _, c := range all {
 		if one, err := s.load(c, before); err != nil {
 			s.m.log.Warn("a certificate cannot be used", "certificate", c.Name, "err", err)

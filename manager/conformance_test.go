@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/test/tier"
 )
@@ -27,6 +26,7 @@ var conformanceSamples = map[string]string{
 	"directories":        `{"name":"x","urls":["ldaps://127.0.0.1:1"],"bind_dn":"cn=a","bind_password":"secret#","base_dn":"dc=a","groups":[{"dn":"cn=o","role":"viewer"}]}`,
 	"oidc-providers":     `{"name":"x","issuer":"https://127.0.0.1:1","skip_test":true,"client_id":"i","client_secret":"secret#","groups":[{"name":"g","role":"viewer"}]}`,
 	"certificates":       `{"name":"x","dns_names":["c#.test"]}`,
+	"endpoints":          `{"name":"default","console_url":"https://c#.test"}`,
 	"tzdata-releases":    `{"name":"iana","version":"209#a","zones":"UEsFBgAAAAAAAAAAAAAAAAAAAAAAAA=="}`,
 	"retention-policies": `{"name":"default","events":{"days":40#}}`,
 	"backup-schedules":   `{"name":"x","disabled":true,"directory":"$DIR","every":"24h","passphrase":"a long passphrase #"}`,
@@ -97,7 +97,7 @@ func TestEveryKindConforms(t *testing.T) {
 			c.name = cmp.Or(c.name, "x")
 			c.path += "/" + c.name
 		}
-		c.check(t, k != kinds.Users && k != retention.Policies && info.Only == "")
+		c.check(t, k != kinds.Users && info.Limit != 1 && info.Only == "")
 	}
 	standby := remote{leader.s, leader.at.Peer(), leader.authorization}
 	named := func(plural, name string) string {

@@ -52,7 +52,7 @@ func (s service) IssueAgentToken(ctx context.Context, t futago.AgentToken) (_ st
 	if err != nil {
 		return "", err
 	}
-	return enrol.Token{Managers: s.m.apiAddresses(), Pin: s.m.dir.Keys().Pin(), Grant: grant, CASum: fmt.Sprintf("%x", sha256.Sum256(s.m.dir.Keys().CACertPEM()))}.Encode()
+	return enrol.Token{Managers: agentAddresses(ctx, s.m), Pin: s.m.dir.Keys().Pin(), Grant: grant, CASum: fmt.Sprintf("%x", sha256.Sum256(s.m.dir.Keys().CACertPEM()))}.Encode()
 }
 
 func (s service) EnrolAgent(ctx context.Context, e futago.Enrolment) (futago.Enrolled, error) {
@@ -105,5 +105,5 @@ func (s service) certify(ctx context.Context, key cluster.AgentKey, token *futag
 		}
 	}
 	cert, err := s.m.agentCA.Sign(key, a.ID, now, a.ExpiresAt)
-	return futago.Enrolled{ID: a.ID, Certificate: cert, CA: string(s.m.dir.Keys().CACertPEM()), Managers: s.m.apiAddresses()}, err
+	return futago.Enrolled{ID: a.ID, Certificate: cert, CA: string(s.m.dir.Keys().CACertPEM()), Managers: agentAddresses(ctx, s.m)}, err
 }

@@ -33,6 +33,7 @@ import (
 	"github.com/futago/futago/manager/internal/clock"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/serve"
+	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/transfer"
 	"github.com/futago/futago/memlimit"
 	"github.com/futago/futago/raftfsm"
@@ -74,6 +75,7 @@ type Manager struct {
 	reports   *reporter
 	trail     *access.Trail
 	services  *serve.Services
+	endpoint  *task.View[*access.Endpoint]
 
 	space         spaceState
 	editing       chan struct{} // held during a change of configuration
@@ -134,6 +136,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 		cfg: o.Config, log: o.Logger, registry: o.Registry, startedAt: o.Now(),
 		state: stateStarting, closing: make(chan struct{}), budget: catalog.NewBudget(memlimit.Capacity(private.Key{})), editing: make(chan struct{}, 1),
 	}
+	m.endpoint = watchEndpoint()
 	m.clock = newClock(m, o.Now)
 	m.now, m.room.apply = m.clock.Now, o.Agents
 	defer func() {

@@ -13,7 +13,7 @@ const tries = 4
 
 // retry repeats a request while its failure may pass. The standby's referral does not hide why the leader failed.
 func retry(ctx context.Context, up *uplink.Uplink, request func() error) (failure error) {
-	for n := range tries {
+	for n := range max(tries, len(up.Managers())+2) { // a standby may name an address that is out of reach
 		err := request()
 		if !uplink.Passing(err) {
 			return err
@@ -24,7 +24,7 @@ func retry(ctx context.Context, up *uplink.Uplink, request func() error) (failur
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
-		case <-time.After(up.Pause(n)):
+		case <-time.After(up.Pause(min(n, tries-1))):
 		}
 	}
 	return failure

@@ -225,6 +225,9 @@ func (u *Uplink) try(ctx context.Context, r *request) error {
 	if (Passing(err) || futago.CodeOf(err) == futago.CodeUnauthorized) && ctx.Err() == nil {
 		u.turn(manager, leader)
 	}
+	if leader != "" && !slices.Contains(u.Managers(), leader) {
+		u.Close() // a balancer may send the next connection to the leader
+	}
 	if futago.CodeOf(err) == futago.CodeUnauthorized {
 		u.Anew()
 	}

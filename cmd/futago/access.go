@@ -15,12 +15,13 @@ import (
 )
 
 type accessCmds struct {
-	Role        kindCmd[access.Role] `cmd:"" aliases:"roles" set:"kind=role" help:"Define roles that are limited to scopes, job units and OS users."`
-	Directory   directoryCmd         `cmd:"" aliases:"directories" set:"kind=directory" help:"Let LDAP or Active Directory users sign in."`
-	OIDC        oidcCmd              `cmd:"" name:"oidc" set:"kind=provider" help:"Let users sign in through an OpenID Connect provider (single sign-on)."`
-	Certificate certificateCmd       `cmd:"" aliases:"certificates" set:"kind=certificate" help:"Serve the console and API with your own certificate or DNS names."`
-	Key         keyCmd               `cmd:"" help:"Rotate the key that seals secrets."`
-	Audit       auditCmd             `cmd:"" help:"List changes, sign-ins and refused requests."`
+	Role        kindCmd[access.Role]     `cmd:"" aliases:"roles" set:"kind=role" help:"Define roles that are limited to scopes, job units and OS users."`
+	Directory   directoryCmd             `cmd:"" aliases:"directories" set:"kind=directory" help:"Let LDAP or Active Directory users sign in."`
+	OIDC        oidcCmd                  `cmd:"" name:"oidc" set:"kind=provider" help:"Let users sign in through an OpenID Connect provider (single sign-on)."`
+	Certificate certificateCmd           `cmd:"" aliases:"certificates" set:"kind=certificate" help:"Serve the console and API with your own certificate or DNS names."`
+	Endpoint    kindCmd[access.Endpoint] `cmd:"" aliases:"endpoints" set:"kind=endpoint" help:"Set the cluster's outside addresses and trusted proxies."`
+	Key         keyCmd                   `cmd:"" help:"Rotate the key that seals secrets."`
+	Audit       auditCmd                 `cmd:"" help:"List changes, sign-ins and refused requests."`
 }
 
 type certificateCmd struct {

@@ -25,7 +25,7 @@ var helpGroups = [][2]string{
 	{"Notify", "alert route channel silence dependency"},
 	{"Run jobs", "run runs job session trigger calendar tzdata winrm"},
 	{"Fail over", "group lb fence fence-device sambamon nfsmon"},
-	{"Access", "user token role directory oidc certificate key audit"},
+	{"Access", "user token role directory oidc certificate endpoint key audit"},
 	{"Operate", "status timeline why what-if switch maintenance drill purge clock"},
 	{"Back up", "backup backup-schedule restore retention"},
 	{"Repair", "diag references safe-mode recover verify seize replay"},

@@ -35,7 +35,7 @@ type formBody struct {
 
 // OffersNew reports whether the page has the button that creates an object. There is only one retention policy.
 func (b formBody) OffersNew() bool {
-	return b.Writes && b.List != nil && (b.List.Empty || b.Plural != retention.Policies.Plural)
+	return b.Writes && b.List != nil && (b.List.Empty || b.Plural != retention.Policies.Plural && b.Plural != "endpoints")
 }
 
 // formData is what the scripts get.

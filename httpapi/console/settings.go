@@ -19,6 +19,7 @@ var settings = []setting{
 	{"Access", "directories", "Directories", "Sign-in through LDAP or Active Directory.", ""},
 	{"Access", "oidc-providers", "Single sign-on", "Sign-in through an OpenID Connect provider.", ""},
 	{"Access", "certificates", "Certificates", "Further DNS names and certificates of the console and the API.", ""},
+	{"Access", "endpoints", "Endpoint", "Outside addresses and trusted proxies.", ""},
 	{"Access", "displays", "Displays", "Walls and status pages that open by a link, without a sign-in.", ""},
 	{"System", "fence-devices", "Fence devices", "BMCs, hypervisors and cloud APIs that can power off a manager's host.", ""},
 	{"System", "backup-schedules", "Backup schedules", "Regular backups to a directory of the leader's host.", ""},

@@ -100,6 +100,9 @@ func (c *enrolCmd) Run(e *Env) error {
 	if err != nil {
 		return err
 	}
+	if c.Token, err = redirected(c.Token, cfg.Managers); err != nil {
+		return err
+	}
 	enrolment := identity.Enrolment{Dir: cfg.DataDir, Token: c.Token, Name: c.Name, HostNames: agent.HostNames(cfg), Proxy: proxy}
 	former, _ := identity.Load(cfg.DataDir) // a damaged one is replaced
 	if former != nil && !c.Force {

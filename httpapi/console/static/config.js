@@ -25,7 +25,7 @@
     const given = JSON.parse(query.get("new") || "{}");
     if (data.flow === "mail") given.name = await page.find(plural, "mail") ? undefined : "mail";
     return { ...{
-      channels: { language: document.documentElement.lang, time_zone: zone }, calendars: { time_zone: zone }, "retention-policies": { name: "default" },
+      channels: { language: document.documentElement.lang, time_zone: zone }, calendars: { time_zone: zone }, "retention-policies": { name: "default" }, endpoints: { name: "default" },
       "backup-schedules": { name: "daily", at: "02:30", time_zone: zone }, users: { role: ["viewer"] }, silences: { name: `silence-${Date.now().toString(36)}` },
     }[plural], ...given };
   }

@@ -55,6 +55,7 @@ func TestExamples(t *testing.T) {
 	examples(t, access.Directories)
 	examples(t, sso.Providers)
 	examples(t, access.Certificates)
+	examples(t, access.Endpoints)
 	examples(t, alert.Silences)
 	examples(t, alert.Dependencies)
 	examples(t, kinds.Guests)

@@ -34,6 +34,7 @@ var All = []resource.Kind{
 	access.Directories,
 	sso.Providers,
 	access.Certificates,
+	access.Endpoints,
 	tzdata.Releases,
 	retention.Policies,
 	retention.BackupSchedules,

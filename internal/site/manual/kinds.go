@@ -9,7 +9,7 @@ var kindPages = map[string]string{
 	"routes": "alerts", "silences": "alerts", "dependencies": "alerts", "channels": "channels",
 	"triggers": "triggers", "calendars": "calendars", "groups": "groups", "guests": "guests", "fence-devices": "third-vote",
 	"displays": "console", "users": "access", "roles": "access", "directories": "access", "certificates": "access",
-	"backup-schedules": "backup", "retention-policies": "backup",
+	"backup-schedules": "backup", "retention-policies": "backup", "endpoints": "networks",
 }
 
 // About returns the address of the page about a kind of object.

@@ -205,6 +205,8 @@ type Cluster interface {
 	ClusterVersion() clusterversion.Version
 	// CutOff reports whether the accounts that this manager knows may be out of date.
 	CutOff() bool
+	// Endpoint returns the last known outside addresses and proxies, and never nil.
+	Endpoint(ctx context.Context) *access.Endpoint
 }
 
 // Accounts serves sign-ins and the audit trail.

@@ -56,7 +56,7 @@ func KindOf(c access.Change) (k resource.Kind, name string) {
 // aside are the kinds that affect no check, alert, notification or job of a node. An object of
 // them concerns only the nodes that it names.
 var aside = []resource.Kind{
-	kinds.Users, kinds.Tokens, access.Roles, access.Directories, access.Certificates, sso.Providers,
+	kinds.Users, kinds.Tokens, access.Roles, access.Directories, access.Certificates, access.Endpoints, sso.Providers,
 	retention.Policies, retention.BackupSchedules, fence.Devices, destination.Destinations,
 	templates.Templates, discovery.Discoveries, dashboard.Dashboards, display.Displays,
 }
