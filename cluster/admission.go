@@ -71,6 +71,8 @@ type Admission struct {
 	// onJoin is told the addresses of each member that joined.
 	onJoin func(futago.MemberID, Addresses)
 	mu     sync.Mutex // guards tokensFile
+
+	inheritance *inheritance
 }
 
 // NewAdmission serves the tokens kept in dir. onJoin may be nil.
@@ -142,7 +144,11 @@ func (a *Admission) Issue(m futago.MemberID, ttl time.Duration) (string, error) 
 	if err != nil {
 		return "", err
 	}
+	if err := a.requireThirdVote(); err != nil {
+		return "", err
+	}
 	t := newJoinToken(n.Members[n.Member].API, a.dir.keys.Pin(), m, n.Members)
+	t.Inheritance = a.inheritance
 	list = append(list, issued{ID: t.ID, Member: m, SecretHash: hashSecret(t.Secret), ExpiresAt: a.now().Add(ttl).UTC()})
 	if err := a.save(list); err != nil {
 		return "", err

@@ -23,6 +23,8 @@ type joinToken struct {
 	Secret string          `json:"secret"`
 	// Was is where the member has been up to now, if it has ever joined.
 	Was *Addresses `json:"was,omitempty"`
+	// Inheritance is the default for the member's configuration.
+	Inheritance *inheritance `json:"inheritance,omitempty"`
 }
 
 func newJoinToken(api, pin string, m futago.MemberID, members map[futago.MemberID]Addresses) joinToken {

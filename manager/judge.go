@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/manager/forecast"
 )
 
@@ -83,6 +84,8 @@ func (j *judgement) members() (managers int, behind bool) {
 			j.find(finding.Maintenance(work))
 		case ms.Reachable:
 			j.find(finding.NotTakingPart.New(ms.Member, detail(ms.Local)))
+		case j.st.ThirdVote.Address == single.Address:
+			j.find(finding.SingleHost.New())
 		case ms.Address == "":
 			j.find(finding.NotJoined.New(ms.Member))
 		case j.cutOff:

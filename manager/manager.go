@@ -174,6 +174,7 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 		m.link.SetAddress(id, a.Cluster)
 		m.log.Info("member joined", "joined", string(id), "cluster_address", a.Cluster)
 	})
+	m.admission.Bequeath(private.Key{}, &m.cfg)
 	m.trail = access.NewTrail(m.node.Member)
 	m.reports = newReporter(m)
 	m.tether = newTether(m, o.Control)

@@ -43,6 +43,8 @@ type local struct {
 	HostTime time.Time `json:"host_time,omitzero"`
 	// Fence is how it can fence its peer.
 	Fence fence.HostFencing `json:"fence,omitzero"`
+	// Settings are its commonSettings.
+	Settings map[string]string `json:"settings,omitempty"`
 }
 
 // answer is a member's Hello, taken apart.

@@ -385,6 +385,9 @@ func (s service) MoveRegister(ctx context.Context, a httpapi.Actor, register, pa
 	if err != nil {
 		return err
 	}
+	if alone, err := moveAlone(ctx, s.m, ses, choice.WithPassword(password)); err != nil || alone {
+		return err
+	}
 	if choice.Kind() == rule.Kind && register != "" {
 		if err := s.m.fence.mayBecomeVote(ctx); err != nil {
 			return err

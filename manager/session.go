@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/manager/internal/expiry"
@@ -110,6 +111,9 @@ func (p places) Open(address string) (thirdvote.Opened, error) {
 	c, err := registers.Decode(address)
 	if err != nil {
 		return nil, err
+	}
+	if c.Kind() == single.Kind {
+		return openLocalRegister(p.m.own)
 	}
 	if c.Kind() == rule.Kind {
 		return p.m.own, p.m.own.err

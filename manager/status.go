@@ -59,6 +59,7 @@ func (m *Manager) localStatus() local {
 		l.Outdated = vote.Outdated
 	}
 	l.Fence = m.fence.Status()
+	l.Settings = commonSettings(&m.cfg, m.node.Member)
 	l.HostTime = m.clock.Host()
 	return l
 }
@@ -156,6 +157,7 @@ func (m *Manager) members(ctx context.Context) futago.ClusterStatus {
 	st.ThirdVote = m.thirdVote(&st, answers)
 	requirePeerVote(&st, answers[m.node.Member.Peer()])
 	finding.Add(&st, placementFindings(answers)...)
+	finding.Add(&st, settingFindings(answers)...)
 	m.fence.view(ctx, answers).describe(&st)
 	st.Maintenance = m.maintenance(ctx)
 	if p, ok := m.cfg.Timing.Promise(); ok {

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 )
 
 // MoveRegister has both managers use the register at another address, while they
@@ -14,4 +15,12 @@ func (n *Node) MoveRegister(ctx context.Context, address string) error {
 			WithAction("replace it with another host, using a join token (futago token join --member w)")
 	}
 	return n.voter.Move(ctx, address)
+}
+
+// MoveRegisterAlone is MoveRegister before a second manager has joined; see [thirdvote.Voter.MoveAlone].
+func (n *Node) MoveRegisterAlone(ctx context.Context, key private.Key, address string) error {
+	if n.voter == nil {
+		return n.MoveRegister(ctx, address)
+	}
+	return n.voter.MoveAlone(ctx, key, address)
 }

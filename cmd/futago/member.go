@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/repair"
 	"github.com/futago/futago/memlimit"
@@ -136,11 +137,12 @@ type initCmd struct {
 	Third     bool   `help:"The third vote is a third manager, which joins later with futago join." xor:"vote" required:""`
 	Isolation bool   `help:"Use only two hosts. NOT SAFE if the network between them fails: both continue." xor:"vote" required:""`
 	Fence     bool   `help:"Use only two hosts, each of which can power the other off. Add their devices with futago fence-device set." xor:"vote"`
+	Single    bool   `help:"Start on one host, and choose the third vote before a second joins." xor:"vote"`
 }
 
 // Help shows examples.
 func (*initCmd) Help() string {
-	return "Give exactly one of --witness, --third, --fence and --isolation.\n\n" + examples(
+	return "Give exactly one of --witness, --third, --fence, --isolation and --single.\n\n" + examples(
 		"witness$  futago witness invite --cluster plant1 --url https://witness.example:7702",
 		"hostA#    futago init --name plant1 --cluster hostA:7701 --witness fgw1.…",
 		"hostA#    futago controller",
@@ -164,6 +166,9 @@ func (c *initCmd) Run(e *env) error {
 	}
 	if c.Fence {
 		c.Witness = rule.Address
+	}
+	if c.Single {
+		kind, register = cluster.ThirdVoteRegister, single.Address
 	}
 	if c.Witness != "" {
 		kind = cluster.ThirdVoteRegister
@@ -192,8 +197,11 @@ func (c *initCmd) Run(e *env) error {
 Next:
   %s
   futago user add NAME --role admin%s    the first user, from this host
-  futago token join --member b%s         the token for futago join on the other host
-`, c.Name, cfg.DataDir, c.Config, c.start(), dir, dir)
+`, c.Name, cfg.DataDir, c.Config, c.start(), dir)
+	if c.Single {
+		fmt.Fprintf(e.out, "  futago witness move --to INVITATION%s  a third vote, before a second host joins\n", dir)
+	}
+	fmt.Fprintf(e.out, "  futago token join --member b%s         the token for futago join on the other host\n", dir)
 	if register == rule.Address {
 		fmt.Fprintf(e.out, "  futago fence-device set FILE%s         a fence device for each host (futago help third-vote)\n", dir)
 	}
@@ -269,7 +277,7 @@ func (*joinCmd) Help() string {
 
 // Run asks the token's issuer for admission.
 func (c *joinCmd) Run(e *env) error {
-	cfg, err := c.config(e)
+	cfg, err := c.inheritedConfig(e)
 	if err != nil {
 		return err
 	}

@@ -84,7 +84,7 @@ type witnessMoveCmd struct {
 
 // Help says when.
 func (*witnessMoveCmd) Help() string {
-	return "Requires both managers, but not the current register. " +
+	return "Once a second manager has joined, it requires both, but not the current register. " +
 		"The same address again gives the managers a new password or invitation.\n\n" +
 		examples("futago witness move --to smb://futago@nas.example/witness/plant1", "futago witness move --to fgw1.…")
 }

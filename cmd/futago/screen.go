@@ -47,7 +47,7 @@ func onlyFenceDevices(findings []*futago.Fact) bool {
 func repairAdvice(s *futago.ClusterStatus) string {
 	findings := finding.Of(s)
 	nothingToRepair := s.Redundancy == futago.RedundancyFull || announced(s)
-	beyondRecover := finding.First(s, finding.NotJoined) != nil || onlyFenceDevices(findings)
+	beyondRecover := finding.First(s, finding.NotJoined, finding.SingleHost) != nil || onlyFenceDevices(findings)
 	if nothingToRepair || beyondRecover {
 		return ""
 	}
@@ -72,7 +72,7 @@ func repairAdvice(s *futago.ClusterStatus) string {
 	if len(findings) == 1 && fact.Is(findings[0], finding.WitnessSilent) {
 		return "Start the witness, or check the network to it. If it is lost for good, run futago recover on a manager's host."
 	}
-	if len(findings) > 0 && fact.Is(findings[0], finding.FloatingDiffers, finding.VoteBlocked, finding.ControllerBlocked, finding.SharedFault) {
+	if len(findings) > 0 && fact.Is(findings[0], finding.FloatingDiffers, finding.SettingDiffers, finding.VoteBlocked, finding.ControllerBlocked, finding.SharedFault) {
 		return "" // its own advice is complete
 	}
 	return recoverAdvice

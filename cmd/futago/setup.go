@@ -28,6 +28,9 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
 	floatingaddress "github.com/futago/futago/controller/address"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -43,9 +46,9 @@ type setupCmd struct {
 	Mode string `arg:"" optional:"" enum:"ask,create,join,witness" default:"ask" help:"create a cluster, join one, or be a witness. ask starts the dialogue."`
 	hostNetwork
 
-	Floating []netip.Prefix `help:"Floating addresses; give both managers the same." placeholder:"CIDR"`
+	Floating []netip.Prefix `help:"Floating addresses. Default for join: the cluster's." placeholder:"CIDR"`
 	Targets  []string       `help:"Addresses that always respond. Default: the gateway; --isolation needs them on both managers." placeholder:"IP"`
-	Profile  string         `help:"Timing profile: fast, standard or vm. Default: the configured one."`
+	Profile  string         `help:"Timing profile: fast, standard or vm. Default: the cluster's for join; otherwise the configured one, or vm on a virtual machine."`
 
 	Name              string `help:"create, witness: name of the cluster."`
 	Witness           string `help:"create: the third vote is this witness or share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR" xor:"vote"`
@@ -69,7 +72,7 @@ func (*setupCmd) Help() string {
 		"futago setup",
 		"futago setup witness --name plant1",
 		"futago setup create --name plant1 --witness fgw1.… --floating 192.0.2.10/24 --admin-password-file pw",
-		"futago setup join --token fgj1.… --floating 192.0.2.10/24",
+		"futago setup join --token fgj1.…",
 	)
 }
 
@@ -119,12 +122,14 @@ func hasStarted(cfg config.Config) bool {
 	return err == nil
 }
 
+func (c *setupCmd) hasVote() bool { return c.Witness != "" || c.Third || c.Isolation || c.Fence }
+
 // check rejects incomplete flags before anything is changed.
 func (c *setupCmd) check(ctx context.Context) error {
 	missing := func(flags string) error {
 		return futago.Errorf(futago.CodeInvalid, "futago setup %s needs %s", c.Mode, flags)
 	}
-	vote := c.Witness != "" || c.Third || c.Isolation || c.Fence
+	vote := c.hasVote()
 	switch {
 	case c.Mode != modeCreate && (vote || c.password != ""), c.Mode != modeJoin && c.Token != "":
 		return futago.Errorf(futago.CodeInvalid, "a flag does not apply to futago setup %s", c.Mode).WithAction("see futago setup --help")
@@ -134,7 +139,7 @@ func (c *setupCmd) check(ctx context.Context) error {
 		return missing("--name")
 	case c.Mode != modeCreate:
 		return nil
-	case !vote:
+	case !vote && c.PairFile != "": // a second manager is about to join
 		return missing("--witness, --third or --fence")
 	case c.password == "":
 		return missing("--admin-password-file")
@@ -162,17 +167,17 @@ func (c *setupCmd) configure(cfg *config.Config) error {
 }
 
 // saveConfig keeps a copy of a file with comments, because encoding drops them.
-func saveConfig(cfg config.Config) error {
+func saveConfig(path string, cfg config.Config) error {
 	text, err := toml.Marshal(cfg)
 	if err != nil {
 		return err
 	}
-	if old, _ := os.ReadFile(defaultConfig); bytes.ContainsRune(old, '#') { // a missing file has none
-		if err := writeSystemFile(defaultConfig+".orig", string(old)); err != nil {
+	if old, _ := os.ReadFile(path); bytes.ContainsRune(old, '#') { // a missing file has none
+		if err := writeSystemFile(path+".orig", string(old)); err != nil {
 			return err
 		}
 	}
-	return writeSystemFile(defaultConfig, string(text))
+	return writeSystemFile(path, string(text))
 }
 
 func writeSystemFile(path, text string) error {
@@ -191,6 +196,9 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 	if c.Mode == modeWitness {
 		return c.startWitness(e, address)
 	}
+	if cfg, err = c.withDefaults(e, cfg); err != nil {
+		return err
+	}
 	for _, f := range cfg.Floating.Addresses {
 		if f.Addr() == address {
 			return futago.Errorf(futago.CodeInvalid, "the floating address %s is this host's own", address).WithAction("choose an unused address")
@@ -201,14 +209,14 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 			}
 		}
 	}
-	if err := saveConfig(cfg); err != nil {
+	if err := saveConfig(defaultConfig, cfg); err != nil {
 		return err
 	}
 	_, port, _ := net.SplitHostPort(cfg.ClusterListen) // validated
 	at := placement{Config: defaultConfig, Cluster: net.JoinHostPort(address.String(), port)}
 	quiet := &env{ctx: e.ctx, out: io.Discard, err: e.err, global: e.global} // their next steps are done here
 	if c.Mode == modeCreate {
-		err = (&initCmd{at, c.registerFlags, c.Name, c.Witness, c.Third, c.Isolation, c.Fence}).Run(quiet)
+		err = (&initCmd{at, c.registerFlags, c.Name, c.Witness, c.Third, c.Isolation, c.Fence, !c.hasVote()}).Run(quiet)
 	} else {
 		err = (&joinCmd{at, c.Token}).Run(quiet)
 	}
@@ -273,7 +281,10 @@ func (c *setupCmd) announce(e *env, cfg config.Config, address netip.Addr) error
 		text += fmt.Sprintf("Console:     https://%s/\nFingerprint: %s\n", net.JoinHostPort(host, port), d.Keys().Pin())
 	}
 	fmt.Fprint(e.out, text)
-	if n.Founder && c.seal == nil && n.ThirdVote == cluster.ThirdVoteRegister {
+	vote, _ := d.Keys().Open(n.Invitation) // a third member has none
+	if vote == single.Address {
+		fmt.Fprintf(e.out, "Note: %s.\n", fact.Text(finding.SingleHost.New()))
+	} else if n.Founder && c.seal == nil && n.ThirdVote == cluster.ThirdVoteRegister {
 		fmt.Fprintf(e.out, "Next: run futago setup on the second host, and join %s.\n", address)
 	}
 	return setBanner(text + dynamicAddressWarning(e.ctx, address.String()))

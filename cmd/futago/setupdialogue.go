@@ -127,6 +127,11 @@ func (c *setupCmd) attempt(p *prompter, cfg config.Config) error {
 		if err := c.askJoin(p); err != nil {
 			return err
 		}
+		inherited, err := chosen{floating: len(c.Floating) > 0}.inherit(cfg, c.Token)
+		if err != nil {
+			return err
+		}
+		c.Floating = inherited.Floating.Addresses
 	} else {
 		p.ask("Cluster name", c.Name, func(s string) error { c.Name = s; return checkName(s) })
 	}
@@ -225,8 +230,9 @@ func (c *setupCmd) askThirdVote(p *prompter) {
   share      a directory on an SMB file server
   member     a third host like this one
   fence      no third host; a BMC, hypervisor or cloud API powers a lost host off
+  later      start on this host only, without redundancy
 `)
-	vote := p.choose("Third vote", "witness", "witness", "share", "member", "fence")
+	vote := p.choose("Third vote", "witness", "witness", "share", "member", "fence", "later")
 	c.Witness, c.Third, c.Fence = "", vote == "member", vote == "fence"
 	if question := map[string]string{"witness": "The witness's invitation (fgw1...)", "share": "Directory (smb://USER@HOST/SHARE/DIR)"}[vote]; question != "" {
 		p.ask(question, "", func(s string) error {

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/controller/local"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/failover/single"
 )
 
 type statusCmd struct {
@@ -104,6 +105,9 @@ func announced(st *futago.ClusterStatus) bool {
 }
 
 func (c *statusCmd) thirdVote(v futago.ThirdVoteStatus) string {
+	if v.Address == single.Address && v.Reachable {
+		return "none yet"
+	}
 	s := v.Kind
 	if s == "register" && !c.Verbose {
 		if s = "share"; strings.HasPrefix(v.Address, "http") {

@@ -31,6 +31,9 @@ func (w *watch) redundancy(st futago.ClusterStatus, now time.Time) {
 			w.recovered = now
 		}
 		w.alerts.Reconcile(redundancy, alertfact.RedundancyFull.New())
+	case finding.First(&st, finding.SingleHost) != nil && finding.First(&st, finding.CheckFails) == nil:
+		w.degraded = time.Time{}
+		w.alerts.Reconcile(redundancy, finding.SingleHost.New())
 	case len(st.Maintenance) > 0 || (w.degraded.IsZero() && !urgent):
 		w.degraded = now
 	case urgent || now.Sub(w.degraded) >= redundancyGrace:

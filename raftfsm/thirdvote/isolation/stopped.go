@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
 )
@@ -22,6 +23,9 @@ func OpenCopy(path string) (*Copy, error) {
 	c, err := openCell(path, atomicfile.OS(), time.Now)
 	return &Copy{c}, err
 }
+
+// OwnCopy returns the copy of a running manager that has never had a peer.
+func (r *Register) OwnCopy(private.Key) register.Register { return &Copy{r.cell} }
 
 // Alone reports whether the manager may go on by this copy without the other one's.
 func (c *Copy) Alone() bool { return c.cell.peek().IsAlone() }
@@ -65,8 +69,12 @@ func (c *Copy) write(ctx context.Context, own rules.Copy, next register.Record) 
 	if err := next.Validate(); err != nil {
 		return register.Record{}, err
 	}
-	if _, err := c.cell.swap(ctx, own, rules.Copy{Record: next, Standing: rules.Wrote}, nil); err != nil {
+	now, err := c.cell.swap(ctx, own, rules.Copy{Record: next, Standing: rules.Wrote}, nil)
+	if err != nil {
 		return register.Record{}, fmt.Errorf("%w: %w", register.ErrAmbiguous, err)
+	}
+	if now.Record != next {
+		return register.Record{}, &register.ConflictError{Current: now.Record}
 	}
 	return next, nil
 }

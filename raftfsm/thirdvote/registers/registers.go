@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/httpregister"
@@ -72,6 +73,9 @@ func Parse(text string) (Choice, error) {
 
 // Decode is the inverse of [Choice.Encode].
 func Decode(text string) (Choice, error) {
+	if text == single.Address { // Parse refuses it, because only a new cluster may have it
+		return Choice{kind: single.Kind}, nil
+	}
 	if !strings.HasPrefix(text, sharePrefix) {
 		return Parse(text)
 	}
@@ -94,6 +98,8 @@ func (c Choice) Encode() string {
 		return Isolation
 	case rule.Kind:
 		return rule.Address
+	case single.Kind:
+		return single.Address
 	default:
 		u, err := url.Parse(c.share.String())
 		if err != nil {
@@ -116,6 +122,8 @@ func (c Choice) Address() string {
 		return Isolation
 	case rule.Kind:
 		return rule.Address
+	case single.Kind:
+		return single.Address
 	default:
 		return c.share.String()
 	}
@@ -149,7 +157,7 @@ func (c Choice) Open(o Options) (thirdvote.Opened, error) {
 	switch c.kind {
 	case KindWitness:
 		return httpregister.New(httpregister.Options{Invitation: c.invitation, Timeout: o.Timeout, Book: o.Book})
-	case KindIsolation, rule.Kind:
+	case KindIsolation, rule.Kind, single.Kind:
 		return o.Isolation()
 	default:
 		return smbregister.New(smbregister.Options{Address: c.share, Password: c.password, Timeout: o.Timeout, Book: o.Book})

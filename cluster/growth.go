@@ -1,0 +1,60 @@
+package cluster
+
+import (
+	"net/netip"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/failover/single"
+	"github.com/futago/futago/internal/private"
+)
+
+// inheritance is what a joining member takes over from the configuration of its token's issuer.
+type inheritance struct {
+	Timing   config.Timing  `json:"timing"`
+	Floating []netip.Prefix `json:"floating,omitempty"`
+}
+
+// Bequeath puts the timing and the floating addresses into join tokens. Call it before Issue.
+func (a *Admission) Bequeath(_ private.Key, c *config.Config) {
+	a.inheritance = &inheritance{c.Timing, c.Floating.Addresses}
+}
+
+// Inherit returns a configuration with the settings in a join token. One from before 0.5.0 has none.
+func Inherit(_ private.Key, token string, c config.Config) (config.Config, error) {
+	t, err := parseJoinToken(token)
+	if err != nil || t.Inheritance == nil {
+		return c, err
+	}
+	c.Timing = t.Inheritance.Timing
+	if t.Member != futago.MemberW && len(t.Inheritance.Floating) > 0 {
+		c.Floating.Addresses = t.Inheritance.Floating
+	}
+	return c, c.Validate()
+}
+
+// WhileAlone calls f if no second manager has been admitted, and admits none meanwhile.
+func (a *Admission) WhileAlone(_ private.Key, f func() error) (alone bool, _ error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	n := a.dir.Node()
+	if n.Members[n.Member.Peer()].Cluster != "" {
+		return false, nil
+	}
+	return true, f()
+}
+
+// requireThirdVote refuses a second manager while the register is one that it could not reach.
+// No cluster returns to that register, so a token is safe for as long as it is valid.
+func (a *Admission) requireThirdVote() error {
+	sealed := a.dir.Node().Invitation
+	if sealed == "" {
+		return nil
+	}
+	address, err := a.dir.keys.Open(sealed)
+	if err == nil && address == single.Address {
+		return finding.SingleHost.Error(futago.CodeConflict)
+	}
+	return err
+}
