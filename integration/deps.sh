@@ -9,7 +9,7 @@ declare -A need=(
 	[mkfs.ext4]=e2fsprogs [mkfs.btrfs]=btrfs-progs [smbd]=samba [qemu-system-x86_64]=qemu-system-x86
 	[chromium]=chromium [keepalived]=keepalived [ipvsadm]=ipvsadm [systemd-analyze]=systemd [systemd-nspawn]=systemd-container
 	[prometheus-alertmanager]=prometheus-alertmanager [amtool]=prometheus-alertmanager [aiosmtpd]=python3-aiosmtpd
-	[ssh]=openssh-client [sshd]=openssh-server [krb5kdc]=krb5-kdc [kadmind]=krb5-admin-server [slapd]=slapd
+	[haproxy]=haproxy [ssh]=openssh-client [sshd]=openssh-server [krb5kdc]=krb5-kdc [kadmind]=krb5-admin-server [slapd]=slapd
 	[prometheus]=prometheus [promtool]=prometheus [prometheus-node-exporter]=prometheus-node-exporter [victoria-metrics]=victoria-metrics [clickhouse-server]=clickhouse-server
 	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd]=mariadb-server-core [mariadb]=mariadb-client-core

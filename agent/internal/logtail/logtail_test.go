@@ -170,7 +170,7 @@ func FuzzSplit(f *testing.F) {
 		r.split(compiled.NewSearch(context.Background()), data, false, true, f, &whole)
 		used := r.split(compiled.NewSearch(context.Background()), data[:min(len(data), int(cut))], false, false, f, &parts)
 		r.split(compiled.NewSearch(context.Background()), data[used:], false, true, f, &parts)
-		if diff := cmp.Diff(whole, parts); diff != "" {
+		if diff := cmp.Diff(whole, parts, cmp.AllowUnexported(Batch{})); diff != "" {
 			t.Error(diff)
 		}
 	})
