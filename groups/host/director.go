@@ -26,9 +26,10 @@ const (
 
 // directorState is the host's state as a load balancer.
 type directorState struct {
-	pools       atomic.Pointer[lb.Pools]
-	syncProblem atomic.Value  // a string
-	ordered     chan struct{} // signals new orders
+	pools        atomic.Pointer[lb.Pools]
+	syncProblem  atomic.Value  // a string
+	setupProblem atomic.Value  // a string
+	ordered      chan struct{} // signals new orders
 }
 
 // loadPools restores the pools of an earlier process, so that a restart changes no table.
@@ -50,7 +51,7 @@ func (h *Host) attach(group, name string, r resource.Resource) {
 
 // takePools applies the pools in the leader's orders. An older leader sends none.
 func (h *Host) takePools(o *futago.GroupOrders) {
-	wake(h.director.ordered)
+	defer wake(h.director.ordered)
 	var pools lb.Pools
 	if json.Unmarshal(o.Pools, &pools) != nil || pools.Revision == h.director.pools.Load().Revision {
 		return
@@ -85,6 +86,7 @@ func (h *Host) balancers(phases ...futago.GroupPhase) map[string]lb.Balancer {
 func (h *Host) directorReport() json.RawMessage {
 	d := lb.Director{Seen: h.director.pools.Load().Revision, Tables: map[string]lb.Table{}}
 	d.Sync, _ = h.director.syncProblem.Load().(string)
+	d.Setup, _ = h.director.setupProblem.Load().(string)
 	running, room := h.balancers(futago.GroupRunning), lb.MaxServers
 	for _, name := range slices.Sorted(maps.Keys(running)) {
 		if t, ok := running[name].Table(); ok && len(t.Servers) <= room {
@@ -96,8 +98,10 @@ func (h *Host) directorReport() json.RawMessage {
 	return doc
 }
 
-// keepSync runs connection sync while a group that this host may run asks for it.
+// keepSync runs connection sync while a group that this host may run asks for it, and
+// keeps the host set up as a real server.
 func (h *Host) keepSync(ctx context.Context) {
+	server := newOwnServer(h)
 	var own, tried connsync.Settings
 	if err := load(filepath.Join(h.o.Dir, syncName), &own); err != nil {
 		h.log.Warn("cannot read the saved settings of connection sync", "err", err)
@@ -112,6 +116,7 @@ func (h *Host) keepSync(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
+		server.update()
 		want, conflict := h.wantedSync()
 		if want != tried || time.Now().After(due) {
 			tried, due = want, time.Now().Add(syncInterval)

@@ -72,7 +72,7 @@ func (v *virtualService) plan(def *virtual, orders lb.Pool, have []*ipvs.Destina
 		if s.InTable {
 			want.RealServers = append(want.RealServers, futago.RealServer{Address: s.Address.Addr(), Port: int(s.Address.Port()), Weight: new(s.Weight)})
 		}
-		if s.InTable && (s.State == lb.Leaving || s.State == lb.Standby) {
+		if s.InTable && (s.State == lb.Leaving || s.State == lb.Standby || s.State == lb.Draining && def.Protocol == "udp") {
 			v.revisit()
 		}
 	}
@@ -144,7 +144,7 @@ func (v *virtualService) read() *lb.Table {
 	for _, d := range have {
 		entries[where(d)] = d
 	}
-	t := &lb.Table{Revision: v.revision}
+	t := &lb.Table{Revision: v.revision, Restored: v.keeper.recent()}
 	t.Total, t.Rate = traffic(service.Stats)
 	for _, s := range v.planned {
 		d := entries[s.Address]
@@ -153,7 +153,7 @@ func (v *virtualService) read() *lb.Table {
 			s.Weight, s.Active, s.Inactive = d.Weight, d.ActiveConnections, d.InactiveConnections
 			s.Total, s.Rate = traffic(ipvs.SvcStats(d.Stats))
 		}
-		if s.State == lb.Draining && s.Weight == 0 && s.Active == 0 && v.pool.Settled(s.Address, now) {
+		if s.State == lb.Draining && v.def.spares(&s) && v.pool.Settled(s.Address, now) {
 			s.State = lb.Drained
 		}
 		t.Servers = append(t.Servers, s)
@@ -164,4 +164,13 @@ func (v *virtualService) read() *lb.Table {
 func traffic(s ipvs.SvcStats) (total, rate lb.Traffic) {
 	return lb.Traffic{Connections: uint64(s.Connections), PacketsIn: uint64(s.PacketsIn), PacketsOut: uint64(s.PacketsOut), BytesIn: s.BytesIn, BytesOut: s.BytesOut},
 		lb.Traffic{Connections: uint64(s.CPS), PacketsIn: uint64(s.PPSIn), PacketsOut: uint64(s.PPSOut), BytesIn: uint64(s.BPSIn), BytesOut: uint64(s.BPSOut)}
+}
+
+// spares reports whether a server gets no more traffic. The kernel never counts a UDP flow as
+// active, and a firewall mark may select such flows too.
+func (d *virtual) spares(s *lb.Server) bool {
+	if d.Protocol == "udp" {
+		return !s.InTable
+	}
+	return s.Weight == 0 && s.Active == 0 && (d.FirewallMark == 0 || s.Inactive == 0)
 }

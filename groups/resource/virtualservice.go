@@ -44,6 +44,7 @@ type virtualService struct {
 	revision string      // of the orders that the table reflects
 	failure  error       // of the last attempt to change the table
 	retry    *time.Timer // of the next attempt
+	keeper   tableKeeper
 }
 
 // virtual is the definition of a virtual service, with its defaults.
@@ -72,6 +73,7 @@ func (v *virtualService) Start(ctx context.Context) error {
 	if v.pool == nil {
 		v.pool = pool.New(pool.Options{Group: v.env.Group, Resource: v.env.Resource, Changed: v.Refresh, Logger: v.env.Logger})
 	}
+	v.scheduleComparison()          //nolint:contextcheck // it outlives the start
 	p, err := v.pool, v.put(&v.def) //nolint:contextcheck // checks outlive the start
 	v.mu.Unlock()
 	if err == nil && p.AwaitChecks(ctx) {

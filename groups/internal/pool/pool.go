@@ -112,6 +112,8 @@ func (p *Pool) Plan(def *futago.GroupVirtualService, orders lb.Pool, table map[n
 		e.InTable = e.State != lb.Unhealthy || def.Check.Quiesce
 		if !s.drained.IsZero() {
 			e.State = lb.Draining
+			// A UDP flow never closes, and moves only when its server leaves the table.
+			e.InTable = e.InTable && (def.Protocol != "udp" || now.Sub(s.drained) < settleTime)
 		}
 		if e.State == lb.Healthy || e.State == lb.Unchecked {
 			e.Weight = weight

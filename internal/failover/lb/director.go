@@ -31,6 +31,8 @@ type Director struct {
 	Tables map[string]Table `json:"tables,omitempty"`
 	// Sync explains why connection sync does not run.
 	Sync string `json:"sync,omitempty"`
+	// Setup explains why the host cannot be a real server itself.
+	Setup string `json:"setup,omitempty"`
 }
 
 // Table is a running service.
@@ -40,6 +42,8 @@ type Table struct {
 	Total    Traffic  `json:"total,omitzero"`
 	Rate     Traffic  `json:"rate,omitzero"`
 	Servers  []Server `json:"servers"`
+	// Restored is a recent change by another program, which the director has undone.
+	Restored string `json:"restored,omitempty"`
 }
 
 // Balancer is a virtual service as its host drives it.

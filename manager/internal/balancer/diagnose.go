@@ -132,8 +132,12 @@ func (d *diagnosis) inspection(v *service, s lb.Server) (list []lb.Finding) {
 		return append(list, lb.Findf(lb.Warning, "its host was not inspected: %s", why))
 	}
 	node, known := d.config.nodes.Node(s.Node)
-	if v.def.Setup && overlap(node.Addresses, d.o.Directors()) {
-		list = append(list, lb.Findf(lb.Warning, "setup skips a manager's host, where it would conflict with the floating address"))
+	onDirector := overlap(node.Addresses, d.o.Directors()) || slices.Contains(d.o.Directors(), s.Address.Addr())
+	if v.def.Setup && onDirector {
+		if v.def.Forwarding == futago.ForwardDR && !v.def.Address.IsUnspecified() {
+			return nil // futago-groups sets it up, and reports a failure
+		}
+		list = append(list, lb.Findf(lb.Failed, "setup skips a manager's host, unless the service has an address and forwarding: dr"))
 	}
 	switch {
 	case !known:

@@ -55,6 +55,9 @@ func (b *Balancer) status(v *service) lb.Service {
 	if t, ok := b.table(v); ok {
 		st.Director, st.Current, st.Total, st.Rate = v.state.Host, t.Revision == b.pools.Services[v.name].Revision, t.Total, t.Rate
 		st.Servers = append(st.Servers, t.Servers...)
+		if t.Restored != "" {
+			st.Warnings = append(st.Warnings, fmt.Sprintf("host %s had to restore its table: %s", st.Director, t.Restored))
+		}
 	}
 	for _, s := range v.servers {
 		i := slices.IndexFunc(st.Servers, func(r lb.Server) bool { return r.Address == s.address })
@@ -74,6 +77,9 @@ func (b *Balancer) status(v *service) lb.Service {
 		}
 	}
 	for _, host := range []futago.MemberID{futago.MemberA, futago.MemberB} {
+		if b.hosts[host].Setup != "" && v.def.Setup {
+			st.Warnings = append(st.Warnings, fmt.Sprintf("host %s cannot be a real server: %s", host, b.hosts[host].Setup))
+		}
 		if problem := b.hosts[host].Sync; problem != "" && v.def.Sync.ID != 0 {
 			st.Warnings = append(st.Warnings, fmt.Sprintf("connection sync on host %s: %s", host, problem))
 		}
