@@ -31,6 +31,7 @@ var BuiltIn = []string{
 	"group-monitor",
 	"group-standby",
 	"group-stop",
+	"guest-paused",
 	"history-shortened",
 	"host-reset",
 	"job-delayed",

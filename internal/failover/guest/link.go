@@ -13,6 +13,7 @@ type Hypervisor interface {
 	Connect(ctx context.Context, name string) (stream io.ReadWriteCloser, channel string, err error)
 	// Console opens the output of the guest's kernel.
 	Console(ctx context.Context, name string) (io.ReadCloser, error)
-	// WatchPanics calls notify for each panic that the hypervisor sees, until ctx or the guest ends.
-	WatchPanics(ctx context.Context, name string, notify func()) error
+	// WatchState calls notify when the hypervisor sees the guest become Panicked, Paused or Running,
+	// until ctx or the guest ends.
+	WatchState(ctx context.Context, name string, notify func(state string)) error
 }

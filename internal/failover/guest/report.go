@@ -85,6 +85,7 @@ const (
 	Running  = "running"
 	Silent   = "silent" // the machine exists, but futago-guest does not answer
 	Panicked = "panicked"
+	Paused   = "paused" // silent, because the hypervisor has stopped its processors
 	Absent   = "absent" // no permitted host reports it
 )
 
@@ -98,7 +99,7 @@ const (
 // Status is the state of a guest and its probes.
 type Status struct {
 	Guest   string `json:"guest"`
-	State   string `json:"state" enum:"running,silent,panicked,absent"`
+	State   string `json:"state" enum:"running,silent,panicked,absent,paused"`
 	Host    string `json:"host,omitempty" doc:"The manager or agent on its hypervisor."`
 	Channel string `json:"channel,omitempty"`
 	Kernel  string `json:"kernel,omitempty"`

@@ -182,7 +182,7 @@ func (r *Registry) Report(ctx context.Context, h Host, in guest.Report, hold boo
 }
 
 func clean(s guest.Status, h Host) guest.Status {
-	if s.State != guest.Running && s.State != guest.Panicked {
+	if s.State != guest.Running && s.State != guest.Panicked && s.State != guest.Paused {
 		s.State = guest.Silent
 	}
 	s.Host, s.Problem, s.Probes = h.Name, "", guest.CleanProbes(s.Probes)
@@ -266,7 +266,7 @@ func (r *Registry) reported() map[string]guest.Status {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	maps.DeleteFunc(r.reports, func(_ string, h report) bool { return time.Since(h.at) > staleAfter })
-	all, rank := map[string]guest.Status{}, map[string]int{guest.Silent: 1, guest.Panicked: 1, guest.Running: 2}
+	all, rank := map[string]guest.Status{}, map[string]int{guest.Silent: 1, guest.Panicked: 1, guest.Paused: 1, guest.Running: 2}
 	for _, h := range slices.SortedFunc(maps.Values(r.reports), func(a, b report) int { return a.at.Compare(b.at) }) {
 		for _, s := range h.guests {
 			if rank[s.State] >= rank[all[s.Guest].State] {

@@ -158,6 +158,7 @@ func (t *Term) tasks() []func(context.Context) {
 		env.Unless(safemode.Compaction, history.Compactor{Env: env, Recorder: t.Samples, Forwarded: destination.Forwarded, Free: h.Free}.Run),
 		forwarding.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Dial: h.Dial}.Run,
 		t.Remote.Run,
+		t.Guests.Run,
 		t.Alerts.Run,
 		rules.Runner{Env: env, Sink: t.Alerts}.Run,
 		h.ClusterAlerts.Run,

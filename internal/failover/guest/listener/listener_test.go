@@ -29,7 +29,7 @@ type world struct {
 
 	mu              sync.Mutex
 	stream, console net.Conn // the guest's ends
-	panic           func()
+	becomes         func(state string)
 	stopped, frozen bool
 	state           wire.State
 	missing         []string
@@ -87,8 +87,8 @@ func (w *world) Console(context.Context, string) (io.ReadCloser, error) {
 	return host, nil
 }
 
-func (w *world) WatchPanics(ctx context.Context, _ string, notify func()) error {
-	w.with(func() { w.panic = notify })
+func (w *world) WatchState(ctx context.Context, _ string, notify func(string)) error {
+	w.with(func() { w.becomes = notify })
 	<-ctx.Done()
 	return nil
 }
@@ -200,7 +200,7 @@ func TestGuestFailures(t *testing.T) {
 		w.with(func() { w.frozen = true })
 		w.after(silenceLimit + interval)
 		w.check("does not answer")
-		w.panic()
+		w.becomes(guest.Panicked)
 		w.check("Kernel panic, reported by the hypervisor")
 		w.send(w.console, "[1.0] Kernel panic - not syncing: why")
 		w.check("not syncing: why")
@@ -239,5 +239,35 @@ func TestFloodsAreCountedAndDisplaceNothing(t *testing.T) {
 		if d := time.Since(start); d < 8*readPeriod {
 			t.Errorf("the host read an endless line without a limit, in %s", d)
 		}
+	})
+}
+
+func TestPausedGuest(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.with(func() { w.frozen = true })
+		w.becomes(guest.Paused)
+		w.after(25 * time.Second)
+		w.check("")
+		if w.status.State != guest.Paused {
+			t.Errorf("the guest is %s, want paused", w.status.State)
+		}
+		w.after(pauseLimit)
+		w.check("paused for too long")
+		w.becomes(guest.Running)
+		w.check("")
+		w.after(silenceLimit)
+		w.check("does not answer")
+	})
+}
+
+func TestCommandWithTheServicesName(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.with(func() { w.state.Services = map[string]int{"httpd": 7} })
+		w.after(2 * interval)
+		const line = `[1.0] futago_exit_%s: (taskstats_exit+0x0/0x1) last=1 tgid=%d status=0 name="httpd" parent="sh"`
+		w.send(w.console, line, web.Revision(), 8)
+		w.count("exited", 0)
+		w.send(w.console, line, web.Revision(), 7)
+		w.count("exited", 1)
 	})
 }

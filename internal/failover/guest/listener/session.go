@@ -20,6 +20,8 @@ import (
 const (
 	// silenceLimit is how long futago-guest may leave heartbeats unanswered.
 	silenceLimit = 15 * time.Second
+	// pauseLimit is how long a guest may be paused, as for a snapshot, before its monitors fail.
+	pauseLimit = 10 * time.Minute
 	// retryDelay precedes another attempt to load a plan that the guest lacks, or has failed probes of.
 	retryDelay = 15 * time.Second
 	// afterPanic is how long messages from before a panic may still be in flight.
@@ -44,6 +46,8 @@ type session struct {
 	console   bool
 	panicText string
 	panicked  time.Time
+	paused    time.Time // since when; zero while it runs
+	resumed   time.Time
 
 	sent   string // instance and revision of the last plan
 	sentAt time.Time
@@ -84,7 +88,7 @@ func (s *session) run(life context.Context, stream io.ReadWriteCloser) {
 	})
 	tasks.Go(func() {
 		for again := true; again; again = sleep(ctx, interval) {
-			_ = s.l.o.Hypervisor.WatchPanics(ctx, s.name, func() { s.locked(func() { s.panic("") }) }) // not every guest has this path
+			_ = s.l.o.Hypervisor.WatchState(ctx, s.name, s.hypervisorSays) // not every guest has this path
 		}
 	})
 	err := s.read(ctx, stream)
@@ -183,6 +187,10 @@ func (s *session) readConsole(ctx context.Context) {
 }
 
 func (s *session) consoleLine(c wire.ConsoleLine) {
+	service := s.state.Services[c.Name]
+	if service != 0 && service != c.PID && !guest.Killed(c.Status) && c.Panic == "" {
+		return // futago-guest reports it if it was the service after all
+	}
 	if c.Panic != "" {
 		s.panic(c.Panic)
 	} else if i := slices.IndexFunc(s.state.Probes, func(p guest.ProbeStatus) bool { return p.Revision == c.Revision }); i >= 0 {
@@ -191,6 +199,23 @@ func (s *session) consoleLine(c wire.ConsoleLine) {
 		s.record(guest.Exit(p.names[c.Revision], c.Name, c.PID, c.Status), true)
 	}
 }
+
+func (s *session) hypervisorSays(state string) {
+	s.l.mu.Lock()
+	defer s.l.mu.Unlock()
+	switch {
+	case state == guest.Panicked:
+		s.panic("")
+	case state == guest.Paused:
+		s.paused = cmp.Or(s.paused, time.Now())
+	case !s.paused.IsZero():
+		s.paused = time.Time{}
+		s.resumed = time.Now()
+	}
+}
+
+// excused reports whether a pause explains the guest's silence.
+func (s *session) excused() bool { return !s.paused.IsZero() || time.Since(s.resumed) < silenceLimit }
 
 // panic takes the kernel's message, or "" from the hypervisor, which has no details.
 func (s *session) panic(text string) {
@@ -303,6 +328,9 @@ func (s *session) status() guest.Status {
 		st.State = guest.Panicked
 	} else if time.Since(s.answered) > silenceLimit {
 		st.State = guest.Silent
+		if s.excused() {
+			st.State = guest.Paused
+		}
 	}
 	return st
 }

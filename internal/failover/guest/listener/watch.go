@@ -104,7 +104,9 @@ func (w *Watch) problem(s *session) string {
 		return f.record.Text
 	case s.answered.IsZero() && booting:
 		return ""
-	case time.Since(s.answered) > silenceLimit:
+	case !s.paused.IsZero() && time.Since(s.paused) > pauseLimit:
+		return "it has been paused for too long"
+	case time.Since(s.answered) > silenceLimit && !s.excused():
 		return "futago-guest does not answer"
 	}
 	for _, name := range w.spec.Probes {

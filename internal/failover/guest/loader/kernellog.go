@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"regexp"
+	"strings"
 
 	"golang.org/x/sys/unix"
 
@@ -31,6 +32,9 @@ func (p *probe) loadLogGroup(group string) error {
 			e.Class = oops
 		}
 		if severity, ok := logGroups[group][e.Class]; ok {
+			if strings.Contains(e.Line, "Memory cgroup out of memory") { // one program's limit, not the guest's
+				severity = futago.SeverityWarning
+			}
 			p.report(severity, e.Line)
 		}
 	})

@@ -55,7 +55,7 @@ type probe struct {
 	queue    chan wire.Message
 	undo     []func() error
 	readers  sync.WaitGroup
-	pids     map[string]int // of a process probe, by name
+	services services // of a process probe
 }
 
 // New locks a state directory and removes what a killed predecessor left in the kernel.
@@ -166,9 +166,10 @@ func (l *Loader) sendState() {
 	var now unix.Timespec
 	_ = unix.ClockGettime(unix.CLOCK_BOOTTIME, &now) // every supported kernel has this clock
 	s.Uptime = uint32(now.Sec)
+	s.Services = map[string]int{}
 	for _, p := range l.probes {
 		status := p.status
-		status.Missing = p.missing()
+		status.Missing = p.services.update(s.Services)
 		s.Probes = append(s.Probes, status)
 	}
 	select {
@@ -240,7 +241,8 @@ func (p *probe) unload() {
 		}
 	}
 	p.readers.Wait()
-	p.undo, p.pids = nil, nil
+	p.undo = nil
+	p.services.watch(nil)
 }
 
 func (p *probe) report(severity futago.Severity, text string) {

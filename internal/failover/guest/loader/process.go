@@ -3,10 +3,7 @@ package loader
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
-	"slices"
-	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -22,10 +19,7 @@ func (p *probe) loadProcess(def *guest.Process) error {
 	if err != nil {
 		return err
 	}
-	p.pids = map[string]int{}
-	for _, name := range def.Names {
-		p.pids[name] = 0
-	}
+	p.services.watch(def.Names)
 	if t.kprobes {
 		if task, err := taskOffsets(); err == nil {
 			return p.probeExits(def.Names, task)
@@ -100,51 +94,12 @@ func (p *probe) traceExits(names []string) error {
 }
 
 func (p *probe) exited(name string, pid, status int) {
+	if !guest.Killed(status) && p.services.outlives(name, pid) {
+		return
+	}
 	p.send(guest.Exit(p.status.Name, name, pid, status))
 	select {
 	case p.l.recheck <- struct{}{}:
 	default:
 	}
-}
-
-// missing returns the names that no process has. It scans /proc only for those whose last
-// known process is gone.
-func (p *probe) missing() (names []string) {
-	for name, pid := range p.pids {
-		if pid == 0 || liveName(pid) != name {
-			names = append(names, name)
-		}
-	}
-	if len(names) == 0 {
-		return nil
-	}
-	entries, err := os.ReadDir("/proc")
-	if err != nil { // unknown is not missing
-		return nil
-	}
-	for _, e := range entries {
-		if pid, err := strconv.Atoi(e.Name()); err == nil && len(names) > 0 {
-			if i := slices.Index(names, liveName(pid)); i >= 0 {
-				p.pids[names[i]] = pid
-				names = slices.Delete(names, i, i+1)
-			}
-		}
-	}
-	slices.Sort(names)
-	return names
-}
-
-// liveName returns "" for a process that is gone or exiting.
-func liveName(pid int) string {
-	const exiting = 0x4 // PF_EXITING
-	stat := readText("/proc/" + strconv.Itoa(pid) + "/stat")
-	open, end := strings.IndexByte(stat, '('), strings.LastIndexByte(stat, ')')
-	fields := strings.Fields(stat[end+1:])
-	if open < 0 || end < open || len(fields) < 7 {
-		return ""
-	}
-	if flags, _ := strconv.ParseUint(fields[6], 10, 32); flags&exiting != 0 {
-		return ""
-	}
-	return stat[open+1 : end]
 }

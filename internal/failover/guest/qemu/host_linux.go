@@ -1,6 +1,7 @@
 package qemu
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/wire"
 )
 
@@ -58,8 +60,8 @@ func (d Dir) Console(ctx context.Context, name string) (io.ReadCloser, error) {
 	return d.dial(ctx, name, console)
 }
 
-// WatchPanics implements guest.Hypervisor. The pvpanic device raises these QMP events.
-func (d Dir) WatchPanics(ctx context.Context, name string, notify func()) error {
+// WatchState implements guest.Hypervisor. The pvpanic device raises the QMP events of a panic.
+func (d Dir) WatchState(ctx context.Context, name string, notify func(state string)) error {
 	c, err := d.dial(ctx, name, monitor)
 	if err != nil {
 		return err
@@ -70,19 +72,27 @@ func (d Dir) WatchPanics(ctx context.Context, name string, notify func()) error 
 		var m struct {
 			Greeting *struct{} `json:"QMP"`
 			Event    string    `json:"event"`
+			Return   struct {
+				Status string `json:"status"`
+			} `json:"return"`
 		}
 		line, err := lines.Next()
 		if err == nil {
 			err = json.Unmarshal(line, &m)
 		}
 		if err == nil && m.Greeting != nil {
-			_, err = io.WriteString(c, `{"execute":"qmp_capabilities"}`+"\n")
+			_, err = io.WriteString(c, `{"execute":"qmp_capabilities"}`+"\n"+`{"execute":"query-status"}`+"\n")
 		}
 		if err != nil {
 			return err
 		}
-		if m.Event == "GUEST_PANICKED" || m.Event == "GUEST_CRASHLOADED" {
-			notify()
+		switch cmp.Or(m.Event, m.Return.Status) {
+		case "GUEST_PANICKED", "GUEST_CRASHLOADED":
+			notify(guest.Panicked)
+		case "STOP", "paused", "save-vm":
+			notify(guest.Paused)
+		case "RESUME", "running":
+			notify(guest.Running)
 		}
 	}
 }

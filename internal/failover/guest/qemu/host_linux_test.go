@@ -95,7 +95,7 @@ func FuzzRing(f *testing.F) {
 	})
 }
 
-func TestWatchPanics(t *testing.T) {
+func TestWatchState(t *testing.T) {
 	l := socket(t, monitor)
 	go func() {
 		c, err := l.Accept()
@@ -105,12 +105,12 @@ func TestWatchPanics(t *testing.T) {
 		defer c.Close()
 		_, _ = io.WriteString(c, `{"QMP": {"version": {}, "capabilities": []}}`+"\r\n")
 		if line, _ := bufio.NewReader(c).ReadString('\n'); strings.Contains(line, "qmp_capabilities") {
-			_, _ = io.WriteString(c, `{"return": {}}`+"\r\n"+`{"event": "RESET"}`+"\r\n"+`{"event": "GUEST_PANICKED", "data": {"action": "run"}}`+"\r\n")
+			_, _ = io.WriteString(c, `{"return": {}}`+"\r\n"+`{"event": "STOP"}`+"\r\n"+`{"event": "RESUME"}`+"\r\n"+`{"event": "RESET"}`+"\r\n"+`{"event": "GUEST_PANICKED", "data": {"action": "run"}}`+"\r\n")
 		}
 	}()
-	panics := 0
-	if err := Dir(".").WatchPanics(t.Context(), "g", func() { panics++ }); panics != 1 || !errors.Is(err, io.EOF) {
-		t.Errorf("%d panics, %v", panics, err)
+	states := ""
+	if err := Dir(".").WatchState(t.Context(), "g", func(s string) { states += s + " " }); states != "paused running panicked " || !errors.Is(err, io.EOF) {
+		t.Errorf("states %q, %v", states, err)
 	}
 }
 

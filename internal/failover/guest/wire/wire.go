@@ -50,6 +50,8 @@ type State struct {
 	Probes     []guest.ProbeStatus `json:"probes,omitempty"`
 	// Lost counts the records that the instance or its kernel buffers have dropped.
 	Lost uint64 `json:"lost,omitempty"`
+	// Services has the ID of the oldest process with each name of a process probe, or 0.
+	Services map[string]int `json:"services,omitempty"`
 }
 
 // ErrMalformed is the error of one line. The stream remains usable.
