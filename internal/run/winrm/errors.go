@@ -34,6 +34,7 @@ const (
 // WSManFault codes.
 const (
 	codeAccessDenied = 5
+	codeKeyDeleted   = 0x800703FA // while Windows unloads the user's profile
 	codeTimedOut     = 0x80338029
 	codeNoShell      = 0x8033805B
 	codeFirstQuota   = 0x803381A5 // shells, then operations, user load and system load
@@ -79,7 +80,7 @@ func Temporary(err error) bool {
 	case stepName, stepListener, stepFirewall, stepKerberos, stepQuota:
 		return true
 	}
-	return Uncertain(err)
+	return Uncertain(err) || faultOf(err).code == codeKeyDeleted
 }
 
 func faultError(fault *element) error {

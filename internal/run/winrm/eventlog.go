@@ -10,7 +10,15 @@ import (
 	"strings"
 )
 
-const eventPage = 200
+const (
+	eventPage = 200
+	// Audit records have level 0, and a keyword for their outcome.
+	keywordAuditFailure = 0x10000000000000
+	levelWarning        = 3
+)
+
+// errForwarded refuses a collector's log, in which a bookmark would repeat and skip records.
+var errForwarded = errors.New("forwarded events cannot be followed, because they keep the record numbers of their sources")
 
 // Bookmark is the last record read from an event log. Its time reveals a reused number.
 type Bookmark struct {
@@ -63,6 +71,9 @@ func (s EventLogs) events(ctx context.Context, log, options string) (events []Ev
 	if strings.ContainsAny(log, "\"%!\\\r\n") {
 		return nil, fmt.Errorf("%q is not a valid event log name", log)
 	}
+	if strings.EqualFold(log, "ForwardedEvents") {
+		return nil, errForwarded
+	}
 	out, err := s(ctx, `wevtutil qe "`+log+`" /f:RenderedXml /uni:true `+options)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read event log %s: %w", log, err)
@@ -81,6 +92,10 @@ func (s EventLogs) events(ctx context.Context, log, options string) (events []Ev
 		e.Time = fmt.Sprintf("%.40s", system.find("TimeCreated").attribute("SystemTime"))
 		e.ID, _ = strconv.Atoi(system.find("EventID").value())
 		e.Level, _ = strconv.Atoi(system.find("Level").value())
+		keywords, _ := strconv.ParseUint(system.find("Keywords").value(), 0, 64)
+		if e.Level == 0 && keywords&keywordAuditFailure != 0 {
+			e.Level = levelWarning
+		}
 		if e.Record, err = strconv.ParseUint(system.find("EventRecordID").value(), 10, 64); err != nil || len(events) == eventPage {
 			return nil, badReply("the event log has a record without a number, or more records than requested")
 		}
