@@ -2,11 +2,14 @@ package console
 
 import (
 	"context"
+	"crypto/x509"
+	"encoding/pem"
 	"net/http"
 	"strconv"
 	"unicode/utf8"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/cluster/enrol"
 )
 
 // forecaster and clusterOperator are optional parts of Backend and Changes.
@@ -34,6 +37,8 @@ type clusterBody struct {
 	NoForecast, NoSwitches *futago.Error
 	// Before is the cursor of this page of switches, and Older that of the next.
 	Before, Older uint64
+	// Fingerprint is that of the cluster's CA, which a joining host asks to compare.
+	Fingerprint string
 }
 
 func (c *console) whatIf(ctx context.Context) (futago.Forecast, error) {
@@ -46,6 +51,7 @@ func (c *console) whatIf(ctx context.Context) (futago.Forecast, error) {
 // clusterPage never fails, because it is needed most when the database or the leader is missing.
 func (c *console) clusterPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	var b clusterBody
+	b.Fingerprint = c.fingerprint()
 	var err error
 	wants := func(name string) bool { return r.Header.Get(partHeader) == "" || r.Header.Get(partHeader) == name }
 	if wants("controls") {
@@ -220,4 +226,19 @@ func measured(parts ...futago.Duration) string {
 		return "–"
 	}
 	return span(sum.D())
+}
+
+func (c *console) fingerprint() string {
+	if c.o.Services.Agents == nil {
+		return ""
+	}
+	block, _ := pem.Decode(c.o.Services.Agents.ClusterCA())
+	if block == nil {
+		return ""
+	}
+	ca, err := x509.ParseCertificate(block.Bytes)
+	if err != nil {
+		return ""
+	}
+	return enrol.Pin(ca)
 }

@@ -34,6 +34,9 @@ func (l *List) mayServe(a futago.Agent, p futago.AgentPoll) (nodes []futago.Faci
 		}
 	}
 	nodes, problem = l.o.Index.Agent(p)
+	if len(nodes)+len(p.Facilities) == 0 && l.hasHostlessNode(a) {
+		return a.Facilities, ""
+	}
 	may, advice := a.Facilities, "its token was issued for other nodes"
 	switch {
 	case len(may) > 0 && len(nodes) == 0 && len(p.Facilities) == 0:
@@ -148,4 +151,13 @@ func some[T ~string](all []T) string {
 // join puts sentences together.
 func join(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), "; ")
+}
+
+// hasHostlessNode reports whether an agent's token was for one node, which no name or address ties to a host.
+func (l *List) hasHostlessNode(a futago.Agent) bool {
+	if len(a.Facilities) != 1 {
+		return false
+	}
+	n, known := l.o.Index.Node(a.Facilities[0])
+	return known && len(n.HostNames)+len(n.Addresses) == 0
 }

@@ -62,6 +62,7 @@ func (s *site) startOnOneHost() {
 	s.run("a", "futago init --config a.toml --name plant --cluster $A:7701 --single")
 	first := s.start("a", "controller", "futago controller --config a.toml")
 	s.await("a", "futago node set first --address 192.0.2.1 && echo stored", "stored")
+	s.await("a", `echo '{name: ops, webhook: {url: "http://127.0.0.1:9"}}' | futago channel set -`, "no alert reaches it")
 	s.must(first.Terminate())
 	<-first.Done()
 	s.start("a", "controller", "futago controller --config a.toml")

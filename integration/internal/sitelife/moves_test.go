@@ -57,6 +57,9 @@ func (s *site) enrolAgents() *services {
 	if strings.Contains(check, "FAILED") {
 		s.t.Errorf("want no failed step behind port forwarding, got:\n%s", check)
 	}
+	s.write("new.toml", "data_dir = '$DIR/new'")
+	s.run("h2", "futago agent enrol --config new.toml "+s.await("a", "futago node set new --platform linux; futago token agent --facility new", `fga1\.\S+`))
+	s.await("h2", "futago agent check --config new.toml", `facilities[: ]+\[new\]`)
 	return x
 }
 

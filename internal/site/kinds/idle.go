@@ -7,13 +7,29 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
 
-func init() { monitoring.Monitors.Idle, Triggers.Idle = idleMonitor, ignoredFiles }
+func init() {
+	monitoring.Monitors.Idle = idleMonitor
+	Triggers.Idle = ignoredFiles
+	notify.Channels.Idle = idleChannel
+}
+
+// idleChannel warns of a channel on a site without routes.
+func idleChannel(ctx context.Context, c resource.Catalog, channel *notify.Channel) string {
+	routes, err := c.Reader.Scan(ctx, alert.Routes.Class, record.Range{Limit: 1})
+	if err != nil || len(routes) > 0 || channel.Heartbeat != nil {
+		return ""
+	}
+	return "no alert reaches it until a route names it (futago route set)"
+}
 
 // ignoredFiles tells the operator who enables a trigger which files it has missed.
 func ignoredFiles(ctx context.Context, c resource.Catalog, t *futago.Trigger) string {
