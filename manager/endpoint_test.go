@@ -24,7 +24,7 @@ func TestEndpointBehindProxy(t *testing.T) {
 	if strings.Contains(trail, "198.51.100.1") {
 		t.Errorf("want the header ignored until its sender is listed: %s", trail)
 	}
-	admin.await("/cluster", `futago setup</pre><pre>`)
+	admin.await("/cluster", `futago setup</code></pre><pre>`)
 	_, h := remote{s: admin.s, at: admin.at}.do(303, "GET", sso.StartPath, "")
 	if !strings.Contains(h.Get("Location"), url.QueryEscape("https://futago.example"+sso.CallbackPath)) {
 		t.Errorf("want the console's URL in the redirect, got %s", h.Get("Location"))

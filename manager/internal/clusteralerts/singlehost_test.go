@@ -1,0 +1,24 @@
+package clusteralerts
+
+import (
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/manager/internal/task"
+)
+
+func TestSingleHostRaisesNoAlert(t *testing.T) {
+	w := &watch{alerts: task.NewAlerts(nil, redundancy)}
+	st := futago.ClusterStatus{Redundancy: futago.RedundancyNoSpare}
+	for want, f := range []*futago.Fact{finding.SingleHost.New(), finding.CheckFails.New("disk", "a", "noon", fact.Sentence("slow"))} {
+		finding.Add(&st, f)
+		w.redundancy(st, time.Now())
+		w.redundancy(st, time.Now().Add(time.Hour))
+		if len(w.alerts.Open(redundancy)) != want {
+			t.Errorf("want %d alerts with %q", want, st.Findings)
+		}
+	}
+}
