@@ -59,7 +59,7 @@ func (v *virtualService) Observe(context.Context) observe.Result {
 	defer v.mu.Unlock()
 	_, err = t.GetService(v.def.service())
 	switch {
-	case errors.Is(err, unix.ESRCH):
+	case errors.Is(err, unix.ESRCH) && (v.failure != nil || v.pool == nil): // otherwise keepTable restores it
 		return observe.Result{Condition: observe.Stopped, Detail: v.def.String() + " is no longer in the IPVS table"}
 	case err != nil:
 		return unknown(err)
