@@ -22796,6 +22796,7 @@ paths:
       summary: Create the URL of a call monitor
       tags:
         - monitoring
+      x-futago-permission: monitors:write
       x-futago-role: operator
   /api/v1/nodes:
     get:

@@ -33,7 +33,7 @@ func RegisterCallURL(router rest.Router, origins func(context.Context) []string)
 	}
 	rest.Errors(&op, http.StatusNotFound, http.StatusConflict)
 	r := rest.For(router, func(c rest.Caller) subject.Monitors { return c.Monitors })
-	rest.Handle(r, op, rest.Only(futago.RoleOperator), func(ctx context.Context, monitors subject.Monitors, in *input) (display.Link, error) {
+	rest.Handle(r, op, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *input) (display.Link, error) {
 		path, err := monitors.IssueCallURL(ctx, in.Name, in.Body)
 		link := display.Link{Path: path, URLs: origins(ctx)}
 		for i := range link.URLs {

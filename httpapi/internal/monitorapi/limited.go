@@ -61,6 +61,10 @@ func (v limited) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monit
 	return v.next.TestMonitor(ctx, m)
 }
 
+func (v limited) IssueCallURL(ctx context.Context, name string, req monitoring.CallURLRequest) (string, error) {
+	return v.next.IssueCallURL(ctx, name, req)
+}
+
 func (v limited) WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error) {
 	return v.next.WalkSNMP(ctx, q)
 }
@@ -87,10 +91,6 @@ func (v limited) MonitorPlan(context.Context, futago.Agent) (monitoring.Plan, er
 
 func (v limited) MonitorReport(context.Context, futago.Agent, monitoring.Report) error {
 	return v.Closed("MonitorReport")
-}
-
-func (v limited) IssueCallURL(context.Context, string, monitoring.CallURLRequest) (string, error) {
-	return "", v.Closed("IssueCallURL")
 }
 
 func (v limited) TakeCall(context.Context, monitoring.CallRequest) error { return v.Closed("TakeCall") }
