@@ -239,7 +239,8 @@ type sessionVerbCmd struct {
 	Job     futago.JobID `arg:"" optional:"" help:"One of its jobs; default is the session itself."`
 	Comment string       `short:"m" help:"Reason to record with the job."`
 
-	onlyUnknown bool
+	// precondition, if set, may refuse the operation.
+	precondition func(*client.Client) error
 }
 
 // Run does what the command is called.
@@ -251,8 +252,8 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 	o.Job, o.Verb, o.Comment = c.Job, futago.JobVerb(k.Selected().Name), c.Comment
 	later := ""
 	return call(e, func(cl *client.Client, _ *struct{}) error {
-		if c.onlyUnknown {
-			if err := c.requireUnknown(e, cl); err != nil {
+		if c.precondition != nil {
+			if err := c.precondition(cl); err != nil {
 				return err
 			}
 		}
@@ -271,8 +272,24 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 	})
 }
 
-// requireUnknown refuses a job that no longer waits for a decision about its outcome.
-func (c *sessionVerbCmd) requireUnknown(e *env, cl *client.Client) error {
+type sessionStartCmd struct {
+	sessionVerbCmd
+	Node     []futago.FacilityID `aliases:"on" help:"Rerun only on this node. Also --on."`
+	Fresh    bool                `help:"For a job whose nested session failed: start a new one instead of resuming it."`
+	Unknown  bool                `help:"Only while its outcome is unknown, so that a second call repeats nothing."`
+	IfFailed bool                `help:"Only while a job of the session has failed, so that a second call repeats nothing."`
+}
+
+// Run starts the job.
+func (c *sessionStartCmd) Run(e *env, k *kong.Context) error {
+	if c.Unknown || c.IfFailed {
+		c.precondition = func(cl *client.Client) error { return c.stillNeeded(e, cl) }
+	}
+	return c.operate(e, k, httpapi.Operation{Nodes: c.Node, Fresh: c.Fresh})
+}
+
+// stillNeeded refuses a start whose reason someone has already dealt with.
+func (c *sessionStartCmd) stillNeeded(e *env, cl *client.Client) error {
 	s, err := cl.Session(e.ctx, c.Session)
 	if err != nil {
 		return err
@@ -280,27 +297,18 @@ func (c *sessionVerbCmd) requireUnknown(e *env, cl *client.Client) error {
 	undecided := func(r futago.SessionRun) bool {
 		return r.State == futago.JobRunning && r.End == futago.RunIndeterminate
 	}
-	found := false
+	unknown, failed := false, false
 	each(&s.Whole, "", func(j *futago.SessionTree, _ string) {
-		found = found || j.Job == c.Job && slices.ContainsFunc(j.Runs, undecided)
+		unknown = unknown || j.Job == c.Job && slices.ContainsFunc(j.Runs, undecided)
+		failed = failed || j.State == futago.JobEnded && j.Status == futago.JobAbnormal && len(j.Runs) > 0
 	})
-	if !found {
+	switch {
+	case c.Unknown && !unknown:
 		return futago.Errorf(futago.CodeConflict, "job %q has no unknown outcome, so it was not started", c.Job).WithAction("see futago session %s", c.Session)
+	case c.IfFailed && !failed:
+		return futago.Errorf(futago.CodeConflict, "the session has no failed job, so nothing was started").WithAction("see futago session %s", c.Session)
 	}
 	return nil
-}
-
-type sessionStartCmd struct {
-	sessionVerbCmd
-	Node    []futago.FacilityID `aliases:"on" help:"Rerun only on this node. Also --on."`
-	Fresh   bool                `help:"For a job whose nested session failed: start a new one instead of resuming it."`
-	Unknown bool                `help:"Only while its outcome is unknown, so that a second call repeats nothing."`
-}
-
-// Run starts the job.
-func (c *sessionStartCmd) Run(e *env, k *kong.Context) error {
-	c.onlyUnknown = c.Unknown
-	return c.operate(e, k, httpapi.Operation{Nodes: c.Node, Fresh: c.Fresh})
 }
 
 type sessionStopCmd struct {
