@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/subject"
@@ -238,3 +239,6 @@ func registrationCollection() collection {
 		}),
 	}
 }
+
+// Complete does nothing. Its name is released, and no other module can call it.
+func Complete(private.Key) {}

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/private"
 )
 
 // gist shortens one of Futago's messages that has no fact, for a list. It drops a hint for the command line,
@@ -55,3 +56,6 @@ func releasedOf(b Backend) (r released) {
 	r.forecaster, _ = b.(forecaster)
 	return r
 }
+
+// Complete does nothing. Its name is released, and no other module can call it.
+func Complete(private.Key) {}
