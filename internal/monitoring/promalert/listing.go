@@ -58,12 +58,12 @@ func Listed(m *monitoring.Monitor, status *monitoring.Status) ListedRule {
 	for _, v := range status.Items {
 		fails := v.Priority.Rank() > 0
 		switch {
+		case v.NoData && v.Labels != nil: // it is in the result, and awaits for
+			r.add(v, "pending")
 		case v.NoData, fails && c.Record != "":
 			r.Health, r.LastError = "err", v.Message
 		case fails:
 			r.add(v, firing)
-		case v.Labels != nil:
-			r.add(v, "pending")
 		}
 	}
 	return r
