@@ -123,7 +123,7 @@ func TestDirectorySignIn(t *testing.T) {
 	configure("ldaps://HOST:3636", ca, "viewer")
 	browser.do(403, "PUT", "job-queues/q", `{"places":1}`, "Cookie", cookie)
 
-	s.awaitEqual() // the standby learns the new role from the log
+	admin.do(204, "PUT", "job-queues/later", `{"places":1}`) // the standby has then applied the entry with the new role
 	stop()
 	ahead.Store(int64(2 * time.Minute))
 	s.require("the cached password to expire", func() error { // once the managers have accepted the step
