@@ -48,6 +48,10 @@
       let route = channel.name;
       for (let n = 2; routes.some((r) => r.name === route); n++) route = `${channel.name.slice(0, 60)}-${n}`;
       await call("PUT", page.pathOf("routes", route), { name: route, channels: [channel.name] }, { "If-None-Match": "*" });
+      if (!routes.length) { // the channel was saved with a warning that it has no route, so ask again
+        page.warnings.length = 0;
+        await call("POST", `${plural}?dry_run=true`, [channel]).catch((e) => page.warnings.push(e.message));
+      }
       return t("Route {} sends it all alerts.", route);
     }
     // A command or job for every alert is never a default.
