@@ -181,7 +181,7 @@ func (c *Controller) openAddresses(ctx context.Context) error {
 		a = h
 	}
 	if f.Take != "" {
-		a = &hooked{addresses: a, hooks: address.Hooks{Take: f.Take, Release: f.Release, Check: f.Check, Addresses: f.Addresses}}
+		a = &hooked{addresses: a, patience: c.cfg.Health.Address.Failures, hooks: address.Hooks{Take: f.Take, Release: f.Release, Check: f.Check, Addresses: f.Addresses}}
 	}
 	c.reign = newReign(c.timers.Lease, a)
 	if err := rulesoff.Apply(&c.reign.lease.Off, "Lease", c.log); err != nil {

@@ -127,6 +127,9 @@ func (j *judgement) floating() (atRisk bool) {
 		atRisk = atRisk || len(h.Addresses) > 0 && slices.ContainsFunc(h.Checks, func(c futago.CheckStatus) bool {
 			return c.State == futago.CheckFailing && (c.Name == "interface" || c.Name == "address")
 		})
+		atRisk = atRisk || ms.Member == j.st.Leader && slices.ContainsFunc(h.Addresses, func(a futago.AddressStatus) bool {
+			return !a.Held && a.Problem != "" && !a.Contested
+		})
 		peer := slices.IndexFunc(j.st.Members, func(o futago.MemberStatus) bool { return o.Member == ms.Member.Peer() })
 		if peer < 0 || h.StartedAt.IsZero() { // its controller has not reported
 			continue

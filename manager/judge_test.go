@@ -42,6 +42,9 @@ func TestJudge(t *testing.T) {
 		find   []string // in this order, one finding each
 	}{
 		{"all well", func(*futago.ClusterStatus) {}, futago.RedundancyFull, nil},
+		{"the address is not routed yet", func(st *futago.ClusterStatus) {
+			st.Members[0].Local.Host.Addresses = []futago.AddressStatus{{Problem: "take has not finished"}}
+		}, futago.RedundancySurvivesOne, []string{"take has not finished"}},
 		{"isolation, all well", func(st *futago.ClusterStatus) {
 			st.ThirdVote.Kind, st.ThirdVote.Address = futago.ThirdVoteIsolation, ""
 		}, futago.RedundancyFull, []string{"if only the network between the managers fails, both continue"}},

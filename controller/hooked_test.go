@@ -1,0 +1,97 @@
+package controller
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"syscall"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/controller/address"
+	"github.com/futago/futago/controller/control"
+)
+
+type answeringKernel struct{ kernel }
+
+func (*answeringKernel) Status() []futago.AddressStatus { return []futago.AddressStatus{{Held: true}} }
+
+// slowHooks have programs that run until the test writes their exit code to a pipe.
+type slowHooks struct {
+	hooked
+	t *testing.T
+}
+
+func newSlowHooks(t *testing.T) *slowHooks {
+	program := filepath.Join(t.TempDir(), "program")
+	if err := os.WriteFile(program, []byte("#!/bin/sh\nread code <$0.pipe; exit $code\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if err := syscall.Mkfifo(program+".pipe", 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return &slowHooks{hooked{addresses: &answeringKernel{}, patience: 2, hooks: address.Hooks{Take: program, Check: program}}, t}
+}
+
+// started waits until a program runs.
+func (h *slowHooks) started() *os.File {
+	pipe, err := os.OpenFile(h.hooks.Take+".pipe", os.O_WRONLY, 0)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.t.Cleanup(func() { pipe.Close() })
+	return pipe
+}
+
+func (h *slowHooks) take() <-chan error {
+	done := make(chan error, 1)
+	go func() { done <- h.Take(h.t.Context(), control.Now) }()
+	return done
+}
+
+func (h *slowHooks) is(healthy, held bool) {
+	h.t.Helper()
+	err := h.Check()
+	s := h.Status()[0]
+	if (err == nil) != healthy || s.Held != held || (s.Problem == "") != held {
+		h.t.Fatalf("got %v and %+v, want healthy=%t and held=%t", err, s, healthy, held)
+	}
+}
+
+func TestSlowHooks(t *testing.T) {
+	h := newSlowHooks(t)
+	for failed, code := range []int{1, 1, 0} {
+		done := h.take()
+		pipe := h.started()
+		h.is(failed < 2, false)
+		fmt.Fprintln(pipe, code)
+		<-done
+	}
+	for failed, code := range []int{1, 1, 0} {
+		for range 1000 { // one failed run counts once
+			h.is(failed < 2, failed < 2)
+		}
+		fmt.Fprintln(h.started(), code)
+		h.checks.Wait()
+	}
+	h.is(true, true)
+	if err := h.Release(); err != nil {
+		t.Fatal(err)
+	}
+	h.is(true, false)
+}
+
+func TestTakeEndsWithTheLease(t *testing.T) {
+	h := newSlowHooks(t)
+	h.patience = 1
+	h.hooks.Release = "false"
+	done := h.take()
+	h.started()
+	if h.Silence() != nil || <-done == nil {
+		t.Error("want the program killed")
+	}
+	h.is(true, false)
+	if h.Release() == nil || h.Release() != nil {
+		t.Error("want one run of release")
+	}
+}
