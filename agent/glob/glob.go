@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago/agent/internal/filename"
+	"github.com/futago/futago/internal/private"
 )
 
 // Pattern is a path whose last element may have * and ?.
@@ -37,6 +38,9 @@ func (p Pattern) matches(name string) bool {
 	ok, err := path.Match(literally.Replace(filename.Fold(p.Name)), filename.Fold(name))
 	return ok && err == nil
 }
+
+// Matches reports whether a file of the pattern's directory fits.
+func (p Pattern) Matches(_ private.Key, file string) bool { return p.matches(filepath.Base(file)) }
 
 // Files returns what there is, by name; directories do not count. Links are followed. When
 // the directory is missing, the error is [fs.ErrNotExist].

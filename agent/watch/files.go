@@ -1,7 +1,11 @@
 package watch
 
 import (
+	"cmp"
 	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -110,13 +114,14 @@ func (w *Watches) Take(o futago.AgentOrders) (news bool) {
 			continue
 		}
 		wanted := map[string]bool{}
+		byRecord := w.byRecord()
 		for _, f := range t.Watch.Watches {
-			key := consumed.Key(f)
-			wanted[key] = true
-			x := w.all[key]
+			key := keyOf(f)
+			x := cmp.Or(w.all[key], byRecord[consumed.Key(f)])
 			if x == nil {
 				x = w.open(key, f)
 			}
+			wanted[x.key] = true
 			x.look(w, f)
 		}
 		for key, x := range w.all {
@@ -127,4 +132,22 @@ func (w *Watches) Take(o futago.AgentOrders) (news bool) {
 		w.revision, news = t.Watch.Revision, true
 	}
 	return news
+}
+
+// keyOf names the state of a new watch. The state keeps that name when the watch is edited.
+func keyOf(f futago.FileWatch) string {
+	b, _ := json.Marshal(f) // plain fields
+	sum := sha256.Sum256(b)
+	return hex.EncodeToString(sum[:16])
+}
+
+// byRecord indexes the watchers by [consumed.Key]. The caller holds mu.
+func (w *Watches) byRecord() map[string]*watcher {
+	index := make(map[string]*watcher, len(w.all))
+	for _, x := range w.all {
+		x.mu.Lock()
+		index[consumed.Key(x.state.Watch)] = x
+		x.mu.Unlock()
+	}
+	return index
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/futago/futago/agent/glob"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/text/bytetext"
 )
@@ -39,6 +41,7 @@ func (s *scanner) scan(ctx context.Context, now time.Time) error {
 		s.Seen = x.state.clone()
 	}
 	inherits := x.state.Inherits
+	edit := x.state.Edit
 	moves := x.state.Epoch > 1
 	loaded := x.shared.files != nil
 	x.mu.Unlock()
@@ -47,10 +50,10 @@ func (s *scanner) scan(ctx context.Context, now time.Time) error {
 	}
 	s.skipped = consumed.Skipped{}
 	s.handled = func(path string, f consumed.File, mounted bool) bool {
-		return moves && s.handledBefore(path, f, inherits || mounted)
+		return predates(path, edit) || moves && s.handledBefore(path, f, inherits || mounted)
 	}
 	files, news, err := s.Look(now)
-	if err == nil && (news || inherits) {
+	if err == nil && (news || inherits || edit.Former != "") {
 		err = x.note(ctx, s, files)
 	}
 	return err
@@ -63,6 +66,7 @@ func (s *scanner) handledBefore(path string, f consumed.File, first bool) bool {
 	x.mu.Lock()
 	recorded, known := x.shared.files[path]
 	since := x.shared.since
+	edit := x.shared.edit
 	x.mu.Unlock()
 	if !first {
 		return known && recorded == f
@@ -70,12 +74,20 @@ func (s *scanner) handledBefore(path string, f consumed.File, first bool) bool {
 	if known && alike(recorded, f, s.Changed) {
 		return true
 	}
-	if !arrivedBefore(path, since) {
+	if !arrivedBefore(path, since) && !predates(path, edit) {
 		return false
 	}
 	s.skipped.Count++
 	s.skipped.Example = path
 	return true
+}
+
+// predates reports whether a file was already there when an edit made it match.
+func predates(path string, edit consumed.Edit) bool {
+	if edit.Former == "" || glob.New(edit.Former).Matches(private.Key{}, bytetext.Decode(path)) {
+		return false
+	}
+	return arrivedBefore(path, edit.At)
 }
 
 func arrivedBefore(path string, limit time.Time) bool {

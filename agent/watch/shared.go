@@ -30,6 +30,7 @@ type shared struct {
 	takeovers  int
 
 	since time.Time
+	edit  consumed.Edit
 	files map[string]consumed.File // nil until the first claim is answered
 	gone  map[string]consumed.File // recorded files that this host has seen vanish
 	dirty bool                     // the record may differ from the last scan
@@ -104,7 +105,7 @@ func (x *watcher) adopt(rec consumed.Record) error {
 		x.shared.takeovers++
 	}
 	x.shared = shared{
-		held: true, dirty: true, takeovers: x.shared.takeovers, since: rec.Since,
+		held: true, dirty: true, takeovers: x.shared.takeovers, since: rec.Since, edit: rec.Edit,
 		files: map[string]consumed.File{}, gone: map[string]consumed.File{},
 	}
 	maps.Copy(x.shared.files, rec.Files)
@@ -129,6 +130,7 @@ func (x *watcher) stillPresent(since time.Time) []found {
 // queue. Otherwise two agents of one node could take the record from each other for ever.
 func (s *state) inherit(recorded map[string]consumed.File, waiting []found) {
 	s.Inherits = true
+	s.Edit = consumed.Edit{} // the record has the time that counts
 	s.Seen = Seen{Known: map[string]Stamp{}, Identities: map[string]string{}}
 	s.Found = nil
 	for _, f := range waiting {

@@ -44,6 +44,8 @@ type state struct {
 	Epoch uint64 `json:"epoch,omitempty"`
 	// Inherits says that the record came from another host, and no scan has been compared with it.
 	Inherits bool `json:"inherits,omitempty"`
+	// Edit is set until the first scan with a new pattern.
+	Edit consumed.Edit `json:"edit,omitzero"`
 	// Skipped is still to be reported.
 	Skipped consumed.Skipped `json:"skipped,omitzero"`
 }
@@ -91,12 +93,18 @@ func (x *watcher) tell() {
 	}
 }
 
-// look begins to look, unless it does.
+// look begins to look, unless it does. After an edit it continues with the known files.
 func (x *watcher) look(w *Watches, f futago.FileWatch) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.looking != nil {
-		return
+		if x.state.Watch == f {
+			return
+		}
+		x.looking()
+	}
+	if x.state.Watch.Path != f.Path {
+		x.state.Edit = consumed.Edit{Former: cmp.Or(x.state.Edit.Former, x.state.Watch.Path), At: time.Now()}
 	}
 	if x.left && x.state.Epoch == 0 { // what came meanwhile is not for it
 		x.state.Seen = Seen{}
@@ -180,6 +188,7 @@ func (x *watcher) note(ctx context.Context, t *scanner, files map[string]Stamp) 
 	next := x.state
 	next.Seen, next.Found = t.clone(), slices.Clone(next.Found)
 	next.Inherits = false
+	next.Edit = consumed.Edit{}
 	next.Skipped = consumed.Skipped{Count: next.Skipped.Count + t.skipped.Count, Example: cmp.Or(next.Skipped.Example, t.skipped.Example)}
 	x.shared.scanned(x.state.Seen, t.Seen)
 	for i, path := range paths {

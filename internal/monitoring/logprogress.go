@@ -2,6 +2,7 @@ package monitoring
 
 import (
 	"encoding/json"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
@@ -27,8 +28,10 @@ type LogReader struct {
 	Epoch uint64 `json:"epoch"`
 }
 
-// Key identifies the files of a check.
-func (l *Log) Key() string { return resource.Revision([]byte(l.Path)) }
+// Key identifies the position of a check. It stays the same through any edit but that of the directory.
+func (l *Log) Key() string {
+	return resource.Revision([]byte(l.Path[:strings.LastIndexAny(l.Path, `/\`)+1]))
+}
 
 // LogClaim asks for a position, and names the epoch of the agent's own copy.
 type LogClaim struct {

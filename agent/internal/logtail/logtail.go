@@ -40,6 +40,8 @@ const (
 type State struct {
 	Changed time.Time `json:"changed"`
 	Cursors []Cursor  `json:"cursors"`
+	// Path is the monitor's at the last read.
+	Path string `json:"path,omitempty"`
 	// Epoch is that of the last claim of the node's position.
 	Epoch uint64 `json:"epoch,omitempty"`
 	// Elsewhere are the cursors from other hosts that fit no file here.
@@ -86,6 +88,7 @@ func (b *Batch) full() bool { return len(b.Lines) >= maxRecords || b.cost >= max
 // stop, and the next call continues with the record that they had reached.
 func (r *Reader) Read(ctx context.Context, before State, now time.Time) (Batch, error) {
 	search := compiled.NewSearch(ctx)
+	before = before.narrowed(r.log.Path)
 	first := before.Changed.IsZero()
 	files, err := list(r.log.Path, before.sought())
 	if err != nil && len(files) == 0 {
@@ -97,7 +100,7 @@ func (r *Reader) Read(ctx context.Context, before State, now time.Time) (Batch, 
 	if before.Inherits && !slices.ContainsFunc(files, func(f *file) bool { return f.role == current }) {
 		return Batch{State: before}, err // its disk may not be mounted yet
 	}
-	b := Batch{State: State{Changed: before.Changed, Epoch: before.Epoch}, moved: map[string]bool{}}
+	b := Batch{State: State{Changed: before.Changed, Path: r.log.Path, Epoch: before.Epoch}, moved: map[string]bool{}}
 	for _, c := range identify(files, before.Cursors) {
 		c.Missing = cmp.Or(c.Missing, now)
 		if now.Sub(c.Missing) < remember && len(b.State.Cursors) < maxFiles {

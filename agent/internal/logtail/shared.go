@@ -19,6 +19,9 @@ const MaxParts = 50
 // changedPart holds State.Changed. It is written last, so a position without it is incomplete.
 const changedPart = "changed"
 
+// pathPart holds State.Path.
+const pathPart = "path"
+
 // Parts is a state as the managers replicate it: one part for each cursor, so that a growing
 // file rewrites only its own.
 type Parts map[string]json.RawMessage
@@ -34,7 +37,12 @@ func (c *Cursor) key() string {
 // could do without them: it would only read again what matched nothing.
 func (p Parts) Changes(b *Batch) (changes []monitoring.LogPart, urgent bool) {
 	var later []monitoring.LogPart
-	kept := map[string]bool{changedPart: true}
+	kept := map[string]bool{changedPart: true, pathPart: true}
+	path, _ := json.Marshal(b.State.Path)
+	if !bytes.Equal(p[pathPart], path) {
+		later = append(later, monitoring.LogPart{Key: pathPart, Value: path})
+		urgent = true
+	}
 	// After a truncation, a missing cursor may have the key of a live one, which follows it.
 	for _, c := range slices.Backward(slices.Concat(b.State.Elsewhere, b.State.Cursors)) {
 		c.Missing = time.Time{}
@@ -79,6 +87,7 @@ func (p Parts) Inherit() (s State, complete bool) {
 		return s, false
 	}
 	s.Inherits = true
+	_ = json.Unmarshal(p[pathPart], &s.Path) // without one, no edit is assumed
 	for key, doc := range p {
 		var c Cursor
 		if key != changedPart && json.Unmarshal(doc, &c) == nil && c.Offset >= int64(len(c.Tail)) {
@@ -117,6 +126,7 @@ func skipForeign(files []*file, inherited State) (skipped int64) {
 		return f.cursor != nil || slices.ContainsFunc(inherited.Elsewhere, truncated)
 	}
 	sameDisk := len(inherited.Elsewhere) == 0 || slices.ContainsFunc(files, continued)
+	skipAdded(files, inherited.Path)
 	for _, f := range files {
 		recent := f.Modified >= inherited.Changed.Add(-remember).UnixNano()
 		if f.cursor != nil || f.role == renamed || sameDisk && recent {

@@ -13,6 +13,7 @@ import (
 type mover struct {
 	t     *testing.T
 	dir   string
+	name  string
 	state State
 	parts Parts
 	now   time.Time
@@ -31,7 +32,7 @@ func (m *mover) move() { m.state, _ = m.parts.Inherit() }
 
 func (m *mover) reads(want string, skipped int64) (replicated int) {
 	m.t.Helper()
-	b, err := New(&monitoring.Log{Path: m.dir + "/srv/app.log", Ignore: "noise"}).Read(m.t.Context(), m.state, m.now)
+	b, err := New(&monitoring.Log{Path: m.dir + "/srv/" + m.name, Ignore: "noise"}).Read(m.t.Context(), m.state, m.now)
 	var texts []string
 	for _, l := range b.Lines {
 		texts = append(texts, l.Text)
@@ -49,7 +50,7 @@ func (m *mover) reads(want string, skipped int64) (replicated int) {
 }
 
 func TestMoves(t *testing.T) {
-	m := &mover{t: t, dir: t.TempDir(), parts: Parts{}, now: time.Now().UTC()}
+	m := &mover{t: t, dir: t.TempDir(), name: "app.log", parts: Parts{}, now: time.Now().UTC()}
 	m.shell("mkdir disk bare other; seq 200 >disk/app.log; echo foreign >other/app.log; ln -s disk srv")
 	m.reads("", 0)
 	m.shell("echo noise >>srv/app.log")
@@ -78,4 +79,18 @@ func TestMoves(t *testing.T) {
 	m.reads("c", 0)
 	m.move()
 	m.reads("", 0)
+}
+
+func TestEditedPattern(t *testing.T) {
+	m := &mover{t: t, dir: t.TempDir(), name: "app.log", parts: Parts{}, now: time.Now().UTC()}
+	m.shell("mkdir srv; echo first >srv/app.log; echo second >srv/db.log")
+	m.reads("", 0)
+	for _, edit := range []struct{ name, want string }{{"*.log", "app"}, {"db.log", "db"}, {"new.log", ""}} {
+		m.shell("echo app >>srv/app.log; echo db >>srv/db.log")
+		m.name = edit.name
+		m.move()
+		m.reads(edit.want, 0)
+	}
+	m.shell("echo new >srv/new.log")
+	m.reads("new", 0)
 }

@@ -8,6 +8,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -28,9 +29,10 @@ const (
 	MaxReportBytes = 2 << 20
 )
 
-// Key identifies a watch.
+// Key identifies the record of a watch. It stays the same through any edit but that of the directory.
 func Key(w futago.FileWatch) string {
-	doc, _ := json.Marshal(w) // plain fields
+	directory := w.Path[:strings.LastIndexAny(w.Path, `/\`)+1]
+	doc, _ := json.Marshal([]string{w.Trigger, string(w.Facility), directory})
 	sum := sha256.Sum256(doc)
 	return hex.EncodeToString(sum[:16])
 }
@@ -58,6 +60,31 @@ type Holder struct {
 	Epoch uint64 `json:"epoch"`
 	// Since is when the record began, by its first holder's clock.
 	Since time.Time `json:"since"`
+	// Path is that of the watch at the last claim.
+	Path string `json:"path"`
+	Edit Edit   `json:"edit,omitzero"`
+}
+
+// Edit is the last change of a watch's file name pattern. For the files that only the new
+// pattern matches, the watch begins then.
+type Edit struct {
+	Former string    `json:"former"` // path
+	At     time.Time `json:"at"`     // by an agent's clock
+}
+
+// After returns the holder after a claim.
+func (h Holder) After(c Claim) Holder {
+	if h.Epoch == 0 {
+		h.Since = c.Now.UTC()
+	} else if h.Path != c.Watch.Path {
+		h.Edit = Edit{h.Path, c.Now.UTC()}
+	}
+	if h.Journal != c.Journal {
+		h.Epoch++
+	}
+	h.Journal = c.Journal
+	h.Path = c.Watch.Path
+	return h
 }
 
 // Supersedes reports whether the record belongs to another journal.

@@ -1,7 +1,6 @@
 package triggerrunner
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -30,17 +29,20 @@ func (r *Runner) ClaimFiles(ctx context.Context, c consumed.Claim) (rec consumed
 	if err := r.ready(ctx); err != nil {
 		return rec, err
 	}
-	watched := slices.Contains((*r.watches.Load())[c.Watch.Facility], c.Watch)
-	if !watched || r.replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+	key := consumed.Key(c.Watch)
+	current := (*r.watches.Load())[c.Watch.Facility]
+	i := slices.IndexFunc(current, func(w futago.FileWatch) bool { return consumed.Key(w) == key })
+	if i < 0 || r.replica.Machine.Version(private.Key{}) < clusterversion.V5 {
 		return rec, nil
 	}
-	key := consumed.Key(c.Watch)
+	c.Watch = current[i] // the agent may not have received an edit yet
 	rec.Holder, _, err = holders.Get(ctx, r.replica.Records(), key)
 	if err != nil {
 		return rec, err
 	}
-	if rec.Journal != c.Journal {
-		rec.Holder = consumed.Holder{Journal: c.Journal, Epoch: rec.Epoch + 1, Since: cmp.Or(rec.Since, c.Now.UTC())}
+	next := rec.After(c)
+	if next != rec.Holder {
+		rec.Holder = next
 		var b record.Batch
 		if err := holders.Put(&b, key, rec.Holder); err != nil {
 			return rec, err

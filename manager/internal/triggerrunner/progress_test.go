@@ -160,12 +160,31 @@ func TestFilesFollowTheirNode(t *testing.T) {
 		}
 		stop()
 		n.shell("cp -a disk copy; ln -sfn copy in")
-		n.startHost()
+		_, stop = n.startHost()
 		n.has(4, 5)
+
+		// Each edit happens while the node is between hosts, and one matching file arrives.
+		for i, edit := range []struct {
+			files, definition string
+			recorded          int
+		}{
+			{"5", `*","settled":"9s"`, 6},
+			{"6", `*","changed":true`, 7},
+			{"7 unwanted", `?"`, 8},
+			{"8", `*"`, 10},
+		} {
+			stop()
+			n.shell("(cd in; touch " + edit.files + "); sleep 0.02; touch began")
+			n.Set(kinds.Triggers, `{"name":"in","start":{"unit":"load"},"file":{"on":"X","path":"%s/in/%s}}`, n.dir, edit.definition)
+			_, _, err = n.runner.Load(t.Context(), &replica)
+			n.Must(err)
+			_, stop = n.startHost()
+			n.has(5+i, edit.recorded)
+		}
 
 		n.Remove(kinds.Triggers, "in")
 		_, _, err = n.runner.Load(t.Context(), &replica)
 		n.Must(err)
-		n.has(4, 0)
+		n.has(8, 0)
 	})
 }
