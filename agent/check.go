@@ -100,6 +100,8 @@ type check struct {
 	leader string
 	named  string // as the leader, by a standby
 	failed error  // the first
+	// optional says that a step may fail: behind NAT, the managers' own addresses follow the outside ones.
+	optional bool
 	// stale is the time of the last answered poll, if the leader has since answered any that it held.
 	stale time.Time
 }
@@ -109,6 +111,10 @@ func (k *check) step(ctx context.Context, name string, do func(context.Context) 
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	detail, err := do(ctx)
+	if err != nil && k.optional {
+		k.report(Step{Name: name, Detail: "not needed while " + k.leader + " reaches the leader: " + err.Error(), note: true})
+		return false
+	}
 	k.report(Step{Name: name, Detail: detail, Err: err})
 	if k.failed == nil {
 		k.failed = err
@@ -136,6 +142,7 @@ func (k *check) manager(ctx context.Context, manager string) {
 	}
 	host, _, _ := net.SplitHostPort(first) // it has been checked
 	var conn net.Conn
+	k.optional = k.leader != "" && len(k.c.Managers) == 0
 	ok := k.step(ctx, "resolve "+host, func(ctx context.Context) (string, error) {
 		all, err := net.DefaultResolver.LookupHost(ctx, host)
 		if err != nil {
@@ -150,6 +157,7 @@ func (k *check) manager(ctx context.Context, manager string) {
 		}
 		return fmt.Sprintf("in %s, from %s", time.Since(began).Round(100*time.Microsecond), conn.LocalAddr()), nil
 	})
+	k.optional = false
 	if !ok {
 		return
 	}

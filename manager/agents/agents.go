@@ -303,7 +303,9 @@ func (l *List) arrive(v *visit, a futago.Agent, p futago.AgentPoll, from netip.A
 		s.mixed, v.end = true, now.Add(rand.N(p.Hold.D()))
 	}
 	serves, problem := l.mayServe(a, p)
-	l.findDoubles(s, serves)
+	if p.Instance == s.poll.Instance { // an agent that was stopped claimed nothing meanwhile
+		l.findDoubles(s, serves)
+	}
 	s.agent, s.poll, s.from, s.last, s.woken = a, p, from, now, time.Time{}
 	if !old {
 		s.offset, s.timed = p.Now.Sub(l.now()), true

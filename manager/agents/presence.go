@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/futago/futago"
@@ -186,14 +187,18 @@ func (l *List) Status(enrolled []futago.Agent) []futago.AgentStatus {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	out := make([]futago.AgentStatus, len(enrolled))
+	shared := sync.OnceValue(l.sharedNames)
 	for i, a := range enrolled {
-		out[i] = l.status(a)
+		out[i] = l.status(a, shared)
+		if l.relieved(a) {
+			out[i].Problem = ""
+		}
 	}
 	slices.SortFunc(out, func(a, b futago.AgentStatus) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.ID, b.ID)) })
 	return out
 }
 
-func (l *List) status(a futago.Agent) futago.AgentStatus {
+func (l *List) status(a futago.Agent, sharedNames func() map[string]bool) futago.AgentStatus {
 	st := futago.AgentStatus{Agent: a}
 	s := l.all[a.ID]
 	if s == nil {
@@ -212,6 +217,9 @@ func (l *List) status(a futago.Agent) futago.AgentStatus {
 		return st
 	}
 	problems := []string{s.problem, l.wrongPlatform(s), s.doubt()}
+	if s.awaitsAddress(sharedNames) {
+		problems = problems[1:]
+	}
 	for _, n := range s.serves {
 		for _, o := range l.serving[n] {
 			if o != s && l.doubled[n] {

@@ -107,7 +107,7 @@ func (l *List) findDoubles(s *session, nodes []futago.FacilityID) {
 			continue
 		}
 		for _, o := range l.serving[n] {
-			if o == s || !o.last.After(s.last) {
+			if o == s || o.left != "" || !o.last.After(s.last) {
 				continue
 			}
 			l.doubled[n] = true
