@@ -130,6 +130,7 @@ for f in passwd group; do cp /etc/$f "$0"; mount --bind "$0/$f" /etc/$f; done
 echo libvirt-qemu:x:64055:64055::/:/bin/false >>/etc/passwd; echo libvirt-qemu:x:64055: >>/etc/group
 PATH=$PATH:/usr/sbin exec libvirtd --config "$0/libvirtd.conf"`, dir)
 	uri := "qemu+unix:///system?socket=" + dir + "/libvirt-sock"
+	t.Setenv("LIBVIRT_DEFAULT_URI", uri)
 	await(t, "libvirtd", func() error { return exec.CommandContext(t.Context(), "virsh", "-c", uri, "list").Run() })
 	r, err := resource.New(resource.Env{}, futago.GroupResource{Name: "vm", VM: &futago.GroupVM{Domain: "g", URI: uri}})
 	must(t, err)
@@ -169,6 +170,9 @@ PATH=$PATH:/usr/sbin exec libvirtd --config "$0/libvirtd.conf"`, dir)
 
 	must(t, r.Start(t.Context()))
 	run(t, "virsh", "-c", uri, "suspend", "g")
+	if !qemu.Dir(dir).Paused(t.Context(), "g") {
+		t.Error("want the guest reported as paused")
+	}
 	await(t, "the resource's problem", func() error {
 		if p := r.State().Problem; p != "domain g is paused" {
 			return errors.New(p)

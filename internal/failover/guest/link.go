@@ -16,4 +16,6 @@ type Hypervisor interface {
 	// WatchState calls notify when the hypervisor sees the guest become Panicked, Paused or Running,
 	// until ctx or the guest ends.
 	WatchState(ctx context.Context, name string, notify func(state string)) error
+	// Paused reports whether a guest whose state cannot be watched is known to be paused.
+	Paused(ctx context.Context, name string) bool
 }

@@ -47,9 +47,6 @@ func Exit(probe, name string, pid, status int) Record {
 	return r
 }
 
-// Killed reports whether the status of an exit is that of a signal.
-func Killed(status int) bool { return status > 0 && status&0x7f != 0 }
-
 // Clean makes a guest's string one line of valid UTF-8 with at most limit bytes.
 func Clean(s string, limit int) string {
 	s = strings.ToValidUTF8(s, "?")

@@ -27,17 +27,19 @@ type world struct {
 	t     *testing.T
 	watch *Watch
 
-	mu              sync.Mutex
-	stream, console net.Conn // the guest's ends
-	becomes         func(state string)
-	stopped, frozen bool
-	state           wire.State
-	missing         []string
-	leaderErr       error
-	stored          uint64
-	events          []string
-	status          guest.Status
-	notified        int
+	mu                 sync.Mutex
+	stream, console    net.Conn // the guest's ends
+	becomes            func(state string)
+	stopped, frozen    bool
+	libvirt, suspended bool
+	loseQMP            context.CancelFunc
+	state              wire.State
+	missing            []string
+	leaderErr          error
+	stored             uint64
+	events             []string
+	status             guest.Status
+	notified           int
 }
 
 func (w *world) with(f func()) {
@@ -88,9 +90,22 @@ func (w *world) Console(context.Context, string) (io.ReadCloser, error) {
 }
 
 func (w *world) WatchState(ctx context.Context, _ string, notify func(string)) error {
-	w.with(func() { w.becomes = notify })
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	w.with(func() {
+		if w.libvirt {
+			cancel()
+		}
+		w.becomes = notify
+		w.loseQMP = cancel
+	})
 	<-ctx.Done()
 	return nil
+}
+
+func (w *world) Paused(context.Context, string) (paused bool) {
+	w.with(func() { paused = w.suspended })
+	return paused
 }
 
 // report stores a batch once. With leaderErr, the reply is lost.
@@ -266,8 +281,28 @@ func TestCommandWithTheServicesName(t *testing.T) {
 		w.after(2 * interval)
 		const line = `[1.0] futago_exit_%s: (taskstats_exit+0x0/0x1) last=1 tgid=%d status=0 name="httpd" parent="sh"`
 		w.send(w.console, line, web.Revision(), 8)
+		w.send(w.console, strings.Replace(line, "status=0", "status=9", 1), web.Revision(), 9)
 		w.count("exited", 0)
+		w.count("killed", 0)
 		w.send(w.console, line, web.Revision(), 7)
 		w.count("exited", 1)
+	})
+}
+
+func TestPausedUnderLibvirt(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.with(func() {
+			w.libvirt = true
+			w.suspended = true
+			w.frozen = true
+			w.loseQMP()
+		})
+		for range 60 {
+			w.after(time.Second)
+			w.check("")
+		}
+		w.with(func() { w.suspended = false })
+		w.after(2 * silenceLimit)
+		w.check("does not answer")
 	})
 }

@@ -89,6 +89,7 @@ func (s *session) run(life context.Context, stream io.ReadWriteCloser) {
 	tasks.Go(func() {
 		for again := true; again; again = sleep(ctx, interval) {
 			_ = s.l.o.Hypervisor.WatchState(ctx, s.name, s.hypervisorSays) // not every guest has this path
+			s.pollPause(ctx)
 		}
 	})
 	err := s.read(ctx, stream)
@@ -188,7 +189,7 @@ func (s *session) readConsole(ctx context.Context) {
 
 func (s *session) consoleLine(c wire.ConsoleLine) {
 	service := s.state.Services[c.Name]
-	if service != 0 && service != c.PID && !guest.Killed(c.Status) && c.Panic == "" {
+	if service != 0 && service != c.PID && c.Panic == "" {
 		return // futago-guest reports it if it was the service after all
 	}
 	if c.Panic != "" {
@@ -212,6 +213,26 @@ func (s *session) hypervisorSays(state string) {
 		s.paused = time.Time{}
 		s.resumed = time.Now()
 	}
+}
+
+// pollPause asks a hypervisor that sends no events why the guest has fallen silent.
+func (s *session) pollPause(ctx context.Context) {
+	const every = silenceLimit / 3
+	s.l.mu.Lock()
+	silence := time.Since(s.answered)
+	due := s.excused() || silence > every && silence < 2*silenceLimit
+	s.l.mu.Unlock()
+	if !due {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, every)
+	defer cancel()
+	state := guest.Running
+	if s.l.o.Hypervisor.Paused(ctx, s.name) {
+		state = guest.Paused
+	}
+	s.hypervisorSays(state)
+	<-ctx.Done()
 }
 
 // excused reports whether a pause explains the guest's silence.

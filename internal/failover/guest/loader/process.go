@@ -94,7 +94,7 @@ func (p *probe) traceExits(names []string) error {
 }
 
 func (p *probe) exited(name string, pid, status int) {
-	if !guest.Killed(status) && p.services.outlives(name, pid) {
+	if p.services.outlives(name, pid) {
 		return
 	}
 	p.send(guest.Exit(p.status.Name, name, pid, status))

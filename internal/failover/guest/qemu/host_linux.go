@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"net"
 	"os"
+	"os/exec"
 	"slices"
 	"strings"
 
@@ -95,4 +96,12 @@ func (d Dir) WatchState(ctx context.Context, name string, notify func(state stri
 			notify(guest.Running)
 		}
 	}
+}
+
+// Paused implements guest.Hypervisor. Libvirt owns QMP, so it is asked for the domain with the guest's name.
+func (Dir) Paused(ctx context.Context, name string) bool {
+	virsh := exec.CommandContext(ctx, "virsh", "domstate", "--domain", name)
+	virsh.Env = slices.Concat([]string{"LIBVIRT_DEFAULT_URI=qemu:///system"}, os.Environ(), []string{"LC_ALL=C"})
+	out, err := virsh.Output()
+	return err == nil && strings.TrimSpace(string(out)) == "paused"
 }
