@@ -104,6 +104,7 @@ func TestSSH_Runs(t *testing.T) {
 	for _, name := range []string{secret, vanishing, stopped} {
 		s.prints(at, name, 0, "up\n")
 	}
+	s.awaitReply(at, "/attached-runs", `\["`+secret+`"\]`)
 	s.mustStop(at)
 	s.must(os.WriteFile(dir+"/go", nil, 0o600))
 	s.ends(at.Peer(), run, ended, "7|up\ndown\n||")

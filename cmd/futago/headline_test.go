@@ -66,3 +66,12 @@ func TestHeadlineSaysWhereTheFaultLies(t *testing.T) {
 		}
 	}
 }
+
+func TestStartingNeedsNoRepair(t *testing.T) {
+	st := futago.ClusterStatus{ReportedBy: futago.MemberB, Members: []futago.MemberStatus{{Member: futago.MemberB}}}
+	st.Members[0].Local.State = "starting"
+	advice := repairAdvice(&st)
+	if !strings.HasPrefix(advice, "Wait") {
+		t.Errorf("got %q, want the advice to wait", advice)
+	}
+}

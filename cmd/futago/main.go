@@ -63,6 +63,14 @@ func ofCommand(k *kong.Context, err error) error {
 	if !ok || e.Code != futago.CodeInvalid {
 		return err
 	}
+	for _, flag := range k.Flags() {
+		for _, alias := range flag.Aliases { // a renamed flag keeps the name of its field as an alias
+			rest, named := strings.CutPrefix(e.Message, "body."+alias+":")
+			if named && flag.Set {
+				e.Message = "--" + flag.Name + ":" + rest
+			}
+		}
+	}
 	e.Message = strings.TrimPrefix(strings.TrimPrefix(e.Message, "body."), "query.")
 	if strings.Contains(e.Action, "/openapi.yaml") {
 		e.Action = "see " + program.Path(k.Selected()) + " --help"

@@ -64,6 +64,7 @@ const maintenancePath = "/api/v1/maintenance/"
 
 type maintenanceOnCmd struct {
 	whose
+	interruptionsFlag
 	For    time.Duration `help:"When maintenance ends automatically." default:"2h"`
 	Reason string        `name:"comment" short:"m" aliases:"reason" help:"Reason to show in the status."`
 	Force  bool          `help:"Proceed even if the service would stop without that manager."`
@@ -71,6 +72,9 @@ type maintenanceOnCmd struct {
 
 // Run begins it, and says whether the host can be worked on.
 func (c *maintenanceOnCmd) Run(e *env) error {
+	if c.DryRun {
+		return listInterruptions(e, &c.whose)
+	}
 	leader := futago.MemberID("")
 	var groups []string
 	return call(e, func(cl *client.Client, out *futago.Maintenance) error {

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
@@ -102,10 +103,18 @@ func (c *witnessMoveCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
+	alone := false
 	return call(e, func(cl *client.Client, _ *struct{}) error {
+		if st, err := cl.Status(e.ctx); err == nil { // otherwise the move reports the cause
+			alone = finding.First(&st, finding.SingleHost, finding.NotJoined) != nil
+		}
 		in := httpapi.RegisterRequest{Register: c.To, Password: password}
 		return cl.Do(e.ctx, http.MethodPut, "/api/v1/third-vote", newKey(), in, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
+		if alone {
+			row(t, "The third vote is set. To add the second manager, run futago setup on its host.")
+			return
+		}
 		if choice.Kind() == rule.Kind {
 			row(t, "A manager now continues alone only after fencing the other. The old register can be removed.")
 			return

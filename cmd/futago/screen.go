@@ -51,6 +51,9 @@ func repairAdvice(s *futago.ClusterStatus) string {
 	if nothingToRepair || beyondRecover {
 		return ""
 	}
+	if slices.ContainsFunc(s.Members, starting) {
+		return "Wait for it to start. If it does not, see journalctl -u futago on its host."
+	}
 	for _, m := range s.Members {
 		if m.Member == s.ReportedBy && m.Local.State != "running" {
 			return recoverAdvice
@@ -72,13 +75,16 @@ func repairAdvice(s *futago.ClusterStatus) string {
 	if len(findings) == 1 && fact.Is(findings[0], finding.WitnessSilent) {
 		return "Start the witness, or check the network to it. If it is lost for good, run futago recover on a manager's host."
 	}
-	if len(findings) > 0 && fact.Is(findings[0], finding.FloatingDiffers, finding.SettingDiffers, finding.VoteBlocked, finding.ControllerBlocked, finding.SharedFault) {
+	if len(findings) > 0 && fact.Is(findings[0], finding.FloatingFails, finding.FloatingDiffers, finding.SettingDiffers, finding.VoteBlocked, finding.ControllerBlocked, finding.SharedFault) {
 		return "" // its own advice is complete
 	}
 	return recoverAdvice
 }
 
 const recoverAdvice = "To repair it, run futago recover on the host with the fault."
+
+// starting reports whether a member is starting, and knows of no obstacle.
+func starting(m futago.MemberStatus) bool { return m.Local.State == "starting" && m.Local.Detail == "" }
 
 // unhealthy reports whether a member fails a health check that would make a leader hand over.
 func unhealthy(m futago.MemberStatus) bool {

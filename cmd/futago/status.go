@@ -150,10 +150,13 @@ func size(n uint64) string {
 	return fmt.Sprintf("%dB", n)
 }
 
-type switchCmd struct{}
+type switchCmd struct{ interruptionsFlag }
 
 // Run asks the leader to hand over.
-func (*switchCmd) Run(e *env) error {
+func (s *switchCmd) Run(e *env) error {
+	if s.DryRun {
+		return listInterruptions(e, nil)
+	}
 	return call(e, func(c *client.Client, out *struct{}) error {
 		if st, err := c.Status(e.ctx); err == nil { // otherwise the switchover reports the cause
 			warnOfSkew(e, &st)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/site/subject"
@@ -21,6 +22,11 @@ func fleetRoutes(r routes) {
 			packages, unread := agents.AgentPackages().List()
 			tokens, err := agents.EnrolmentTokens(ctx)
 			return fleet.AgentSetup{Packages: packages, Tokens: tokens}, cmp.Or(unread, err)
+		})
+	rest.Handle(r, operation("list-attached-runs", http.MethodGet, "/api/v1/attached-runs", "List the runs that a switchover would interrupt", "These runs end with the leader's SSH session."), rest.Only(futago.RoleAdmin),
+		func(ctx context.Context, agents subject.Agents, _ *struct{ rest.Consistent }) ([]string, error) {
+			runs, err := agents.AttachedRuns(ctx)
+			return append([]string{}, runs...), err
 		})
 	rest.Do(r, operation("delete-agent-token", http.MethodDelete, fleet.TokensPath+"/{id}", "Revoke an enrolment token", "The agents that it has enrolled stay."), rest.Writes("agents"),
 		func(ctx context.Context, agents subject.Agents, in *struct {

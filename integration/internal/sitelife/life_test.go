@@ -74,7 +74,7 @@ func (s *site) grow() {
 	invitation := s.await("w", "futago witness invite --data w --cluster plant --url https://$W:7702", `fgw1\.\S+`)
 	s.await("a", "futago witness move --to "+invitation, "cannot be used")
 	s.start("w", "witness", "futago witness run --data w --listen $W:7702")
-	s.await("a", "futago witness move --to "+invitation, "now")
+	s.await("a", "futago witness move --to "+invitation, "third vote is set")
 	s.configure("b", "interface = 'eth1'\n")
 	token := s.await("a", "futago token join --member b", `fgj1\.\S+`)
 	s.await("b", "futago join --config b.toml --cluster $B:7701 "+token, "profile vm.*172.31.0.10/32")
@@ -108,9 +108,11 @@ jobs: [{id: step, on: W, run: {command: "echo $FUTAGO_RUN >>run; seq 500; while 
 	s.await("w", "cat starts", "^secret$")
 	run := s.await("w", "cat run", `^\S+$`)
 	s.await("b", "futago status", "FULL")
-	warnings := s.run("a", "futago switch")
-	if strings.Count(warnings, "loses its SSH session") != 1 || strings.Contains(warnings, run) {
-		s.t.Errorf("want a warning for only the run with a secret, got:\n%s", warnings)
+	for _, command := range []string{"futago maintenance on --dry-run", "futago switch --dry-run", "futago switch"} {
+		warnings := s.run("a", command)
+		if strings.Count(warnings, "loses its SSH session") != 1 || strings.Contains(warnings, run) {
+			s.t.Errorf("%s: want a warning for only the run with a secret, got:\n%s", command, warnings)
+		}
 	}
 	s.await("a", "futago status", "FULL.*Leader +b")
 	s.await("router", "ip route show 172.31.0.10", "via $B")

@@ -59,7 +59,7 @@ func (s *site) enrolAgents() *services {
 	}
 	s.write("new.toml", "data_dir = '$DIR/new'")
 	s.run("h2", "futago agent enrol --config new.toml "+s.await("a", "futago node set new --platform linux; futago token agent --facility new", `fga1\.\S+`))
-	s.await("h2", "futago agent check --config new.toml", `facilities[: ]+\[new\]`)
+	s.await("h2", "futago agent check --config new.toml", `note +TCP $B.*facilities[: ]+\[new\]`)
 	return x
 }
 

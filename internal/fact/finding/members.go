@@ -39,9 +39,9 @@ var (
 	NotJoined = fact.Declare(fact.Kind{
 		Code: "not-joined", Params: "member",
 		English:        "manager {member} has not joined yet",
-		Advice:         "issue a token (futago token join --member {member}) and run futago join on its host",
+		Advice:         "issue a token (futago token join --member {member}) and run futago setup join --token TOKEN on its host",
 		Japanese:       "マネージャー {member} はまだ参加していません",
-		JapaneseAdvice: "トークンを発行し（futago token join --member {member}）、そのホストで futago join を実行してください",
+		JapaneseAdvice: "トークンを発行し（futago token join --member {member}）、そのホストで futago setup join --token TOKEN を実行してください",
 	})
 	ProcessSilent = fact.Declare(fact.Kind{
 		Code: "process-silent", Params: "member cause",
