@@ -121,3 +121,30 @@ func TestSetupResumes(t *testing.T) {
 	run(create, "already a member.*exit [1-9]")
 	run(strings.TrimSuffix(create, "-")+"/deleted", "already a member.*exit [1-9]") // provisioning may have removed the password file
 }
+
+// TestSetupGrows starts on one virtual machine, and adds a host that inherits its settings.
+func TestSetupGrows(t *testing.T) {
+	tier.Lab(t)
+	_, bin := bootHosts(t, map[string][]int{"a": {10}, "b": {11}})
+	run := func(host, script, want string) string {
+		t.Helper()
+		out, err := inHost(t, bin, host, script, "a long password\n")
+		found := regexp.MustCompile("(?s)" + want).FindString(out)
+		if err != nil || found == "" {
+			t.Fatalf("%s: %v, want %q in:\n%s", script, err, want, out)
+		}
+		return found
+	}
+	const virtual = "mkdir /vm; ln -s /bin/true /vm/systemd-detect-virt; PATH=/vm:$PATH "
+	run("a", virtual+"futago setup create --name p --address 192.168.56.10 --floating 192.168.56.20/24 --admin-password-file -", "timing profile is vm")
+	run("a", "futago status", "one host, and no redundancy")
+	invitation := run("b", "futago setup witness --name p --address 192.168.56.11", `fgw1\.\S+`)
+	run("a", "futago witness move --to "+invitation, "To add the second manager")
+	token := run("a", "futago token join", `fgj1\.\S+`)
+	run("b", "futago setup join --address 192.168.56.11 --token "+token, "https://192.168.56.20:7700/")
+	run("b", "cat /etc/futago/futago.toml", "profile = .vm.")
+	await(t.Context(), t, "the cluster is FULL", func() bool {
+		_, err := inHost(t, bin, "b", "futago status --check", "")
+		return err == nil
+	})
+}
