@@ -184,6 +184,11 @@ alerts-test: build ## faults: 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS
 bench-winrm: deps ## bench: CPU time of a command on simulated Windows hosts, beside pywinrm: HOSTS=200
 	$(GO) test ./manager -count=1 -v -run TestWinRMCost -winrmhosts $(or $(HOSTS),200)
 
+.PHONY: test-mirror
+test-mirror: deps build ## lab: a file server on DRBD in two virtual machines, through power cuts and failed disks, as root
+	[ build/mirrorlab.ext4 -nt build/kernel ] || integration/internal/mirrorlab/system.sh
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/mirrorlab -count=1 -v -timeout 1h -mirror
+
 .PHONY: lb-test bench-lb
 lb-test: deps build ## lab: the load balancer with a whole cluster in a virtual machine
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -timeout 15m -run TestLoadBalancer -cluster

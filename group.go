@@ -75,6 +75,7 @@ type GroupResource struct {
 	Mount   *GroupMount   `json:"mount,omitempty"`
 	VM      *GroupVM      `json:"vm,omitzero" since:"2"`
 	OCF     *groupOCF     `json:"ocf,omitzero" since:"5"`
+	DRBD    *groupDRBD    `json:"drbd,omitzero" since:"5"`
 	// VirtualService needs an address where clients reach it, which is a resource of its own.
 	VirtualService *GroupVirtualService `json:"virtual_service,omitempty"`
 
@@ -102,7 +103,7 @@ type GroupAddress struct {
 }
 
 // GroupExec runs scripts. Their environment has CLP_EVENT (START, FAILOVER), CLP_DISK
-// (SUCCESS, FAILURE: a mount resource of the group has failed), CLP_SERVER (HOME on the
+// (SUCCESS, FAILURE: a mount or drbd resource of the group has failed), CLP_SERVER (HOME on the
 // preferred host, OTHER), and FUTAGO_GROUP, FUTAGO_RESOURCE, FUTAGO_HOST.
 type GroupExec struct {
 	// Start is a command line for /bin/sh, or the path of a script.
@@ -127,6 +128,12 @@ type groupOCF struct {
 	Params map[string]string `json:"params,omitempty"`
 	// Interval is the time between two monitor actions: 1s to 1h, default 10s.
 	Interval Duration `json:"interval,omitempty"`
+}
+
+// groupDRBD is a mirror: a DRBD resource that is primary where the group runs.
+type groupDRBD struct {
+	// Resource is its name in DRBD's configuration.
+	Resource string `json:"resource"`
 }
 
 // GroupUnit is a unit of systemd, like smbd.service. The unit must not be enabled, for

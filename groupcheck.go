@@ -98,8 +98,8 @@ func (g *Group) checkResource(i int) error {
 			return Errorf(CodeInvalid, "after: %q is not another resource of the group", name).WithAction("name resources of this group, each once")
 		}
 	}
-	if err := exactlyOne(r.Address != nil, r.Exec != nil, r.Unit != nil, r.Mount != nil, r.VM != nil, r.OCF != nil, r.VirtualService != nil); err != nil {
-		return err.WithAction("give it one of address, exec, unit, mount, vm, ocf and virtual_service")
+	if err := exactlyOne(r.Address != nil, r.Exec != nil, r.Unit != nil, r.Mount != nil, r.VM != nil, r.OCF != nil, r.DRBD != nil, r.VirtualService != nil); err != nil {
+		return err.WithAction("give it one of address, exec, unit, mount, vm, ocf, drbd and virtual_service")
 	}
 	var err error
 	switch {
@@ -110,6 +110,8 @@ func (g *Group) checkResource(i int) error {
 		err = cmp.Or(commandLine("exec.start", e.Start), bounded("exec.stop", e.Stop), bounded("exec.status", e.Status), oneLine("exec.user", e.User), optionalPath("exec.log", e.Log))
 	case r.OCF != nil:
 		err = r.OCF.validate()
+	case r.DRBD != nil:
+		err = g.checkMirror(i)
 	case r.VM != nil:
 		err = cmp.Or(required("vm.domain", r.VM.Domain), oneLine("vm.uri", r.VM.URI))
 	case r.Unit != nil:
@@ -128,6 +130,34 @@ func (g *Group) checkResource(i int) error {
 	}
 	return cmp.Or(err, span("start_timeout", r.StartTimeout, time.Second, time.Hour), span("stop_timeout", r.StopTimeout, time.Second, time.Hour),
 		within("start_retries", r.StartRetries, 100), within("moves", *cmp.Or(r.Moves, new(0)), 100), r.Final.validate())
+}
+
+func (g *Group) checkMirror(i int) error {
+	mirror := &g.Resources[i]
+	switch {
+	case !validName(mirror.DRBD.Resource):
+		return badName("drbd.resource", mirror.DRBD.Resource)
+	case mirror.DRBD.Resource == "all" || strings.HasPrefix(mirror.DRBD.Resource, "minor-"):
+		return Errorf(CodeInvalid, "drbd.resource: %q is reserved by DRBD", mirror.DRBD.Resource)
+	case len(g.Hosts) == 1:
+		return Errorf(CodeInvalid, "drbd: a mirror needs both hosts")
+	case slices.ContainsFunc(g.Resources[:i], func(r GroupResource) bool { return r.DRBD != nil }):
+		return Errorf(CodeInvalid, "drbd: a group can have only one mirror")
+	}
+	later := map[string]bool{mirror.Name: true}
+	for range g.Resources { // no chain of dependencies is longer
+		for _, r := range g.Resources {
+			if slices.ContainsFunc(r.After, func(name string) bool { return later[name] }) {
+				later[r.Name] = true
+			}
+		}
+	}
+	for _, r := range g.Resources {
+		if r.Mount != nil && strings.HasPrefix(r.Mount.Device, "/dev/drbd") && !later[r.Name] {
+			return Errorf(CodeInvalid, "drbd: resource %q needs after: [%s]", r.Name, mirror.Name)
+		}
+	}
+	return nil
 }
 
 const maxOCFParams = 100

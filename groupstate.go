@@ -43,6 +43,8 @@ type GroupState struct {
 	// the hold has ended, and Host has not acknowledged that yet.
 	Held      bool `json:"held,omitzero" since:"5"`
 	Releasing bool `json:"releasing,omitzero" since:"5"`
+	// Mirror records which copies of its drbd resource are current.
+	Mirror MirrorRecord `json:"mirror,omitzero" since:"5"`
 
 	// Event is why it was started on Host: the first start, or a failover.
 	Event GroupEvent `json:"event,omitempty"`
@@ -166,6 +168,52 @@ type GroupOnHost struct {
 	Blocked    bool   `json:"blocked,omitempty"`
 	// Held means that the host follows an operator's hold.
 	Held bool `json:"held,omitempty"`
+	// Mirror is the state of its drbd resource, also on the standby.
+	Mirror MirrorCopy `json:"mirror,omitzero"`
+}
+
+// MirrorRecord is the log's record of which copies of a group's mirror are current.
+type MirrorRecord struct {
+	Resource string `json:"resource"`
+	// Version is the group's step at the last change of the record.
+	Version uint64 `json:"version"`
+	// Outdated is the host whose copy may lack what was written after Since, or "".
+	Outdated MemberID  `json:"outdated,omitempty"`
+	Since    time.Time `json:"since,omitzero"`
+	// Written means that the other copy has been in use since the mark. Lost means that it was then
+	// emptied or overwritten, so that neither copy is current.
+	Written bool `json:"written,omitempty"`
+	Lost    bool `json:"lost,omitempty"`
+	// Request is the latest [MirrorCopy.Request] that was granted.
+	Request string `json:"request,omitempty"`
+	// Accept is the host whose copy an operator wants to continue with, until the leader decides.
+	Accept MemberID `json:"accept,omitempty"`
+	// Force lets the accepted copy be promoted although DRBD does not call it UpToDate.
+	Force bool `json:"force,omitempty"`
+}
+
+// MirrorCopy is one host's view of a group's mirror.
+type MirrorCopy struct {
+	Resource string `json:"resource"`
+	// Grant and Version are those that the host knew before it read DRBD's state.
+	Grant   uint64 `json:"grant"`
+	Version uint64 `json:"version"`
+	// The states are in DRBD's words. They are empty while the resource is down or unreadable.
+	Role        string `json:"role,omitempty"`
+	Disk        string `json:"disk,omitempty"`
+	PeerDisk    string `json:"peer_disk,omitempty"`
+	Connection  string `json:"connection,omitempty"`
+	Replication string `json:"replication,omitempty"`
+	// Percent is how much of the device is in sync during a resynchronisation.
+	Percent int `json:"percent,omitempty"`
+	// Diverged is when this host saw the copies stop being in sync.
+	Diverged time.Time `json:"diverged,omitzero"`
+	// Suspended means that DRBD holds I/O until the other copy is marked outdated.
+	Suspended bool `json:"suspended,omitempty"`
+	// Request identifies a pending request for that mark.
+	Request string `json:"request,omitempty"`
+	// Problem says why the mirror cannot be used safely on this host.
+	Problem *Fact `json:"problem,omitzero"`
 }
 
 // ResourceOnHost is a resource on its host.
@@ -212,6 +260,9 @@ type GroupOrder struct {
 	Revoked bool `json:"revoked,omitempty"`
 	// Unwatched are the resources whose monitors are paused, so that their exit is no failure.
 	Unwatched []string `json:"unwatched,omitempty"`
+	// Mirror is that of the [GroupState]. MirrorHeld tells both hosts to leave DRBD as it is.
+	Mirror     MirrorRecord `json:"mirror,omitzero"`
+	MirrorHeld bool         `json:"mirror_held,omitempty"`
 }
 
 // GroupStatus is a group with what is known of it now.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/private"
 )
@@ -34,7 +35,7 @@ func (p *planner) choose(g *futago.Group, s *futago.GroupState, but futago.Membe
 // every moment.
 func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberID) (why *futago.Fact, unheard bool) {
 	if why = p.excluded(g, s, h); why != nil {
-		return why, false
+		return why, fact.Is(why, groupfact.MirrorUnread)
 	}
 	if !p.well(h, p.now) {
 		return groupfact.Silent.New(h, nil), true
@@ -91,11 +92,15 @@ func failedThere(f *futago.GroupFailure) *futago.Fact {
 	return groupfact.FailedThere.New(f.Host, f.At.UTC().Format(time.TimeOnly), f.WhyFact)
 }
 
-// excluded returns what keeps a group off even its last host: a bar, or a monitor with Always
+// excluded returns what keeps a group off even its last host: a bar, its copy of a mirror, or a monitor with Always
 // that has not passed since it failed there.
 func (p *planner) excluded(g *futago.Group, s *futago.GroupState, h futago.MemberID) *futago.Fact {
 	if host := p.host(h); host.Barred {
 		return bar(host)
+	}
+	stale := p.staleCopy(g, s, h)
+	if stale != nil {
+		return stale
 	}
 	for _, f := range recent(s.Failed, p.now) {
 		if f.Host == h && recheck(g, f) != "" && !p.recovered(g, f) {

@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/mirror"
 )
 
 // Operate returns the state that a person's word takes a group to. It gives no host the right
@@ -16,7 +17,7 @@ func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string,
 	if w.Host != "" && !slices.Contains(g.HostList(), w.Host) {
 		return s, futago.Errorf(futago.CodeInvalid, "group %q is not configured to run on host %q", g.Name, w.Host).WithAction("use one of its hosts: %v", g.HostList())
 	}
-	places := w.Verb == futago.GroupVerbStart || w.Verb == futago.GroupVerbStop || w.Verb == futago.GroupVerbMove
+	places := w.Verb == futago.GroupVerbStart || w.Verb == futago.GroupVerbStop || w.Verb == futago.GroupVerbMove || w.Verb == mirror.AcceptLoss
 	if places && pinned(&s) {
 		return s, futago.Errorf(futago.CodeConflict, "group %q is held", g.Name).WithAction("run futago groups release %s first", g.Name)
 	}
@@ -38,8 +39,10 @@ func Operate(g futago.Group, s futago.GroupState, w futago.GroupWord, by string,
 		why, err = hold(&s, by)
 	case verbRelease:
 		why, err = release(&s, by, w.Host)
+	case mirror.AcceptLoss:
+		why, err = acceptLoss(&g, &s, by, w.Host)
 	default:
-		err = futago.Errorf(futago.CodeInvalid, "%q is not a group operation", w.Verb).WithAction("use start, stop, move, clear, pause, continue, hold or release")
+		err = futago.Errorf(futago.CodeInvalid, "%q is not a group operation", w.Verb).WithAction("use start, stop, move, clear, pause, continue, hold, release or accept-loss")
 	}
 	if err != nil {
 		return s, err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/mirror"
 )
 
 // Orders returns what a host is to do. Their revision follows from what they say and from the
@@ -28,6 +29,11 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 		}
 		x, step := futago.GroupOrder{Group: *g, Grant: s.Grant}, uint64(0)
 		x.Revoked = s.Leaving || s.Host == ""
+		if mirror.Of(g) != "" {
+			x.Mirror = s.Mirror
+			x.MirrorHeld = s.Held
+			content = strconv.AppendBool(binary.BigEndian.AppendUint64(content, s.Mirror.Version), s.Held)
+		}
 		if len(s.Paused) > 0 {
 			x.Unwatched = groupdef.Unwatched(g, s.Paused)
 			x.Group.Monitors = slices.DeleteFunc(slices.Clone(g.Monitors), func(m futago.GroupMonitor) bool { return slices.Contains(s.Paused, m.Name) })

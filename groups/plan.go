@@ -97,6 +97,7 @@ func (p *planner) run() {
 	for i := range p.Groups {
 		g := &p.Groups[i]
 		if s := p.state(g.Name); s != nil {
+			p.recordMirror(g, *s)
 			p.decide(g, *s)
 		}
 	}
@@ -282,6 +283,10 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		p.wish(g, s)
 	case o.Blocked:
 		p.problem(g, groupfact.StopBlocked.New(s.Host, groupfact.OfScript(o.StopFailed)))
+	case p.mustLeaveCopy(g, &s):
+		p.leaveCopy(g, s)
+	case o.Mirror.Suspended:
+		p.problem(g, groupfact.MirrorSuspended.New())
 	case mine && o.Phase == futago.GroupBroken && !slices.Contains(s.Paused, o.Monitor):
 		p.broken(g, s, o)
 	case mine && p.host(s.Host).Final == futago.FinalNone && repaired(&s, o) >= 0:

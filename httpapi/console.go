@@ -164,7 +164,7 @@ func (f form) OperateSession(ctx context.Context, op futago.JobOperation) error 
 
 // OperateGroup implements [console.Changes].
 func (f form) OperateGroup(ctx context.Context, name string, w futago.GroupWord) error {
-	if err := allows(f.caller, futago.GroupOperator(name)); err != nil {
+	if err := allows(f.caller, groupOperator(name, w)); err != nil {
 		return err
 	}
 	return f.b.OperateGroup(ctx, f.actor, name, w)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/failover/mirror"
 )
 
 // GroupBackend is what the API needs of the manager for failover groups.
@@ -46,7 +47,7 @@ func (a *API) groupOperations(api huma.API) {
 		Body futago.GroupWord
 	},
 	) (*nothing, error) {
-		if err := allows(callerOf(ctx), futago.GroupOperator(in.Name)); err != nil {
+		if err := allows(callerOf(ctx), groupOperator(in.Name, in.Body)); err != nil {
 			return nil, err
 		}
 		return nil, a.o.Backend.OperateGroup(ctx, who, in.Name, in.Body)
@@ -70,6 +71,14 @@ func (a *API) groupOperations(api huma.API) {
 	) (*nothing, error) {
 		return nil, a.o.Backend.OperateGroupHost(ctx, who, futago.MemberID(in.Host), in.Body)
 	})
+}
+
+// groupOperator is the role that an operation needs. Only an admin may give up data.
+func groupOperator(group string, w futago.GroupWord) futago.Role {
+	if w.Verb == mirror.AcceptLoss {
+		return futago.RoleAdmin
+	}
+	return futago.GroupOperator(group)
 }
 
 type (
@@ -104,8 +113,8 @@ func (groupFinalSchema) Schema(huma.Registry) *huma.Schema {
 
 // Schema implements [huma.SchemaProvider].
 func (groupVerbSchema) Schema(huma.Registry) *huma.Schema {
-	return text("Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all; hold it as it is; release it, where a host confirms that this host is powered off.",
-		string(futago.GroupVerbStart), string(futago.GroupVerbStop), string(futago.GroupVerbMove), string(futago.GroupVerbClear), "pause", "continue", "hold", "release")
+	return text("Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all; hold it as it is; release it, where a host confirms that this host is powered off; accept-loss, for admins, makes the given host's copy of its mirror the current one.",
+		string(futago.GroupVerbStart), string(futago.GroupVerbStop), string(futago.GroupVerbMove), string(futago.GroupVerbClear), "pause", "continue", "hold", "release", string(mirror.AcceptLoss))
 }
 
 // Schema implements [huma.SchemaProvider].

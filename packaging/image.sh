@@ -29,7 +29,7 @@ disk=$work/disk root=$work/root
 trap 'umount --recursive --lazy "$root" 2>/dev/null || true; rm -rf --one-file-system "$work"' EXIT
 
 # A disk that starts by BIOS (1) and by UEFI (2). The root file system is last, and grows.
-truncate -s 2G "$disk"
+truncate -s 3G "$disk"
 sfdisk --quiet "$disk" <<E
 label: gpt
 size=1M, type=21686148-6449-6E6F-744E-656564454649
@@ -52,12 +52,15 @@ apt-config dump --format '%F "%v";%n' Acquire >"$work/apt.conf" # this host's wa
 base=${BASE:-$work/base.tar}
 if [ ! -e "$base" ]; then
 	INITRD=No mmdebstrap --quiet --variant=apt --aptopt="$work/apt.conf" "${exclude[@]}" \
-		--include=linux-image-amd64,grub-cloud-amd64,systemd-sysv,systemd-resolved,systemd-timesyncd,dbus,libpam-systemd,openssh-server,ca-certificates,curl,psmisc,e2fsprogs,iproute2,iputils-ping,less,nano,zstd,sudo,cloud-init,bash-completion,fence-agents,ipmitool \
+		--include=linux-image-amd64,grub-cloud-amd64,systemd-sysv,systemd-resolved,systemd-timesyncd,dbus,libpam-systemd,openssh-server,ca-certificates,curl,psmisc,e2fsprogs,iproute2,iputils-ping,less,nano,zstd,sudo,cloud-init,bash-completion,fence-agents,ipmitool,drbd-utils,samba,postgresql \
 		bookworm "$work/new.tar" ${MIRROR:+"$MIRROR"}
 	mv "$work/new.tar" "$base"
 fi
 tar --extract --numeric-owner --xattrs --xattrs-include='*' --file "$base" -C "$root"
 rm "$root/etc/apt/apt.conf.d/99mmdebstrap"
+# Only failover groups start these servers. What their packages generated would be the same on every machine.
+rm -f "$root"/etc/systemd/system/*.wants/{smbd,nmbd,samba-ad-dc,postgresql,drbd}.service
+rm -rf "$root"/{etc,var/lib}/postgresql/*/main "$root"/var/lib/samba/private/*.tdb "$root"/etc/ssl/{private,certs}/ssl-cert-snakeoil.*
 
 if [ -z "${DEB:-}" ]; then
 	SERVED=${SERVED-amd64 arm64 windows} TARGETS=amd64 PACKAGES=futago FUTAGO_BIN=${BINARY:-bin/futago} packaging/dist.sh "$work/dist" >/dev/null

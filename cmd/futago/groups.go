@@ -38,6 +38,9 @@ type groupsCmd struct {
 	Release  groupsReleaseCmd  `cmd:"" help:"End the hold of a group."`
 	Template groupsTemplateCmd `cmd:"" help:"Print a sample definition of a file server on two hosts."`
 	Clients  groupsClientsCmd  `cmd:"" help:"As a group resource: make clients reconnect after their server's address moves."`
+
+	AcceptLoss groupsAcceptLossCmd `cmd:"" help:"Continue with an outdated copy of a group's mirror, if the current one is lost for good."`
+	FencePeer  groupsFencePeerCmd  `cmd:"" help:"As DRBD's fence-peer handler: wait until the other copy is marked outdated."`
 	groupsOnHost
 }
 
@@ -140,6 +143,7 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 	if len(s.Paused) > 0 {
 		row(t, "Paused", strings.Join(s.Paused, ", "))
 	}
+	showMirror(t, &g)
 	for _, f := range s.Failed {
 		row(t, "Failed on "+string(f.Host), f.At.Local().Format(time.DateTime)+": "+printable(f.Why))
 	}

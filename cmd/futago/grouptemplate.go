@@ -5,31 +5,38 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/template"
+	"github.com/futago/futago/internal/private"
 )
 
 // groupsTemplateCmd has a flag for each of [template.Values].
 type groupsTemplateCmd struct {
-	Kind string `arg:"" enum:"samba,nfs,nfs-ganesha" help:"samba, nfs (the kernel's server) or nfs-ganesha."`
+	Kind string `arg:"" enum:"samba,nfs,nfs-ganesha,drbd" help:"samba, nfs (the kernel's server) or nfs-ganesha; drbd prints the configuration of a mirror."`
 
 	Name      string `help:"Name of the group." placeholder:"NAME"`
 	Address   string `help:"Floating address in CIDR notation, such as 192.0.2.20/24." placeholder:"ADDRESS/N"`
 	Directory string `help:"Directory to serve." placeholder:"PATH"`
-	Device    string `help:"Shared disk that holds the directory; omit it if both hosts already mount it." placeholder:"DEVICE"`
+	Device    string `help:"Shared disk that holds the directory; omit it if both hosts already mount it. For drbd, each host's own empty disk." placeholder:"DEVICE"`
 	Share     string `help:"Name of the share." placeholder:"NAME"`
 	User      string `help:"Account on both hosts that monitors the share." placeholder:"USER"`
 	Network   string `help:"Clients allowed to mount it by NFS; the default is the address's network." placeholder:"ADDRESS/N"`
+
+	Mirror string   `help:"DRBD resource that holds the directory, instead of a shared disk." placeholder:"RESOURCE"`
+	Minor  int      `help:"Number of the mirror's device /dev/drbdN. It uses TCP port 7788 + N." placeholder:"N"`
+	Hosts  []string `help:"For drbd, both hosts: the output of uname -n, and the address for replication." placeholder:"NAME=ADDRESS"`
 }
 
 // Help shows an example.
 func (*groupsTemplateCmd) Help() string {
 	return examples(
+		"futago groups template drbd --mirror data --device /dev/sdb --hosts alpha=10.0.0.1,beta=10.0.0.2 >/etc/drbd.d/data.res",
+		"futago groups template samba --address 192.0.2.20/24 --mirror data --directory /srv/files >files.yaml",
 		"futago groups template samba --address 192.0.2.20/24 --device /dev/sdb1 --directory /srv/files >files.yaml",
 	) + "\n\nNo manager is needed. Omitted options get sample values to edit. See futago help fileserver."
 }
 
 // Run prints the definition.
 func (c *groupsTemplateCmd) Run(e *env) error {
-	v := template.Values{Name: c.Name, Device: c.Device, Directory: c.Directory, Share: c.Share, User: c.User}
+	v := template.Values{Name: c.Name, Device: c.Device, Directory: c.Directory, Share: c.Share, User: c.User, Mirror: c.Mirror, Minor: c.Minor}
 	for flag, p := range map[string]struct {
 		text string
 		to   *netip.Prefix
@@ -42,9 +49,19 @@ func (c *groupsTemplateCmd) Run(e *env) error {
 			return futago.Errorf(futago.CodeInvalid, "--%s: %q is not a valid CIDR address", flag, p.text).WithAction("write it like 192.0.2.20/24")
 		}
 	}
-	text, err := template.Write(template.Kind(c.Kind), v)
+	text, err := c.write(v)
 	if err == nil {
 		_, err = e.out.Write(text)
 	}
 	return err
+}
+
+func (c *groupsTemplateCmd) write(v template.Values) ([]byte, error) {
+	switch {
+	case c.Kind == "drbd":
+		return template.WriteMirror(private.Key{}, v, c.Hosts)
+	case len(c.Hosts) > 0, c.Mirror != "" && c.Device != "":
+		return nil, futago.Errorf(futago.CodeInvalid, "a mirror's --hosts and --device belong to futago groups template drbd")
+	}
+	return template.Write(template.Kind(c.Kind), v)
 }

@@ -34,7 +34,8 @@ type group struct {
 	name string
 	wake chan struct{}
 	// look makes the looks of monitors; the worker's alone.
-	look looks
+	look   looks
+	mirror mirrorKeeper
 	// retried counts the retries of the current start, by resource; the worker's alone.
 	retried map[string]int
 	// expired is the grant under which the lease's expiry stopped the group, or 0. Only the worker uses it.
@@ -98,6 +99,7 @@ func (g *group) set(o *futago.GroupOrder) {
 			g.on.Grant = o.Grant
 		}
 	}
+	g.mirror.ordered(&was, &g.order)
 	if !reflect.DeepEqual(was.Group.Monitors, g.order.Group.Monitors) { // pausing a monitor interrupts no start
 		was.Group.Monitors = g.order.Group.Monitors
 		g.poke()
@@ -199,6 +201,7 @@ func (g *group) status() futago.GroupOnHost {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	on := g.on
+	on.Mirror = g.mirror.Load().Copy()
 	on.Monitors = g.monitorResults()
 	on.Retrying = on.Phase == futago.GroupBroken && g.willRetry()
 	if on.Stray = g.stray.problem; g.stray.enabled && on.Unfit == "" && !g.alive() {
@@ -290,6 +293,7 @@ func (g *group) adopt() error {
 			return err
 		}
 		m.r = r
+		g.mirror.attach(r)
 		g.h.attach(g.name, def.Name, r)
 		all = append(all, m)
 	}
@@ -305,16 +309,16 @@ func (g *group) env() resource.Env {
 	}
 }
 
-// diskFailed reports whether a mount resource could not be mounted, or is no longer mounted.
+// diskFailed reports whether a mount or drbd resource could not start, or has lost its data.
 // A failed monitor does not count: scripts skip their work without the disk, also a stop.
 func (g *group) diskFailed() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return slices.ContainsFunc(g.members, func(m *member) bool {
-		if m.def.Mount == nil {
+		if m.def.Mount == nil && m.def.DRBD == nil {
 			return false
 		}
-		lost := m.on.Phase == futago.GroupRunning && m.r.State().Problem != ""
+		lost := m.on.Phase == futago.GroupRunning && m.problem() != ""
 		return m.failed || lost
 	})
 }

@@ -71,6 +71,7 @@ const findTime = 5 * time.Second
 // step does the next thing that the order and the time demand. It returns false when there is
 // none.
 func (g *group) step(ctx context.Context) bool {
+	g.keepMirror(ctx)
 	if g.h.lease(g.name).Held {
 		g.keepHeld(ctx)
 		return false
@@ -100,6 +101,9 @@ func (g *group) step(ctx context.Context) bool {
 		return g.stop(ctx, nil) == nil
 	case !run:
 		g.stopped(ctx)
+		return false
+	case alive && g.mirror.Load().Copy().Suspended && !idle:
+		g.awaitMirror()
 		return false
 	case idle:
 		return g.retry(ctx, &o.Group)

@@ -279,6 +279,8 @@ func (m *mount) released(device string) error {
 		return futago.Errorf(futago.CodeConflict, "the kernel still uses %s", m.def.Device)
 	case errors.Is(err, fs.ErrNotExist), errors.Is(err, unix.ENXIO), errors.Is(err, unix.ENOMEDIUM):
 		return nil // the device has left this host
+	case errors.Is(err, unix.EMEDIUMTYPE):
+		return nil // a secondary DRBD device, which nothing can have open
 	case err != nil:
 		return err
 	}

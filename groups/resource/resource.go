@@ -67,7 +67,7 @@ type Env struct {
 	// Home tells that this host is the group's preferred one.
 	Home  bool
 	Event futago.GroupEvent
-	// Failed reports whether a mount resource of the group has failed.
+	// Failed reports whether a mount or drbd resource of the group has failed.
 	Failed func() bool
 	// Dir holds what a later process of this program has to know. It need not survive the
 	// host's next start.
@@ -79,10 +79,10 @@ type Env struct {
 }
 
 // kinds make a resource from its definition, or nil when it is of another kind.
-var kinds = []func(Env, *futago.GroupResource) Resource{newAddress, newExec, newUnit, newMount, newVM, newAgent, newVirtualService}
+var kinds = []func(Env, *futago.GroupResource) Resource{newAddress, newExec, newUnit, newMount, newVM, newAgent, newMirror, newVirtualService}
 
 // Every kind is observed.
-var _ = []observe.Observer{(*floating)(nil), (*execution)(nil), (*unit)(nil), (*mount)(nil), (*vm)(nil), (*agent)(nil), (*virtualService)(nil)}
+var _ = []observe.Observer{(*floating)(nil), (*execution)(nil), (*unit)(nil), (*mount)(nil), (*vm)(nil), (*agent)(nil), (*mirrored)(nil), (*virtualService)(nil)}
 
 // New returns the resource that is defined. It starts nothing.
 func New(e Env, def futago.GroupResource) (Resource, error) {

@@ -5,8 +5,15 @@
 name: {{.Name}}
 description: {{.Directory}} at {{.Address.Addr}} by NFS
 resources:
+{{- if .Mirror}}
+- name: mirror
+  drbd: {resource: {{.Mirror}}}
+{{- end}}
 {{- if .Device}}
 - name: disk
+{{- if .Mirror}}
+  after: [mirror]
+{{- end}}
   mount: {device: {{.Device}}, path: {{.Directory}}}
 {{- end}}
 - name: prepare

@@ -6,8 +6,15 @@
 name: {{.Name}}
 description: share {{.Share}} at {{.Address.Addr}}
 resources:
+{{- if .Mirror}}
+- name: mirror
+  drbd: {resource: {{.Mirror}}}
+{{- end}}
 {{- if .Device}}
 - name: disk
+{{- if .Mirror}}
+  after: [mirror]
+{{- end}}
   mount: {device: {{.Device}}, path: {{.Directory}}}
 {{- end}}
 - name: settings

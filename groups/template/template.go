@@ -15,10 +15,10 @@ import (
 	"github.com/futago/futago/internal/text/lazy"
 )
 
-//go:embed *.yaml
+//go:embed *.yaml drbd.res
 var files embed.FS
 
-var templates = sync.OnceValue(func() *template.Template { return template.Must(template.ParseFS(files, "*.yaml")) })
+var templates = sync.OnceValue(func() *template.Template { return template.Must(template.ParseFS(files, "*")) })
 
 // Kind names a template.
 type Kind string
@@ -43,6 +43,9 @@ type Values struct {
 	User string
 	// Network may mount the directory by NFS.
 	Network netip.Prefix
+	// Mirror is a DRBD resource that has the file system instead of Device, and Minor its device number.
+	Mirror string
+	Minor  int
 }
 
 // Settled returns v with examples in place of what is not given.
@@ -72,12 +75,10 @@ var plain = lazy.MustCompile(`^[A-Za-z0-9/][A-Za-z0-9._/=-]*$`)
 // have to be quoted.
 func Write(k Kind, v Values) ([]byte, error) {
 	v = v.Settled()
-	for _, text := range []string{v.Name, v.Directory, v.Share, v.User, v.Device} {
-		if text != "" && !plain.MatchString(text) {
-			return nil, futago.Errorf(futago.CodeInvalid, "%q cannot be used in a template", text).
-				WithAction("use only letters, digits and . _ - /, then edit the output")
-		}
+	if err := v.check(); err != nil {
+		return nil, err
 	}
+	v.Device = v.mounted()
 	if v.Directory = path.Clean(v.Directory); !path.IsAbs(v.Directory) {
 		return nil, futago.Errorf(futago.CodeInvalid, "the directory %s does not begin with /", v.Directory)
 	}
@@ -88,6 +89,16 @@ func Write(k Kind, v Values) ([]byte, error) {
 	var b bytes.Buffer
 	err := t.Execute(&b, v)
 	return b.Bytes(), err
+}
+
+func (v Values) check() error {
+	for _, text := range []string{v.Name, v.Directory, v.Share, v.User, v.Device, v.Mirror} {
+		if text != "" && !plain.MatchString(text) {
+			return futago.Errorf(futago.CodeInvalid, "%q cannot be used in a template", text).
+				WithAction("use only letters, digits and . _ - /, then edit the output")
+		}
+	}
+	return v.checkMirror()
 }
 
 // NetBIOS is the name of the server in Samba's accounts, which has at most 15 characters.

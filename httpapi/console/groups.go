@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/mirror"
 )
 
 // groupRow is a failover group on its page.
@@ -33,6 +34,9 @@ func (g *groupRow) Is() State {
 	}
 	return s
 }
+
+// Copies returns both copies of the group's mirror, if it has one.
+func (g *groupRow) Copies() []mirror.Copy { return mirror.Copies(&g.GroupStatus) }
 
 func lookOfPhase(p futago.GroupPhase) State {
 	look := "dim"

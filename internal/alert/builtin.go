@@ -28,6 +28,7 @@ var BuiltIn = []string{
 	"group-down",
 	"group-failover",
 	"job-ended",
+	"group-mirror",
 	"group-monitor",
 	"group-standby",
 	"group-stop",

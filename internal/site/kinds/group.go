@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/mirror"
 	"github.com/futago/futago/internal/failover/ocf"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/replica/record"
@@ -44,7 +45,7 @@ var Groups = resource.Declare(resource.Declaration[futago.Group]{
 		return refs
 	},
 	Check: func(ctx context.Context, r record.Reader, old, next *futago.Group) error {
-		return cmp.Or(checkGroup(ctx, r, old, next), checkAgents(ctx, old, next))
+		return cmp.Or(checkGroup(ctx, r, old, next), checkAgents(ctx, old, next), checkMirror(ctx, r, next))
 	},
 	Disrupts: groupDisruption,
 })
@@ -85,6 +86,20 @@ func checkAgents(ctx context.Context, old, next *futago.Group) error {
 		}
 	}
 	return nil
+}
+
+// checkMirror refuses a DRBD resource that another group has, because each would keep its own record of it.
+func checkMirror(ctx context.Context, r record.Reader, next *futago.Group) error {
+	if next == nil || mirror.Of(next) == "" {
+		return nil
+	}
+	all, err := record.Class[futago.Group]("group").Scan(ctx, r, record.Range{})
+	for i := range all {
+		if all[i].Name != next.Name && mirror.Of(&all[i]) == mirror.Of(next) {
+			return futago.Errorf(futago.CodeConflict, "group %q already uses DRBD resource %s", all[i].Name, mirror.Of(next))
+		}
+	}
+	return err
 }
 
 // checkGroup anticipates what apply refuses, so that a dry run reports it too.

@@ -22,10 +22,11 @@ const (
 	groupMonitor  = "group-monitor"
 	groupStandby  = "group-standby"
 	groupFailover = "group-failover"
+	groupMirror   = "group-mirror"
 	groupStop     = "group-stop"
 )
 
-var lastingAlerts = []string{groupDown, groupMonitor, groupStandby}
+var lastingAlerts = []string{groupDown, groupMonitor, groupStandby, groupMirror}
 
 const (
 	eventInterval  = time.Second
@@ -87,6 +88,7 @@ type watch struct {
 	alerts  *task.Alerts
 	healthy map[string]healthyReport // from the previous reading
 	ready   map[string]readyReport   // of the open group-standby alerts
+	mirrors map[string]mirrorHealth
 }
 
 type healthyReport struct {
@@ -101,7 +103,7 @@ type readyReport struct {
 }
 
 func newWatch(alerts *task.Alerts) *watch {
-	return &watch{alerts: alerts, ready: map[string]readyReport{}}
+	return &watch{alerts: alerts, ready: map[string]readyReport{}, mirrors: map[string]mirrorHealth{}}
 }
 
 // update follows one reading of the groups, by one rule: a recovery needs positive evidence that
@@ -121,8 +123,10 @@ func (w *watch) update(list []futago.GroupStatus, now time.Time) {
 		w.down(g, recovered)
 		w.monitors(g, recovered, now)
 		w.standby(g, list)
+		w.mirror(g, now)
 	}
 	w.healthy = healthy
+	maps.DeleteFunc(w.mirrors, func(group string, _ mirrorHealth) bool { return !defined[group] })
 	maps.DeleteFunc(w.ready, func(group string, _ readyReport) bool { return !defined[group] })
 	for _, name := range lastingAlerts {
 		w.alerts.RetireGone(name, groupfact.Removed.New(), func(key string) bool {
@@ -187,7 +191,9 @@ func (w *watch) standby(g *futago.GroupStatus, all []futago.GroupStatus) {
 	delete(w.ready, g.Name)
 	for _, on := range g.On {
 		if on.Unfit != "" && on.Host != g.State.Host && g.State.Wanted {
-			w.unfit(s.Saying(groupfact.CannotTakeOver.New(on.Host, g.Name, on.UnfitFact)), last)
+			if !aboutMirror(on.UnfitFact) || w.alerts.IsOpen(s.Subject) {
+				w.unfit(s.Saying(groupfact.CannotTakeOver.New(on.Host, g.Name, on.UnfitFact)), last)
+			}
 			return
 		}
 	}

@@ -61,6 +61,9 @@ func (c *Coordinator) Status() (g Status) {
 		}
 		g.Hosts = append(g.Hosts, HostContact{h, last.At.UTC()})
 		for _, on := range last.Groups {
+			if time.Since(last.At) > c.world.Lease {
+				on.Mirror = futago.MirrorCopy{} // a silent host's copy must not look current
+			}
 			g.On = append(g.On, futago.GroupOnHostStatus{Host: h, HeardAt: last.At.UTC(), GroupOnHost: on})
 		}
 	}

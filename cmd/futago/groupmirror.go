@@ -1,0 +1,139 @@
+package main
+
+import (
+	"fmt"
+	"os"
+	"text/tabwriter"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/drbd"
+	"github.com/futago/futago/internal/failover/mirror"
+)
+
+// showMirror prints both copies of a group's mirror.
+func showMirror(t *tabwriter.Writer, g *futago.GroupStatus) {
+	for _, c := range mirror.Copies(g) {
+		state := c.State
+		if c.DRBD != "" {
+			state += " (" + c.DRBD + ")"
+		}
+		row(t, "Copy on "+string(c.Host), printable(state))
+		for _, f := range c.Faults {
+			row(t, "", printable(fact.Text(f)))
+		}
+	}
+}
+
+type groupsAcceptLossCmd struct {
+	groupArg
+	Host string `help:"Host whose copy is kept: a or b. The default is the only one that has a complete copy." enum:",a,b" default:""`
+	Yes  bool   `help:"Accept the loss, which cannot be undone. Without it, the command only says what would be lost."`
+}
+
+// Help shows examples.
+func (*groupsAcceptLossCmd) Help() string {
+	return examples("futago groups accept-loss files", "futago groups accept-loss files --yes") + "\n\nIt needs the role admin. See futago help fileserver."
+}
+
+// Run says what is lost, and with --yes waits for the leader's decision.
+func (c *groupsAcceptLossCmd) Run(e *env) error {
+	var keep futago.MemberID
+	return call(e, func(cl *client.Client, g *futago.GroupStatus) (err error) {
+		if *g, err = c.status(e, cl); err != nil {
+			return err
+		}
+		if keep, err = c.survivor(g); err != nil {
+			return err
+		}
+		fmt.Fprintln(e.err, describeLoss(g, keep))
+		if !c.Yes {
+			return futago.Errorf(futago.CodeInvalid, "nothing was changed").WithAction("to accept this loss, add --yes")
+		}
+		return c.accept(e, cl, g, keep)
+	}, func(t *tabwriter.Writer, _ futago.GroupStatus) {
+		row(t, fmt.Sprintf("The copy on host %s is now the current one. See futago groups show %s.", keep, c.Name))
+	})
+}
+
+// survivor returns the host whose copy is to be kept.
+func (c *groupsAcceptLossCmd) survivor(g *futago.GroupStatus) (futago.MemberID, error) {
+	if mirror.Of(&g.Group) == "" {
+		return "", futago.Errorf(futago.CodeInvalid, "group %q has no mirror", g.Name)
+	}
+	var candidates []futago.MemberID
+	var reasons []*futago.Fact
+	for _, h := range g.HostList() {
+		no := mirror.LossRefused(g.State.Mirror, h, mirror.On(g, h), mirror.On(g, h.Peer()))
+		switch {
+		case c.Host != "" && c.Host != string(h):
+		case no == nil:
+			candidates = append(candidates, h)
+		case fact.Is(no, groupfact.MirrorCurrent):
+			reasons = []*futago.Fact{no}
+		default:
+			reasons = append(reasons, no)
+		}
+	}
+	switch {
+	case len(candidates) == 0:
+		return "", futago.Errorf(futago.CodeConflict, "%s", fact.Text(groupfact.MirrorLossRefused.New(fact.All(reasons...))))
+	case len(candidates) == 1:
+		return candidates[0], nil
+	case g.State.Mirror.Lost:
+		return g.State.Mirror.Outdated, nil
+	}
+	return "", futago.Errorf(futago.CodeInvalid, "both hosts have a complete copy").WithAction("repair the replication link, which loses nothing, or choose a copy with --host")
+}
+
+func describeLoss(g *futago.GroupStatus, keep futago.MemberID) string {
+	loss := fmt.Sprintf("No missing write is recorded for the copy on host %s, but DRBD cannot confirm that it is current.", keep)
+	if g.State.Mirror.Outdated == keep || g.State.Mirror.Lost {
+		loss = fmt.Sprintf("The copy on host %s lacks everything that was written since %s.", keep, g.State.Mirror.Since.Local().Format(time.DateTime+" MST"))
+	}
+	return fmt.Sprintf("%s\nOnce the loss is accepted, it overwrites the copy on host %s as soon as they connect.", loss, keep.Peer())
+}
+
+func (c *groupsAcceptLossCmd) accept(e *env, cl *client.Client, g *futago.GroupStatus, keep futago.MemberID) error {
+	before := g.State
+	err := cl.OperateGroup(e.ctx, c.Name, newKey(), futago.GroupWord{Verb: mirror.AcceptLoss, Host: keep})
+	for began := time.Now(); err == nil; time.Sleep(groupLook) {
+		*g, err = c.status(e, cl)
+		record := g.State.Mirror
+		switch {
+		case err != nil:
+		case record.Outdated == keep.Peer() && record.Version > before.Mirror.Version:
+			return nil
+		case g.State.Step > before.Step && fact.Is(g.State.WhyFact, groupfact.MirrorLossRefused):
+			return futago.Errorf(futago.CodeConflict, "%s", g.State.Why)
+		case time.Since(began) > groupPatience:
+			return futago.Errorf(futago.CodeUnknown, "the leader has not confirmed the request").WithAction("see futago groups why %s", c.Name)
+		}
+	}
+	return err
+}
+
+type groupsFencePeerCmd struct {
+	Config string `help:"Configuration file." default:"${config}" type:"path"`
+}
+
+// exitPeerOutdated is the exit code with which a fence-peer handler lets DRBD continue alone.
+const exitPeerOutdated = 4
+
+// Run fails only with exit code 1, because DRBD takes the usual codes 3 to 6 for answers.
+func (c *groupsFencePeerCmd) Run(e *env) error {
+	resource := os.Getenv("DRBD_RESOURCE")
+	cfg, err := loadConfig(e, c.Config)
+	switch {
+	case resource == "":
+		return futago.Errorf(futago.CodeConflict, "DRBD_RESOURCE is not set").WithAction("only DRBD runs this command; see futago help fileserver")
+	case err != nil:
+		return futago.Errorf(futago.CodeConflict, "%s", err.Error())
+	case drbd.FencePeer(e.ctx, cfg.Groups.RunDir, resource):
+		os.Exit(exitPeerOutdated)
+	}
+	return futago.Errorf(futago.CodeConflict, "the other copy of %s is not marked outdated", resource)
+}

@@ -1,0 +1,146 @@
+package groups
+
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/mirror"
+)
+
+// copyOn returns a host's view of a group's mirror. A silent host has none.
+func (p *planner) copyOn(g *futago.Group, h futago.MemberID) futago.MirrorCopy {
+	c := p.on(h, g.Name).Mirror
+	if !p.well(h, p.now) || c.Resource != mirror.Of(g) {
+		return futago.MirrorCopy{}
+	}
+	return c
+}
+
+// recordMirror brings the record of a group's mirror up to date, before anything is decided from it.
+func (p *planner) recordMirror(g *futago.Group, s futago.GroupState) {
+	was := s.Mirror
+	switch {
+	case was.Resource != "" && was.Resource != mirror.Of(g):
+		p.stepMirror(s, futago.MirrorRecord{}, nil)
+		return
+	case was.Accept != "":
+		p.decideLoss(g, s)
+		return
+	case mirror.Of(g) == "":
+		return
+	}
+	for _, h := range g.HostList() {
+		next := mirror.Next(&s, h, p.copyOn(g, h), p.now)
+		if next == was {
+			continue
+		}
+		var news *futago.Fact
+		switch {
+		case next.Lost:
+			news = mirror.Obstacle(next, next.Outdated.Peer(), futago.MirrorCopy{})
+		case next.Outdated == was.Outdated:
+		case next.Outdated == "":
+			news = groupfact.MirrorInSync.New()
+		default:
+			news = groupfact.MirrorMarked.New(next.Outdated)
+		}
+		p.stepMirror(s, next, news)
+		return
+	}
+}
+
+// stepMirror changes only the record, so the group keeps the reason for its state.
+func (p *planner) stepMirror(s futago.GroupState, r futago.MirrorRecord, news *futago.Fact) {
+	s.Step++
+	s.Mirror = r
+	s.Mirror.Version = s.Step
+	*p.state(s.Group) = s
+	step := Step{Group: &s}
+	if news != nil {
+		step.Reports = []string{fact.Text(news)}
+		step.Facts = []*futago.Fact{groupfact.Report.New(s.Group, news)}
+	}
+	p.steps = append(p.steps, step)
+}
+
+// staleCopy says why the mirror keeps a group off a host, or returns nil.
+func (p *planner) staleCopy(g *futago.Group, s *futago.GroupState, h futago.MemberID) *futago.Fact {
+	onlySilent := !p.well(h, p.now) && s.Mirror.Outdated != h
+	if mirror.Of(g) == "" || onlySilent {
+		return nil
+	}
+	c := p.copyOn(g, h)
+	why := mirror.Obstacle(s.Mirror, h, c)
+	if why != nil && mirror.LossRefused(s.Mirror, h, c, p.copyOn(g, h.Peer())) == nil {
+		return groupfact.MirrorLastCopy.New(g.Name, why)
+	}
+	return why
+}
+
+// lostCopy says why the mirror takes a group off its host, or returns nil.
+func (p *planner) lostCopy(g *futago.Group, s *futago.GroupState) *futago.Fact {
+	c := p.copyOn(g, s.Host)
+	writesLocally := c.Role == mirror.Primary && c.Disk == mirror.UpToDate
+	unreadable := c.Disk == "" && (c.Problem == nil || p.on(s.Host, g.Name).Phase == futago.GroupRunning)
+	if s.Mirror.Outdated != s.Host && !s.Mirror.Lost && (writesLocally || unreadable) {
+		return nil
+	}
+	if c.Disk == mirror.Diskless {
+		return groupfact.MirrorDisk.New(s.Host, c.Disk)
+	}
+	return mirror.Obstacle(s.Mirror, s.Host, c)
+}
+
+// mustLeaveCopy reports whether a group has to leave a host whose copy is not current. While it
+// cannot move, a primary continues with the other host's disk.
+func (p *planner) mustLeaveCopy(g *futago.Group, s *futago.GroupState) bool {
+	if mirror.Of(g) == "" || p.lostCopy(g, s) == nil {
+		return false
+	}
+	c := p.copyOn(g, s.Host)
+	serves := c.Role == mirror.Primary && c.PeerDisk == mirror.UpToDate && !s.Mirror.Lost
+	h, _, _ := p.choose(g, s, s.Host)
+	return !serves || h != "" && !g.Manual
+}
+
+func (p *planner) leaveCopy(g *futago.Group, s futago.GroupState) {
+	why := p.lostCopy(g, &s)
+	h, no, _ := p.choose(g, &s, s.Host)
+	switch {
+	case g.Manual:
+		s.Wanted = false
+		p.goes(s, "", futago.GroupStart, groupfact.AwaitsStart.New(why))
+	case h == "":
+		p.goes(s, "", futago.GroupFailover, groupfact.NowhereToGo.New(why, no))
+	default:
+		p.failOver(s, h, why)
+	}
+}
+
+// acceptLoss records an operator's request. The leader decides, because only it knows the copies.
+func acceptLoss(g *futago.Group, s *futago.GroupState, by string, h futago.MemberID) (*futago.Fact, error) {
+	switch {
+	case mirror.Of(g) == "":
+		return nil, futago.Errorf(futago.CodeInvalid, "group %q has no mirror", g.Name)
+	case h == "":
+		return nil, futago.Errorf(futago.CodeInvalid, "name the host whose copy is to be kept")
+	}
+	s.Mirror.Accept = h
+	return groupfact.MirrorLossOrdered.New(by, h), nil
+}
+
+// decideLoss makes the accepted copy the current one, unless a better one is available.
+func (p *planner) decideLoss(g *futago.Group, s futago.GroupState) {
+	if !p.settled(p.Elected, p.Lease) { // both hosts may not have reported yet
+		return
+	}
+	h := s.Mirror.Accept
+	no := mirror.LossRefused(s.Mirror, h, p.copyOn(g, h), p.copyOn(g, h.Peer()))
+	if no != nil {
+		s.Mirror.Accept = ""
+		p.step(s, groupfact.MirrorLossRefused.New(no))
+		return
+	}
+	accepted := futago.MirrorRecord{Resource: mirror.Of(g), Outdated: h.Peer(), Since: p.now.UTC(), Force: true}
+	p.stepMirror(s, accepted, groupfact.MirrorLossAccepted.New(h, h.Peer()))
+}

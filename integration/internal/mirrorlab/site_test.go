@@ -1,0 +1,196 @@
+package mirrorlab
+
+import (
+	"context"
+	"encoding/base64"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/test/tier"
+)
+
+const (
+	// patience is for anything that a guest does, on a loaded machine without KVM.
+	patience = 3 * time.Minute
+	buildDir = "../../../build"
+)
+
+var enabled = flag.Bool("mirror", false, "boot the guests of the DRBD test")
+
+func TestMain(m *testing.M) { lab.Main[struct{}](m) }
+
+// guest is the virtual machine of one manager.
+type guest struct {
+	id, name string
+	number   int // the last byte of its addresses
+	process  *lab.Process
+}
+
+// site has two guests with a LAN and a replication link. The witness and the client are outside, on the LAN.
+type site struct {
+	t               *testing.T
+	outside         *lab.Host
+	dir             string
+	active, standby *guest
+	consoles        []*lab.Process
+}
+
+func (s *site) must(err error) {
+	s.t.Helper()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+// shell runs a script outside the guests, in their network namespace.
+func (s *site) shell(script string, args ...string) string {
+	s.t.Helper()
+	out, err := s.outside.Run(s.t.Context(), lab.Proc{Path: "bash", Args: append([]string{"-ec", script, "bash"}, args...)})
+	if err != nil {
+		s.t.Fatalf("%s: %v\n%s", script, err, out)
+	}
+	return strings.TrimSpace(out)
+}
+
+func (s *site) start(name, program string, args ...string) *lab.Process {
+	p, err := s.outside.Start(context.WithoutCancel(s.t.Context()), lab.Proc{Name: name, Path: program, Args: args})
+	s.must(err)
+	return p
+}
+
+func (s *site) path(relative string) string {
+	found, _ := filepath.Glob(relative)
+	if found == nil {
+		s.t.Fatalf("%s is missing; run make test-mirror", relative)
+	}
+	path, err := filepath.Abs(found[0])
+	s.must(err)
+	return path
+}
+
+func newSite(t *testing.T) *site {
+	tier.Lab(t)
+	if !*enabled {
+		t.Skip("run make test-mirror")
+	}
+	l := lab.New(t, lab.Config{Hosts: []string{"w"}})
+	a, b := &guest{id: "a", name: "alpha", number: 11}, &guest{id: "b", name: "beta", number: 12}
+	s := &site{t: t, outside: l.Host("w"), dir: l.Dir(), active: a, standby: b}
+	t.Cleanup(func() {
+		for i, p := range s.consoles {
+			_ = os.WriteFile(fmt.Sprintf("%s/mirrorlab-%d.log", buildDir, i), []byte(p.Log()), 0o600) // only for diagnosis
+		}
+	})
+	binary := rig.Binary(t)
+	s.shell(`cd "$1"
+		for net in lan sync; do
+			ip link add $net address 52:54:00:00:00:fe up type bridge
+			for g in a b; do ip tuntap add $net-$g mode tap; ip link set $net-$g up master $net; done
+		done
+		ip address add 192.0.2.254/24 dev lan
+		cp --sparse=always "$2" a.root
+		printf 'write %s init\ncd /usr/bin\nwrite %s futago\n' "$3" "$4" | debugfs -w -f - a.root
+		cp --sparse=always a.root b.root
+		truncate -s 128M a.disk b.disk`, s.dir, s.path(buildDir+"/mirrorlab.ext4"), s.path("testdata/init"), binary)
+	s.powerOn(a)
+	s.powerOn(b)
+	invitation := s.shell(`"$1" witness invite --data "$2" --cluster lab --url https://192.0.2.254:7702 2>/dev/null`, binary, s.dir+"/witness")
+	s.start("witness", binary, "witness", "run", "--data", s.dir+"/witness", "--listen", "192.0.2.254:7702")
+	for _, g := range []*guest{a, b} {
+		s.await(g, "true")
+		s.at(g, `useradd --uid 2000 futago; useradd --uid 2001 anna; mkdir /etc/futago
+			printf '[timing]\nheartbeat = "3s"\n' >/etc/futago/futago.toml`)
+	}
+	const enable = "; chown -R futago: /var/lib/futago; touch /etc/futago/enabled"
+	s.at(a, "futago init --name lab --cluster 192.0.2.11:7701 --address 192.0.2.11:7700 --witness "+invitation+enable)
+	token := s.await(a, "futago token join --member b 2>/dev/null")
+	s.at(b, "futago join --cluster 192.0.2.12:7701 --address 192.0.2.12:7700 "+token+enable)
+	return s
+}
+
+// powerOn disables address randomisation and precise timers, which are slow to emulate.
+func (s *site) powerOn(g *guest) {
+	args := []string{
+		"-accel", "tcg", "-cpu", "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes,+pclmulqdq,+rdrand", "-m", "1024",
+		"-nodefaults", "-display", "none", "-serial", "stdio", "-kernel", s.path(buildDir + "/kernel/boot/vmlinuz-*"),
+		"-append", fmt.Sprint("root=/dev/nvme0n1 rootwait rw init=/init console=ttyS0 quiet norandmaps highres=off init_on_alloc=0 no_timer_check ",
+			"cryptomgr.notests tsc=reliable mitigations=off NAME=", g.name, " NUMBER=", g.number),
+		"-drive", "format=raw,cache=unsafe,if=none,id=root,file=" + s.dir + "/" + g.id + ".root", "-device", "nvme,drive=root,serial=root",
+		"-drive", "format=raw,cache=unsafe,if=virtio,file=" + s.dir + "/" + g.id + ".disk",
+	}
+	for i, network := range []string{"lan", "sync"} {
+		args = append(args,
+			"-netdev", fmt.Sprintf("tap,id=%s,ifname=%[1]s-%s,script=no,downscript=no", network, g.id),
+			"-device", fmt.Sprintf("virtio-net-pci,netdev=%s,romfile=,mac=52:54:00:00:0%d:%d", network, i, g.number))
+	}
+	g.process = s.start(g.name, "qemu-system-x86_64", args...)
+	s.consoles = append(s.consoles, g.process)
+}
+
+func (s *site) powerCut(g *guest) {
+	s.must(g.process.Kill9())
+	<-g.process.Done()
+}
+
+// try runs a script in a guest.
+func (s *site) try(g *guest, script string) (string, error) {
+	conn, err := s.outside.DialContext(s.t.Context(), "tcp", fmt.Sprintf("192.0.2.%d:23", g.number))
+	if err != nil {
+		return "", err
+	}
+	defer conn.Close()
+	s.must(conn.SetDeadline(time.Now().Add(patience)))
+	fmt.Fprintf(conn, "(set -e; eval \"$(base64 -d <<<%s)\") </dev/null; echo -n @@$?; exit\n", base64.StdEncoding.EncodeToString([]byte(script)))
+	all, err := io.ReadAll(conn)
+	out, code, _ := strings.Cut(string(all), "@@")
+	if err == nil && code != "0" {
+		err = fmt.Errorf("exit code %q", code)
+	}
+	return strings.TrimSpace(out), err
+}
+
+func (s *site) at(g *guest, script string) string {
+	s.t.Helper()
+	out, err := s.try(g, script)
+	if err != nil {
+		s.fail(fmt.Sprintf("%s on %s: %v\n%s", script, g.id, err, out))
+	}
+	return out
+}
+
+// await repeats a script until it succeeds and prints all of some texts.
+func (s *site) await(g *guest, script string, texts ...string) string {
+	s.t.Helper()
+	for began := time.Now(); ; time.Sleep(2 * time.Second) {
+		out, err := s.try(g, script)
+		for _, text := range texts {
+			if err == nil && !strings.Contains(out, text) {
+				err = fmt.Errorf("want %q", text)
+			}
+		}
+		if err == nil {
+			return out
+		}
+		if time.Since(began) > patience {
+			s.fail(fmt.Sprintf("%s on %s: %v\n%s", script, g.id, err, out))
+		}
+	}
+}
+
+func (s *site) fail(why string) {
+	s.t.Helper()
+	s.t.Error(why)
+	for _, g := range []*guest{s.active, s.standby} {
+		out, _ := s.try(g, "dmesg | tail -40; cat /proc/drbd; futago groups show files; futago groups why files")
+		s.t.Logf("on %s:\n%s", g.id, out)
+	}
+	s.t.FailNow()
+}

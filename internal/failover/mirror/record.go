@@ -1,0 +1,161 @@
+// Package mirror decides which copies of a failover group's DRBD resource are current. It is pure,
+// so that the simulation checks the same rules that the leader and the hosts follow. See groups/DESIGN.md.
+package mirror
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/groupfact"
+)
+
+// DRBD's words for roles, disk states and connection states.
+const (
+	Primary   = "Primary"
+	Secondary = "Secondary"
+
+	UpToDate     = "UpToDate"
+	Consistent   = "Consistent"
+	Outdated     = "Outdated"
+	Inconsistent = "Inconsistent"
+	Diskless     = "Diskless"
+	Unknown      = "DUnknown"
+
+	Connected  = "Connected"
+	StandAlone = "StandAlone"
+)
+
+// AcceptLoss is the operation that makes an outdated copy the current one.
+const AcceptLoss futago.GroupVerb = "accept-loss"
+
+// Of names a group's DRBD resource, or returns "".
+func Of(g *futago.Group) string {
+	for _, r := range g.Resources {
+		if r.DRBD != nil {
+			return r.DRBD.Resource
+		}
+	}
+	return ""
+}
+
+// InSync reports whether a host sees that every write reaches both copies.
+func InSync(c futago.MirrorCopy) bool {
+	return c.Disk == UpToDate && c.PeerDisk == UpToDate && c.Problem == nil
+}
+
+// Complete reports whether a copy holds the data of some moment, however old.
+func Complete(c futago.MirrorCopy) bool {
+	return c.Disk == UpToDate || c.Disk == Consistent || c.Disk == Outdated
+}
+
+// Next returns the record that follows from one host's report. The caller sets its Version.
+func Next(s *futago.GroupState, h futago.MemberID, c futago.MirrorCopy, now time.Time) futago.MirrorRecord {
+	r := s.Mirror
+	writes := s.Host == h && (c.Role == Primary || !s.Leaving && c.Problem == nil)
+	switch {
+	case c.Version != r.Version, c.Grant != s.Grant, r.Lost:
+	case r.Outdated == h:
+		r.Lost = r.Written && c.Connection == Connected && c.PeerDisk == Inconsistent
+	case r.Resource == "":
+		// Without a record, only DRBD can know that the other copy is not newer.
+		if c.Disk == UpToDate && c.PeerDisk != Unknown && c.PeerDisk != Diskless {
+			r.Resource = c.Resource
+		}
+	case r.Force:
+		r.Force = c.Disk != UpToDate
+	case InSync(c):
+		r.Outdated = ""
+		r.Since = time.Time{}
+		r.Written = false
+	case writes && c.Disk == UpToDate:
+		r = marked(r, h.Peer(), c, now)
+		r.Request = cmp.Or(c.Request, r.Request)
+	case writes && c.Role == Primary && c.PeerDisk == UpToDate:
+		r = marked(r, h, c, now)
+	case c.Disk == Inconsistent:
+		r.Lost = r.Written
+	}
+	return r
+}
+
+// marked returns the record with one host's copy outdated. c is the view of the grant's holder.
+func marked(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now time.Time) futago.MirrorRecord {
+	r.Written = r.Written || c.Role == Primary
+	if r.Outdated == h {
+		return r
+	}
+	r.Outdated = h
+	r.Since = now.UTC()
+	if !c.Diverged.IsZero() && c.Diverged.Before(now) {
+		r.Since = c.Diverged
+	}
+	return r
+}
+
+func since(r futago.MirrorRecord) string { return r.Since.UTC().Format(time.DateTime + " MST") }
+
+// Obstacle says why a host must not promote its copy, or returns nil.
+func Obstacle(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) *futago.Fact {
+	switch {
+	case r.Outdated == h:
+		return groupfact.MirrorOutdated.New(h, since(r))
+	case r.Lost:
+		return groupfact.MirrorLost.New(since(r))
+	case c.Problem != nil:
+		return groupfact.MirrorUnusable.New(h, c.Problem)
+	case c.Disk == "":
+		return groupfact.MirrorUnread.New(h)
+	case MustForce(r, c):
+		return nil
+	case c.Disk == Consistent, c.Disk == UpToDate && r.Resource != c.Resource:
+		return groupfact.MirrorUnproven.New(h)
+	case c.Disk != UpToDate:
+		return groupfact.MirrorDisk.New(h, c.Disk)
+	}
+	return nil
+}
+
+// MustForce reports whether an accepted loss overrides DRBD's opinion of the unmarked copy.
+func MustForce(r futago.MirrorRecord, c futago.MirrorCopy) bool {
+	return r.Force && r.Resource == c.Resource && Complete(c) && c.Disk != UpToDate && c.Connection != Connected
+}
+
+// Verdict is the answer to DRBD's fence-peer handler.
+type Verdict int
+
+// The verdicts.
+const (
+	Wait Verdict = iota
+	// Marked lets this host write alone.
+	Marked
+	Refused
+)
+
+// Judge answers a host's pending request. mayRun says that the host has a lease for the group.
+// An earlier mark is not enough, because the evidence that ends it may be on its way to the log.
+func Judge(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, mayRun bool) Verdict {
+	switch {
+	case c.Disk == "":
+		return Wait
+	case c.Connection == Connected, c.Disk != UpToDate, c.Role != Primary && !mayRun:
+		return Refused
+	case r.Outdated == h.Peer() && r.Request == c.Request:
+		return Marked
+	}
+	return Wait
+}
+
+// LossRefused says why an operator cannot make a host's copy the current one, or returns nil.
+func LossRefused(r futago.MirrorRecord, h futago.MemberID, own, other futago.MirrorCopy) *futago.Fact {
+	otherCurrent := other.Disk == UpToDate && r.Resource != "" || own.PeerDisk == UpToDate
+	switch {
+	case Obstacle(r, h, own) == nil:
+		return groupfact.MirrorCurrent.New(h)
+	case otherCurrent && r.Outdated != h.Peer() && !r.Lost:
+		return groupfact.MirrorCurrent.New(h.Peer())
+	case own.Problem != nil || !Complete(own):
+		return Obstacle(futago.MirrorRecord{}, h, own)
+	}
+	return nil
+}

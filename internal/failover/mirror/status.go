@@ -1,0 +1,71 @@
+package mirror
+
+import (
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/groupfact"
+)
+
+// Copy is one copy of a mirror, as it is shown to people.
+type Copy struct {
+	Host futago.MemberID
+	// State is "current", "outdated" or "unknown".
+	State string
+	// DRBD has the role, the disk state and the connection state that the host reports.
+	DRBD string
+	// Faults is empty if the host reports that the mirror is in sync.
+	Faults []*futago.Fact
+}
+
+// Copies describes both copies of a group's mirror. It returns nil for a group without one.
+func Copies(g *futago.GroupStatus) (list []Copy) {
+	if Of(&g.Group) == "" {
+		return nil
+	}
+	for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {
+		list = append(list, describe(g.State.Mirror, h, On(g, h)))
+	}
+	return list
+}
+
+// On returns a host's report of its copy, or the zero value.
+func On(g *futago.GroupStatus, h futago.MemberID) futago.MirrorCopy {
+	for _, on := range g.On {
+		if on.Host == h && on.Mirror.Resource == Of(&g.Group) {
+			return on.Mirror
+		}
+	}
+	return futago.MirrorCopy{}
+}
+
+func describe(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) Copy {
+	d := Copy{Host: h, State: "current"}
+	if c.Disk != "" {
+		d.DRBD = c.Role + ", " + c.Disk + ", " + c.Connection
+	}
+	obstacle := Obstacle(r, h, c)
+	if obstacle != nil {
+		d.State = "unknown"
+		d.Faults = append(d.Faults, obstacle)
+	}
+	if r.Outdated == h || r.Lost || c.Disk == Outdated || c.Disk == Inconsistent {
+		d.State = "outdated"
+	}
+	switch {
+	case r.Outdated == h && c.Problem != nil:
+		d.Faults = append(d.Faults, c.Problem)
+	case r.Outdated == h && c.Disk == Diskless:
+		d.Faults = append(d.Faults, groupfact.MirrorDisk.New(h, c.Disk))
+	case c.Suspended:
+		d.Faults = append(d.Faults, groupfact.MirrorSuspended.New())
+	case c.Disk == Inconsistent && Resynchronises(c):
+		d.Faults = append(d.Faults, groupfact.MirrorResync.New(c.Percent))
+	case c.Disk != "" && c.Connection != Connected:
+		d.Faults = append(d.Faults, groupfact.MirrorDisconnected.New())
+	}
+	return d
+}
+
+// Resynchronises reports whether one copy is being updated from the other.
+func Resynchronises(c futago.MirrorCopy) bool { return strings.Contains(c.Replication, "Sync") }
