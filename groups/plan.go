@@ -183,6 +183,9 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 		from = s.Since // a person wants it on a host
 	}
 	h, why, await := p.choose(g, &s, "")
+	if await && fact.Is(why[0], groupfact.MirrorUnread) && s.Since.After(from) {
+		from = s.Since // the hosts read a new group's mirror at different speeds
+	}
 	if await && p.now.Before(from.Add(Patience)) {
 		p.again(from.Add(Patience))
 		p.problem(g, groupfact.WaitsForPreferred.New(why))

@@ -15,7 +15,7 @@ import (
 
 const (
 	shareAddress = "192.0.2.20"
-	writePause   = 300 * time.Millisecond
+	writePause   = 500 * time.Millisecond
 	// replyTimeout is how long the client waits before it reconnects.
 	replyTimeout = 20 * time.Second
 )

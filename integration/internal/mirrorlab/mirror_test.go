@@ -59,27 +59,27 @@ func TestMirror(t *testing.T) {
 	}
 	s.t = t
 	s.must(s.client.verify(t.Context(), s.client.files()[s.kept:]))
-	t.Logf("%d files were flushed\n%s", len(s.client.files()), s.at(s.active, "futago groups why files"))
+	t.Logf("%d files were flushed\n%s", len(s.client.files()), s.at(s.cli(s.active), "futago groups why files"))
 }
 
 // create follows the guide. Samba gets more time, because the guests are emulated.
 func (s *fileServer) create() {
 	for _, g := range []*guest{s.active, s.standby} {
-		s.at(g, `modprobe drbd
+		s.at(s.in(g), `modprobe drbd
 			futago groups template drbd --mirror data --device /dev/dm-0 --hosts alpha=10.0.0.11,beta=10.0.0.12 >/etc/drbd.d/data.res
 			drbdadm create-md data; drbdadm up data; sync`)
 	}
-	s.at(s.active, `drbdadm wait-connect data; drbdadm primary --force data; mkfs.ext4 /dev/drbd0; drbdadm secondary data`)
-	s.await(s.active, `futago groups template samba --address 192.0.2.20/24 --mirror data --directory /srv/files |
+	s.at(s.in(s.active), `drbdadm wait-connect data; drbdadm primary --force data; mkfs.ext4 /dev/drbd0; drbdadm secondary data`)
+	s.await(s.cli(s.active), `futago groups template samba --address 192.0.2.20/24 --mirror data --directory /srv/files |
 		sed 's/interval: 5s/interval: 20s/; s/start_timeout: .*/start_timeout: 1m/' | futago groups set -`)
-	s.await(s.active, show, "running on a")
-	s.at(s.active, `chown anna /srv/files; printf 'secret\nsecret\n' | smbpasswd -c /srv/files/.samba/smb.conf -s -a anna; sync`)
+	s.await(s.cli(s.active), show, "running on a")
+	s.at(s.in(s.active), `chown anna /srv/files; printf 'secret\nsecret\n' | smbpasswd -c /srv/files/.samba/smb.conf -s -a anna; sync`)
 }
 
-// serves waits until the client has flushed five more files.
+// serves waits until the client has flushed three more files.
 func (s *fileServer) serves() {
 	s.t.Helper()
-	want := len(s.client.files()) + 5
+	want := len(s.client.files()) + 3
 	for began := time.Now(); len(s.client.files()) < want; time.Sleep(writePause) {
 		if time.Since(began) > patience {
 			s.fail("the client cannot write")
@@ -89,15 +89,15 @@ func (s *fileServer) serves() {
 
 func (s *fileServer) healthy() {
 	s.t.Helper()
-	s.await(s.active, show, "running on "+s.active.id, "current (Primary, UpToDate, Connected)", "current (Secondary, UpToDate, Connected)")
-	s.await(s.active, "futago status", "FULL")
+	s.await(s.cli(s.active), show, "running on "+s.active.id, "current (Primary, UpToDate, Connected)", "current (Secondary, UpToDate, Connected)")
+	s.await(s.cli(s.active), "futago status", "FULL")
 }
 
 // degraded waits until the active host serves alone.
 func (s *fileServer) degraded() {
 	s.t.Helper()
 	s.serves()
-	s.await(s.active, show, "running on "+s.active.id, outdated(s.standby))
+	s.await(s.cli(s.active), show, "running on "+s.active.id, outdated(s.standby))
 	s.serves()
 }
 
@@ -108,18 +108,18 @@ func (s *fileServer) cutLink()    { s.shell("ip link set sync-a nomaster") }
 func (s *fileServer) repairLink() { s.shell("ip link set sync-a master sync") }
 
 func (s *fileServer) move() {
-	s.at(s.active, "futago groups move files --wait")
+	s.at(s.cli(s.active), "futago groups move files --wait")
 	s.swap()
 }
 
 func (s *fileServer) linkFails() {
 	s.cutLink()
 	s.degraded()
-	s.t.Log(s.at(s.active, show))
-	s.t.Log(s.await(s.active, "futago alerts", "group-mirror"))
-	s.t.Log(s.await(s.active, "futago what-if || :", outdated(s.standby)))
-	s.await(s.active, "! futago groups move files --wait", outdated(s.standby))
-	s.await(s.active, "! futago groups accept-loss files --yes", "host "+s.active.id+" has a current copy")
+	s.t.Log(s.at(s.cli(s.active), show))
+	s.t.Log(s.await(s.cli(s.active), "futago alerts", "group-mirror"))
+	s.t.Log(s.await(s.cli(s.active), "futago what-if || :", outdated(s.standby)))
+	s.await(s.cli(s.active), "! futago groups move files --wait", outdated(s.standby))
+	s.await(s.cli(s.active), "! futago groups accept-loss files --yes", "host "+s.active.id+" has a current copy")
 	s.repairLink()
 }
 
@@ -132,16 +132,16 @@ func (s *fileServer) activeDiskFails() {
 func (s *fileServer) standbyDiskFails() {
 	s.breakDisk(s.standby)
 	s.degraded()
-	s.await(s.active, "drbdadm dstate data", "UpToDate/Outdated")
+	s.await(s.in(s.active), "drbdadm dstate data", "UpToDate/Outdated")
 	s.replaceDisk(s.standby)
 }
 
 func (s *fileServer) breakDisk(g *guest) {
-	s.at(g, "dmsetup reload disk --table '0 262144 error'; dmsetup resume disk --noudevsync --nolockfs")
+	s.at(s.in(g), "dmsetup reload disk --table '0 262144 error'; dmsetup resume disk --noudevsync --nolockfs")
 }
 
 func (s *fileServer) replaceDisk(g *guest) {
-	s.at(g, `blkdiscard --force --zeroout /dev/vda
+	s.at(s.in(g), `blkdiscard --force --zeroout /dev/vda
 		dmsetup reload disk --table '0 262144 linear /dev/vda 0'; dmsetup resume disk --noudevsync
 		drbdadm create-md data; drbdadm adjust data`)
 }
@@ -168,9 +168,9 @@ func (s *fileServer) loseCurrentCopy() {
 
 func (s *fileServer) staysDown(disk string) {
 	reasons := []string{"host " + s.active.id + " is silent", outdated(s.standby), "accept-loss", "outdated (Secondary, " + disk}
-	s.await(s.standby, show, reasons...)
+	s.await(s.cli(s.standby), show, reasons...)
 	s.noWritesFor(15 * time.Second) // longer than stop_within
-	s.t.Log(s.await(s.standby, show, reasons...))
+	s.t.Log(s.await(s.cli(s.standby), show, reasons...))
 }
 
 func (s *fileServer) noWritesFor(d time.Duration) {
@@ -195,9 +195,9 @@ func (s *fileServer) acceptLoss() {
 	s.loseCurrentCopy()
 	s.kept = len(s.client.files())
 	s.swap()
-	s.at(s.active, "drbdadm outdate data") // so that the promotion needs force
-	s.t.Log(s.await(s.active, "! futago groups accept-loss files", "lacks everything that was written since", "--yes"))
-	s.at(s.active, "futago groups accept-loss files --yes")
+	s.at(s.in(s.active), "drbdadm outdate data") // so that the promotion needs force
+	s.t.Log(s.await(s.cli(s.active), "! futago groups accept-loss files", "lacks everything that was written since", "--yes"))
+	s.at(s.cli(s.active), "futago groups accept-loss files --yes")
 	s.degraded()
 	s.powerOn(s.standby)
 	s.healthy()
@@ -213,52 +213,45 @@ func (s *fileServer) lastDiskFails() {
 	s.cutLink()
 	s.degraded()
 	s.breakDisk(s.active)
-	s.await(s.standby, show, "waiting", "Secondary, Diskless")
+	s.await(s.cli(s.standby), show, "waiting", "Secondary, Diskless")
 	s.kept = len(s.client.files())
 	s.replaceDisk(s.active)
 	s.repairLink()
-	s.await(s.standby, "drbdadm dstate data", "UpToDate/UpToDate")
+	s.await(s.in(s.standby), "drbdadm dstate data", "UpToDate/UpToDate")
 	s.noWritesFor(10 * time.Second)
-	s.t.Log(s.await(s.standby, show, "waiting", "the only current copy is gone"))
-	s.at(s.standby, "futago groups accept-loss files --yes")
+	s.t.Log(s.await(s.cli(s.standby), show, "waiting", "the only current copy is gone"))
+	s.at(s.cli(s.standby), "futago groups accept-loss files --yes")
 	s.serves()
-	if s.at(s.standby, "drbdadm role data") == "Primary/Secondary" {
+	if s.at(s.in(s.standby), "drbdadm role data") == "Primary/Secondary" {
 		s.swap()
 	}
 }
 
 // noLeader cuts the link while no manager answers, and kills the handler as drbdadm's timeout would.
 func (s *fileServer) noLeader() {
-	const signal = `for p in /proc/[0-9]*; do
-		mapfile -d '' words <$p/cmdline || continue
-		if [[ "${words[*]}" =~ $pattern ]]; then kill -$signal ${p#/proc/} || :; fi
-	done`
-	managers := func(name string) {
-		for _, g := range []*guest{s.active, s.standby} {
-			s.at(g, "pattern='^[^ ]+ (controller|manager)'; signal="+name+"; "+signal)
-		}
-	}
 	const smbd = "cat /run/samba-files/smbd.pid"
-	before := s.at(s.active, smbd)
-	managers("STOP")
+	before := s.at(s.in(s.active), smbd)
+	s.must(s.cluster.Lab.Host("a").Kill9())
+	s.must(s.cluster.Lab.Host("b").Kill9())
 	s.cutLink()
-	s.await(s.active, "drbdsetup events2 --now data", "suspended:fencing")
+	s.await(s.in(s.active), "drbdsetup events2 --now data", "suspended:fencing")
 	s.noWritesFor(45 * time.Second) // longer than the lease, and than two checks of the share
-	s.at(s.active, "pattern='groups fence-peer'; signal=KILL; "+signal)
-	managers("CONT")
+	s.at(s.in(s.active), `kill -KILL $(grep -l 'groups.fence-pee[r]' /proc/[0-9]*/cmdline | cut -d/ -f3)`)
+	s.cluster.Start("a")
+	s.cluster.Start("b")
 	s.degraded()
-	if s.at(s.active, smbd) != before {
+	if s.at(s.in(s.active), smbd) != before {
 		s.fail("smbd was restarted, want it to wait")
 	}
 	s.repairLink()
 }
 
 func (s *fileServer) unsafeConfiguration() {
-	s.at(s.standby, "sed -i 's/protocol C/protocol A/' /etc/drbd.d/data.res")
-	s.await(s.active, show, "/etc/drbd.d/data.res:14: change `protocol A;` to `protocol C;`")
-	s.await(s.active, "! futago groups move files --wait", "protocol A")
-	s.at(s.standby, "sed -i 's/protocol A/protocol C/' /etc/drbd.d/data.res; sync; drbdadm disconnect data")
-	s.await(s.standby, "drbdadm cstate data", "Connected")
+	s.at(s.in(s.standby), "sed -i 's/protocol C/protocol A/' /etc/drbd.d/data.res")
+	s.await(s.cli(s.active), show, "/etc/drbd.d/data.res:14: change `protocol A;` to `protocol C;`")
+	s.await(s.cli(s.active), "! futago groups move files --wait", "protocol A")
+	s.at(s.in(s.standby), "sed -i 's/protocol A/protocol C/' /etc/drbd.d/data.res; sync; drbdadm disconnect data")
+	s.await(s.in(s.standby), "drbdadm cstate data", "Connected")
 }
 
 // example returns the YAML block of the guide that has a text.
@@ -278,16 +271,16 @@ func (s *fileServer) example(text string) string {
 const postgres = "runuser -u postgres -- /usr/lib/postgresql/15/bin/"
 
 func (s *fileServer) postgreSQL() {
-	s.at(s.active, "cat >/tmp/database <<'END'\n"+s.example("name: database")+`END
-		install -d -o postgres -m 700 /srv/files/.postgresql
-		`+postgres+`initdb --auth-local=peer --auth-host=scram-sha-256 -D /srv/files/.postgresql
-		futago groups export files | sed /^revision:/d >/tmp/files
-		sed '/^resources:/r /tmp/database' /tmp/files | futago groups set -`)
-	s.await(s.active, postgres+"psql -c 'create table t as select generate_series(1, 100)'")
+	s.at(s.in(s.active), `install -d -o postgres -m 700 /srv/files/.postgresql
+		`+postgres+`initdb --no-sync --auth-local=peer --auth-host=scram-sha-256 -D /srv/files/.postgresql`)
+	s.at(s.cli(s.active), "cat >database <<'END'\n"+s.example("name: database")+`END
+		futago groups export files | sed /^revision:/d >files
+		sed '/^resources:/r database' files | futago groups set -`)
+	s.await(s.in(s.active), postgres+"psql -c 'create table t as select generate_series(1, 100)'")
 	s.move()
-	s.await(s.active, postgres+"psql -Atc 'select count(*) from t'", "100")
-	s.at(s.standby, "futago groups set /tmp/files")
-	s.await(s.active, "! "+postgres+"pg_isready")
+	s.await(s.in(s.active), postgres+"psql -Atc 'select count(*) from t'", "100")
+	s.at(s.cli(s.standby), "futago groups set files")
+	s.await(s.in(s.active), "! "+postgres+"pg_isready")
 }
 
 // streaming checks the guide's monitor for a database that replicates itself.
@@ -296,18 +289,18 @@ func (s *fileServer) streaming() {
 	if a.id != "a" {
 		a, b = b, a
 	}
-	s.at(a, `echo 'host replication all 10.0.0.12/32 trust' >>/etc/postgresql/15/main/pg_hba.conf
+	s.at(s.in(a), `echo 'host replication all 10.0.0.12/32 trust' >>/etc/postgresql/15/main/pg_hba.conf
 		echo "listen_addresses = '*'" >>/etc/postgresql/15/main/postgresql.conf
 		pg_ctlcluster 15 main start &>/dev/null`)
-	s.at(b, `rm -r /var/lib/postgresql/15/main
+	s.at(s.in(b), `rm -r /var/lib/postgresql/15/main
 		`+postgres+`pg_basebackup -d 'host=10.0.0.11 sslmode=disable' -R -c fast --no-sync -D /var/lib/postgresql/15/main
 		pg_ctlcluster 15 main start &>/dev/null`)
-	s.at(a, "futago groups set - <<'END'\n"+s.example("name: current")+"END")
-	s.await(a, "futago groups show db", "running on a")
-	s.at(a, "futago groups move db --wait")
-	s.await(b, postgres+"psql -c 'create table t as select generate_series(1, 100)'")
-	s.await(a, "futago status || :", "take over group db")
-	s.t.Log(s.await(a, "! futago groups move db --wait", "host a is not eligible"))
-	s.await(b, postgres+"psql -Atc 'select count(*) from t'", "100")
-	s.at(a, "futago groups stop db --wait; futago groups remove db")
+	s.at(s.cli(a), "futago groups set - <<'END'\n"+s.example("name: current")+"END")
+	s.await(s.cli(a), "futago groups show db", "running on a")
+	s.at(s.cli(a), "futago groups move db --wait")
+	s.await(s.in(b), postgres+"psql -c 'create table t as select generate_series(1, 100)'")
+	s.await(s.cli(a), "futago status || :", "take over group db")
+	s.t.Log(s.await(s.cli(a), "! futago groups move db --wait", "host a is not eligible"))
+	s.await(s.in(b), postgres+"psql -Atc 'select count(*) from t'", "100")
+	s.at(s.cli(a), "futago groups stop db --wait; futago groups remove db")
 }

@@ -27,7 +27,8 @@ var enabled = flag.Bool("mirror", false, "boot the guests of the DRBD test")
 
 func TestMain(m *testing.M) { lab.Main[struct{}](m) }
 
-// guest is the virtual machine of one manager.
+// guest is one host. DRBD, Samba and futago-groups run in its virtual machine. Its manager runs in
+// a network namespace beside that, because emulation would starve it. Both lose power together.
 type guest struct {
 	id, name string
 	number   int // the last byte of its addresses
@@ -37,6 +38,8 @@ type guest struct {
 // site has two guests with a LAN and a replication link. The witness and the client are outside, on the LAN.
 type site struct {
 	t               *testing.T
+	cluster         *rig.Rig
+	binary          string
 	outside         *lab.Host
 	dir             string
 	active, standby *guest
@@ -81,48 +84,54 @@ func newSite(t *testing.T) *site {
 	if !*enabled {
 		t.Skip("run make test-mirror")
 	}
-	l := lab.New(t, lab.Config{Hosts: []string{"w"}})
+	binary := rig.Binary(t)
+	cluster := rig.New(t, rig.Options{Binary: binary, Heartbeat: 1500 * time.Millisecond, Settings: rig.Settings(nil)})
 	a, b := &guest{id: "a", name: "alpha", number: 11}, &guest{id: "b", name: "beta", number: 12}
-	s := &site{t: t, outside: l.Host("w"), dir: l.Dir(), active: a, standby: b}
+	s := &site{t: t, cluster: cluster, binary: binary, outside: cluster.Lab.Host("w"), dir: cluster.Lab.Dir(), active: a, standby: b}
 	t.Cleanup(func() {
 		for i, p := range s.consoles {
 			_ = os.WriteFile(fmt.Sprintf("%s/mirrorlab-%d.log", buildDir, i), []byte(p.Log()), 0o600) // only for diagnosis
 		}
 	})
-	binary := rig.Binary(t)
 	s.shell(`cd "$1"
 		for net in lan sync; do
 			ip link add $net address 52:54:00:00:00:fe up type bridge
 			for g in a b; do ip tuntap add $net-$g mode tap; ip link set $net-$g up master $net; done
 		done
 		ip address add 192.0.2.254/24 dev lan
+		echo 1 >/proc/sys/net/ipv4/ip_forward
 		cp --sparse=always "$2" a.root
 		printf 'write %s init\ncd /usr/bin\nwrite %s futago\n' "$3" "$4" | debugfs -w -f - a.root
 		cp --sparse=always a.root b.root
 		truncate -s 128M a.disk b.disk`, s.dir, s.path(buildDir+"/mirrorlab.ext4"), s.path("testdata/init"), binary)
-	s.powerOn(a)
-	s.powerOn(b)
-	invitation := s.shell(`"$1" witness invite --data "$2" --cluster lab --url https://192.0.2.254:7702 2>/dev/null`, binary, s.dir+"/witness")
-	s.start("witness", binary, "witness", "run", "--data", s.dir+"/witness", "--listen", "192.0.2.254:7702")
-	for _, g := range []*guest{a, b} {
-		s.await(g, "true")
-		s.at(g, `useradd --uid 2000 futago; useradd --uid 2001 anna; mkdir /etc/futago
-			printf '[timing]\nheartbeat = "3s"\n' >/etc/futago/futago.toml`)
+	s.boot(a)
+	s.boot(b)
+	for g, other := range map[*guest]*guest{a: b, b: a} {
+		identity := s.shell(`tar -C "$1" -cz node.json pki | base64 -w0`, cluster.Path(g.id))
+		s.await(s.in(g), "true")
+		s.at(s.in(g), fmt.Sprintf(`useradd --uid 2000 futago; useradd --uid 2001 anna; mkdir -m 700 /etc/futago /var/lib/futago
+			base64 -d <<<%s | tar -C /var/lib/futago -xz
+			printf '[timing]\nprofile = "vm"\n[controller]\npeers = ["192.0.2.%d:7704"]\n' >/etc/futago/futago.toml
+			touch /etc/futago/enabled`, identity, other.number))
 	}
-	const enable = "; chown -R futago: /var/lib/futago; touch /etc/futago/enabled"
-	s.at(a, "futago init --name lab --cluster 192.0.2.11:7701 --address 192.0.2.11:7700 --witness "+invitation+enable)
-	token := s.await(a, "futago token join --member b 2>/dev/null")
-	s.at(b, "futago join --cluster 192.0.2.12:7701 --address 192.0.2.12:7700 "+token+enable)
 	return s
 }
 
-// powerOn disables address randomisation and precise timers, which are slow to emulate.
 func (s *site) powerOn(g *guest) {
+	s.must(s.cluster.Lab.Host(g.id).PowerOn())
+	s.boot(g)
+	s.cluster.Start(g.id)
+}
+
+// boot disables address randomisation and precise timers, which are slow to emulate.
+func (s *site) boot(g *guest) {
+	_, err := s.cli(g)("ip route replace 192.0.2.0/24 via " + s.outside.Addr().String())
+	s.must(err)
 	args := []string{
 		"-accel", "tcg", "-cpu", "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes,+pclmulqdq,+rdrand", "-m", "1024",
 		"-nodefaults", "-display", "none", "-serial", "stdio", "-kernel", s.path(buildDir + "/kernel/boot/vmlinuz-*"),
 		"-append", fmt.Sprint("root=/dev/nvme0n1 rootwait rw init=/init console=ttyS0 quiet norandmaps highres=off init_on_alloc=0 no_timer_check ",
-			"cryptomgr.notests tsc=reliable mitigations=off NAME=", g.name, " NUMBER=", g.number),
+			"thash_entries=512 cryptomgr.notests tsc=reliable mitigations=off NAME=", g.name, " NUMBER=", g.number),
 		"-drive", "format=raw,cache=unsafe,if=none,id=root,file=" + s.dir + "/" + g.id + ".root", "-device", "nvme,drive=root,serial=root",
 		"-drive", "format=raw,cache=unsafe,if=virtio,file=" + s.dir + "/" + g.id + ".disk",
 	}
@@ -137,10 +146,29 @@ func (s *site) powerOn(g *guest) {
 
 func (s *site) powerCut(g *guest) {
 	s.must(g.process.Kill9())
+	s.must(s.cluster.Lab.Host(g.id).PowerOff())
 	<-g.process.Done()
 }
 
-// try runs a script in a guest.
+// console runs scripts somewhere.
+type console func(script string) (output string, _ error)
+
+// cli is the console of a guest's manager.
+func (s *site) cli(g *guest) console {
+	return func(script string) (string, error) {
+		ctx, cancel := context.WithTimeout(s.t.Context(), patience)
+		defer cancel()
+		return s.cluster.Lab.Host(g.id).Run(ctx, lab.Proc{
+			Path: "bash", Args: []string{"-ec", `futago() { "$0" "$@"; }; ` + script, s.binary}, Env: []string{"FUTAGO_DIR=" + s.cluster.Path(g.id)},
+		})
+	}
+}
+
+// in is the console of a guest's virtual machine.
+func (s *site) in(g *guest) console {
+	return func(script string) (string, error) { return s.try(g, script) }
+}
+
 func (s *site) try(g *guest, script string) (string, error) {
 	conn, err := s.outside.DialContext(s.t.Context(), "tcp", fmt.Sprintf("192.0.2.%d:23", g.number))
 	if err != nil {
@@ -157,20 +185,20 @@ func (s *site) try(g *guest, script string) (string, error) {
 	return strings.TrimSpace(out), err
 }
 
-func (s *site) at(g *guest, script string) string {
+func (s *site) at(run console, script string) string {
 	s.t.Helper()
-	out, err := s.try(g, script)
+	out, err := run(script)
 	if err != nil {
-		s.fail(fmt.Sprintf("%s on %s: %v\n%s", script, g.id, err, out))
+		s.fail(fmt.Sprintf("%s: %v\n%s", script, err, out))
 	}
 	return out
 }
 
 // await repeats a script until it succeeds and prints all of some texts.
-func (s *site) await(g *guest, script string, texts ...string) string {
+func (s *site) await(run console, script string, texts ...string) string {
 	s.t.Helper()
-	for began := time.Now(); ; time.Sleep(2 * time.Second) {
-		out, err := s.try(g, script)
+	for began := time.Now(); ; time.Sleep(time.Second) {
+		out, err := run(script)
 		for _, text := range texts {
 			if err == nil && !strings.Contains(out, text) {
 				err = fmt.Errorf("want %q", text)
@@ -180,7 +208,7 @@ func (s *site) await(g *guest, script string, texts ...string) string {
 			return out
 		}
 		if time.Since(began) > patience {
-			s.fail(fmt.Sprintf("%s on %s: %v\n%s", script, g.id, err, out))
+			s.fail(fmt.Sprintf("%s: %v\n%s", script, err, out))
 		}
 	}
 }
@@ -189,8 +217,9 @@ func (s *site) fail(why string) {
 	s.t.Helper()
 	s.t.Error(why)
 	for _, g := range []*guest{s.active, s.standby} {
-		out, _ := s.try(g, "dmesg | tail -40; cat /proc/drbd; futago groups show files; futago groups why files")
-		s.t.Logf("on %s:\n%s", g.id, out)
+		out, _ := s.try(g, "dmesg | tail -40; cat /proc/drbd")
+		status, _ := s.cli(g)("futago groups show files; futago groups why files")
+		s.t.Logf("on %s:\n%s\n%s", g.id, out, status)
 	}
 	s.t.FailNow()
 }
