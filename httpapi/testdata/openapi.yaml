@@ -3726,6 +3726,15 @@ components:
       required:
         - address
       type: object
+    GroupDRBD:
+      additionalProperties: false
+      properties:
+        resource:
+          description: The resource's name in DRBD's configuration.
+          type: string
+      required:
+        - resource
+      type: object
     GroupExec:
       additionalProperties: false
       properties:
@@ -4002,6 +4011,9 @@ components:
             - b
             - w
           type: string
+        mirror:
+          $ref: "#/components/schemas/MirrorCopy"
+          description: The state of its DRBD resource.
         monitor:
           description: The monitor that has failed, if any.
           type: string
@@ -4119,6 +4131,9 @@ components:
           type:
             - array
             - "null"
+        drbd:
+          $ref: "#/components/schemas/GroupDRBD"
+          description: A DRBD mirror, which is primary where the group runs.
         exec:
           $ref: "#/components/schemas/GroupExec"
           description: Commands that start and stop a service.
@@ -4233,6 +4248,9 @@ components:
         leaving:
           description: Its host is to stop it.
           type: boolean
+        mirror:
+          $ref: "#/components/schemas/MirrorRecord"
+          description: Which copies of its DRBD resource are current.
         moves:
           description: How often monitors have moved it.
           format: int64
@@ -4506,7 +4524,7 @@ components:
         monitor:
           type: string
         verb:
-          description: "Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all; hold it as it is; release it, where a host confirms that this host is powered off."
+          description: "Group operation: start on the given host, or on the first eligible one; stop; move to the given host, or to the other one; clear its failures, so that every host is eligible again; pause or continue the given monitor, or all; hold it as it is; release it, where a host confirms that this host is powered off; accept-loss, for admins, makes the given host's copy of its mirror the current one."
           enum:
             - start
             - stop
@@ -4516,6 +4534,7 @@ components:
             - continue
             - hold
             - release
+            - accept-loss
           type: string
       required:
         - verb
@@ -6212,6 +6231,102 @@ components:
         - hash
         - next_event
         - at
+      type: object
+    MirrorCopy:
+      properties:
+        connection:
+          description: The connection state, such as Connected.
+          type: string
+        disk:
+          description: The state of this copy, such as UpToDate.
+          type: string
+        diverged:
+          description: When this host saw the copies stop being in sync.
+          format: date-time
+          type: string
+        grant:
+          description: The group's grant when the host read this state.
+          format: int64
+          minimum: 0
+          type: integer
+        peer_disk:
+          description: The state of the other copy, as this host sees it.
+          type: string
+        percent:
+          description: How much of the device is in sync during a resynchronisation.
+          format: int64
+          type: integer
+        problem:
+          $ref: "#/components/schemas/Fact"
+          description: Why the mirror cannot be used safely on this host.
+        replication:
+          description: The replication state, such as SyncTarget.
+          type: string
+        request:
+          description: Identifies a pending request for that mark.
+          type: string
+        resource:
+          description: The DRBD resource.
+          type: string
+        role:
+          description: DRBD's role, such as Primary.
+          type: string
+        suspended:
+          description: DRBD holds I/O until the other copy is marked outdated.
+          type: boolean
+        version:
+          description: The version of the mirror's record when the host read this state.
+          format: int64
+          minimum: 0
+          type: integer
+      required:
+        - resource
+        - grant
+        - version
+      type: object
+    MirrorRecord:
+      properties:
+        accept:
+          description: The host whose copy an operator wants to continue with, until the leader decides.
+          enum:
+            - a
+            - b
+            - w
+          type: string
+        force:
+          description: The accepted copy may be promoted although DRBD does not call it UpToDate.
+          type: boolean
+        lost:
+          description: The other copy was then emptied or overwritten, so neither is current.
+          type: boolean
+        outdated:
+          description: The host whose copy may lack writes.
+          enum:
+            - a
+            - b
+            - w
+          type: string
+        request:
+          description: The latest request for a mark that was granted.
+          type: string
+        resource:
+          description: The DRBD resource.
+          type: string
+        since:
+          description: From when it may lack them.
+          format: date-time
+          type: string
+        version:
+          description: Rises with each change of the record.
+          format: int64
+          minimum: 0
+          type: integer
+        written:
+          description: The other copy has been in use since then.
+          type: boolean
+      required:
+        - resource
+        - version
       type: object
     MonitorCommand:
       additionalProperties: false
