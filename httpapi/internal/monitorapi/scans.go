@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"path"
 	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -177,12 +176,8 @@ func storeAccepted[T any](ctx context.Context, h scanChanges, who subject.Actor,
 			}
 			c.Set = append(c.Set, doc)
 		}
-		stored, err := h.Caller(ctx).Objects.ChangeObjects(ctx, nextStep(who), k, c)
-		if err != nil {
+		if _, err := h.Caller(ctx).Objects.ChangeObjects(ctx, nextStep(who), k, c); err != nil {
 			return err
-		}
-		for _, o := range stored {
-			h.Audit(ctx).Changes = append(h.Audit(ctx).Changes, access.Change{Object: path.Join(k.Plural, o.Name), After: o.Value})
 		}
 	}
 	return nil
