@@ -51,9 +51,8 @@ func TestConsoleAcknowledgesFromMail(t *testing.T) {
 
 	c.Resize(390, 844)
 	c.Open(c.base + links["bob-en"])
-	c.Fill("[name=owner]", "Bob")
 	c.Click("button", "")
-	c.See("[role=status]", "Acknowledged by Bob.")
+	c.See("[role=status]", "Acknowledged by bob-en@example.com.")
 	c.Inspect("phone-acknowledged")
 	trail := c.admin.await("audit?who=link+en", `"outcome":"done"`)
 	if !strings.Contains(trail, "sent to bob-en@example.com,") || strings.Contains(trail, "ann-en") {

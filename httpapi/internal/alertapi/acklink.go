@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	_ "embed"
 	"encoding/json"
 	"fmt"
 	"html/template"
@@ -23,19 +24,30 @@ import (
 	"github.com/futago/futago/internal/site/subject"
 )
 
+//go:embed acklink.html
+var ackSource string
+
 // ackPage shows what the message has shown, and nothing of the console.
 var ackPage = sync.OnceValue(func() *template.Template {
-	return template.Must(template.New("").Parse(`<!doctype html>
-<html lang="{{.Language}}"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark"><meta name="robots" content="noindex"><title>Futago</title>
-<link rel="stylesheet" href="/static/console.css"><link rel="icon" href="/static/icon.svg"><main>{{with .Title}}<h1>{{.}}</h1>{{end}}{{with .Message}}<p>{{.}}</p>{{end}}
-{{with .Result}}<p class="note" role="status"><strong>{{.}}</strong></p>{{else}}<form class="sign-in" method="post">
-<label>{{.Name}} <input name="owner" maxlength="40" autocomplete="name"></label>
-<button>{{.Button}}</button></form>{{end}}</main></html>
-`))
+	return template.Must(template.New("").Parse(ackSource))
 })
 
-type ackView struct{ Language, Title, Message, Result, Name, Button string }
+type ackView struct{ Language, Title, Priority, Look, Message, Result, Name, Recipient, Button string }
+
+// ackPriorities have the console's colour and Japanese word for each priority of an open alert.
+var ackPriorities = map[alert.Priority]struct{ look, japanese string }{
+	alert.Critical: {"bad", "危険"},
+	alert.Warning:  {"poor", "警告"},
+	alert.Unknown:  {"fair", "不明"},
+}
+
+func (v *ackView) setPriority(p alert.Priority) {
+	v.Priority = string(p)
+	v.Look = ackPriorities[p].look
+	if v.Language == "ja" {
+		v.Priority = ackPriorities[p].japanese
+	}
+}
 
 // maxAckForm limits the body of the form, in bytes.
 const maxAckForm = 1024
@@ -115,6 +127,10 @@ func (p LinkPage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err == nil {
 		view.Title, view.Message = v.alert.Title(), language.Text(alert.Said(v.alert.Source, v.alert.Message, v.alert.Fact))
 	}
+	if err == nil && v.alert.Open() {
+		view.setPriority(v.alert.Priority)
+		view.Recipient = v.link.Recipient
+	}
 	if result != nil {
 		view.Result = language.Text(result)
 	}
@@ -139,7 +155,7 @@ func (p LinkPage) acknowledge(ctx context.Context, v *ackVisit, w http.ResponseW
 	_, _ = rand.Read(who.Proposal[:]) // never fails
 	entry := p.Server.Audit(ctx)
 	entry.Who, entry.Detail = who.Name, fmt.Sprintf("alert %d, sent to %s, for %q", v.alert.ID, cmp.Or(v.link.Recipient, "channel "+v.channel.Name), owner)
-	err = p.Alerts.AcknowledgeByLink(ctx, who, v.alert.ID, owner)
+	err = p.Alerts.AcknowledgeByLink(ctx, who, v.alert.ID, cmp.Or(owner, v.link.Recipient))
 	if err == nil {
 		v.alert, err = p.Alerts.Alert(ctx, v.alert.ID)
 	}
