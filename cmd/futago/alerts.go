@@ -88,6 +88,7 @@ type alertListCmd struct {
 
 // Run lists alerts.
 func (c *alertListCmd) Run(e *env) error {
+	e.fit = true
 	return call(e, func(cl *client.Client, out *alert.Page) (err error) {
 		if *out, err = c.fetch(e, cl, c.Resolved, c.Limit); err == nil {
 			warnIfLeaderless(e, cl)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -33,6 +34,25 @@ func (c *calendarImportCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *futago.Calendar) error {
 		return cl.Do(e.ctx, http.MethodPut, calendarPath(v.Name)+dryRunQuery(c.DryRun), newKey(), v, out)
 	}, func(t *tabwriter.Writer, v futago.Calendar) {
-		row(t, fmt.Sprintf("Calendar %s %s: %d holidays in %s, until %s.", v.Name, c.outcome("set"), len(v.Rules), v.TimeZone, v.Until))
+		row(t, fmt.Sprintf("Calendar %s %s: %s in %s, until %s.", v.Name, c.outcome("set"), countHolidays(v.Rules), v.TimeZone, v.Until))
 	})
+}
+
+// countHolidays counts the days of imported rules, which have only dates and ranges of dates.
+func countHolidays(rules []futago.CalendarRule) string {
+	days := map[time.Time]bool{}
+	for _, rule := range rules {
+		for _, text := range rule.Days {
+			from, to, _ := strings.Cut(text, "..")
+			first, _ := time.Parse(time.DateOnly, from)
+			last, _ := time.Parse(time.DateOnly, cmp.Or(to, from))
+			for day := first; !day.After(last); day = day.AddDate(0, 0, 1) {
+				days[day] = true
+			}
+		}
+	}
+	if len(days) == 1 {
+		return "1 holiday"
+	}
+	return fmt.Sprintf("%d holidays", len(days))
 }

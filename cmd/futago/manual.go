@@ -21,7 +21,28 @@ func manualPage(topic string) (page string, found bool) {
 	if err != nil {
 		return "", false
 	}
+	if name == "README" {
+		return manualContents(string(text)), true
+	}
 	return pageLink().ReplaceAllString(string(text), "$1 (futago help --manual $2)"), true
+}
+
+// manualContents prints each topic of the contents' tables on its own line, below the subject of its row.
+func manualContents(page string) string {
+	var out strings.Builder
+	for line := range strings.Lines(page) {
+		links := pageLink().FindAllStringSubmatch(line, -1)
+		switch {
+		case strings.HasPrefix(line, "#"):
+			out.WriteString("\n" + line)
+		case strings.HasPrefix(line, "|") && links != nil:
+			out.WriteString("\n" + strings.TrimSpace(strings.Split(line, "|")[1]) + "\n")
+		}
+		for _, link := range links {
+			out.WriteString("  " + link[1] + " (futago help --manual " + link[2] + ")\n")
+		}
+	}
+	return strings.TrimPrefix(out.String(), "\n")
 }
 
 func manualTopics() []string {
