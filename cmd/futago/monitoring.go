@@ -19,7 +19,11 @@ import (
 
 type monitorsCmd struct {
 	kindCmd[monitoring.Monitor]
-	Add      monitorAddCmd      `cmd:"" help:"Monitor nodes, scopes or enrolled agents with a template."`
+	Add      monitorAddCmd      `cmd:"" help:"Monitor nodes, scopes or enrolled agents with a template, or change a node's values."`
+	Uses     monitorUsesCmd     `cmd:"" help:"List a node's templates with its values."`
+	Pause    monitorUseCmd      `cmd:"" help:"Stop a template's checks of some nodes, and keep their values."`
+	Resume   monitorUseCmd      `cmd:"" help:"Resume a template's checks of paused nodes."`
+	Drop     monitorUseCmd      `cmd:"" help:"Remove a template from some nodes. The nodes stay."`
 	Template monitorTemplateCmd `cmd:"" help:"Print the monitors of a template."`
 	Enable   monitorSwitchCmd   `cmd:"" help:"Resume a disabled monitor."`
 	Disable  monitorSwitchCmd   `cmd:"" help:"Stop the checks of a monitor, and keep its settings."`

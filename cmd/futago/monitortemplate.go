@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -110,7 +111,8 @@ type monitorAddCmd struct {
 	Names    []string `arg:"" name:"name" help:"Nodes, scopes or enrolled agents. A node is created for an agent that has none."`
 	URL      string   `help:"For web-site: the page to check. The node is created if necessary."`
 	Set      []string `sep:"none" placeholder:"NAME=VALUE" help:"A parameter's value. See futago template show."`
-	Replace  bool     `help:"Rewrite the monitors that they have from the template. Overrides are kept."`
+	Unset    []string `placeholder:"NAME" help:"A parameter whose own value the nodes give up."`
+	Replace  bool     `help:"Replace all values of a node, or rewrite the monitors of a scope. Overrides are kept."`
 	DryRun   bool     `help:"Show what would be done, without changing anything."`
 }
 
@@ -128,7 +130,7 @@ func (c *monitorAddCmd) Run(e *env) error {
 	}
 	var plan templates.Plan
 	return call(e, func(cl *client.Client, ids *[]futago.FacilityID) error {
-		if err := cl.Get(e.ctx, templates.PlanPath, q, &plan); err != nil {
+		if err := c.plan(e, cl, q, &plan); err != nil {
 			return err
 		}
 		for _, w := range plan.Warnings {
@@ -136,6 +138,9 @@ func (c *monitorAddCmd) Run(e *env) error {
 		}
 		for _, u := range plan.Uses {
 			*ids = append(*ids, u.ID)
+			if c.Replace && u.Reach > 1 {
+				fmt.Fprintf(e.err, "This applies to all %d nodes of scope %s.\n", u.Reach, u.ID)
+			}
 		}
 		if c.DryRun {
 			return nil
@@ -144,13 +149,33 @@ func (c *monitorAddCmd) Run(e *env) error {
 	}, func(t *tabwriter.Writer, _ []futago.FacilityID) { c.show(t, &plan) })
 }
 
+// plan asks for recorded values. A manager of an earlier release refuses that parameter, and plans copies without it.
+func (c *monitorAddCmd) plan(e *env, cl *client.Client, q url.Values, plan *templates.Plan) error {
+	recorded := maps.Clone(q)
+	recorded.Set("action", string(templates.Set))
+	recorded["unset"] = c.Unset
+	err := cl.Get(e.ctx, templates.PlanPath, recorded, plan)
+	if futago.CodeOf(err) != futago.CodeInvalid || len(c.Unset) > 0 {
+		return err
+	}
+	lacksUses := futago.CodeOf(cl.Get(e.ctx, templates.UsesPath, nil, new([]templates.AppliedTemplate))) == futago.CodeNotFound
+	if lacksUses {
+		return cl.Get(e.ctx, templates.PlanPath, q, plan)
+	}
+	return err
+}
+
 func (c *monitorAddCmd) show(t *tabwriter.Writer, plan *templates.Plan) {
 	is, were := "is", "set"
 	if c.DryRun {
 		is, were = "would be", "that would be set"
 	}
 	for i, u := range plan.Uses {
-		row(t, fmt.Sprintf("%s %s %s monitored as %s. See futago monitor status --on %[2]s.", map[bool]string{true: "Scope", false: "Node"}[u.Scope], u.ID, is, c.Template))
+		if u.Paused {
+			row(t, fmt.Sprintf("Node %s stays paused. Run futago monitor resume %s %[1]s.", u.ID, c.Template))
+		} else {
+			row(t, fmt.Sprintf("%s %s %s monitored as %s. See futago monitor status --on %[2]s.", map[bool]string{true: "Scope", false: "Node"}[u.Scope], u.ID, is, c.Template))
+		}
 		getsValues := plan.Repository != nil && slices.ContainsFunc(plan.Repository.Nodes, func(n futago.Node) bool { return n.ID == u.ID })
 		if getsValues && len(plan.Monitors) == 0 {
 			row(t, fmt.Sprintf("Node %s %s stored with its new values.", u.ID, is))
@@ -172,14 +197,17 @@ func storePlan(e *env, cl *client.Client, plan *templates.Plan) error {
 			return err
 		}
 	}
-	if len(plan.Monitors) > 0 {
-		if err := cl.Do(e.ctx, http.MethodPost, monitoring.Monitors.Path(), newKey(), plan.Monitors, nil); err != nil {
-			return fmt.Errorf("the monitors were not set: %w", err)
-		}
+	if err := storeMonitors(e, cl, plan); err != nil {
+		return fmt.Errorf("not all monitors were set: %w", err)
 	}
 	if len(plan.Dependencies) > 0 {
 		if err := cl.Do(e.ctx, http.MethodPost, alert.Dependencies.Path(), newKey(), plan.Dependencies, nil); err != nil {
 			return fmt.Errorf("the monitors run, but dependency %s was not created: %w", plan.Dependencies[0].Name, err)
+		}
+	}
+	for _, path := range plan.Removals {
+		if err := cl.Do(e.ctx, http.MethodDelete, "/api/v1/"+path, newKey(), nil, nil); err != nil {
+			return fmt.Errorf("%s was not removed: %w", path, err)
 		}
 	}
 	return nil

@@ -1581,7 +1581,7 @@ components:
             - array
             - "null"
         time_zone:
-          description: "An IANA name such as Asia/Tokyo. Default: UTC."
+          description: The time zone of its days and hours, such as Asia/Tokyo.
           type: string
         until:
           description: The last day on which it can operate.
@@ -1685,7 +1685,7 @@ components:
             - array
             - "null"
         time_zone:
-          description: "An IANA name such as Asia/Tokyo. Default: UTC."
+          description: The time zone of its days and hours, such as Asia/Tokyo.
           type: string
         until:
           description: The last day on which it can operate.
@@ -2018,7 +2018,7 @@ components:
       additionalProperties: false
       properties:
         fold:
-          description: In exact mode, repeats within this time raise an event's count. Default 1s.
+          description: In exact mode, repeats within this time raise an event's count. A new cluster has 1s.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -2028,14 +2028,14 @@ components:
           description: How copies are recognised.
           type: string
         pair_within:
-          description: In exact mode, the two managers' copies arrive at most this far apart. Default 30s.
+          description: In exact mode, the two managers' copies arrive at most this far apart. A new cluster has 30s.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
         window:
-          description: In window mode, copies this close are duplicates. Default 30s.
+          description: In window mode, copies this close are duplicates. A new cluster has 30s.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -3315,7 +3315,7 @@ components:
       additionalProperties: false
       properties:
         address:
-          description: Of the BMC, hypervisor or power switch, without a port.
+          description: The address of the BMC, hypervisor or power switch, without a port.
           type: string
         agent:
           description: The fence agent, such as fence_ipmilan. It must be installed on the other manager's host.
@@ -4650,7 +4650,7 @@ components:
           $ref: "#/components/schemas/GuestProcess"
           description: Watches processes.
         severity:
-          description: "Of the records of a kprobe, tracepoint, BPF object or module. Default: info."
+          description: "The severity of the records of a kprobe, tracepoint, BPF object or module. Default: info."
           type: string
         tracepoint:
           $ref: "#/components/schemas/GuestTracepoint"
@@ -6938,6 +6938,13 @@ components:
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
+        uses:
+          description: The values and pauses of single nodes.
+          items:
+            $ref: "#/components/schemas/MonitoringNodeUse"
+          type:
+            - array
+            - "null"
         via:
           description: "The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."
           maxLength: 64
@@ -6983,6 +6990,26 @@ components:
       type: object
     MonitoringNoOptions:
       additionalProperties: false
+      type: object
+    MonitoringNodeUse:
+      additionalProperties: false
+      properties:
+        node:
+          description: One of the monitor's nodes.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        paused:
+          description: The node is not checked, and keeps its values.
+          type: boolean
+        values:
+          additionalProperties:
+            type: string
+          description: By field, such as http.contains or thresholds.latency_ms.warning.
+          type: object
+      required:
+        - node
       type: object
     MonitoringOverride:
       additionalProperties: false
@@ -7556,7 +7583,7 @@ components:
           description: Accept any certificate, and old protocol versions and ciphers.
           type: boolean
         port:
-          description: "The server's port. Default: that of the protocol."
+          description: The port to connect to.
           format: int32
           minimum: 0
           type: integer
@@ -8187,7 +8214,7 @@ components:
           $ref: "#/components/schemas/NotifyJob"
           description: Starts a job session for each alert.
         language:
-          description: Of the default subject and text. Default en.
+          description: The language of the default subject and text. Default en.
           enum:
             - en
             - ja
@@ -8211,10 +8238,10 @@ components:
           description: Go template of the text.
           type: string
         time_zone:
-          description: "Of the times in the text, such as Asia/Tokyo. Default: the manager's."
+          description: "The zone of the times in the text, such as Asia/Tokyo. Default: the manager's."
           type: string
         timeout:
-          description: Of one attempt. Default 30s.
+          description: The time limit of one attempt. Default 30s.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -9686,7 +9713,7 @@ components:
           format: password
           type: string
         time_zone:
-          description: Of at. Default UTC.
+          description: "The time zone of at, such as Asia/Tokyo. Default: UTC."
           type: string
       required:
         - name
@@ -9740,7 +9767,7 @@ components:
       additionalProperties: false
       properties:
         days:
-          description: Of samples. Default 35.
+          description: How long to keep samples. Default 35.
           format: int64
           type: integer
         max_mib:
@@ -9752,7 +9779,7 @@ components:
           format: int64
           type: integer
         summary_days:
-          description: Of hourly summaries. Default 400.
+          description: How long to keep hourly summaries. Default 400.
           format: int64
           type: integer
       type: object
@@ -9813,7 +9840,7 @@ components:
       additionalProperties: false
       properties:
         days:
-          description: "Of runs, with their output. Default: runs.keep of the leader's host."
+          description: "How long to keep runs, with their output. Default: runs.keep of the leader's host."
           format: int64
           type: integer
         max_mib:
@@ -9821,7 +9848,7 @@ components:
           format: int64
           type: integer
         session_days:
-          description: "Of job sessions, with each job's times and results. Default: as long as runs."
+          description: "How long to keep job sessions, with each job's times and results. Default: as long as runs."
           format: int64
           type: integer
       type: object
@@ -11041,6 +11068,41 @@ components:
         - facility
         - has_pri
       type: object
+    TemplatesAppliedTemplate:
+      properties:
+        defaults:
+          additionalProperties:
+            type: string
+          description: What applies without a value of its own.
+          type: object
+        monitors:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        "on":
+          description: The node or scope that the monitors are on.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        paused:
+          type: boolean
+        template:
+          type: string
+        values:
+          additionalProperties:
+            type: string
+          description: The node's own values, by parameter.
+          type: object
+      required:
+        - template
+        - "on"
+        - monitors
+        - values
+        - defaults
+      type: object
     TemplatesAvailable:
       properties:
         defaults:
@@ -11230,6 +11292,13 @@ components:
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
+        uses:
+          description: The values and pauses of single nodes.
+          items:
+            $ref: "#/components/schemas/MonitoringNodeUse"
+          type:
+            - array
+            - "null"
         via:
           description: "The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."
           maxLength: 64
@@ -11275,6 +11344,10 @@ components:
       type: object
     TemplatesPlan:
       properties:
+        added:
+          description: How many of the monitors are new.
+          format: int64
+          type: integer
         dependencies:
           description: For POST /api/v1/dependencies.
           items:
@@ -11289,9 +11362,23 @@ components:
           type:
             - array
             - "null"
+        removals:
+          description: Paths below /api/v1/ to DELETE.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         repository:
           $ref: "#/components/schemas/Repository"
           description: For PUT /api/v1/repository.
+        tests:
+          description: "For POST /api/v1/monitor-tests: the monitors as they will check the node, if the request names one."
+          items:
+            $ref: "#/components/schemas/MonitoringMonitor"
+          type:
+            - array
+            - "null"
         uses:
           items:
             $ref: "#/components/schemas/TemplatesUse"
@@ -11367,6 +11454,12 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        paused:
+          type: boolean
+        reach:
+          description: How many nodes a scope has.
+          format: int64
+          type: integer
         scope:
           description: id is a scope.
           type: boolean
@@ -29562,7 +29655,7 @@ paths:
       x-futago-role: viewer
   /api/v1/template-plan:
     get:
-      description: Changes nothing. To apply the template, send the reply's repository, monitors and dependencies to their own paths, in this order. Requires the role operator.
+      description: Changes nothing. To apply the template, send the reply's repository, monitors and dependencies to their own paths, in this order, and then delete its removals. Requires the role operator.
       operationId: plan-template
       parameters:
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
@@ -29620,6 +29713,30 @@ paths:
           schema:
             description: Rewrite the monitors that they have from the template.
             type: boolean
+        - description: What to do for the named nodes alone. Without it, a node with values gets copies of the monitors.
+          explode: false
+          in: query
+          name: action
+          schema:
+            description: What to do for the named nodes alone. Without it, a node with values gets copies of the monitors.
+            enum:
+              - set
+              - pause
+              - resume
+              - drop
+            type: string
+        - description: "With the action set: parameters whose own values the nodes give up."
+          explode: true
+          in: query
+          name: unset
+          schema:
+            description: "With the action set: parameters whose own values the nodes give up."
+            items:
+              type: string
+            maxItems: 50
+            type:
+              - array
+              - "null"
       responses:
         "200":
           content:
@@ -29650,6 +29767,66 @@ paths:
         - monitoring
       x-futago-permission: monitors:write
       x-futago-role: operator
+  /api/v1/template-uses:
+    get:
+      description: Sorted by template. Requires the role viewer.
+      operationId: list-template-uses
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - explode: false
+          in: query
+          name: node
+          required: true
+          schema:
+            maxLength: 512
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/TemplatesAppliedTemplate"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List a node's templates with its values
+      tags:
+        - monitoring
+      x-futago-permission: monitors:read
+      x-futago-role: viewer
   /api/v1/templates:
     get:
       description: Sorted by name. Requires the role viewer.

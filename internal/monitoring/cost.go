@@ -50,6 +50,14 @@ func (m *Monitor) estimate() (c resource.Cost) {
 		}
 	}
 	c.Spreads = []resource.Spread{{On: m.On, Bytes: each, Pair: true}}
+	if len(m.Uses) > 0 { // each has a compiled copy of the monitor
+		c.Bytes = int64(len(m.Uses))*(PairBytes+resource.Size(&m.Check)+resource.Size(&m.Thresholds)+int64(len(m.common()))) + resource.Size(&m.Uses)
+	}
+	for _, u := range m.Uses {
+		for _, value := range u.Values {
+			c.Bytes += expandedBytes(value)
+		}
+	}
 	overrides := map[futago.FacilityID]int64{}
 	for _, o := range m.Overrides {
 		overrides[cmp.Or(o.On, m.On)] += overrideBytes

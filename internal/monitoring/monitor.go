@@ -46,6 +46,7 @@ type Monitor struct {
 	AllowEmpty bool       `json:"allow_empty,omitzero" since:"3" doc:"Finding no items, rows, processes or log files is healthy."`
 	Thresholds Thresholds `json:"thresholds,omitempty" doc:"By metric name."`
 	Overrides  []Override `json:"overrides,omitempty" doc:"Exceptions for nodes and items. Later ones win."`
+	Uses       []NodeUse  `json:"uses,omitzero" since:"5" doc:"The values and pauses of single nodes."`
 }
 
 // Override changes a monitor for some nodes or items.
@@ -104,7 +105,7 @@ func (m *Monitor) Validate() error {
 			return fmt.Errorf("overrides[%d].%w", i, asInvalid(err))
 		}
 	}
-	return cmp.Or(m.validateVia(t), m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics), m.validateRule())
+	return cmp.Or(m.validateVia(t), m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics), m.validateRule(), m.validateUses())
 }
 
 // Monitors declares monitors. They can run commands on agents.
@@ -118,12 +119,19 @@ var Monitors = resource.Declare(resource.Declaration[Monitor]{
 	Validate:    (*Monitor).Validate,
 	Warn:        func(m *Monitor) string { return m.Command.warning() },
 	Estimate:    (*Monitor).estimate,
+	Patterns:    (*Monitor).patternsOfUses,
 	FixedTarget: (*Monitor).fixedTarget,
 	References: func(m *Monitor) []resource.Ref {
 		refs := append(resource.Scheduled(m.On, m.Calendar, &m.Disabled), ViaRef(m.Via))
 		for _, o := range m.Overrides {
 			refs = append(refs, resource.Ref{Field: "overrides", Class: resource.ClassFacility, Name: string(o.On), Detach: func() resource.Effect {
 				m.Overrides = slices.DeleteFunc(m.Overrides, func(other Override) bool { return other.On == o.On })
+				return resource.Dropped
+			}})
+		}
+		for _, u := range m.Uses {
+			refs = append(refs, resource.Ref{Field: "uses", Class: resource.ClassFacility, Name: string(u.Node), Detach: func() resource.Effect {
+				m.SetUse(NodeUse{Node: u.Node})
 				return resource.Dropped
 			}})
 		}

@@ -25,10 +25,11 @@ func NewPolicy(m *Monitor) *Policy {
 	return &Policy{Monitor: m, Kind: m.Type(), selector: Selection{Include: m.Include, Exclude: m.Exclude}.compile()}
 }
 
-// ForNode applies a node's overrides, and reports whether they leave the monitor enabled.
+// ForNode applies a node's overrides, and reports whether they and its use leave the monitor enabled.
 func (p *Policy) ForNode(nodes *repository.Index, id futago.FacilityID) (_ *Policy, enabled bool) {
+	paused := p.UseOf(id).Paused
 	if len(p.Overrides) == 0 {
-		return p, true
+		return p, !paused
 	}
 	own, scopes := *p, nodes.ScopesOf(id)
 	enabled = true
@@ -45,7 +46,7 @@ func (p *Policy) ForNode(nodes *repository.Index, id futago.FacilityID) (_ *Poli
 			own.keys[o.Key] = !o.Disabled
 		}
 	}
-	return &own, enabled
+	return &own, enabled && !paused
 }
 
 // ThresholdsOf returns an item's thresholds after overrides. Those for a name cover its

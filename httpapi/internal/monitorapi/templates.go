@@ -21,6 +21,13 @@ type templatePlanInput struct {
 	Names    []string `query:"name,explode" required:"true" maxItems:"1000" doc:"Nodes, enrolled agents or scopes."`
 	Set      []string `query:"set,explode" maxItems:"50" doc:"Values of parameters, as NAME=VALUE."`
 	Replace  bool     `query:"replace" doc:"Rewrite the monitors that they have from the template."`
+	Action   string   `query:"action" enum:"set,pause,resume,drop" doc:"What to do for the named nodes alone. Without it, a node with values gets copies of the monitors."`
+	Unset    []string `query:"unset,explode" maxItems:"50" doc:"With the action set: parameters whose own values the nodes give up."`
+}
+
+type templateUsesInput struct {
+	rest.Consistent
+	Node string `query:"node" required:"true" maxLength:"512"`
 }
 
 func templateRoutes(r routes) {
@@ -34,16 +41,43 @@ func templateRoutes(r routes) {
 	})
 	plan := huma.Operation{
 		OperationID: "plan-template", Path: templates.PlanPath, Tags: tags, Summary: "Plan the use of a template",
-		Description: "Changes nothing. To apply the template, send the reply's repository, monitors and dependencies to their own paths, in this order.",
+		Description: "Changes nothing. To apply the template, send the reply's repository, monitors and dependencies to their own paths, in this order, and then delete its removals.",
 	}
 	rest.Errors(&plan, http.StatusNotFound, http.StatusConflict)
 	rest.Handle(r, plan, rest.Writes("monitors"), func(ctx context.Context, _ subject.Monitors, in *templatePlanInput) (templates.Plan, error) {
 		return planTemplate(ctx, r.Caller(ctx), in)
 	})
+	uses := huma.Operation{
+		OperationID: "list-template-uses", Path: templates.UsesPath, Tags: tags, Summary: "List a node's templates with its values",
+		Description: "Sorted by template.",
+	}
+	rest.Errors(&uses, http.StatusNotFound)
+	rest.Handle(r, uses, rest.Reads("monitors"), func(ctx context.Context, _ subject.Monitors, in *templateUsesInput) ([]templates.AppliedTemplate, error) {
+		return templateUses(ctx, r.Caller(ctx), futago.FacilityID(in.Node))
+	})
+}
+
+func templateUses(ctx context.Context, c rest.Caller, node futago.FacilityID) ([]templates.AppliedTemplate, error) {
+	nodes, err := c.Site.Repository(ctx)
+	if err != nil {
+		return nil, err
+	}
+	own, err := subject.All(ctx, c.Objects, templates.Templates)
+	if err != nil {
+		return nil, err
+	}
+	monitors, err := subject.All(ctx, c.Objects, monitoring.Monitors)
+	if err != nil {
+		return nil, err
+	}
+	return templates.UsesOf(templates.All(own), templates.Site{Index: nodes, Monitors: monitors}, node)
 }
 
 func planTemplate(ctx context.Context, c rest.Caller, in *templatePlanInput) (none templates.Plan, err error) {
-	request := templates.Request{Names: in.Names, Replace: in.Replace}
+	request := templates.Request{Names: in.Names, Replace: in.Replace, Action: templates.Action(in.Action), Unset: in.Unset}
+	if request.Action == templates.Set && len(in.Unset) == 0 && !c.Monitors.RecordsUses() {
+		request.Action = ""
+	}
 	if request.Values, err = templates.ParseValues(in.Set); err != nil {
 		return none, err
 	}

@@ -36,7 +36,7 @@ func Sees(r access.Reach, k resource.Kind, o resource.Object) bool {
 	return k != monitoring.Monitors || json.Unmarshal(o.Value, &m) == nil && r.Touches(m.On)
 }
 
-// WithOwnOverrides leaves out a monitor's overrides that apply to none of the role's nodes.
+// WithOwnOverrides leaves out a monitor's overrides and uses that apply to none of the role's nodes.
 // A role with scopes cannot write monitors, so it never stores the shortened object.
 func WithOwnOverrides(r access.Reach, k resource.Kind, o resource.Object) (resource.Object, error) {
 	if k != monitoring.Monitors || r.Scopes == nil {
@@ -47,11 +47,13 @@ func WithOwnOverrides(r access.Reach, k resource.Kind, o resource.Object) (resou
 		return resource.Object{}, err
 	}
 	own := access.Filter(m.Overrides, func(x monitoring.Override) bool { return x.On == "" || r.Touches(x.On) })
-	if len(own) == len(m.Overrides) {
+	uses := access.Filter(m.Uses, func(u monitoring.NodeUse) bool { return r.Touches(u.Node) })
+	if len(own) == len(m.Overrides) && len(uses) == len(m.Uses) {
 		return o, nil
 	}
 	var err error
 	m.Overrides = own
+	m.Uses = append([]monitoring.NodeUse(nil), uses...) // nil if there are none
 	o.Value, err = json.Marshal(m)
 	return o, err
 }

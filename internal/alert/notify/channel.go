@@ -30,10 +30,10 @@ type Channel struct {
 	Description string          `json:"description,omitempty"`
 	Subject     string          `json:"subject,omitempty" doc:"Go template of the subject line."`
 	Text        string          `json:"text,omitempty" doc:"Go template of the text."`
-	Timeout     futago.Duration `json:"timeout,omitempty" doc:"Of one attempt. Default 30s."`
+	Timeout     futago.Duration `json:"timeout,omitempty" doc:"The time limit of one attempt. Default 30s."`
 	CA          string          `json:"ca,omitempty" doc:"PEM certificates to trust besides the system's."`
-	Language    string          `json:"language,omitzero" since:"3" enum:"en,ja" doc:"Of the default subject and text. Default en."`
-	TimeZone    string          `json:"time_zone,omitzero" since:"3" doc:"Of the times in the text, such as Asia/Tokyo. Default: the manager's."`
+	Language    string          `json:"language,omitzero" since:"3" enum:"en,ja" doc:"The language of the default subject and text. Default en."`
+	TimeZone    string          `json:"time_zone,omitzero" since:"3" doc:"The zone of the times in the text, such as Asia/Tokyo. Default: the manager's."`
 	ConsoleURL  string          `json:"console_url,omitzero" since:"3" doc:"The start of links. Default: the floating address, or the manager's own."`
 	Acknowledge bool            `json:"acknowledge,omitzero" since:"4" doc:"Messages have a link with which any reader can acknowledge the alert, without a sign-in."`
 	LinkSerial  string          `json:"link_serial,omitzero" since:"4" doc:"Set by Futago, so that revoked links stay invalid."`

@@ -57,8 +57,8 @@ var (
 var (
 	SharedMonitor = fact.Declare(fact.Kind{
 		Code: "shared-monitor", Params: "count nodes",
-		English:  "This monitor checks {count} nodes, and a change applies to all of them: {nodes}. To change the address or URL of one, edit that node.",
-		Japanese: "この監視は {count} ノードが対象で、変更はすべてに適用されます: {nodes}。1 つのノードのアドレスや URL は、そのノードを編集して変更してください。",
+		English:  "This monitor checks {count} nodes, and a change applies to all of them: {nodes}. To change only one, use Edit on that node's page.",
+		Japanese: "この監視は {count} ノードが対象で、変更はすべてに適用されます: {nodes}。1 つのノードだけを変更するには、そのノードのページで編集してください。",
 	})
 	VariableUnused = fact.Declare(fact.Kind{
 		Code: "variable-unused", Params: "monitor variable",
@@ -66,6 +66,50 @@ var (
 		Advice:         "put the variable back in that monitor",
 		Japanese:       "監視 {monitor} は {variable} を使わなくなっているため、このノードの値はチェックされません",
 		JapaneseAdvice: "その監視に変数を戻してください",
+	})
+)
+
+// A node's use of a template.
+var (
+	TemplateNotUsed = fact.Declare(fact.Kind{
+		Code: "template-not-used", Params: "node template",
+		English:  "node {node} is not monitored as {template}",
+		Japanese: "ノード {node} は {template} として監視されていません",
+	})
+	TemplateOfScope = fact.Declare(fact.Kind{
+		Code: "template-of-scope", Params: "node template scope",
+		English:        "node {node} has {template} because it is in scope {scope}",
+		Advice:         "pause it, or take the node out of that scope",
+		Japanese:       "ノード {node} はスコープ {scope} に属しているため {template} が適用されています",
+		JapaneseAdvice: "一時停止するか、ノードをそのスコープから外してください",
+	})
+	CannotUnset = fact.Declare(fact.Kind{
+		Code: "cannot-unset", Params: "parameter",
+		English:        "parameter {parameter} cannot be unset",
+		Advice:         "name only nodes, and an optional parameter that you do not also set",
+		Japanese:       "パラメーター {parameter} は解除できません",
+		JapaneseAdvice: "ノードだけを指定し、同時に設定しない任意のパラメーターを指定してください",
+	})
+	FieldIsShared = fact.Declare(fact.Kind{
+		Code: "field-is-shared", Params: "field node",
+		English:        "node {node} cannot have its own {field}, because all nodes share that field or the monitor holds a secret",
+		Advice:         "give the node a monitor of its own",
+		Japanese:       "全ノード共通の項目であるか監視が秘密情報を持つため、ノード {node} に個別の {field} は設定できません",
+		JapaneseAdvice: "そのノード専用の監視を作成してください",
+	})
+	OwnValueIsSecret = fact.Declare(fact.Kind{
+		Code: "own-value-is-secret", Params: "node",
+		English:        "a value of node {node} contains a credential, which would be stored in clear",
+		Advice:         "give the node a monitor of its own",
+		Japanese:       "ノード {node} の値に認証情報が含まれており、平文で保存されてしまいます",
+		JapaneseAdvice: "そのノード専用の監視を作成してください",
+	})
+	TooManyOwnValues = fact.Declare(fact.Kind{
+		Code:           "too-many-own-values",
+		English:        "the nodes have too many values of their own for a monitor of this size",
+		Advice:         "apply the template to a scope of the nodes with the same values",
+		Japanese:       "この大きさの監視に対して、ノード個別の値が多すぎます",
+		JapaneseAdvice: "同じ値のノードをスコープにまとめてテンプレートを適用してください",
 	})
 )
 

@@ -31,7 +31,7 @@ type Device struct {
 	Name     string                     `json:"name"`
 	Host     string                     `json:"host" enum:"a,b" doc:"The manager whose host this device powers off."`
 	Agent    string                     `json:"agent" doc:"The fence agent, such as fence_ipmilan. It must be installed on the other manager's host."`
-	Address  string                     `json:"address,omitempty" doc:"Of the BMC, hypervisor or power switch, without a port."`
+	Address  string                     `json:"address,omitempty" doc:"The address of the BMC, hypervisor or power switch, without a port."`
 	User     string                     `json:"user,omitempty"`
 	Password resource.Secret            `json:"password,omitempty"`
 	Plug     string                     `json:"plug,omitempty" doc:"The virtual machine, instance or outlet."`

@@ -41,7 +41,7 @@ type Guest struct {
 // Probe is one probe. Exactly one of the fields after Severity is set.
 type Probe struct {
 	Name     string `json:"name"`
-	Severity string `json:"severity,omitempty" doc:"Of the records of a kprobe, tracepoint, BPF object or module. Default: info."`
+	Severity string `json:"severity,omitempty" doc:"The severity of the records of a kprobe, tracepoint, BPF object or module. Default: info."`
 
 	Process    *Process    `json:"process,omitempty"`
 	Memory     *NoOptions  `json:"memory,omitempty" doc:"OOM kills."`

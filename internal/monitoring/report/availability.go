@@ -146,7 +146,7 @@ func (b *builder) read(ctx context.Context) (err error) {
 		} else {
 			nodes[s.Node] = append(all, check{monitor: s.Monitor, series: s.ID})
 		}
-		reach = max(reach, b.past.paces[s.Monitor].reach())
+		reach = max(reach, b.past.paces[s.Monitor].on(s.Node).reach())
 	}
 	if len(nodes) == 0 {
 		return b.checkNames()
@@ -218,7 +218,7 @@ func (b *builder) readCheck(ctx context.Context, from history, node futago.Facil
 	if c.series == 0 {
 		return s, nil
 	}
-	e := evidence{period: b.parts[0], paces: b.past.paces[c.monitor]}
+	e := evidence{period: b.parts[0], paces: b.past.paces[c.monitor].on(node)}
 	if err := e.read(ctx, from, c.series); err != nil {
 		return s, err
 	}

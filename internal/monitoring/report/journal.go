@@ -28,6 +28,8 @@ type replaced struct {
 type pace struct {
 	Every   futago.Duration `json:"every"`
 	Timeout futago.Duration `json:"timeout"`
+	// Nodes have intervals of their own.
+	Nodes map[futago.FacilityID]futago.Duration `json:"nodes,omitempty"`
 }
 
 func paceOf(m *monitoring.Monitor) pace {
@@ -35,7 +37,7 @@ func paceOf(m *monitoring.Monitor) pace {
 	if m.Log != nil { // an agent repeats an unchanged result only at its heartbeat
 		every = (monitoring.LogHeartbeat + every - 1).Truncate(every)
 	}
-	return pace{futago.Duration(every), futago.Duration(m.TimeLimit())}
+	return pace{futago.Duration(every), futago.Duration(m.TimeLimit()), ownIntervals(m)}
 }
 
 // journal is named by the steps of the configuration, whose order no clock can disturb.
@@ -60,7 +62,7 @@ func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Tim
 			if err != nil {
 				return err
 			}
-			if old != nil && (next == nil || paceOf(old) != paceOf(next)) {
+			if old != nil && (next == nil || !reflect.DeepEqual(paceOf(old), paceOf(next))) {
 				entry.Monitors[w.Name] = paceOf(old)
 			}
 		}

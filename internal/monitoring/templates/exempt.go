@@ -8,7 +8,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 )
 
-// A node with values of its own is in the template's scope, so that the scope's routes, reports
+// A node with copies of the monitors is in the template's scope, so that the scope's routes, reports
 // and other monitors cover it. An override exempts it from the shared monitors that its own replace.
 
 func exempts(node futago.FacilityID) func(monitoring.Override) bool {
@@ -53,7 +53,7 @@ func (p *planner) exemptFrom(m *monitoring.Monitor, nodes []futago.FacilityID) (
 	m.Overrides = slices.Clone(m.Overrides)
 	for _, id := range nodes {
 		joins := slices.Contains(p.joining, id)
-		own := p.installed[id] != nil || p.own && joins
+		own := p.installed[id] != nil && !slices.Contains(p.leaving, id) || p.copies && joins
 		switch exempt := slices.ContainsFunc(m.Overrides, exempts(id)); {
 		case own && !exempt:
 			m.Overrides, changed = append(m.Overrides, monitoring.Override{On: id, Disabled: true}), true

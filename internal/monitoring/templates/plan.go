@@ -27,6 +27,7 @@ import (
 const (
 	AvailablePath = "/api/v1/available-templates"
 	PlanPath      = "/api/v1/template-plan"
+	UsesPath      = "/api/v1/template-uses"
 )
 
 // Site is the configuration that a plan builds on.
@@ -43,16 +44,23 @@ type Request struct {
 	Values map[string]string
 	// Replace rewrites the monitors that the named nodes and scopes have from the template.
 	Replace bool
+	Action  Action
+	// Unset are the parameters whose own values the nodes give up.
+	Unset []string
 }
 
 // Plan is what to store, in the order of its fields. Of the monitors and dependencies
-// of other nodes and scopes, it changes only the shared monitors' exemptions.
+// of other nodes and scopes, it changes only the named nodes' uses and exemptions.
 type Plan struct {
-	Repository   *futago.Repository   `json:"repository,omitempty" doc:"For PUT /api/v1/repository."`
-	Monitors     []monitoring.Monitor `json:"monitors,omitempty" doc:"For POST /api/v1/monitors."`
-	Dependencies []alert.Dependency   `json:"dependencies,omitempty" doc:"For POST /api/v1/dependencies."`
-	Uses         []Use                `json:"uses"`
-	Warnings     []string             `json:"warnings,omitempty"`
+	Repository   *futago.Repository            `json:"repository,omitempty" doc:"For PUT /api/v1/repository."`
+	Monitors     []monitoring.Monitor          `json:"monitors,omitempty" doc:"For POST /api/v1/monitors."`
+	Dependencies []alert.Dependency            `json:"dependencies,omitempty" doc:"For POST /api/v1/dependencies."`
+	Bases        map[string]monitoring.Monitor `json:"bases,omitempty" doc:"The stored monitors whose uses change, by name. Replace each only if it is still the same, so that no other node loses an edit."`
+	Removals     []string                      `json:"removals,omitempty" doc:"Paths below /api/v1/ to DELETE."`
+	Tests        []monitoring.Monitor          `json:"tests,omitempty" doc:"For POST /api/v1/monitor-tests: the monitors as they will check the node, if the request names one."`
+	Uses         []Use                         `json:"uses"`
+	Added        int                           `json:"added,omitempty" doc:"How many of the monitors are new."`
+	Warnings     []string                      `json:"warnings,omitempty"`
 }
 
 // Use says how one of the request's names is monitored afterwards.
@@ -61,6 +69,8 @@ type Use struct {
 	Scope    bool              `json:"scope,omitempty" doc:"id is a scope."`
 	On       futago.FacilityID `json:"on" doc:"The node or scope that the monitors are on."`
 	Monitors []string          `json:"monitors"`
+	Paused   bool              `json:"paused,omitempty"`
+	Reach    int               `json:"reach,omitempty" doc:"How many nodes a scope has."`
 }
 
 type planner struct {
@@ -70,27 +80,35 @@ type planner struct {
 	Plan
 
 	// own reports that the request has values for fields, which the shared scope must not get.
-	own    bool
+	own bool
+	// copies reports that a node which joins gets copies of the monitors for these values.
+	copies bool
 	stored map[string]*monitoring.Monitor
 	// installed has the template's stored monitors by their node or scope, then by their name in the template.
 	installed map[futago.FacilityID]map[string]*monitoring.Monitor
 	nodes     []futago.Node       // new or changed
 	joining   []futago.FacilityID // the shared scope
+	leaving   []futago.FacilityID
 }
 
 // Plan applies the template. Nodes join a scope with the template's name and share its monitors,
-// unless they get values of their own. A scope gets monitors of its own.
+// which record each node's own values. A scope gets monitors of its own.
 func (t *Template) Plan(s Site, r Request) (Plan, error) {
 	p := &planner{Template: t, Site: s, Request: r}
 	for _, parameter := range t.Parameters {
 		_, given := r.Values[parameter.Name]
 		p.own = p.own || given && !parameter.Variable
 	}
-	if _, err := t.Render(p.shared(), r.Values); err != nil {
+	rendered, err := t.fill(p.shared(), r.Values)
+	if err != nil {
+		return Plan{}, err
+	}
+	if err := p.checkUnset(); err != nil {
 		return Plan{}, err
 	}
 	p.findInstalled()
-	for _, name := range r.Names {
+	p.copies = p.own && (r.Action != Set || !p.sharable(rendered))
+	for _, name := range p.scopesFirst() {
 		if err := p.add(name); err != nil {
 			return Plan{}, err
 		}
@@ -98,15 +116,52 @@ func (t *Template) Plan(s Site, r Request) (Plan, error) {
 	if err := p.planExemptions(); err != nil {
 		return Plan{}, err
 	}
-	if len(p.nodes)+len(p.joining) > 0 {
+	if err := p.finish(); err != nil {
+		return Plan{}, err
+	}
+	if len(p.nodes)+len(p.joining)+len(p.leaving) > 0 {
 		p.Repository = new(repository.Masked(futago.Repository{Revision: s.Index.Revision(private.Key{}), Nodes: p.nodes}))
 	}
-	if len(p.joining) > 0 {
+	if len(p.joining)+len(p.leaving) > 0 {
 		scope, _ := s.Index.Scope(p.shared())
 		scope.ID, scope.Nodes = p.shared(), slices.Compact(slices.Sorted(slices.Values(slices.Concat(scope.Nodes, p.joining))))
+		scope.Nodes = slices.DeleteFunc(scope.Nodes, func(id futago.FacilityID) bool { return slices.Contains(p.leaving, id) })
 		p.Repository.Scopes = []futago.Scope{scope}
 	}
 	return p.Plan, nil
+}
+
+// scopesFirst returns the request's names. With Set, a scope is planned before a node that shares its monitors.
+func (p *planner) scopesFirst() []string {
+	var scopes, others []string
+	for _, name := range p.Names {
+		if p.Action == Set && p.isScope(name) {
+			scopes = append(scopes, name)
+		} else {
+			others = append(others, name)
+		}
+	}
+	return append(scopes, others...)
+}
+
+func (p *planner) isScope(name string) bool {
+	_, found := p.Index.Scope(futago.FacilityID(name))
+	return found
+}
+
+func (p *planner) checkUnset() error {
+	namesScope := slices.ContainsFunc(p.Names, p.isScope)
+	for _, name := range p.Unset {
+		i := slices.Index(p.parameterNames(), name)
+		_, given := p.Values[name]
+		switch {
+		case i < 0:
+			return p.noParameter(name)
+		case given || namesScope || p.Parameters[i].Variable || p.Action != Set:
+			return inputfact.CannotUnset.Error(futago.CodeInvalid, name)
+		}
+	}
+	return nil
 }
 
 func (p *planner) shared() futago.FacilityID { return futago.FacilityID(p.Name) }
@@ -164,7 +219,10 @@ func (p *planner) findInstalled() {
 }
 
 func (p *planner) add(name string) error {
-	if _, isScope := p.Index.Scope(futago.FacilityID(name)); isScope {
+	if p.Action != "" && p.Action != Set {
+		return p.operate(futago.FacilityID(name))
+	}
+	if p.isScope(name) {
 		return p.addScope(futago.FacilityID(name))
 	}
 	n, err := p.node(name)
@@ -176,6 +234,8 @@ func (p *planner) add(name string) error {
 	}
 	on := p.through(n.ID)
 	switch {
+	case on != "" && p.Action == Set && (on != n.ID || !p.Replace):
+		return p.record(n.ID, on)
 	case on != "" && on != n.ID && (p.own || p.Replace):
 		return futago.Errorf(futago.CodeConflict, "node %s is monitored as %s through scope %s", n.ID, p.Name, on).
 			WithAction("name that scope to change all its nodes, add overrides to its monitors, or take the node out of it first")
@@ -186,12 +246,12 @@ func (p *planner) add(name string) error {
 		on = n.ID
 		if _, taken := p.Index.Node(p.shared()); !taken && n.ID != p.shared() { // nodes and scopes share their names
 			p.joining = append(p.joining, n.ID)
-			if !p.own {
-				on = p.shared()
+			if !p.copies {
+				return p.record(n.ID, p.shared())
 			}
 		}
 	}
-	return p.install(Use{ID: n.ID, On: on})
+	return p.install(Use{ID: n.ID, On: on}, true)
 }
 
 // through returns the node or scope by which a node already has the template.
@@ -228,7 +288,7 @@ func (p *planner) addScope(id futago.FacilityID) error {
 		}
 	}
 	p.warnOf(members, "have "+p.lack(), p.lacksAgent)
-	return p.install(Use{ID: id, Scope: true, On: id})
+	return p.install(Use{ID: id, Scope: true, On: id, Reach: len(members)}, true)
 }
 
 // lack describes a node for which lacksAgent is true.
@@ -339,14 +399,20 @@ func plainURL(text string) bool {
 }
 
 // install plans the monitors of a use's target, once. Those that it has stay as they are,
-// with the site's edits and removals, unless the request replaces them.
-func (p *planner) install(u Use) error {
+// with the site's edits and removals, unless the request replaces them. The request's values and
+// Replace apply only with whole, which says that they are meant for all nodes of the target.
+func (p *planner) install(u Use, whole bool) error {
+	var values map[string]string
+	if whole {
+		values = p.Values
+	}
+	replace := whole && p.Replace
 	if i := slices.IndexFunc(p.Uses, func(o Use) bool { return o.On == u.On }); i >= 0 {
 		u.Monitors = p.Uses[i].Monitors
 		p.Uses = append(p.Uses, u)
 		return nil
 	}
-	list, err := p.Render(u.On, p.Values)
+	list, err := p.Render(u.On, values)
 	if err != nil {
 		return err
 	}
@@ -361,14 +427,15 @@ func (p *planner) install(u Use) error {
 		}
 		if old != nil {
 			m.Overrides, m.Disabled = keep(old.Overrides, m.Overrides), old.Disabled
+			m.Uses = old.Uses
 		}
 		switch {
-		case have == nil || p.Replace:
+		case have == nil || replace:
 			p.Plan.Monitors = append(p.Plan.Monitors, m)
 			if old != nil {
 				resource.EachSecret(old, func(field, _ string) { p.warnf("monitor %s loses its secret %s", m.Name, field) })
 			}
-		case p.own && (old == nil || !reflect.DeepEqual(*old, m)):
+		case whole && p.own && (old == nil || !reflect.DeepEqual(*old, m)):
 			return futago.Errorf(futago.CodeConflict, "%s is already monitored as %s, with other settings", u.On, p.Name).WithAction("pass --replace to rewrite its monitors")
 		case old == nil:
 			continue
@@ -380,7 +447,7 @@ func (p *planner) install(u Use) error {
 		u.Monitors = append(u.Monitors, m.Name)
 	}
 	p.Uses = append(p.Uses, u)
-	if down != "" && (have == nil || p.Replace) {
+	if down != "" && (have == nil || replace) {
 		p.depend(u, down)
 	}
 	return nil

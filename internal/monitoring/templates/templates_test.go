@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/futago/futago"
@@ -63,9 +64,11 @@ func TestValidate(t *testing.T) {
 	}
 }
 
+var shippedOnce = sync.OnceValue(func() []Available { return All(nil) })
+
 func find(t *testing.T, name string) *Template {
 	t.Helper()
-	v, err := Find(All(nil), name)
+	v, err := Find(shippedOnce(), name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,6 +143,7 @@ func (s *site) add(template string, r Request) string {
 		s.Monitors = append(slices.DeleteFunc(s.Monitors, func(o monitoring.Monitor) bool { return o.Name == m.Name && o.On == m.On }), m)
 		out = append(out, fmt.Sprint(m.Name, "@", m.On))
 	}
+	s.Monitors = slices.DeleteFunc(s.Monitors, func(m monitoring.Monitor) bool { return slices.Contains(p.Removals, "monitors/"+m.Name) })
 	for _, d := range p.Dependencies {
 		s.Dependencies = append(s.Dependencies, d)
 		out = append(out, fmt.Sprint("dependency ", d.Name, " ", d.Alerts))

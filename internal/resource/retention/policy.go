@@ -68,8 +68,8 @@ type AlertLimits struct {
 
 // RunLimits limit runs and job sessions.
 type RunLimits struct {
-	Days        int64 `json:"days,omitzero" since:"3" doc:"Of runs, with their output. Default: runs.keep of the leader's host."`
-	SessionDays int64 `json:"session_days,omitzero" since:"3" doc:"Of job sessions, with each job's times and results. Default: as long as runs."`
+	Days        int64 `json:"days,omitzero" since:"3" doc:"How long to keep runs, with their output. Default: runs.keep of the leader's host."`
+	SessionDays int64 `json:"session_days,omitzero" since:"3" doc:"How long to keep job sessions, with each job's times and results. Default: as long as runs."`
 	MaxMiB      int64 `json:"max_mib,omitempty" doc:"0 means no limit."`
 }
 
@@ -81,8 +81,8 @@ func (l RunLimits) Ages(keep time.Duration) (runs, sessions time.Duration) {
 
 // MetricLimits limit the metric history. Their defaults also apply without a policy.
 type MetricLimits struct {
-	Days        int64 `json:"days,omitempty" doc:"Of samples. Default 35."`
-	SummaryDays int64 `json:"summary_days,omitempty" doc:"Of hourly summaries. Default 400."`
+	Days        int64 `json:"days,omitempty" doc:"How long to keep samples. Default 35."`
+	SummaryDays int64 `json:"summary_days,omitempty" doc:"How long to keep hourly summaries. Default 400."`
 	MaxMiB      int64 `json:"max_mib,omitempty" doc:"Above this size the oldest samples are deleted. Default: a tenth of the space that was free at the first sample."`
 	MaxSeries   int64 `json:"max_series,omitempty" doc:"Series with samples today or yesterday. Default 1500000."`
 }

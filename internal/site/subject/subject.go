@@ -124,6 +124,8 @@ type Monitors interface {
 	MonitorStatus(ctx context.Context, q monitoring.Query) (monitoring.Page, error)
 	TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monitoring.Status, error)
 	WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error)
+	// RecordsUses reports whether every manager knows the uses of a monitor.
+	RecordsUses() bool
 
 	// IssueCallURL returns the path that a job requests, and TakeCall takes such a request.
 	IssueCallURL(ctx context.Context, monitor string, req monitoring.CallURLRequest) (string, error)

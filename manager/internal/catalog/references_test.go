@@ -150,6 +150,7 @@ func TestDecommission(t *testing.T) {
 		`this removes rule "x-noise", which uses node "x-old"`,
 		`this removes node "x-old" from role "x-wide" (scopes)`,
 		`this removes node "x-old" from monitor "x-ping" (overrides)`,
+		`this removes node "x-old" from monitor "x-used" (uses)`,
 		`this removes node "x-old" from route "x-route" (on)`,
 		`this removes node "x-old" from trigger "x-event" (event.from)`,
 	}

@@ -100,6 +100,9 @@ func newSite(t *testing.T, v clusterversion.Version) site {
 			s.Must(s.set(&resource.Request{}, k, text))
 		}
 	}
+	if v >= clusterversion.V5 {
+		s.Must(s.set(&resource.Request{}, kinds.At("/api/v1/monitors"), `[{"name":"x-used","on":"x-WEB","ping":{},"uses":[{"node":"x-old","paused":true}]}]`))
+	}
 	return s
 }
 

@@ -58,6 +58,8 @@ type definition struct {
 	masked   sharedMask
 	object   safemode.Object
 	slow     atomic.Bool // its last PromQL query took slowQuery or longer
+	// ofNodes replace it on the nodes that have values of their own.
+	ofNodes map[futago.FacilityID]*definition
 }
 
 var agentConnection = &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{
@@ -106,7 +108,8 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 		if err := json.Unmarshal(doc.Value, &m); err != nil {
 			return nil, err
 		}
-		return &definition{Policy: monitoring.NewPolicy(&m), revision: resource.Revision(doc.Value), err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}, nil
+		d := &definition{Policy: monitoring.NewPolicy(&m), revision: resource.Revision(doc.Value), err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}
+		return d.withUses(), nil
 	}, suspended)
 	calendars, devices := task.WatchCalendars(), watchDeviceData(names)
 	credentials := task.WatchAll(record.Class[*monitoring.Credential](monitoring.Credentials.Class))

@@ -44,7 +44,7 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 						c.omitted++
 					}
 				default:
-					in = instanceOf(d, n, in)
+					in = instanceOf(d.usedBy(n.ID), n, in)
 					if in != nil {
 						c.instances = append(c.instances, in)
 						needsAgent[n], hasAgentMonitor[n] = needsAgent[n] || in.onOwnAgent() && in.via == "" && in.err == nil, hasAgentMonitor[n] || d.Agent != nil

@@ -76,6 +76,7 @@ func (q *requests) answer(nodes []futago.FacilityID, entry *monitoring.Entry) {
 // once runs a monitor on one node now. It changes no state and raises no alert.
 // A patient caller waits for an agent that may yet reconnect, even if another one resembles the node.
 func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.Node, patient bool) monitoring.Status {
+	d = d.usedBy(n.ID)
 	policy, _ := d.ForNode(c.nodes, n.ID)
 	in, status := c.newInstance(d, policy, n), monitoring.Status{Monitor: d.Name, Node: n.ID, At: e.env.Now().UTC()}
 	judge := func(r monitoring.Result) []monitoring.Verdict {
@@ -160,6 +161,7 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 	shortened, began := m.TimeLimit() > testCheckLimit, time.Now()
 	m.Timeout = futago.Duration(min(m.TimeLimit(), testCheckLimit))
 	d, list := &definition{Policy: monitoring.NewPolicy(m)}, make([]monitoring.Status, len(nodes))
+	d = d.withUses()
 	var running sync.WaitGroup
 	for i, n := range nodes {
 		running.Go(func() {

@@ -174,11 +174,12 @@ func (b builder) object(t reflect.Type) Field {
 	return o
 }
 
-// permissions offers each kind with the levels that a role can have for it.
+// permissions offers each kind with the levels that a role can have for it. Those of daily work are in sight.
 func (b builder) permissions() Field {
 	o, levels := Field{Type: "object"}, access.Levels()
 	for _, kind := range slices.Sorted(maps.Keys(levels)) {
 		f := Field{Key: kind, Type: "string", Choices: levels[kind], Description: "What the role may do with " + kind + "."}
+		f.Advanced = !slices.Contains([]string{"alerts", "events", "jobs", "monitors", "nodes", "silences"}, kind)
 		b.describe(&f, "permissions")
 		o.Fields = append(o.Fields, f)
 	}

@@ -1,0 +1,39 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// ownIntervals returns the intervals of the nodes that have their own, or nil.
+func ownIntervals(m *monitoring.Monitor) (intervals map[futago.FacilityID]futago.Duration) {
+	for _, u := range m.Uses {
+		if u.Values["every"] == "" {
+			continue
+		}
+		own, err := m.UsedBy(u.Node)
+		if err != nil { // then the node has no results
+			continue
+		}
+		if intervals == nil {
+			intervals = map[futago.FacilityID]futago.Duration{}
+		}
+		intervals[u.Node] = paceOf(&own).Every
+	}
+	return intervals
+}
+
+// on returns the versions as they applied to one node.
+func (list paces) on(node futago.FacilityID) paces {
+	if !slices.ContainsFunc(list, func(p paceUntil) bool { return p.Nodes[node] != 0 }) {
+		return list
+	}
+	own := slices.Clone(list)
+	for i := range own {
+		own[i].Every = cmp.Or(own[i].Nodes[node], own[i].Every)
+	}
+	return own
+}

@@ -1,0 +1,267 @@
+package templates
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// Action is what a request does to the named nodes. It changes nothing for any other node.
+// Without one, a node with values gets copies of the monitors.
+type Action string
+
+// The actions.
+const (
+	// Set applies the template if necessary, and records the values in the monitors that the node shares.
+	Set    Action = "set"
+	Pause  Action = "pause"
+	Resume Action = "resume"
+	// Drop ends a node's use of the template.
+	Drop Action = "drop"
+)
+
+// current returns a member's monitor on a node or scope as the plan leaves it, or nil.
+func (p *planner) current(member string, on futago.FacilityID) *monitoring.Monitor {
+	for i := range p.Plan.Monitors {
+		m := &p.Plan.Monitors[i]
+		if m.On == on && (m.Name == member || m.Name == nameOn(member, on)) {
+			return m
+		}
+	}
+	return p.installed[on][member]
+}
+
+// put plans a monitor in place of a current one, if they differ.
+func (p *planner) put(old, next *monitoring.Monitor) {
+	switch {
+	case reflect.DeepEqual(old, next):
+	case old == p.stored[old.Name]:
+		p.Plan.Monitors = append(p.Plan.Monitors, *next)
+	default:
+		*old = *next
+	}
+}
+
+// sharable reports whether the shared monitors can hold the request's values for one node.
+func (p *planner) sharable(rendered []monitoring.Monitor) bool {
+	for i := range rendered {
+		stored := p.installed[p.shared()][rendered[i].Name]
+		for path := range p.valuesOf(i, p.Values) {
+			if !rendered[i].Varies(path) || stored != nil && !stored.Varies(path) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// record gives one node the request's values in the monitors that it has through a node or scope.
+func (p *planner) record(node, on futago.FacilityID) error {
+	if err := p.install(Use{ID: node, On: on}, false); err != nil {
+		return err
+	}
+	unset := map[string]string{}
+	for _, name := range p.Unset {
+		unset[name] = ""
+	}
+	for i := range p.Template.Monitors {
+		member := &p.Template.Monitors[i]
+		old, values := p.current(member.Name, on), p.valuesOf(i, p.Values)
+		if old == nil {
+			if len(values) > 0 {
+				p.warnf("monitor %q does not exist", member.Name)
+			}
+			continue
+		}
+		next, err := p.edited(old, member, node, values, slices.Collect(maps.Keys(p.valuesOf(i, unset))))
+		if err != nil {
+			return err
+		}
+		p.put(old, &next)
+		p.warnOfOverrides(&next, node, values)
+	}
+	return nil
+}
+
+// warnOfOverrides says if a monitor will not check a node, or not with the given values.
+func (p *planner) warnOfOverrides(m *monitoring.Monitor, node futago.FacilityID, values map[string]string) {
+	overrides := &monitoring.Policy{Monitor: &monitoring.Monitor{Overrides: m.Overrides}}
+	own, enabled := overrides.ForNode(p.Index, node)
+	if m.Disabled || !enabled && !slices.Contains(p.joining, node) { // joining ends an exemption
+		p.warnf("monitor %s is disabled for node %s", m.Name, node)
+	}
+	for _, path := range slices.Sorted(maps.Keys(values)) {
+		for metric := range own.ThresholdsOf("") {
+			if strings.HasPrefix(path, "thresholds."+metric+".") {
+				p.warnf("an override in monitor %s replaces %s of node %s", m.Name, path, node)
+			}
+		}
+	}
+}
+
+// edited returns a monitor in which a node has other values, and none of its own at the unset paths.
+func (p *planner) edited(old *monitoring.Monitor, member *Member, node futago.FacilityID, values map[string]string, unset []string) (monitoring.Monitor, error) {
+	next, use := *old, old.UseOf(node)
+	own := map[string]string{}
+	if !slices.Contains(p.joining, node) && !p.Replace {
+		maps.Copy(own, use.Values)
+	}
+	for _, path := range slices.AppendSeq(slices.Clone(unset), maps.Keys(values)) {
+		delete(own, path)
+	}
+	use.Values = own
+	use.Paused = use.Paused && !slices.Contains(p.joining, node)
+	if old.On != node || len(values)+len(unset) == 0 {
+		maps.Copy(own, values)
+		next.SetUse(use)
+		return next, nil
+	}
+	for _, path := range unset { // a node's copy returns to the template's value
+		standard := member.Field(path)
+		if standard != "" {
+			values[path] = standard
+		}
+	}
+	next.SetUse(use)
+	return next.WithFields(values, unset...)
+}
+
+// operate pauses, resumes or drops a node's use.
+func (p *planner) operate(node futago.FacilityID) error {
+	_, found := p.Index.Node(node)
+	if !found {
+		return futago.Errorf(futago.CodeNotFound, "there is no node %q", node)
+	}
+	if slices.ContainsFunc(p.Uses, func(u Use) bool { return u.ID == node }) {
+		return nil
+	}
+	u := Use{ID: node, On: p.through(node)}
+	if u.On == "" {
+		return inputfact.TemplateNotUsed.Error(futago.CodeNotFound, node, p.Name)
+	}
+	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
+		if !slices.Contains(p.Index.Nodes(on), node) {
+			continue
+		}
+		if p.Action == Drop {
+			if err := p.leave(node, on); err != nil {
+				return err
+			}
+		}
+		for _, member := range slices.Sorted(maps.Keys(p.installed[on])) {
+			m := p.current(member, on)
+			u.Monitors = append(u.Monitors, m.Name)
+			p.operateOn(m, node)
+		}
+	}
+	if p.Action == Drop && slices.Contains(p.Index.ScopesOf(node), p.shared()) {
+		p.leaving = append(p.leaving, node)
+	}
+	p.Uses = append(p.Uses, u)
+	return nil
+}
+
+func (p *planner) operateOn(m *monitoring.Monitor, node futago.FacilityID) {
+	next, use := *m, m.UseOf(node)
+	use.Paused = p.Action == Pause
+	if p.Action == Drop {
+		if m.On == node {
+			p.Removals = append(p.Removals, monitoring.Monitors.Plural+"/"+m.Name)
+			return
+		}
+		use.Values = nil
+		next.Overrides = slices.DeleteFunc(slices.Clone(m.Overrides), func(o monitoring.Override) bool { return o.On == node })
+	}
+	next.SetUse(use)
+	p.put(m, &next)
+}
+
+// leave removes the dependency of a node's copies. It refuses if a scope of the site's own gives the node the template.
+func (p *planner) leave(node, on futago.FacilityID) error {
+	if on == node {
+		for _, d := range p.Site.Dependencies {
+			if d.Name == nameOn(p.Name, node) && slices.Equal(d.On, []futago.FacilityID{node}) {
+				p.Removals = append(p.Removals, "dependencies/"+d.Name)
+			}
+		}
+		return nil
+	}
+	for _, id := range p.Index.ScopesOf(node) {
+		scope, _ := p.Index.Scope(id)
+		if scope.Parent == p.shared() {
+			on = id
+		}
+	}
+	if on != p.shared() {
+		return inputfact.TemplateOfScope.Error(futago.CodeConflict, node, p.Name, on)
+	}
+	return nil
+}
+
+// finish validates the edited monitors, counts the new ones, and notes which uses are paused.
+func (p *planner) finish() error {
+	p.Bases = map[string]monitoring.Monitor{}
+	for i := range p.Plan.Monitors {
+		m := &p.Plan.Monitors[i]
+		if err := m.Validate(); err != nil {
+			return fmt.Errorf("monitor %s: %w", m.Name, err)
+		}
+		old := p.stored[m.Name]
+		if old == nil {
+			p.Added++
+		} else if !reflect.DeepEqual(old.Uses, m.Uses) {
+			p.Bases[m.Name] = *old
+		}
+	}
+	for i := range p.Uses {
+		u := &p.Uses[i]
+		for member := range p.installed[u.On] {
+			u.Paused = u.Paused || p.current(member, u.On).UseOf(u.ID).Paused
+		}
+	}
+	if len(p.Uses) == 1 && !p.Uses[0].Scope && (p.Action == Set || p.Action == "") {
+		return p.planTests(p.Uses[0])
+	}
+	return nil
+}
+
+// planTests lists the monitors as they will check one node, with the variables that are not stored yet.
+func (p *planner) planTests(u Use) error {
+	_, exists := p.Index.Node(u.ID)
+	for i := range p.Template.Monitors {
+		m := p.current(p.Template.Monitors[i].Name, u.On)
+		if m == nil {
+			continue
+		}
+		own, err := m.UsedBy(u.ID)
+		if err != nil {
+			return err
+		}
+		own.On = u.ID
+		if !exists {
+			own.On = futago.ScopeUnregistered
+			own.Overrides = slices.DeleteFunc(slices.Clone(own.Overrides), func(o monitoring.Override) bool { return o.On != "" })
+		}
+		doc, _ := json.Marshal(&own) // it came from JSON
+		for _, parameter := range p.Parameters {
+			if parameter.Variable && p.Values[parameter.Name] != "" {
+				quoted, _ := json.Marshal(p.Values[parameter.Name])
+				doc = bytes.ReplaceAll(doc, []byte("{{node."+parameter.Name+"}}"), quoted[1:len(quoted)-1])
+			}
+		}
+		var test monitoring.Monitor
+		if err := json.Unmarshal(doc, &test); err != nil {
+			return err
+		}
+		p.Tests = append(p.Tests, test)
+	}
+	return nil
+}

@@ -1,0 +1,81 @@
+package templates
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// AppliedTemplate is a node's use of a template.
+type AppliedTemplate struct {
+	Template string            `json:"template"`
+	On       futago.FacilityID `json:"on" doc:"The node or scope that the monitors are on."`
+	Monitors []string          `json:"monitors"`
+	Paused   bool              `json:"paused,omitempty"`
+	Values   map[string]string `json:"values" doc:"The node's own values, by parameter."`
+	Defaults map[string]string `json:"defaults" doc:"What applies without a value of its own."`
+}
+
+// UsesOf returns the templates with which a node is monitored.
+func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, error) {
+	n, found := s.Index.Node(id)
+	if !found {
+		return nil, futago.Errorf(futago.CodeNotFound, "there is no node %q", id)
+	}
+	places := append(slices.Clone(s.Index.ScopesOf(id)), id, futago.ScopeAll)
+	s.Monitors = slices.DeleteFunc(slices.Clone(s.Monitors), func(m monitoring.Monitor) bool { return !slices.Contains(places, m.On) })
+	list := []AppliedTemplate{}
+	for i := range all {
+		p := &planner{Template: &all[i].Template, Site: s}
+		p.findInstalled()
+		on := p.through(id)
+		if on != "" {
+			list = append(list, p.applied(&n, on))
+		}
+	}
+	return list, nil
+}
+
+func (p *planner) applied(n *futago.Node, on futago.FacilityID) AppliedTemplate {
+	a := AppliedTemplate{Template: p.Name, On: on, Values: map[string]string{}, Defaults: map[string]string{}}
+	for _, name := range slices.Sorted(maps.Keys(p.installed[on])) {
+		m := p.installed[on][name]
+		a.Monitors = append(a.Monitors, m.Name)
+		a.Paused = a.Paused || m.UseOf(n.ID).Paused
+	}
+	for _, parameter := range p.Parameters {
+		if parameter.Variable {
+			a.Values[parameter.Name] = n.Variables[parameter.Name]
+			continue
+		}
+		m, path := p.firstField(parameter, on)
+		if m == nil {
+			continue
+		}
+		value, own := m.UseOf(n.ID).Values[path]
+		inherited := m.Field(path)
+		if on == n.ID && !own { // its copy of the monitor holds its values
+			value = inherited
+			inherited = p.Default(parameter)
+			own = value != inherited
+		}
+		a.Defaults[parameter.Name] = inherited
+		if own {
+			a.Values[parameter.Name] = value
+		}
+	}
+	return a
+}
+
+// firstField returns the first stored monitor that a parameter sets, or nil, and the path in it.
+func (p *planner) firstField(parameter Parameter, on futago.FacilityID) (*monitoring.Monitor, string) {
+	for _, f := range p.fieldsOf(parameter) {
+		m := p.installed[on][p.Template.Monitors[f.monitor].Name]
+		if m != nil {
+			return m, f.path
+		}
+	}
+	return nil, ""
+}
