@@ -129,9 +129,11 @@ test-year: ## simulated stories under failovers and over years: SEEDS=200 FIRST=
 	$(GO) test ./manager/internal/story -count=1 -timeout 0 -seeds $(or $(SEEDS),200) -first-seed $(or $(FIRST),1)
 
 .PHONY: test-console
-test-console: deps build ## lab: a shift in Chromium with axe-core (needs npm); screenshots go to build/console
+test-console: deps build ## lab: a shift in Chromium with axe-core (needs npm); screenshots go to build/console, the README's to docs
 	npm install --silent --no-save --prefix build/console axe-core@4 oidc-provider@9
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago FUTAGO_AXE=$(CURDIR)/build/console/node_modules/axe-core/axe.min.js FUTAGO_NODE_MODULES=$(CURDIR)/build/console/node_modules FUTAGO_SCREENSHOTS=$(CURDIR)/build/console $(GO) test ./manager ./httpapi -count=1 -timeout 30m -run TestConsole
+	cp build/console/en-demo-overview.png docs/console-alerts.png
+	cp build/console/en-demo-node.png docs/console-node.png
 
 .PHONY: console-vendor
 console-vendor: ## upkeep: refresh the console's pinned libraries and icons (needs npm)

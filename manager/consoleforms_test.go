@@ -69,7 +69,7 @@ func TestConsoleAdd(t *testing.T) {
 		c.Inspect("en-test-result")
 		c.Click("#save", "")
 		c.See(".crumbs", "web-site")
-		c.seeExactly(".checks td.main", "web-page-cart")
+		c.seeExactly(".checks td.main", "web-page")
 	})
 
 	c.task("add a host and install its agent", 5, func() {
@@ -120,6 +120,10 @@ func TestConsoleAdd(t *testing.T) {
 	c.Click("#save", "Add the selected")
 	c.See(".note.good", "Nodes added or changed: 1.")
 	c.admin.stores("nodes/ip-127-0-0-1", `"127.0.0.1"`)
+	changes := c.admin.await("timeline?kind=change", `"nodes/ip-127-0-0-1"`)
+	if strings.Count(changes, `"monitors/host-ping"`) != 1 {
+		t.Errorf("want the accepted monitor once in the timeline: %s", changes)
+	}
 
 	for flow := range strings.FieldsSeq("site windows mail") {
 		c.inspectAll("add-"+flow, "/add/"+flow)

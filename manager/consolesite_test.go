@@ -62,9 +62,6 @@ func (r remote) importNodes(repo futago.Repository) {
 func newConsoleSite(t *testing.T) *consoleSite {
 	t.Helper()
 	c, s := &consoleSite{Browser: browsertest.New(t), t: t}, newSite(t, cluster.ThirdVoteRegister)
-	c.Call("Emulation.setTimezoneOverride", `{"timezoneId":"Asia/Tokyo"}`)
-	c.Call("Emulation.setFocusEmulationEnabled", `{"enabled":true}`)
-	c.Resize(1440, 900)
 	c.hosts = s.spawnPair()
 	c.admin = s.awaitRecords(s.leader(futago.MemberA))
 	_, start := s.enrolMonitored(t, c.admin.at)
@@ -72,13 +69,21 @@ func newConsoleSite(t *testing.T) *consoleSite {
 	c.admin.importNodes(threeDataCentres())
 	c.admin.do(201, "POST", "users", `{"name":"mai","role":"admin","password":"correct horse battery"}`)
 	s.awaitEqual()
-	c.base = "https://" + s.addresses(c.admin.at.Peer()).API
-	c.Open(c.base + "/")
-	c.Fill("[name=name]", "mai")
-	c.Fill("[name=password]", "correct horse battery")
-	c.Click(".sign-in button", "")
-	c.See(".who", "mai")
+	c.signIn("https://"+s.addresses(c.admin.at.Peer()).API, "mai", "correct horse battery")
 	return c
+}
+
+func (c *consoleSite) signIn(base, user, password string) {
+	c.t.Helper()
+	c.Call("Emulation.setTimezoneOverride", `{"timezoneId":"Asia/Tokyo"}`)
+	c.Call("Emulation.setFocusEmulationEnabled", `{"enabled":true}`)
+	c.Resize(1440, 900)
+	c.base = base
+	c.Open(c.base + "/")
+	c.Fill("[name=name]", user)
+	c.Fill("[name=password]", password)
+	c.Click(".sign-in button", "")
+	c.See(".who", user)
 }
 
 // Click counts a click on an element that the user can see.
@@ -125,7 +130,7 @@ func (c *consoleSite) inspectAll(name, path string) {
 		c.Call("Emulation.setEmulatedMedia", fmt.Sprintf(`{"features":[{"name":"prefers-color-scheme","value":%q}]}`, v.scheme))
 		c.Resize(v.width, v.height)
 		c.Open(c.base + path)
-		c.Until("!document.querySelector('#cluster-line:not(:has(.is)), #unhandled:empty, #graphs-note:empty')")
+		c.Until("!document.querySelector('#cluster-line:not(:has(.is)), #unhandled:empty, #graphs-note:empty, #form > #outcome:only-child:empty')")
 		c.Inspect(v.prefix + name)
 	}
 }

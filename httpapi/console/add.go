@@ -27,6 +27,7 @@ var flows = []flow{
 	{"template", "Template", "copy", "monitors", "", "Gives existing nodes or scopes a set of monitors."},
 	{"check", "Other check", "activity", "monitors", "monitors", "One check at an interval, on a node or on each node of a scope."},
 	{"mail", "Mail or chat", "mail", "channels", "channels", "Where alerts are sent. Test sends a message without saving."},
+	{"use", "Edit", "", "monitors", "", "These values apply only to this node. An empty field has the shared value."},
 	{"agent", "Install an agent", "", "agents", "", "The agent reports its host's values and runs jobs there."},
 }
 
@@ -43,7 +44,7 @@ func (c *console) addPage(w http.ResponseWriter, r *http.Request, who Caller) er
 		return futago.Errorf(futago.CodeForbidden, "your role may not add this")
 	}
 	f, title := allowed[i], allowed[i].Title
-	b := formBody{About: f.about, Scripts: formScripts("enrolment.js", "add.js")}
+	b := formBody{About: f.about, Scripts: formScripts("enrolment.js", "uses.js", "add.js")}
 	if f.kind != "" {
 		b.formData = c.formOf(w, r, who, f.kind)
 	}

@@ -126,3 +126,19 @@ func graphQuery(a *alert.Alert, now time.Time) url.Values {
 	}
 	return v
 }
+
+// LastChange returns the newest edit of the alert's node or monitor in the hour before it began, or nil.
+func (b *alertBody) LastChange() (last *timeline.Entry) {
+	if b.Timeline == nil {
+		return nil
+	}
+	for i := range b.Timeline.Rows {
+		e := &b.Timeline.Rows[i].Entry
+		own := e.Subject == "nodes/"+b.Node || e.Subject == "monitors/"+b.Name
+		edited := e.Kind == timeline.Change && e.State == "changed" && !e.At.After(b.Since)
+		if own && edited && (last == nil || e.At.After(last.At)) {
+			last = e
+		}
+	}
+	return last
+}

@@ -176,6 +176,10 @@ func (ch *chart) describe(ctx context.Context, reader subject.Objects, source ti
 	if o, err := reader.GetObject(ctx, monitoring.Monitors, ch.Monitor); err != nil || json.Unmarshal(o.Value, &m) != nil {
 		return
 	}
+	m, err := m.UsedBy(node)
+	if err != nil {
+		return
+	}
 	policy, enabled := monitoring.NewPolicy(&m).ForNode(source.Nodes, node)
 	ch.Editable = enabled && !ch.derived
 	for _, l := range ch.Lines {

@@ -6,16 +6,14 @@
   const input = (name) => page.root.querySelector(`[name=${name}]`);
   const nodePage = (id) => `/nodes/${encodeURIComponent(id)}`;
 
-  // plan and apply do what futago monitor add does.
-  async function plan(template, names, values = {}, replace = false) {
-    const set = Object.entries(values).filter(([, v]) => v).map(([name, v]) => ["set", `${name}=${v}`]);
-    const q = new URLSearchParams([...Object.entries({ template, replace, consistency: "strong" }), ...names.map((n) => ["name", n]), ...set]);
-    return (await call("GET", `template-plan?${q}`, null, { "Futago-Forward": "true" })).reply;
-  }
-  async function apply(p) {
-    if (p.repository) await call("PUT", "repository", p.repository);
-    if (p.monitors) await call("POST", "monitors", p.monitors);
-    if (p.dependencies) await call("POST", "dependencies", p.dependencies);
+  const { plan } = uses, apply = (planned) => uses.apply(planned, call);
+
+  // test runs the monitors once, as the plan would store them.
+  async function test(planned, title) {
+    const replies = await Promise.all(planned.tests.map((m) => call("POST", "monitor-tests", m)));
+    const statuses = replies.map(({ reply }) => ({ ...reply[0], title: title ?? reply[0].monitor }));
+    if (statuses.some((s) => /certificate/.test(s.items[0]?.message))) input("insecure")?.closest("details")?.setAttribute("open", "");
+    page.report(await page.results(statuses));
   }
 
   function address(text) {
@@ -26,34 +24,61 @@
     } catch { return null; }
   }
 
+  const siteFields = [
+    { key: "url", type: "string", label: "URL", required: true, example: "https://www.example.com/" },
+    { key: "name", type: "string", label: t("Name"), required: true, help: t("The site is listed under this name among the nodes.") },
+    { key: "contains", type: "string", label: t("Must contain"), help: t("Text that the page must contain.") },
+    { key: "every", type: "duration", label: t("Interval"), example: "30s", advanced: true },
+    { key: "slow_ms", type: "integer", label: t("Warn if slower than"), unit: "ms", example: "3000", advanced: true },
+    { key: "insecure", type: "boolean", label: t("Skip certificate check"), help: t("For a self-signed certificate."), advanced: true },
+  ];
+  function siteAddress(text = "") {
+    const url = address(text);
+    if (!url) throw page.fieldError("url", "Enter an http:// or https:// address.");
+    if (url.username || url.password) throw page.fieldError("url", "For a page that needs a password, use “Other check”, which stores it encrypted.");
+    return url;
+  }
+  const parameterField = (p, defaults) => ({ key: p.name, type: "string", label: uses.label(p.name), help: t(p.description ?? ""), example: defaults[p.name] });
+
+  // use edits one node's values in the form that has added them. A monitor that no template has made opens in its own form.
+  async function use() {
+    const node = query.get("node"), monitor = query.get("monitor"), [all, applied] = await Promise.all([get("available-templates"), uses.of(node)]);
+    const formOf = (name) => `/config?${new URLSearchParams({ kind: "monitors", name, next: nodePage(node) })}`;
+    const stored = applied.find((u) => u.template === query.get("template") || u.monitors.includes(monitor));
+    if (!stored) return location.replace(monitor ? formOf(monitor) : nodePage(node));
+    const isSite = stored.template === "web-site", initial = { ...stored.values };
+    const fields = (all.find((x) => x.name === stored.template).parameters ?? []).filter((p) => p.variable || p.name in stored.defaults).map((p) => ({
+      ...parameterField(p, stored.defaults), ...isSite && siteFields.find((f) => f.key === p.name), required: p.variable, example: stored.defaults[p.name],
+    }));
+    for (const { key } of fields.filter((f) => f.type === "boolean")) initial[key] = (initial[key] ?? stored.defaults[key]) === "true" || undefined;
+    page.form = buildForm({ fields }, initial);
+    document.querySelector("h1").textContent = `${node} · ${stored.template}`;
+    function read() {
+      const changes = Object.entries(page.form.read()).filter(([key, value]) => value !== initial[key]), values = Object.fromEntries(changes);
+      if (isSite && values.url) values.url = siteAddress(values.url).href;
+      return plan(stored.template, [node], { values, unset: changes.filter(([, value]) => value === undefined).map(([key]) => key) });
+    }
+    const others = h("p", { className: "sub", id: "whole-monitors" }, stored.on === node ? t("All settings:") : t("All settings, for every node of {}:", stored.on),
+      ...stored.monitors.flatMap((name) => [" ", link(formOf(name), name)]));
+    page.show([page.form.element, others], fields.length > 0 && t("Save"), async () => {
+      const planned = await read();
+      await apply(planned);
+      page.warnings.push(...planned.warnings ?? []);
+      await page.done(t("Saved {}.", node), nodePage(node));
+    }, page.button("test", t("Test"), async () => test(await read())), link(nodePage(node), t("Cancel"), "button quiet"));
+  }
+
   function site() {
-    page.form = buildForm({ fields: [
-      { key: "url", type: "string", label: "URL", required: true, example: "https://www.example.com/" },
-      { key: "name", type: "string", label: t("Name"), required: true, help: t("The site is listed under this name among the nodes.") },
-      { key: "contains", type: "string", label: t("Must contain"), help: t("Text that the page must contain.") },
-      { key: "every", type: "duration", label: t("Interval"), example: "30s", advanced: true },
-      { key: "slow_ms", type: "integer", label: t("Warn if slower than"), unit: "ms", example: "3000", advanced: true },
-      { key: "insecure", type: "boolean", label: t("Skip certificate check"), help: t("For a self-signed certificate."), advanced: true },
-    ] });
+    page.form = buildForm({ fields: siteFields });
     let suggested = "", started;
     async function read() {
-      const { name, ...values } = page.form.read(true), url = address(values.url ?? "");
-      if (!url) throw page.fieldError("url", "Enter an http:// or https:// address.");
-      if (url.username || url.password) throw page.fieldError("url", "For a page that needs a password, use “Other check”, which stores it encrypted.");
+      const { name, ...values } = page.form.read(true), url = siteAddress(values.url);
       page.checkName("name", name);
       if (name !== started && await page.find("nodes", name)) throw page.fieldError("name", "{} exists already. Choose another name.", name);
-      const planned = await plan("web-site", [name], { ...values, url: url.href }).catch((e) => {
+      const planned = await plan("web-site", [name], { values: { ...values, url: url.href } }).catch((e) => {
         throw e.message.includes("contains a credential") ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
       });
       return { name, url: url.href, planned };
-    }
-    // The monitors that the site would get run once, without its node.
-    async function test() {
-      const { url, planned } = await read(), monitors = await Promise.all(planned.uses[0].monitors.map((name) => planned.monitors?.find((m) => m.name === name) ?? get(page.pathOf("monitors", name))));
-      const replies = await Promise.all(monitors.filter((m) => m.http?.url).map((m) => call("POST", "monitor-tests", { ...m, on: "UNREGISTERED", http: { ...m.http, url: m.http.url.replace("{{node.url}}", () => url) } })));
-      const statuses = replies.map(({ reply }) => ({ ...reply[0], title: url }));
-      if (statuses.some((s) => /certificate/.test(s.items[0]?.message))) input("insecure").closest("details").open = true;
-      page.report(await page.results(statuses));
     }
     page.show([page.form.element], t("Save"), async () => {
       const { name, planned } = await read();
@@ -61,7 +86,7 @@
       await apply(planned);
       page.warnings.push(...planned.warnings ?? []);
       await page.done(t("{} is now monitored.", name), nodePage(name));
-    }, page.button("test", t("Test"), test));
+    }, page.button("test", t("Test"), () => read().then(({ planned, url }) => test(planned, url))));
     input("url").addEventListener("input", ({ target }) => {
       const url = address(target.value);
       if (input("name").value !== suggested) return;
@@ -108,10 +133,7 @@
 
   async function template(initial = { template: "linux-host", on: query.has("on") ? query.getAll("on") : undefined }) {
     const all = await get("available-templates"), chosen = all.find((x) => x.name === initial.template);
-    const parameters = (chosen?.parameters ?? []).map((p) => ({
-      key: p.name, type: "string", help: t(p.description ?? ""), example: chosen.defaults[p.name],
-      label: window.translations?.[`parameter ${p.name}`] ?? p.name.replaceAll("_", " ").replace(/^(cpu|url|tls|.)/, (start) => start.toUpperCase()),
-    }));
+    const parameters = (chosen?.parameters ?? []).map((p) => parameterField(p, chosen.defaults));
     page.form = buildForm({ fields: [
       { key: "template", type: "string", label: t("Template"), required: true, choices: all.map((x) => x.name), help: t(chosen?.description ?? "") },
       { key: "on", type: "list", item: { type: "string" }, label: t("Nodes or scopes"), required: true, pick: "nodes scopes" },
@@ -119,13 +141,15 @@
       { key: "replace", type: "boolean", label: t("Replace its monitors"), help: t("Rewrites the monitors that it already has from this template.") },
     ] }, initial);
     page.show([page.form.element], t("Apply"), async () => {
-      const v = page.form.read(), planned = await plan(v.template, v.on, v.values, !!v.replace).catch((e) => {
+      const v = page.form.read(), planned = await plan(v.template, v.on, { values: v.values, replace: !!v.replace }).catch((e) => {
         throw e.message.includes("pass --replace") ? page.fieldError("replace", "It has this template with other settings. Tick this to rewrite its monitors.") : e;
       });
+      const reached = planned.uses.filter((u) => v.replace && u.reach > 1).map((u) => t("{}: {} nodes", u.id, u.reach));
+      if (reached.length && !await ui.confirm(t("Change the monitors of all these nodes?"), reached)) return page.report();
       await apply(planned);
       page.warnings.push(...planned.warnings ?? []);
       const [first, second] = planned.uses;
-      await page.done(`${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.monitors?.filter((m) => planned.uses.some((u) => u.on === m.on)).length ?? 0)}`,
+      await page.done(planned.uses.some((u) => u.paused) ? t("Saved. Paused checks stay paused.") : `${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.added ?? 0)}`,
         second ? "/nodes" : first.scope ? `/nodes?scope=${encodeURIComponent(first.id)}` : nodePage(first.id));
     }, link(`/config?kind=monitors&new=${encodeURIComponent(JSON.stringify({ on: query.get("on") ?? undefined }))}`, t("Add a single check instead")));
     input("template").addEventListener("input", () => template({ ...page.form.read(true), values: {} }).then(() => input("template").focus(), page.fail));
@@ -180,7 +204,7 @@
   }
 
   const flows = {
-    site, template, subnet, agent: () => enrolment.show(query.get("node")),
+    site, use, template, subnet, agent: () => enrolment.show(query.get("node")),
     host: () => host("linux", ["linux-host"], ["ping", "ssh", "nginx"]),
     windows: () => host("windows", ["windows-host"], ["ping", "rdp"], "winrm"),
     switch: () => host("network", ["snmp-switch", "snmp-health"], ["ping"], "snmp"),

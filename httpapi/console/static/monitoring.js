@@ -146,19 +146,16 @@
   }
   ui.submits($("#edit-nodes form"), async (f) => {
     const ids = await selected(nodes), variable = f.variable.value.trim(), credentials = f.credentials.value.split(/[\s,]+/).filter(Boolean);
-    for (const [i, id] of ids.entries()) {
-      try {
-        const { reply: node, etag } = await ui.api("GET", objectPath("nodes", id));
-        if (f.platform.value) node.platform = f.platform.value;
-        if (f.unmanaged.value) node.unmanaged = f.unmanaged.value === "true";
-        if (credentials.length) node.credentials = credentials;
-        if (variable) node.variables = { ...node.variables, [variable]: f.value.value || undefined };
-        await ui.api("PUT", objectPath("nodes", id), node, { "If-Match": etag });
-      } catch (e) {
-        throw Object.assign(new Error(`${t("Nodes updated: {}", i)} / ${ids.length}. ${id}: ${await errorText(e.message)}`), { status: e.status });
-      }
+    const { reply } = await ui.api("GET", "/api/v1/repository?consistency=strong", null, { "Futago-Forward": "true" });
+    const chosen = new Set(ids), edited = reply.nodes.filter((node) => chosen.has(node.id));
+    for (const node of edited) {
+      if (f.platform.value) node.platform = f.platform.value;
+      if (f.unmanaged.value) node.unmanaged = f.unmanaged.value === "true";
+      if (credentials.length) node.credentials = credentials;
+      if (variable) node.variables = { ...node.variables, [variable]: f.value.value || undefined };
     }
-    done(t("Nodes updated: {}", ids.length));
+    await ui.api("PUT", "/api/v1/repository", { revision: reply.revision, nodes: edited, scopes: [] }); // all or none
+    done(t("Nodes updated: {}", edited.length));
   });
   ui.submits(nodes, async (f, verb) => {
     if (verb === "remove") return removeNodes();

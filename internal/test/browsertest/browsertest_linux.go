@@ -4,6 +4,7 @@ package browsertest
 import (
 	"bytes"
 	"context"
+	_ "embed"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -166,12 +167,25 @@ func (b *Browser) Resize(width, height int) {
 	b.Call("Emulation.setDeviceMetricsOverride", fmt.Sprintf(`{"width":%d,"height":%d,"deviceScaleFactor":1,"mobile":false}`, width, height))
 }
 
-// Inspect checks that the page fits the viewport's width, runs axe-core if FUTAGO_AXE names
+//go:embed overlap.js
+var overlapScript string
+
+// Overlaps returns the texts that are drawn over each other, as a JSON list.
+func (b *Browser) Overlaps() string {
+	b.t.Helper()
+	return b.Eval(overlapScript)
+}
+
+// Inspect checks that the page fits the viewport's width and has no overlapping text, runs axe-core if FUTAGO_AXE names
 // its script, and saves a screenshot in the directory FUTAGO_SCREENSHOTS.
 func (b *Browser) Inspect(name string) {
 	b.t.Helper()
 	if b.Eval("document.documentElement.scrollWidth > innerWidth") != "false" {
 		b.t.Errorf("page %s is wider than the window", name)
+	}
+	overlaps := b.Overlaps()
+	if overlaps != "[]" {
+		b.t.Errorf("page %s has overlapping text: %s", name, overlaps)
 	}
 	if file := os.Getenv("FUTAGO_AXE"); file != "" {
 		axe, err := os.ReadFile(file)

@@ -74,11 +74,16 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
   }
 
   // timeline compares each row with its entry. The numbers in a row are the entry's own texts.
-  async function timeline(filter, oldestFirst) {
-    const { entries } = await get(`timeline?${filter}`), shown = oldestFirst ? entries.toReversed() : entries.slice(0, 100), rows = all(".timeline tbody tr");
+  // An alert's page reorders its entries and folds repeats, so each of its rows is matched by its time and texts.
+  async function timeline(filter, reordered) {
+    const { entries } = await get(`timeline?${filter}`), rows = all(".timeline tbody tr:has(time)");
     const texts = (e) => [e.kind !== "failover" && e.state?.replace("removed", ""), e.node, e.subject, e.text?.split("\n")[0].slice(0, 200), ...e.diff ?? []].filter(Boolean);
-    times(".timeline", shown.map((e) => e.at));
-    same("texts that the timeline lacks", shown.flatMap((e, i) => texts(e).filter((text) => !rows[i]?.textContent.includes(text.slice(0, 200)))), []);
+    const lacks = (row, e) => texts(e).filter((text) => !row?.textContent.includes(text.slice(0, 200)));
+    const entryOf = (row) => entries.find((e) => +new Date(e.at) === Date.parse(row.querySelector("time").dateTime) && !lacks(row, e).length) ?? {};
+    const shown = reordered ? rows.map(entryOf) : entries.slice(0, 100);
+    if (reordered) same("entries, with the folded ones", sum(rows.map((row) => 1 + parseInt(row.querySelector(".more > .sub")?.textContent ?? 0))), entries.length);
+    times(".timeline td:first-child", shown.map((e) => e.at));
+    same("texts that the timeline lacks", shown.flatMap((e, i) => lacks(rows[i], e)), []);
     fixed(".timeline td:not(:first-child)");
     return entries.length;
   }
@@ -153,6 +158,8 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       if (all("[data-closed]").length) numbers("#alert .head > .sub", between(a.since, a.changed_at));
       times("#alert, .facts", a.since, a.since);
       await timeline(`alert=${id}`, true);
+      const rows = all(".timeline tr").map((row) => row.textContent);
+      same("the last change is not in the timeline", fixed("#last-change :is(time, .diff)").filter((text) => !rows.some((row) => row.includes(text))), []);
       if (a.source === "monitor") await graphs(a.node);
     },
     async "/timeline"() {
@@ -182,6 +189,8 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       await get(`nodes/${id}`);
       numbers(".readings > span:not(.verdict)", checks.map((s) => all(`#check-${s.monitor} .readings`).map((e) => s.items.find((i) => i.key === (words("b", e)[0] ?? ""))
         .values?.filter((v) => !["up", "connected"].includes(v.metric)).map((v) => base(v.metric, v.value)))));
+      const own = all("#uses dd").length ? (await get(`template-uses?node=${id}`)).flatMap((u) => Object.values(u.values)) : [];
+      same("#uses", fixed("#uses dd").map((text) => text.replace(/ ms$/, "")).sort(), own.sort());
       times(".checks", checks.map((s) => s.at));
       times("#agent", agents.map((a) => a.since));
       numbers("#agent tr:nth-last-child(3)", agents.map((a) => seconds(a.clock_offset)));
