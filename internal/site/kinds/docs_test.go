@@ -25,7 +25,7 @@ import (
 
 // examples validates a kind's help example, and the manual's blocks that begin with
 // "# futago KIND set".
-func examples[T any](t *testing.T, d *resource.Declaration[T]) {
+func examples[T any](t *testing.T, d *resource.Declaration[T]) []T {
 	pages, _ := filepath.Glob("../../../docs/*.md")
 	text := d.Example
 	for _, page := range pages {
@@ -42,8 +42,29 @@ func examples[T any](t *testing.T, d *resource.Declaration[T]) {
 		t.Errorf("%s: %d examples, %v", d.Name, len(list), err)
 	}
 	for i := range list {
+		if d.Infer != nil {
+			d.Infer(&list[i])
+		}
 		if err := d.Validate(&list[i]); err != nil {
 			t.Errorf("%s example %d: %v", d.Name, i, err)
+		}
+	}
+	return list
+}
+
+// Each threshold in an example of a monitor accepts a healthy value, and reports a bad one.
+func TestVerdictsOfExamples(t *testing.T) {
+	samples := map[string][2]float64{"free_bytes": {63 << 30, 1 << 20}, "used_percent": {40, 99}, "latency_ms": {20, 9000}, "certificate_days": {80, 2}}
+	for _, m := range examples(t, monitoring.Monitors) {
+		for metric, threshold := range m.Thresholds {
+			one := m
+			one.Thresholds = monitoring.Thresholds{metric: threshold}
+			for i, value := range samples[metric] { // a metric without samples fails
+				got := monitoring.NewPolicy(&one).Judge(monitoring.Result{monitoring.Item{}.With(metric, value)})[0].Priority
+				if (got == alert.OK) != (i == 0) {
+					t.Errorf("monitor %s: %s of %v is %s", m.Name, metric, value, got)
+				}
+			}
 		}
 	}
 }

@@ -64,7 +64,7 @@ func TestContentsListEveryPage(t *testing.T) {
 }
 
 func TestSearchFindsRecipes(t *testing.T) {
-	for _, words := range []string{"website", "forgot password", "reset password", "telegram"} {
+	for _, words := range []string{"website", "forgot password", "reset password", "telegram", "docker"} {
 		hits := Search(words)
 		if len(hits) == 0 || hits[0].Page != "Recipes" {
 			t.Errorf("%s finds %+v", words, hits[:min(1, len(hits))])
