@@ -11348,6 +11348,11 @@ components:
           description: How many of the monitors are new.
           format: int64
           type: integer
+        bases:
+          additionalProperties:
+            $ref: "#/components/schemas/MonitoringMonitor"
+          description: The stored monitors whose uses change, by name. Replace each only if it is still the same, so that no other node loses an edit.
+          type: object
         dependencies:
           description: For POST /api/v1/dependencies.
           items:
