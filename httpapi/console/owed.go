@@ -26,7 +26,8 @@ type owedRow struct{ *work.UnfinishedWork }
 
 // HasUnknown reports whether continuing would leave out a job because it may have run.
 func (w owedRow) HasUnknown() bool {
-	return w.State != "running" && slices.ContainsFunc(w.Jobs, func(j work.JobRecord) bool { return j.State == work.Unknown })
+	ofJob := slices.ContainsFunc(w.Jobs, func(j work.JobRecord) bool { return j.State == work.Unknown })
+	return w.State == "unknown" || w.State == "failed" && ofJob
 }
 
 // owedUnit is a unit with several pieces of work, and those that each action on all of them takes.
