@@ -251,6 +251,11 @@ bench-probes: deps $(REPORT) ## bench: 1,000 monitors of groups on one host, and
 bench-groups: deps optimised $(REPORT) ## bench: how long faults interrupt a file server in a failover group: ROUNDS=n
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -run 'TestGroups_(Samba|Hosts|NFS|PortMapper|Moves)$$' -count=1 -parallel 1 -timeout 0 -v -grouprounds $(or $(ROUNDS),5) \
 		-groupout $(CURDIR)/build/bench -groupdoc $(CURDIR)/$(REPORT)
+	$(MAKE) bench-pacemaker
+
+.PHONY: bench-pacemaker
+bench-pacemaker: deps optimised ## bench: the end of bench-groups: outages of nginx beside Pacemaker (install pacemaker and pacemaker-cli-utils): ROUNDS=1
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./packaging -v -run '^$$' -bench Outages -benchtime 1x -timeout 0 -rounds $(or $(ROUNDS),1)
 
 .PHONY: guest demo-guest bench-guest test-guests
 GUESTLAB := FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/guestlab -count=1 -timeout 20m -v

@@ -101,7 +101,7 @@ type container struct {
 }
 
 // newContainer has files by their path, and starts units with the system.
-func newContainer(t *testing.T, files map[string]string, units ...string) *container {
+func newContainer(t testing.TB, files map[string]string, units ...string) *container {
 	t.Helper()
 	needContainers(t)
 	binary := rig.Binary(t)
@@ -136,7 +136,7 @@ func newContainer(t *testing.T, files map[string]string, units ...string) *conta
 	return containerAt(t, root, "--overlay=/usr:"+usr+":/usr")
 }
 
-func needContainers(t *testing.T) {
+func needContainers(t testing.TB) {
 	t.Helper()
 	tier.Lab(t)
 	if _, err := exec.LookPath("systemd-nspawn"); err != nil {
@@ -148,7 +148,7 @@ func needContainers(t *testing.T) {
 }
 
 // containerAt prepares to boot the system in root.
-func containerAt(t *testing.T, root string, args ...string) *container {
+func containerAt(t testing.TB, root string, args ...string) *container {
 	t.Helper()
 	machine := "futago-" + strings.ToLower(rand.Text()[:10])
 	start := append([]string{"systemd-nspawn", "--register=no", "--boot", "--machine", machine, "--directory", root}, args...)
@@ -165,7 +165,7 @@ func containerAt(t *testing.T, root string, args ...string) *container {
 }
 
 // removeGroups removes the empty control groups of a container without a unit.
-func removeGroups(t *testing.T, machine string) {
+func removeGroups(t testing.TB, machine string) {
 	t.Helper()
 	for _, pattern := range []string{"/sys/fs/cgroup/" + machine, "/sys/fs/cgroup/*/" + machine} {
 		tops, err := filepath.Glob(pattern)

@@ -44,7 +44,7 @@ resources:
 // bootedPair is two containers with systemd and a shared /srv. A third network namespace has
 // their switch, their witness and their client.
 type bootedPair struct {
-	t           *testing.T
+	t           testing.TB
 	net, shared string
 	postgres    string // the directory of its programs
 	systems     map[string]*container
@@ -81,7 +81,7 @@ func (p *bootedPair) await(host, script string) string {
 		}
 		if time.Since(began) > 40*time.Second {
 			for name := range p.running {
-				state, _ := p.try(name, "journalctl -n 20 -o cat -u futago-groups; futago groups; futago status")
+				state, _ := p.try(name, "journalctl -n 20 -o cat -u futago-groups -u corosync -u pacemaker; futago groups; futago status")
 				p.t.Log(state)
 			}
 			p.t.Fatalf("on %s, want success of %s: %v\n%s", host, script, err, out)
@@ -108,7 +108,7 @@ func (p *bootedPair) boot(host string) {
 	p.await(host, "systemctl is-active multi-user.target")
 }
 
-func newBootedPair(t *testing.T) *bootedPair {
+func newBootedPair(t testing.TB) *bootedPair {
 	t.Helper()
 	needContainers(t)
 	programs, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
@@ -133,7 +133,7 @@ func newBootedPair(t *testing.T) *bootedPair {
 			"etc/passwd":            "root:x:0:0::/root:/bin/bash\nnobody:x:65534:65534::/:/bin/false\npostgres:x:500:65534::/:/bin/bash\n",
 			"etc/pam.d/other":       "auth required pam_permit.so\naccount required pam_permit.so\nsession required pam_permit.so\n",
 			"etc/tmpfiles.d/p.conf": "d /run/postgresql 0777\n",
-			"etc/nginx/nginx.conf":  "pid /run/nginx.pid; events {} http { access_log off; server { return 200 " + host + "; } }",
+			"etc/nginx/nginx.conf":  "pid /run/nginx.pid; worker_shutdown_timeout 100ms; events {} http { access_log off; server { return 200 " + host + "; } }",
 			"var/lib/nginx/keep":    "", "var/log/nginx/keep": "",
 		})
 		p.boot(host)

@@ -40,7 +40,7 @@ func tree(t *testing.T, dir string) map[string]string {
 	return files
 }
 
-func write(t *testing.T, path, text string) {
+func write(t testing.TB, path, text string) {
 	t.Helper()
 	err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o755), os.WriteFile(path, []byte(text), 0o600))
 	if err != nil {
