@@ -71,6 +71,7 @@ func TestConsoleEditsOneSite(t *testing.T) {
 		c.See("#uses", web.URL+"/"+name)
 	}
 	blog := c.admin.awaitAlerts("on=blog", 1, (*alert.Alert).Open)[0]
+	blog = replyOf[alert.Alert](c.admin, fmt.Sprint("alerts/", blog.ID)) // a list has no histories
 	othersStay := func(after string) {
 		t.Helper()
 		blogChecks.Store(0)
