@@ -49,6 +49,11 @@ var (
 		English:  "nothing is received from {sender}",
 		Japanese: "{sender} からデータを受信していません",
 	})
+	TargetLost = fact.Declare(fact.Kind{
+		Code: "target-lost", Params: "instance job",
+		English:  "the target {instance} of job {job} cannot be scraped",
+		Japanese: "ジョブ {job} のターゲット {instance} をスクレイプできません",
+	})
 	TokenExpires = fact.Declare(fact.Kind{
 		Code: "token-expires", Params: "token id date",
 		English:        "API token {token} expires at {date}",

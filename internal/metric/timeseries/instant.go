@@ -78,15 +78,15 @@ func Reads(query string) (names []string, reach time.Duration, _ error) {
 	return names, now.Sub(time.UnixMilli(first)), nil
 }
 
-// EachInput visits the series that a query selects, of any age, with their label job.
-func (s Source) EachInput(ctx context.Context, query string, visit func(_ *samples.Series, job string)) error {
+// EachInput visits the series that a query selects, of any age, with their labels job and instance.
+func (s Source) EachInput(ctx context.Context, query string, visit func(_ *samples.Series, job, instance string)) error {
 	expr, err := parse(query, 0, new(patternCost))
 	if err != nil {
 		return err
 	}
 	for _, matchers := range parser.ExtractSelectors(expr) {
 		err := s.each(ctx, newSelector(matchers, nil, 0), func(series samples.Series, own labels.Labels) error {
-			visit(&series, own.Get(exposition.Job))
+			visit(&series, own.Get(exposition.Job), own.Get(exposition.Instance))
 			return nil
 		})
 		if err != nil {

@@ -179,8 +179,9 @@ func registeredInKey(nodes *repository.Index, key string) futago.FacilityID {
 }
 
 // needingSamples keeps a query's alert open if its series has left the result while a scrape or sender that
-// may feed it is silent. That is no evidence of a recovery.
+// may feed it is silent or has failed. That is no evidence of a recovery.
 func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitoring.Checker {
+	failed := &failedTargets{engine: e, in: in}
 	return func(ctx context.Context) monitoring.Result {
 		r := check(ctx)
 		listed := map[string]bool{}
@@ -203,6 +204,11 @@ func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitori
 		if err != nil {
 			return monitoring.Unknown(err.Error())
 		}
+		unscraped, gone, err := failed.divide(ctx, gone)
+		if err != nil {
+			return monitoring.Unknown(err.Error())
+		}
+		kept = append(kept, unscraped...)
 		for _, v := range gone {
 			scrape := feeder(silent, in, e.config.Load().nodes, v)
 			if scrape == nil {

@@ -52,32 +52,45 @@ type feed struct {
 
 // lackingSenders has each feed that a query reads, with one of its senders that is not current, or "".
 func (e *Engine) lackingSenders(ctx context.Context, in *instance) (map[feed]string, error) {
+	lacking := map[feed]string{}
+	err := e.eachInput(ctx, in, func(s *samples.Series, job, _ string) {
+		sender, sent := strings.CutPrefix(s.Monitor, samples.SenderPrefix)
+		if !sent || e.o.Senders.Standing(sender).Current() {
+			sender = ""
+		}
+		for _, f := range [...]feed{{s.Node, job}, {node: s.Node}, {job: job}, {}} {
+			lacking[f] = cmp.Or(lacking[f], sender)
+		}
+	})
+	return lacking, err
+}
+
+// sourceOf returns the series that a monitor's query can read.
+func (e *Engine) sourceOf(in *instance) (timeseries.Source, error) {
 	replica, err := e.env.Replica()
 	if err != nil {
-		return nil, err
+		return timeseries.Source{}, err
 	}
-	c := e.config.Load()
-	source := timeseries.Source{DB: replica.Metrics, Nodes: c.nodes}
+	source := timeseries.Source{DB: replica.Metrics, Nodes: e.config.Load().nodes}
 	if !in.policy.PromQL.AllNodes {
 		source.Only = in.node
 	}
-	lacking := map[feed]string{}
-	for _, query := range c.inputsOf(in.policy.PromQL) {
+	return source, nil
+}
+
+// eachInput visits the series that a monitor's query selects, also through recording rules.
+func (e *Engine) eachInput(ctx context.Context, in *instance, visit func(_ *samples.Series, job, instance string)) error {
+	source, err := e.sourceOf(in)
+	if err != nil {
+		return err
+	}
+	for _, query := range e.config.Load().inputsOf(in.policy.PromQL) {
 		source.OwnLabels = query.OwnLabels
-		err := source.EachInput(ctx, query.Query, func(s *samples.Series, job string) {
-			sender, sent := strings.CutPrefix(s.Monitor, samples.SenderPrefix)
-			if !sent || e.o.Senders.Standing(sender).Current() {
-				sender = ""
-			}
-			for _, f := range [...]feed{{s.Node, job}, {node: s.Node}, {job: job}, {}} {
-				lacking[f] = cmp.Or(lacking[f], sender)
-			}
-		})
-		if err != nil {
-			return nil, err
+		if err := source.EachInput(ctx, query.Query, visit); err != nil {
+			return err
 		}
 	}
-	return lacking, nil
+	return nil
 }
 
 // inputsOf returns a query, and those of the monitors that compute what it reads.
