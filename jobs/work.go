@@ -103,7 +103,7 @@ func (s *session) otherDay(l link, ended *futago.SessionJob) bool {
 		}
 		other = stored.Start
 	}
-	if s.awaitsOwnDay(&other) {
+	if s.awaitsOwnDay(l, &other) {
 		return true
 	}
 	before := s.Due().Sub(other.Due())
@@ -129,8 +129,8 @@ func (s *session) makesUp(other *futago.JobSession) bool {
 }
 
 // awaitsOwnDay reports whether a session of another day cannot stand for this one's: both use
-// their day, and the other unit has unfinished work for this day.
-func (s *session) awaitsOwnDay(other *futago.JobSession) bool {
+// their day, and the other unit has unfinished work for this day, or has left it out.
+func (s *session) awaitsOwnDay(l link, other *futago.JobSession) bool {
 	usesDay := func(x *futago.JobSession) bool { return x.Work != nil && work.Dated(work.Inputs(x)) }
 	applies := s.ClusterVersion >= clusterversion.V5 && other.Day != s.Day && other.Unit.ID != s.Unit.ID
 	if !applies || !usesDay(&s.JobSession) || !usesDay(other) {
@@ -142,7 +142,13 @@ func (s *session) awaitsOwnDay(other *futago.JobSession) bool {
 		}
 	}
 	debts, known := s.e.world.(batch.Debts)
-	return known && debts.Owes(other.Unit.ID, s.Day)
+	if !known {
+		return false
+	}
+	// A session before midnight may wait for a run after it. That run is the next day's if the same
+	// one a day earlier would have been within the condition's period.
+	later := other.Day > s.Day && other.Due().Sub(s.Due())+l.when.Within.D() >= 24*time.Hour
+	return debts.Owes(other.Unit.ID, s.Day) || (later && debts.Lacks(other.Unit.ID, s.Day))
 }
 
 // sameTrigger reports whether another session is of this one's trigger, or continues its work.

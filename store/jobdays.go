@@ -31,6 +31,11 @@ func foldSession(ctx context.Context, c *litedb.Conn, id string) error {
 	if err := editDay(ctx, c, &h, h.StartedAt.UTC().Format(time.DateOnly), (*work.Day).Count); err != nil {
 		return err
 	}
+	for _, date := range work.NamedDates(&h) {
+		if err := editDay(ctx, c, &h, date, func(d *work.Day, _ *futago.SessionHead) { d.Named = true }); err != nil {
+			return err
+		}
+	}
 	last, _, err := getDoc[futago.SessionHead](ctx, c, string(work.LastSessions), string(h.Unit))
 	if err != nil || last.Number > h.Number {
 		return err
@@ -100,4 +105,15 @@ func (tx *Tx) noteGap(backup time.Time) error {
 		return err
 	}
 	return putDoc(tx.c, string(work.Unannounced), work.OnlyDoc, backup)
+}
+
+// HasJobDay reports whether a unit has had a session for a business day, also one that has expired.
+func (tx *Tx) HasJobDay(_ private.Key, unit futago.JobID, date string) (bool, error) {
+	ctx := context.Background()
+	day, _, err := getDoc[work.Day](ctx, tx.c, string(work.Days), work.DayName(date, unit))
+	if err != nil || len(day.Runs)+len(day.Hours) > 0 || day.Named {
+		return true, err
+	}
+	const query = "SELECT 1 FROM sessions WHERE unit = ? AND instr(doc, ?) ORDER BY number DESC LIMIT 1"
+	return tx.c.One(ctx, func(litedb.Row) error { return nil }, query, string(unit), `"day":"`+date+`"`)
 }

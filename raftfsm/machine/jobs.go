@@ -75,6 +75,13 @@ func (w *world) Owes(unit futago.JobID, day string) bool {
 	return doc != nil
 }
 
+// Lacks implements [batch.Debts].
+func (w *world) Lacks(unit futago.JobID, day string) bool {
+	has, err := w.tx.HasJobDay(private.Key{}, unit, day)
+	w.keep(err)
+	return !has
+}
+
 // loadJobs makes an engine with all open sessions.
 func (m *Machine) loadJobs(ctx context.Context) error {
 	r, err := m.store.Repository(ctx)

@@ -82,14 +82,15 @@ var (
 
 // The work that cannot go on.
 var (
-	Answer     = declare("answer", "session id", "answer with futago session approve {session} {id}, or futago session deny {session} {id}", "futago session approve {session} {id} または futago session deny {session} {id} で回答してください")
-	Denied     = declare("denied", "job cause", "{job} was denied {cause}", "{job} は却下されました（{cause}）")
-	Decide     = declare("decide", "session id", "check there; then rerun it with futago session start {session} {id} --unknown, or accept it with futago session end {session} {id} --value 0", "確認してから、futago session start {session} {id} --unknown で再実行するか、futago session end {session} {id} --value 0 で完了にしてください")
-	HostLost   = declare("host-lost", "job nodes run", "{job} was running on {nodes}, whose agent is no longer connected; if the host is lost, use futago runs stop --force {run}", "{job} を実行中の {nodes} のエージェントが接続していません。ホストが失われた場合は futago runs stop --force {run} を実行してください")
-	AwaitsUnit = declare("awaits-unit", "job day unit", "{job} for business day {day} still waits for unit {unit}; see futago jobs owed {unit}", "業務日 {day} の {job} がユニット {unit} を待ち続けています。futago jobs owed {unit} で確認してください")
-	Restored   = declare("restored", "job session", "{job} is held, because it may have gone on between a backup and its restore; check that, then use futago session release {session}", "{job} はバックアップから復元までの間に進んだ可能性があるため保留されています。確認してから futago session release {session} を実行してください")
-	Sessions   = declare("sessions", "count", "{count} sessions have this problem", "{count} 件のセッションに同じ問題があります")
-	LateOver   = declare("late-over", "job", "{job} is no longer overdue", "{job} の期限超過は終了しました")
+	Answer      = declare("answer", "session id", "answer with futago session approve {session} {id}, or futago session deny {session} {id}", "futago session approve {session} {id} または futago session deny {session} {id} で回答してください")
+	Denied      = declare("denied", "job cause", "{job} was denied {cause}", "{job} は却下されました（{cause}）")
+	Decide      = declare("decide", "session id", "check there; then rerun it with futago session start {session} {id} --unknown, or accept it with futago session end {session} {id} --value 0", "確認してから、futago session start {session} {id} --unknown で再実行するか、futago session end {session} {id} --value 0 で完了にしてください")
+	HostLost    = declare("host-lost", "job nodes run", "{job} was running on {nodes}, whose agent is no longer connected; if the host is lost, use futago runs stop --force {run}", "{job} を実行中の {nodes} のエージェントが接続していません。ホストが失われた場合は futago runs stop --force {run} を実行してください")
+	HostAwaited = declare("host-awaited", "job nodes session id", "{job} cannot start on {nodes}, whose agent is not connected; to give up, use futago session stop {session} {id}", "{nodes} のエージェントが接続していないため {job} を開始できません。中止するには futago session stop {session} {id} を実行してください")
+	AwaitsUnit  = declare("awaits-unit", "job day unit", "{job} for business day {day} still waits for unit {unit}; see futago sessions {unit}", "業務日 {day} の {job} がユニット {unit} を待ち続けています。futago sessions {unit} で確認してください")
+	Restored    = declare("restored", "job session", "{job} is held, because it may have gone on between a backup and its restore; check that, then use futago session release {session}", "{job} はバックアップから復元までの間に進んだ可能性があるため保留されています。確認してから futago session release {session} を実行してください")
+	Sessions    = declare("sessions", "count", "{count} sessions have this problem", "{count} 件のセッションに同じ問題があります")
+	LateOver    = declare("late-over", "job", "{job} is no longer overdue", "{job} の期限超過は終了しました")
 )
 
 // The jobs that run elsewhere, and call a monitor.

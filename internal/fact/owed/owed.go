@@ -101,6 +101,10 @@ var (
 
 	Doubted = advise("doubted", "work", "work {work} may have been continued between a backup and its restore", "check the result; then use futago jobs waive {work}, or futago jobs continue {work} --unknown",
 		"作業 {work} はバックアップから復元までの間に続行された可能性があります", "結果を確認してから、futago jobs waive {work} または futago jobs continue {work} --unknown を実行してください")
+	Renamed = advise("renamed", "added gone work", "{added} may be a new name for {gone}, which has already run for work {work}",
+		"to leave it out, use futago jobs run with --day and --skip; to run it, use futago jobs continue {work} --current --unknown",
+		"{added} は作業 {work} で実行済みの {gone} の新しい名前である可能性があります",
+		"除外するには futago jobs run に --day と --skip を指定し、実行するには futago jobs continue {work} --current --unknown を実行してください")
 	Outdated = advise("outdated", "work session", "work {work} was superseded by session {session}", "to make up its day anyway, use futago jobs run with --day and --missing",
 		"作業 {work} はセッション {session} により置き換えられました", "その日の分を実行するには futago jobs run に --day と --missing を指定してください")
 	Alone = advise("alone", "trigger session", "trigger {trigger} runs alone, and its session {session} is still open", "wait for that session, or stop it",

@@ -43,6 +43,8 @@ type Archive interface {
 // Debts is the part of the engine's world that knows the business days with unfinished work.
 type Debts interface {
 	Owes(unit futago.JobID, day string) bool
+	// Lacks reports whether a unit has had no session for a day.
+	Lacks(unit futago.JobID, day string) bool
 }
 
 // Find returns the job with an ID in a net, the net itself for "", or nil.

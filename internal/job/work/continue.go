@@ -250,9 +250,29 @@ func (r *Record) Covers(s *batch.Session) (has, resumes bool) {
 
 // OweUnknown takes the jobs of unknown outcome as not run.
 func (r *Record) OweUnknown() {
+	r.owesUnknown = true
 	for i := range r.Jobs {
 		if r.Jobs[i].State == Unknown {
 			r.Jobs[i].State = Owed
 		}
 	}
+}
+
+// Renamed returns the jobs of a plan that the record lacks, and the done jobs that the session's
+// unit lacks. If there are both, they may be the same under new names.
+func (r *Record) Renamed(s *futago.JobSession, plan Plan) (added, gone []futago.JobID) {
+	byID := r.index()
+	for _, id := range plan.Runs {
+		if byID[id] == nil && !r.owesUnknown {
+			added = append(added, id)
+		}
+	}
+	for i := 0; added != nil && i < len(r.Jobs); i++ {
+		j := &r.Jobs[i]
+		mayHaveRun := j.State == Done || j.State == Unknown || slices.ContainsFunc(j.Nodes, func(n NodeResult) bool { return n.State == Done })
+		if mayHaveRun && !j.Net && batch.Find(&s.Unit.Job, j.Job) == nil {
+			gone = append(gone, j.Job)
+		}
+	}
+	return added, gone
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -47,6 +48,8 @@ type Day struct {
 	// Runs are the due times and starts by hand of this business day. More says that there were others.
 	Runs []DayRun `json:"runs,omitempty"`
 	More bool     `json:"more,omitempty"`
+	// Named says that a start by hand was given this date.
+	Named bool `json:"named,omitempty"`
 	// Hours count the sessions that started on this date in UTC.
 	Hours []Tally `json:"hours,omitempty"`
 }
@@ -116,6 +119,31 @@ func (d *Day) List(h *futago.SessionHead) {
 	default:
 		d.More = true
 	}
+}
+
+// maxNamedDates bounds the rows that one session marks. Changing it needs a new cluster version.
+const maxNamedDates = 4
+
+// NamedDates returns the dates that a start by hand without --day was given.
+func NamedDates(h *futago.SessionHead) []string {
+	if h.Trigger.Kind != "manual" || !h.Trigger.Due.IsZero() {
+		return nil
+	}
+	dates := append(Dates(h.Given), Dates(h.Trigger.Values)...)
+	return dates[:min(len(dates), maxNamedDates)]
+}
+
+// Dates returns the first date within each of some values, like 2027-01-31, the latest first.
+func Dates(values map[string]string) (dates []string) {
+	for _, value := range values {
+		m := date.FindStringSubmatch(value)
+		if m != nil {
+			dates = append(dates, strings.Join(m[1:], "-"))
+		}
+	}
+	slices.Sort(dates)
+	slices.Reverse(dates)
+	return dates
 }
 
 // Gaps returns the periods whose sessions are not known. That before the rows has no From.

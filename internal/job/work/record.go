@@ -162,6 +162,9 @@ type Record struct {
 	Undo Undo `json:"undo,omitzero" since:"5"`
 
 	Alerts Alerts `json:"alerts,omitzero"`
+
+	// owesUnknown is set by [Record.OweUnknown], for one request.
+	owesUnknown bool
 }
 
 // Alerts is what has been notified of a record. Only the task that raises the alerts uses it.

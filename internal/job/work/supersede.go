@@ -10,7 +10,7 @@ import (
 )
 
 // date matches a date within a value. Apply uses it, so changing it needs a new cluster version.
-var date = regexp.MustCompile(`(^|\D)20\d\d[-/]?(0[1-9]|1[0-2])[-/]?[0-3]\d`)
+var date = regexp.MustCompile(`(?:^|\D)(20\d\d)[-/]?(0[1-9]|1[0-2])[-/]?([0-3]\d)`)
 
 // Dated reports whether some inputs name a day: the business day, a trigger's date, or a variable with one.
 func Dated(inputs map[string]string) bool {

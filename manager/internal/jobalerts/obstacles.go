@@ -112,7 +112,7 @@ func (f *finder) inSession(ctx context.Context, s *session) error {
 
 // inRuns finds approvals, unknown outcomes and lost hosts.
 func (f *finder) inRuns(s *session, j *job) {
-	var unknown, lost []futago.FacilityID
+	var unknown, lost, unreached []futago.FacilityID
 	var cause, lostRun string
 	for i := range j.runs {
 		run := &j.runs[i]
@@ -128,6 +128,8 @@ func (f *finder) inRuns(s *session, j *job) {
 		case f.isLost(s, j, run):
 			lost = append(lost, run.Node)
 			lostRun = cmp.Or(lostRun, run.Run)
+		case f.isUnreached(j, run):
+			unreached = append(unreached, run.Node)
 		}
 	}
 	if unknown != nil {
@@ -137,6 +139,21 @@ func (f *finder) inRuns(s *session, j *job) {
 	if lost != nil {
 		f.add(s, j, kindLost, jobfact.HostLost.New(s.title(j), work.Names(lost), lostRun), lost)
 	}
+	if unreached != nil {
+		f.add(s, j, "unreached", jobfact.HostAwaited.New(s.title(j), work.Names(unreached), s.id, j.Job), unreached)
+	}
+}
+
+// isUnreached reports whether a run has waited for an absent agent for longer than the default
+// start_within. A shorter wait ends in a failure, so a second alert for it would page twice.
+func (f *finder) isUnreached(j *job, run *futago.SessionRun) bool {
+	open, found := f.replica.Machine.OpenRun(run.Run)
+	if !found || open.State != futago.RunStateOrdered || f.Connected == nil {
+		return false
+	}
+	limit := futago.DefaultJobStart.D() + lostGrace
+	overdue := j.def.StartWithin.D() > limit && f.Env.Now().Sub(j.StartedAt) > limit
+	return overdue && !f.Connected(run.Node) && !f.agentless(run.Node)
 }
 
 // isLost reports whether a run has begun on a node whose agent has been gone for lostGrace, or was under an earlier leader.

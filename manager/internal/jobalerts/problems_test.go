@@ -10,6 +10,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/monitoring/report"
@@ -42,6 +44,8 @@ func problemSite(s *tasktest.Sim, units ...string) *tasktest.Receiver {
 const (
 	plainUnit   = "{id: u, jobs: [{id: a" + onN1 + "]}"
 	datedUnit   = "{id: u, jobs: [{id: a, on: n1, run: {command: 'x {{session.day}}'}}]}"
+	billUnit    = "{id: bill, variables: [{name: date, ask: Date}], jobs: [{id: a, on: n1, run: {command: 'x {{date}}'}}]}"
+	billTrigger = "{name: b, disabled: true, start: {unit: bill, variables: {date: '{{trigger.date}}'}}, schedule: {cron: '0 0 * * *', time_zone: UTC}}"
 	everyMinute = "{name: t, start: {unit: u}, schedule: {every: 1m}, alone: true}"
 )
 
@@ -196,6 +200,37 @@ func TestSimReportWaitsForItsOwnDay(t *testing.T) {
 		play(s, continueWork(s, failed))
 		wantRuns(s, waiting, "r n1")
 		wantNotices(s, ops, "job-waiting", "critical ok")
+	})
+}
+
+func TestSimDayThatWasLeftOutMeetsNoCondition(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		problemSite(s, datedUnit, "{id: report, jobs: [{id: r, when: {unit: u, within: 12h}, on: n1, run: {command: 'x {{session.day}}'}}]}")
+		waiting := startDue(s, "report", time.Now())
+		s.Outage(23 * time.Hour)
+		beforeMidnight := startDue(s, "report", time.Now())
+		s.Outage(2 * time.Hour)
+		runDue(s, "u")
+		wantRuns(s, waiting, "")
+		wantRuns(s, beforeMidnight, "r n1")
+		play(s, startDue(s, "u", tasktest.Epoch))
+		wantRuns(s, waiting, "r n1")
+	})
+}
+
+func TestSimRenamedJobIsNotRepeatedUnasked(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const unit = "{id: u, jobs: [{id: old" + onN1 + ", {id: b, when: {job: old}" + onN1 + "]}"
+		problemSite(s, unit)
+		failed := runDue(s, "u", "b n1")
+		setUnit(s, strings.ReplaceAll(unit, "old", "new"))
+		_, err := tryContinue(s, failed, work.WorkOperation{Current: true})
+		if !fact.Is(fact.Of(err), owed.Renamed) {
+			s.Fatalf("got %v, want a refusal", err)
+		}
+		id, err := tryContinue(s, failed, work.WorkOperation{Current: true, Unknown: true})
+		s.Must(err)
+		wantRuns(s, id, "new n1, b n1")
 	})
 }
 

@@ -27,7 +27,8 @@ type nights struct {
 	// problems counts each distinct one for each business day.
 	problems    map[string]bool
 	pollOutages int
-	overran     bool // on an earlier night, which makes the forecast warn
+	last        string // the name of the night's last job
+	overran     bool   // on an earlier night, which makes the forecast warn
 }
 
 // startDue starts a unit as a schedule does.
@@ -124,8 +125,12 @@ func (n *nights) firstJob(id string) {
 	runs := sessionRuns(n.Sim, id)
 	beginRun(n.Sim, runs[0])
 	n.end(runs[0], futago.RunExited)
+	fault := []string{"hang", "lost", "reboot", "off", "none", "none"}[n.Rand.IntN(6)]
+	if fault == "off" {
+		n.Outage(12 * time.Minute)
+		n.advice("job-waiting", alert.Critical, "session stop")
+	}
 	beginRun(n.Sim, runs[1])
-	fault := []string{"hang", "lost", "reboot", "none", "none"}[n.Rand.IntN(5)]
 	n.Note("job a has the fault %s", fault)
 	n.problems[fmt.Sprint(today(), "job-late", "session show")] = fault != "none" // each takes time
 	n.problems[today()+"job-delayed"] = n.overran
@@ -141,7 +146,7 @@ func (n *nights) firstJob(id string) {
 			n.Fatal("the advice names another run")
 		}
 	}
-	if fault == "hang" || fault == "none" {
+	if fault != "lost" && fault != "reboot" {
 		n.end(runs[1], futago.RunExited)
 		return
 	}
@@ -183,7 +188,7 @@ func (n *nights) night() {
 	} else {
 		n.play(id)
 	}
-	if !n.done[today()+" z n1"] {
+	if !n.done[today()+" "+n.last+" n1"] {
 		n.Fatalf("only %v are done", n.done)
 	}
 	n.days = append(n.days, today())
@@ -210,6 +215,32 @@ func (n *nights) checkMessages() {
 	}
 }
 
+// edit sets the nightly unit, whose last job may get another name.
+func (n *nights) edit() {
+	n.last = fmt.Sprint("z", n.Rand.IntN(2))
+	setUnit(n.Sim, "{id: night, jobs: [{id: ask, approval: {question: Go}}, "+
+		"{id: a, when: {job: ask}, on: linux, start_within: 8h, run: {command: 'x {{session.day}}'}, deadlines: [{must: end, running: 15s}]}, "+
+		"{id: s, when: {job: a}, start: {unit: k}}, {id: "+n.last+", when: {job: s}"+onN1+"]}")
+}
+
+// billByHand gives the unit bill a past date as a variable, and returns that date.
+func (n *nights) billByHand() string {
+	date := time.Now().UTC().AddDate(0, 0, -2).Format(time.DateOnly)
+	id, err := byHand(n.Sim, batch.BusinessDays{JobStart: futago.JobStart{Unit: "bill", Variables: map[string]string{"date": date}}})
+	n.Must(err)
+	play(n.Sim, id)
+	return date
+}
+
+func (n *nights) wantNoneMissing(unit futago.JobID, days ...string) {
+	for _, day := range days {
+		id, err := byHand(n.Sim, batch.BusinessDays{JobStart: futago.JobStart{Unit: unit}, Day: day, Missing: true})
+		if id != "" || err != nil {
+			n.Fatalf("--missing of %s for %s: got session %q and %v, want neither", unit, day, id, err)
+		}
+	}
+}
+
 // Stuck work has a critical alert and is listed, each problem causes at most one message a business
 // day, and neither an advised command nor --missing repeats what is done.
 func TestSimRandomNights(t *testing.T) {
@@ -218,22 +249,20 @@ func TestSimRandomNights(t *testing.T) {
 		s.AddNodes("n1", "n2")
 		setUnit(s, "{id: poll, jobs: [{id: a"+onN1+"]}")
 		setUnit(s, "{id: k, jobs: [{id: x"+onN1+", {id: y, when: {job: x}, on: linux, run: {command: x}}]}")
-		setUnit(s, "{id: night, jobs: [{id: ask, approval: {question: Go}}, "+
-			"{id: a, when: {job: ask}, on: linux, run: {command: 'x {{session.day}}'}, deadlines: [{must: end, running: 15s}]}, "+
-			"{id: s, when: {job: a}, start: {unit: k}}, {id: z, when: {job: s}"+onN1+"]}")
+		n.edit()
 		setTrigger(s, "{name: t, disabled: true, start: {unit: night}, schedule: {cron: '0 0 * * *', time_zone: UTC}}")
+		setUnit(s, billUnit)
+		setTrigger(s, billTrigger)
 		time.Sleep(time.Second)
+		billed := n.billByHand()
 		for range 3 {
 			n.poll()
 			n.night()
 			n.checkMessages()
 			skipDays(s, []int{1, 1, 35}[s.Rand.IntN(3)])
-			for _, day := range n.days {
-				id, err := byHand(s, batch.BusinessDays{JobStart: futago.JobStart{Unit: "night"}, Day: day, Missing: true})
-				if id != "" || err != nil {
-					s.Fatalf("--missing for %s: got session %q and %v, want neither", day, id, err)
-				}
-			}
+			n.edit()
+			n.wantNoneMissing("night", n.days...)
+			n.wantNoneMissing("bill", billed)
 		}
 	})
 }

@@ -83,7 +83,7 @@ func (s *Scheduler) Continue(ctx context.Context, r Request, id string, op work.
 		e.Repeat(&js)
 	} else {
 		out.Plan = e.Continue(&js, members(r.Replica))
-		err = refuseUnknown(e, out.Plan)
+		err = cmp.Or(refuseUnknown(e, out.Plan), refuseRenamed(e, &js, out.Plan))
 	}
 	if err == nil && (len(out.Runs) == 0 || (!op.Again && len(e.Left()) == 0 && e.Complete())) {
 		err = owed.NothingLeft.Error(futago.CodeConflict, e.ID, e.Last().Session)

@@ -30,6 +30,30 @@ func refuseUnsafe(ctx context.Context, l ledger.Ledger, e *ledger.Entry, op work
 	return refuseOverlap(ctx, l, e)
 }
 
+// refuseRenamed refuses a plan that may repeat a job under its new name.
+func refuseRenamed(e *ledger.Entry, js *futago.JobSession, plan work.Plan) error {
+	added, gone := e.Renamed(js, plan)
+	if gone == nil {
+		return nil
+	}
+	return owed.Renamed.Error(futago.CodeConflict, work.Names(added), work.Names(gone), e.ID)
+}
+
+// finishedWhole reports whether work has nothing left, and has had a session of its whole unit or
+// of the requested part. Jobs that the unit has gained since are not owed.
+func finishedWhole(ctx context.Context, l ledger.Ledger, e *ledger.Entry, part futago.JobID) (bool, error) {
+	if len(e.Runnable()) > 0 {
+		return false, nil
+	}
+	heads, err := ledger.Sessions(ctx, l.Replica, futago.SessionQuery{Unit: e.Unit, Day: e.Day})
+	covers := func(h futago.SessionHead) bool {
+		own := h.Work == e.ID || h.ID == e.First
+		return own && (h.Whole.Job == e.Unit || h.Whole.Job == part)
+	}
+	expired := len(heads) == 0 && e.Part == ""
+	return expired || slices.ContainsFunc(heads, covers), err
+}
+
 // refuseOverlap applies the alone of the trigger whose work this is.
 func refuseOverlap(ctx context.Context, l ledger.Ledger, e *ledger.Entry) error {
 	t, err := l.Store.Trigger(ctx, e.Cause.Values["name"])
@@ -87,6 +111,13 @@ func (k *knownWork) past(ctx context.Context, js *futago.JobSession, start *Manu
 		}
 		another := !run.Due.Equal(js.Due()) && (k.req.Time != "" || (!run.Due.IsZero() && start.planned(run.Due)))
 		p.unknown = p.unknown || !another
+	}
+	for _, date := range work.Dates(start.inputsOfDay(js)) {
+		named, _, err := work.Days.Get(ctx, k.Records(), work.DayName(date, js.Unit.ID))
+		if err != nil {
+			return p, err
+		}
+		p.unknown = p.unknown || named.Named
 	}
 	from, until := js.Due(), js.Due()
 	if start.schedule == nil { // it could have run at any time of its day

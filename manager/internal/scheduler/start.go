@@ -134,6 +134,10 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 	if err != nil {
 		return false, err
 	}
+	finished, err := finishedWhole(ctx, l, e, js.Job)
+	if err != nil {
+		return false, err
+	}
 	notes := []*futago.Fact{marks(e.Record, js)}
 	err = refuseOpen(e, "")
 	if err != nil {
@@ -148,7 +152,7 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 	case req.Missing && e.Waiver != nil && !e.Superseded():
 		day.Note = fact.Text(owed.LeftWaived.New(e.ID))
 		return false, nil
-	case req.Missing && len(plan.Runs)+len(plan.Unknown) == 0:
+	case req.Missing && (finished || len(plan.Runs)+len(plan.Unknown) == 0):
 		day.Note = fact.Text(owed.LeftOut.New())
 		return false, nil
 	case doubted && !req.Again:
@@ -156,7 +160,7 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 	case req.Missing || (unfinished && !req.Again && keepsResults(l.Replica)):
 		*js, day.Continues = next, e.ID
 		notes = append(notes, e.Caution(), continues(e.Record, plan))
-		err = cmp.Or(refuseUnknown(e, plan), refuseOverlap(ctx, l, e))
+		err = cmp.Or(refuseUnknown(e, plan), refuseRenamed(e, js, plan), refuseOverlap(ctx, l, e))
 	default:
 		e.Repeat(js)
 		day.Repeats = job != ""

@@ -21,13 +21,17 @@ type knownWork struct {
 	ledger.Ledger
 	req      *batch.BusinessDays
 	stored   func() ([]work.Record, error)
+	sessions func() ([]futago.SessionHead, error) // of all days
 	triggers func() ([]futago.Trigger, error)
 }
 
 func newKnownWork(ctx context.Context, l ledger.Ledger, req *batch.BusinessDays) *knownWork {
 	return &knownWork{
 		Ledger: l, req: req,
-		stored:   sync.OnceValues(func() ([]work.Record, error) { return l.StoredOf(ctx, req.Unit) }),
+		stored: sync.OnceValues(func() ([]work.Record, error) { return l.StoredOf(ctx, req.Unit) }),
+		sessions: sync.OnceValues(func() ([]futago.SessionHead, error) {
+			return ledger.Sessions(ctx, l.Replica, futago.SessionQuery{Unit: req.Unit})
+		}),
 		triggers: sync.OnceValues(func() ([]futago.Trigger, error) { return l.Store.Triggers(ctx) }),
 	}
 }
@@ -97,7 +101,7 @@ func (k *knownWork) otherWork(ctx context.Context, js *futago.JobSession, start 
 
 // candidates returns a record's or session's ID for each piece of the day's work that may be the requested run.
 func (k *knownWork) candidates(ctx context.Context, js *futago.JobSession, start *Manual) (ids []string, _ error) {
-	heads, err := ledger.Sessions(ctx, k.Replica, futago.SessionQuery{Unit: js.Unit.ID, Day: js.Day})
+	heads, err := k.sessionsFor(ctx, js, start)
 	if err != nil {
 		return nil, err
 	}
@@ -138,6 +142,29 @@ func (k *knownWork) candidates(ctx context.Context, js *futago.JobSession, start
 		seen[h.Work] = true
 	}
 	return ids, nil
+}
+
+// sessionsFor returns the sessions of a start's business day, and those by hand on other days that were given its date.
+func (k *knownWork) sessionsFor(ctx context.Context, js *futago.JobSession, start *Manual) ([]futago.SessionHead, error) {
+	dates := work.Dates(start.inputsOfDay(js))
+	if dates == nil {
+		return ledger.Sessions(ctx, k.Replica, futago.SessionQuery{Unit: js.Unit.ID, Day: js.Day})
+	}
+	all, err := k.sessions()
+	return slices.DeleteFunc(slices.Clone(all), func(h futago.SessionHead) bool {
+		return h.Day != js.Day && !slices.Contains(work.NamedDates(&h), dates[0])
+	}), err
+}
+
+// inputsOfDay returns the inputs that follow from the start's day, and that a start by hand can be given.
+func (m *Manual) inputsOfDay(js *futago.JobSession) map[string]string {
+	inputs := work.Inputs(js)
+	maps.DeleteFunc(inputs, func(name, value string) bool {
+		computed := m.schedule != nil && strings.Contains(m.schedule.Start.Variables[name], "{{")
+		ofDay := computed || strings.HasPrefix(name, "trigger.") || value == js.Day
+		return name == work.DayInput || !ofDay
+	})
+	return inputs
 }
 
 // planned reports whether the start's schedule has a run at a time.
