@@ -100,8 +100,15 @@ func (m *Manager) register() (*raftfsm.VoteConfig, thirdvote.Opened, error) {
 	reg, err := places{m}.Open(address)
 	return &raftfsm.VoteConfig{
 		Register: reg, Place: thirdvote.Place{Generation: n.Generation, Address: address}, Places: places{m}, OnEvent: m.voteEvent,
-		NetworkFaulty: m.tether.networkFaulty,
+		NetworkFaulty:  m.tether.networkFaulty,
+		PeerDiskFaulty: func() bool { return m.tether.peerDiskWasFaulty() && !registerOnManagers(m) },
 	}, reg, err
+}
+
+// registerOnManagers reports whether each write of the register needs both managers' disks.
+func registerOnManagers(m *Manager) bool {
+	kind, _ := m.registerPlace()
+	return kind == rule.Kind || kind == futago.ThirdVoteIsolation
 }
 
 // places are the registers that this manager may use, by what registers.Decode reads.

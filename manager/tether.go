@@ -34,6 +34,8 @@ type tether struct {
 	next   uint64 // id of the next question
 	asked  map[uint64]chan control.Answer
 	latest control.Answer
+	// refreshed is when latest was last received or asked for.
+	refreshed time.Time
 }
 
 func newTether(m *Manager, c *control.Conn) *tether {
@@ -80,6 +82,7 @@ func (t *tether) take(ctx context.Context, msg control.Message) {
 	case msg.Answer != nil:
 		t.mu.Lock()
 		t.latest = *msg.Answer
+		t.refreshed = time.Now()
 		ch := t.asked[msg.Answer.ID]
 		delete(t.asked, msg.Answer.ID)
 		t.mu.Unlock()
@@ -257,6 +260,24 @@ func (t *tether) networkWasFaulty() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return selfcheck.NetworkFails(t.latest.Host.Checks)
+}
+
+// answerLife is the age from which peerDiskWasFaulty asks the controller again.
+const answerLife = 2 * time.Second
+
+// peerDiskWasFaulty does not wait either.
+func (t *tether) peerDiskWasFaulty() bool {
+	t.mu.Lock()
+	faulty := selfcheck.OnlyPeerDiskFails(t.latest.Host)
+	stale := time.Since(t.refreshed) > answerLife
+	if stale {
+		t.refreshed = time.Now()
+	}
+	t.mu.Unlock()
+	if stale {
+		_ = t.conn.Send(control.Message{Ask: &control.Ask{}}) // a later call asks again
+	}
+	return faulty
 }
 
 func (t *tether) ask(ctx context.Context, q control.Ask, limit time.Duration) (_ control.Answer, answered bool) {

@@ -22,6 +22,8 @@ type VoteConfig struct {
 	OnEvent func(thirdvote.Event)
 	// NetworkFaulty is that of [thirdvote.Config].
 	NetworkFaulty func(context.Context) bool
+	// PeerDiskFaulty is that of [thirdvote.Config].
+	PeerDiskFaulty func() bool
 }
 
 // newVoter reads the register and wraps the transport, before Raft starts.
@@ -30,7 +32,8 @@ func (n *Node) newVoter(ctx context.Context, inner closableTransport) (closableT
 		Self: n.member, Identity: register.Identity(n.cfg.Dir.Node().Identity()), Register: n.cfg.Vote.Register,
 		Place: n.cfg.Vote.Place, Places: n.cfg.Vote.Places, Peer: greeter{n}, File: n.cfg.Dir.Path(voteFile),
 		HeartbeatTimeout: n.timing.Heartbeat, Logger: n.cfg.Logger, OnEvent: n.cfg.Vote.OnEvent,
-		NetworkFaulty: n.cfg.Vote.NetworkFaulty,
+		NetworkFaulty:  n.cfg.Vote.NetworkFaulty,
+		PeerDiskFaulty: n.cfg.Vote.PeerDiskFaulty,
 	}, n.logs)
 	if err != nil {
 		return nil, err

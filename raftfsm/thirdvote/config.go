@@ -41,6 +41,9 @@ type Config struct {
 	// NetworkFaulty takes a fresh look at this host's own network. A manager for which it
 	// reports true gives its silent peer time to use the third vote first. May be nil.
 	NetworkFaulty func(context.Context) bool
+	// PeerDiskFaulty reports whether the peer's disk fails its check while this host's passes. The
+	// leader then continues alone. It must not block. May be nil.
+	PeerDiskFaulty func() bool
 	// File keeps the highest version seen and whether this directory was
 	// admitted. It lies in the data directory.
 	File string

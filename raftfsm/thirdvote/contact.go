@@ -135,6 +135,7 @@ func (v *Voter) ownCommitted(term, commit uint64) bool {
 // peerTakes judges whether the peer is about to take the entry that waits. If
 // so, it returns when to judge again.
 func (v *Voter) peerTakes(now time.Time) (takes bool, again time.Duration) {
+	slow := v.peerDiskFaulty()
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.waiting == nil {
@@ -148,18 +149,20 @@ func (v *Voter) peerTakes(now time.Time) (takes bool, again time.Duration) {
 		return true, v.cfg.DetectFailed // it has the entry, so the commit waits for this manager's own disk
 	case waited < v.cfg.DetectFailed:
 		return true, v.cfg.DetectFailed - waited
-	case v.contact.failing, silent >= v.cfg.DetectSilent, waited >= v.cfg.DetectStalled:
+	case slow, v.contact.failing, silent >= v.cfg.DetectSilent, waited >= v.cfg.DetectStalled:
 		return false, 0
 	default:
 		return true, min(v.cfg.DetectSilent-silent, v.cfg.DetectStalled-waited)
 	}
 }
 
+func (v *Voter) peerDiskFaulty() bool { return v.cfg.PeerDiskFaulty != nil && v.cfg.PeerDiskFaulty() }
+
 // peerNear reports whether the peer answers and is nearly caught up with the
 // leader of l.Term.
 func (v *Voter) peerNear(l rules.Local, now time.Time) bool {
 	r := v.raft.Load()
-	if r == nil {
+	if r == nil || v.peerDiskFaulty() {
 		return false
 	}
 	last := r.LastIndex()

@@ -41,6 +41,12 @@ func NetworkFails(checks []futago.CheckStatus) bool {
 	return failing(checks, Interface) || failing(checks, Network)
 }
 
+// OnlyPeerDiskFails reports whether a healthy host is told by its peer that the peer's disk is faulty or slow.
+func OnlyPeerDiskFails(h futago.HostStatus) bool {
+	ownPasses := slices.ContainsFunc(h.Checks, func(c futago.CheckStatus) bool { return c.Name == Disk && c.State == futago.CheckOK })
+	return slices.Contains(h.PeerFailing, Disk) && ownPasses && !Unhealthy(h.Checks)
+}
+
 // Shared returns the failing self-checks that a host's peer fails too. Its controller reports those
 // without Switch, so the other functions here ignore them.
 func Shared(h futago.HostStatus) (shared []futago.CheckStatus) {
