@@ -148,7 +148,10 @@ func (h *fenceHost) Call(ctx context.Context, d fence.Device, a fence.Action) (f
 // Situation implements [fencing.Cluster].
 func (h *fenceHost) Situation() fencing.Situation {
 	host := h.m.tether.host().Host
+	ctx, cancel := context.WithTimeout(context.Background(), askTimeout)
+	defer cancel()
 	return fencing.Situation{
+		Maintenance:       len(h.m.maintenance(ctx)) > 0,
 		Led:               h.led.Load(),
 		Unhealthy:         selfcheck.Unhealthy(host.Checks),
 		ControllerAnswers: slices.ContainsFunc(host.Paths, func(p futago.PathStatus) bool { return p.Up }),

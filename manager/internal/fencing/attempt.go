@@ -22,7 +22,8 @@ const (
 	minGrace = 500 * time.Millisecond
 	// reconnectTime is for the managers to find each other after an outage of the whole network.
 	reconnectTime = 3 * time.Second
-	// controllerGrace, in heartbeat timeouts, lets a controller replace a hung or dead manager.
+	// controllerGrace, in heartbeat timeouts, lets a controller replace a hung or dead manager,
+	// and a host in maintenance end a pause.
 	controllerGrace = 30
 	powerOnTries    = 3
 )
@@ -213,7 +214,7 @@ func (a *attempt) awaitTurn(ctx context.Context, d device) error {
 		s := a.cluster.Situation()
 		unhealthy := s.Unhealthy || lookFailed
 		turn := from.Add(selfcheck.Delay(s.Led, unhealthy, d.StandbyDelay()))
-		if s.ControllerAnswers {
+		if s.ControllerAnswers || s.Maintenance {
 			turn = turn.Add(controllerGrace * max(a.heartbeat, minGrace))
 		}
 		switch {

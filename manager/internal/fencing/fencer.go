@@ -24,6 +24,8 @@ type Situation struct {
 	Unhealthy bool
 	// ControllerAnswers: the peer's controller does.
 	ControllerAnswers bool
+	// Maintenance: either manager is in maintenance. Both then wait longer, which keeps their order.
+	Maintenance bool
 }
 
 // Cluster is the manager around a [Fencer].

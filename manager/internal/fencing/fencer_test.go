@@ -136,6 +136,7 @@ func TestSimFencer(t *testing.T) {
 		"an unhealthy leader is last": {"stays", Situation{Led: true, Unhealthy: true}, cut, "off@13s proof@13s", ""},
 		"so is a cut-off leader":      {"stays", leader, cutOff, "off@13s proof@13s", ""},
 		"and a cut-off standby":       {"stays", Situation{}, cutOff, "off@18s proof@18s", ""},
+		"maintenance gets time":       {"stays", Situation{Led: true, Maintenance: true}, cut, "off@18s proof@18s", ""},
 		"a controller gets time":      {"stays", Situation{Led: true, ControllerAnswers: true}, cut, "off@18s proof@18s", ""},
 		"a host that is off stays off": {"bmc", Situation{}, func(_ *testing.T, s *site) {
 			s.with(func() { s.hostOff = true })
