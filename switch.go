@@ -91,7 +91,7 @@ func (s Switch) String() string {
 
 // why is what the new leader did, and the cause.
 func (s Switch) why() string {
-	if s.Cause == CauseStarted {
+	if s.Cause == CauseStarted && s.From == "" {
 		return "leads since the cluster started"
 	}
 	causes := map[Cause]struct{ other, itself string }{
@@ -102,6 +102,7 @@ func (s Switch) why() string {
 		CauseSilent:  {", which fell silent", " after it had fallen silent"},
 		CauseStepped: {", which stepped down", " after it had stepped down"},
 
+		CauseStarted:   {"", " after it had restarted"},
 		CauseRestarted: {"", " after it had restarted"},
 	}
 	switch s.From {

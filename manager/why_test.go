@@ -73,3 +73,16 @@ func (s *site) leadsFor(id futago.MemberID, after uint64, want futago.Switch) {
 		})
 	})
 }
+
+func TestWhy_NamesTheRestartOfBoth(t *testing.T) {
+	t.Parallel()
+	s := newPair(t)
+	l := s.leader(futago.MemberA)
+	s.mustStop(l.Peer())
+	s.awaitWord(l, futago.RedundancyNoSpare)
+	before := s.newest(l).Term
+	s.mustStop(l)
+	s.start(l.Peer())
+	s.start(l)
+	s.leadsFor(l, before, futago.Switch{From: l, Cause: futago.CauseStarted})
+}
