@@ -30,6 +30,9 @@ func (s server) Wrap(op *huma.Operation, route rest.Route, f handler) handler {
 		if canBeStrong {
 			op.Parameters = append(op.Parameters, forwardParameter())
 		}
+		if readsHistory(op.Path) {
+			f = inTurn(f)
+		}
 	case rest.Change:
 		op.Parameters = append(op.Parameters, keyParameter(), forwardParameter())
 		errorsOf(op, http.StatusNotFound, http.StatusConflict, http.StatusMisdirectedRequest, http.StatusGatewayTimeout, http.StatusInsufficientStorage)

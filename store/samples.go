@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"sync/atomic"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
@@ -15,6 +16,22 @@ import (
 func (s *Store) Samples(private.Key) samples.Reader { return sampleReader{s} }
 
 type sampleReader struct{ s *Store }
+
+// sampleChanges is the store's [samples.Changes].
+type sampleChanges struct{ all, series atomic.Uint64 }
+
+func (c *sampleChanges) note(changed, ofSeries bool) {
+	if ofSeries {
+		c.series.Add(1)
+	}
+	if changed {
+		c.all.Add(1)
+	}
+}
+
+func (r sampleReader) Changes() samples.Changes {
+	return samples.Changes{All: r.s.sampleChanges.all.Load(), Series: r.s.sampleChanges.series.Load()}
+}
 
 // hasSamples is false until the cluster version has created the tables.
 func hasSamples(ctx context.Context, c *litedb.Conn) (bool, error) {
@@ -99,7 +116,7 @@ func (r sampleReader) SeriesByID(ctx context.Context, ids []uint32, since int64,
 }
 
 func (r sampleReader) SeriesAfter(ctx context.Context, id uint32, limit int, visit func(samples.Series) error) error {
-	return r.series(ctx, visit, "SELECT * FROM series WHERE id > ? ORDER BY id LIMIT ?", int64(id), int64(limit))
+	return r.series(ctx, visit, "SELECT * FROM series WHERE id > ? ORDER BY id LIMIT +?", int64(id), int64(limit))
 }
 
 func idList(ids []uint32) string {

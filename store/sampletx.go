@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"slices"
 
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/samples"
@@ -37,7 +38,20 @@ const hasNodeLabel = `(instr(key, 'node="') > 0)`
 const nodeLabelSchema = "CREATE INDEX IF NOT EXISTS series_with_node_label ON series (" + hasNodeLabel + ", name) WHERE " + hasNodeLabel + " = 1;"
 
 // WriteSamples applies a change to the stored metrics.
-func (tx *Tx) WriteSamples(_ private.Key, c *samples.Change) error { return sampleTx{tx.c}.apply(c) }
+func (tx *Tx) WriteSamples(_ private.Key, c *samples.Change) error {
+	tx.wroteSamples = true
+	tx.editedSeries = tx.editedSeries || len(c.DropSeries) > 0
+	if len(c.Series) > 0 && !tx.editedSeries {
+		_, err := tx.c.One(context.Background(), func(r litedb.Row) error {
+			tx.editedSeries = slices.ContainsFunc(c.Series, func(s samples.Series) bool { return int64(s.ID) <= r.Int(0) })
+			return nil
+		}, "SELECT max(id) FROM series")
+		if err != nil {
+			return err
+		}
+	}
+	return sampleTx{tx.c}.apply(c)
+}
 
 type sampleTx struct{ c *litedb.Conn }
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -54,16 +55,20 @@ type Store struct {
 	epoch   uint64        // counts restores
 	changed chan struct{} // closed at the next commit
 	work    uint64        // counts the commits that changed runs or sessions
+
+	sampleChanges sampleChanges
 }
 
 // generation is one opened database file; a restore starts the next one.
 type generation struct {
 	writer  *litedb.Conn
 	readers chan *litedb.Conn
-	ckpt    *checkpointer
-	life    context.Context // done when readers have to leave
-	leave   context.CancelFunc
-	active  sync.WaitGroup // readers
+	// requests has a slot for each connection that requests may hold, which leaves one for the leader's tasks.
+	requests chan struct{}
+	ckpt     *checkpointer
+	life     context.Context // done when readers have to leave
+	leave    context.CancelFunc
+	active   sync.WaitGroup // readers
 
 	reclaimer litedb.Reclaimer
 	// spanned is the first ID of the block up to which Pack has added missing spans.
@@ -120,7 +125,8 @@ func (s *Store) openGeneration(ctx context.Context) (_ *generation, err error) {
 	if err := checkHeader(s.o.Path); err != nil {
 		return nil, err
 	}
-	g := &generation{readers: make(chan *litedb.Conn, s.o.Readers)}
+	g := &generation{readers: make(chan *litedb.Conn, s.o.Readers), requests: make(chan struct{}, max(1, s.o.Readers-1))}
+	s.sampleChanges.note(true, true)
 	g.life, g.leave = context.WithCancel(context.Background())
 	defer func() {
 		if err != nil {
@@ -276,6 +282,14 @@ func (s *Store) read(ctx context.Context, f func(context.Context, *litedb.Conn) 
 		return err
 	}
 	defer leave()
+	if cpuqueue.IsReader(ctx) {
+		select {
+		case g.requests <- struct{}{}:
+			defer func() { <-g.requests }()
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+	}
 	select {
 	case c := <-g.readers:
 		defer func() { g.readers <- c }()

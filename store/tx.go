@@ -46,6 +46,9 @@ type Tx struct {
 	chunks    []*chunk
 	lastChunk *chunk  // that was found
 	spanned   *uint64 // see lastSpanned; the chunks above are not included
+
+	// These are for [sampleChanges].
+	wroteSamples, editedSeries bool
 }
 
 // Begin starts the transaction, waiting for the one before it. Only the state
@@ -88,6 +91,7 @@ func (tx *Tx) Commit(a Applied) error {
 		return err
 	}
 	tx.g.ckpt.committed()
+	tx.s.sampleChanges.note(tx.wroteSamples, tx.editedSeries)
 	tx.s.notify(tx.work)
 	tx.end()
 	return nil

@@ -21,6 +21,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/encoding"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/resource"
@@ -215,6 +216,10 @@ func (c *console) member(h handler) http.HandlerFunc {
 			err = futago.Errorf(futago.CodeForbidden, "%s may not read", who.Name).WithAction("ask an admin for the role viewer")
 		}
 		switch {
+		case err == nil && r.Method == http.MethodGet && r.URL.Path != "/live":
+			ctx, done := cpuqueue.AwaitReader(r.Context())
+			defer done()
+			err = h(w, r.WithContext(ctx), who)
 		case err == nil:
 			err = h(w, r, who)
 		case futago.CodeOf(err) == futago.CodeUnauthorized && r.Header.Get(partHeader) == "" && r.URL.Path != "/live":

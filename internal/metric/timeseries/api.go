@@ -18,6 +18,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/resource/retention"
 )
 
@@ -54,7 +55,7 @@ func (e Endpoint) Serve(s Source, w http.ResponseWriter, r *http.Request) {
 	}
 	timeout, err := durationOf(r.Form, "timeout", maxQueryTime)
 	if err == nil {
-		ctx, cancel := context.WithTimeout(r.Context(), min(timeout, maxQueryTime))
+		ctx, cancel := context.WithTimeout(cpuqueue.MarkReader(r.Context(), true), min(timeout, maxQueryTime))
 		defer cancel()
 		err = e(s, w, r.WithContext(ctx))
 	}

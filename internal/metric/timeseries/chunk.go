@@ -85,7 +85,7 @@ func decodeRange(points []Point, data []byte, from, to int64) ([]Point, error) {
 			if t < from {
 				continue
 			}
-			if !math.IsNaN(v) {
+			if n > 0 && !math.IsNaN(v) {
 				v /= factor
 			}
 			points = append(points, Point{t, v})
@@ -99,9 +99,13 @@ func decodeRange(points []Point, data []byte, from, to int64) ([]Point, error) {
 
 // normalise sorts points by time. Of two with the same time, the earlier in the list stays.
 func normalise(points []Point) []Point {
-	byTime := func(a, b Point) int { return cmp.Compare(a.T, b.T) }
-	if !slices.IsSortedFunc(points, byTime) {
-		slices.SortStableFunc(points, byTime)
+	rising := 1
+	for rising < len(points) && points[rising-1].T < points[rising].T {
+		rising++
 	}
+	if rising >= len(points) {
+		return points
+	}
+	slices.SortStableFunc(points, func(a, b Point) int { return cmp.Compare(a.T, b.T) })
 	return slices.CompactFunc(points, func(a, b Point) bool { return a.T == b.T })
 }

@@ -94,7 +94,7 @@ func TestOpenIteratorsAreBounded(t *testing.T) {
 	if next := q.open(points, nil, first); next.Err() != nil {
 		t.Errorf("one series after another: %v", next.Err())
 	}
-	if both := q.open(points, nil, nil); both.Err() == nil || len(both.floats) != 0 {
+	if both := q.open(points, nil, nil); both.Err() == nil || len(both.points) != 0 {
 		t.Error("two series at once were accepted")
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
 )
@@ -40,11 +41,13 @@ type DB struct {
 	Records record.Reader
 	memory  func(bytes int)
 	index   *labelIndex
+	parsed  parsedSeries
 
-	lock   *semaphore.Weighted // guards the rest
-	head   Head
-	blocks []samples.Block
-	step   uint64 // of the sequence, when blocks was read
+	lock      *semaphore.Weighted // guards the rest
+	head      Head
+	blocks    []samples.Block
+	step      uint64 // of the sequence, when blocks was read
+	refreshed uint64 // the store's count of changes, when head was read
 
 	selections selections
 }
@@ -96,13 +99,25 @@ func (db *DB) refresh(ctx context.Context) error {
 	return err
 }
 
+func (db *DB) refreshIfChanged(ctx context.Context) error {
+	changes := db.Changes().All
+	if changes == db.refreshed {
+		return nil
+	}
+	err := db.refresh(ctx)
+	if err == nil {
+		db.refreshed = changes
+	}
+	return err
+}
+
 // current calls f with the committed state locked.
 func (db *DB) current(ctx context.Context, f func()) error {
 	if err := db.lock.Acquire(ctx, 1); err != nil {
 		return err
 	}
 	defer db.lock.Release(1)
-	err := db.refresh(ctx)
+	err := db.refreshIfChanged(cpuqueue.MarkReader(ctx, false)) // the leader's tasks may wait for the lock
 	if err == nil {
 		f()
 	}
@@ -150,6 +165,10 @@ func (db *DB) view(ctx context.Context, series []samples.Series, from, to int64)
 	for i := range series {
 		ids[i] = series[i].ID
 	}
+	return db.viewOf(ctx, ids, from, to)
+}
+
+func (db *DB) viewOf(ctx context.Context, ids []uint32, from, to int64) (*view, error) {
 	v := &view{db: db, from: from, to: to, ahead: readAhead{order: ids}}
 	if err := db.current(ctx, func() { v.head, v.blocks = db.snapshot(ids), db.blocks }); err != nil {
 		return nil, err
@@ -217,8 +236,7 @@ func (v *view) pointsInto(ctx context.Context, points []Point, series uint32) ([
 		return err
 	})
 	if v.head.First <= v.to && v.head.Last >= v.from {
-		points = decodeRun(points, v.head.runs[series])
-		points = slices.DeleteFunc(points, func(p Point) bool { return p.T < v.from || p.T > v.to })
+		points = decodeRunRange(points, v.head.runs[series], v.from, v.to)
 	}
 	return normalise(points), err
 }

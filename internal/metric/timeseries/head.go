@@ -88,13 +88,20 @@ func (h *Head) add(s Sample) {
 }
 
 func decodeRun(points []Point, e encoded) []Point {
+	return decodeRunRange(points, e, math.MinInt64, math.MaxInt64)
+}
+
+// decodeRunRange appends the points of a time range, both ends included.
+func decodeRunRange(points []Point, e encoded, from, to int64) []Point {
 	var p Point
 	var delta, base int64
 	points = slices.Grow(points, int(e.count))
 	emit := func(n int64) {
 		for range n {
 			p.T += delta
-			points = append(points, p)
+			if p.T >= from && p.T <= to {
+				points = append(points, p)
+			}
 		}
 	}
 	for d := (decoder{rest: e.data}); len(d.rest) > 0; {

@@ -38,6 +38,7 @@ type indexed struct {
 	labels  map[string]*postings
 	through uint32 // the last series
 	bytes   int
+	current uint64 // the store's count of changes when it last had every series
 	// count is the number of series. At rebuildAt, the index starts again without the deleted ones.
 	count, rebuildAt int
 }
@@ -75,6 +76,11 @@ func (x *labelIndex) use(ctx context.Context, r samples.Reader, f func()) error 
 	if x.labels == nil || x.rebuildAt > 0 && x.count >= x.rebuildAt {
 		x.indexed = indexed{labels: map[string]*postings{}}
 	}
+	changes := r.Changes().All
+	if changes == x.current {
+		f()
+		return nil
+	}
 	before := x.count
 	err := r.SeriesAfter(ctx, x.through, indexStep, func(s samples.Series) error {
 		x.through = s.ID
@@ -85,6 +91,7 @@ func (x *labelIndex) use(ctx context.Context, r samples.Reader, f func()) error 
 	if err != nil || x.count-before == indexStep {
 		return err
 	}
+	x.current = changes
 	x.rebuildAt = cmp.Or(x.rebuildAt, 2*x.count+indexStep)
 	f()
 	return nil
@@ -182,10 +189,10 @@ func intersection(a, b []uint32) (ids []uint32) {
 func (sel selector) byNode() bool { return sel.filter.Node != "" || sel.filter.NodeOrLabel != "" }
 
 // eachCandidate visits at least the series that match a selector.
-func (db *DB) eachCandidate(ctx context.Context, sel selector, visit func(samples.Series) error) error {
+func (db *DB) eachCandidate(ctx context.Context, sel selector, visit visitor) error {
 	beyondName := func(m matcher) bool { return m.narrows() && (m.Name != labelName || sel.filter.Name == "") }
 	if sel.byNode() || !slices.ContainsFunc(sel.matchers, beyondName) {
-		return db.Series(ctx, sel.filter, visit)
+		return db.Series(ctx, sel.filter, parsing(visit))
 	}
 	var ids []uint32
 	narrowed := false
@@ -194,9 +201,9 @@ func (db *DB) eachCandidate(ctx context.Context, sel selector, visit func(sample
 	case err != nil:
 		return err
 	case narrowed:
-		return db.SeriesByID(ctx, ids, sel.filter.Since, visit)
+		return db.eachByID(ctx, ids, sel.filter.Since, visit)
 	}
-	return db.Series(ctx, sel.filter, visit)
+	return db.Series(ctx, sel.filter, parsing(visit))
 }
 
 // candidatesByValue returns the series that can match a selector, for each value of a label. It

@@ -2,8 +2,10 @@ package timeseries
 
 import (
 	"bufio"
+	"encoding/json"
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/promql"
@@ -42,8 +44,29 @@ func appendSeriesJSON(b []byte, s *promql.Series) []byte {
 }
 
 func appendMetricJSON(b []byte, metric labels.Labels) []byte {
-	doc, _ := metric.MarshalJSON() // strings always encode
-	return append(append(b, `{"metric":`...), doc...)
+	b = append(b, `{"metric":{`...)
+	first := len(b)
+	metric.Range(func(l labels.Label) {
+		if len(b) > first {
+			b = append(b, ',')
+		}
+		b = append(appendTextJSON(b, l.Name), ':')
+		b = appendTextJSON(b, l.Value)
+	})
+	return append(b, '}')
+}
+
+// appendTextJSON leaves every text that needs an escape to encoding/json.
+func appendTextJSON(b []byte, text string) []byte {
+	escaped := func(r rune) bool {
+		return r < ' ' || r > '~' || r == '"' || r == '\\' || r == '<' || r == '>' || r == '&'
+	}
+	if strings.ContainsFunc(text, escaped) {
+		doc, _ := json.Marshal(text) // strings always encode
+		return append(b, doc...)
+	}
+	b = append(append(b, '"'), text...)
+	return append(b, '"')
 }
 
 // appendPointJSON uses an exponent where Prometheus's API does. The MarshalJSON methods of
@@ -53,7 +76,12 @@ func appendPointJSON(b []byte, ms int64, v float64) []byte {
 	if size := math.Abs(v); size == 0 || size >= 1e-6 && size < 1e21 {
 		notation = 'f'
 	}
-	b = strconv.AppendFloat(append(b, '['), float64(ms)/1000, 'f', -1, 64)
+	b = append(b, '[')
+	if ms%1000 == 0 {
+		b = strconv.AppendInt(b, ms/1000, 10)
+	} else {
+		b = strconv.AppendFloat(b, float64(ms)/1000, 'f', -1, 64)
+	}
 	b = strconv.AppendFloat(append(b, `,"`...), v, notation, -1, 64)
 	return append(b, `"]`...)
 }

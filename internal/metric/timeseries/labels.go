@@ -191,26 +191,25 @@ func (s Source) eachValue(ctx context.Context, sel selector, label string, visit
 		newest = append(newest, ids[len(ids)-1])
 	}
 	slices.Sort(newest)
-	if err := s.DB.SeriesByID(ctx, newest, sel.filter.Since, check); err != nil {
+	if err := s.DB.eachByID(ctx, newest, sel.filter.Since, check); err != nil {
 		return err
 	}
 	for _, ids := range unseen {
 		others = append(others, ids[:len(ids)-1]...)
 	}
 	slices.Sort(others)
-	return s.DB.SeriesByID(ctx, others, sel.filter.Since, check)
+	return s.DB.eachByID(ctx, others, sel.filter.Since, check)
 }
 
 // matching returns a visitor that passes on the visible series which match.
-func (s Source) matching(ctx context.Context, sel selector, visit func(samples.Series, labels.Labels) error) func(samples.Series) error {
-	return func(series samples.Series) error {
+func (s Source) matching(ctx context.Context, sel selector, visit func(samples.Series, labels.Labels) error) visitor {
+	return func(series samples.Series, own labels.Labels) error {
 		if !s.sees(series.Node) {
 			return nil
 		}
 		if sel.badSummary != nil && sel.filter.Name != "" && !series.Labelled() {
 			return futago.Errorf(futago.CodeInvalid, `%s is not valid; use summary="min", "max", "avg" or "count"`, sel.badSummary)
 		}
-		own := labelsOf(&series)
 		for _, m := range sel.matchers {
 			if err := ctx.Err(); err != nil { // patterns can be slow, and need not select anything
 				return err

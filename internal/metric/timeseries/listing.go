@@ -3,7 +3,6 @@ package timeseries
 import (
 	"bufio"
 	"context"
-	"encoding/json"
 	"errors"
 	"maps"
 	"net/http"
@@ -142,10 +141,7 @@ func (s Source) serveLabels(w http.ResponseWriter, r *http.Request) error {
 		}
 		return nil
 	}
-	return s.serveListing(w, r, collect, func(b []byte, text *string) []byte {
-		doc, _ := json.Marshal(text) // strings always encode
-		return append(b, doc...)
-	})
+	return s.serveListing(w, r, collect, func(b []byte, text *string) []byte { return appendTextJSON(b, *text) })
 }
 
 // labelInPath reads a name in the encoding of Prometheus 3, where service.name is U__service_2e_name.

@@ -3,7 +3,6 @@ package timeseries
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"time"
 
@@ -120,7 +119,6 @@ type querier struct {
 	estimate             estimate
 	engineBytes          float64 // the estimate's last result
 	failure              error   // of a selector
-	scratch              []Point // the last series that was decoded
 }
 
 func (s Source) querier(memory *pool) *querier {
@@ -162,7 +160,7 @@ func (q *querier) Select(ctx context.Context, _ bool, hints *storage.SelectHints
 
 func (q *querier) find(ctx context.Context, hints *storage.SelectHints, matchers []*labels.Matcher) (*seriesSet, error) {
 	sel, longest := newSelector(matchers, q.lists, hints.Start), map[string]float64{}
-	var stored []samples.Series // only their IDs
+	var ids []uint32
 	var found []selected
 	err := q.each(ctx, sel, func(s samples.Series, own labels.Labels) error {
 		q.selected++
@@ -173,7 +171,7 @@ func (q *querier) find(ctx context.Context, hints *storage.SelectHints, matchers
 		if summary != "" {
 			own = with(own, labelSummary, summary)
 		}
-		stored = append(stored, samples.Series{ID: s.ID})
+		ids = append(ids, s.ID)
 		found = append(found, selected{labels: own, ids: []uint32{s.ID}, summary: summary, node: s.Node, day: s.Day, observed: s.Node != "" && !s.Sent()})
 		own.Range(func(l labels.Label) {
 			if float64(len(l.Value)) > longest[l.Name] {
@@ -187,7 +185,7 @@ func (q *querier) find(ctx context.Context, hints *storage.SelectHints, matchers
 	if err != nil {
 		return nil, err
 	}
-	v, err := q.DB.view(ctx, stored, hints.Start, hints.End)
+	v, err := q.DB.viewOf(ctx, ids, hints.Start, hints.End)
 	found = joinEqual(found)
 	for i := range found {
 		q.offer.add(&found[i])
@@ -208,8 +206,7 @@ func (q *querier) series(ctx context.Context, v *view, found []selected) []stora
 		v.ahead.order = append(v.ahead.order, s.ids...)
 		s.labels = q.offer.aliased(s.labels)
 		list[i] = &storage.SeriesEntry{Lset: q.offer.distinct(s), SampleIteratorFn: func(done chunkenc.Iterator) chunkenc.Iterator {
-			points, err := v.joined(ctx, s, q.scratch)
-			q.scratch = points
+			points, err := v.joined(ctx, s, scratchOf(done))
 			return q.open(points, err, done)
 		}}
 	}
@@ -243,40 +240,6 @@ func (v *view) joined(ctx context.Context, s *selected, scratch []Point) (points
 		}
 	}
 	return normalise(append(points, markers...)), nil
-}
-
-// iterator reads the points of one series, or reports why it has none.
-type iterator struct {
-	chunkenc.Iterator
-	floats []promql.FPoint
-	err    error
-}
-
-func (it *iterator) Err() error { return it.err }
-
-// open bounds functions such as timestamp, which open all their series at once. The engine
-// otherwise hands back the previous iterator.
-func (q *querier) open(points []Point, err error, done chunkenc.Iterator) *iterator {
-	var floats []promql.FPoint
-	if previous, ok := done.(*iterator); ok {
-		q.held -= len(previous.floats)
-		floats = previous.floats[:0]
-	}
-	if err == nil && q.held+len(points) > maxPoints {
-		err = futago.Errorf(futago.CodeInvalid, "the query reads more than %d samples at once", maxPoints)
-	}
-	if err == nil {
-		q.held, q.read = q.held+len(points), q.read+len(points)
-		err = q.reserve()
-	}
-	if err != nil {
-		return &iterator{Iterator: chunkenc.NewNopIterator(), err: err}
-	}
-	floats = slices.Grow(floats, len(points))[:len(points)]
-	for i, p := range points {
-		floats[i] = promql.FPoint{T: p.T, F: p.V}
-	}
-	return &iterator{Iterator: promql.NewStorageSeries(promql.Series{Floats: floats}).Iterator(nil), floats: floats}
 }
 
 // selected returns the samples of a series, or one field of its hourly summaries.

@@ -128,8 +128,16 @@ type Backlog struct {
 	Bytes       int64
 }
 
+// Changes has counters that rise after a commit, and never repeat for one reader.
+type Changes struct {
+	// All counts every change, and Series those of a stored series, such as its day or its deletion.
+	All, Series uint64
+}
+
 // Reader reads the local replica. Visitors must not call it.
 type Reader interface {
+	// Changes does not read the database.
+	Changes() Changes
 	// Series visits series in no particular order.
 	Series(ctx context.Context, f Filter, visit func(Series) error) error
 	// SeriesByID visits those of some series that exist, and whose Day is at least since.
