@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/internal/private"
@@ -87,6 +88,7 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	s.raft, err = raftfsm.Open(ctx, cfg)
 	s.replica = &task.Replica{Store: s.store, Machine: s.machine, Raft: s.raft, Closed: s.over, Guard: m.guard, Repository: s.repository}
 	s.replica.Metrics = m.openMetrics(s.replica)
+	s.replica.Archive = new(alert.ArchiveIndex)
 	return s, err
 }
 

@@ -285,8 +285,15 @@ var sessionResults = map[string]string{
 
 // Sessions returns a page of sessions, the newest first.
 func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.SessionPage, err error) {
-	limit, args := pageOf(q.Limit, q.Before)
+	first, before, err := s.sessionNumbers(ctx, q)
+	if err != nil {
+		return p, err
+	}
+	limit, args := pageOf(q.Limit, before)
 	where := "WHERE s.number < ?"
+	if first > 0 {
+		where, args = where+" AND s.number >= ?", append(args, first)
+	}
 	if q.Unit != "" {
 		where, args = where+" AND s.unit = ?", append(args, string(q.Unit))
 	}

@@ -97,22 +97,52 @@ const (
 	maxScanBytes = 16 << 20
 )
 
+// newest returns the entries of both classes in a descending range. It decodes only those within the limit.
+func newest(ctx context.Context, r record.Reader, within record.Range) ([]Entry, error) {
+	changes, err := r.Scan(ctx, string(classChanges), within)
+	if len(changes) == within.Limit {
+		within.After = changes[len(changes)-1].Name
+	}
+	attempts, failure := r.Scan(ctx, string(classAttempts), within)
+	docs := slices.Concat(changes, attempts)
+	slices.SortFunc(docs, func(a, b record.Doc) int { return cmp.Compare(b.Name, a.Name) })
+	list := make([]Entry, min(len(docs), within.Limit))
+	for i := 0; err == nil && i < len(list); i++ {
+		err = json.Unmarshal(docs[i].Value, &list[i])
+	}
+	return list, cmp.Or(err, failure)
+}
+
+// start returns the cursor from which a query is searched.
+func (q Query) start(ctx context.Context, r record.Reader) (uint64, error) {
+	if q.Before != 0 || q.To.IsZero() {
+		return q.Before, nil
+	}
+	return record.SkipAfter(q.To, func(below uint64) (uint64, time.Time, error) {
+		list, err := newest(ctx, r, record.Range{Before: docName(below), Descending: true, Limit: 1})
+		if len(list) == 0 {
+			return 0, time.Time{}, err
+		}
+		return list[0].ID, list[0].At, err
+	})
+}
+
 // List returns a page of the audit trail.
 func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
-	page := Page{Entries: []Entry{}, Next: q.Before}
+	before, err := q.start(ctx, r)
+	if err != nil {
+		return Page{}, err
+	}
+	page := Page{Entries: []Entry{}, Next: before}
 	for scanned := 0; scanned < maxScanBytes; {
 		within := record.Range{Descending: true, Limit: scanStep}
 		if page.Next > 0 {
 			within.Before = docName(page.Next)
 		}
-		changes, err := classChanges.Scan(ctx, r, within)
-		attempts, failure := classAttempts.Scan(ctx, r, within)
-		all := append(changes, attempts...)
-		if err = cmp.Or(err, failure); err != nil || len(all) == 0 {
+		all, err := newest(ctx, r, within)
+		if err != nil || len(all) == 0 {
 			return Page{Entries: page.Entries}, err
 		}
-		slices.SortFunc(all, func(a, b Entry) int { return cmp.Compare(b.ID, a.ID) })
-		all = all[:min(len(all), scanStep)]
 		// An entry may be committed late, so one old entry does not end the search.
 		if !slices.ContainsFunc(all, func(e Entry) bool { return !e.At.Before(q.From) }) {
 			return Page{Entries: page.Entries}, nil

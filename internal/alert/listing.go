@@ -3,9 +3,8 @@ package alert
 import (
 	"cmp"
 	"context"
-	"errors"
+	"math"
 	"slices"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
@@ -16,13 +15,13 @@ import (
 type listing struct {
 	query   Query
 	records record.Reader
+	archive *ArchiveIndex
 	policy  *policy
 	filter  Selector
 
 	candidates []candidate
-	// possible counts the candidates that are not excluded, and more says that the archive has unread ones.
-	possible int
-	more     bool
+	// unread is the ID below which the archive has not been searched, or 0.
+	unread uint64
 	// worst is the priority of each node's worst open alert, whatever the query.
 	worst map[futago.FacilityID]Priority
 }
@@ -31,68 +30,89 @@ type listing struct {
 type candidate struct {
 	id     uint64
 	cursor uint64
-	// excluded marks a resolved alert that only counts towards maxScan.
-	excluded bool
 }
 
 // findCandidates leaves them in the order of the list.
-func (l *listing) findCandidates(ctx context.Context) error {
+func (l *listing) findCandidates(ctx context.Context) (err error) {
+	if l.query.Resolved {
+		err = l.findResolved(ctx)
+	} else {
+		_, err = l.findLive(ctx)
+	}
+	l.candidates = slices.DeleteFunc(l.candidates, func(c candidate) bool { return c.id < l.unread })
+	slices.SortFunc(l.candidates, func(a, b candidate) int { return cmp.Compare(b.cursor, a.cursor) })
+	l.candidates = slices.CompactFunc(l.candidates, func(a, b candidate) bool { return a.id == b.id }) // archived between the two reads
+	return err
+}
+
+// findLive also returns the IDs of all live alerts.
+func (l *listing) findLive(ctx context.Context) (ids []uint64, _ error) {
 	var head Alert
-	visit := func(doc []byte) error {
+	err := eachDoc(ctx, l.records, string(Live), record.Range{}, func(doc []byte) error {
 		if err := decodeHead(doc, &head); err != nil {
 			return err
 		}
+		ids = append(ids, head.ID)
 		l.consider(&head, doc)
 		return nil
-	}
-	if err := eachDoc(ctx, l.records, string(Live), record.Range{}, visit); err != nil {
+	})
+	return ids, err
+}
+
+// findResolved searches from the newest alert until the page can be filled, or the period is long past.
+func (l *listing) findResolved(ctx context.Context) error {
+	if err := l.archive.refresh(ctx, l.records, func() ([]uint64, error) { return l.findLive(ctx) }); err != nil {
 		return err
 	}
-	if l.query.Resolved {
-		if err := l.findArchived(ctx); err != nil {
+	q := &l.query
+	enough := len(l.candidates) + cmp.Or(q.Limit, defaultLimit)
+	longPast := q.From.Add(-lookBack).Unix()
+	old := 0 // consecutive alerts, because a wrong clock may have dated some
+	maySelect := l.archivedFilter()
+	last := cmp.Or(q.Cursor, math.MaxUint64)
+	for scanned := 0; scanned < maxScan; {
+		entries, read, err := l.archive.before(ctx, l.records, last)
+		if err != nil || len(entries) == 0 {
 			return err
 		}
+		if read {
+			scanned += len(entries)
+		}
+		for _, e := range entries {
+			last = e.id
+			old++
+			if e.since > longPast {
+				old = 0
+			}
+			if maySelect(e) {
+				l.candidates = append(l.candidates, candidate{id: e.id, cursor: e.id})
+			}
+			if len(l.candidates) > enough {
+				l.unread = last
+			}
+			if l.unread != 0 || old == scanStep {
+				return nil
+			}
+		}
 	}
-	slices.SortFunc(l.candidates, func(a, b candidate) int { return cmp.Compare(b.cursor, a.cursor) })
-	l.candidates = slices.CompactFunc(l.candidates, func(a, b candidate) bool { return a.id == b.id }) // archived between the two reads
+	l.unread = last
 	return nil
 }
 
-var errEnough = errors.New("the page needs no older alert")
-
-// findArchived reads from the newest alert until the page can be filled, or the period is long past.
-func (l *listing) findArchived(ctx context.Context) error {
+// archivedFilter returns maySelect for the entries of the index.
+func (l *listing) archivedFilter() func(archived) bool {
 	q := &l.query
-	within := record.Range{Descending: true, Limit: maxScan + 1}
-	if q.Cursor > 0 {
-		within.Before = DocName(q.Cursor)
-	}
+	from, activeFrom, to := q.From.Unix(), q.ActiveFrom.Unix(), q.To.Unix()
 	var head Alert
-	enough := l.possible + cmp.Or(q.Limit, defaultLimit)
-	recent := func(t time.Time) bool { return q.From.Sub(t) < lookBack }
-	old := 0 // consecutive alerts, because a wrong clock may have dated some
-	err := eachDoc(ctx, l.records, string(Archive), within, func(doc []byte) error {
-		if err := decodeHead(doc, &head); err != nil {
-			return err
+	return func(e archived) bool {
+		inactive := !q.ActiveFrom.IsZero() && e.lastLine < activeFrom
+		if inactive || e.changed < from || (!q.To.IsZero() && e.since > to) {
+			return false
 		}
-		l.consider(&head, doc)
-		old++
-		if hasTime(doc, "since", recent) {
-			old = 0
-		}
-		l.more = l.possible > enough && q.Priority == "" // a head does not show the priority
-		if l.more || old == scanStep {
-			return errEnough
-		}
-		return nil
-	})
-	if l.more {
-		l.candidates = slices.DeleteFunc(l.candidates, func(c candidate) bool { return c.id < head.ID })
+		t := e.traits.Value()
+		head.Name, head.Node, head.Priority = t.name, t.node, t.problem
+		return !q.hides(t.priority) && l.policy.selects(&l.filter, &head)
 	}
-	if errors.Is(err, errEnough) {
-		return nil
-	}
-	return err
 }
 
 func (l *listing) consider(head *Alert, doc []byte) {
@@ -104,12 +124,8 @@ func (l *listing) consider(head *Alert, doc []byte) {
 	if onEarlierPage || head.Open() == l.query.Resolved {
 		return
 	}
-	possible := l.maySelect(head, doc)
-	if possible {
-		l.possible++
-	}
-	if possible || l.query.Resolved {
-		l.candidates = append(l.candidates, candidate{id: head.ID, cursor: head.cursor(), excluded: !possible})
+	if l.maySelect(head, doc) {
+		l.candidates = append(l.candidates, candidate{id: head.ID, cursor: head.cursor()})
 	}
 }
 
@@ -143,24 +159,16 @@ func (l *listing) selects(a *Alert) bool {
 // readPage decodes candidates until the page is full. They may have changed since they were found.
 func (l *listing) readPage(ctx context.Context) (Page, error) {
 	limit := cmp.Or(l.query.Limit, defaultLimit)
-	page := Page{Alerts: make([]Alert, 0, max(0, min(limit, len(l.candidates))))}
+	page := Page{Next: l.unread, Alerts: make([]Alert, 0, max(0, min(limit, len(l.candidates))))}
 	sent := deliveries{l.records, map[uint64]*Delivery{}}
 	for i, c := range l.candidates {
-		lastRead := l.more && i == len(l.candidates)-1
-		full := len(page.Alerts) == limit || lastRead || l.query.Resolved && i == maxScan
-		if c.excluded && !full {
-			continue
+		if len(page.Alerts) == limit {
+			page.Next = l.candidates[i-1].cursor
+			break
 		}
 		a, found, err := firstOf(ctx, l.records, c.id, Live, Archive)
 		if err != nil {
 			return page, err
-		}
-		if full {
-			tooOld := l.query.Resolved && found && l.query.From.Sub(a.Since) >= lookBack
-			if !tooOld {
-				page.Next = l.candidates[i-1].cursor
-			}
-			break
 		}
 		if !found || !l.selects(&a) {
 			continue

@@ -148,3 +148,45 @@ func TestResolvedPageReadsNoOlderAlerts(t *testing.T) {
 		}
 	}
 }
+
+// Alerts are archived out of order, and expire, between the lists of one index.
+func TestArchiveIndexFollowsTheStore(t *testing.T) {
+	r := rand.New(rand.NewPCG(3, 0))
+	var log recordtest.Memory
+	var index alert.ArchiveIndex
+	var live, archive []uint64
+	for step := range uint64(40) {
+		b := record.Batch{Step: step}
+		for n := range uint64(30) {
+			id := 30*step + n + 1
+			live = append(live, id)
+			_ = alert.Live.Put(&b, alert.DocName(id), alert.Alert{ID: id, Priority: alert.Warning})
+		}
+		live = slices.DeleteFunc(live, func(id uint64) bool {
+			if r.IntN(6) > 0 {
+				return false
+			}
+			archive = append(archive, id)
+			alert.Live.Delete(&b, alert.DocName(id))
+			return alert.Archive.Put(&b, alert.DocName(id), alert.Alert{ID: id, Priority: alert.OK}) == nil
+		})
+		slices.SortFunc(archive, func(a, b uint64) int { return cmp.Compare(b, a) })
+		alert.Archive.Delete(&b, alert.DocName(archive[len(archive)-1]))
+		archive = archive[:len(archive)-1]
+		if err := log.Write(t.Context(), b); err != nil {
+			t.Fatal(err)
+		}
+		if step < 15 { // so that the index begins with a part of the archive
+			continue
+		}
+		q := alert.Query{Resolved: true, Limit: oneOf(r, 1, 1, 100, 1000)}
+		var got []uint64
+		for _, a := range must(index.List(t.Context(), &log, repository.New(nil, nil), q, nil)).Alerts {
+			got = append(got, a.ID)
+		}
+		want := archive[:min(q.Limit, len(archive))]
+		if !slices.Equal(got, want) {
+			t.Fatalf("step %d: got %v, want %v", step, got, want)
+		}
+	}
+}

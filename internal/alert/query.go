@@ -78,19 +78,24 @@ type ScopeStatus struct {
 	Nodes    map[Priority]int  `json:"nodes"`
 }
 
-// maxScan bounds the resolved alerts that one page reads.
-const maxScan = 5000
+// maxScan bounds the resolved alerts that one page adds to the index.
+const maxScan = 50_000
 
 const defaultLimit = 100
 
 // List returns a page of alerts. A node counts as ok only if the evidence, which may be nil, says so.
 func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
+	return new(ArchiveIndex).List(ctx, r, nodes, q, evidence)
+}
+
+// List is [List] for repeated calls on one replica.
+func (x *ArchiveIndex) List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
 	filter, err := q.selector(nodes)
 	if err != nil {
 		return Page{}, err
 	}
 	config := Config{Nodes: nodes}
-	l := listing{query: q, records: r, policy: config.at(time.Time{}), filter: filter, worst: map[futago.FacilityID]Priority{}}
+	l := listing{query: q, records: r, archive: x, policy: config.at(time.Time{}), filter: filter, worst: map[futago.FacilityID]Priority{}}
 	if err := l.findCandidates(ctx); err != nil {
 		return Page{}, err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -81,31 +82,42 @@ func EachOpen(ctx context.Context, r record.Reader, source Source, names []strin
 	})
 }
 
-// decodeHead decodes only the ID, subject and priority of a stored alert, which every release
-// writes before the message. No text can imitate that field, because JSON escapes its quotes.
+// decodeHead decodes only the ID, subject and priority of a stored alert.
 func decodeHead(doc []byte, head *Alert) error {
 	*head = Alert{}
-	fields, _, found := bytes.Cut(doc, []byte(`,"message":`))
-	if found {
-		doc = slices.Concat(fields, []byte("}"))
-	}
-	return json.Unmarshal(doc, head)
+	return json.Unmarshal(headOf(doc), head)
 }
 
-// hasTime reports whether a document has a field of this name, at any depth, whose time passes
-// a test. It rules out a document without decoding it.
+// headOf returns those fields, which every release writes before the message. No text can imitate
+// that field, because JSON escapes its quotes.
+func headOf(doc []byte) []byte {
+	fields, _, found := bytes.Cut(doc, []byte(`,"message":`))
+	if !found {
+		return doc
+	}
+	return slices.Concat(fields, []byte("}"))
+}
+
+// hasTime reports whether one of [timesOf] passes a test. It rules out a document without decoding it.
 func hasTime(doc []byte, field string, test func(time.Time) bool) bool {
-	start := []byte(`"` + field + `":"`)
-	for {
-		_, rest, found := bytes.Cut(doc, start)
-		if !found {
-			return false
-		}
-		value, _, _ := bytes.Cut(rest, []byte(`"`))
-		var t time.Time
-		if t.UnmarshalText(value) == nil && test(t) {
+	for t := range timesOf(doc, field) {
+		if test(t) {
 			return true
 		}
-		doc = rest
+	}
+	return false
+}
+
+// timesOf yields the times in a document's fields of this name, at any depth.
+func timesOf(doc []byte, field string) iter.Seq[time.Time] {
+	start := []byte(`"` + field + `":"`)
+	return func(yield func(time.Time) bool) {
+		for _, rest, found := bytes.Cut(doc, start); found; _, rest, found = bytes.Cut(rest, start) {
+			value, _, _ := bytes.Cut(rest, []byte(`"`))
+			var t time.Time
+			if t.UnmarshalText(value) == nil && !yield(t) {
+				return
+			}
+		}
 	}
 }

@@ -21,7 +21,7 @@ func (b *builder) readAlerts(ctx context.Context) error {
 		}
 		b.Entries = slices.DeleteFunc(b.Entries, func(e Entry) bool { return !b.wants(e.Kind) })
 	}
-	open := alert.Query{On: string(b.on), From: b.From, To: b.To, History: true, Limit: futago.MaxPage}
+	open := alert.Query{On: string(b.on), From: b.From, To: b.To, History: true, Limit: b.firstPage()}
 	if b.unregistered { // add selects them instead
 		open.On = ""
 	}
@@ -38,7 +38,7 @@ func (b *builder) readAlerts(ctx context.Context) error {
 					b.addAlert(a)
 				}
 			}
-			q.Cursor = page.Next
+			q.Cursor, q.Limit = page.Next, futago.MaxPage
 			return page.Next != 0, err
 		}, Alert, Note)
 		if err != nil {

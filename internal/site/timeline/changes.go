@@ -26,7 +26,7 @@ func (b *builder) readChanges(ctx context.Context) error {
 	if b.Audit == nil || b.Shown == nil {
 		return nil
 	}
-	q := access.Query{From: b.From, To: b.To, Limit: futago.MaxPage}
+	q := access.Query{From: b.From, To: b.To, Limit: b.firstPage()}
 	return b.pages(func() (bool, error) {
 		q.From = b.floor
 		page, err := b.Audit(ctx, q)
@@ -38,7 +38,7 @@ func (b *builder) readChanges(ctx context.Context) error {
 				}
 			}
 		}
-		q.Before = page.Next
+		q.Before, q.Limit = page.Next, futago.MaxPage
 		return page.Next != 0, err
 	}, Change, Silence)
 }

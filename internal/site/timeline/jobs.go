@@ -25,8 +25,9 @@ func (b *builder) readJobs(ctx context.Context) error {
 }
 
 func (b *builder) readSessions(ctx context.Context) error {
-	q := futago.SessionQuery{From: b.From, To: b.To, Limit: futago.MaxPage}
+	q := futago.SessionQuery{From: b.From, To: b.To, Limit: b.firstPage()}
 	return b.pages(func() (bool, error) {
+		q.From = b.floor
 		page, err := b.Sessions(ctx, q)
 		for i := range page.Sessions {
 			s := &page.Sessions[i]
@@ -41,7 +42,7 @@ func (b *builder) readSessions(ctx context.Context) error {
 			}
 			b.add(e)
 		}
-		q.Before = page.Next
+		q.Before, q.Limit = page.Next, futago.MaxPage
 		return page.Next != 0, err
 	}, Job)
 }
@@ -60,7 +61,7 @@ func SessionResult(whole *futago.SessionJob) string {
 }
 
 func (b *builder) readRuns(ctx context.Context) (err error) {
-	q := futago.RunQuery{Limit: futago.MaxPage}
+	q := futago.RunQuery{Limit: b.firstPage()}
 	if b.single {
 		q.Facility = b.on
 	}
@@ -72,7 +73,7 @@ func (b *builder) readRuns(ctx context.Context) (err error) {
 		page, err := b.Runs(ctx, q)
 		for i := range page.Runs {
 			r := &page.Runs[i]
-			if r.Batch.OrderedAt.Before(b.From) {
+			if r.Batch.OrderedAt.Before(b.floor) {
 				return false, err
 			}
 			ofSession := r.Batch.Order.Session != "" && b.Sessions != nil
@@ -80,7 +81,7 @@ func (b *builder) readRuns(ctx context.Context) (err error) {
 				b.add(runEntry(r))
 			}
 		}
-		q.Before = page.Next
+		q.Before, q.Limit = page.Next, futago.MaxPage
 		return page.Next != 0, err
 	}, Job)
 }

@@ -95,7 +95,7 @@ type Source struct {
 // Limits.
 const (
 	defaultLimit = 200
-	maxPages     = 10  // read from one record
+	maxPages     = 11  // read from one record
 	maxLogLines  = 100 // on one page
 	maxDiffLines = 200
 )
@@ -218,6 +218,9 @@ func (b *builder) missed(kinds ...Kind) {
 		}
 	}
 }
+
+// firstPage is how much is read of a record at first. That raises the floor, which bounds all further pages.
+func (b *builder) firstPage() int { return min(b.limit+1, futago.MaxPage) }
 
 // pages calls read until that reports the end, and otherwise marks the kinds as incomplete.
 func (b *builder) pages(read func() (more bool, _ error), kinds ...Kind) error {

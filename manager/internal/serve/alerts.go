@@ -29,7 +29,7 @@ func (s Alerts) Alerts(ctx context.Context, q alert.Query) (alert.Page, error) {
 	if err != nil {
 		return alert.Page{}, err
 	}
-	return alert.List(ctx, replica.Records(), nodes, q, evidenceFor(ctx, s.Host, q))
+	return replica.Archive.List(ctx, replica.Records(), nodes, q, evidenceFor(ctx, s.Host, q))
 }
 
 func (s Alerts) Alert(ctx context.Context, id uint64) (alert.Alert, error) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/private"
@@ -46,6 +47,7 @@ type Replica struct {
 	Machine *machine.Machine
 	Raft    Raft
 	Metrics *timeseries.DB
+	Archive *alert.ArchiveIndex
 	// Closed is closed when the manager stops using the replica.
 	Closed <-chan struct{}
 	// Guard is the manager's safe mode, for views. It may be nil.

@@ -1,0 +1,156 @@
+package alert
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"math"
+	"slices"
+	"sort"
+	"sync"
+	"unique"
+
+	"github.com/futago/futago/internal/replica/record"
+)
+
+// maxIndexed bounds an [ArchiveIndex]. Older alerts are read again for each list.
+const maxIndexed = 500_000
+
+// ArchiveIndex has what lists select resolved alerts by, so that they decode only their page. Each
+// manager derives it on demand, from the newest alert as far back as lists have gone. It relies on
+// archived alerts never changing, and may still have deleted ones. The zero value is ready for use.
+type ArchiveIndex struct {
+	mu sync.Mutex
+	// entries are by falling ID. Readers keep them without the lock, so they are only appended to or replaced.
+	entries []archived
+	// live are the alerts that were not archived at the last refresh.
+	live []uint64
+}
+
+// archived is one resolved alert. Its times are whole seconds, rounded down.
+type archived struct {
+	id                       uint64
+	since, changed, lastLine int64
+	traits                   unique.Handle[traits]
+}
+
+type traits struct {
+	name, node        string
+	priority, problem Priority
+}
+
+func decodeArchived(doc []byte) (archived, error) {
+	var head struct {
+		ID       uint64   `json:"id"`
+		Name     string   `json:"name"`
+		Node     string   `json:"node"`
+		Priority Priority `json:"priority"`
+	}
+	if err := json.Unmarshal(headOf(doc), &head); err != nil {
+		return archived{}, err
+	}
+	e := archived{id: head.ID, since: math.MaxInt64, changed: math.MinInt64, lastLine: math.MinInt64}
+	// A label may imitate one of these fields, which only widens the period.
+	for t := range timesOf(doc, "since") {
+		e.since = min(e.since, t.Unix())
+	}
+	for t := range timesOf(doc, "changed_at") {
+		e.changed = max(e.changed, t.Unix())
+	}
+	for t := range timesOf(doc, "at") {
+		e.lastLine = max(e.lastLine, t.Unix())
+	}
+	_, rest, _ := bytes.Cut(doc, []byte(`"problem":{"priority":"`))
+	problem, _, _ := bytes.Cut(rest, []byte(`"`))
+	e.traits = unique.Make(traits{head.Name, head.Node, head.Priority, cmp.Or(Priority(problem), head.Priority)})
+	return e, nil
+}
+
+func readArchived(ctx context.Context, r record.Reader, within record.Range) (list []archived, _ error) {
+	err := eachDoc(ctx, r, string(Archive), within, func(doc []byte) error {
+		e, err := decodeArchived(doc)
+		list = append(list, e)
+		return err
+	})
+	return list, err
+}
+
+// below returns the entries with a lower ID.
+func below(entries []archived, id uint64) []archived {
+	return entries[sort.Search(len(entries), func(i int) bool { return entries[i].id < id }):]
+}
+
+// refresh adds what has been archived, and drops what has expired. readLive returns the rising IDs of the live alerts.
+func (x *ArchiveIndex) refresh(ctx context.Context, r record.Reader, readLive func() ([]uint64, error)) error {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	// In this order, an alert that is older than the newest is found either live or archived.
+	newest, errNewest := readArchived(ctx, r, record.Range{Descending: true, Limit: 1})
+	live, errLive := readLive()
+	if err := cmp.Or(errNewest, errLive); err != nil {
+		return err
+	}
+	continues := len(x.entries) > 0 && len(newest) > 0 && newest[0].id-x.entries[0].id < maxScan
+	if !continues {
+		x.entries, x.live = newest, live
+		return nil
+	}
+	added, errAdded := readArchived(ctx, r, record.Range{After: DocName(x.entries[0].id), Before: DocName(newest[0].id + 1)})
+	ended, errEnded := x.endedSince(ctx, r, live)
+	oldest, errOldest := r.Scan(ctx, string(Archive), record.Range{Limit: 1})
+	if err := cmp.Or(errAdded, errEnded, errOldest); err != nil || len(oldest) == 0 {
+		return err
+	}
+	if len(added)+len(ended) > 0 {
+		slices.Reverse(added)
+		x.entries = merged(x.entries, slices.Concat(added, ended))
+	}
+	kept := sort.Search(min(len(x.entries), maxIndexed), func(i int) bool { return DocName(x.entries[i].id) < oldest[0].Name })
+	x.entries, x.live = slices.Clip(x.entries[:kept]), live
+	return nil
+}
+
+// endedSince returns the alerts among the entries' IDs that are no longer live, by falling ID.
+func (x *ArchiveIndex) endedSince(ctx context.Context, r record.Reader, live []uint64) (ended []archived, _ error) {
+	for _, id := range slices.Backward(x.live) {
+		_, stillLive := slices.BinarySearch(live, id)
+		covered := id < x.entries[0].id && id > x.entries[len(x.entries)-1].id
+		if stillLive || !covered {
+			continue
+		}
+		found, err := readArchived(ctx, r, record.Range{After: DocName(id - 1), Before: DocName(id + 1)})
+		if err != nil {
+			return nil, err
+		}
+		ended = append(ended, found...)
+	}
+	return ended, nil
+}
+
+// merged joins two lists by falling ID.
+func merged(entries, more []archived) []archived {
+	all := make([]archived, 0, len(entries)+len(more))
+	for _, e := range more {
+		newer := len(entries) - len(below(entries, e.id+1))
+		all = append(append(all, entries[:newer]...), e)
+		entries = below(entries, e.id)
+	}
+	return append(all, entries...)
+}
+
+// before returns the next entries below an ID, or none at the archive's end. read says that they came from the store.
+func (x *ArchiveIndex) before(ctx context.Context, r record.Reader, id uint64) (_ []archived, read bool, _ error) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	known := below(x.entries, id)
+	if len(known) > 0 || len(x.entries) == 0 {
+		return known, false, nil
+	}
+	older, err := readArchived(ctx, r, record.Range{Before: DocName(id), Descending: true, Limit: scanStep})
+	adjoins := x.entries[len(x.entries)-1].id == id
+	if err == nil && adjoins && len(x.entries) < maxIndexed {
+		x.entries = append(x.entries, older...)
+	}
+	return older, true, err
+}
