@@ -4,14 +4,13 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
+	"math"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/repository"
 )
@@ -70,12 +69,15 @@ type builder struct {
 	Query
 	source timeseries.Source
 	past   *past
-	parts  []span
-	sums   map[rowKey]*sum
-	keys   []rowKey      // of sums, by node, which leaves little to sort
-	paced  []pacedStates // reused for each node
-	total  sum
-	out    Availability
+	// whole reads the samples of the period, start those at its beginning, and recent those after the stored days.
+	whole, start, recent sampleReader
+
+	parts []span
+	sums  map[rowKey]*sum
+	keys  []rowKey      // of sums
+	paced []pacedStates // reused for each node
+	total sum
+	out   Availability
 }
 
 // Available computes the availability of the nodes that a source can see.
@@ -126,7 +128,7 @@ func (b *builder) read(ctx context.Context) (err error) {
 		return err
 	}
 	within := b.source.Within(b.On)
-	filter := samples.Filter{Name: monitoring.UpType + "_" + monitoring.UpMetric, Monitor: b.Monitor, Own: true}
+	filter := upSeries(b.Monitor)
 	if _, single := within.Nodes.Node(b.On); single {
 		filter.Node = b.On
 	}
@@ -134,7 +136,7 @@ func (b *builder) read(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	nodes, reach := b.configured(within), time.Duration(0)
+	nodes := b.configured(within)
 	for _, s := range series {
 		if s.Day < period.from/timeseries.Day-2 && !nodes[s.Node].has(s.Monitor) {
 			if _, known := b.past.removal(b.source.Nodes, s.Node, s.Monitor); !known {
@@ -146,17 +148,37 @@ func (b *builder) read(ctx context.Context) (err error) {
 		} else {
 			nodes[s.Node] = append(all, check{monitor: s.Monitor, series: s.ID})
 		}
-		reach = max(reach, b.past.paces[s.Monitor].on(s.Node).reach())
 	}
 	if len(nodes) == 0 {
 		return b.checkNames()
 	}
-	hourly, err := within.Hourly(ctx, series, period.from-reach.Milliseconds(), period.to+monitoring.MaxTimeout.Milliseconds())
-	if err != nil {
+	settled, err := readSettlement(ctx, b.source.DB.Records)
+	b.whole = sampleReader{source: within, past: b.past, series: series, period: period}
+	b.start, b.recent = b.whole, b.whole
+	b.start.period.to = period.from
+	b.recent.period.from = min(max(settled.Through, period.from), period.to)
+	var byShard [shards][]futago.FacilityID
+	for node := range nodes {
+		byShard[shardOf(node)] = append(byShard[shardOf(node)], node)
+	}
+	for shard := 0; err == nil && shard < shards; shard++ {
+		err = b.addShard(ctx, shard, byShard[shard], nodes)
+	}
+	return err
+}
+
+func (b *builder) addShard(ctx context.Context, shard int, members []futago.FacilityID, nodes map[futago.FacilityID]checks) error {
+	stored := map[uint32]*outcome{}
+	for _, node := range members {
+		for _, c := range nodes[node] {
+			stored[c.series] = new(outcome)
+		}
+	}
+	if err := readDays(ctx, b.source.DB.Records, shard, stored, span{b.whole.period.from, b.recent.period.from}); err != nil {
 		return err
 	}
-	for _, node := range slices.Sorted(maps.Keys(nodes)) {
-		if err := cmp.Or(ctx.Err(), b.addNode(ctx, hourly, node, nodes[node])); err != nil {
+	for _, node := range members {
+		if err := cmp.Or(ctx.Err(), b.addNode(ctx, stored, node, nodes[node])); err != nil {
 			return err
 		}
 		if len(b.sums) > maxRows {
@@ -213,42 +235,74 @@ func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]che
 	return nodes
 }
 
+// complete extends a check's stored outcome to the end of the period. It returns the time from the
+// check's first result to the end of its last.
+func (b *builder) complete(ctx context.Context, o *outcome, node futago.FacilityID, c check) (active span, _ error) {
+	rest := &b.recent
+	if o.omitted {
+		*o, rest = outcome{}, &b.whole
+	}
+	if rest.period.from < rest.period.to {
+		later, _, err := rest.read(ctx, node, c)
+		if err != nil {
+			return active, err
+		}
+		o.extend(&later)
+	}
+	active.from = math.MaxInt64
+	for _, list := range [...]spans{o.up, o.down} {
+		if len(list) > 0 {
+			active = span{min(active.from, list[0].from), max(active.to, list[len(list)-1].to)}
+		}
+	}
+	if active.from == b.start.period.from {
+		return active, nil
+	}
+	earlier, err := b.start.hasEarlier(ctx, node, c)
+	if earlier { // the period begins with a gap
+		active.from = b.start.period.from
+	}
+	return active, err
+}
+
 // readCheck returns no monitored time for a check that did not exist in the period.
-func (b *builder) readCheck(ctx context.Context, from history, node futago.FacilityID, c check) (s pacedStates, _ error) {
+func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.FacilityID, c check) (s pacedStates, _ error) {
 	if c.series == 0 {
 		return s, nil
 	}
-	e := evidence{period: b.parts[0], paces: b.past.paces[c.monitor].on(node)}
-	if err := e.read(ctx, from, c.series); err != nil {
+	active, err := b.complete(ctx, o, node, c)
+	if err != nil {
 		return s, err
 	}
 	if b.Confirmed {
-		e.excuse(b.past.confirm[c.monitor])
+		confirmed := o.down.without(o.brief)
+		o.up, o.down = union(o.up, o.down.without(confirmed)), confirmed
 	}
-	end := e.period.to
+	period := b.parts[0]
+	end := period.to
 	if c.configured {
-		e.active.to = end
+		active.to = end
 	} else if removed, known := b.past.removal(b.source.Nodes, node, c.monitor); known {
 		end = removed
-	} else if len(e.up)+len(e.down) == 0 {
+	} else if len(o.up)+len(o.down) == 0 {
 		return s, nil
 	}
-	s.monitored = s.monitored.add(span{e.active.from, end}.within(e.period))
-	s.monitored = s.monitored.without(b.past.closed[c.monitor].without(e.up).without(e.down))
-	outside := spans{e.period}.without(s.monitored)
-	s.maintenance = b.past.maintenance(b.source.Nodes, node, c.monitor).without(outside)
-	failed := e.down.without(outside)
-	s.up, s.down = e.up.without(outside).without(s.maintenance), failed.without(s.maintenance)
-	s.outages = slices.DeleteFunc(slices.Clone(failed), func(o span) bool { return s.down.length(o) == 0 })
-	s.every, _ = e.paces.at(e.period.to - 1)
-	s.monitor, s.active, b.out.Estimated = c.monitor, e.active, b.out.Estimated || e.estimated
+	s.monitored = s.monitored.add(span{active.from, end}.within(period))
+	s.monitored = s.monitored.without(o.closed.without(o.up).without(o.down))
+	outside := spans{period}.without(s.monitored)
+	s.maintenance = o.maintenance.without(outside)
+	failed := o.down.without(outside)
+	s.up, s.down = o.up.without(outside).without(s.maintenance), failed.without(s.maintenance)
+	s.outages = slices.DeleteFunc(slices.Clone(failed), func(outage span) bool { return s.down.length(outage) == 0 })
+	s.every, _ = b.past.paces[c.monitor].on(node).at(period.to - 1)
+	s.monitor, s.active, b.out.Estimated = c.monitor, active, b.out.Estimated || o.estimated
 	return s, nil
 }
 
-func (b *builder) addNode(ctx context.Context, from history, node futago.FacilityID, all checks) error {
+func (b *builder) addNode(ctx context.Context, stored map[uint32]*outcome, node futago.FacilityID, all checks) error {
 	paced := b.paced[:0]
 	for _, c := range all {
-		switch s, err := b.readCheck(ctx, from, node, c); {
+		switch s, err := b.readCheck(ctx, stored[c.series], node, c); {
 		case err != nil:
 			return err
 		case len(s.monitored) > 0:
@@ -310,8 +364,11 @@ func (b *builder) addOutages(node futago.FacilityID, whole states, checks []pace
 	list, zone := b.out.Outages, b.out.From.Location()
 	for _, s := range whole.outages {
 		o, i := Outage{Node: node, Period: Period{time.UnixMilli(s.from).In(zone), time.UnixMilli(s.to).In(zone)}, Down: float64(whole.down.length(s)) / 1e3}, len(list)
-		for i > 0 && list[i-1].Down < o.Down {
+		for i > 0 && cmp.Or(cmp.Compare(list[i-1].Down, o.Down), cmp.Compare(node, list[i-1].Node)) < 0 {
 			i--
+		}
+		if i == maxOutages {
+			continue
 		}
 		for _, c := range checks {
 			if c.down.length(s) > 0 {

@@ -15,7 +15,6 @@ const hour = timeseries.Hour
 type history interface {
 	Hours(ctx context.Context, series uint32) ([]timeseries.Summary, error)
 	Points(ctx context.Context, series uint32, hours []int64) ([]timeseries.Point, error)
-	Earlier(ctx context.Context, series uint32) (bool, error)
 }
 
 // evidence turns the results of one monitor on one node into the times when it was up or down.
@@ -109,14 +108,7 @@ func (e *evidence) read(ctx context.Context, from history, series uint32) error 
 		}
 	}
 	e.add(result{span: span{from: math.MaxInt64}})
-	if e.active.from <= e.period.from {
-		return nil
-	}
-	earlier, err := from.Earlier(ctx, series)
-	if earlier { // the period begins with a gap
-		e.active.from = e.period.from
-	}
-	return err
+	return nil
 }
 
 func (e *evidence) addPoints(points []timeseries.Point) {
@@ -150,17 +142,14 @@ func (e *evidence) addSummary(h timeseries.Summary) {
 	e.estimated = e.estimated || !e.complete(h) && h.T+hour > e.period.from && h.T < e.period.to
 }
 
-// excuse counts each failure of fewer than confirm results as up.
-func (e *evidence) excuse(confirm int) {
-	var brief spans
+// brief returns the failures of fewer than confirm results.
+func (e *evidence) brief(confirm int) (list spans) {
 	for _, run := range e.runs {
 		if run.results < int64(confirm) {
-			brief = brief.add(run.within(e.period))
+			list = list.add(run.within(e.period))
 		}
 	}
-	confirmed := e.down.without(brief)
-	e.up = union(e.up, e.down.without(confirmed))
-	e.down = confirmed
+	return list
 }
 
 // failedRun is consecutive results that were down. Missing data does not end it.

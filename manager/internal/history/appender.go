@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"hash/maphash"
@@ -13,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/samples"
 )
@@ -134,6 +136,8 @@ type draft struct {
 	bytes    int // of its series
 	batch    []timeseries.Sample
 	outcomes map[string]int
+	// oldestResult is the time of the oldest sample that says whether a check was up, or 0.
+	oldestResult int64
 }
 
 func (a *appender) begin(ctx context.Context, now time.Time) (*draft, error) {
@@ -232,6 +236,9 @@ func (d *draft) add(ctx context.Context, key seriesKey, p timeseries.Point) (id 
 		id, err = d.resolve(ctx, key)
 		if id != 0 {
 			d.batch = append(d.batch, timeseries.Sample{Series: id, Point: p})
+			if key.Type == monitoring.UpType {
+				d.oldestResult = min(cmp.Or(d.oldestResult, p.T), p.T)
+			}
 			return id, stored, nil
 		}
 		outcome = overLimit
@@ -252,6 +259,12 @@ func (d *draft) commit(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+	}
+	if d.oldestResult != 0 {
+		if err := report.NoteResults(ctx, d.log.Records, &with, time.UnixMilli(d.oldestResult), d.now); err != nil {
+			return err
+		}
+		d.oldestResult = 0
 	}
 	if len(d.batch) > 0 {
 		d.doc.Batch++

@@ -156,6 +156,7 @@ func (t *Term) tasks() []func(context.Context) {
 		task.Jobs{Env: env, Kinds: []func(*futago.RunOrder) task.Job{t.Monitors.Job, t.Balancer.Job}}.Run,
 		t.Samples.Run,
 		env.Unless(safemode.Compaction, history.Compactor{Env: env, Recorder: t.Samples, Forwarded: destination.Forwarded, Free: h.Free}.Run),
+		env.Unless(safemode.Compaction, history.Settler{Env: env}.Run),
 		forwarding.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Dial: h.Dial}.Run,
 		t.Remote.Run,
 		t.Guests.Run,

@@ -1,0 +1,71 @@
+package report
+
+import (
+	"context"
+	"math/bits"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/samples"
+)
+
+// upSeries selects the results of one monitor, or of all for "".
+func upSeries(monitor string) samples.Filter {
+	return samples.Filter{Name: monitoring.UpType + "_" + monitoring.UpMetric, Monitor: monitor, Own: true}
+}
+
+// sampleReader works out the outcomes of a period from the samples of some series.
+type sampleReader struct {
+	source timeseries.Source
+	past   *past
+	series []samples.Series
+	period span
+	// hourly has a reader for each number of hours before the period that a monitor needs.
+	hourly map[int64]timeseries.Hourly
+}
+
+// historyOf reaches far enough to find a check's last result before the period, and to confirm a failure at either end.
+func (r *sampleReader) historyOf(ctx context.Context, node futago.FacilityID, monitor string) (timeseries.Hourly, error) {
+	reach := r.past.paces[monitor].on(node).reach().Milliseconds() * int64(max(r.past.confirm[monitor], 1))
+	hours := int64(1) << bits.Len64(uint64(reach/hour)) // a power of two, so that there are few readers
+	h, found := r.hourly[hours]
+	if found {
+		return h, nil
+	}
+	h, err := r.source.Hourly(ctx, r.series, r.period.from-hours*hour, r.period.to+hours*hour-1)
+	if r.hourly == nil {
+		r.hourly = map[int64]timeseries.Hourly{}
+	}
+	r.hourly[hours] = h
+	return h, err
+}
+
+// read also returns the time from the first result that it has read to the end of the last.
+func (r *sampleReader) read(ctx context.Context, node futago.FacilityID, c check) (outcome, span, error) {
+	from, err := r.historyOf(ctx, node, c.monitor)
+	if err != nil {
+		return outcome{}, span{}, err
+	}
+	e := evidence{period: r.period, paces: r.past.paces[c.monitor].on(node)}
+	err = e.read(ctx, from, c.series)
+	outside := spans{r.past.period}.without(spans{r.period})
+	return outcome{
+		up: e.up, down: e.down, brief: e.brief(r.past.confirm[c.monitor]), estimated: e.estimated,
+		closed:      r.past.closed[c.monitor].without(outside),
+		maintenance: r.past.maintenance(r.source.Nodes, node, c.monitor).without(outside),
+	}, e.active, err
+}
+
+// hasEarlier reports whether a check has a result from before the period.
+func (r *sampleReader) hasEarlier(ctx context.Context, node futago.FacilityID, c check) (bool, error) {
+	_, active, err := r.read(ctx, node, c)
+	if err != nil || active.from <= r.period.from {
+		return true, err
+	}
+	from, err := r.historyOf(ctx, node, c.monitor)
+	if err != nil {
+		return false, err
+	}
+	return from.Earlier(ctx, c.series)
+}
