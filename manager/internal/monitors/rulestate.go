@@ -99,7 +99,12 @@ func (e *Engine) pruneWaits(ctx context.Context, r record.Reader, c *config) err
 }
 
 // sampling is when a scrape began on this leader, last delivered samples, and did so after a gap.
-type sampling struct{ began, last, resumed time.Time }
+type sampling struct {
+	began, last, resumed time.Time
+	// queued says that its first samples are on their way to the log, and stored is when they arrived.
+	queued bool
+	stored time.Time
+}
 
 // silentScrape is a scrape whose series may have ended only because it has not run, as behind a lost relay.
 type silentScrape struct {
@@ -130,8 +135,8 @@ func (in *instance) samplesOverdue(now time.Time) bool {
 	return now.Sub(last) > 2*in.policy.Interval()+in.policy.TimeLimit()
 }
 
-// silentScrapes lists those of the configuration. The caller holds mu.
-func (e *Engine) silentScrapes(c *config) (list []silentScrape) {
+// silentScrapes lists those of the configuration, for a query that began at a time. The caller holds mu.
+func (e *Engine) silentScrapes(c *config, queried time.Time) (list []silentScrape) {
 	now := time.Now()
 	for _, in := range c.instances {
 		if in.policy.Scrape == nil || !c.operates(in.policy.Calendar, e.wall(now)) {
@@ -140,7 +145,8 @@ func (e *Engine) silentScrapes(c *config) (list []silentScrape) {
 		// A rate needs two samples, and a recording rule may have to run after them.
 		resuming := now.Sub(in.sampling.resumed) < 2*in.policy.Interval()+time.Minute
 		lost := in.samplesOverdue(now)
-		first := !lost && (in.sampling.last.IsZero() || in.at.IsZero())
+		unseen := in.sampling.queued || !in.sampling.stored.Before(queried)
+		first := !lost && (unseen || in.sampling.last.IsZero() || in.at.IsZero())
 		if lost || resuming || first {
 			labels, _ := in.policy.Scrape.Target(in.monitor, in.host) // the scrape reports its own error
 			list = append(list, silentScrape{in.node, labels, lost, first})
@@ -183,6 +189,7 @@ func registeredInKey(nodes *repository.Index, key string) futago.FacilityID {
 func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitoring.Checker {
 	failed := &failedTargets{engine: e, in: in}
 	return func(ctx context.Context) monitoring.Result {
+		queried := time.Now()
 		r := check(ctx)
 		listed := map[string]bool{}
 		for _, item := range r {
@@ -197,7 +204,7 @@ func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitori
 		})
 		var silent []silentScrape
 		if len(gone) > 0 {
-			silent = e.silentScrapes(e.config.Load())
+			silent = e.silentScrapes(e.config.Load(), queried)
 		}
 		e.mu.Unlock()
 		kept, gone, err := e.awaitingSenders(ctx, in, gone)

@@ -53,20 +53,25 @@ func (e *Engine) queueSeries(in *instance, at time.Time, r monitoring.Result, se
 	var sources []seriesSource
 	waiting := 0
 	for i, set := range sets {
-		if r[i].Outcome == "" {
-			set.Done = func(dropped error) {
-				e.mu.Lock()
+		healthy := r[i].Outcome == ""
+		set.Done = func(dropped error) {
+			e.mu.Lock()
+			in.sampling.queued, in.sampling.stored = false, cmp.Or(in.sampling.stored, time.Now())
+			if healthy {
 				r[i] = withLoss(r[i], dropped)
 				waiting--
-				current := waiting == 0 && !in.at.After(at)
-				e.mu.Unlock()
-				if current {
-					e.evaluate(in, at, r, true)
-				}
+			}
+			current := healthy && waiting == 0 && !in.at.After(at)
+			e.mu.Unlock()
+			if current {
+				e.evaluate(in, at, r, true)
 			}
 		}
 		err := e.o.History.AddSeries(set)
-		if err == nil && set.Done != nil {
+		if err == nil {
+			in.sampling.queued = in.sampling.stored.IsZero()
+		}
+		if err == nil && healthy {
 			waiting++
 		}
 		r[i] = withLoss(r[i], err)
