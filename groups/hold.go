@@ -54,7 +54,8 @@ func (p *planner) held(g *futago.Group, s futago.GroupState) {
 
 // releasing waits until the host depends on its lease again.
 func (p *planner) releasing(g *futago.Group, s futago.GroupState) {
-	if p.current(s.Host) || p.off(s.Host) {
+	acknowledged := p.current(s.Host) && !p.on(s.Host, g.Name).Held
+	if acknowledged || p.off(s.Host) {
 		s.Releasing = false
 		p.step(s, groupfact.Released.New())
 		return

@@ -54,3 +54,30 @@ func (g *group) heldFailure() (monitor, resource, problem string) {
 	}
 	return "", resource, problem
 }
+
+// holds reports whether a group is to be left alone. A shutdown ends it anyway, so it then stops in order.
+func (h *Host) holds(group string) bool {
+	held := h.lease(group).Held
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return held && !h.final.halting
+}
+
+// endHold withdraws what was reported as broken during a hold, because this host has yet to act on it.
+func (g *group) endHold() {
+	g.mu.Lock()
+	wasHeld, broken, alive := g.on.Held, g.on.Phase == futago.GroupBroken, g.alive()
+	g.mu.Unlock()
+	switch {
+	case !wasHeld:
+		return
+	case broken && alive:
+		g.phase(futago.GroupStarting, "", "")
+	case broken:
+		g.phase(futago.GroupStopped, "", "")
+	}
+	g.mu.Lock()
+	g.on.Held = false
+	g.mu.Unlock()
+	g.h.changed()
+}

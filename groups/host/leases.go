@@ -80,6 +80,5 @@ func (h *Host) mustStop() bool {
 
 // spares reports whether a leaving host lets a group run: a held one, and for the guard any that has a lease.
 func (h *Host) spares(group string) bool {
-	l := h.lease(group)
-	return l.Held || h.guarding && h.now() < l.End()
+	return h.holds(group) || h.guarding && h.now() < h.lease(group).End()
 }

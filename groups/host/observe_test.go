@@ -164,3 +164,34 @@ func TestHost_KeepsAPromiseAcrossARestart(t *testing.T) {
 	s.orders(order)
 	s.phase("files", 2, futago.GroupRunning)
 }
+
+func TestHost_HeldGroupStopsAtAShutdown(t *testing.T) {
+	s, h := steadySite(t)
+	held := run(1, files(0, s.script("disk"), s.script("db", "disk")))
+	s.orders(held)
+	s.phase("files", 1, futago.GroupRunning)
+	held.Held = true
+	s.orders(held)
+	s.until("the hold is confirmed", func() bool { return s.on("files").Held })
+	h.mu.Lock()
+	h.final.halting = true
+	h.mu.Unlock()
+	h.depart()
+	s.phase("files", 1, futago.GroupStopped)
+	s.wantLog("+disk", "+db", "-db", "-disk")
+}
+
+// After a reboot, the start waits for a promise that the host may have forgotten.
+func TestHost_ReleaseIsNoFailure(t *testing.T) {
+	s, _ := steadySite(t)
+	held := run(1, files(0, s.script("disk")))
+	held.Held, held.Lapsed = true, futago.Duration(time.Hour)
+	s.orders(held)
+	s.phase("files", 1, futago.GroupBroken)
+	held.Held = false
+	s.orders(held)
+	s.until("the release is acknowledged", func() bool { return !s.on("files").Held })
+	if s.on("files").Phase != futago.GroupStopped {
+		t.Errorf("got %+v, want it stopped", s.on("files"))
+	}
+}

@@ -56,7 +56,7 @@ func Serve(ctx context.Context, o Options, n notify.Notifier) error {
 	go func() { end <- h.Run(outlives) }() //nolint:contextcheck // it ends later than ctx
 	<-ctx.Done()
 	_ = n.Stopping() // systemd knows
-	if ends(outlives) {
+	if h.shutsDown(outlives) || ends(outlives) {
 		o.Logger.Info("the service is stopping, and stops its groups")
 		leave, cancel := context.WithTimeout(outlives, leaveTime)
 		defer cancel()
@@ -96,6 +96,9 @@ func (h *Host) shutsDown(ctx context.Context) bool {
 	if strings.TrimSpace(string(state)) != "stopping" {
 		return false
 	}
+	h.mu.Lock()
+	h.final.halting = true
+	h.mu.Unlock()
 	h.depart()
 	return true
 }

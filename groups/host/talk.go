@@ -18,6 +18,8 @@ type final struct {
 	// leaving: all groups are to go, for the host is about to go down. gone: the leader lets none
 	// run here any more.
 	leaving, gone bool
+	// halting: systemd is shutting the host down.
+	halting bool
 }
 
 // retryPause is the least pause after a report that failed.

@@ -72,14 +72,14 @@ const findTime = 5 * time.Second
 // none.
 func (g *group) step(ctx context.Context) bool {
 	g.keepMirror(ctx)
-	if g.h.lease(g.name).Held {
+	if g.h.holds(g.name) {
 		g.keepHeld(ctx)
 		return false
 	}
+	g.endHold()
 	allowed := g.h.permits(g.name)
 	operated, busy := g.operated()
 	g.mu.Lock()
-	g.on.Held = false
 	o, alive, gaveUp, failing := g.order, g.alive(), g.gaveUp, g.failing
 	g.failing = ""
 	run := o.Run && allowed && g.stage == serving
