@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/manager/internal/coordinator"
 )
 
 // placeGroups fills in what a status says of groups.
@@ -47,6 +48,10 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 		if len(g.State.Paused) > 0 {
 			finding.Advise(st, groupfact.HasPaused.New(g.Name))
 		}
+	}
+	unlinked := cmp.Or(coordinator.Unlinked(list, futago.MemberA), coordinator.Unlinked(list, futago.MemberB))
+	if unlinked != nil {
+		finding.Advise(st, unlinked)
 	}
 	for _, h := range hosts {
 		if h.Barred {

@@ -111,6 +111,7 @@ type Host struct {
 	groups   map[string]*group
 	leases   map[string]grant.Lease
 	promises grant.Promises
+	link     peerLink
 	heard    time.Time // the leader's last answer
 	err      string    // why there is none
 	final    final
@@ -201,6 +202,7 @@ func (h *Host) Run(ctx context.Context) error {
 	if paired {
 		h.workers.Go(func() { h.servePeer(ctx, p) })
 		h.workers.Go(func() { h.askPeer(ctx, p) })
+		h.workers.Go(func() { h.probePeer(ctx, p) })
 	}
 	if !h.idle() && h.guard.dismissOlder() {
 		pause(ctx, lockPause)

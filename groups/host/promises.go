@@ -64,6 +64,9 @@ func (h *Host) promise(requests []grant.Request) (given []grant.Request) {
 		}
 	}
 	h.mu.Unlock()
+	if given == nil {
+		return nil
+	}
 	if err := h.savePromises(); err != nil {
 		h.again.error("cannot record a promise to the other host", "err", err)
 		return nil

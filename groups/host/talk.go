@@ -95,6 +95,9 @@ func (h *Host) report() (r futago.GroupReport, held bool) {
 	now := h.now()
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	for i := range r.Groups {
+		r.Groups[i].Linked, r.Groups[i].Unlinked = h.link.works, h.link.problem
+	}
 	r.Leaving = h.final.leaving
 	o := h.tenure.Orders()
 	if powers(o.Final) && !live {

@@ -47,7 +47,7 @@ func (a Alerts) serve(ctx context.Context, replica *task.Replica) error {
 	if !replica.AwaitRecords(ctx) {
 		return nil
 	}
-	alerts, errAlerts := replica.Alerts(ctx, a.Sink, lastingAlerts...)
+	alerts, errAlerts := replica.Alerts(ctx, a.Sink, append(slices.Clone(lastingAlerts), groupLink)...)
 	events, errEvents := replica.Reports(ctx, task.GroupReports)
 	if err := errors.Join(errAlerts, errEvents); err != nil {
 		return err
@@ -89,6 +89,8 @@ type watch struct {
 	healthy map[string]healthyReport // from the previous reading
 	ready   map[string]readyReport   // of the open group-standby alerts
 	mirrors map[string]mirrorHealth
+
+	unlinked [2]int // readings in a row, for each host
 }
 
 type healthyReport struct {
@@ -127,6 +129,7 @@ func (w *watch) update(list []futago.GroupStatus, now time.Time) {
 	}
 	w.healthy = healthy
 	maps.DeleteFunc(w.mirrors, func(group string, _ mirrorHealth) bool { return !defined[group] })
+	w.links(list)
 	maps.DeleteFunc(w.ready, func(group string, _ readyReport) bool { return !defined[group] })
 	for _, name := range lastingAlerts {
 		w.alerts.RetireGone(name, groupfact.Removed.New(), func(key string) bool {
