@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"os"
 	"os/exec"
 	"sync/atomic"
@@ -48,10 +49,11 @@ func (c *groupsServeCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	cfg, o, err := groupOptions(e, c.Config)
+	cfg, err := loadConfig(e, c.Config)
 	if err != nil {
 		return err
 	}
+	o := groupOptions(e, &cfg)
 	memlimit.Set(memlimit.Agent)
 	runstate.Prioritize()
 	dir, err := cluster.OpenShared(cfg.DataDir)
@@ -64,14 +66,9 @@ func (c *groupsServeCmd) Run(e *env) error {
 	defer func() { w.Close() }() // its client may be replaced
 	w.Logger = o.Logger
 	o.Leader = w
-	o.ReportFact = func(ctx context.Context, s futago.Severity, message string, f *futago.Fact) {
-		ctx, cancel := context.WithTimeout(ctx, reportPatience)
-		defer cancel()
-		r := control.Report{Topic: futago.GroupTopic, Severity: s, Message: message, Fact: f}
-		if err := local.ReportFact(ctx, private.Key{}, cfg.DataDir, r); err != nil {
-			o.Logger.Warn("cannot report an event", "event", message, "err", err)
-		}
-	}
+	o.ReportFact = newGroupEvents(o.Logger, func(ctx context.Context, r control.Report) error {
+		return local.ReportFact(ctx, private.Key{}, cfg.DataDir, r)
+	}).report
 	o.Guard = func() *exec.Cmd {
 		exe, err := os.Executable()
 		if err != nil {
@@ -79,6 +76,7 @@ func (c *groupsServeCmd) Run(e *env) error {
 		}
 		cmd := exec.Command(exe, c.guardArgs(e.global)...) //nolint:noctx // it outlives this process
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+		cmd.Env = append(os.Environ(), guardEnvironment(&cfg))
 		return cmd
 	}
 	ctx, stop := listenToGuests(e.ctx, o.Dir, w.members.Load, o.Logger)
@@ -95,12 +93,33 @@ func (c *groupsServeCmd) guardArgs(g *globals) []string {
 	return args
 }
 
-// groupOptions are those that the service and its guard have in common.
-func groupOptions(e *env, path string) (cfg config.Config, o host.Options, err error) {
-	if cfg, err = loadConfig(e, path); err != nil {
-		return cfg, o, err
+// guardVariable has the service's settings, so that an edit of the file neither stops nor misleads its guard.
+const guardVariable = "FUTAGO_GUARD_SETTINGS"
+
+type guardSettings struct {
+	DataDir string              `json:"data_dir"`
+	Groups  config.GroupsConfig `json:"groups"`
+}
+
+func guardEnvironment(cfg *config.Config) string {
+	doc, _ := json.Marshal(guardSettings{cfg.DataDir, cfg.Groups}) // strings always encode
+	return guardVariable + "=" + string(doc)
+}
+
+// guardConfig reads the file only for a service of an earlier release.
+func guardConfig(e *env, path string) (config.Config, error) {
+	doc, given := os.LookupEnv(guardVariable)
+	if !given {
+		return loadConfig(e, path)
 	}
-	o = host.Options{Dir: cfg.Groups.RunDir, Cgroup: supervise.DelegatedCgroup("group"), Power: host.Power, Logger: e.global.logger()}
+	var s guardSettings
+	err := json.Unmarshal([]byte(doc), &s)
+	return config.Config{DataDir: s.DataDir, Groups: s.Groups}, err
+}
+
+// groupOptions are those that the service and its guard have in common.
+func groupOptions(e *env, cfg *config.Config) host.Options {
+	o := host.Options{Dir: cfg.Groups.RunDir, Cgroup: supervise.DelegatedCgroup("group"), Power: host.Power, Logger: e.global.logger()}
 	if cfg.Groups.Fence == config.FenceReboot {
 		o.Fence = func(why string, left time.Duration) error {
 			end := time.Now().Add(left)
@@ -109,7 +128,7 @@ func groupOptions(e *env, path string) (cfg config.Config, o host.Options, err e
 			return host.Reset(time.Until(end))
 		}
 	}
-	return cfg, o, nil
+	return o
 }
 
 // way is the way to the leader. It follows the members to where they are.
@@ -178,13 +197,13 @@ type groupsGuardCmd struct {
 
 // Run returns when nothing runs any more.
 func (c *groupsGuardCmd) Run(e *env) error {
-	_, o, err := groupOptions(e, c.Config)
+	cfg, err := guardConfig(e, c.Config)
 	if err != nil {
 		return err
 	}
 	memlimit.Set(memlimit.Shim)
 	// What ends the service is not for it: it stays until nothing runs.
-	return host.Guard(context.WithoutCancel(e.ctx), o)
+	return host.Guard(context.WithoutCancel(e.ctx), groupOptions(e, &cfg))
 }
 
 type groupsHostCmd struct {
