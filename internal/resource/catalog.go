@@ -203,9 +203,11 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		if inferred != "" && !bytes.Equal(before[name], doc) {
 			out.Notes = append(out.Notes, fmt.Sprintf("%s %q: %s", info.Name, name, inferred))
 		}
-		warning := cmp.Or(k.JSON().warning(doc), k.JSON().idle(ctx, c, doc), k.JSON().disruption(ctx, c.Reader, before[name], doc))
-		if warning != "" {
-			out.Notes = append(out.Notes, fmt.Sprintf("%s %q: %s", info.Name, name, warning))
+		mistake := cmp.Or(k.JSON().warning(doc), k.JSON().idle(ctx, c, doc))
+		for _, warning := range []string{mistake, k.JSON().disruption(ctx, c.Reader, before[name], doc)} {
+			if warning != "" {
+				out.Notes = append(out.Notes, fmt.Sprintf("%s %q: %s", info.Name, name, warning))
+			}
 		}
 		writes, out.Objects = append(writes, record.Doc{Class: info.Class, Name: name, Value: doc}), append(out.Objects, o)
 	}

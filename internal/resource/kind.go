@@ -137,7 +137,7 @@ type Declaration[T any] struct {
 	Warn func(*T) string
 	// Disrupts says what replacing an object interrupts, or returns "".
 	Disrupts func(ctx context.Context, r record.Reader, old, next *T) string
-	// Idle says why a valid object has no effect in the stored configuration, or returns "".
+	// Idle says why a valid object has no effect in the stored configuration or conflicts with it, or returns "".
 	Idle func(context.Context, Catalog, *T) string
 	// FixedTarget reports whether an object sends its secrets to the same place whatever its
 	// field "on" is. Otherwise a masked secret is not kept for other nodes.

@@ -48,7 +48,20 @@ var Groups = resource.Declare(resource.Declaration[futago.Group]{
 		return cmp.Or(checkGroup(ctx, r, old, next), checkAgents(ctx, old, next), checkMirror(ctx, r, next))
 	},
 	Disrupts: groupDisruption,
+	Idle:     sharedResource,
 })
+
+// sharedResource warns of a resource that two groups could run on both hosts at once.
+func sharedResource(ctx context.Context, c resource.Catalog, g *futago.Group) string {
+	all, _ := record.Class[futago.Group]("group").Scan(ctx, c.Reader, record.Range{}) // the change itself reports that
+	for i := range all {
+		name := groupdef.Shared(g, &all[i])
+		if name != "" && all[i].Name != g.Name {
+			return fmt.Sprintf("group %s controls the same thing as resource %s, which can then run on both hosts at once", all[i].Name, name)
+		}
+	}
+	return ""
+}
 
 // groupDisruption names the running resources that a new definition interrupts.
 func groupDisruption(ctx context.Context, r record.Reader, old, next *futago.Group) string {
