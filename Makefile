@@ -114,7 +114,8 @@ compat: ## check: compare the Go API, REST API and command line with each releas
 	$(COMPILE) integration/compat.sh
 
 .PHONY: bench-reads
-bench-reads: deps ## bench: a dashboard's PromQL queries, beside Prometheus
+bench-reads: deps optimised ## bench: every page of an old site, and PromQL beside Prometheus and VictoriaMetrics: BASELINE=binary
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench OldSite -benchtime 1x -timeout 1h -baseline '$(BASELINE)'
 	go test ./manager/internal/history -run '^$$' -bench Dashboard -benchtime 41x
 
 .PHONY: cross test-sim
@@ -199,9 +200,9 @@ bench-lb: deps optimised ## bench: how long a killed real server stays in the IP
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -run TestRemovalTime -rounds $(or $(ROUNDS),30)
 
 .PHONY: bench-checks
-bench-checks: deps optimised ## bench: TCP, ping, HTTP and SNMP checks beside Zabbix (install zabbix-server-pgsql), and their capacity, about twelve minutes
+bench-checks: deps optimised ## bench: TCP, ping, HTTP, HTTPS and SNMP checks beside Zabbix (install zabbix-server-pgsql), and their capacity, about 45 minutes
 	@test -d /usr/share/zabbix-server-pgsql || { echo 'install the Debian package zabbix-server-pgsql first' >&2; exit 1; }
-	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench 'Checks|Capacity' -benchtime 1x -timeout 30m
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench 'Checks|Capacity' -benchtime 1x -timeout 90m
 
 .PHONY: bench-metrics
 bench-metrics: deps optimised ## bench: storage of samples beside Prometheus and Zabbix (install zabbix-server-pgsql), about six minutes

@@ -3,6 +3,7 @@ package checkbench
 import (
 	"context"
 	"fmt"
+	"io"
 	"math"
 	"net"
 	"net/http"
@@ -157,9 +158,7 @@ func (h histogram) percentile99(b *testing.B, leastCount float64) float64 {
 
 // leaderMetrics returns how late the checks have started, and the resident memory.
 func leaderMetrics(b *testing.B, socket string) (lateness histogram, megabytes float64) {
-	c := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", socket)
-	}}}
+	c := localClient(socket)
 	req, err := http.NewRequestWithContext(b.Context(), http.MethodGet, "http://local/metrics", nil)
 	must(b, err)
 	res, err := c.Do(req)
@@ -174,4 +173,32 @@ func leaderMetrics(b *testing.B, socket string) (lateness histogram, megabytes f
 		lateness[bucket.GetUpperBound()] = bucket.GetCumulativeCount()
 	}
 	return lateness, families["process_resident_memory_bytes"].Metric[0].Gauge.GetValue() / 1e6
+}
+
+func localClient(socket string) *http.Client {
+	return &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, "unix", socket)
+	}}}
+}
+
+// request returns the status and the body, or the error's text with the status 0.
+func request(ctx context.Context, socket, method, path, body string) (int, string) {
+	req, err := http.NewRequestWithContext(ctx, method, "http://local"+path, strings.NewReader(body))
+	if err != nil {
+		return 0, err.Error()
+	}
+	req.Header.Set("Content-Type", "application/json")
+	res, err := localClient(socket).Do(req)
+	if err != nil {
+		return 0, err.Error()
+	}
+	defer res.Body.Close()
+	if strings.Contains(res.Header.Get("Content-Type"), "event-stream") {
+		return res.StatusCode, ""
+	}
+	reply, err := io.ReadAll(res.Body)
+	if err != nil {
+		return 0, err.Error()
+	}
+	return res.StatusCode, string(reply)
 }

@@ -2,6 +2,7 @@ package checkbench
 
 import (
 	"bytes"
+	"encoding/pem"
 	"fmt"
 	"net"
 	"net/http"
@@ -28,6 +29,8 @@ type load struct {
 	// ownAddresses gives each node its own address, because Zabbix pings equal ones only once.
 	ownAddresses bool
 	snmpPort     int
+	// ca is the certificate that both products verify the target with, if it has one.
+	ca string
 	// count returns how many checks the target has answered.
 	count func() float64
 }
@@ -91,14 +94,25 @@ func pingLoad(b *testing.B) *load {
 
 // httpLoad gets a small page over a new connection.
 func httpLoad(b *testing.B) *load {
-	l := &load{name: "http", every: 2 * time.Second}
+	return webLoad(b, &load{name: "http", every: 2 * time.Second}, httptest.NewServer)
+}
+
+// httpsLoad has a lower rate, because its target's handshakes share the machine.
+func httpsLoad(b *testing.B) *load {
+	return webLoad(b, &load{name: "https", every: 10 * time.Second}, httptest.NewTLSServer)
+}
+
+func webLoad(b *testing.B, l *load, serve func(http.Handler) *httptest.Server) *load {
 	requests := counter(l)
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	server := serve(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		requests.Add(1)
 		fmt.Fprint(w, "1")
 	}))
 	b.Cleanup(server.Close)
-	l.monitors = []string{fmt.Sprintf("http: {url: '%s'}, thresholds: {latency_ms: {warning: 2000}}", server.URL)}
+	if server.TLS != nil {
+		l.ca = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
+	}
+	l.monitors = []string{fmt.Sprintf("http: {url: '%s', ca: %q}, thresholds: {latency_ms: {warning: 2000}}", server.URL, l.ca)}
 	l.items = []string{fmt.Sprintf("(19, 'page', '', '%s')", server.URL)}
 	return l
 }

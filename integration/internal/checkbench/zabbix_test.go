@@ -2,6 +2,7 @@ package checkbench
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -53,19 +54,41 @@ func startZabbix(b *testing.B, p *monitoringtest.Peer, items, trappers string) m
 	return trees
 }
 
+// startStandby gives PostgreSQL a synchronous standby.
+func startStandby(b *testing.B, p *monitoringtest.Peer) (pid int) {
+	p.Run("pg_basebackup -R -N -c fast -D standby")
+	pid = p.Serve("started streaming", "env postgres -D standby -h '' -k $PWD/standby")
+	p.Run(`psql -c "ALTER SYSTEM SET synchronous_standby_names = '*'" -c 'SELECT pg_reload_conf()'`)
+	monitoringtest.Await(b, "^sync", func() string { return p.Run("psql -Atc 'SELECT sync_state FROM pg_stat_replication'") })
+	return pid
+}
+
 // benchZabbix measures Zabbix after one interval, in which it fills its value cache from the database.
 // It has its default number of pollers, so it may run fewer checks than are due.
-func benchZabbix(b *testing.B, l *load) float64 {
+func benchZabbix(b *testing.B, l *load, replicated bool) float64 {
 	p := monitoringtest.NewPeer(b)
 	var addresses []string
 	for n := range *nodes {
 		addresses = append(addresses, l.address(n))
 	}
 	items := fmt.Sprintf(zabbixItems, strings.Join(addresses, "','"), strings.Join(l.items, ","), l.snmpPort, l.every.Seconds())
-	trees := startZabbix(b, p, items, "StartTrappers=0\nFpingLocation=/usr/bin/fping\nTmpDir="+p.Dir+"\n")
-	perCheck, _ := l.measure(b, trees)
+	if l.ca != "" {
+		write(b, p, "ca.pem", l.ca)
+		p.Run("openssl rehash .")
+		items += "UPDATE items SET verify_peer = 1, verify_host = 1;"
+	}
+	trees := startZabbix(b, p, items, "SSLCALocation="+p.Dir+"\nStartTrappers=0\nFpingLocation=/usr/bin/fping\nTmpDir="+p.Dir+"\n")
+	if replicated {
+		trees["standby"] = startStandby(b, p)
+	}
+	perCheck, arrived := l.measure(b, trees)
 	got := p.Run("psql -Atc 'SELECT count(DISTINCT itemid) FROM history WHERE value > 0 OR " + fmt.Sprint(l.snmpPort) + " > 0'")
-	if got != fmt.Sprintln(*nodes*len(l.items)) {
+	want := *nodes * len(l.items)
+	if l.ca != "" { // its pollers may be too slow to reach every host
+		want = min(want, int(arrived*l.dueIn(window)))
+	}
+	succeeded, _ := strconv.Atoi(strings.TrimSpace(got))
+	if succeeded < max(want, 1) {
 		b.Errorf("only %s items have succeeded", got)
 	}
 	return perCheck
