@@ -157,10 +157,9 @@ type GroupOnHost struct {
 	UnfitFact *Fact  `json:"unfit_fact,omitzero"`
 	// Stray: the host runs a part of the group by itself, or will from its next start on.
 	Stray string `json:"stray,omitempty"`
-	// Unlinked is why the other host could not renew the group's lease, if no leader did.
-	Unlinked string `json:"unlinked,omitempty"`
-	// Linked means that it could. Neither is set until the host has found out.
-	Linked bool `json:"linked,omitempty"`
+	// Neither Linked nor Unlinked is set until the host has found out.
+	Linked   bool   `json:"linked,omitempty" doc:"The other host could renew the lease if no leader did."`
+	Unlinked string `json:"unlinked,omitempty" doc:"Why it could not."`
 	// Ended means that Resource had started before it failed.
 	Ended bool `json:"ended,omitempty"`
 	// Retrying means that the host will start the failed resources again. Retries counts those

@@ -4014,6 +4014,8 @@ components:
         mirror:
           $ref: "#/components/schemas/MirrorCopy"
           description: The state of its DRBD resource.
+        linked:
+          type: boolean
         monitor:
           description: The monitor that has failed, if any.
           type: string
@@ -4076,6 +4078,8 @@ components:
         unfit_fact:
           $ref: "#/components/schemas/Fact"
           description: That reason as a fact.
+        unlinked:
+          type: string
       required:
         - host
         - group
