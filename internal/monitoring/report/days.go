@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"hash/crc32"
+	"math"
 	"time"
 
 	"github.com/futago/futago"
@@ -97,11 +98,12 @@ func Settle(ctx context.Context, source timeseries.Source, now time.Time) (recor
 	r := source.DB.Records
 	b, errBegin := record.Begin(ctx, r, daysSequence)
 	before, errRead := readSettlement(ctx, r)
-	sampled, errSampled := sampledPeriods(ctx, source.DB)
-	if err := cmp.Or(errBegin, errRead, errSampled); err != nil || len(sampled) == 0 {
+	first, errSampled := firstSample(ctx, source.DB)
+	unused := first == math.MaxInt64 && before.FirstDay*timeseries.Day >= before.Through
+	if err := cmp.Or(errBegin, errRead, errSampled); err != nil || unused {
 		return b, err
 	}
-	s, firstDay := before, sampled[0].from/timeseries.Day
+	s, firstDay := before, min(first/timeseries.Day, now.UnixMilli()/timeseries.Day+1)
 	if s.Through == 0 || s.FirstDay > firstDay {
 		s.FirstDay = firstDay
 	}
@@ -109,6 +111,9 @@ func Settle(ctx context.Context, source timeseries.Source, now time.Time) (recor
 		for shard := range shards {
 			days.Delete(&b, dayName(shard, s.FirstDay))
 		}
+	}
+	if s.FirstDay*timeseries.Day >= s.Through { // no row is left
+		s.FirstDay = firstDay
 	}
 	end := timeseries.Floor(now.Add(-settleDelay).UnixMilli(), hour)
 	from := min(max(s.Through, firstDay*timeseries.Day), end) // the clock may have been ahead
@@ -125,19 +130,19 @@ func Settle(ctx context.Context, source timeseries.Source, now time.Time) (recor
 	return b, err
 }
 
-// sampledPeriods returns the times of which there are samples or summaries.
-func sampledPeriods(ctx context.Context, db *timeseries.DB) (spans, error) {
+// firstSample returns the time of the oldest sample or summary, or the largest number if there is none.
+func firstSample(ctx context.Context, db *timeseries.DB) (int64, error) {
 	head, blocks, err := db.State(ctx)
-	var all spans
+	first := int64(math.MaxInt64)
 	if head.Samples > 0 {
-		all = append(all, span{head.First, head.Last + 1})
+		first = head.First
 	}
 	for _, b := range blocks {
 		if b.Ready {
-			all = append(all, span{b.First, b.Last + 1})
+			first = min(first, b.First)
 		}
 	}
-	return union(all), err
+	return first, err
 }
 
 // settlePeriod extends the rows of a day by a part of it.
