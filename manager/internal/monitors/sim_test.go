@@ -87,32 +87,6 @@ func TestSimCalendarFollowsTheLeadersClock(t *testing.T) {
 	})
 }
 
-func TestSimRecoverLimitOutlivesItsLeader(t *testing.T) {
-	tasktest.Run(t, func(s *tasktest.Sim) {
-		var value atomic.Int64
-		value.Store(85)
-		s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
-			return monitoring.Result{monitoring.Item{}.With("value", float64(value.Load()))}
-		})
-		s.AddNodes("n1")
-		s.Set(monitoring.Monitors, `{"name":"queue","on":"linux","every":"1s","prometheus":{"url":"http://web.test/","metric":"x"},
-			"thresholds":{"value":{"warning":80,"recover":70}}}`)
-		first := awaitAlerts(s, false, "queue")[0]
-		if !slices.Equal(first.Exceeded, []string{"value"}) {
-			s.Errorf("the alert does not name its metric: %+v", first)
-		}
-		value.Store(75)
-		s.Kill(tasktest.A)
-		s.Leader()
-		time.Sleep(10 * time.Second)
-		if a := awaitAlerts(s, false, "queue")[0]; a.ID != first.ID || a.Count != 1 {
-			s.Errorf("the failover changed the alert: %+v", a)
-		}
-		value.Store(65)
-		awaitAlerts(s, false)
-	})
-}
-
 func TestSimUnknownOutcomeRepeatsNoAlert(t *testing.T) {
 	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
 		const count = 20

@@ -1,7 +1,9 @@
 package story
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -11,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 
@@ -19,8 +22,13 @@ type scene struct {
 	*site
 	node futago.FacilityID
 	// cursor is the time of the next step.
-	cursor time.Duration
-	kinds  []resource.Kind
+	cursor  time.Duration
+	objects []object
+}
+
+type object struct {
+	kind resource.Kind
+	name string
 }
 
 func (c *scene) then(do func()) { c.steps = append(c.steps, step{c.cursor, do}) }
@@ -35,10 +43,13 @@ func (c *scene) change(k resource.Kind, change resource.Change) {
 
 // set has a person add or edit an object.
 func (c *scene) set(k resource.Kind, doc string) {
-	if !slices.Contains(c.kinds, k) {
-		c.kinds = append(c.kinds, k)
-	}
 	doc = strings.ReplaceAll(doc, "$", string(c.node))
+	var names struct{ ID, Name string }
+	c.Must(json.Unmarshal([]byte(doc), &names))
+	o := object{k, cmp.Or(names.ID, names.Name)}
+	if !slices.Contains(c.objects, o) {
+		c.objects = append(c.objects, o)
+	}
 	c.then(func() { c.change(k, resource.Change{Set: []json.RawMessage{[]byte(doc)}}) })
 }
 
@@ -53,6 +64,27 @@ func (c *scene) answers(items ...monitoring.Item) { c.then(func() { c.results.St
 
 func (c *scene) logs(line string) {
 	c.then(func() { c.Syslog(fmt.Sprint(c.node, " ", line)) })
+}
+
+// hostFinds moves the node to a host, whose agent reports the files that the node's record lacks.
+func (c *scene) hostFinds(host string, paths ...string) {
+	report := func() error {
+		runner := c.Leader().Triggers
+		order, _ := runner.Watches([]futago.FacilityID{c.node})
+		if len(order.Watches) == 0 {
+			return errors.New("the node has no watch")
+		}
+		w := order.Watches[0]
+		known, err := runner.ClaimFiles(c.Context(), consumed.Claim{Watch: w, Journal: host, Now: c.Now()})
+		for i, path := range paths {
+			if err == nil && known.Files[path].Size == 0 {
+				found := &futago.FileFound{Trigger: w.Trigger, Facility: c.node, Journal: host, Number: uint64(i + 1), Path: path}
+				_, err = runner.ReportFiles(c.Context(), host, consumed.Report{Watch: w, Journal: host, Found: found, Files: map[string]consumed.File{path: {Size: 1}}})
+			}
+		}
+		return err
+	}
+	c.then(func() { c.Await("the report of "+host, report) })
 }
 
 // tells says that the last step causes one message, and waits for it.
@@ -92,8 +124,8 @@ func (c *scene) runs(want int) {
 // dismantle has a person read the scene's reports, and remove its objects.
 func (c *scene) dismantle() {
 	c.readReports()
-	for _, k := range slices.Backward(c.kinds) {
-		c.change(k, resource.Change{Remove: string(c.node)})
+	for _, o := range slices.Backward(c.objects) {
+		c.change(o.kind, resource.Change{Remove: o.name})
 	}
 	c.RemoveNode(c.node)
 }

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"fmt"
 	"strings"
 	"time"
 
@@ -9,10 +10,12 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 var (
@@ -21,6 +24,12 @@ var (
 )
 
 func part(key string) monitoring.Item { return monitoring.Item{Key: key}.With("used_percent", 10) }
+
+func exported(metric string, value float64) monitoring.Item {
+	var p exposition.Packer
+	_ = p.Add(&exposition.Sample{Name: metric, Value: value}) // the names are valid
+	return monitoring.Item{Samples: &monitoring.Samples{Series: p.Packed, Scraped: 1, Kept: 1}}
+}
 
 const oneCommand = `{"id":"$","jobs":[{"id":"j","on":"$","run":{"command":"true"}}]}`
 
@@ -150,6 +159,52 @@ var scenes = map[string]func(*scene){
 		exits("3")
 		c.tells(alert.Critical)
 		exits("0")
+		c.tells(alert.OK)
+	},
+	"failed-scrape": func(c *scene) {
+		c.answers(exported("raid_failed", 1))
+		c.set(monitoring.Monitors, `{"name":"$","on":"$","every":"10s","allow_empty":true,"promql":{"query":"raid_failed > 0"}}`)
+		c.set(alert.Silences, `{"name":"$","alerts":["$-2"],"until":"2040-01-01T00:00:00Z"}`)
+		c.set(monitoring.Monitors, `{"name":"$-2","on":"$","every":"5s","scrape":{"url":"http://$:9100/metrics"}}`)
+		c.tells(alert.Critical)
+		c.answers(monitoring.Item{Outcome: monitoring.Failed, Message: "down", Samples: &monitoring.Samples{}})
+		c.tells(alert.Critical) // with no data
+		c.answers(exported("raid_failed", 1))
+		c.tells(alert.Critical)
+		c.answers(exported("raid_failed", 0))
+		c.tells(alert.OK)
+	},
+	"moving-node": func(c *scene) {
+		c.set(kinds.JobUnits, oneCommand)
+		c.set(kinds.Triggers, `{"name":"$","start":{"unit":"$"},"file":{"on":"$","path":"/in/*"}}`)
+		c.wait(1)
+		c.hostFinds("first", "/in/1")
+		c.hitsManagers()
+		c.hostFinds("second", "/in/1", "/in/2")
+		c.wait(1)
+		c.hostFinds("first", "/in/1", "/in/2", "/in/3")
+		c.wait(1)
+		c.runs(3)
+	},
+	"expiring-token": func(c *scene) {
+		c.then(func() {
+			token := futago.Token{ID: string(c.node), Name: string(c.node), Role: futago.RoleViewer, SecretHash: "x", CreatedAt: c.Now().AddDate(-1, 0, 0), ExpiresAt: c.Now().Add(2 * beat)}
+			c.Must(c.Propose(&command.PutToken{Token: token}))
+			c.Services().Accounts.NoteToken(c.Context(), token)
+		})
+		c.tells(alert.Warning)
+		c.wait(1)
+		c.tells(alert.Critical)
+		c.then(func() { c.Must(c.Propose(&command.DeleteToken{TokenID: string(c.node)})) })
+		c.tells(alert.Removed)
+	},
+	"holidays-run-out": func(c *scene) {
+		const holidays = `{"name":"$","time_zone":"UTC","rules":[{}],"until":"%s"}`
+		c.set(kinds.Calendars, fmt.Sprintf(holidays, time.Now().AddDate(0, 0, 20).Format(time.DateOnly)))
+		c.set(kinds.Calendars, `{"name":"$-2","time_zone":"UTC","rules":[{}],"holidays":["$"]}`)
+		c.monitor(`"ping":{},"calendar":"$-2"`, up)
+		c.tells(alert.Warning)
+		c.set(kinds.Calendars, fmt.Sprintf(holidays, "2040-01-01"))
 		c.tells(alert.OK)
 	},
 	"daily-job": func(c *scene) {

@@ -32,13 +32,21 @@ func aboutCluster(s alert.Subject) bool {
 	return s.Source == alert.FromSystem && slices.Contains([]string{"failover", "redundancy", "no-quorum", "restored"}, s.Name)
 }
 
+// topicOf names the object that an alert is about.
+func topicOf(s alert.Subject, unit string) string {
+	if s.Name == alert.CalendarExpiry || s.Name == "token-expiry" {
+		return s.Key
+	}
+	return cmp.Or(unit, s.Name)
+}
+
 // messages returns what the operators' channel has received, by the name of the scene's objects.
 func (w *site) messages() (list []sighting) {
 	repeated := map[string]bool{}
 	for _, m := range w.ops.Accepted() {
 		for _, n := range m.Alerts {
 			if !repeated[m.ID] && !aboutCluster(n.Subject) {
-				list = append(list, sighting{cmp.Or(n.Unit, n.Name), string(n.Label()), m.Time.Sub(tasktest.Epoch)})
+				list = append(list, sighting{topicOf(n.Subject, n.Unit), string(n.Label()), m.Time.Sub(tasktest.Epoch)})
 			}
 		}
 		repeated[m.ID] = true
@@ -53,7 +61,7 @@ func (w *site) everything() []sighting {
 		if aboutCluster(a.Subject) {
 			continue
 		}
-		topic := "alerts of " + cmp.Or(a.Unit, a.Name)
+		topic := "alerts of " + topicOf(a.Subject, a.Unit)
 		problem := fmt.Sprintf("%s, flapping %t, acknowledged %t", a.LastProblem().Priority, a.Flapping, a.Ack != nil)
 		list = append(list, sighting{topic, problem, a.Since.Sub(tasktest.Epoch)}, sighting{topic, a.Ending, a.ChangedAt.Sub(tasktest.Epoch)})
 	}
