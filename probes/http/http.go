@@ -114,7 +114,7 @@ func (p Probe) look(ctx context.Context, u *url.URL, r *call) *Failure {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
 	dial := func(_ context.Context, kind, to string) (net.Conn, error) {
-		c, err := (&net.Dialer{}).DialContext(ctx, kind, to)
+		c, err := (&net.Dialer{KeepAlive: -1}).DialContext(ctx, kind, to)
 		if err == nil {
 			context.AfterFunc(ctx, func() { _ = c.Close() })
 		}

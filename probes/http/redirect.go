@@ -86,6 +86,9 @@ func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
 			req.URL.Opaque = "//" + req.URL.Host + "/" + strings.TrimPrefix(req.URL.EscapedPath(), "/")
 		}
 	}
+	if t.proxy == nil && isPlain(req) {
+		return t.direct(req, config)
+	}
 	once := http.Transport{
 		DialContext: t.dial, Proxy: http.ProxyURL(t.proxy), TLSClientConfig: config,
 		DisableKeepAlives: true, DisableCompression: true, MaxResponseHeaderBytes: maxHeader,
