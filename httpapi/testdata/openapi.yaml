@@ -4011,11 +4011,12 @@ components:
             - b
             - w
           type: string
+        linked:
+          description: The other host could renew the lease if no leader did.
+          type: boolean
         mirror:
           $ref: "#/components/schemas/MirrorCopy"
           description: The state of its DRBD resource.
-        linked:
-          type: boolean
         monitor:
           description: The monitor that has failed, if any.
           type: string
@@ -4079,6 +4080,7 @@ components:
           $ref: "#/components/schemas/Fact"
           description: That reason as a fact.
         unlinked:
+          description: Why it could not.
           type: string
       required:
         - host
