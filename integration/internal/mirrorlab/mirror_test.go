@@ -40,6 +40,7 @@ func TestMirror(t *testing.T) {
 		{"accept-loss", s.acceptLoss},
 		{"last-disk", s.lastDiskFails},
 		{"no-leader", s.noLeader},
+		{"partition", s.partition},
 		{"configuration", s.unsafeConfiguration},
 		{"postgresql", s.postgreSQL},
 		{"streaming", s.streaming},
@@ -71,7 +72,9 @@ func (s *fileServer) create() {
 	}
 	s.at(s.in(s.active), `drbdadm wait-connect data; drbdadm primary --force data; mkfs.ext4 /dev/drbd0; drbdadm secondary data`)
 	s.await(s.cli(s.active), `futago groups template samba --address 192.0.2.20/24 --mirror data --directory /srv/files |
-		sed 's/interval: 5s/interval: 20s/; s/start_timeout: .*/start_timeout: 1m/' | futago groups set -`)
+		sed 's/interval: 5s/interval: 20s/; s/start_timeout: .*/start_timeout: 1m/' |
+		sed '/^resources:/a - {name: script, after: [mirror], exec: {start: ":", stop: "echo $CLP_DISK >/run/disk"}}' |
+		futago groups set -`)
 	s.await(s.cli(s.active), show, "running on a")
 	s.at(s.in(s.active), `chown anna /srv/files; printf 'secret\nsecret\n' | smbpasswd -c /srv/files/.samba/smb.conf -s -a anna; sync`)
 }
@@ -109,6 +112,7 @@ func (s *fileServer) repairLink() { s.shell("ip link set sync-a master sync") }
 
 func (s *fileServer) move() {
 	s.at(s.cli(s.active), "futago groups move files --wait")
+	s.await(s.in(s.active), "cat /run/disk", "SUCCESS")
 	s.swap()
 }
 
@@ -214,6 +218,7 @@ func (s *fileServer) lastDiskFails() {
 	s.degraded()
 	s.breakDisk(s.active)
 	s.await(s.cli(s.standby), show, "waiting", "Secondary, Diskless")
+	s.await(s.in(s.active), "cat /run/disk", "FAILURE")
 	s.kept = len(s.client.files())
 	s.replaceDisk(s.active)
 	s.repairLink()
@@ -243,6 +248,16 @@ func (s *fileServer) noLeader() {
 	if s.at(s.in(s.active), smbd) != before {
 		s.fail("smbd was restarted, want it to wait")
 	}
+	s.repairLink()
+}
+
+// partition cuts both networks of the active guest, which then cannot unmount and resets itself.
+func (s *fileServer) partition() {
+	s.swap()
+	s.shell("ip link set lan-$1 nomaster", s.standby.id)
+	s.cutLink()
+	s.degraded()
+	s.shell("ip link set lan-$1 master lan", s.standby.id)
 	s.repairLink()
 }
 
