@@ -126,7 +126,7 @@ test-sim: deps ## check: the simulated tests under the race detector
 	RUN='^TestSim' integration/race.sh $$(grep -rl --include='*_test.go' '^func TestSim' ./manager/internal | xargs dirname | sort -u)
 
 .PHONY: test-year
-test-year: ## simulated stories under failovers and over years: SEEDS=200 FIRST=1
+test-year: ## faults: simulated stories under failovers and over years: SEEDS=200 FIRST=1
 	$(GO) test ./manager/internal/story -count=1 -timeout 0 -seeds $(or $(SEEDS),200) -first-seed $(or $(FIRST),1)
 
 .PHONY: test-console

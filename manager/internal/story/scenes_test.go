@@ -164,8 +164,8 @@ var scenes = map[string]func(*scene){
 	"failed-scrape": func(c *scene) {
 		c.answers(exported("raid_failed", 1))
 		c.set(monitoring.Monitors, `{"name":"$","on":"$","every":"10s","allow_empty":true,"promql":{"query":"raid_failed > 0"}}`)
-		c.set(alert.Silences, `{"name":"$","alerts":["$-2"],"until":"2040-01-01T00:00:00Z"}`)
 		c.set(monitoring.Monitors, `{"name":"$-2","on":"$","every":"5s","scrape":{"url":"http://$:9100/metrics"}}`)
+		c.set(alert.Silences, `{"name":"$","alerts":["$-2"],"until":"2040-01-01T00:00:00Z"}`)
 		c.tells(alert.Critical)
 		c.answers(monitoring.Item{Outcome: monitoring.Failed, Message: "down", Samples: &monitoring.Samples{}})
 		c.tells(alert.Critical) // with no data
