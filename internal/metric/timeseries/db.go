@@ -148,7 +148,7 @@ func (db *DB) Snapshot(ctx context.Context) (s Snapshot, err error) {
 
 // view reads some series within a time range, both ends included.
 type view struct {
-	db       *DB
+	db       samples.Reader
 	from, to int64
 	head     Snapshot
 	blocks   []samples.Block // all, also outside the range
@@ -198,7 +198,11 @@ func (db *DB) viewOf(ctx context.Context, ids []uint32, from, to int64) (*view, 
 }
 
 // Points returns the samples of a series in some blocks, sorted by time.
-func (db *DB) Points(ctx context.Context, blocks []uint32, series uint32, limit int) (points []Point, err error) {
+func (db *DB) Points(ctx context.Context, blocks []uint32, series uint32, limit int) ([]Point, error) {
+	return readPoints(ctx, db, blocks, series, limit)
+}
+
+func readPoints(ctx context.Context, db samples.Reader, blocks []uint32, series uint32, limit int) (points []Point, err error) {
 	err = db.Chunks(ctx, blocks, series, func(data []byte) (err error) {
 		points, err = decodeChunk(points, data)
 		if len(points) > limit {
@@ -213,7 +217,7 @@ func (v *view) read(ctx context.Context, blocks []uint32, series uint32) ([]Poin
 	if len(blocks) == 0 {
 		return v.head.Points(series), nil
 	}
-	points, err := v.db.Points(ctx, blocks, series, maxPoints)
+	points, err := readPoints(ctx, v.db, blocks, series, maxPoints)
 	return normalise(decodeRun(points, v.head.runs[series])), err
 }
 

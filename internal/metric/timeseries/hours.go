@@ -21,6 +21,11 @@ func (s Source) Hourly(ctx context.Context, series []samples.Series, from, to in
 	return Hourly{v, before}, err
 }
 
+// InOrder announces that the series, which were given by rising ID, are read in that order.
+func (h Hourly) InOrder() {
+	h.v.db = &batchedReader{Reader: h.v.db, series: h.v.ahead.order}
+}
+
 // Hours returns the summaries of the hours that have samples, in order.
 func (h Hourly) Hours(ctx context.Context, series uint32) ([]Summary, error) {
 	return h.v.hours(ctx, series)
@@ -58,6 +63,6 @@ func (h Hourly) Earlier(ctx context.Context, series uint32) (bool, error) {
 	} else if err != nil {
 		return false, err
 	}
-	points, err := v.db.Points(ctx, h.before.recent, series, maxPoints)
+	points, err := readPoints(ctx, v.db, h.before.recent, series, maxPoints)
 	return slices.ContainsFunc(points, early), err
 }

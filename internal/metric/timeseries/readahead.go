@@ -35,12 +35,7 @@ func (v *view) eachChunk(ctx context.Context, series uint32, visit func([]byte) 
 		return v.db.Chunks(ctx, v.raw, series, visit)
 	}
 	delete(a.chunks, series)
-	for _, data := range chunks {
-		if err := visit(data); err != nil {
-			return err
-		}
-	}
-	return nil
+	return visitAll(chunks, visit)
 }
 
 func (a *readAhead) fill(ctx context.Context, r samples.Reader, blocks []uint32) error {
@@ -66,5 +61,55 @@ func (a *readAhead) fill(ctx context.Context, r samples.Reader, blocks []uint32)
 		a.chunks[series] = chunks[i]
 	}
 	a.order = a.order[complete:]
+	return nil
+}
+
+// batchedReader reads the chunks of many series at once, for a caller that goes through them by rising ID.
+type batchedReader struct {
+	samples.Reader
+	series []uint32
+	// batches are for the first lists of blocks that were asked for.
+	batches []*chunkBatch
+}
+
+type chunkBatch struct {
+	blocks []uint32
+	readAhead
+}
+
+const maxBatches = 4
+
+// Chunks implements [samples.Reader].
+func (r *batchedReader) Chunks(ctx context.Context, blocks []uint32, series uint32, visit func([]byte) error) error {
+	i := slices.IndexFunc(r.batches, func(b *chunkBatch) bool { return slices.Equal(b.blocks, blocks) })
+	if len(blocks) == 0 || (i < 0 && len(r.batches) == maxBatches) {
+		return r.Reader.Chunks(ctx, blocks, series, visit)
+	}
+	if i < 0 {
+		i = len(r.batches)
+		r.batches = append(r.batches, &chunkBatch{blocks: blocks})
+	}
+	b := r.batches[i]
+	chunks, found := b.chunks[series]
+	if !found {
+		next, _ := slices.BinarySearch(r.series, series)
+		b.order = r.series[next:]
+		if err := b.fill(ctx, r.Reader, blocks); err != nil {
+			return err
+		}
+		chunks, found = b.chunks[series]
+	}
+	if !found {
+		return r.Reader.Chunks(ctx, blocks, series, visit)
+	}
+	return visitAll(chunks, visit)
+}
+
+func visitAll(chunks [][]byte, visit func([]byte) error) error {
+	for _, data := range chunks {
+		if err := visit(data); err != nil {
+			return err
+		}
+	}
 	return nil
 }

@@ -157,6 +157,10 @@ func (b *builder) read(ctx context.Context) (err error) {
 	b.start, b.recent = b.whole, b.whole
 	b.start.period.to = period.from
 	b.recent.period.from = min(max(settled.Through, period.from), period.to)
+	unstored := b.recent.period.to - b.recent.period.from
+	if err == nil && unstored > 0 && unstored <= 2*timeseries.Day {
+		err = b.recent.readAll(ctx)
+	}
 	var byShard [shards][]futago.FacilityID
 	for node := range nodes {
 		byShard[shardOf(node)] = append(byShard[shardOf(node)], node)
@@ -242,7 +246,9 @@ func (b *builder) complete(ctx context.Context, o *outcome, node futago.Facility
 	if o.omitted {
 		*o, rest = outcome{}, &b.whole
 	}
-	if rest.period.from < rest.period.to {
+	if rest.all != nil {
+		o.extend(rest.all[c.series])
+	} else if rest.period.from < rest.period.to {
 		later, _, err := rest.read(ctx, node, c)
 		if err != nil {
 			return active, err

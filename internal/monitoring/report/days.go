@@ -147,39 +147,37 @@ func firstSample(ctx context.Context, db *timeseries.DB) (int64, error) {
 
 // settlePeriod extends the rows of a day by a part of it.
 func settlePeriod(ctx context.Context, source timeseries.Source, b *record.Batch, period span) error {
-	var byShard [shards][]samples.Series
-	err := source.DB.Series(ctx, upSeries(""), func(s samples.Series) error {
-		byShard[shardOf(s.Node)] = append(byShard[shardOf(s.Node)], s)
+	p, errPast := loadPast(ctx, source.DB.Records, period)
+	from := sampleReader{source: source, past: p, period: period}
+	var byShard [shards][]uint32
+	errSeries := source.DB.Series(ctx, upSeries(""), func(s samples.Series) error {
+		from.series = append(from.series, s)
+		byShard[shardOf(s.Node)] = append(byShard[shardOf(s.Node)], s.ID)
 		return nil
 	})
-	if err != nil {
+	if err := cmp.Or(errPast, errSeries); err != nil {
 		return err
 	}
-	p, err := loadPast(ctx, source.DB.Records, period)
+	err := from.readAll(ctx)
 	for shard := 0; err == nil && shard < shards; shard++ {
 		if len(byShard[shard]) > 0 {
-			err = settleShard(ctx, &sampleReader{source: source, past: p, series: byShard[shard], period: period}, b, shard)
+			err = settleShard(ctx, &from, b, shard, byShard[shard])
 		}
 	}
 	return err
 }
 
-func settleShard(ctx context.Context, from *sampleReader, b *record.Batch, shard int) error {
+func settleShard(ctx context.Context, from *sampleReader, b *record.Batch, shard int, series []uint32) error {
 	row := dayRow{Day: from.period.from / timeseries.Day}
 	checks := map[uint32]*outcome{}
-	for i := range from.series {
-		checks[from.series[i].ID] = new(outcome)
+	for _, id := range series {
+		checks[id] = new(outcome)
 	}
 	if err := readDays(ctx, from.source.DB.Records, shard, checks, span{row.span().from, from.period.from}); err != nil {
 		return err
 	}
-	for i := range from.series {
-		s := &from.series[i]
-		o, _, err := from.read(ctx, s.Node, check{monitor: s.Monitor, series: s.ID})
-		if err != nil {
-			return err
-		}
-		checks[s.ID].extend(&o)
+	for id, o := range checks {
+		o.extend(from.all[id])
 	}
 	row.encode(checks)
 	if row.Checks == nil {

@@ -1,8 +1,10 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"math/bits"
+	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/timeseries"
@@ -23,6 +25,8 @@ type sampleReader struct {
 	period span
 	// hourly has a reader for each number of hours before the period that a monitor needs.
 	hourly map[int64]timeseries.Hourly
+	// all has the outcome of each series, after readAll.
+	all map[uint32]*outcome
 }
 
 // historyOf reaches far enough to find a check's last result before the period, and to confirm a failure at either end.
@@ -34,6 +38,9 @@ func (r *sampleReader) historyOf(ctx context.Context, node futago.FacilityID, mo
 		return h, nil
 	}
 	h, err := r.source.Hourly(ctx, r.series, r.period.from-hours*hour, r.period.to+hours*hour-1)
+	if err == nil && r.all != nil {
+		h.InOrder()
+	}
 	if r.hourly == nil {
 		r.hourly = map[int64]timeseries.Hourly{}
 	}
@@ -55,6 +62,21 @@ func (r *sampleReader) read(ctx context.Context, node futago.FacilityID, c check
 		closed:      r.past.closed[c.monitor].without(outside),
 		maintenance: r.past.maintenance(r.source.Nodes, node, c.monitor).without(outside),
 	}, e.active, err
+}
+
+// readAll reads a short period of all series in the order of the store, which is far cheaper than one by one.
+func (r *sampleReader) readAll(ctx context.Context) error {
+	slices.SortFunc(r.series, func(a, b samples.Series) int { return cmp.Compare(a.ID, b.ID) })
+	r.all = make(map[uint32]*outcome, len(r.series))
+	for i := range r.series {
+		s := &r.series[i]
+		o, _, err := r.read(ctx, s.Node, check{monitor: s.Monitor, series: s.ID})
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return err
+		}
+		r.all[s.ID] = &o
+	}
+	return nil
 }
 
 // hasEarlier reports whether a check has a result from before the period.
