@@ -4,15 +4,22 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/address"
 	"github.com/futago/futago/controller/control"
 )
 
+// routeMemory is how long after its release a route may still lead here, because the next leader's take has failed.
+const routeMemory = 3 * time.Minute
+
 // hooked moves addresses by programs as well, for clouds, where an address belongs to
 // whom their API says. The kernel's part, if there is one, is done as everywhere.
 // A program may take long, so only Take and Release wait for one. They are never concurrent.
+//
+// A program also fails when the API is down, which leaves the route as it is. So failed checks
+// first repeat take, and the host counts as unhealthy only if the route is known to lead elsewhere.
 type hooked struct {
 	addresses // nil when programs do everything
 	hooks     address.Hooks
@@ -21,6 +28,8 @@ type hooked struct {
 
 	mu       sync.Mutex         // guards what follows
 	routed   bool               // take has succeeded
+	retaken  bool               // it has again since check last passed
+	released time.Time          // when it was last routed
 	aborted  bool               // take was killed, and may have had its effect
 	running  context.CancelFunc // of take or check; nil while neither runs
 	failure  error              // of the last run
@@ -35,7 +44,7 @@ func (h *hooked) Take(ctx context.Context, until func() control.Instant) error {
 		err = h.addresses.Take(ctx, until)
 	}
 	h.mu.Lock()
-	if h.routed || until() == 0 {
+	if (h.routed && !h.needsRepair()) || until() == 0 {
 		h.mu.Unlock()
 		return err
 	}
@@ -45,10 +54,19 @@ func (h *hooked) Take(ctx context.Context, until func() control.Instant) error {
 	failure := h.hooks.RunTake(ctx)
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.routed = failure == nil
+	if !h.routed && time.Since(h.released) < routeMemory { // it stays until the API is back
+		h.released = time.Now()
+	}
+	h.retaken = h.routed && failure == nil
+	h.routed = h.routed || failure == nil
 	h.aborted = h.aborted || ctx.Err() != nil
 	h.finish(ctx, failure)
 	return errors.Join(err, failure)
+}
+
+// needsRepair reports whether take must run again. The caller holds mu.
+func (h *hooked) needsRepair() bool {
+	return h.routed && !h.retaken && h.failure != nil && h.failures >= h.patience
 }
 
 // finish records the result of the running program, unless it was cancelled. The caller holds mu.
@@ -97,7 +115,11 @@ func (h *hooked) Release() error {
 	}
 	h.mu.Lock()
 	taken := h.routed || h.aborted
+	if h.routed {
+		h.released = time.Now()
+	}
 	h.routed = false
+	h.retaken = false
 	h.aborted = false
 	h.failure = nil
 	h.failures = 0
@@ -120,17 +142,19 @@ func (h *hooked) Check() error {
 	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.routed && h.hooks.Check != "" && h.running == nil {
+	if h.routed && h.hooks.Check != "" && h.running == nil && !h.needsRepair() {
 		ctx, cancel := context.WithCancel(context.Background())
 		h.running = cancel
 		h.checks.Go(func() {
 			failure := h.hooks.RunCheck(ctx)
 			h.mu.Lock()
 			defer h.mu.Unlock()
+			h.retaken = h.retaken && failure != nil
 			h.finish(ctx, failure)
 		})
 	}
-	if h.failures < h.patience {
+	mayLeadHere := h.needsRepair() || (!h.routed && time.Since(h.released) < routeMemory)
+	if h.failures < h.patience || mayLeadHere {
 		return err
 	}
 	return errors.Join(err, h.failure)

@@ -2,10 +2,12 @@ package controller
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/address"
@@ -67,6 +69,15 @@ func TestSlowHooks(t *testing.T) {
 		fmt.Fprintln(pipe, code)
 		<-done
 	}
+	for range 2 {
+		h.is(true, true)
+		fmt.Fprintln(h.started(), 1)
+		h.checks.Wait()
+	}
+	h.is(true, false)
+	repaired := h.take()
+	fmt.Fprintln(h.started(), 0)
+	<-repaired
 	for failed, code := range []int{1, 1, 0} {
 		for range 1000 { // one failed run counts once
 			h.is(failed < 2, failed < 2)
@@ -93,5 +104,53 @@ func TestTakeEndsWithTheLease(t *testing.T) {
 	h.is(true, false)
 	if h.Release() == nil || h.Release() != nil {
 		t.Error("want one run of release")
+	}
+}
+
+// Outages of the API, lost routes and switchovers come at random. An unhealthy leader hands over.
+func TestLeadershipStaysWithTheRoute(t *testing.T) {
+	for seed := range uint64(4) {
+		rng, dir := rand.New(rand.NewPCG(seed, 0)), t.TempDir()
+		write := func(name, text string) string {
+			if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o700); err != nil {
+				t.Fatal(err)
+			}
+			return filepath.Join(dir, name)
+		}
+		var hosts [2]*hooked
+		for i := range hosts {
+			api := "#!/bin/sh\ncd " + dir + " && [ ! -s outage ] && "
+			take, check := write(fmt.Sprint("take", i), fmt.Sprint(api, "echo ", i, " >route")), write(fmt.Sprint("check", i), fmt.Sprint(api, "grep -q ", i, " route"))
+			hosts[i] = &hooked{patience: 2, hooks: address.Hooks{Take: take, Check: check}}
+		}
+		leader := 0
+		handOver := func() {
+			_ = hosts[leader].Release()
+			leader = 1 - leader
+		}
+		for step := range 8 {
+			outage, switched, moves := step > 0 && rng.IntN(2) == 0, rng.IntN(3) == 0, 0
+			write("outage", map[bool]string{true: "503"}[outage])
+			if !outage && rng.IntN(2) == 0 {
+				write("route", "")
+			}
+			hosts[1-leader].released = time.Time{} // long ago
+			if switched {
+				handOver()
+			}
+			for range 6 {
+				_ = hosts[leader].Take(t.Context(), control.Now)
+				err := hosts[leader].Check()
+				hosts[leader].checks.Wait()
+				if err != nil {
+					moves++
+					handOver()
+				}
+			}
+			route, _ := os.ReadFile(filepath.Join(dir, "route"))
+			if string(route) != fmt.Sprintln(leader) || (moves > 0 && !switched) {
+				t.Fatalf("seed %d, step %d: host %d leads after %d moves, and the route leads to %q", seed, step, leader, moves, route)
+			}
+		}
 	}
 }
