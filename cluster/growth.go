@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"net/netip"
 
 	"github.com/futago/futago"
@@ -14,11 +15,16 @@ import (
 type inheritance struct {
 	Timing   config.Timing  `json:"timing"`
 	Floating []netip.Prefix `json:"floating,omitempty"`
+	// Routed is the whole section, if programs move the addresses.
+	Routed *config.FloatingConfig `json:"routed,omitempty"`
 }
 
 // Bequeath puts the timing and the floating addresses into join tokens. Call it before Issue.
 func (a *Admission) Bequeath(_ private.Key, c *config.Config) {
-	a.inheritance = &inheritance{c.Timing, c.Floating.Addresses}
+	a.inheritance = &inheritance{Timing: c.Timing, Floating: c.Floating.Addresses}
+	if c.Floating.Take != "" {
+		a.inheritance.Routed = new(c.Floating)
+	}
 }
 
 // Inherit returns a configuration with the settings in a join token. One from before 0.5.0 has none.
@@ -30,6 +36,13 @@ func Inherit(_ private.Key, token string, c config.Config) (config.Config, error
 	c.Timing = t.Inheritance.Timing
 	if t.Member != futago.MemberW && len(t.Inheritance.Floating) > 0 {
 		c.Floating.Addresses = t.Inheritance.Floating
+	}
+	routed := t.Inheritance.Routed
+	if t.Member != futago.MemberW && routed != nil {
+		c.Floating.Interface = cmp.Or(c.Floating.Interface, routed.Interface)
+		if c.Floating.Take == "" {
+			c.Floating.Take, c.Floating.Release, c.Floating.Check = routed.Take, routed.Release, routed.Check
+		}
 	}
 	return c, c.Validate()
 }

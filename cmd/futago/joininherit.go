@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
-	"slices"
+	"reflect"
 
 	"github.com/pelletier/go-toml/v2"
 
@@ -52,7 +52,7 @@ func (c *joinCmd) inheritedConfig(e *env) (config.Config, error) {
 		return cfg, err
 	}
 	next, err := own.inherit(cfg, c.Token)
-	unchanged := next.Timing == cfg.Timing && slices.Equal(next.Floating.Addresses, cfg.Floating.Addresses)
+	unchanged := next.Timing == cfg.Timing && reflect.DeepEqual(next.Floating, cfg.Floating)
 	if err != nil || unchanged {
 		return cfg, err
 	}

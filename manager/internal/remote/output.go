@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"sync"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/run/runoutput"
@@ -13,6 +14,9 @@ import (
 // followedBytes is how far a follower may fall behind in each stream.
 const followedBytes = 1 << 20
 
+// followersReturn is how long a new leader keeps that much for the followers of the last one.
+const followersReturn = time.Minute
+
 // output masks, searches and buffers a run's streams. Followers see only bytes whose offsets
 // are in the log, so their positions stay valid with the next leader.
 type output struct {
@@ -20,6 +24,7 @@ type output struct {
 	streams   [2]stream
 	followers int
 	closed    bool
+	resumed   time.Time // zero if no earlier leader has read any output
 }
 
 type stream struct {
@@ -33,6 +38,9 @@ type stream struct {
 
 func newOutput(saved [2]futago.Output, secrets []string, patterns map[string]string) *output {
 	o := &output{}
+	if saved[0].Size+saved[1].Size > 0 {
+		o.resumed = time.Now()
+	}
 	for i, sought := range []map[string]string{patterns, nil} {
 		search := runoutput.NewSearch(sought)
 		search.Add(saved[i].Tail)
@@ -67,7 +75,7 @@ func (s *stream) seek(offset uint64) {
 // add never overwrites bytes, so slices of Tail can be shared.
 func (s *stream) add(p []byte) {
 	keep := futago.MaxKeptOutput
-	if s.of.followers > 0 {
+	if s.of.followers > 0 || time.Since(s.of.resumed) < followersReturn {
 		keep = followedBytes
 	}
 	s.search.Add(p)
