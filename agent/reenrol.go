@@ -10,9 +10,9 @@ import (
 // identityInterval is how often the agent checks whether its host was enrolled again.
 const identityInterval = 2 * time.Second
 
-// awaitReenrolment returns when the agent's identity has been replaced, or ctx ends.
+// awaitReenrolment returns when the agent's identity has been replaced or has gained addresses, or ctx ends.
 func (a *agent) awaitReenrolment(ctx context.Context) {
-	for !a.id.Replaced(private.Key{}) {
+	for !a.id.Replaced(private.Key{}) && !a.id.Readdressed(private.Key{}) {
 		select {
 		case <-ctx.Done():
 			return

@@ -29,3 +29,14 @@ func (id *Identity) Covers(ctx context.Context, _ private.Key, e Enrolment) (boo
 	return err == nil && slices.EqualFunc(known.KnownAs, e.HostNames, strings.EqualFold) &&
 		slices.Equal(slices.Sorted(slices.Values(grant.Facilities)), slices.Sorted(slices.Values(known.Facilities))), nil
 }
+
+// Readdress adds the addresses in a token that [Identity.Covers] has accepted, and reports whether any was new.
+func (id *Identity) Readdress(_ private.Key, token string) (bool, error) {
+	t, err := enrol.Parse(token)
+	known := id.Managers()
+	added := slices.DeleteFunc(t.Managers, func(address string) bool { return slices.Contains(known, address) })
+	if err != nil || len(added) == 0 {
+		return false, err
+	}
+	return true, id.SetManagers(slices.Concat(added, known))
+}

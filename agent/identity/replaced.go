@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"path/filepath"
+	"slices"
 
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/internal/private"
@@ -27,4 +28,17 @@ func (id *Identity) update() error {
 		return errReplaced
 	}
 	return id.save()
+}
+
+// Readdressed reports whether another process has added addresses of the managers.
+func (id *Identity) Readdressed(private.Key) bool {
+	id.mu.Lock()
+	defer id.mu.Unlock()
+	var r record
+	b, err := atomicfile.ReadSummed(filepath.Join(id.dir, file))
+	if err != nil || json.Unmarshal(b, &r) != nil {
+		return false
+	}
+	added := len(r.Managers) - len(id.rec.Managers)
+	return added > 0 && slices.Equal(r.Managers[added:], id.rec.Managers)
 }

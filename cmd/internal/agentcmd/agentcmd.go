@@ -109,8 +109,7 @@ func (c *enrolCmd) Run(e *Env) error {
 		if same, err := former.Covers(e.Ctx, private.Key{}, enrolment); err != nil {
 			return err
 		} else if same {
-			fmt.Fprintf(e.Out, "This host is already agent %s; nothing was changed. On a clone, use futago agent enrol --force.\n", former.Name())
-			return nil
+			return keepIdentity(e.Out, former, c.Token)
 		}
 	}
 	id, err := identity.Enrol(e.Ctx, enrolment)
@@ -355,3 +354,17 @@ func (s *statusOutput) print(w io.Writer) {
 }
 
 func when(t time.Time) string { return t.Local().Format(time.DateTime) }
+
+// keepIdentity ends an enrolment that needs no new identity.
+func keepIdentity(out io.Writer, id *identity.Identity, token string) error {
+	added, err := id.Readdress(private.Key{}, token)
+	if err != nil {
+		return err
+	}
+	effect := "nothing was changed"
+	if added {
+		effect = "it now also knows the token's addresses"
+	}
+	fmt.Fprintf(out, "This host is already agent %s; %s. On a clone, use futago agent enrol --force.\n", id.Name(), effect)
+	return nil
+}

@@ -189,6 +189,7 @@ func (s *oldSite) cpu() time.Duration { return cpuTime(s.trees["leader"]) }
 func (s *oldSite) measure(build string, paths []string) map[string]cost {
 	s.lead()
 	time.Sleep(window / 4)
+	alone := s.writeTime(0)
 	before := s.cpu()
 	time.Sleep(window)
 	s.idle = (s.cpu() - before).Seconds() / window.Seconds()
@@ -198,7 +199,7 @@ func (s *oldSite) measure(build string, paths []string) map[string]cost {
 			costs[path] = s.costOf(path)
 		}
 	}
-	fmt.Printf("%s: the leader uses %.1f %% of a CPU without requests; a write takes %s, and %s beside 20 readers\n", build, 100*s.idle, s.writeTime(0), s.writeTime(20))
+	fmt.Printf("%s: the leader uses %.1f %% of a CPU without requests; a write takes %s, and %s beside 20 readers\n", build, 100*s.idle, alone, s.writeTime(20))
 	return costs
 }
 
