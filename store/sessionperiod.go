@@ -14,11 +14,11 @@ import (
 // sessionNumbers returns the numbers between which the sessions of a query's period are. 0 is no bound.
 func (s *Store) sessionNumbers(ctx context.Context, q futago.SessionQuery) (first, before uint64, _ error) {
 	before = q.Before
-	if q.Unit != "" || q.Open || (q.From.IsZero() && q.To.IsZero()) { // an index narrows it, or nothing does
+	if before != 0 || q.Unit != "" || q.Open || (q.From.IsZero() && q.To.IsZero()) { // a later page, or one that needs no bounds
 		return 0, before, nil
 	}
 	err := s.read(ctx, func(ctx context.Context, c *litedb.Conn) (err error) {
-		if before == 0 && !q.To.IsZero() {
+		if !q.To.IsZero() {
 			before, err = record.SkipAfter(q.To, newestSession(ctx, c))
 		}
 		if err != nil || !q.From.After(time.Unix(0, 0)) {

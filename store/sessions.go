@@ -274,7 +274,10 @@ func (s *Store) disown(ctx context.Context, a Applied, note func(device string))
 	return tx.Commit(a)
 }
 
-const sessionsListed = "SELECT " + sessionHead + ", " + jobColumns + " FROM sessions s JOIN session_jobs j ON j.session = s.id AND j.job = s.whole "
+// ranCommand rules out most sessions for markIdle, without a statement for each.
+const ranCommand = `EXISTS (SELECT 1 FROM session_runs r WHERE r.session = s.id AND NOT instr(r.doc, '"child":'))`
+
+const sessionsListed = "SELECT " + sessionHead + ", " + jobColumns + ", " + ranCommand + " FROM sessions s JOIN session_jobs j ON j.session = s.id AND j.job = s.whole "
 
 // sessionResults are conditions on the first job of an ended session. Quotes in its texts are escaped, so they cannot match.
 var sessionResults = map[string]string{
@@ -330,7 +333,7 @@ func (s *Store) Sessions(ctx context.Context, q futago.SessionQuery) (p futago.S
 			}
 			start.Unit.ID = futago.JobID(r.unit)
 			h := futago.SessionHead{SessionStart: start.Head(r.number)}
-			if h.Whole, err = parseDoc[futago.SessionJob](c.Path(), classSessionJob, row[7:]); err == nil {
+			if h.Whole, err = parseDoc[futago.SessionJob](c.Path(), classSessionJob, row[7:10]); err == nil && row.Int(10) == 0 {
 				err = markIdle(ctx, c, &h.Whole)
 			}
 			skipped := h.Whole.Reason == futago.JobSkipped

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -97,8 +98,9 @@ const (
 	maxScanBytes = 16 << 20
 )
 
-// newest returns the entries of both classes in a descending range. It decodes only those within the limit.
-func newest(ctx context.Context, r record.Reader, within record.Range) ([]Entry, error) {
+// newest returns the entries of both classes in a descending range. It decodes only those within the limit,
+// and only the ID and time of one that cannot be by the query's user.
+func (q Query) newest(ctx context.Context, r record.Reader, within record.Range) ([]Entry, error) {
 	changes, err := r.Scan(ctx, string(classChanges), within)
 	if len(changes) == within.Limit {
 		within.After = changes[len(changes)-1].Name
@@ -107,8 +109,14 @@ func newest(ctx context.Context, r record.Reader, within record.Range) ([]Entry,
 	docs := slices.Concat(changes, attempts)
 	slices.SortFunc(docs, func(a, b record.Doc) int { return cmp.Compare(b.Name, a.Name) })
 	list := make([]Entry, min(len(docs), within.Limit))
+	who, _ := json.Marshal(q.Who) // strings always encode
 	for i := 0; err == nil && i < len(list); i++ {
-		err = json.Unmarshal(docs[i].Value, &list[i])
+		doc := docs[i].Value
+		head, _, found := bytes.Cut(doc, []byte(`,"member":`))
+		if found && q.Who != "" && !bytes.Contains(doc, who) {
+			doc = slices.Concat(head, []byte("}"))
+		}
+		err = json.Unmarshal(doc, &list[i])
 	}
 	return list, cmp.Or(err, failure)
 }
@@ -119,7 +127,7 @@ func (q Query) start(ctx context.Context, r record.Reader) (uint64, error) {
 		return q.Before, nil
 	}
 	return record.SkipAfter(q.To, func(below uint64) (uint64, time.Time, error) {
-		list, err := newest(ctx, r, record.Range{Before: docName(below), Descending: true, Limit: 1})
+		list, err := q.newest(ctx, r, record.Range{Before: docName(below), Descending: true, Limit: 1})
 		if len(list) == 0 {
 			return 0, time.Time{}, err
 		}
@@ -139,7 +147,7 @@ func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
 		if page.Next > 0 {
 			within.Before = docName(page.Next)
 		}
-		all, err := newest(ctx, r, within)
+		all, err := q.newest(ctx, r, within)
 		if err != nil || len(all) == 0 {
 			return Page{Entries: page.Entries}, err
 		}

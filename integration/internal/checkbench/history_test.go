@@ -112,6 +112,7 @@ func (h *history) sessions() {
 		s := futago.JobSession{ID: id, StartedAt: at, Day: at.Format(time.DateOnly), Trigger: futago.JobTrigger{Kind: "schedule", By: "t", Due: at}}
 		must(h.B, json.Unmarshal(fmt.Appendf(nil, `{"id":%q,"jobs":[{"id":"a","on":%q,"run":{"command":"true"}}]}`, unit, node), &s.Unit))
 		must(h.B, h.tx.InsertSession(number, s))
+		must(h.B, h.tx.PutSessionRun(futago.SessionRun{Session: id, Job: "a", Node: futago.FacilityID(node), State: futago.JobEnded, End: futago.RunExited, Status: futago.JobNormal}))
 		for _, job := range []futago.JobID{"a", unit} {
 			must(h.B, h.tx.PutSessionJob(futago.SessionJob{
 				Session: id, Job: job, State: futago.JobEnded, Status: futago.JobNormal, Reason: futago.JobRan, StartedAt: at, EndedAt: at.Add(time.Second),

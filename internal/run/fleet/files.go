@@ -114,6 +114,9 @@ func (dirs Files) List() (list []AgentPackage, _ error) {
 // hashing keeps a wave of hosts from occupying every core.
 var hashing sync.Mutex
 
+// ownPackage describes the running program, which cannot change. hashing guards it.
+var ownPackage AgentPackage
+
 func (dirs Files) describe(name string) (AgentPackage, error) {
 	f, err := dirs.Open(name)
 	if err != nil {
@@ -122,10 +125,17 @@ func (dirs Files) describe(name string) (AgentPackage, error) {
 	defer f.Close()
 	hashing.Lock()
 	defer hashing.Unlock()
+	if f.Name() == ownProgram && ownPackage.Name == name {
+		return ownPackage, nil
+	}
 	sum, source := sha256.New(), f.Name()
 	if source == ownProgram {
 		source, _ = os.Executable() // only shown
 	}
 	size, err := io.Copy(sum, f)
-	return AgentPackage{name, size, hex.EncodeToString(sum.Sum(nil)), source}, err
+	p := AgentPackage{name, size, hex.EncodeToString(sum.Sum(nil)), source}
+	if err == nil && f.Name() == ownProgram {
+		ownPackage = p
+	}
+	return p, err
 }
