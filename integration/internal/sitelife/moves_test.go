@@ -60,6 +60,12 @@ func (s *site) enrolAgents() *services {
 	s.write("new.toml", "data_dir = '$DIR/new'")
 	s.run("h2", "futago agent enrol --config new.toml "+s.await("a", "futago node set new --platform linux; futago token agent --facility new", `fga1\.\S+`))
 	s.await("h2", "futago agent check --config new.toml", `note +TCP $B.*facilities[: ]+\[new\]`)
+
+	// That agent is stopped while the outside addresses change.
+	s.run("a", `echo '{name: default, addresses: ["$ROUTER:7700", "$ROUTER:17701"]}' | futago endpoint set -`)
+	s.await("h2", "futago agent enrol --config new.toml "+s.await("a", "futago token agent --facility new", `fga1\.\S+`), "now also knows")
+	s.await("h2", "futago agent check --config new.toml", "TCP $ROUTER:17701")
+	s.run("a", `echo '{name: default, addresses: ["$ROUTER:7700"]}' | futago endpoint set -`)
 	return x
 }
 
