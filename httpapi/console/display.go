@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago/httpapi/internal/encoding"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/site/display"
 )
@@ -87,6 +88,9 @@ func (c *console) statusPage(w http.ResponseWriter, r *http.Request, visit *disp
 		Nodes: c.o.Backend.Repository, Statuses: c.o.Services.Monitors.MonitorStatus, Calendars: c.o.Backend.Calendars, Now: c.o.Now,
 		Silences: func(ctx context.Context) ([]alert.Silence, error) {
 			return storedObjects(ctx, c.o.Services.Objects, alert.Silences)
+		},
+		Monitors: func(ctx context.Context) ([]monitoring.Monitor, error) {
+			return storedObjects(ctx, c.o.Services.Objects, monitoring.Monitors)
 		},
 		Availability: func(ctx context.Context, p report.Period, q report.Query) (report.Availability, error) {
 			history, err := c.o.Services.Monitors.MetricHistory(ctx)

@@ -21,6 +21,8 @@ type State struct {
 	// measured says that the last result was up or down, and failures counts the consecutive ones that were down.
 	measured bool
 	failures int
+	// succeeded says that some result was up.
+	succeeded bool
 }
 
 type itemState struct {
@@ -166,17 +168,20 @@ func (s *State) countFailure(p *Policy, r Result) {
 	up, s.measured = p.Up(r)
 	if up == 1 {
 		s.failures = 0
+		s.succeeded = true
 	} else if s.measured {
 		s.failures++
 	}
 }
 
-// Up is [Policy.Up] of the last result, except that a failure counts only once it is confirmed. It is nil without data.
+// Up is [Policy.Up] of the last result, except that a failure counts only once it is confirmed. It is
+// nil without data, and until the first success or confirmed failure.
 func (s *State) Up(p *Policy) *bool {
-	if !s.measured {
+	up := s.failures < max(p.Confirm, 1)
+	if !s.measured || (up && !s.succeeded) {
 		return nil
 	}
-	return new(s.failures < max(p.Confirm, 1))
+	return &up
 }
 
 // unjudged returns one of the metrics that was not compared with a threshold, if any.

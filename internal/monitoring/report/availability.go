@@ -36,6 +36,8 @@ type Query struct {
 	Monitor string            `query:"monitor" maxLength:"64" doc:"Only this monitor."`
 	// Confirmed counts failures as up unless there are as many in a row as the monitor's confirm. It is for status pages.
 	Confirmed bool
+	// Until, if set, is the present in a period that goes beyond it.
+	Until time.Time
 }
 
 // Availability is the report of a period.
@@ -282,7 +284,10 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 	}
 	if b.Confirmed {
 		confirmed := o.down.without(o.brief)
-		o.up, o.down = union(o.up, o.down.without(confirmed)), confirmed
+		if len(o.up) > 0 { // a check that has never succeeded was not up
+			o.up = union(o.up, o.down.without(confirmed))
+		}
+		o.down = confirmed
 	}
 	period := b.parts[0]
 	end := period.to
@@ -293,8 +298,12 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 	} else if len(o.up)+len(o.down) == 0 {
 		return s, nil
 	}
+	if !b.Until.IsZero() {
+		end = min(end, b.Until.UnixMilli())
+	}
 	s.monitored = s.monitored.add(span{active.from, end}.within(period))
 	s.monitored = s.monitored.without(o.closed.without(o.up).without(o.down))
+	s.monitored = s.monitored.without(b.past.paces[c.monitor].paused(node))
 	outside := spans{period}.without(s.monitored)
 	s.maintenance = o.maintenance.without(outside)
 	failed := o.down.without(outside)

@@ -29,7 +29,8 @@ type pace struct {
 	Every   futago.Duration `json:"every"`
 	Timeout futago.Duration `json:"timeout"`
 	// Nodes have intervals of their own.
-	Nodes map[futago.FacilityID]futago.Duration `json:"nodes,omitempty"`
+	Nodes  map[futago.FacilityID]futago.Duration `json:"nodes,omitempty"`
+	Paused []futago.FacilityID                   `json:"paused,omitempty"`
 }
 
 func paceOf(m *monitoring.Monitor) pace {
@@ -37,7 +38,7 @@ func paceOf(m *monitoring.Monitor) pace {
 	if m.Log != nil { // an agent repeats an unchanged result only at its heartbeat
 		every = (monitoring.LogHeartbeat + every - 1).Truncate(every)
 	}
-	return pace{futago.Duration(every), futago.Duration(m.TimeLimit()), ownIntervals(m)}
+	return pace{futago.Duration(every), futago.Duration(m.TimeLimit()), ownIntervals(m), pausedNodes(m)}
 }
 
 // journal is named by the steps of the configuration, whose order no clock can disturb.

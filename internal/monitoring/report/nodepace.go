@@ -37,3 +37,25 @@ func (list paces) on(node futago.FacilityID) paces {
 	}
 	return own
 }
+
+func pausedNodes(m *monitoring.Monitor) (nodes []futago.FacilityID) {
+	for _, u := range m.Uses {
+		if u.Paused {
+			nodes = append(nodes, u.Node)
+		}
+	}
+	return nodes
+}
+
+// paused returns the times in which the monitor was paused for a node.
+func (list paces) paused(node futago.FacilityID) spans {
+	var times spans
+	var from int64
+	for _, p := range slices.Backward(list) {
+		if slices.Contains(p.Paused, node) {
+			times = append(times, span{from, p.until})
+		}
+		from = p.until
+	}
+	return union(times)
+}

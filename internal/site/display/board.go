@@ -66,6 +66,8 @@ type Source struct {
 	Calendars    func(context.Context) ([]futago.CalendarState, error)
 	Availability func(context.Context, report.Period, report.Query) (report.Availability, error)
 	Now          func() time.Time
+	// Monitors tell a paused node from one without checks. It may be nil.
+	Monitors func(context.Context) ([]monitoring.Monitor, error)
 }
 
 const (
@@ -129,13 +131,14 @@ func readStates(ctx context.Context, d *Display, s Source) (Status, error) {
 	nodes, errNodes := s.Nodes(ctx)
 	silences, errSilences := s.Silences(ctx)
 	calendars, errCalendars := compileCalendars(ctx, s)
-	if err := cmp.Or(errNodes, errSilences, errCalendars); err != nil {
+	paused, errPaused := pausedChecks(ctx, s)
+	if err := cmp.Or(errNodes, errSilences, errCalendars, errPaused); err != nil {
 		return Status{}, err
 	}
 	planned := plannedMaintenance(silences, calendars, status.At)
 	windows := make([]Window, len(planned))
 	for _, service := range d.Services {
-		verdicts, err := verdictsOf(ctx, service, nodes, s)
+		verdicts, err := verdictsOf(ctx, service, nodes, s, paused)
 		if err != nil {
 			return Status{}, err
 		}

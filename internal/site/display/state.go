@@ -1,6 +1,7 @@
 package display
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 
@@ -32,8 +33,25 @@ func stateOfCheck(c *monitoring.Status) State {
 	return Unknown
 }
 
+// pausedChecks has the monitors that are paused for each node.
+func pausedChecks(ctx context.Context, s Source) (map[futago.FacilityID][]string, error) {
+	paused := map[futago.FacilityID][]string{}
+	if s.Monitors == nil {
+		return paused, nil
+	}
+	all, err := s.Monitors(ctx)
+	for i := range all {
+		for _, u := range all[i].Uses {
+			if u.Paused {
+				paused[u.Node] = append(paused[u.Node], all[i].Name)
+			}
+		}
+	}
+	return paused, err
+}
+
 // verdictsOf has an unknown verdict for each node without a check, unless the service names a monitor.
-func verdictsOf(ctx context.Context, service Service, nodes *repository.Index, s Source) (list []verdict, _ error) {
+func verdictsOf(ctx context.Context, service Service, nodes *repository.Index, s Source, paused map[futago.FacilityID][]string) (list []verdict, _ error) {
 	checks := monitoring.Query{On: string(service.On), Monitor: service.Monitor, Limit: futago.MaxPage}
 	checked := map[futago.FacilityID]bool{}
 	for n := 0; n == 0 || n < maxPages && checks.After != ""; n++ {
@@ -51,6 +69,12 @@ func verdictsOf(ctx context.Context, service Service, nodes *repository.Index, s
 		checks.After = page.Next
 	}
 	for _, n := range nodes.Members(service.On) {
+		for _, monitor := range paused[n.ID] {
+			if cmp.Or(service.Monitor, monitor) == monitor {
+				list = append(list, verdict{n.ID, monitor, NotMonitored})
+				checked[n.ID] = true
+			}
+		}
 		unread := checks.After != ""
 		if unread || !checked[n.ID] && !n.Unmanaged && service.Monitor == "" {
 			list = append(list, verdict{node: n.ID, state: Unknown})

@@ -3,6 +3,7 @@ package timeline
 import (
 	"context"
 	"encoding/json"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/metric/dashboard"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/templates"
@@ -73,6 +75,10 @@ func (b *builder) concerns(c access.Change) bool {
 	case unrecorded:
 		return !slices.Contains(aside, k)
 	}
+	edited := editedNodes(k, c)
+	if edited != nil {
+		return b.concernsAny(edited)
+	}
 	return slices.ContainsFunc([]json.RawMessage{c.Before, c.After}, func(side json.RawMessage) bool {
 		if side == nil {
 			return false
@@ -80,6 +86,24 @@ func (b *builder) concerns(c access.Change) bool {
 		places := placesOf(k, name, side)
 		return (len(places) > 0 || !slices.Contains(aside, k)) && b.concernsAny(places)
 	})
+}
+
+// editedNodes returns the nodes whose use of a monitor has changed, or nil if anything else has.
+func editedNodes(k resource.Kind, c access.Change) (nodes []futago.FacilityID) {
+	var before, after monitoring.Monitor
+	if k != monitoring.Monitors || json.Unmarshal(c.Before, &before) != nil || json.Unmarshal(c.After, &after) != nil {
+		return nil
+	}
+	for _, u := range slices.Concat(before.Uses, after.Uses) {
+		if !reflect.DeepEqual(before.UseOf(u.Node), after.UseOf(u.Node)) && !slices.Contains(nodes, u.Node) {
+			nodes = append(nodes, u.Node)
+		}
+	}
+	before.Uses, after.Uses = nil, nil
+	if !reflect.DeepEqual(before, after) {
+		return nil
+	}
+	return nodes
 }
 
 // placesOf returns the nodes and scopes to which an object is limited.
@@ -117,6 +141,11 @@ func (b *builder) changeEntry(request *access.Entry, c access.Change) Entry {
 	switch k, name := KindOf(c); k {
 	case kinds.Nodes:
 		e.Node = name
+	case monitoring.Monitors:
+		edited := editedNodes(k, c)
+		if len(edited) == 1 {
+			e.Node = string(edited[0])
+		}
 	case alert.Silences:
 		var s alert.Silence
 		_ = json.Unmarshal(c.After, &s) // a removed one has no comment

@@ -108,7 +108,8 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 		if err := json.Unmarshal(doc.Value, &m); err != nil {
 			return nil, err
 		}
-		d := &definition{Policy: monitoring.NewPolicy(&m), revision: resource.Revision(doc.Value), err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}
+		revision := sharedRevision(m)
+		d := &definition{Policy: monitoring.NewPolicy(&m), revision: revision, err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}
 		return d.withUses(), nil
 	}, suspended)
 	calendars, devices := task.WatchCalendars(), watchDeviceData(names)

@@ -23,7 +23,7 @@ func (c *config) expand(monitors []*definition, old *config, limit int) {
 	}
 	// instanceOf replaces in, which may be nil. It returns nil if the monitor does not run on the node.
 	instanceOf := func(d *definition, n *futago.Node, in *instance) *instance {
-		if in != nil && in.definition == d && unchanged[n] && sameOverrides(d, n) && c.sameRelay(in) && c.sameCredential(in) && in.sameHostKey(n) {
+		if in != nil && d.continues(in) && unchanged[n] && sameOverrides(d, n) && c.sameRelay(in) && c.sameCredential(in) && in.sameHostKey(n) {
 			return in
 		} else if p, enabled := d.ForNode(c.nodes, n.ID); enabled && !n.Unmanaged {
 			return c.newInstance(d, p, n)

@@ -11,7 +11,7 @@ func (d *definition) withUses() *definition {
 		if len(u.Values) == 0 || d.err != nil {
 			continue
 		}
-		own := &definition{Policy: d.Policy, revision: d.revision, object: d.object}
+		own := &definition{Policy: d.Policy, revision: d.revision + digest(u.Values), object: d.object}
 		m, err := d.UsedBy(u.Node)
 		own.err = err
 		if err == nil {
@@ -33,4 +33,16 @@ func (d *definition) usedBy(node futago.FacilityID) *definition {
 		return d
 	}
 	return own
+}
+
+// sharedRevision leaves out the nodes' uses, so that an edit for one node restarts no other's check.
+func sharedRevision(m monitoring.Monitor) string {
+	m.Uses = nil
+	return digest(m)
+}
+
+// continues reports whether a definition checks an instance's node as the instance's own does.
+func (d *definition) continues(in *instance) bool {
+	old := in.definition
+	return d == old || (d.revision == old.revision && d.err == nil && old.err == nil && !d.UseOf(in.node).Paused)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -27,6 +28,9 @@ func statusOf(s *tasktest.Sim, node futago.FacilityID) display.ServiceStatus {
 		Nodes: replica.Repository, Statuses: monitors.MonitorStatus, Now: time.Now,
 		Calendars: func(context.Context) ([]futago.CalendarState, error) { return nil, nil },
 		Silences:  func(ctx context.Context) ([]alert.Silence, error) { return alert.Silences.All(ctx, replica.Records()) },
+		Monitors: func(ctx context.Context) ([]monitoring.Monitor, error) {
+			return monitoring.Monitors.All(ctx, replica.Records())
+		},
 		Availability: func(ctx context.Context, p report.Period, q report.Query) (report.Availability, error) {
 			return report.Available(ctx, history, p, q)
 		},
@@ -91,6 +95,34 @@ func TestSimOutageOutlastsAFailover(t *testing.T) {
 			if got != display.Outage {
 				s.Fatalf("got %s", got)
 			}
+		}
+	})
+}
+
+func TestSimPauseOfOneSite(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("blog", "broken")
+		var checks atomic.Int32
+		s.OnCheck(func(_ context.Context, _ *monitoring.Check, n *futago.Node) monitoring.Result {
+			if n.ID == "blog" {
+				return monitoring.Result{up}
+			}
+			checks.Add(1)
+			return monitoring.Result{down}
+		})
+		began := time.Now()
+		for _, paused := range []bool{false, true, false, true} {
+			s.Set(monitoring.Monitors, `{"name":"port","on":"linux","every":"1h","confirm":2,"tcp":{"port":80},"uses":[{"node":"blog","paused":%t,"values":{"every":"5s"}}]}`, paused)
+			time.Sleep(30 * time.Second)
+		}
+		broken := statusOf(s, "broken")
+		if checks.Load() != 1 || broken.State != display.Unknown || broken.Available != nil {
+			s.Errorf("got %d checks and %+v, want one unconfirmed failure and no verdict", checks.Load(), broken)
+		}
+		blog, err := (&site{Sim: s}).availability(s.Context(), report.Period{From: began, To: time.Now()}, report.Query{On: "blog"})
+		s.Must(err)
+		if blog.Total.NoData > 2 || statusOf(s, "blog").State != display.NotMonitored {
+			s.Errorf("got %+v and %+v, want a pause that is not monitored", blog.Total, statusOf(s, "blog"))
 		}
 	})
 }
