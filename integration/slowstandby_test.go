@@ -13,24 +13,25 @@ import (
 func TestDisk_StandbyTooSlow(t *testing.T) {
 	t.Parallel()
 	s := newHalfDeadSite(t, halfDeadOptions{faultyDisk: "b"})
-	level := func(want futago.Redundancy) {
-		s.require(time.Minute, string(want), func() error {
+	shows := func(want string) {
+		s.require(time.Minute, want, func() error {
 			s.writes("a")
 			out, _ := s.Output("a", "status", "--dir", s.Path("a"))
-			if !strings.Contains(out, string(want)) {
+			if !strings.Contains(out, want) {
 				return errors.New(out)
 			}
 			return nil
 		})
 	}
 	repair := s.slowDisk("b")
-	level(futago.RedundancyNoSpare)
+	shows("the leader works alone")
+	shows(string(futago.RedundancySurvivesOne))
 	start := time.Now()
 	for range 10 {
 		s.writes("a")
 	}
 	t.Logf("10 writes one after another in %s", time.Since(start).Round(time.Millisecond))
 	repair()
-	level(futago.RedundancyFull)
+	shows(string(futago.RedundancyFull))
 	s.same()
 }
