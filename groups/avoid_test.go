@@ -76,3 +76,25 @@ func TestPlan_NetworkMovesAreLimited(t *testing.T) {
 		t.Errorf("got %d moves, want 6", moves)
 	}
 }
+
+func TestPlan_StartsWherePartOfItRuns(t *testing.T) {
+	type said = map[futago.MemberID]string
+	for name, c := range map[string]struct {
+		stray, unfit said
+		barred       bool
+		want         futago.MemberID
+	}{
+		"on the standby":   {stray: said{"b": "runs"}, want: "b"},
+		"on both hosts":    {stray: said{"a": "runs", "b": "runs"}, want: "a"},
+		"only enabled":     {stray: said{"b": "enabled"}, unfit: said{"b": "enabled"}, want: "a"},
+		"on a barred host": {stray: said{"b": "runs"}, barred: true},
+	} {
+		s := newStory(futago.Group{Name: "files"})
+		s.stray, s.unfit = c.stray, c.unfit
+		s.Hosts = []futago.GroupHostState{{Host: "b", Barred: c.barred}}
+		s.pass(time.Minute)
+		if s.States[0].Host != c.want {
+			t.Errorf("%s: want it on %q, got %q", name, c.want, s.told)
+		}
+	}
+}

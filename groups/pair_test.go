@@ -17,6 +17,7 @@ const (
 	onTwoHosts     = "the group runs on two hosts"
 	staysDown      = "a wanted group does not run beside a host that could run it"
 	stoppedUnasked = "a healthy group was stopped while both hosts were healthy and in contact"
+	olderGrant     = "the group starts under an older grant than it has run under"
 	overstays      = "a host keeps a group that the other host knows it must leave"
 )
 
@@ -51,6 +52,9 @@ func chaos(seed uint64, without string) (m *pairSim, violation string) {
 		m.step()
 		if m.twice() {
 			return m, onTwoHosts
+		}
+		if m.wentBack && (without == "" || without == "resume the latest grant") { // the other controls look further
+			return m, olderGrant
 		}
 	}
 	return m, ""
@@ -174,7 +178,7 @@ func TestPair_Invariants(t *testing.T) {
 }
 
 // firstSeed shortens the search for the rare violations.
-var firstSeed = map[string]uint64{"no renewal after a lapse": 780, "forgotten promise": 570}
+var firstSeed = map[string]uint64{"no renewal after a lapse": 1140, "forgotten promise": 890}
 
 func TestPair_EachRuleIsNeeded(t *testing.T) {
 	for rule, c := range map[string]struct {
@@ -187,6 +191,7 @@ func TestPair_EachRuleIsNeeded(t *testing.T) {
 		"no renewal after a lapse": {chaos, onTwoHosts},
 		"longest chosen lease":     {chaos, onTwoHosts},
 		"acknowledged release":     {chaos, onTwoHosts},
+		"resume the latest grant":  {chaos, olderGrant},
 		"promise names its grant":  {runUnattended, overstays},
 		"no promise when leaving":  {runUnattended, overstays},
 		"promises":                 {runUnattended, stoppedUnasked},

@@ -22,6 +22,9 @@ type pairSim struct {
 	// stopsHealthy is called when a host stops a group that runs.
 	stopsHealthy func()
 	renewals     int
+	// started is the grant of the latest start, and wentBack whether one had an older grant than the one before.
+	started  uint64
+	wentBack bool
 }
 
 // pairHost is a host. Its instants are the ends of faults.
@@ -143,13 +146,16 @@ func (m *pairSim) ordered(h *pairHost, o futago.GroupOrder, sent control.Instant
 func (m *pairSim) askPeer(h *pairHost) {
 	r, due := h.lease.Due("files", m.now)
 	other, sent, boots := m.host(h.id.Peer()), m.now, h.boots
-	if !due || !live(h.on) || other.old || m.without == "promises" {
+	if !due || h.leaving && (r.Resume || !live(h.on)) || other.old || m.without == "promises" {
 		return
 	}
 	m.send(func() {
 		asked := r
 		if m.without == "promise names its grant" {
 			asked.Grant = math.MaxUint32
+		}
+		if m.without == "resume the latest grant" {
+			asked.Resume = false
 		}
 		if !m.awake(other) || !other.promises.Give(asked, live(other.on), m.now) {
 			return
@@ -187,6 +193,8 @@ func (m *pairSim) work(h *pairHost) {
 	case !run:
 	case !live(*on):
 		if m.now >= h.promises.StartAt(&h.order) || m.without == "kept promise" {
+			m.wentBack = m.wentBack || h.order.Grant < m.started
+			m.started = h.order.Grant
 			on.Grant, on.Phase, h.change = h.order.Grant, futago.GroupStarting, m.upTo(slowestStart)
 		}
 	case m.now < h.change:

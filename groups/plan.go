@@ -178,6 +178,11 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 			return
 		}
 	}
+	running := p.onlyStray(g)
+	if running != "" {
+		p.placeOnStray(g, s, running)
+		return
+	}
 	from := p.Elected
 	if s.To != "" && s.Since.After(from) {
 		from = s.Since // a person wants it on a host

@@ -21,6 +21,7 @@ type story struct {
 	silent map[futago.MemberID]bool
 	broken map[futago.MemberID]string // the monitor by which the group "files" fails there
 	unfit  map[futago.MemberID]string
+	stray  map[futago.MemberID]string
 	checks map[futago.MemberID][]futago.CheckStatus
 	told   []string
 }
@@ -78,6 +79,7 @@ func (s *story) report(h futago.MemberID) futago.GroupReport {
 			}
 		}
 		on.Monitors = s.checks[h]
+		on.Stray = s.stray[h]
 		r.Groups = append(r.Groups, on)
 	}
 	return r

@@ -69,8 +69,8 @@ func TestGroups_FollowTheCable(t *testing.T) {
 	s.hasRunOn("a", "b")
 }
 
-// outlastsManagers checks that the group runs through several leases in which nothing can be committed.
-func (s *service) outlastsManagers(repair func(host string) error) {
+// awaitRefusals waits until neither manager can commit.
+func (s *service) awaitRefusals() {
 	s.t.Helper()
 	for _, host := range []string{"a", "b"} {
 		c := s.Client(host)
@@ -85,6 +85,12 @@ func (s *service) outlastsManagers(repair func(host string) error) {
 		c.Close()
 	}
 	s.t.Log("both managers refuse writes")
+}
+
+// outlastsManagers checks that the group runs through several leases in which nothing can be committed.
+func (s *service) outlastsManagers(repair func(host string) error) {
+	s.t.Helper()
+	s.awaitRefusals()
 	time.Sleep(10 * time.Second)
 	s.hasRunOn("a")
 	s.t.Log("the group has kept running")
@@ -129,4 +135,28 @@ func TestGroups_LongLease(t *testing.T) {
 			s.hasRunOn(starts...)
 		})
 	}
+}
+
+// A lease that expires while no manager runs is renewed once the hosts are in contact again.
+func TestGroups_ResumeWithoutLeader(t *testing.T) {
+	t.Parallel()
+	site, disks := faultyDisks(t)
+	s := newPlainService(site, "")
+	for _, d := range disks {
+		s.must(d.Set(lab.DiskFault{Hang: true}))
+		defer func() { s.must(d.Set(lab.DiskFault{})) }()
+	}
+	s.awaitRefusals()
+	s.must(s.Lab.Isolate("a"))
+	s.require(30*time.Second, "the stop", func() error {
+		processes := s.Lab.Host("a").Processes("flock")
+		if len(processes) > 0 {
+			return fmt.Errorf("%v still runs", processes)
+		}
+		return nil
+	})
+	s.must(s.Lab.Rejoin("a"))
+	s.hasRunOn("a", "a")
+	time.Sleep(6 * time.Second)
+	s.hasRunOn("a", "a")
 }

@@ -40,6 +40,8 @@ type group struct {
 	retried map[string]int
 	// expired is the grant under which the lease's expiry stopped the group, or 0. Only the worker uses it.
 	expired uint64
+	// ran is the latest order under which every resource had started. Only the worker uses it.
+	ran futago.GroupOrder
 	// due is when the worker next steps unprompted, retryAt when a broken group is retried, and
 	// announced when a retry was last reported. Only the worker uses them.
 	due, retryAt, announced time.Time
@@ -288,7 +290,10 @@ func (g *group) adopt() error {
 			continue
 		}
 		m := &member{def: def, on: futago.ResourceOnHost{Name: def.Name, Phase: futago.GroupStopped, Since: time.Now().UTC()}}
-		r, err := resource.New(g.env(), def)
+		env := g.env()
+		same := func(r futago.GroupResource) bool { return reflect.DeepEqual(r, def) }
+		env.Restart = g.ran.Grant == o.Grant && slices.ContainsFunc(g.ran.Group.Resources, same)
+		r, err := resource.New(env, def)
 		if err != nil {
 			return err
 		}

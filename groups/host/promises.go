@@ -2,13 +2,16 @@ package host
 
 import (
 	"context"
+	"errors"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
+	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/groupdef"
 )
@@ -54,6 +57,13 @@ func (h *Host) savePromises() error {
 	})
 }
 
+// recordGrants saves which grants are closed. An outdated record would let an old grant resume.
+func (h *Host) recordGrants() {
+	if err := h.savePromises(); err != nil {
+		h.again.error("cannot record the grants", "err", errors.Join(err, os.Remove(filepath.Join(h.o.Dir, promisesName))))
+	}
+}
+
 // promise returns the requests that this host grants, once they are recorded.
 func (h *Host) promise(requests []grant.Request) (given []grant.Request) {
 	live := h.liveGroups()
@@ -92,13 +102,7 @@ func (h *Host) askPeer(ctx context.Context, p peer) {
 		case <-h.overdue:
 		}
 		sent := h.now()
-		var requests []grant.Request
-		for _, name := range h.liveGroups() {
-			r, due := h.lease(name).Due(name, sent)
-			if due {
-				requests = append(requests, r)
-			}
-		}
+		requests := h.dueRequests(sent)
 		if len(requests) == 0 {
 			continue
 		}
@@ -116,12 +120,37 @@ func (h *Host) askPeer(ctx context.Context, p peer) {
 			}
 		}
 		h.mu.Unlock()
+		if len(given) == 0 {
+			continue
+		}
 		h.note(true)
 		for _, g := range h.all() {
 			g.hold(h.kernelLease(g.name))
+			resumes := func(r grant.Request) bool { return r.Group == g.name && h.permits(g.name) }
+			if slices.ContainsFunc(given, resumes) {
+				g.enter(serving)
+				g.poke()
+			}
 		}
 		h.guard.keep(&h.workers)
+		wake(h.renewed)
 	}
+}
+
+// dueRequests returns a request for each group that runs or is to run, and whose lease is overdue.
+func (h *Host) dueRequests(now control.Instant) (requests []grant.Request) {
+	h.mu.Lock()
+	leaving := h.final.leaving
+	h.mu.Unlock()
+	mayStart := !leaving && h.ordered()
+	for _, g := range h.all() {
+		r, due := h.lease(g.name).Due(g.name, now)
+		continues := g.live() && !r.Resume
+		if due && (continues || mayStart) {
+			requests = append(requests, r)
+		}
+	}
+	return requests
 }
 
 // startDelay is how long a group must wait before it starts here. The leader does not know of

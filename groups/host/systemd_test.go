@@ -33,6 +33,12 @@ kill -0 $pid && runs && echo "runs after a kill"
 systemctl restart futago-groups
 sleep 3
 kill -0 $pid && runs && echo "runs after a restart"
+systemctl enable -q demo
+old=$(systemctl show -p MainPID --value demo)
+kill -9 $old
+revived() { systemctl is-active -q demo && test "$(systemctl show -p MainPID --value demo)" != $old; }
+await revived
+echo "restarted though enabled"
 systemctl stop futago-groups
 kill -0 $pid || systemctl is-active -q demo || echo "stopped with the service"
 systemctl enable -q --now own
@@ -112,7 +118,7 @@ func TestServe_Systemd(t *testing.T) {
 		"etc/futago/futago.toml": "", "host.test": string(program), "site/orders": orders("1", run(1, g)), "session.sh": session,
 		"site/orders.elsewhere": orders("1a", elsewhere), "site/orders.own": orders("2", unitAlone("own")), "site/orders.deaf": orders("3", unitAlone("deaf")), "site/orders.none": orders("4"),
 		"etc/systemd/system/" + Unit:        strings.Join(lines, ""),
-		"etc/systemd/system/demo.service":   "[Service]\nExecStart=sleep 600\n",
+		"etc/systemd/system/demo.service":   "[Service]\nExecStart=sleep 600\n[Install]\nWantedBy=default.target\n",
 		"etc/systemd/system/own.service":    "[Service]\nExecStart=sleep 600\n[Install]\nWantedBy=default.target\n",
 		"etc/systemd/system/deaf.service":   "[Service]\nExecStart=bash -c 'trap \"\" TERM; while :; do sleep 1; done'\nTimeoutStopSec=infinity\n",
 		"etc/systemd/system/default.target": "[Unit]\nRequires=basic.target\nWants=session.service\nAfter=basic.target\n",
@@ -146,7 +152,7 @@ StandardError=inherit
 	cmd.Env = append(os.Environ(), "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1") // whatever this machine has
 	console, err := cmd.CombinedOutput()
 	out, rerr := os.ReadFile(filepath.Join(root, "session.out"))
-	for _, want := range []string{"group+files+web", "runs after a kill", "runs after a restart", "stopped with the service", "what runs without its group is found", "what is enabled is refused, and runs on", "what does not stop is killed"} {
+	for _, want := range []string{"group+files+web", "runs after a kill", "runs after a restart", "restarted though enabled", "stopped with the service", "what runs without its group is found", "what is enabled is refused, and runs on", "what does not stop is killed"} {
 		if !strings.Contains(string(out), want) {
 			t.Errorf("no %q", want)
 		}

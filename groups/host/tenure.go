@@ -2,6 +2,7 @@ package host
 
 import (
 	"context"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -43,6 +44,9 @@ func stageAt(until, now control.Instant, within time.Duration) (stage, control.I
 // sleep of a suspended host. At the end of the tenure it tells the guard then that it acts.
 const actingPause = 200 * time.Millisecond
 
+// resumePause is the time between two requests for a group that has stopped for lack of a lease.
+const resumePause = time.Second
+
 // keepTenure has groups stop when the tenure ends, until ctx does.
 func (h *Host) keepTenure(ctx context.Context) {
 	for {
@@ -61,14 +65,17 @@ func (h *Host) judge() time.Duration {
 	h.judged.Store(int64(control.Now()))
 	now, next, ended, fence := h.now(), control.Instant(math.MaxInt64), false, false
 	for _, g := range h.all() {
-		if !g.live() {
-			continue
-		}
 		lease := h.lease(g.name)
 		until := lease.End()
 		_, due := lease.Due(g.name, now)
 		if due {
 			wake(h.overdue)
+		}
+		if !g.live() {
+			if lease.Renewal > 0 { // the other host may let it start
+				next = min(next, now.After(resumePause))
+			}
+			continue
 		}
 		if lease.Held {
 			g.hold(h.kernelLease(g.name))
@@ -128,7 +135,9 @@ func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
 	}
 	again := h.err != ""
 	h.heard, h.err = time.Now(), ""
+	closed := maps.Clone(h.promises.Closed)
 	h.renewLeases(&o, sent, running)
+	grantsChanged := !maps.Equal(closed, h.promises.Closed)
 	leased := len(h.leases) > 0
 	var fresh, known []*group
 	ordered := map[string]bool{}
@@ -143,6 +152,9 @@ func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
 		known = append(known, g)
 	}
 	h.mu.Unlock()
+	if grantsChanged {
+		h.recordGrants()
+	}
 	if leased { // before anything starts, and before a report acknowledges a release
 		expired := func(name string) bool { return h.now() >= h.lease(name).End() }
 		h.note(slices.ContainsFunc(running, expired))

@@ -252,6 +252,7 @@ func (g *group) start(parent context.Context) bool {
 	}()
 	if len(missing) == 0 && err == nil {
 		g.retried = nil
+		g.ran = o
 		if !reflect.DeepEqual(def, before) { // so that another process would go by it
 			g.h.changed()
 		}

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -29,6 +30,7 @@ type execution struct {
 	env    Env
 	def    futago.GroupExec
 	family family
+	ran    atomic.Bool // from a confirmed start until an orderly stop
 
 	mu           sync.Mutex // guards what follows
 	stop, status string     // the scripts that can change while it runs
@@ -63,6 +65,7 @@ func (x *execution) Find(context.Context) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.record, x.ended = &rec, ""
+	x.ran.Store(true)
 	return true
 }
 
@@ -235,6 +238,7 @@ func (x *execution) Stop(ctx context.Context) error {
 	if err := x.family.end(ctx, unix.SIGTERM); err != nil {
 		return err
 	}
+	x.ran.Store(false)
 	if err := x.awaitStopped(ctx); err != nil {
 		return err
 	}

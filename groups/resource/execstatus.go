@@ -20,6 +20,19 @@ const (
 	statusPoll    = 200 * time.Millisecond
 )
 
+// The shell's exit statuses for a command that it could not run.
+const (
+	exitNotExecutable = 126
+	exitNotFound      = 127
+)
+
+// unaccounted reports whether the service has run, and only its status script could tell that it has ended.
+// Scripts on the group's own disk are missing on the standby, and after that disk has failed.
+func (x *execution) unaccounted() bool {
+	diskLost := x.env.Failed != nil && x.env.Failed()
+	return x.ran.Load() && !diskLost
+}
+
 // Adjust implements [observe.Adjustable].
 func (x *execution) Adjust(def futago.GroupResource) {
 	x.mu.Lock()
@@ -74,6 +87,8 @@ func (x *execution) askStatus(ctx context.Context, assumed observe.Condition) ob
 		return unknown(err)
 	case code < 0:
 		return observe.Result{Detail: "its status script was killed"}
+	case (code == exitNotExecutable || code == exitNotFound) && x.unaccounted():
+		return observe.Result{Condition: observe.Failed, Detail: withLastLine("its status script cannot be executed", output)}
 	case code > 0:
 		return observe.Result{Condition: observe.Stopped, Detail: withLastLine(fmt.Sprintf("its status script exited with status %d", code), output)}
 	}
@@ -92,6 +107,7 @@ func (x *execution) awaitRunning(ctx context.Context) error {
 			return futago.Errorf(futago.CodeUnavailable, "%s", r.Detail).WithAction("%s", x.see())
 		}
 	}
+	x.ran.Store(true)
 	return nil
 }
 

@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -116,4 +117,19 @@ func TestOCF_DebianAgents(t *testing.T) {
 	} {
 		wantError(t, define(text).Start(t.Context()), futago.CodeInvalid, want)
 	}
+}
+
+func TestExec_LostScriptsProveNoStop(t *testing.T) {
+	ctx, dir := patient(t, time.Minute), t.TempDir()
+	ctl, flag := filepath.Join(dir, "ctl"), filepath.Join(dir, "runs")
+	must(t, os.Symlink("/bin/sh", ctl))
+	script := func(command string) string { return ctl + " -c '" + command + " " + flag + "'" }
+	r := open(t, futago.GroupResource{Exec: &futago.GroupExec{Start: script("touch"), Stop: script("rm"), Status: script("test -e")}}, nil)
+	must(t, r.Start(ctx))
+	must(t, os.Remove(ctl))
+	if r.Stop(ctx) == nil || !errors.Is(r.Force(ctx), observe.ErrStillRuns) {
+		t.Error("the resource counts as stopped")
+	}
+	must(t, os.Symlink("/bin/sh", ctl))
+	must(t, r.Stop(ctx))
 }

@@ -67,6 +67,8 @@ type Env struct {
 	// Home tells that this host is the group's preferred one.
 	Home  bool
 	Event futago.GroupEvent
+	// Restart tells that the resource has run here under the current grant.
+	Restart bool
 	// Failed reports whether a mount or drbd resource of the group has failed.
 	Failed func() bool
 	// Dir holds what a later process of this program has to know. It need not survive the

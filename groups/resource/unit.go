@@ -18,7 +18,8 @@ import (
 
 // unit is a unit of systemd.
 type unit struct {
-	name string
+	name    string
+	restart bool // see [Env.Restart]
 	commands
 
 	state   sync.Mutex // guards what follows
@@ -26,7 +27,7 @@ type unit struct {
 	looking bool
 }
 
-func newUnit(_ Env, def *futago.GroupResource) Resource {
+func newUnit(e Env, def *futago.GroupResource) Resource {
 	if def.Unit == nil {
 		return nil
 	}
@@ -34,7 +35,7 @@ func newUnit(_ Env, def *futago.GroupResource) Resource {
 	if !strings.Contains(name, ".") {
 		name += ".service"
 	}
-	return &unit{name: name}
+	return &unit{name: name, restart: e.Restart}
 }
 
 // systemd is there when it is the first process of the host.
@@ -109,7 +110,7 @@ func (u *unit) Start(ctx context.Context) error {
 	switch {
 	case p["LoadState"] == "not-found":
 		return futago.Errorf(futago.CodeNotFound, "there is no unit %s on this host", u.name).WithAction("install its package on both hosts, and do not enable it")
-	case strings.HasPrefix(p["UnitFileState"], "enabled"):
+	case strings.HasPrefix(p["UnitFileState"], "enabled") && !u.restart:
 		return futago.Errorf(futago.CodeConflict, "%s is enabled, so each host would start it by itself", u.name).
 			WithAction("run on both hosts: systemctl disable %s", u.name)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/failover/mirror"
 )
 
 // Never is the end of a held group's lease.
@@ -24,6 +25,8 @@ type Lease struct {
 	Within time.Duration   `json:"within"`
 	// Renewal is the length of a lease from the other host, or 0 if it may give none.
 	Renewal time.Duration `json:"renewal,omitempty"`
+	// Mirrored says that only a leader knows whether this host's copy allows a start.
+	Mirrored bool `json:"mirrored,omitempty"`
 	// Promised is until when the other host starts nothing of the group.
 	Promised control.Instant `json:"promised,omitempty"`
 }
@@ -48,6 +51,7 @@ func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now co
 	case o.Run:
 		length = max(length, o.Group.Lease.D())
 		l.Within = cmp.Or(o.Within.D(), o.Group.Within())
+		l.Mirrored = mirror.Of(&o.Group) != ""
 		if o.Renewable {
 			l.Renewal = length
 		}
@@ -60,7 +64,11 @@ func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now co
 // Due returns the request for a promise once half of the lease has passed without a renewal.
 func (l *Lease) Due(group string, now control.Instant) (r Request, due bool) {
 	left := l.End().Sub(now)
-	return Request{Group: group, Grant: l.Grant, For: l.Renewal + l.Within}, left > 0 && left < l.Renewal/2
+	r = Request{Group: group, Grant: l.Grant, For: l.Renewal + l.Within, Resume: left <= 0}
+	if r.Resume && l.Mirrored {
+		return r, false
+	}
+	return r, l.Renewal > 0 && left < l.Renewal/2
 }
 
 // Renew applies the promise for a request that was sent at sent.

@@ -15,6 +15,8 @@ type Request struct {
 	Group string        `json:"group"`
 	Grant uint64        `json:"grant"`
 	For   time.Duration `json:"for"`
+	// Resume says that the lease has expired, so the group would start again.
+	Resume bool `json:"resume,omitempty"`
 }
 
 // Promises are what a host has promised to the other.
@@ -53,6 +55,11 @@ func (p *Promises) Ordered(o *futago.GroupOrder) {
 // Give records a promise, or refuses it. runs says that part of the group may run on this host.
 func (p *Promises) Give(r Request, runs bool, now control.Instant) bool {
 	if runs || r.Grant <= p.Closed[r.Group] || r.For > longestPromise {
+		return false
+	}
+	closed, known := p.Closed[r.Group]
+	latestGrant := known && r.Grant == closed+1
+	if r.Resume && !latestGrant { // this host may have run the group before it rebooted
 		return false
 	}
 	last := p.Given[r.Group]
