@@ -102,6 +102,8 @@ type selector struct {
 	// badSummary is a matcher on summary that names no such field.
 	badSummary *labels.Matcher
 	matchers   []matcher
+	// window is nil if series without a sample in the range may be selected too, which is faster.
+	window *window
 }
 
 func newSelector(matchers []*labels.Matcher, lists valueLists, from int64) selector {
@@ -168,6 +170,9 @@ func (s Source) matches(sel selector, m matcher, series *samples.Series, own lab
 // each visits the visible series that match, with their own labels.
 func (s Source) each(ctx context.Context, sel selector, visit func(samples.Series, labels.Labels) error) error {
 	sel.filter.Node = s.Only
+	if sel.window != nil {
+		return s.eachSampled(ctx, sel, visit)
+	}
 	return s.DB.eachCandidate(ctx, sel, s.matching(ctx, sel, visit))
 }
 
@@ -191,14 +196,14 @@ func (s Source) eachValue(ctx context.Context, sel selector, label string, visit
 		newest = append(newest, ids[len(ids)-1])
 	}
 	slices.Sort(newest)
-	if err := s.DB.eachByID(ctx, newest, sel.filter.Since, check); err != nil {
+	if err := s.DB.eachInWindow(ctx, newest, sel, check); err != nil {
 		return err
 	}
 	for _, ids := range unseen {
 		others = append(others, ids[:len(ids)-1]...)
 	}
 	slices.Sort(others)
-	return s.DB.eachByID(ctx, others, sel.filter.Since, check)
+	return s.DB.eachInWindow(ctx, others, sel, check)
 }
 
 // matching returns a visitor that passes on the visible series which match.

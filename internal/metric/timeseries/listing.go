@@ -2,10 +2,13 @@ package timeseries
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"maps"
+	"math"
 	"net/http"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
@@ -17,9 +20,9 @@ import (
 	"github.com/futago/futago/internal/replica/samples"
 )
 
-// eachMatch visits the series of some selectors, or all, that had samples since about a time.
+// eachMatch visits the series of some selectors, or all, within a window unless that is nil.
 // With a label, it may leave out series whose value it has already visited.
-func (s Source) eachMatch(ctx context.Context, selectors []string, since int64, label string, visit func(samples.Series, labels.Labels) error) error {
+func (s Source) eachMatch(ctx context.Context, selectors []string, w *window, label string, visit func(samples.Series, labels.Labels) error) error {
 	var patterns patternCost
 	lists := valueLists{}
 	var shortened []string
@@ -42,7 +45,9 @@ func (s Source) eachMatch(ctx context.Context, selectors []string, since int64, 
 		sets = [][]*labels.Matcher{nil}
 	}
 	for _, matchers := range sets {
-		if err := s.eachValue(ctx, newSelector(matchers, lists, since), label, visit); err != nil {
+		sel := newSelector(matchers, lists, cmp.Or(w, &window{}).from)
+		sel.window = w
+		if err := s.eachValue(ctx, sel, label, visit); err != nil {
 			return err
 		}
 	}
@@ -75,15 +80,32 @@ func (l *listing) add(entry string) error {
 	return l.raise(labelCopies * float64(l.size)) // the other copies are garbage, which the collector may be slow to free
 }
 
+// windowOf returns the range of a request, or nil if it has none.
+func windowOf(form url.Values) (w *window, _ error) {
+	start, err := timeOf(form, "start", time.Unix(0, 0))
+	if err != nil {
+		return nil, err
+	}
+	endless := time.UnixMilli(math.MaxInt64 / 2)
+	end, err := timeOf(form, "end", endless)
+	if err != nil { // clients also send Prometheus's own maximum, which is no valid time
+		end = endless
+	}
+	if form.Has("start") || form.Has("end") {
+		w = &window{start.UnixMilli(), end.UnixMilli()}
+	}
+	return w, nil
+}
+
 // serveListing answers with the entries that collect adds for the series of match[], sorted.
 func (s Source) serveListing(w http.ResponseWriter, r *http.Request, collect func(*listing, samples.Series, labels.Labels) error, appendJSON func([]byte, *string) []byte) error {
-	start, err := timeOf(r.Form, "start", time.Unix(0, 0))
+	within, err := windowOf(r.Form)
 	if err != nil {
 		return err
 	}
 	l := &listing{reservation: reservation{pool: clientPool()}, found: map[string]bool{}, limit: limitOf(r.Form)}
 	defer l.release()
-	err = s.eachMatch(r.Context(), r.Form["match[]"], start.UnixMilli(), labelInPath(r), func(series samples.Series, own labels.Labels) error {
+	err = s.eachMatch(r.Context(), r.Form["match[]"], within, labelInPath(r), func(series samples.Series, own labels.Labels) error {
 		return collect(l, series, withNode(own, series.Node))
 	})
 	if err != nil && !errors.Is(err, errListed) {

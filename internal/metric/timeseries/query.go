@@ -113,6 +113,7 @@ type querier struct {
 	labelBytes           int // of the selected series
 	selectors            int
 	offer                *offer
+	sampledOnly          bool // selectors leave out the series without a sample in their range
 	keepsPoints          bool // the result has all that is read
 	patterns             patternCost
 	lists                valueLists
@@ -160,6 +161,9 @@ func (q *querier) Select(ctx context.Context, _ bool, hints *storage.SelectHints
 
 func (q *querier) find(ctx context.Context, hints *storage.SelectHints, matchers []*labels.Matcher) (*seriesSet, error) {
 	sel, longest := newSelector(matchers, q.lists, hints.Start), map[string]float64{}
+	if q.sampledOnly {
+		sel.window = &window{hints.Start, hints.End}
+	}
 	var ids []uint32
 	var found []selected
 	err := q.each(ctx, sel, func(s samples.Series, own labels.Labels) error {
@@ -305,24 +309,35 @@ func (q *querier) prepare(ctx context.Context, query string, start, end time.Tim
 
 // evaluate runs a range query, or an instant one if step is 0. The result is only valid within use.
 func (s Source) evaluate(ctx context.Context, memory *pool, query string, start, end time.Time, step time.Duration, use func(*promql.Result, *offer)) error {
-	source := s.querier(memory)
-	defer source.release()
-	q, err := source.prepare(ctx, query, start, end, step)
+	q := s.querier(memory)
+	err := q.run(ctx, query, start, end, step, use)
+	selectsTooMuch := q.failure != nil && futago.CodeOf(q.failure) == futago.CodeInvalid
+	if err == nil || !selectsTooMuch {
+		return err
+	}
+	q = s.querier(memory)
+	q.sampledOnly = true // series of other times may have exceeded the limit
+	return q.run(ctx, query, start, end, step, use)
+}
+
+func (q *querier) run(ctx context.Context, query string, start, end time.Time, step time.Duration, use func(*promql.Result, *offer)) error {
+	defer q.release()
+	prepared, err := q.prepare(ctx, query, start, end, step)
 	if err != nil {
 		return err
 	}
-	defer q.Close()
-	defer source.estimate.watch(source.reestimate)()
-	defer source.offer.start()()
-	result := execute(ctx, q)
-	if s.Unfed != nil {
-		*s.Unfed = q.Stats().Samples.TotalSamples == 0 && source.selectors > 0
+	defer prepared.Close()
+	defer q.estimate.watch(q.reestimate)()
+	defer q.offer.start()()
+	result := execute(ctx, prepared)
+	if q.Unfed != nil {
+		*q.Unfed = prepared.Stats().Samples.TotalSamples == 0 && q.selectors > 0
 	}
 	if ours, ok := errors.AsType[*futago.Error](result.Err); ok {
 		return ours
 	} else if result.Err == nil {
-		source.offer.finish(result.Value)
-		use(result, source.offer)
+		q.offer.finish(result.Value)
+		use(result, q.offer)
 	}
 	return result.Err
 }

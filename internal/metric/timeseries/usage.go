@@ -160,7 +160,7 @@ func (s Source) ToDelete(ctx context.Context, d Deletion) (ids []uint32, _ error
 	} else if d.Source == "" {
 		return nil, futago.Errorf(futago.CodeInvalid, "name the series to delete with a selector or a source")
 	}
-	err := s.eachMatch(ctx, selectors, 0, "", func(series samples.Series, _ labels.Labels) error {
+	err := s.eachMatch(ctx, selectors, nil, "", func(series samples.Series, _ labels.Labels) error {
 		if d.Source == "" || d.Source == series.Monitor || d.Source == VerdictSource && series.Name == VerdictSource {
 			ids = append(ids, series.ID)
 		}

@@ -64,3 +64,43 @@ func TestIndexFindsWhatAScanFinds(t *testing.T) {
 		r.expect(`count(count by (c) (last_over_time(`+scanned+`[1d])))`, float64(len(values.Data)))
 	}
 }
+
+func TestListsHaveTheSeriesOfTheirRange(t *testing.T) {
+	r := newRig(t)
+	ago := func(hours int) time.Time { return epoch.Add(-time.Duration(hours) * time.Hour) }
+	for _, hours := range []int{240, 14, 0} {
+		r.add(labelled("x", fmt.Sprintf(`age="%d"`, hours), ago(hours), 1))
+	}
+	for _, stage := range []struct {
+		name  string
+		hours time.Duration
+	}{{"head", 0}, {"block", 3}, {"summarised", 48}, {"expired", 60 * 24}} {
+		r.Clock = r.Clock.Add(stage.hours * time.Hour)
+		r.Must(r.compaction.step(t.Context()))
+		for hours, want := range map[int]int{240: 1, 100: 0, 14: 1, 0: 1} {
+			form := url.Values{"match[]": {"x"}, "start": {fmt.Sprint(ago(hours).Unix() - 30)}, "end": {fmt.Sprint(ago(hours).Unix() + 30)}}
+			for _, path := range []string{"/label/age/values", "/series"} {
+				var list struct{ Data []json.RawMessage }
+				_, body := r.get(path, form)
+				r.Must(json.Unmarshal([]byte(body), &list))
+				if len(list.Data) != want || strings.Count(body, fmt.Sprintf(`"%d"`, hours)) != want {
+					t.Errorf("%s, %s, %d hours ago: %s", stage.name, path, hours, body)
+				}
+			}
+		}
+	}
+}
+
+func TestSeriesOfOtherTimesReachNoLimit(t *testing.T) {
+	r := newRig(t)
+	list := []monitoring.Sample{labelled("x", `pod="live"`, r.Clock, 1)}
+	for i := range 5000 {
+		list = append(list, labelled("x", fmt.Sprintf(`pod="%d"`, i), r.Clock.Add(-time.Hour), 1))
+	}
+	r.add(list...)
+	r.expect(strings.Repeat("count(x) + ", 20)+"count(x)", 21)
+	_, err := r.source().Instant(t.Context(), strings.Repeat("count(x offset 1h) + ", 20)+"count(x)", r.Clock)
+	if err == nil {
+		t.Error("a query has selected over 100,000 series with samples")
+	}
+}
