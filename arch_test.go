@@ -190,6 +190,9 @@ var outsideApply = map[string]string{
 	"internal/text/compiled/queue.go time.Since":  "ranks the searches of checks; apply runs no Search",
 	"internal/text/compiled/search.go time.Since": "ranks the searches of checks; apply runs no Search",
 	"yamljson/scalar.go time.Local":               "reads an operator's file; entries are JSON",
+
+	"internal/host/cpuqueue/readers.go time.After":     "the turn of a request; the store only reads its mark",
+	"internal/host/cpuqueue/readers.go time.AfterFunc": "the turn of a request; the store only reads its mark",
 }
 
 // unrepeatableUses lists the clocks and random numbers that a source file names.
