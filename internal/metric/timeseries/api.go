@@ -98,8 +98,13 @@ const maxSeconds = 1 << 32
 
 func timeOf(form url.Values, name string, fallback time.Time) (time.Time, error) {
 	text := form.Get(name)
-	if text == "" && !fallback.IsZero() {
+	switch {
+	case text == "" && !fallback.IsZero():
 		return fallback, nil
+	case text == "-292273086-05-16T16:47:06Z": // Prometheus's own minimum and maximum
+		text = "-Inf"
+	case text == "292277025-08-18T07:12:54.999999999Z":
+		text = "+Inf"
 	}
 	seconds, err := strconv.ParseFloat(text, 64)
 	if t, notDate := time.Parse(time.RFC3339Nano, text); notDate == nil {

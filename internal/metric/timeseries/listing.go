@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"math"
 	"net/http"
 	"net/url"
 	"slices"
@@ -86,10 +85,9 @@ func windowOf(form url.Values) (w *window, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	endless := time.UnixMilli(math.MaxInt64 / 2)
-	end, err := timeOf(form, "end", endless)
-	if err != nil { // clients also send Prometheus's own maximum, which is no valid time
-		end = endless
+	end, err := timeOf(form, "end", time.Unix(maxSeconds, 0))
+	if err != nil {
+		return nil, err
 	}
 	if form.Has("start") || form.Has("end") {
 		w = &window{start.UnixMilli(), end.UnixMilli()}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -103,4 +104,37 @@ func TestSeriesOfOtherTimesReachNoLimit(t *testing.T) {
 	if err == nil {
 		t.Error("a query has selected over 100,000 series with samples")
 	}
+}
+
+// Series come and go at random, also back-filled, while blocks are sealed and leaders change.
+func TestListsAgreeWithALedger(t *testing.T) {
+	r, random := newRig(t), rand.New(rand.NewPCG(5, 6))
+	past := func() time.Time { return r.Clock.Add(-time.Duration(random.IntN(5000)) * time.Minute) }
+	ledger := map[string][]time.Time{}
+	check := func(start, end string, within func(time.Time) bool) {
+		var got struct{ Data []string }
+		_, body := r.get("/label/pod/values", url.Values{"start": {start}, "end": {end}})
+		r.Must(json.Unmarshal([]byte(body), &got))
+		for pod, times := range ledger {
+			if slices.Contains(got.Data, pod) != slices.ContainsFunc(times, within) {
+				t.Fatalf("from %s to %s: pod %s has %v, but the list is %s", start, end, pod, times, body)
+			}
+		}
+	}
+	for round := range 60 {
+		for range 10 {
+			pod, at := fmt.Sprint(round+random.IntN(20)), past()
+			ledger[pod] = append(ledger[pod], at)
+			r.add(labelled("x", fmt.Sprintf(`pod=%q,c="%d"`, pod, random.IntN(3)), at, 1))
+		}
+		r.Clock = r.Clock.Add(time.Duration(random.IntN(5)) * time.Hour)
+		r.Must(r.compaction.step(t.Context()))
+		if random.IntN(5) == 0 {
+			r.lead()
+		}
+		from := past().Truncate(time.Hour)
+		to := from.Add(4*time.Hour - time.Second)
+		check(from.Format(time.RFC3339), to.Format(time.RFC3339), func(at time.Time) bool { return !at.Before(from) && !at.After(to) })
+	}
+	check("-292273086-05-16T16:47:06Z", "292277025-08-18T07:12:54.999999999Z", func(time.Time) bool { return true })
 }
