@@ -2,6 +2,7 @@ package manager
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -25,7 +26,12 @@ func (s *session) origins(ctx context.Context, ids []futago.FacilityID) (*futago
 	if err != nil {
 		return nil, err
 	}
-	return x.Origins(ids...)
+	origins, err := x.Origins(ids...)
+	unknown, ok := errors.AsType[*futago.Error](err)
+	if ok {
+		return nil, unknown.WithAction("see futago nodes and futago scopes; a removed node's events are in the scope UNREGISTERED")
+	}
+	return origins, err
 }
 
 // locate fills in the facilities of events.

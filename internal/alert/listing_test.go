@@ -190,3 +190,25 @@ func TestArchiveIndexFollowsTheStore(t *testing.T) {
 		}
 	}
 }
+
+func TestRemovedNodeKeepsItsResolvedAlerts(t *testing.T) {
+	var b record.Batch
+	for id, node := range map[uint64]string{1: "gone", 2: "other"} {
+		a := alert.Alert{ID: id, Since: minute(0), ChangedAt: minute(1)}
+		a.Node, a.Priority = node, alert.Removed
+		if err := alert.Archive.Put(&b, alert.DocName(id), a); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var log recordtest.Memory
+	if err := log.Write(t.Context(), b); err != nil {
+		t.Fatal(err)
+	}
+	for q, want := range map[alert.Query]int{{On: "gone"}: 1, {On: "gone", From: minute(9)}: 0, {On: "typo"}: 0} {
+		q.Resolved = true
+		page, err := alert.List(t.Context(), &log, repository.New(nil, nil), q, nil)
+		if len(page.Alerts) != want || (err != nil) != (q.On == "typo") {
+			t.Errorf("%+v: got %+v, %v", q, page, err)
+		}
+	}
+}

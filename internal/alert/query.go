@@ -90,12 +90,44 @@ func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query
 
 // List is [List] for repeated calls on one replica.
 func (x *ArchiveIndex) List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
-	filter, err := q.selector(nodes)
+	on := futago.FacilityID(q.On)
+	if !q.namesUnknown(nodes) {
+		return x.list(ctx, r, nodes, q, evidence)
+	}
+	// A removed node is known by its resolved alerts.
+	for search := (Query{On: q.On, Resolved: true, Limit: 1}); q.Resolved && on.Valid(); {
+		past, err := x.list(ctx, r, nodes, search, nil)
+		if err != nil {
+			return Page{}, err
+		}
+		if len(past.Alerts) > 0 {
+			return x.list(ctx, r, nodes, q, evidence)
+		}
+		if past.Next == 0 {
+			break
+		}
+		search.Cursor = past.Next
+	}
+	return Page{}, invalidf("on: node or scope %q does not exist", on)
+}
+
+// namesUnknown reports whether On is set, and is neither a node nor a scope now.
+func (q Query) namesUnknown(nodes *repository.Index) bool {
+	_, node := nodes.Node(futago.FacilityID(q.On))
+	_, scope := nodes.Scope(futago.FacilityID(q.On))
+	return q.On != "" && !node && !scope
+}
+
+func (x *ArchiveIndex) list(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
+	filter, err := q.selector()
 	if err != nil {
 		return Page{}, err
 	}
 	config := Config{Nodes: nodes}
 	l := listing{query: q, records: r, archive: x, policy: config.at(time.Time{}), filter: filter, worst: map[futago.FacilityID]Priority{}}
+	if q.namesUnknown(nodes) {
+		l.policy.scopes[q.On] = filter.On
+	}
 	if err := l.findCandidates(ctx); err != nil {
 		return Page{}, err
 	}
@@ -113,13 +145,9 @@ func (x *ArchiveIndex) List(ctx context.Context, r record.Reader, nodes *reposit
 // cursor sorts by priority, then by ID. It is exact as a JSON number.
 func (a *Alert) cursor() uint64 { return uint64(max(a.Priority.Rank(), 0))<<48 | a.ID }
 
-func (q Query) selector(nodes *repository.Index) (s Selector, err error) {
-	if id := futago.FacilityID(q.On); id != "" {
-		_, node := nodes.Node(id)
-		if _, scope := nodes.Scope(id); !node && !scope {
-			return s, invalidf("on: node or scope %q does not exist", id)
-		}
-		s.On = append(s.On, id)
+func (q Query) selector() (s Selector, err error) {
+	if q.On != "" {
+		s.On = append(s.On, futago.FacilityID(q.On))
 	}
 	if q.Name != "" {
 		s.Alerts = []string{q.Name}
