@@ -67,7 +67,9 @@ func TestSlowHooks(t *testing.T) {
 		pipe := h.started()
 		h.is(failed < 2, false)
 		fmt.Fprintln(pipe, code)
-		<-done
+		if err := <-done; (err == nil) != (code == 0) {
+			t.Fatalf("take exited with %d, and returned %v", code, err)
+		}
 	}
 	for range 2 {
 		h.is(true, true)
@@ -77,7 +79,9 @@ func TestSlowHooks(t *testing.T) {
 	h.is(true, false)
 	repaired := h.take()
 	fmt.Fprintln(h.started(), 0)
-	<-repaired
+	if err := <-repaired; err != nil {
+		t.Fatal(err)
+	}
 	for failed, code := range []int{1, 1, 0} {
 		for range 1000 { // one failed run counts once
 			h.is(failed < 2, failed < 2)

@@ -123,7 +123,8 @@ func (m *mirrorSim) tickDRBD() {
 		}
 		ready = ready && n.attached()
 	}
-	if ready && !m.connected && !(m.nodes[0].primary && m.nodes[1].primary) {
+	bothPrimary := m.nodes[0].primary && m.nodes[1].primary
+	if ready && !m.connected && !bothPrimary {
 		m.connect()
 	}
 	for _, n := range m.nodes {
@@ -212,7 +213,7 @@ func (m *mirrorSim) keep(n *drbdNode) {
 		}
 	}
 	switch {
-	case promotes && n.peerDisk != mirror.Unknown && !(m.connected && n.peer.primary):
+	case promotes && n.peerDisk != mirror.Unknown && (!m.connected || !n.peer.primary):
 		n.primary = true
 		n.disk = mirror.UpToDate
 	case starting, n.suspended(): // neither a start nor a stop can finish

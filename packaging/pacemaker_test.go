@@ -266,9 +266,9 @@ func BenchmarkOutages(b *testing.B) {
 	for i, c := range contenders {
 		b.Run(c.name, func(b *testing.B) { results[i] = c.measure(b) })
 	}
-	fmt.Printf("\n| No service for: median / maximum of %d | Futago | Pacemaker without fencing |\n|---|---|---|\n", *outageRounds)
+	fmt.Fprintf(os.Stdout, "\n| No service for: median / maximum of %d | Futago | Pacemaker without fencing |\n|---|---|---|\n", *outageRounds)
 	for _, f := range webFaults {
-		fmt.Printf("| %s | %s | %s |\n", f.name, summary(results[0][f.name]), summary(results[1][f.name]))
+		fmt.Fprintf(os.Stdout, "| %s | %s | %s |\n", f.name, summary(results[0][f.name]), summary(results[1][f.name]))
 	}
 }
 

@@ -34,7 +34,7 @@ func BenchmarkChecks(b *testing.B) {
 			b.Run(l.name+"/replicated-zabbix", func(b *testing.B) { replicated = append(replicated, own/benchZabbix(b, l, true)) })
 		}
 		if len(single)+len(replicated) > 0 {
-			fmt.Printf("%s: Futago takes %.2f of Zabbix's CPU time, and %.2f of the replicated one's\n", l.name, single, replicated)
+			fmt.Fprintf(os.Stdout, "%s: Futago takes %.2f of Zabbix's CPU time, and %.2f of the replicated one's\n", l.name, single, replicated)
 		}
 		if len(single) > 0 && slices.Min(single) > 1 && l.name == "tcp" { // here, because a failed sub-benchmark prints no figures
 			b.Errorf("a TCP check takes %.2f of Zabbix's CPU time; the target is 1", single)

@@ -133,7 +133,7 @@ func (s *oldSite) awaitStoredDays() {
 			s.Fatal("the past days are not stored")
 		}
 	}
-	fmt.Printf("storing the past days took %s\n", time.Since(began).Round(time.Second))
+	fmt.Fprintf(os.Stdout, "storing the past days took %s\n", time.Since(began).Round(time.Second))
 }
 
 // ofHistory are the requests that grow with a site's age. Those with an end have the same answer in every release.
@@ -199,7 +199,7 @@ func (s *oldSite) measure(build string, paths []string) map[string]cost {
 			costs[path] = s.costOf(path)
 		}
 	}
-	fmt.Printf("%s: the leader uses %.1f %% of a CPU without requests; a write takes %s, and %s beside 20 readers\n", build, 100*s.idle, alone, s.writeTime(20))
+	fmt.Fprintf(os.Stdout, "%s: the leader uses %.1f %% of a CPU without requests; a write takes %s, and %s beside 20 readers\n", build, 100*s.idle, alone, s.writeTime(20))
 	return costs
 }
 
@@ -269,7 +269,7 @@ func (s *oldSite) print(costs, before, smaller map[string]cost) {
 		}
 	}
 	must(s.B, t.Flush())
-	fmt.Printf("%d nodes; requests by status: %v\n", s.nodes, statuses)
+	fmt.Fprintf(os.Stdout, "%d nodes; requests by status: %v\n", s.nodes, statuses)
 }
 
 // compare ignores the note on a period before the upgrade, which earlier releases lack.

@@ -74,9 +74,9 @@ func TestListsHaveTheSeriesOfTheirRange(t *testing.T) {
 	}
 	for _, stage := range []struct {
 		name  string
-		hours time.Duration
+		hours int
 	}{{"head", 0}, {"block", 3}, {"summarised", 48}, {"expired", 60 * 24}} {
-		r.Clock = r.Clock.Add(stage.hours * time.Hour)
+		r.Clock = r.Clock.Add(time.Duration(stage.hours) * time.Hour)
 		r.Must(r.compaction.step(t.Context()))
 		for hours, want := range map[int]int{240: 1, 100: 0, 14: 1, 0: 1} {
 			form := url.Values{"match[]": {"x"}, "start": {fmt.Sprint(ago(hours).Unix() - 30)}, "end": {fmt.Sprint(ago(hours).Unix() + 30)}}
