@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/cpuqueue"
 )
 
 type slowSearch struct{ *fake }
@@ -24,9 +25,11 @@ func TestAdmission_ShedsSearches(t *testing.T) {
 		api := newAPI(t, slowSearch{newFake()}, time.Now)
 		defer api.Close()
 		h := api.LocalHandler()
+		// Turns belong to the process, so waiting for one would stop the simulated clock.
+		hasTurn := cpuqueue.MarkReader(t.Context(), true)
 		get := func(path string, want int) {
 			w := httptest.NewRecorder()
-			h.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
+			h.ServeHTTP(w, httptest.NewRequestWithContext(hasTurn, http.MethodGet, path, nil))
 			if w.Code != want || (w.Header().Get("Retry-After") != "") != (want != http.StatusOK) {
 				t.Errorf("%s: %d, Retry-After %q, want %d", path, w.Code, w.Header().Get("Retry-After"), want)
 			}
