@@ -2,6 +2,7 @@ package controller
 
 import (
 	"context"
+	"encoding/binary"
 	"math/rand/v2"
 	"net/netip"
 	"path/filepath"
@@ -26,13 +27,20 @@ type linkFault struct {
 type simulatedLink struct {
 	mu     sync.Mutex
 	fault  linkFault
-	rng    *rand.Rand
 	tokens float64
 	last   time.Time
 	sent   int
 }
 
-func (l *simulatedLink) answers(full bool) bool {
+// The kinds of ping. Those of a burst count on from firstOfBurst.
+const (
+	smallKind = iota
+	fullKind
+	firstOfBurst
+)
+
+// answers draws from the time and the kind, so that the order of simultaneous pings changes nothing.
+func (l *simulatedLink) answers(kind byte) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.sent++
@@ -44,14 +52,16 @@ func (l *simulatedLink) answers(full bool) bool {
 		}
 		l.tokens--
 	}
-	tooLarge := full && l.fault.dropsFull
-	return !tooLarge && l.rng.Float64() >= l.fault.loss
+	seed := [32]byte{kind}
+	binary.LittleEndian.PutUint64(seed[1:], uint64(time.Now().UnixNano()))
+	tooLarge := kind == fullKind && l.fault.dropsFull
+	return !tooLarge && rand.New(rand.NewChaCha8(seed)).Float64() >= l.fault.loss
 }
 
-func (l *simulatedLink) ping(full bool) probe {
+func (l *simulatedLink) ping(kind byte) probe {
 	return func(ctx context.Context) error {
 		var reply <-chan time.Time
-		if l.answers(full) {
+		if l.answers(kind) {
 			reply = time.After(time.Millisecond + l.fault.delay)
 		}
 		select {
@@ -64,8 +74,8 @@ func (l *simulatedLink) ping(full bool) probe {
 }
 
 func (l *simulatedLink) burst(context.Context) (b burstReplies) {
-	for range burstSize {
-		b = append(b, l.answers(false))
+	for i := range burstSize {
+		b = append(b, l.answers(firstOfBurst+byte(i)))
 	}
 	return b
 }
@@ -74,10 +84,10 @@ func neverSuspected() time.Time { return time.Time{} }
 
 func simulatedTarget(t *testing.T) (*outsideTarget, *simulatedLink) {
 	t.Helper()
-	l := &simulatedLink{rng: rand.New(rand.NewPCG(1, 0))}
+	l := &simulatedLink{}
 	return &outsideTarget{
 		address:   netip.MustParseAddr("192.0.2.1"),
-		ping:      pinger{l.ping(false), l.ping(true), l.burst},
+		ping:      pinger{l.ping(smallKind), l.ping(fullKind), l.burst},
 		answered:  openAnsweredPings(filepath.Join(t.TempDir(), answeredPingsFile)),
 		suspected: neverSuspected,
 	}, l
@@ -151,15 +161,17 @@ func TestOutsideTarget_SuspicionFindsLossAtOnce(t *testing.T) {
 			target, link := simulatedTarget(t)
 			target.suspected = time.Now
 			found := 0
-			for range 1000 {
+			const trials = 10_000
+			for range trials {
 				link.fault.loss = 0
 				time.Sleep(limitedPause)
 				failedChecks(t.Context(), target.check, 1)
 				link.fault.loss = loss
 				found += failedChecks(t.Context(), target.check, 1)
 			}
-			if found < 970 {
-				t.Errorf("a loss of %.1f was found %d times in 1000, want at least 970", loss, found)
+			t.Logf("a loss of %.1f was found %d times", loss, found)
+			if found < trials*97/100 {
+				t.Errorf("a loss of %.1f was found %d times in %d, want at least 97 %%", loss, found, trials)
 			}
 		})
 	}
