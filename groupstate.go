@@ -43,6 +43,10 @@ type GroupState struct {
 	// the hold has ended, and Host has not acknowledged that yet.
 	Held      bool `json:"held,omitzero" since:"5"`
 	Releasing bool `json:"releasing,omitzero" since:"5"`
+	// Exempt means that Host needs no lease, because no other host could take the group.
+	// ExemptionEnds means that it needs one again, and has not acknowledged that yet.
+	Exempt        bool `json:"exempt,omitzero" since:"5" doc:"Its host needs no lease, because no other host could take it."`
+	ExemptionEnds bool `json:"exemption_ends,omitzero" since:"5" doc:"Its host needs a lease again, and has not acknowledged that."`
 	// Mirror records which copies of its drbd resource are current.
 	Mirror MirrorRecord `json:"mirror,omitzero" since:"5"`
 
@@ -156,7 +160,9 @@ type GroupOnHost struct {
 	Unfit     string `json:"unfit,omitempty"`
 	UnfitFact *Fact  `json:"unfit_fact,omitzero"`
 	// Stray: the host runs a part of the group by itself, or will from its next start on.
-	Stray string `json:"stray,omitempty"`
+	Stray     string `json:"stray,omitempty"`
+	StrayRuns bool   `json:"stray_runs,omitempty" doc:"That part is running, and not only enabled."`
+	Exempt    bool   `json:"exempt,omitempty" doc:"The host runs the group without a lease."`
 	// Neither Linked nor Unlinked is set until the host has found out.
 	Linked   bool   `json:"linked,omitempty" doc:"The other host could renew the lease if no leader did."`
 	Unlinked string `json:"unlinked,omitempty" doc:"Why it could not."`
@@ -239,6 +245,8 @@ type GroupOrders struct {
 	// is that of the host's state, for [GroupReport.Done].
 	Final GroupFinal `json:"final,omitempty"`
 	Step  uint64     `json:"step,omitempty"`
+	// Linger asks a host that is going down to wait, because the leader needs its manager's vote.
+	Linger bool `json:"linger,omitempty"`
 	// Pools are the scope members and drained servers of virtual services, in an internal
 	// format. They do not affect Revision.
 	Pools json.RawMessage `json:"pools,omitempty"`
@@ -254,7 +262,8 @@ type GroupOrder struct {
 	// Within is that of the grant: how long the host has to stop it when the tenure ends,
 	// whatever the definition has come to say.
 	Within Duration `json:"within,omitempty"`
-	// Held and Lapsed are those of the [GroupState], for the host that is to run the group.
+	// Exempt, Held and Lapsed are those of the [GroupState], for the host that is to run the group.
+	Exempt bool     `json:"exempt,omitempty"`
 	Held   bool     `json:"held,omitempty"`
 	Lapsed Duration `json:"lapsed,omitempty"`
 	// Renewable lets the other host renew the lease while no leader does.

@@ -84,10 +84,11 @@ func TestPlan_StartsWherePartOfItRuns(t *testing.T) {
 		barred       bool
 		want         futago.MemberID
 	}{
-		"on the standby":   {stray: said{"b": "runs"}, want: "b"},
-		"on both hosts":    {stray: said{"a": "runs", "b": "runs"}, want: "a"},
-		"only enabled":     {stray: said{"b": "enabled"}, unfit: said{"b": "enabled"}, want: "a"},
-		"on a barred host": {stray: said{"b": "runs"}, barred: true},
+		"on the standby":      {stray: said{"b": "runs"}, want: "b"},
+		"on both hosts":       {stray: said{"a": "runs", "b": "runs"}, want: "a"},
+		"only enabled":        {stray: said{"b": "enabled"}, unfit: said{"b": "enabled"}, want: "a"},
+		"enabled and running": {stray: said{"b": "runs"}, unfit: said{"b": "enabled"}},
+		"on a barred host":    {stray: said{"b": "runs"}, barred: true},
 	} {
 		s := newStory(futago.Group{Name: "files"})
 		s.stray, s.unfit = c.stray, c.unfit

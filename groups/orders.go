@@ -18,7 +18,7 @@ import (
 // that of an earlier step. Whoever answers a report with them has verified after the report had
 // come in that he leads.
 func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
-	o := futago.GroupOrders{Lease: futago.Duration(w.grantedLease())}
+	o := futago.GroupOrders{Lease: futago.Duration(w.grantedLease()), Linger: w.lingers(h)}
 	last := true
 	content := make([]byte, 0, 512)
 	for i := range w.Groups {
@@ -44,6 +44,7 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 			if x.Run = !s.Leaving && !w.awaitsPerson(g, s); x.Run {
 				x.Event = s.Event
 				x.Held = s.Held
+				x.Exempt = s.Exempt
 				x.Lapsed = s.Lapsed
 				x.Renewable = w.promises
 			}

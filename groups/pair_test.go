@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/groupdef"
 )
 
@@ -18,6 +19,7 @@ const (
 	staysDown      = "a wanted group does not run beside a host that could run it"
 	stoppedUnasked = "a healthy group was stopped while both hosts were healthy and in contact"
 	olderGrant     = "the group starts under an older grant than it has run under"
+	stopsWithOther = "the shutdown of one host stops the group on the other"
 	overstays      = "a host keeps a group that the other host knows it must leave"
 )
 
@@ -28,10 +30,65 @@ const (
 )
 
 // chaos loses and delays messages while hosts, leaders and operators act at random.
-func chaos(seed uint64, without string) (m *pairSim, violation string) {
-	m = newPairSim(seed, without)
+func chaos(seed uint64, without string) (*pairSim, string) {
+	m := newPairSim(seed, without)
 	m.pair[1].old = seed%5 == 0
+	return m, m.runChaos(func() {})
+}
+
+// chaosWithShutdowns adds orderly shutdowns while the third vote is away.
+func chaosWithShutdowns(seed uint64, without string) (*pairSim, string) {
+	m := newPairSim(seed, without)
+	return m, m.runChaos(func() {
+		if m.chance(250) {
+			m.shutDownWithoutVote(m.pair[m.rnd.IntN(2)], m.upTo(100))
+		}
+	})
+}
+
+func (m *pairSim) shutDownWithoutVote(h *pairHost, voteReturns control.Instant) {
+	m.voteAway = voteReturns
+	h.leaving = true
+	h.change = max(h.change, m.now)
+}
+
+// patchDay reboots one host at a time while the third vote is away.
+func patchDay(seed uint64, without string) (*pairSim, string) {
+	m := &unattended{pairSim: newPairSim(seed, without)}
+	m.quiet = true
+	for round := range 3 {
+		h := m.pair[m.rnd.IntN(2)]
+		other := m.host(h.id.Peer())
+		if round > 0 {
+			m.shutDownWithoutVote(h, grant.Never)
+		}
+		for range 500 {
+			m.step()
+			if m.now < h.off && (!live(other.on) || other.on.Phase == futago.GroupStopping) {
+				return m.pairSim, stopsWithOther
+			}
+		}
+		if !m.serves() || mayBeExempt(&m.log.States[0]) {
+			return m.pairSim, staysDown
+		}
+	}
+	return m.pairSim, ""
+}
+
+func TestPair_RebootsWithoutThirdVote(t *testing.T) {
+	for name, simulate := range map[string]simulation{"chaos": chaosWithShutdowns, "patch day": patchDay} {
+		for seed := range *pairSeeds {
+			m, violation := simulate(seed, "")
+			if violation != "" {
+				t.Fatalf("%s, seed %d at %s: %s\n%+v", name, seed, at(m.now), violation, m.log.States[0])
+			}
+		}
+	}
+}
+
+func (m *pairSim) runChaos(eachTick func()) (violation string) {
 	for range 1000 {
+		eachTick()
 		h := m.pair[m.rnd.IntN(2)]
 		switch {
 		case m.chance(100):
@@ -51,13 +108,13 @@ func chaos(seed uint64, without string) (m *pairSim, violation string) {
 		}
 		m.step()
 		if m.twice() {
-			return m, onTwoHosts
+			return onTwoHosts
 		}
-		if m.wentBack && (without == "" || without == "resume the latest grant") { // the other controls look further
-			return m, olderGrant
+		if m.wentBack && (m.without == "" || m.without == "resume the latest grant") { // the other controls look further
+			return olderGrant
 		}
 	}
-	return m, ""
+	return ""
 }
 
 // unattended has a working network, faults of one or both hosts, and no operator.
@@ -185,17 +242,19 @@ func TestPair_EachRuleIsNeeded(t *testing.T) {
 		simulate simulation
 		want     string
 	}{
-		"kept promise":             {chaos, onTwoHosts},
-		"promise from the request": {chaos, onTwoHosts},
-		"forgotten promise":        {chaos, onTwoHosts},
-		"no renewal after a lapse": {chaos, onTwoHosts},
-		"longest chosen lease":     {chaos, onTwoHosts},
-		"acknowledged release":     {chaos, onTwoHosts},
-		"resume the latest grant":  {chaos, olderGrant},
-		"promise names its grant":  {runUnattended, overstays},
-		"no promise when leaving":  {runUnattended, overstays},
-		"promises":                 {runUnattended, stoppedUnasked},
-		"retries":                  {runUnattended, staysDown},
+		"kept promise":                  {chaos, onTwoHosts},
+		"promise from the request":      {chaos, onTwoHosts},
+		"forgotten promise":             {chaos, onTwoHosts},
+		"no renewal after a lapse":      {chaos, onTwoHosts},
+		"longest chosen lease":          {chaos, onTwoHosts},
+		"acknowledged release":          {chaos, onTwoHosts},
+		"resume the latest grant":       {chaos, olderGrant},
+		"promise names its grant":       {runUnattended, overstays},
+		"no promise when leaving":       {runUnattended, overstays},
+		"promises":                      {runUnattended, stoppedUnasked},
+		"exemption":                     {patchDay, stopsWithOther},
+		"acknowledged end of exemption": {chaosWithShutdowns, onTwoHosts},
+		"retries":                       {runUnattended, staysDown},
 	} {
 		t.Run(rule, func(t *testing.T) {
 			for seed := range uint64(1000) {

@@ -19,6 +19,8 @@ type pairSim struct {
 	// outage is until when no manager answers.
 	outage     control.Instant
 	conditions map[futago.MemberID]groupdef.Host
+	// voteAway is until when a leader needs both hosts.
+	voteAway control.Instant
 	// stopsHealthy is called when a host stops a group that runs.
 	stopsHealthy func()
 	renewals     int
@@ -62,6 +64,8 @@ func newPairSim(seed uint64, without string) *pairSim {
 		w := d.world
 		w.promises, w.conditions, w.movesPerHour = true, m.conditions, 6
 		switch without {
+		case "acknowledged end of exemption":
+			w.States[0].ExemptionEnds = false
 		case "longest chosen lease":
 			w.States[0].Lease = w.Groups[0].Lease
 		case "acknowledged release":
@@ -108,13 +112,18 @@ func (m *pairSim) tickHost(h *pairHost) {
 func (m *pairSim) reportGroup(h *pairHost) {
 	sent, boots := m.now, h.boots
 	r := futago.GroupReport{Host: h.id, Instance: fmt.Sprint(boots), Seen: h.tenure.Orders().Revision, Leaving: h.leaving, Groups: []futago.GroupOnHost{h.on}}
-	if m.now < max(m.outage, h.cut) {
+	noQuorum := m.now < min(m.voteAway, m.host(h.id.Peer()).off)
+	if noQuorum || m.now < max(m.outage, h.cut) {
 		return
 	}
 	m.send(func() {
 		d := m.managers[m.leader]
 		d.world.Hear(r, at(m.now))
 		d.world.promises = true
+		d.world.quorum = groupdef.AnyTwo
+		if m.now < m.voteAway && m.without != "exemption" {
+			d.world.quorum = groupdef.BothManagers
+		}
 		d.look = m.now
 		orders := d.world.Orders(h.id)
 		m.send(func() {
@@ -128,8 +137,10 @@ func (m *pairSim) reportGroup(h *pairHost) {
 func (m *pairSim) ordered(h *pairHost, o futago.GroupOrder, sent control.Instant) {
 	if h.old {
 		o.Held, o.Renewable, o.Lapsed, o.Group.Lease = false, false, 0, 0
+		o.Exempt = false
 	}
 	h.order = o
+	h.on.Exempt = o.Exempt
 	received := m.now
 	if h.old || m.without == "no renewal after a lapse" {
 		received = 0
@@ -188,7 +199,7 @@ func (m *pairSim) work(h *pairHost) {
 		if m.chance(3) {
 			h.change = m.upTo(300)
 		}
-	case h.leaving && m.now > h.change+10*tick:
+	case h.leaving && m.now > h.change+10*tick && !h.tenure.Orders().Linger:
 		m.powerOff(h, 300)
 	case !run:
 	case !live(*on):

@@ -98,6 +98,7 @@ func (p *planner) run() {
 		g := &p.Groups[i]
 		if s := p.state(g.Name); s != nil {
 			p.recordMirror(g, *s)
+			p.recordExemption(g, *s)
 			p.decide(g, *s)
 		}
 	}
@@ -206,6 +207,7 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 func (p *planner) grant(g *futago.Group, s futago.GroupState, h futago.MemberID, why *futago.Fact) {
 	s.Host, s.Leaving, s.To, s.Within = h, false, "", futago.Duration(g.Within())
 	s.Lease = g.Lease
+	s.Exempt = p.irreplaceable(g, h)
 	s.Grant++
 	if s.Event == "" {
 		s.Event = futago.GroupStart
@@ -232,6 +234,9 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 			p.problem(g, groupfact.NotFenced.New(from))
 		}
 		return
+	case mayBeExempt(&s) && silent:
+		p.problem(g, groupfact.AwaitsExempt.New(from, g.Name))
+		return
 	default:
 		gone := p.goneFrom(&s)
 		if p.now.Before(gone) {
@@ -249,6 +254,7 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 		}
 		how = groupfact.LeaseRanOut.New(from)
 	}
+	s.Exempt, s.ExemptionEnds = false, false
 	s.Lapsed = p.lapsed(&s, !fact.Is(how, groupfact.LeaseRanOut))
 	h, why, _ := p.choose(g, &s, "")
 	for _, x := range g.HostList() {

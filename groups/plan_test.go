@@ -80,6 +80,8 @@ func (s *story) report(h futago.MemberID) futago.GroupReport {
 		}
 		on.Monitors = s.checks[h]
 		on.Stray = s.stray[h]
+		on.StrayRuns = on.Stray == "runs"
+		on.Exempt = x.Exempt
 		r.Groups = append(r.Groups, on)
 	}
 	return r

@@ -6,11 +6,9 @@ import (
 )
 
 // onlyStray returns the host that runs part of a group outside its control, unless both do.
-// An unfit host does not count, because its stray may be a unit that is only enabled.
 func (p *planner) onlyStray(g *futago.Group) futago.MemberID {
 	runs := func(h futago.MemberID) bool {
-		on := p.on(h, g.Name)
-		return on.Stray != "" && on.Unfit == "" && p.well(h, p.now)
+		return p.on(h, g.Name).StrayRuns && p.well(h, p.now)
 	}
 	for _, h := range g.HostList() {
 		if runs(h) && !runs(h.Peer()) {

@@ -37,7 +37,8 @@ type World struct {
 
 	canFence, peerOff bool // see SetFencing
 
-	// See SetHosts and AllowPromises.
+	// See SetHosts, SetQuorum and AllowPromises.
+	quorum       groupdef.Quorum
 	conditions   map[futago.MemberID]groupdef.Host
 	movesPerHour int
 	promises     bool

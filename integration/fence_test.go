@@ -182,7 +182,7 @@ func TestFence_SurvivorKeepsItsGroup(t *testing.T) {
 	s.lead("a")
 	s.StartGroups("a")
 	file := s.Scratch("group.yaml")
-	s.must(os.WriteFile(file, []byte("name: g\nhosts: [a]\nresources: [{name: p, exec: {start: 'exec sleep 600', async: true}}]\n"), 0o600))
+	s.must(os.WriteFile(file, []byte("name: g\nresources: [{name: p, exec: {start: 'exec sleep 600', async: true}}]\n"), 0o600))
 	s.prints("a", "<nil>", "group set "+file)
 	var before []int
 	s.Await(time.Minute, "the group", func() error {

@@ -9,6 +9,8 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/manager/internal/coordinator"
 )
 
@@ -59,4 +61,21 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 			st.BarredHosts = append(st.BarredHosts, h)
 		}
 	}
+}
+
+// quorumOf says what this leader depends on, by its last contact with the third vote.
+func quorumOf(m *Manager) groupdef.Quorum {
+	_, address := m.registerPlace()
+	if address == single.Address {
+		return groupdef.OneManager
+	}
+	s, err := m.session()
+	if err != nil {
+		return groupdef.AnyTwo
+	}
+	vote, register := s.raft.VoteStatus()
+	if register && !vote.Reachable && !vote.Solo {
+		return groupdef.BothManagers
+	}
+	return groupdef.AnyTwo
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/backups"
 	"github.com/futago/futago/manager/internal/balancer"
@@ -63,6 +64,7 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 		Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
 		Host:  func() futago.HostStatus { return m.tether.host().Host }, MovesPerHour: m.cfg.Controller.SwitchesPerHour,
 		Fencer: m.fence.Fencer, FenceVote: m.fence.voteHistory,
+		Quorum: func() groupdef.Quorum { return quorumOf(m) },
 	}
 	h.ClusterAlerts = clusteralerts.Runner{
 		Status: m.status, PeerLost: m.fence.Lost,

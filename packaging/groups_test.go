@@ -212,6 +212,20 @@ func TestGroups_Systemd(t *testing.T) {
 		p.await("w", "ip link set portb up; ip addr add 192.0.2.3/24 dev lan")
 		p.await("a", "futago groups release web")
 	})
+	p.undisturbed("a reboot of the other host without the third vote", func() {
+		p.await("a", isFull)
+		p.await("w", "nft add table t; nft 'add chain t c { type filter hook input priority 0; tcp dport 7702 reject with tcp reset; }'")
+		p.await("a", "! "+isFull)
+		p.await("w", "sleep 3")
+		if err := p.running["b"].Process.Signal(syscall.SIGTERM); err != nil {
+			t.Fatal(err)
+		}
+		_ = p.running["b"].Wait()
+		p.await("w", "sleep 6; "+webServer)
+		p.boot("b")
+		p.await("w", "nft delete table t")
+		p.await("a", isFull+"; futago groups --json >/shown; ! grep exempt /shown")
+	})
 	p.await("a", "futago maintenance on | grep 'web runs on host b'; futago maintenance off")
 
 	for round := range *rebootRounds {

@@ -205,6 +205,8 @@ func (g *group) status() futago.GroupOnHost {
 	on := g.on
 	on.Mirror = g.mirror.Load().Copy()
 	on.Monitors = g.monitorResults()
+	on.StrayRuns = g.stray.runs && !g.alive()
+	on.Exempt = g.order.Exempt
 	on.Retrying = on.Phase == futago.GroupBroken && g.willRetry()
 	if on.Stray = g.stray.problem; g.stray.enabled && on.Unfit == "" && !g.alive() {
 		on.Unfit, on.UnfitFact = on.Stray, fact.Sentence(on.Stray)

@@ -150,7 +150,7 @@ func guard(ctx context.Context, o *Options, j *journal) error {
 			return nil
 		default:
 			known = all
-			leased = !slices.ContainsFunc(all, func(e entry) bool { return !e.Leased && !e.lease.Held })
+			leased = !slices.ContainsFunc(all, func(e entry) bool { return !e.Leased && !e.lease.Endless() })
 		}
 		until, within := grant.Never, known[0].Within.D() // the first end of a lease, and the shortest time to stop
 		for i := range known {

@@ -10,7 +10,7 @@ import (
 	"github.com/futago/futago/internal/failover/grant"
 )
 
-// heldAddressTime is how far ahead a held group's addresses are renewed. The kernel's timer cannot
+// heldAddressTime is how far ahead the addresses of an endless lease are renewed. The kernel's timer cannot
 // be shortened at the release, so this is no longer than any lease.
 const heldAddressTime = 2 * time.Second
 
@@ -36,7 +36,7 @@ func (h *Host) permits(group string) bool {
 // kernelLease is until when the kernel answers for a group's addresses, on the monotonic clock.
 func (h *Host) kernelLease(group string) control.Instant {
 	l := h.lease(group)
-	if l.Held {
+	if l.Endless() {
 		return max(l.Until.Before(h.o.Slept()), h.o.Now().After(heldAddressTime))
 	}
 	return l.End().Before(h.o.Slept())

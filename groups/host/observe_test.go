@@ -105,7 +105,7 @@ func TestHost_FailedStopBlocksWhileTheResourceRuns(t *testing.T) {
 	s.wantLog("+db") // the new stop script needed no restart
 	note(s.dir, "primary", "")
 	h.group("files").lookForStrays(t.Context())
-	s.until("the standby reports it", func() bool { return s.on("files").Stray != "" })
+	s.until("the standby reports it", func() bool { return s.on("files").Stray != "" && s.on("files").StrayRuns })
 }
 
 func TestHost_HoldOutlastsTheLeaseAndTheService(t *testing.T) {

@@ -11,11 +11,13 @@ import (
 	"github.com/futago/futago/groups/resource"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/private"
 )
 
 // stray is what this host runs of a group by itself.
 type stray struct {
 	problem string // "" for nothing
+	runs    bool   // it is not only enabled
 	enabled bool   // the group cannot be started here
 	unfit   string // why a resource that does not run could not be started here
 }
@@ -44,16 +46,18 @@ func (g *group) lookForStrays(ctx context.Context) {
 	)
 	for i := range resources {
 		one, cancel := context.WithTimeout(ctx, findTime)
-		problem, enabled := resource.Stray(one, &resources[i], here)
+		problem, enabled, runs := resource.FindStray(one, private.Key{}, &resources[i], here)
 		cancel()
 		if problem == "" && !here {
 			var unfit string
 			problem, unfit = observeStandby(ctx, env, resources[i])
+			runs = problem != ""
 			found.unfit = cmp.Or(found.unfit, unfit)
 		}
 		if problem != "" {
 			problems = append(problems, problem)
 		}
+		found.runs = found.runs || runs
 		found.enabled = found.enabled || enabled
 	}
 	found.problem = strings.Join(problems, "; ")

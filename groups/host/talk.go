@@ -118,7 +118,7 @@ func powers(f futago.GroupFinal) bool {
 // be done: so it is done once.
 func (h *Host) finish(r *futago.GroupReport, o *futago.GroupOrders) {
 	h.mu.Lock()
-	h.final.gone = r.Leaving && !slices.ContainsFunc(o.Groups, func(g futago.GroupOrder) bool { return g.Run })
+	h.final.gone = r.Leaving && !o.Linger && !slices.ContainsFunc(o.Groups, func(g futago.GroupOrder) bool { return g.Run })
 	action := h.final.action
 	h.mu.Unlock()
 	if r.Done == 0 || o.Final != futago.FinalNone && o.Step == r.Done || h.o.Power == nil {

@@ -77,7 +77,7 @@ func (h *Host) judge() time.Duration {
 			}
 			continue
 		}
-		if lease.Held {
+		if lease.Endless() {
 			g.hold(h.kernelLease(g.name))
 		}
 		s, change := stageAt(until, now, g.limit())

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/private"
 )
 
 // unit is a unit of systemd.
@@ -79,16 +80,22 @@ func (u *unit) Find(ctx context.Context) bool {
 // does not, and for other resources. here: the group is on this host. enabled: the group cannot
 // be started here.
 func Stray(ctx context.Context, def *futago.GroupResource, here bool) (problem string, enabled bool) {
+	problem, enabled, _ = FindStray(ctx, private.Key{}, def, here)
+	return problem, enabled
+}
+
+// FindStray is [Stray], and also reports whether the unit runs without the group.
+func FindStray(ctx context.Context, _ private.Key, def *futago.GroupResource, here bool) (problem string, enabled, runs bool) {
 	u, ok := newUnit(Env{}, def).(*unit)
 	if !ok {
-		return "", false
+		return "", false, false
 	}
 	p, err := u.look(ctx)
 	if err != nil { // without systemd nothing starts it
-		return "", false
+		return "", false, false
 	}
 	enabled = strings.HasPrefix(p["UnitFileState"], "enabled")
-	runs := !here && p["ActiveState"] == "active"
+	runs = !here && p["ActiveState"] == "active"
 	switch {
 	case enabled && runs:
 		problem = fmt.Sprintf("%s is enabled and runs here without the group: systemctl disable --now %[1]s", u.name)
@@ -97,7 +104,7 @@ func Stray(ctx context.Context, def *futago.GroupResource, here bool) (problem s
 	case runs:
 		problem = fmt.Sprintf("%s runs here without the group: systemctl stop %[1]s", u.name)
 	}
-	return problem, enabled
+	return problem, enabled, runs
 }
 
 // Start implements [Resource].

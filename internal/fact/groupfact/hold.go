@@ -31,6 +31,13 @@ var (
 		Japanese:       "ホスト {host} が現状維持の解除を確認していません",
 		JapaneseAdvice: "電源が切れている場合は futago groups release {group} --confirm-off {host} を実行してください",
 	})
+	AwaitsExempt = fact.Declare(fact.Kind{
+		Code: "awaits-exempt-host", Params: "host group",
+		English:        "host {host} does not report, and may still run it without a lease",
+		Advice:         "if it is powered off, run futago groups release {group} --confirm-off {host}",
+		Japanese:       "ホスト {host} から報告がなく、リースなしで稼働を続けている可能性があります",
+		JapaneseAdvice: "電源が切れている場合は futago groups release {group} --confirm-off {host} を実行してください",
+	})
 	IsHeld = fact.Declare(fact.Kind{
 		Code: "group-is-held", Params: "group",
 		English:        "group {group} is held, so it is neither restarted nor moved",

@@ -11,15 +11,16 @@ import (
 	"github.com/futago/futago/internal/failover/mirror"
 )
 
-// Never is the end of a held group's lease.
+// Never is the end of a held or exempt group's lease.
 const Never control.Instant = 1 << 62
 
 // Lease is a host's right to run one group.
 type Lease struct {
 	Grant uint64 `json:"grant"`
 	// Run is that of the latest order.
-	Run  bool `json:"run,omitempty"`
-	Held bool `json:"held,omitempty"`
+	Run    bool `json:"run,omitempty"`
+	Held   bool `json:"held,omitempty"`
+	Exempt bool `json:"exempt,omitempty"`
 	// Until is the end of the leader's lease, and Within the time for the stop after it.
 	Until  control.Instant `json:"until"`
 	Within time.Duration   `json:"within"`
@@ -31,9 +32,12 @@ type Lease struct {
 	Promised control.Instant `json:"promised,omitempty"`
 }
 
+// Endless reports whether the group needs no renewal.
+func (l *Lease) Endless() bool { return l.Held || l.Exempt }
+
 // End is when the host must begin to stop the group.
 func (l *Lease) End() control.Instant {
-	if l.Held {
+	if l.Endless() {
 		return Never
 	}
 	return max(l.Until, l.Promised.Before(l.Within))
@@ -44,7 +48,9 @@ func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now co
 	if o.Run && o.Grant != l.Grant {
 		*l = Lease{Grant: o.Grant}
 	}
+	lapsed := !l.Exempt && now >= l.Until.After(l.Within)
 	l.Run = o.Run
+	l.Exempt = o.Run && o.Exempt
 	l.Held = o.Run && o.Held
 	l.Renewal = 0
 	switch {
@@ -55,7 +61,7 @@ func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now co
 		if o.Renewable {
 			l.Renewal = length
 		}
-	case now >= l.Until.After(l.Within):
+	case lapsed:
 		return // the leader may have moved the grant, and only a promise delays the other host
 	}
 	l.Until = max(l.Until, sent.After(length))

@@ -11,3 +11,16 @@ type Host struct {
 	// Healthy means that no self-check fails.
 	Healthy time.Time
 }
+
+// Quorum is what a leader needs.
+type Quorum int
+
+// The quorums.
+const (
+	// AnyTwo is the usual one: two of the managers and the third vote.
+	AnyTwo Quorum = iota
+	// BothManagers means that the third vote does not answer.
+	BothManagers
+	// OneManager is that of a cluster on one host.
+	OneManager
+)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
@@ -38,6 +39,8 @@ type Options struct {
 	Paths func() []futago.PathStatus
 	// Host returns the controller's view of both hosts' self-checks. It is optional.
 	Host func() futago.HostStatus
+	// Quorum returns what this leader depends on. It is optional.
+	Quorum func() groupdef.Quorum
 	// MovesPerHour limits how often those checks move a group.
 	MovesPerHour int
 	// NotLeader returns the error for a report that outlasts the term.

@@ -38,9 +38,14 @@ func (c *Coordinator) readHosts(ctx context.Context, replica *task.Replica, last
 	if c.opts.Host != nil {
 		status = c.opts.Host()
 	}
+	quorum := groupdef.AnyTwo
+	if c.opts.Quorum != nil {
+		quorum = c.opts.Quorum()
+	}
 	last.update(c.env.Member, status, work, time.Now())
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.world.SetQuorum(private.Key{}, quorum)
 	c.world.SetHosts(private.Key{}, last.of, c.opts.MovesPerHour)
 	return nil
 }
