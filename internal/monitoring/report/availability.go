@@ -63,7 +63,7 @@ type Outage struct {
 	Node     futago.FacilityID `json:"node"`
 	Monitors []string          `json:"monitors"`
 	Period
-	Down float64 `json:"down_seconds" doc:"Without maintenance."`
+	Down float64 `json:"down_seconds" doc:"Without maintenance and time without data."`
 }
 
 // builder reads one node after another.
@@ -308,7 +308,7 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 	s.maintenance = o.maintenance.without(outside)
 	failed := o.down.without(outside)
 	s.up, s.down = o.up.without(outside).without(s.maintenance), failed.without(s.maintenance)
-	s.outages = slices.DeleteFunc(slices.Clone(failed), func(outage span) bool { return s.down.length(outage) == 0 })
+	s.outages = slices.DeleteFunc(failed.joined(o.up, outside), func(outage span) bool { return s.down.length(outage) == 0 })
 	s.every, _ = b.past.paces[c.monitor].on(node).at(period.to - 1)
 	s.monitor, s.active, b.out.Estimated = c.monitor, active, b.out.Estimated || o.estimated
 	return s, nil

@@ -49,7 +49,7 @@ type states struct {
 	monitored spans
 	// These are disjoint. The remaining time has no data.
 	up, down, maintenance spans
-	// outages include their parts in maintenance.
+	// outages include their parts in maintenance, and those without data.
 	outages spans
 }
 

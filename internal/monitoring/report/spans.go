@@ -64,3 +64,15 @@ func (list spans) length(limit span) (ms int64) {
 	}
 	return ms
 }
+
+// joined returns a copy in which neighbours are one span, unless a separator lies between them.
+func (list spans) joined(separators ...spans) (out spans) {
+	for i, s := range list {
+		separates := func(by spans) bool { return by.length(span{list[i-1].to, s.from}) > 0 }
+		if i > 0 && !slices.ContainsFunc(separators, separates) {
+			s.from = list[i-1].to
+		}
+		out = out.add(s)
+	}
+	return out
+}

@@ -272,3 +272,18 @@ func BenchmarkAvailability(b *testing.B) {
 	}
 	b.ReportMetric(float64(b.Elapsed().Microseconds())/float64(b.N*nodes), "µs/check")
 }
+
+func TestOnlyASuccessEndsAnOutage(t *testing.T) {
+	r := newRig(t)
+	r.monitor("m", "a", time.Minute)
+	r.run(2, func(at time.Time, n int) []monitoring.Sample {
+		if n >= 20 && n < 30 {
+			return nil
+		}
+		return []monitoring.Sample{checked("a", "m", at, n >= 40 && n < 110)}
+	})
+	a := r.expectMinutes(r.site(), report.Query{On: "a"}, "a 70/40/0/10")
+	if a.Total.Outages != 2 || a.Outages[0].Down != 1800 || !a.Outages[0].To.Equal(epoch.Add(40*time.Minute)) {
+		t.Errorf("want one outage across the gap and a later one, got %+v", a.Outages)
+	}
+}
