@@ -26,7 +26,11 @@ func TestEditKeepsUnreportedFiles(t *testing.T) {
 	f.write("old.csv", "")
 	f.write("old.txt", "")
 	set("*.csv", time.Hour)
+	began := time.Now()
 	for states := []string(nil); states == nil; time.Sleep(5 * time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			t.Fatal("the watch has stored no state")
+		}
 		states, _ = filepath.Glob(filepath.Join(data, "files", "*.json"))
 	}
 	f.write("waiting.csv", "")
