@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"strconv"
 	"sync/atomic"
 
 	"github.com/futago/futago"
@@ -188,14 +189,35 @@ func (r sampleReader) ChunksOf(ctx context.Context, blocks, series []uint32, vis
 	if len(blocks) == 0 {
 		return nil
 	}
+	const query = "SELECT c.* FROM json_each(?) AS wanted CROSS JOIN sample_chunks AS c ON c.id = wanted.value"
 	return r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		return c.Query(ctx, func(row litedb.Row) error {
+		visitRow := func(row litedb.Row) error {
 			if err := checkBlob(c, "sample_chunks", row); err != nil {
 				return err
 			}
 			return visit(uint32(row.Int(0)), row.Bytes(2))
-		}, "SELECT c.* FROM json_each(?) AS s CROSS JOIN json_each(?) AS b CROSS JOIN sample_chunks AS c ON c.id = (b.value << 32 | s.value)", idList(series), idList(blocks))
+		}
+		for part := range slices.Chunk(series, max(chunksAtOnce/len(blocks), 1)) {
+			if err := c.Query(ctx, visitRow, query, chunkIDs(blocks, part)); err != nil {
+				return err
+			}
+		}
+		return nil
 	})
+}
+
+// chunksAtOnce is about how many chunks one statement asks for.
+const chunksAtOnce = 1024
+
+// chunkIDs returns a JSON array, sorted as the series are. Neither list is empty.
+func chunkIDs(blocks, series []uint32) string {
+	var list []byte
+	for _, id := range series {
+		for _, block := range blocks {
+			list = strconv.AppendInt(append(list, ','), int64(block)<<32|int64(id), 10)
+		}
+	}
+	return "[" + string(list[1:]) + "]"
 }
 
 // digestSamples verifies and hashes a table of the metric history. The log carries encoded

@@ -174,19 +174,27 @@ func (s Source) serveRange(w http.ResponseWriter, r *http.Request) error {
 
 var selectsSummary = regexp.MustCompile(`[{,]\s*` + labelSummary + `\s*=`)
 
-// serveResult answers a query, with a warning if it reads from before the history is complete.
-func (s Source) serveResult(w http.ResponseWriter, r *http.Request, start, end time.Time, step time.Duration) error {
-	query := r.Form.Get("query")
-	horizons, err := retention.ReadHorizons(r.Context(), s.DB.Records)
-	if err != nil {
-		return err
-	}
+// gapOf says that a query reads from before its history is complete, or returns nil.
+func (s Source) gapOf(ctx context.Context, query string, start time.Time) (gap *futago.Fact, _ error) {
 	history := retention.Samples
 	if selectsSummary.MatchString(query) {
 		history = retention.Summaries
 	}
-	_, reach, _ := Reads(query) // the evaluation reports an invalid query
-	gap := horizons.Gap(start.Add(-reach), history)
+	horizon, shortened, err := retention.StoredHorizons.Get(ctx, s.DB.Records, string(history))
+	if shortened {
+		_, reach, _ := Reads(query) // the evaluation reports an invalid query
+		gap = retention.Horizons{horizon}.Gap(start.Add(-reach), history)
+	}
+	return gap, err
+}
+
+// serveResult answers a query, with a warning if it reads from before the history is complete.
+func (s Source) serveResult(w http.ResponseWriter, r *http.Request, start, end time.Time, step time.Duration) error {
+	query := r.Form.Get("query")
+	gap, err := s.gapOf(r.Context(), query, start)
+	if err != nil {
+		return err
+	}
 	return s.evaluate(r.Context(), clientPool(), query, start, end, step, func(result *promql.Result, _ *offer) {
 		if gap != nil {
 			result.Warnings.Add(errors.New(fact.Text(gap)))

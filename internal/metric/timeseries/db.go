@@ -199,11 +199,11 @@ func (db *DB) viewOf(ctx context.Context, ids []uint32, from, to int64) (*view, 
 
 // Points returns the samples of a series in some blocks, sorted by time.
 func (db *DB) Points(ctx context.Context, blocks []uint32, series uint32, limit int) ([]Point, error) {
-	return readPoints(ctx, db, blocks, series, limit)
+	return appendPoints(ctx, db, nil, blocks, series, limit)
 }
 
-func readPoints(ctx context.Context, db samples.Reader, blocks []uint32, series uint32, limit int) (points []Point, err error) {
-	err = db.Chunks(ctx, blocks, series, func(data []byte) (err error) {
+func appendPoints(ctx context.Context, db samples.Reader, points []Point, blocks []uint32, series uint32, limit int) ([]Point, error) {
+	err := db.Chunks(ctx, blocks, series, func(data []byte) (err error) {
 		points, err = decodeChunk(points, data)
 		if len(points) > limit {
 			return errTooManyPoints(limit)
@@ -213,11 +213,12 @@ func readPoints(ctx context.Context, db samples.Reader, blocks []uint32, series 
 	return normalise(points), err
 }
 
-func (v *view) read(ctx context.Context, blocks []uint32, series uint32) ([]Point, error) {
-	if len(blocks) == 0 {
-		return v.head.Points(series), nil
+// read returns the samples of a series in some blocks and the head. It reuses the memory of a list.
+func (v *view) read(ctx context.Context, points []Point, blocks []uint32, series uint32) (_ []Point, err error) {
+	points = points[:0]
+	if len(blocks) > 0 {
+		points, err = appendPoints(ctx, v.db, points, blocks, series, maxPoints)
 	}
-	points, err := readPoints(ctx, v.db, blocks, series, maxPoints)
 	return normalise(decodeRun(points, v.head.runs[series])), err
 }
 
@@ -247,13 +248,18 @@ func (v *view) pointsInto(ctx context.Context, points []Point, series uint32) ([
 
 // hours returns the stored summaries, and summarises the samples that are in none yet.
 func (v *view) hours(ctx context.Context, series uint32) ([]Summary, error) {
-	points, err := v.read(ctx, v.recent, series)
+	points, err := v.read(ctx, nil, v.recent, series)
 	if err != nil {
 		return nil, err
 	}
+	return v.hoursWith(ctx, series, points)
+}
+
+// hoursWith is hours for a caller that has read the recent samples.
+func (v *view) hoursWith(ctx context.Context, series uint32, points []Point) ([]Summary, error) {
 	recent := Summarise(points, Hour)
 	list := make([]Summary, 0, 26*len(v.summaries)+len(recent))
-	err = v.db.Chunks(ctx, v.summaries, series, func(data []byte) (err error) {
+	err := v.db.Chunks(ctx, v.summaries, series, func(data []byte) (err error) {
 		list, err = decodeSummaries(list, data)
 		return err
 	})

@@ -9,7 +9,16 @@ import (
 )
 
 // Hourly reads long periods cheaply: first as hourly summaries, then the samples of chosen hours.
-type Hourly struct{ v, before *view }
+type Hourly struct {
+	v, before *view
+	last      *recentPoints
+}
+
+// recentPoints are the samples of one series that are in no summary yet.
+type recentPoints struct {
+	series uint32
+	points []Point
+}
 
 // Hourly prepares to read some series in the hours that overlap a range of milliseconds.
 func (s Source) Hourly(ctx context.Context, series []samples.Series, from, to int64) (Hourly, error) {
@@ -18,7 +27,7 @@ func (s Source) Hourly(ctx context.Context, series []samples.Series, from, to in
 		return Hourly{}, err
 	}
 	before, err := s.DB.view(ctx, nil, 0, v.from-1)
-	return Hourly{v, before}, err
+	return Hourly{v, before, new(recentPoints)}, err
 }
 
 // InOrder announces that the series, which were given by rising ID, are read in that order.
@@ -28,10 +37,16 @@ func (h Hourly) InOrder() {
 
 // Hours returns the summaries of the hours that have samples, in order.
 func (h Hourly) Hours(ctx context.Context, series uint32) ([]Summary, error) {
-	return h.v.hours(ctx, series)
+	points, err := h.v.read(ctx, h.last.points, h.v.recent, series)
+	if err != nil {
+		return nil, err
+	}
+	*h.last = recentPoints{series, points}
+	return h.v.hoursWith(ctx, series, points)
 }
 
 // Points returns at least the remaining samples of some hours, given by their sorted starts.
+// They are valid until the next call of Hours.
 func (h Hourly) Points(ctx context.Context, series uint32, hours []int64) ([]Point, error) {
 	var blocks []uint32
 	for _, b := range h.v.blocks {
@@ -39,7 +54,11 @@ func (h Hourly) Points(ctx context.Context, series uint32, hours []int64) ([]Poi
 			blocks = append(blocks, b.ID)
 		}
 	}
-	return h.v.read(ctx, blocks, series)
+	summarised := func(block uint32) bool { return !slices.Contains(h.v.recent, block) }
+	if h.last.series == series && !slices.ContainsFunc(blocks, summarised) {
+		return h.last.points, nil
+	}
+	return h.v.read(ctx, nil, blocks, series)
 }
 
 var errFound = errors.New("found")
@@ -63,6 +82,6 @@ func (h Hourly) Earlier(ctx context.Context, series uint32) (bool, error) {
 	} else if err != nil {
 		return false, err
 	}
-	points, err := readPoints(ctx, v.db, h.before.recent, series, maxPoints)
+	points, err := appendPoints(ctx, v.db, nil, h.before.recent, series, maxPoints)
 	return slices.ContainsFunc(points, early), err
 }

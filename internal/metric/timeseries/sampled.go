@@ -61,6 +61,9 @@ func (db *DB) sampled(ctx context.Context, ids []uint32, w window, hourly bool) 
 		search.record(id, len(points) > 0)
 	}
 	err = search.in(ctx, v.raw, func(chunk []byte) (found bool, err error) {
+		if startsBy(chunk, w.to) && !startsBy(chunk, w.from-1) {
+			return true, nil
+		}
 		points, err = decodeRange(points[:0], chunk, w.from, w.to)
 		return len(points) > 0, err
 	})
