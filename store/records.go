@@ -29,7 +29,13 @@ func (r recordReader) Get(ctx context.Context, class, name string) (v json.RawMe
 }
 
 func (r recordReader) Scan(ctx context.Context, class string, within record.Range) (list []record.Doc, err error) {
-	sql := "SELECT name, doc, sum FROM docs WHERE class = ? AND name > ? AND name < ? ORDER BY name"
+	sql := "SELECT name, doc, sum FROM docs WHERE class = ? AND name > ? AND name < ?"
+	args := []any{class, within.After, cmp.Or(within.Before, "\xff")}
+	if within.Containing != "" {
+		sql += " AND instr(doc, ?)"
+		args = append(args, []byte(within.Containing))
+	}
+	sql += " ORDER BY name"
 	if within.Descending {
 		sql += " DESC"
 	}
@@ -38,7 +44,7 @@ func (r recordReader) Scan(ctx context.Context, class string, within record.Rang
 			v, err := checkedDoc(c.Path(), class, row)
 			list = append(list, record.Doc{Class: class, Name: row.Text(0), Value: v})
 			return err
-		}, sql+" LIMIT +?", class, within.After, cmp.Or(within.Before, "\xff"), cmp.Or(within.Limit, -1))
+		}, sql+" LIMIT +?", append(args, cmp.Or(within.Limit, -1))...)
 	})
 	return list, err
 }

@@ -1,7 +1,6 @@
 package access
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -95,12 +94,12 @@ type Page struct {
 // Limits of one page.
 const (
 	scanStep     = 64
+	skipStep     = 8192
 	maxScanBytes = 16 << 20
 )
 
-// newest returns the entries of both classes in a descending range. It decodes only those within the limit,
-// and only the ID and time of one that cannot be by the query's user.
-func (q Query) newest(ctx context.Context, r record.Reader, within record.Range) ([]Entry, error) {
+// newest returns the entries of both classes in a descending range. It decodes only those within the limit.
+func newest(ctx context.Context, r record.Reader, within record.Range) ([]Entry, error) {
 	changes, err := r.Scan(ctx, string(classChanges), within)
 	if len(changes) == within.Limit {
 		within.After = changes[len(changes)-1].Name
@@ -109,14 +108,8 @@ func (q Query) newest(ctx context.Context, r record.Reader, within record.Range)
 	docs := slices.Concat(changes, attempts)
 	slices.SortFunc(docs, func(a, b record.Doc) int { return cmp.Compare(b.Name, a.Name) })
 	list := make([]Entry, min(len(docs), within.Limit))
-	who, _ := json.Marshal(q.Who) // strings always encode
 	for i := 0; err == nil && i < len(list); i++ {
-		doc := docs[i].Value
-		head, _, found := bytes.Cut(doc, []byte(`,"member":`))
-		if found && q.Who != "" && !bytes.Contains(doc, who) {
-			doc = slices.Concat(head, []byte("}"))
-		}
-		err = json.Unmarshal(doc, &list[i])
+		err = json.Unmarshal(docs[i].Value, &list[i])
 	}
 	return list, cmp.Or(err, failure)
 }
@@ -127,7 +120,7 @@ func (q Query) start(ctx context.Context, r record.Reader) (uint64, error) {
 		return q.Before, nil
 	}
 	return record.SkipAfter(q.To, func(below uint64) (uint64, time.Time, error) {
-		list, err := q.newest(ctx, r, record.Range{Before: docName(below), Descending: true, Limit: 1})
+		list, err := newest(ctx, r, record.Range{Before: docName(below), Descending: true, Limit: 1})
 		if len(list) == 0 {
 			return 0, time.Time{}, err
 		}
@@ -147,7 +140,7 @@ func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
 		if page.Next > 0 {
 			within.Before = docName(page.Next)
 		}
-		all, err := q.newest(ctx, r, within)
+		all, err := newest(ctx, r, within)
 		if err != nil || len(all) == 0 {
 			return Page{Entries: page.Entries}, err
 		}
@@ -164,8 +157,26 @@ func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
 				page.Entries = append(page.Entries, e)
 			}
 		}
+		page.Next, err = q.skipOthers(ctx, r, page.Next)
+		if err != nil {
+			return Page{}, err
+		}
 	}
 	return page, nil
+}
+
+// skipOthers moves a cursor past up to skipStep entries that cannot be by the query's user.
+func (q Query) skipOthers(ctx context.Context, r record.Reader, before uint64) (uint64, error) {
+	if q.Who == "" {
+		return before, nil
+	}
+	who, _ := json.Marshal(q.Who) // strings always encode
+	after := before - min(before, skipStep)
+	next, err := newest(ctx, r, record.Range{After: docName(after), Before: docName(before), Containing: `"who":` + string(who), Descending: true, Limit: 1})
+	if len(next) > 0 {
+		after = next[0].ID
+	}
+	return after + 1, err
 }
 
 // Limits of one entry.

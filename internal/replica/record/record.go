@@ -101,6 +101,8 @@ type Range struct {
 	After, Before string
 	Descending    bool
 	Limit         int
+	// Containing lets a reader leave out the documents whose JSON lacks this text.
+	Containing string
 }
 
 // Prefix selects the names that continue a prefix.
