@@ -147,6 +147,7 @@ func (s *oldSite) ofHistory() []string {
 		"/api/v1/timeline?from=301d&to=300d", "/api/v1/reports/availability?period=365d",
 		"/api/v1/alerts?resolved=true&" + period(5, 1), "/api/v1/audit?" + period(20, 10), "/api/v1/sessions?" + period(21, 20),
 		"/api/v1/reports/availability?" + period(21, 1), "/api/v1/timeline?on=n7&" + period(20, 1),
+		"/api/v1/reports/jobs?" + period(20, 1),
 	}
 }
 

@@ -42,8 +42,9 @@ type JobSource interface {
 	Sessions(ctx context.Context, q futago.SessionQuery) (futago.SessionPage, error)
 }
 
-// Work knows the starts that were missed, and the sessions that have expired. It is nil for a server that keeps no records of work.
+// Work knows the results of stored and expired sessions, and the starts that were missed. It is nil for a server that keeps no records of work.
 type Work interface {
+	SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error
 	UnfinishedWork(ctx context.Context, unit futago.JobID) ([]work.UnfinishedWork, error)
 	PastDays(ctx context.Context, p futago.Period, visit func(*work.Day)) ([]futago.Period, error)
 }
@@ -75,16 +76,13 @@ func JobResults(ctx context.Context, source JobSource, owing Work, p Period, uni
 			rows[u.ID] = UnitRow{}
 		}
 	}
-	q := futago.SessionQuery{Unit: unit, From: p.From, To: p.To, Limit: futago.MaxPage}
-	for more := true; more && err == nil; more = q.Before != 0 {
-		var page futago.SessionPage
-		page, err = source.Sessions(ctx, q)
-		for i := range page.Sessions {
-			if s := &page.Sessions[i]; !s.StartedAt.Before(p.From) {
-				rows[s.Unit] = rows[s.Unit].with(s)
-			}
-		}
-		q.Before = page.Next
+	count := func(of futago.JobID, whole *futago.SessionJob) { rows[of] = rows[of].with(whole) }
+	switch {
+	case err != nil:
+	case owing != nil:
+		err = owing.SessionOutcomes(ctx, futago.Period{From: p.From, Until: p.To}, unit, count)
+	default:
+		err = listOutcomes(ctx, source, p, unit, count)
 	}
 	if err == nil {
 		err = addMissed(ctx, owing, p, unit, rows)
@@ -115,6 +113,23 @@ func JobResults(ctx context.Context, source JobSource, owing Work, p Period, uni
 	return out, nil
 }
 
+// listOutcomes is the slower [Work.SessionOutcomes] of a server without one.
+func listOutcomes(ctx context.Context, source JobSource, p Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error {
+	for q := (futago.SessionQuery{Unit: unit, From: p.From, To: p.To, Limit: futago.MaxPage}); ; {
+		page, err := source.Sessions(ctx, q)
+		for i := range page.Sessions {
+			s := &page.Sessions[i]
+			if !s.StartedAt.Before(p.From) {
+				visit(s.Unit, &s.Whole)
+			}
+		}
+		if err != nil || page.Next == 0 {
+			return err
+		}
+		q.Before = page.Next
+	}
+}
+
 // addExpired counts the sessions that have expired, and says which are not known.
 func addExpired(ctx context.Context, past Work, p Period, unit futago.JobID, rows map[futago.JobID]UnitRow) (*futago.Fact, error) {
 	gaps, err := past.PastDays(ctx, futago.Period{From: p.From, Until: p.To}, func(d *work.Day) {
@@ -138,14 +153,14 @@ func addExpired(ctx context.Context, past Work, p Period, unit futago.JobID, row
 	return fact.All(said...), err
 }
 
-func (r UnitRow) with(s *futago.SessionHead) UnitRow {
-	if s.Whole.State != futago.JobEnded {
+func (r UnitRow) with(whole *futago.SessionJob) UnitRow {
+	if whole.State != futago.JobEnded {
 		r.Sessions++
 		r.Open++
 		return r
 	}
 	var t work.Tally
-	t.Count(&s.Whole)
+	t.Count(whole)
 	return r.plus(t)
 }
 

@@ -79,6 +79,10 @@ func (s sessions) Sessions(_ context.Context, q futago.SessionQuery) (futago.Ses
 
 type owing struct{}
 
+func (owing) SessionOutcomes(context.Context, futago.Period, futago.JobID, func(futago.JobID, *futago.SessionJob)) error {
+	return nil
+}
+
 func (owing) PastDays(context.Context, futago.Period, func(*work.Day)) ([]futago.Period, error) {
 	return nil, nil
 }

@@ -158,6 +158,8 @@ type Jobs interface {
 
 	// PastDays visits the rows of the expired sessions that started in a period, and returns all periods that are not known.
 	PastDays(ctx context.Context, p futago.Period, visit func(*work.Day)) ([]futago.Period, error)
+	// SessionOutcomes visits the first job of each stored session that started in a period, of one unit or of all.
+	SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error
 	// LastExpired returns the newest expired session of a unit, or zero.
 	LastExpired(ctx context.Context, unit futago.JobID) (futago.SessionHead, error)
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/ledger"
@@ -60,6 +61,15 @@ func visitSuperseded(ctx context.Context, r record.Reader, visit func(*work.Day)
 			return err
 		}
 	}
+}
+
+// SessionOutcomes visits the results of the stored sessions.
+func (s Jobs) SessionOutcomes(ctx context.Context, p futago.Period, unit futago.JobID, visit func(futago.JobID, *futago.SessionJob)) error {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return err
+	}
+	return replica.Store.SessionOutcomes(ctx, private.Key{}, p, unit, visit)
 }
 
 // LastExpired returns the newest expired session of a unit.
