@@ -2,6 +2,9 @@ package story
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -10,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/repository"
 )
 
 // A node's own values decide its checks, alerts and report, also under the next leader.
@@ -42,6 +46,53 @@ func TestSimOwnValuesOfNodes(t *testing.T) {
 		s.Must(err)
 		if got.Total.Available == nil || *got.Total.Available != 100 {
 			s.Errorf("want no gaps between the checks of node rare, got %+v", got.Total)
+		}
+	})
+}
+
+// A site's address and its values are stored one after the other. No check mixes the old with the new.
+func TestSimHalfAnEditIsNotChecked(t *testing.T) {
+	tasktest.Seeds(t, 1, func(s *tasktest.Sim) {
+		var checked atomic.Int64
+		s.OnCheck(func(_ context.Context, c *monitoring.Check, n *futago.Node) monitoring.Result {
+			if n.Variables["port"] != fmt.Sprint(c.TCP.Port) {
+				s.Errorf("the node with %v was checked on port %d", n.Variables, c.TCP.Port)
+			}
+			checked.Add(1)
+			return monitoring.Result{down}
+		})
+		storeNode := func(port int, description string) {
+			s.Edit(func(e *repository.Edit) error {
+				n := futago.Node{ID: "shop", Description: description, Platform: futago.PlatformLinux, Variables: map[string]string{"port": fmt.Sprint(port)}}
+				return errors.Join(e.PutNode(n), e.PutScope(futago.Scope{ID: "sites", Nodes: []futago.FacilityID{n.ID}}))
+			})
+		}
+		s.Edit(func(e *repository.Edit) error { return e.PutScope(futago.Scope{ID: "sites"}) })
+		const monitor = `{"name":"port","on":"sites","every":"24h","tcp":{"port":80},"uses":[%s]}`
+		s.Set(monitoring.Monitors, monitor, "")
+		expectOneCheck := func(edit func()) {
+			time.Sleep(time.Second)
+			checked.Store(0)
+			edit()
+			time.Sleep(10 * time.Second)
+			if checked.Load() != 1 {
+				s.Fatalf("got %d checks after an edit, want 1", checked.Load())
+			}
+		}
+		for port := 81; port <= 84; port++ {
+			expectOneCheck(func() {
+				storeNode(port, "")
+				time.Sleep(s.Within(2 * time.Second))
+				s.Set(monitoring.Monitors, monitor, fmt.Sprintf(`{"node":"shop","values":{"tcp.port":"%d"}}`, port))
+			})
+		}
+		expectOneCheck(func() { storeNode(84, "only the node") })
+		for i := range 20 {
+			storeNode(84, fmt.Sprint(i))
+			time.Sleep(time.Second)
+		}
+		if checked.Load() < 3 {
+			s.Errorf("constant edits have left %d checks", checked.Load())
 		}
 	})
 }
