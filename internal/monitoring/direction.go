@@ -69,3 +69,18 @@ func (m *Monitor) Directed() Monitor {
 	c.InferDirections()
 	return c
 }
+
+// swappedLimits warns of limits that only their order makes upper ones, against their metric.
+func (m *Monitor) swappedLimits() string {
+	kind := m.Type()
+	for _, all := range m.allThresholds() {
+		for _, metric := range slices.Sorted(maps.Keys(all)) {
+			t := all[metric]
+			onlyByOrder := t.Below == nil && t.Low == (LowLimits{}) && t.statesDirection()
+			if kind.LowIsBad(metric) && onlyByOrder {
+				return "the limits of " + metric + " rise, so low values raise no alert; swap them, or write below: false"
+			}
+		}
+	}
+	return ""
+}

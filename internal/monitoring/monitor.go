@@ -117,7 +117,7 @@ var Monitors = resource.Declare(resource.Declaration[Monitor]{
 	},
 	Infer:       (*Monitor).infer,
 	Validate:    (*Monitor).Validate,
-	Warn:        func(m *Monitor) string { return m.Command.warning() },
+	Warn:        func(m *Monitor) string { return cmp.Or(m.Command.warning(), m.swappedLimits()) },
 	Estimate:    (*Monitor).estimate,
 	Patterns:    (*Monitor).patternsOfUses,
 	FixedTarget: (*Monitor).fixedTarget,

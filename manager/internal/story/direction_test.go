@@ -27,6 +27,10 @@ func TestSimLimitTakesItsMetricsDirection(t *testing.T) {
 			s.Set(monitoring.Monitors, `{"name":"tls","on":"n1","disabled":true,"tcp":{"port":443,"tls":true},"thresholds":{%s}}`, limits)
 			stored, _, err := monitoring.Monitors.Records().Get(s.Context(), s.Replica().Records(), "tls")
 			s.Must(err)
+			warning := monitoring.Monitors.Warn(&stored)
+			if (warning != "") != strings.Contains(limits, "800") {
+				s.Errorf("%s: got the warning %q, want one only for rising limits", limits, warning)
+			}
 			got := monitoring.NewPolicy(&stored).Judge(tenDays)[0]
 			if got.Priority != want || stored.InferDirections() != nil {
 				s.Errorf("%s: got %+v, want %s", limits, got, want)
