@@ -56,6 +56,7 @@ func (c *applyCmd) Run(e *env) error {
 	if errors.Is(err, syscall.EPIPE) {
 		err = nil
 	}
+	noteReachOfPlan(e, cl, plan)
 	switch {
 	case err != nil:
 	case len(plan.Changes) == 0:

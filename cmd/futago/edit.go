@@ -138,6 +138,9 @@ func (d draft) edit(ctx context.Context, e *env, cl *client.Client) error {
 	}
 	info, outcome := d.kind.Describe(), " is unchanged."
 	if before, _ := d.parse(d.stored); !bytes.Equal(before, after) { // what does not parse differs
+		if isMonitorKind(info) {
+			noteReach(e, cl, decodeMonitorChange(d.name, d.stored, after))
+		}
 		if err := cl.Do(ctx, http.MethodPut, objectPath(info, d.name), newKey(), after, nil); err != nil {
 			return withLine(err, text)
 		}
@@ -188,7 +191,9 @@ func (c *monitorSwitchCmd) Run(e *env, k *kong.Context) error {
 		if err := cl.Get(ctx, path, nil, m); err != nil {
 			return err
 		}
+		before := *m
 		m.Disabled = verb == "disable"
+		noteReach(e, cl, monitorChange{c.Name, before, *m})
 		return cl.Do(ctx, http.MethodPut, path, newKey(), m, nil)
 	}, func(t *tabwriter.Writer, _ monitoring.Monitor) { row(t, "Monitor "+c.Name+" "+verb+"d.") })
 }

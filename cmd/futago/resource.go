@@ -151,6 +151,7 @@ func (c *kindSetCmd[T]) Run(e *env) error {
 		return err
 	}
 	defer cl.Close()
+	noteReachOfSet(e, cl, list)
 	if len(list) == 1 && !c.DryRun {
 		err = cl.Do(e.ctx, http.MethodPut, objectPath(k, set[0].Name), newKey(), list[0], &set[0].Value)
 	} else {
@@ -205,5 +206,8 @@ type kindRemoveCmd[T any] struct {
 // Run removes the object.
 func (c *kindRemoveCmd[T]) Run(e *env) error {
 	k := kinds.Of[T]().Info
+	if isMonitorKind(k) {
+		noteReachOfRemoval(e, c.Name)
+	}
 	return c.remove(e, objectPath(k, c.Name), objectTitle(k, c.Name), "removed")
 }
