@@ -120,7 +120,7 @@ func TestConsoleAdd(t *testing.T) {
 	c.Click("#save", "Add the selected")
 	c.See(".note.good", "Nodes added or changed: 1.")
 	c.admin.stores("nodes/ip-127-0-0-1", `"127.0.0.1"`)
-	changes := c.admin.await("timeline?kind=change", `"nodes/ip-127-0-0-1"`)
+	changes := c.admin.await("timeline?kinds=change", `"nodes/ip-127-0-0-1"`)
 	if strings.Count(changes, `"monitors/host-ping"`) != 1 {
 		t.Errorf("want the accepted monitor once in the timeline: %s", changes)
 	}

@@ -50,6 +50,7 @@ func (c *consoleSite) checkNotes(page string) {
 	c.Type("[name=comment]", "vendor ticket 4711")
 	c.pressEnter()
 	c.See("#timeline .kind-note", "comment by mai: vendor ticket 4711")
+	c.Until(`document.querySelector("#timeline tbody tr").matches(".own") && !!document.querySelector("#timeline .kind-note ~ .kind-log")`)
 	c.admin.awaitAlerts("name=link", 0, isAcknowledged)
 	c.Open(c.base + "/alerts?show=all&search=4711")
 	c.See("#alerts .handling", "vendor ticket 4711")

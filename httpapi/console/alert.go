@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -33,7 +32,7 @@ type alertBody struct {
 	Runbook string
 	Origin  string // the page of its monitor or rule
 	Graphs  string // the query of its graphs
-	// Timeline has its history and the hour around its start, oldest first.
+	// Timeline has its history and the hour around its start, with the important rows first.
 	Timeline *timelineList
 }
 
@@ -87,7 +86,6 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	if part := r.Header.Get(partHeader); part == "" || part == "timeline" {
 		b.Timeline = c.readTimeline(r, timeline.Query{Alert: id})
 		b.Timeline.On = host.ID
-		slices.Reverse(b.Timeline.Rows)
 	}
 	return c.show(w, r, "alert", page{Title: "Alert", Name: fmt.Sprint(id), Nav: "/alerts", Caller: who, Body: b})
 }

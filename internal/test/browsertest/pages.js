@@ -74,18 +74,22 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
   }
 
   // timeline compares each row with its entry. The numbers in a row are the entry's own texts.
-  // An alert's page reorders its entries and folds repeats, so each of its rows is matched by its time and texts.
+  // An alert's page and a hand-over reorder their entries and fold repeats, so each of their rows is matched by its time and texts.
   async function timeline(filter, reordered) {
     const { entries } = await get(`timeline?${filter}`), rows = all(".timeline tbody tr:has(time)");
     const texts = (e) => [e.kind !== "failover" && e.state?.replace("removed", ""), e.node, e.subject, e.text?.split("\n")[0].slice(0, 200), ...e.diff ?? []].filter(Boolean);
     const lacks = (row, e) => texts(e).filter((text) => !row?.textContent.includes(text.slice(0, 200)));
     const entryOf = (row) => entries.find((e) => +new Date(e.at) === Date.parse(row.querySelector("time").dateTime) && !lacks(row, e).length) ?? {};
     const shown = reordered ? rows.map(entryOf) : entries.slice(0, 100);
-    if (reordered) same("entries, with the folded ones", sum(rows.map((row) => 1 + parseInt(row.querySelector(".more > .sub")?.textContent ?? 0))), entries.length);
+    const routine = (e) => e.kind === "log" || e.kind === "job" && ["succeeded", "exit 0"].includes(e.state);
+    const count = new Set(entries.map((e) => reordered && routine(e) ? JSON.stringify([e.kind, e.node, e.subject, e.state, e.text]) : e)).size;
+    same("important rows among the rest", all(".timeline tr:not(:has(time)) ~ :is(.own, .kind-note, .kind-change, .kind-silence)").length, 0);
+    const paged = location.pathname === "/timeline" && count > 100;
+    if (reordered && !paged) same("entries, with the folded ones", sum(rows.map((row) => 1 + parseInt(row.querySelector(".more > .sub")?.textContent ?? 0))), entries.length);
     times(".timeline td:first-child", shown.map((e) => e.at));
     same("texts that the timeline lacks", shown.flatMap((e, i) => lacks(rows[i], e)), []);
     fixed(".timeline td:not(:first-child)");
-    return entries.length;
+    return count;
   }
 
   const exitOf = (j) => j.runs && j.value;
@@ -165,7 +169,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     async "/timeline"() {
       const [from, to] = all(".period time").map((e) => e.dateTime);
       times(".period", from, to);
-      pager(await timeline(new URLSearchParams({ ...Object.fromEntries(query), from, to, limit: 1000 })));
+      pager(await timeline(new URLSearchParams({ ...Object.fromEntries(query), from, to, limit: 1000 }), query.get("from") === "shift"));
     },
     async "/silences"() {
       const list = await get("silences"), on = query.get("on");
@@ -333,7 +337,8 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     async "/cluster"() {
       const s = await get("status"), vote = s.third_vote, switches = await get("switches");
       numbers(".meaning", s.cluster_version);
-      numbers(".card :is(dd, td.n)", s.members.map(({ local: { spool, receivers, free_bytes }, ...m }) => [m.lag, spool.depth, spool.overflowed + sum(receivers.map((r) => r.dropped)),
+      // A receiver's drops include what the spool refused.
+      numbers(".card :is(dd, td.n)", s.members.map(({ local: { spool, receivers, free_bytes }, ...m }) => [m.lag, spool.depth, Math.max(spool.overflowed, sum(receivers.map((r) => r.dropped))),
         seconds(m.clock_offset), free_bytes, receivers.map((r) => [r.received, r.dropped, r.refused, r.unparsed])]), vote.version, vote.term);
       times("#status", s.leader_since, s.members.map((m) => [s.maintenance?.find((w) => w.member === m.member)?.until, m.local.spool.oldest_at]), vote.read_at);
       numbers("#what-if td.n", (await get("what-if")).outcomes.map((o) => Math.max(seconds(o.writes?.about), seconds(o.address?.about)) || null));
