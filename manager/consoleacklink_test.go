@@ -51,6 +51,8 @@ func TestConsoleAcknowledgesFromMail(t *testing.T) {
 
 	c.Resize(390, 844)
 	c.Open(c.base + links["bob-en"])
+	c.seeExactly("h1", "DiskFull on tok-db01")
+	c.See(".sub", "mountpoint=/var/lib/postgresql")
 	c.Click("button", "")
 	c.See("[role=status]", "Acknowledged by bob-en@example.com.")
 	c.Inspect("phone-acknowledged")

@@ -2,7 +2,6 @@ package manager_test
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/test/browsertest"
@@ -30,7 +29,7 @@ func (r remote) addSampleSite() {
 	}
 }
 
-// tour inspects every page in both languages, and some in the dark scheme and on a phone.
+// tour inspects every page in both languages, in the dark scheme and on a phone.
 func (r remote) tour(b *browsertest.Browser, base, session, run string, event uint64) {
 	r.do(200, "PUT", "guests/web2", `{"name":"web2","hypervisor":"n1","probes":[{"name":"nginx","process":{"names":["nginx"]}}]}`)
 	r.do(204, "PUT", "groups/web", `{"name":"web","resources":[{"name":"http","virtual_service":{"address":"192.0.2.20","port":80,"real_servers":[{"address":"192.0.2.12"}]}}]}`)
@@ -79,11 +78,9 @@ func (r remote) tour(b *browsertest.Browser, base, session, run string, event ui
 			b.Resize(390, 1200)
 		}
 		for _, p := range pages {
-			if slices.Contains([]string{"alerts", "events", "node", "cluster", "schedule", "form"}, p.name) {
-				b.Open(base + p.path)
-				b.See("main", p.japanese)
-				b.Inspect(variant + "-" + p.name)
-			}
+			b.Open(base + p.path)
+			b.See("main", p.japanese)
+			b.Inspect(variant + "-" + p.name)
 		}
 	}
 	b.Click(".who button", "")

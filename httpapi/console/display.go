@@ -75,6 +75,16 @@ func (*statusPageBody) DayLook(state string) string {
 	return cmp.Or(map[string]string{"up": "good", "partial": "good", "dip": "poor", "down": "bad", "maintenance": "busy"}[state], "dim")
 }
 
+// DayStates has one state for each colour of the bar.
+func (*statusPageBody) DayStates() []string {
+	return []string{"up", "dip", "down", "maintenance", "none"}
+}
+
+// DayWord explains the colour of a part of a service's history.
+func (*statusPageBody) DayWord(state string) string {
+	return cmp.Or(map[string]string{"up": "operational", "partial": "operational", "dip": "minor outage", "down": "outage", "maintenance": "in maintenance"}[state], "no data")
+}
+
 // Percent formats an availability.
 func (*statusPageBody) Percent(p *float64) string { return reportForm{}.Percent(p) }
 

@@ -4,7 +4,14 @@
   const graphs = document.getElementById("graphs"), dialog = document.getElementById("threshold"), form = dialog.querySelector("form");
   const { node } = graphs.dataset, f = form.elements, limits = ["warning", "critical", "recover"];
   const path = () => `/api/v1/monitors/${encodeURIComponent(chart.monitor)}`;
+  const shared = document.getElementById("threshold-shared");
   let chart, stored, edited;
+
+  // The monitor's form names its nodes, if they are several.
+  async function sharedNote() {
+    const html = await fetch(`/config?kind=monitors&name=${encodeURIComponent(chart.monitor)}`).then((r) => r.text()).catch(() => "");
+    return new DOMParser().parseFromString(html, "text/html").getElementById("shared")?.textContent ?? "";
+  }
 
   // The factors of the units that a metric takes, by the end of its name.
   const multiples = (unit, step) => Object.fromEntries([..."kmgtp"].map((prefix, i) => [prefix + unit, step ** (i + 1)]));
@@ -28,6 +35,7 @@
   function fill() {
     const was = current();
     f.key.parentNode.hidden = f.reach.value === "all" || f.key.length === 1;
+    shared.hidden = f.reach.value !== "all" || !shared.textContent;
     const runsOut = !Object.keys(was).length && lowIsBad();
     if (!edited.has("below")) f.below.value = was.below || runsOut ? "1" : "";
     for (const name of limits) if (!edited.has(name)) f[name].value = show(was[name]);
@@ -39,6 +47,7 @@
   graphs.addEventListener("threshold", async ({ detail }) => {
     [chart, edited] = [detail, new Set()];
     try { stored = await ui.api("GET", path()); } catch (e) { return ui.toast(e.message, "bad"); }
+    shared.textContent = await sharedNote();
     form.reset();
     form.querySelector("[role=alert]").hidden = true;
     f.what.value = `${node} · ${chart.monitor} · ${chart.label}`;

@@ -32,7 +32,7 @@ var ackPage = sync.OnceValue(func() *template.Template {
 	return template.Must(template.New("").Parse(ackSource))
 })
 
-type ackView struct{ Language, Title, Priority, Look, Message, Result, Name, Recipient, Button string }
+type ackView struct{ Language, Title, Key, Priority, Look, Message, Result, Name, Recipient, Button string }
 
 // ackPriorities have the console's colour and Japanese word for each priority of an open alert.
 var ackPriorities = map[alert.Priority]struct{ look, japanese string }{
@@ -46,6 +46,18 @@ func (v *ackView) setPriority(p alert.Priority) {
 	v.Look = ackPriorities[p].look
 	if v.Language == "ja" {
 		v.Priority = ackPriorities[p].japanese
+	}
+}
+
+// setTitle moves a long key, such as a list of labels, out of the heading.
+func (v *ackView) setTitle(a *alert.Alert) {
+	const longestInHeading = 30
+	v.Title = a.Title()
+	shown := a.Shown()
+	if len(shown.Key) > longestInHeading && a.Unit == "" {
+		v.Key = shown.Key
+		shown.Key = ""
+		v.Title = shown.Title()
 	}
 }
 
@@ -125,7 +137,8 @@ func (p LinkPage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		result = alertfact.LinkTaken.New(v.alert.Ack.Owner)
 	}
 	if err == nil {
-		view.Title, view.Message = v.alert.Title(), language.Text(alert.Said(v.alert.Source, v.alert.Message, v.alert.Fact))
+		view.setTitle(&v.alert)
+		view.Message = language.Text(alert.Said(v.alert.Source, v.alert.Message, v.alert.Fact))
 	}
 	if err == nil && v.alert.Open() {
 		view.setPriority(v.alert.Priority)
