@@ -3,6 +3,7 @@ package http
 import (
 	"bufio"
 	"cmp"
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -119,4 +120,19 @@ func (b *directBody) Close() error {
 		b.Reader, b.buffer = http.NoBody, nil
 	}
 	return b.conn.Close()
+}
+
+// boundConn is closed when its check ends. One that is closed before costs no goroutine for that.
+type boundConn struct {
+	net.Conn
+	unbind func() bool
+}
+
+func closedWith(ctx context.Context, c net.Conn) *boundConn {
+	return &boundConn{c, context.AfterFunc(ctx, func() { _ = c.Close() })}
+}
+
+func (c *boundConn) Close() error {
+	c.unbind()
+	return c.Conn.Close()
 }

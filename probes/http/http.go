@@ -11,7 +11,6 @@ import (
 	"maps"
 	"net"
 	"net/http"
-	"net/http/cookiejar"
 	"net/http/httptrace"
 	"net/url"
 	"strings"
@@ -115,10 +114,10 @@ func (p Probe) look(ctx context.Context, u *url.URL, r *call) *Failure {
 	defer end()
 	dial := func(_ context.Context, kind, to string) (net.Conn, error) {
 		c, err := (&net.Dialer{KeepAlive: -1}).DialContext(ctx, kind, to)
-		if err == nil {
-			context.AfterFunc(ctx, func() { _ = c.Close() })
+		if err != nil {
+			return nil, err
 		}
-		return c, err
+		return closedWith(ctx, c), nil
 	}
 	req, err := http.NewRequestWithContext(ctx, r.Method, u.String(), strings.NewReader(r.Body))
 	if err != nil {
@@ -130,7 +129,7 @@ func (p Probe) look(ctx context.Context, u *url.URL, r *call) *Failure {
 	req.Host = cmp.Or(r.Header.Get("Host"), req.Host)
 	client := http.Client{Jar: r.Jar, Transport: transport{dial, r.TLS, r.Proxy}, CheckRedirect: r.redirect}
 	if r.Jar == nil {
-		client.Jar, _ = cookiejar.New(nil) // never fails; some redirects end only with a cookie
+		client.Jar = new(lazyJar) // some redirects end only with a cookie
 	}
 	res, err := client.Do(req)
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"net/http/cookiejar"
 	"net/url"
 	"slices"
 	"strings"
@@ -78,6 +79,10 @@ type transport struct {
 }
 
 func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
+	direct := t.proxy == nil && isPlain(req)
+	if direct && req.URL.Scheme == "http" {
+		return t.direct(req, nil)
+	}
 	config := t.tls.Clone()
 	if req.Host != "" && req.Host != req.URL.Host {
 		config.ServerName = hostname(req.Host)
@@ -86,7 +91,7 @@ func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
 			req.URL.Opaque = "//" + req.URL.Host + "/" + strings.TrimPrefix(req.URL.EscapedPath(), "/")
 		}
 	}
-	if t.proxy == nil && isPlain(req) {
+	if direct {
 		return t.direct(req, config)
 	}
 	once := http.Transport{
@@ -100,4 +105,21 @@ func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
 		},
 	}
 	return once.RoundTrip(req)
+}
+
+// lazyJar is the cookie jar of one check. Most get no cookie, so it is made for the first.
+type lazyJar struct{ jar *cookiejar.Jar }
+
+func (j *lazyJar) SetCookies(u *url.URL, cookies []*http.Cookie) {
+	if j.jar == nil {
+		j.jar, _ = cookiejar.New(nil) // never fails
+	}
+	j.jar.SetCookies(u, cookies)
+}
+
+func (j *lazyJar) Cookies(u *url.URL) []*http.Cookie {
+	if j.jar == nil {
+		return nil
+	}
+	return j.jar.Cookies(u)
 }
