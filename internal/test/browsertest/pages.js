@@ -327,6 +327,9 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       numbers("td.n", rows.map((r) => [r.success_percent, r.sessions, r.succeeded, r.warned, r.failed, r.not_run, r.open, r.median_seconds, r.longest_seconds]));
       pager(rows.length);
     },
+    async "/config"() {
+      if (all("#objects").length) pager((await get(query.get("kind"))).length);
+    },
     async "/audit"() {
       const { entries } = await get("audit");
       times("main", entries.map((e) => e.at));
