@@ -36,6 +36,8 @@ type Query struct {
 	Monitor string            `query:"monitor" maxLength:"64" doc:"Only this monitor."`
 	// Confirmed counts failures as up unless there are as many in a row as the monitor's confirm. It is for status pages.
 	Confirmed bool
+	// PastMembers counts each node for the time in which it was in the scope On.
+	PastMembers bool
 	// Until, if set, is the present in a period that goes beyond it.
 	Until time.Time
 }
@@ -71,6 +73,7 @@ type builder struct {
 	Query
 	source timeseries.Source
 	past   *past
+	absent map[futago.FacilityID]spans // for PastMembers
 	// whole reads the samples of the period, start those at its beginning, and recent those after the stored days.
 	whole, start, recent sampleReader
 
@@ -130,6 +133,9 @@ func (b *builder) read(ctx context.Context) (err error) {
 		return err
 	}
 	within := b.source.Within(b.On)
+	if b.PastMembers {
+		within = b.withFormerMembers(within)
+	}
 	filter := upSeries(b.Monitor)
 	if _, single := within.Nodes.Node(b.On); single {
 		filter.Node = b.On
@@ -304,6 +310,7 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 	s.monitored = s.monitored.add(span{active.from, end}.within(period))
 	s.monitored = s.monitored.without(o.closed.without(o.up).without(o.down))
 	s.monitored = s.monitored.without(b.past.paces[c.monitor].paused(node))
+	s.monitored = s.monitored.without(b.absent[node])
 	outside := spans{period}.without(s.monitored)
 	s.maintenance = o.maintenance.without(outside)
 	failed := o.down.without(outside)

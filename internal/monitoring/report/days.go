@@ -15,7 +15,7 @@ import (
 )
 
 // The leader stores each check's outcome day by day. Reports add up those rows, and read samples
-// only for the last hours. So an edit of a calendar, a scope or a monitor changes no earlier day.
+// only for the last hours. So an edit of a calendar or a monitor changes no earlier day.
 const (
 	days record.Class[dayRow] = "availability day"
 	// settlements and lateResults have one document each, named like the sequence of the rows.

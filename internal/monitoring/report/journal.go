@@ -22,6 +22,7 @@ type replaced struct {
 	Monitors map[string]pace           `json:"monitors,omitempty"`
 	// Nodes were removed.
 	Nodes []futago.FacilityID `json:"nodes,omitempty"`
+	Moves []Move              `json:"moves,omitempty" since:"5"`
 }
 
 // pace is how often a monitor checks, and how long a check may take.
@@ -44,9 +45,9 @@ func paceOf(m *monitoring.Monitor) pace {
 // journal is named by the steps of the configuration, whose order no clock can disturb.
 const journal record.Class[replaced] = "report journal"
 
-// Journal adds to a batch of the configuration what it replaces and the nodes that it removes, unless the batch is full.
-func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Time, removed ...futago.FacilityID) error {
-	entry := replaced{now.UTC(), map[string]*alert.Silence{}, map[string]pace{}, removed}
+// Journal adds to a batch of the configuration what it replaces and the nodes that it moves or removes, unless the batch is full.
+func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Time, moves []Move, removed ...futago.FacilityID) error {
+	entry := replaced{now.UTC(), map[string]*alert.Silence{}, map[string]pace{}, removed, moves}
 	for _, w := range b.Writes {
 		switch w.Class {
 		case alert.Silences.Class:
@@ -68,7 +69,7 @@ func Journal(ctx context.Context, r record.Reader, b *record.Batch, now time.Tim
 			}
 		}
 	}
-	if len(entry.Silences)+len(entry.Monitors)+len(entry.Nodes) == 0 {
+	if len(entry.Silences)+len(entry.Monitors)+len(entry.Nodes)+len(moves) == 0 {
 		return nil
 	}
 	extended := *b

@@ -28,6 +28,7 @@ type past struct {
 	// confirm and closed, the times outside its calendar, are those of each monitor as it is today.
 	confirm map[string]int
 	closed  map[string]spans
+	moves   []pastMove // the newest first
 }
 
 // window is one version of a silence, with the times when it was in effect.
@@ -70,7 +71,7 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 	if err = cmp.Or(errMonitors, errSilences, errCalendars, err); err != nil {
 		return nil, err
 	}
-	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}, map[string]int{}, map[string]spans{}}
+	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}, map[string]int{}, map[string]spans{}, nil}
 	p.readSchedules()
 	for i := range monitors {
 		p.paces[monitors[i].Name] = paces{{paceOf(&monitors[i]), math.MaxInt64}}
@@ -89,6 +90,9 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 		at := e.At.UnixMilli()
 		for _, id := range e.Nodes {
 			p.removed[id] = max(p.removed[id], at)
+		}
+		for i := 0; at > period.from && i < len(e.Moves); i++ {
+			p.moves = append(p.moves, pastMove{e.Moves[i], at})
 		}
 		for name, old := range e.Monitors {
 			p.paces[name] = append(p.paces[name], paceUntil{old, at})

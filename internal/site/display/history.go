@@ -45,7 +45,7 @@ func lastDays(now time.Time) report.Period {
 // readHistory keeps the last figures of a service whose report fails.
 func (b *Board) readHistory(ctx context.Context, d *Display, s Source, period report.Period) {
 	for i, service := range d.Services {
-		r, err := s.Availability(ctx, period, report.Query{By: report.ByMonitor, On: service.On, Monitor: service.Monitor, Confirmed: true, Until: s.Now()})
+		r, err := s.Availability(ctx, period, report.Query{By: report.ByMonitor, On: service.On, Monitor: service.Monitor, Confirmed: true, PastMembers: true, Until: s.Now()})
 		if err == nil {
 			b.history[i].Store(&History{period, r.Total.WhenMeasured, r.Total.Timeline})
 		}

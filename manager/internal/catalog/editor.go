@@ -203,7 +203,11 @@ func (e Editor) complete(ctx context.Context, b *record.Batch, nodes *command.Ch
 	if nodes != nil && e.Replica.Machine.Version(private.Key{}) >= clusterversion.V3 {
 		removed = nodes.Change.Remove
 	}
-	return report.Journal(ctx, e.Replica.Records(), b, start.Changed, removed...)
+	var moves []report.Move
+	if nodes != nil && e.Replica.Machine.Version(private.Key{}) >= clusterversion.V5 {
+		moves = report.Moves(e.Replica.Machine.Index(private.Key{}), nodes.Change)
+	}
+	return report.Journal(ctx, e.Replica.Records(), b, start.Changed, moves, removed...)
 }
 
 // Rewrite commits documents of one kind without validating them again, and advances b for

@@ -35,7 +35,7 @@ func configure[T any](r *rig, kind *resource.Declaration[T], name string, v *T) 
 		} else {
 			r.Must(kind.Records().Put(b, name, *v))
 		}
-		return report.Journal(r.Context(), r.Records(), b, r.Clock)
+		return report.Journal(r.Context(), r.Records(), b, r.Clock, nil)
 	})
 }
 
@@ -178,7 +178,7 @@ func TestAvailabilityCountsOnlyWhileACheckExists(t *testing.T) {
 		t.Errorf("a new node: %+v", b)
 	}
 	r.Clock = r.Clock.Add(time.Hour)
-	r.Write(record.Configuration, func(b *record.Batch) error { return report.Journal(t.Context(), r.Records(), b, r.Clock, "b") })
+	r.Write(record.Configuration, func(b *record.Batch) error { return report.Journal(t.Context(), r.Records(), b, r.Clock, nil, "b") })
 	r.Clock = r.Clock.Add(time.Hour)
 	without := timeseries.Source{DB: r.log.DB, Nodes: repository.New(nil, nil)}
 	r.expectMinutes(without, report.Query{On: "b"}, "b 3600/0/0/60")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +18,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/repository"
 )
 
 func statusOf(s *tasktest.Sim, node futago.FacilityID) display.ServiceStatus {
@@ -124,5 +126,37 @@ func TestSimPauseOfOneSite(t *testing.T) {
 		if blog.Total.NoData > 2 || statusOf(s, "blog").State != display.NotMonitored {
 			s.Errorf("got %+v and %+v, want a pause that is not monitored", blog.Total, statusOf(s, "blog"))
 		}
+	})
+}
+
+func TestSimStatusPageKeepsItsPast(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("bad", "good")
+		s.OnCheck(func(_ context.Context, _ *monitoring.Check, n *futago.Node) monitoring.Result {
+			if n.ID == "bad" {
+				return monitoring.Result{down}
+			}
+			return monitoring.Result{up}
+		})
+		s.Set(monitoring.Monitors, `{"name":"port","on":"linux","every":"2s","timeout":"1s","tcp":{"port":80}}`)
+		shows := func(want float64) {
+			s.Helper()
+			time.Sleep(time.Minute)
+			got := *statusOf(s, "shop").Available
+			if math.Abs(got-want) > 2 {
+				s.Errorf("got %v%%, want %v%%", got, want)
+			}
+		}
+		members := func(nodes ...futago.FacilityID) {
+			s.Edit(func(e *repository.Edit) error { return e.PutScope(futago.Scope{ID: "shop", Nodes: nodes}) })
+		}
+		members("bad", "good")
+		shows(50)
+		members("good")
+		shows(100 * 2 / 3.0)
+		members("bad", "good")
+		shows(100 * 3 / 5.0)
+		s.RemoveNode("bad")
+		shows(100 * 4 / 6.0)
 	})
 }
