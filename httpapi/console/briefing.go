@@ -1,6 +1,8 @@
 package console
 
 import (
+	"slices"
+
 	"github.com/futago/futago/internal/site/timeline"
 )
 
@@ -21,20 +23,22 @@ func folded(rows []*timelineRow) (kept []*timelineRow) {
 	return kept
 }
 
-// importantFirst begins with what people wrote or changed, and with the page's own alert or, for
-// a hand-over, all open ones.
+// importantFirst begins with comments and the page's own alert or, for a hand-over, all open ones.
+// What people changed comes next, because one edit can have hundreds of rows.
 func importantFirst(rows []*timelineRow, handOver bool) []*timelineRow {
-	var important, rest []*timelineRow
+	var urgent, changes, rest []*timelineRow
 	for _, row := range rows {
-		byPeople := row.Kind == timeline.Note || row.Kind == timeline.Change || row.Kind == timeline.Silence
-		if byPeople || row.Own || handOver && row.Open {
-			important = append(important, row)
-		} else {
+		switch {
+		case row.Kind == timeline.Note, row.Own, handOver && row.Open:
+			urgent = append(urgent, row)
+		case row.Kind == timeline.Change, row.Kind == timeline.Silence:
+			changes = append(changes, row)
+		default:
 			rest = append(rest, row)
 		}
 	}
-	if len(important) > 0 && len(rest) > 0 {
-		rest[0].StartsRest = true
+	if len(rest) > 0 {
+		rest[0].StartsRest = len(rest) < len(rows)
 	}
-	return append(important, rest...)
+	return slices.Concat(urgent, changes, rest)
 }

@@ -13,7 +13,7 @@ func TestBriefingPutsTheCauseBeforeTheNoise(t *testing.T) {
 	var rows []*timelineRow
 	for _, e := range append(noise,
 		timeline.Entry{Kind: timeline.Log, Text: "rare"}, timeline.Entry{Kind: timeline.Alert, Text: "over"},
-		timeline.Entry{Kind: timeline.Alert, Text: "open", Open: true}, timeline.Entry{Kind: timeline.Change, Text: "edit"},
+		timeline.Entry{Kind: timeline.Change, Text: "edit"}, timeline.Entry{Kind: timeline.Alert, Text: "open", Open: true},
 	) {
 		rows = append(rows, &timelineRow{Entry: e})
 	}
