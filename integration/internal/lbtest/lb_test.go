@@ -62,11 +62,15 @@ resources:
 `)
 }
 
+// frugalGuest lets two emulated CPUs run a whole site. Timer interrupts, wake-ups of other CPUs and
+// code at random addresses cost the emulator most. The kernel takes its own parameters from the list.
+var frugalGuest = []string{"highres=off", "norandmaps", "init_on_alloc=0", "GOMAXPROCS=1"}
+
 func TestLoadBalancer(t *testing.T) {
 	if !*whole && !vm.Inside() {
 		t.Skip("it takes several minutes: make lb-test")
 	}
-	if outside(t, nil, "nft") {
+	if outside(t, frugalGuest, "nft") {
 		return
 	}
 	s := newSite(t)
