@@ -63,7 +63,7 @@ monitors: [{name: web, interval: 1h, guest_probe: {guests: [host-a, host-b], pro
 func TestAgentHost(t *testing.T) {
 	t.Parallel()
 	bin, s := guestBinary(t), newSite(t, shortDir(t))
-	s.futago("node", "set", "kvm", "--platform", "linux")
+	s.futago("node", "set", "kvm", "--platform", "linux", "--address", "192.0.2.99") // that of another host
 	s.Enrol("kvm", nil, "kvm")
 	service, name := probedHost(t, bin, filepath.Join(s.Path("kvm"), qemu.Subdirectory), "kvm")
 	s.Start("kvm")
