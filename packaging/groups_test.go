@@ -224,7 +224,7 @@ func TestGroups_Systemd(t *testing.T) {
 		p.await("w", "sleep 6; "+webServer)
 		p.boot("b")
 		p.await("w", "nft delete table t")
-		p.await("a", isFull+"; futago groups --json >/shown; ! grep exempt /shown")
+		p.await("a", isFull+"; futago groups -o json >/shown; ! grep exempt /shown")
 	})
 	p.await("a", "futago maintenance on | grep 'web runs on host b'; futago maintenance off")
 

@@ -3989,6 +3989,9 @@ components:
         ended:
           description: The resource had started before it failed.
           type: boolean
+        exempt:
+          description: The host runs the group without a lease.
+          type: boolean
         grant:
           description: The lease under which the host runs it.
           format: int64
@@ -4073,6 +4076,9 @@ components:
         stray:
           description: A part of the group that the host starts by itself.
           type: string
+        stray_runs:
+          description: That part is running, and not only enabled.
+          type: boolean
         unfit:
           description: Why it must not be started on this host.
           type: string
@@ -4212,6 +4218,12 @@ components:
             - start
             - failover
           type: string
+        exempt:
+          description: Its host needs no lease, because no other host could take it.
+          type: boolean
+        exemption_ends:
+          description: Its host needs a lease again, and has not acknowledged that.
+          type: boolean
         failed:
           description: The hosts on which it has failed.
           items:
@@ -9381,7 +9393,7 @@ components:
     ReportOutage:
       properties:
         down_seconds:
-          description: Without maintenance.
+          description: Without maintenance and time without data.
           format: double
           type: number
         from:

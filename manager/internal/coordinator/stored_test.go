@@ -77,7 +77,12 @@ func endStoredAlerts(s *tasktest.Sim, raise bool) {
 	report(s, 12*time.Second, failing)
 	after, err := s.Replica().Store.GroupStates(s.Context())
 	s.Must(err)
-	sameStep := func(a, b futago.GroupState) bool { return a.Step == b.Step }
+	sameStep := func(a, b futago.GroupState) bool {
+		if raise { // each has one host, so its exemption from the lease is recorded
+			a.Step++
+		}
+		return a.Step == b.Step && b.Exempt == raise && a.Grant == b.Grant && a.Why == b.Why
+	}
 	if got := groupNotices(ops); got != nil || !slices.EqualFunc(before, after, sameStep) {
 		s.Fatalf("got the notices %q and the states %+v, want none and %+v", got, after, before)
 	}
