@@ -71,8 +71,11 @@ box: optimised ## build: boxes for libvirt and VirtualBox in build, which the Va
 	packaging/image.sh
 	packaging/box.sh build/futago.qcow2 build/futago.box build/futago-virtualbox.box
 
+# These make an emulated guest faster, and less secure. The tests therefore have an image of their own.
+EMULATED := norandmaps mitigations=off highres=off init_on_alloc=0 cryptomgr.notests
+
 test-appliance: deps optimised ## lab: clusters of two images under QEMU and Vagrant, as root: RUN=TestAppliance or TestVagrantUp
-	packaging/image.sh
+	KERNEL_ARGS='$(EMULATED)' packaging/image.sh build/emulated.qcow2
 	packaging/test-appliance.sh $(RUN)
 
 image-test: ## lab: test-appliance without Vagrant

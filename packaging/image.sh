@@ -4,6 +4,7 @@
 # FILE is build/futago.qcow2 when not given, BINARY is bin/futago. Packages come from where Debian has
 # them, or from MIRROR, which stays in the image: a file with apt's sources.
 # DEB is a package of Futago to install instead of BINARY. BASE is a tar file that keeps the Debian system between builds.
+# KERNEL_ARGS are added to the kernel's command line.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 image=${1:-build/futago.qcow2}
@@ -58,6 +59,8 @@ if [ ! -e "$base" ]; then
 fi
 tar --extract --numeric-owner --xattrs --xattrs-include='*' --file "$base" -C "$root"
 rm "$root/etc/apt/apt.conf.d/99mmdebstrap"
+# This cleans up LVM snapshots, which the image lacks, and delays an unattended setup.
+rm -f "$root"/etc/systemd/system/*.wants/e2scrub_reap.service
 # Only failover groups start these servers. What their packages generated would be the same on every machine.
 rm -f "$root"/etc/systemd/system/*.wants/{smbd,nmbd,samba-ad-dc,postgresql,drbd}.service
 rm -rf "$root"/{etc,var/lib}/postgresql/*/main "$root"/var/lib/samba/private/*.tdb "$root"/etc/ssl/{private,certs}/ssl-cert-snakeoil.*
@@ -154,7 +157,7 @@ hid_generic
 E
 put etc/default/grub.d/futago.cfg <<E
 GRUB_TIMEOUT=2
-GRUB_CMDLINE_LINUX_DEFAULT=quiet
+GRUB_CMDLINE_LINUX_DEFAULT="quiet${KERNEL_ARGS:+ $KERNEL_ARGS}"
 GRUB_TERMINAL="console serial"
 GRUB_DEVICE=LABEL=futago
 GRUB_DISABLE_LINUX_UUID=true

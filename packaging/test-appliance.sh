@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the tests that boot build/futago.qcow2, as root: test-appliance.sh [PATTERN].
+# Runs the tests that boot build/emulated.qcow2, as root: test-appliance.sh [PATTERN].
 # Each gets its own network, mounts and processes, so no guest has a route to this host or beyond.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -8,7 +8,7 @@ missing=()
 for tool in "${!need[@]}"; do command -v "$tool" >/dev/null || missing+=("${need[$tool]}"); done
 [ -e /etc/libvirt/qemu.conf ] || missing+=(libvirt-daemon-system)
 [ ${#missing[@]} -eq 0 ] || DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}"
-export FUTAGO_TEST_IMAGE=$PWD/build/futago.qcow2 FUTAGO_BIN=${FUTAGO_BIN:-$PWD/bin/futago}
+export FUTAGO_TEST_IMAGE=$PWD/build/emulated.qcow2 FUTAGO_BIN=${FUTAGO_BIN:-$PWD/bin/futago}
 tests=$("${GO:-go}" test ./packaging -list "${1:-TestAppliance|TestVagrantUp}" | grep ^Test) || { echo "no test matches" >&2 && exit 2; }
 status=0
 for name in $tests; do
