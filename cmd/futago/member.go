@@ -24,7 +24,6 @@ import (
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/repair"
 	"github.com/futago/futago/memlimit"
-	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/isolation"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
@@ -251,7 +250,7 @@ func createRecord(e *env, address string, d *cluster.Dir) error {
 	}
 	defer reg.Close()
 	id := register.Identity(d.Node().Identity())
-	_, err = thirdvote.Create(e.ctx, reg, futago.MemberA, id)
+	err = createFirstRecord(e.ctx, reg, id)
 	if errors.Is(err, register.ErrExists) {
 		// Ours, if an earlier try got through and its answer was lost.
 		if rec, rerr := reg.Read(e.ctx); rerr == nil && rec.Version == 1 && rec.Holds(futago.MemberA, id) {
