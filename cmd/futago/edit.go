@@ -139,7 +139,7 @@ func (d draft) edit(ctx context.Context, e *env, cl *client.Client) error {
 	info, outcome := d.kind.Describe(), " is unchanged."
 	if before, _ := d.parse(d.stored); !bytes.Equal(before, after) { // what does not parse differs
 		if isMonitorKind(info) {
-			noteReach(e, cl, decodeMonitorChange(d.name, d.stored, after))
+			noteReach(e, cl, decodeMonitorChange(d.name, d.stored, after)) //nolint:contextcheck // ctx holds the revision of the edited object
 		}
 		if err := cl.Do(ctx, http.MethodPut, objectPath(info, d.name), newKey(), after, nil); err != nil {
 			return withLine(err, text)
@@ -193,7 +193,7 @@ func (c *monitorSwitchCmd) Run(e *env, k *kong.Context) error {
 		}
 		before := *m
 		m.Disabled = verb == "disable"
-		noteReach(e, cl, monitorChange{c.Name, before, *m})
+		noteReach(e, cl, monitorChange{c.Name, before, *m}) //nolint:contextcheck // ctx holds the revision of the edited object
 		return cl.Do(ctx, http.MethodPut, path, newKey(), m, nil)
 	}, func(t *tabwriter.Writer, _ monitoring.Monitor) { row(t, "Monitor "+c.Name+" "+verb+"d.") })
 }
