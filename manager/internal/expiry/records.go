@@ -79,10 +79,16 @@ func (w *worker) expireSilences(ctx context.Context) error {
 }
 
 // expireJournal keeps past maintenance windows as long as the samples that they apply to.
-func (w *worker) expireJournal(ctx context.Context) error {
-	return w.write(ctx, sequence, func(b *record.Batch) error {
-		return report.ExpireJournal(ctx, w.replica.Records(), b, w.daysAgo(max(report.MaxDays, w.policy.Metrics.Days, w.policy.Metrics.SummaryDays)))
-	})
+func (w *worker) expireJournal(ctx context.Context) (err error) {
+	before := w.daysAgo(max(report.MaxDays, w.policy.Metrics.Days, w.policy.Metrics.SummaryDays))
+	for more := true; more && err == nil; {
+		err = w.write(ctx, sequence, func(b *record.Batch) error {
+			err := report.ExpireJournal(ctx, w.replica.Records(), b, before)
+			more = len(b.Writes) > 0
+			return cmp.Or(err, w.checkPolicy(ctx))
+		})
+	}
+	return err
 }
 
 // expireNotes deletes the notes of deleted events.

@@ -112,6 +112,9 @@ func TestSecondYear(t *testing.T) {
 			w.checkLedger()
 			sizes = append(sizes, w.rows())
 		}
+		if sizes[0]["report journal"] > 0 {
+			s.Errorf("one pass of retention has left %d expired rows of the journal", sizes[0]["report journal"])
+		}
 		for name, n := range sizes[1] {
 			if n > sizes[0][name] {
 				s.Errorf("%s has grown from %d to %d rows, although all is removed or expired", name, sizes[0][name], n)
