@@ -95,7 +95,7 @@ func agentColumns(r *http.Request) []column[*agentRow] {
 		timeColumn(r, "since", "Since", 1, func(a *agentRow) time.Time { return a.Since }),
 		{Key: "version", Title: "Version", Text: func(a *agentRow) string { return a.Version }},
 		{Key: "clock_offset", Title: "Clock", Class: "n", Number: func(a *agentRow) float64 { return a.ClockOffset.D().Seconds() }},
-		{Key: "from", Title: "From", Text: (*agentRow).from},
+		{Key: "from", Title: "Address", Text: (*agentRow).from},
 		{Key: "problem", Title: "Problem", Translated: true, Text: func(a *agentRow) string { return a.Problem }},
 		{Key: "platform", Text: func(a *agentRow) string { return string(a.Platform) }},
 		{Key: "host_names", Text: func(a *agentRow) string { return strings.Join(a.HostNames, " ") }},
