@@ -72,7 +72,7 @@ box: optimised ## build: boxes for libvirt and VirtualBox in build, which the Va
 	packaging/box.sh build/futago.qcow2 build/futago.box build/futago-virtualbox.box
 
 # These make an emulated guest faster, and less secure. The tests therefore have an image of their own.
-EMULATED := norandmaps mitigations=off highres=off init_on_alloc=0 cryptomgr.notests
+EMULATED := norandmaps mitigations=off highres=off init_on_alloc=0 cryptomgr.notests tsc=reliable
 
 test-appliance: deps optimised ## lab: clusters of two images under QEMU and Vagrant, as root: RUN=TestAppliance or TestVagrantUp
 	KERNEL_ARGS='$(EMULATED)' packaging/image.sh build/emulated.qcow2

@@ -23,6 +23,10 @@ const (
 	adminPassword = "a long password"
 	// bootTimeout allows for software emulation on a busy host.
 	bootTimeout = 10 * time.Minute
+	// pollPause leaves an emulated guest time for its work: each command takes seconds of its only CPU.
+	pollPause = 3 * time.Second
+	// emulatedCPU has the instructions that spare Go its slowest code for TLS, hashes and maps.
+	emulatedCPU = "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes,+pclmulqdq,+rdrand"
 )
 
 // applianceImage returns the image under test. It insists on an empty network namespace.
@@ -43,7 +47,7 @@ func applianceImage(t *testing.T) string {
 // eventually repeats a script on this host until it succeeds, and returns its output.
 func eventually(t *testing.T, what, script string) string {
 	t.Helper()
-	for start := time.Now(); ; time.Sleep(time.Second) {
+	for start := time.Now(); ; time.Sleep(pollPause) {
 		out, err := exec.CommandContext(t.Context(), "timeout", "120", "bash", "-euo", "pipefail", "-c", script).CombinedOutput()
 		if err == nil {
 			t.Logf("%s: after %v", what, time.Since(start).Round(time.Second))
@@ -53,6 +57,20 @@ func eventually(t *testing.T, what, script string) string {
 			t.Fatalf("%s: %v\n%s", what, err, out)
 		}
 	}
+}
+
+// sshTo returns the prefix of commands for a guest. They share one login, which is slow to emulate.
+func sshTo(dir, address string) string {
+	options := []string{
+		"IdentityFile=" + dir + "/key",
+		"UserKnownHostsFile=" + dir + "/hosts",
+		"StrictHostKeyChecking=accept-new",
+		"LogLevel=ERROR",
+		"ControlMaster=auto",
+		"ControlPersist=yes",
+		"ControlPath=" + dir + "/" + address,
+	}
+	return "ssh -o " + strings.Join(options, " -o ") + " root@" + address + " "
 }
 
 // api returns a command that reads from the floating address, as a user with a password.
@@ -84,7 +102,7 @@ func newGuest(t *testing.T, dir, name string, index int, args ...string) *guest 
 	g := &guest{t: t, prefix: filepath.Join(dir, name)}
 	shell(t, "ip tuntap add tap-"+name+" mode tap && ip link set tap-"+name+" master br0 up")
 	g.args = append([]string{
-		"-accel", "tcg", "-m", "1024", "-display", "none", "-drive", "if=virtio,file=" + g.prefix + ".qcow2",
+		"-accel", "tcg", "-cpu", emulatedCPU, "-m", "1024", "-display", "none", "-drive", "if=virtio,file=" + g.prefix + ".qcow2",
 		"-chardev", "socket,id=s,server=on,wait=off,path=" + g.prefix + ".sock,logappend=on,logfile=" + g.prefix + ".log", "-serial", "chardev:s",
 		"-nic", fmt.Sprintf("tap,ifname=tap-%s,script=no,downscript=no,model=virtio,mac=52:54:00:00:00:%02x", name, index),
 	}, args...)
@@ -224,7 +242,7 @@ func TestAppliance(t *testing.T) {
 	const admin = "admin:" + adminPassword
 	b.expect("press Enter to set up")
 	awaitStatus(t, admin, "NO-SPARE", "a")
-	ssh := "ssh -i " + dir + "/key -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=" + dir + "/hosts -o LogLevel=ERROR root@192.168.56.10 "
+	ssh := sshTo(dir, "192.168.56.10")
 	fingerprint := strings.TrimSpace(eventually(t, "a's banner", ssh+"grep Fingerprint /etc/issue.d/futago.issue"))
 	shell(t, ssh+"bash -eux <<'E'"+freshMachine+"E")
 	shell(t, ssh+"'command -v curl && command -v killall && resolvectl dns eth0 | grep 192.168.56.1 && ! id debian && ! grep Invalid /var/log/cloud-init-output.log'")

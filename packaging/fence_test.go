@@ -51,10 +51,9 @@ X
 func TestApplianceFence(t *testing.T) {
 	image, dir := applianceImage(t), t.TempDir()
 	const admin = "admin:" + adminPassword
-	ssh := "ssh -i " + dir + "/key -o ConnectTimeout=30 -o StrictHostKeyChecking=accept-new -o UserKnownHostsFile=" + dir + "/hosts -o LogLevel=ERROR root@192.168.56."
-	on := map[string]string{"a": ssh + "10 ", "b": ssh + "11 "}
+	on := map[string]string{"a": sshTo(dir, "192.168.56.10"), "b": sshTo(dir, "192.168.56.11")}
 	t.Cleanup(func() {
-		out, _ := exec.CommandContext(context.Background(), "sh", "-c", on["a"]+`"futago fence; tail /var/log/cloud-init-output.log"; virsh destroy futago-a; virsh destroy futago-b
+		out, _ := exec.CommandContext(context.Background(), "sh", "-c", "timeout 60 "+on["a"]+`"futago fence; tail /var/log/cloud-init-output.log"; virsh destroy futago-a; virsh destroy futago-b
 			kill $(cat "$0"/*.pid) $(cat /run/libvirtd.pid); ip link delete br1; umount --lazy `+libvirtDirs, dir).CombinedOutput() // the namespaces end anyway
 		t.Logf("%s", out)
 	})
