@@ -9,6 +9,8 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
@@ -42,14 +44,27 @@ func (d *disk) SetUint64(k []byte, v uint64) error {
 	return d.LogStore.SetUint64(k, v)
 }
 
+// idleLeader starts a cluster whose leader writes nothing by itself. A new leader
+// raises the cluster version, and one without its peer writes every second.
+func (r *rig) idleLeader() *member {
+	r.t.Helper()
+	r.steady()
+	a := r.members["a"]
+	wait(r.t, "the newest cluster version", func() bool { return a.mach.Version(private.Key{}) == clusterversion.Supported })
+	return a
+}
+
 // A disk that hangs shows itself to a leader with nothing to do, by a touch, and one
 // that works is never taken for hung.
 func TestTouch(t *testing.T) {
 	r := newRig(t, registertest.New())
 	var d disk
-	r.configure = func(c *raftfsm.Config) { c.OpenLog = d.open }
-	a := r.start("a")
-	r.leader()
+	r.configure = func(c *raftfsm.Config) {
+		if c.Dir.Node().Member == "a" {
+			c.OpenLog = d.open
+		}
+	}
+	a := r.idleLeader()
 	if err := a.node.Touch(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -83,8 +98,8 @@ func TestTouch(t *testing.T) {
 // A database that hangs shows itself with the next change.
 func TestBusy_Applying(t *testing.T) {
 	r := newRig(t, registertest.New())
-	a := r.start("a")
-	r.propose(r.leader(), user(1, "before"))
+	a := r.idleLeader()
+	r.propose(a, user(1, "before"))
 	tx, err := a.store.Begin(t.Context())
 	if err != nil {
 		t.Fatal(err)
