@@ -16,7 +16,7 @@ type final struct {
 	// action is what the leader was told is about to be done.
 	action futago.GroupFinal
 	// leaving: all groups are to go, for the host is about to go down. gone: the leader lets none
-	// run here any more.
+	// run here any more, and has heard that all have stopped.
 	leaving, gone bool
 	// halting: systemd is shutting the host down.
 	halting bool
@@ -117,8 +117,10 @@ func powers(f futago.GroupFinal) bool {
 // finish does what was ordered for the host, when the leader has noted that it is about to
 // be done: so it is done once.
 func (h *Host) finish(r *futago.GroupReport, o *futago.GroupOrders) {
+	reportedLive := slices.ContainsFunc(r.Groups, func(on futago.GroupOnHost) bool { return on.Phase != futago.GroupStopped })
+	granted := slices.ContainsFunc(o.Groups, func(g futago.GroupOrder) bool { return g.Run })
 	h.mu.Lock()
-	h.final.gone = r.Leaving && !o.Linger && !slices.ContainsFunc(o.Groups, func(g futago.GroupOrder) bool { return g.Run })
+	h.final.gone = r.Leaving && !o.Linger && !granted && !reportedLive
 	action := h.final.action
 	h.mu.Unlock()
 	if r.Done == 0 || o.Final != futago.FinalNone && o.Step == r.Done || h.o.Power == nil {
