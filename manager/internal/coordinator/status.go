@@ -62,7 +62,7 @@ func (c *Coordinator) Status() (g Status) {
 		g.Hosts = append(g.Hosts, HostContact{h, last.At.UTC()})
 		for _, on := range last.Groups {
 			if time.Since(last.At) > c.world.Lease {
-				on.Mirror = futago.MirrorCopy{} // a silent host's copy must not look current
+				on = expired(on, last.At)
 			}
 			g.On = append(g.On, futago.GroupOnHostStatus{Host: h, HeardAt: last.At.UTC(), GroupOnHost: on})
 		}
@@ -70,6 +70,19 @@ func (c *Coordinator) Status() (g Status) {
 	g.ProblemFacts = groups.ProblemFacts(private.Key{}, &c.world, time.Now())
 	g.Problems = texts(g.ProblemFacts)
 	return g
+}
+
+// expired is what remains of a report that is older than a lease. It is no evidence
+// that anything still runs, or that the host's copy is current.
+func expired(on futago.GroupOnHost, heard time.Time) futago.GroupOnHost {
+	on.Mirror = futago.MirrorCopy{}
+	if on.Phase != futago.GroupStopped {
+		on.Phase = futago.GroupUnheard
+		on.Since = heard.UTC()
+		on.Resources = nil
+		on.Monitors = nil
+	}
+	return on
 }
 
 func texts(facts map[string]*futago.Fact) map[string]string {
