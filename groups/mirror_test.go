@@ -190,3 +190,28 @@ func TestMirror_ReplacingTheOnlyCurrentDiskEndsNoMark(t *testing.T) {
 		t.Errorf("state %+v, want service after the loss is accepted", m.log.States[0])
 	}
 }
+
+// A group that is removed and defined again has no record, whatever state its mirror is in.
+func TestMirror_NewRecordLosesNoWrite(t *testing.T) {
+	degraded := 0
+	for seed := range *mirrorSeeds / 4 {
+		m := newMirrorSim(seed, "")
+		for range 1000 {
+			m.disturb()
+			m.step()
+			s := m.log.States[0]
+			if s.Mirror.Outdated != "" && m.chance(50) {
+				degraded++
+				s.Step++
+				s.Mirror = futago.MirrorRecord{Version: s.Step}
+				m.take(Step{Group: &s}, 0)
+			}
+		}
+		if !m.heals() || m.lost {
+			t.Fatalf("seed %d: a write is lost (%t), or the mirror does not recover: %+v", seed, m.lost, m.log.States[0])
+		}
+	}
+	if degraded < int(*mirrorSeeds/4) {
+		t.Errorf("%d marks were deleted, want one for a seed", degraded)
+	}
+}

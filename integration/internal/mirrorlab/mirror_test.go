@@ -124,6 +124,7 @@ func (s *fileServer) linkFails() {
 	s.t.Log(s.await(s.cli(s.active), "futago what-if || :", outdated(s.standby)))
 	s.await(s.cli(s.active), "! futago groups move files --wait", outdated(s.standby))
 	s.await(s.cli(s.active), "! futago groups accept-loss files --yes", "host "+s.active.id+" has a current copy")
+	s.await(s.cli(s.active), "! futago groups export files | sed 's/resource: data/resource: dta/' | futago groups set -", "cannot leave the group")
 	s.repairLink()
 }
 
@@ -303,6 +304,9 @@ func (s *fileServer) streaming() {
 	a, b := s.active, s.standby
 	if a.id != "a" {
 		a, b = b, a
+	}
+	for _, g := range []*guest{a, b} { // Debian's Perl wrapper takes seconds under emulation
+		s.at(s.in(g), "ln -sf /usr/lib/postgresql/15/bin/psql /usr/bin")
 	}
 	s.at(s.in(a), `echo 'host replication all 10.0.0.12/32 trust' >>/etc/postgresql/15/main/pg_hba.conf
 		echo "listen_addresses = '*'" >>/etc/postgresql/15/main/postgresql.conf

@@ -58,10 +58,7 @@ func Next(s *futago.GroupState, h futago.MemberID, c futago.MirrorCopy, now time
 	case r.Outdated == h:
 		r.Lost = r.Written && c.Connection == Connected && c.PeerDisk == Inconsistent
 	case r.Resource == "":
-		// Without a record, only DRBD can know that the other copy is not newer.
-		if c.Disk == UpToDate && c.PeerDisk != Unknown && c.PeerDisk != Diskless {
-			r.Resource = c.Resource
-		}
+		r = begun(r, h, c, now)
 	case r.Force:
 		r.Force = c.Disk != UpToDate
 	case InSync(c):
@@ -79,7 +76,26 @@ func Next(s *futago.GroupState, h futago.MemberID, c futago.MirrorCopy, now time
 	return r
 }
 
-// marked returns the record with one host's copy outdated. c is the view of the grant's holder.
+// begun returns the first record, once DRBD has compared the copies. While they are
+// disconnected, both can call themselves UpToDate, and each can call the other outdated.
+func begun(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now time.Time) futago.MirrorRecord {
+	compared := c.Connection == Connected && c.PeerDisk != Unknown && c.PeerDisk != Diskless
+	if !compared || c.Disk != UpToDate {
+		return r
+	}
+	r.Resource = c.Resource
+	if c.PeerDisk == UpToDate {
+		return r
+	}
+	return marked(r, h.Peer(), c, now)
+}
+
+// servedAlone reports whether DRBD remembers that a copy has continued without the other.
+func servedAlone(c futago.MirrorCopy) bool {
+	return c.Disk == UpToDate && (c.PeerDisk == Outdated || c.PeerDisk == Inconsistent)
+}
+
+// marked returns the record with one host's copy outdated. c is the view that shows it.
 func marked(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now time.Time) futago.MirrorRecord {
 	r.Written = r.Written || c.Role == Primary
 	if r.Outdated == h {
@@ -148,7 +164,8 @@ func Judge(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, mayRun
 
 // LossRefused says why an operator cannot make a host's copy the current one, or returns nil.
 func LossRefused(r futago.MirrorRecord, h futago.MemberID, own, other futago.MirrorCopy) *futago.Fact {
-	otherCurrent := other.Disk == UpToDate && r.Resource != "" || own.PeerDisk == UpToDate
+	otherAhead := servedAlone(other) && !servedAlone(own)
+	otherCurrent := other.Disk == UpToDate && r.Resource != "" || own.PeerDisk == UpToDate || otherAhead
 	switch {
 	case Obstacle(r, h, own) == nil:
 		return groupfact.MirrorCurrent.New(h)

@@ -45,7 +45,7 @@ var Groups = resource.Declare(resource.Declaration[futago.Group]{
 		return refs
 	},
 	Check: func(ctx context.Context, r record.Reader, old, next *futago.Group) error {
-		return cmp.Or(checkGroup(ctx, r, old, next), checkAgents(ctx, old, next), checkMirror(ctx, r, next))
+		return cmp.Or(checkGroup(ctx, r, old, next), checkAgents(ctx, old, next), checkMirror(ctx, r, next), checkMark(ctx, r, old, next))
 	},
 	Disrupts: groupDisruption,
 	Idle:     sharedResource,
@@ -113,6 +113,19 @@ func checkMirror(ctx context.Context, r record.Reader, next *futago.Group) error
 		}
 	}
 	return err
+}
+
+// checkMark refuses an edit that would delete the record of an outdated copy.
+func checkMark(ctx context.Context, r record.Reader, old, next *futago.Group) error {
+	if old == nil || next == nil || mirror.Of(old) == mirror.Of(next) {
+		return nil
+	}
+	s, _, err := groupStates.Get(ctx, r, old.Name)
+	if err != nil || s.Mirror.Outdated == "" {
+		return err
+	}
+	return futago.Errorf(futago.CodeConflict, "DRBD resource %s cannot leave the group while its copy on host %s is outdated", s.Mirror.Resource, s.Mirror.Outdated).
+		WithAction("repair the mirror or remove the whole group")
 }
 
 // checkGroup anticipates what apply refuses, so that a dry run reports it too.
