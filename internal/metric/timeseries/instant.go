@@ -78,6 +78,22 @@ func Reads(query string) (names []string, reach time.Duration, _ error) {
 	return names, now.Sub(time.UnixMilli(first)), nil
 }
 
+// LongestRange returns that of a query's range selectors. It is 0 for an invalid query.
+func LongestRange(query string) (longest time.Duration) {
+	expr, err := parse(valueLists{}.shorten(query), 0, new(patternCost))
+	if err != nil {
+		return 0
+	}
+	parser.Inspect(expr, func(n parser.Node, _ []parser.Node) error {
+		selector, hasRange := n.(*parser.MatrixSelector)
+		if hasRange {
+			longest = max(longest, selector.Range)
+		}
+		return nil
+	})
+	return longest
+}
+
 // EachInput visits the series that a query selects, of any age, with their labels job and instance.
 func (s Source) EachInput(ctx context.Context, query string, visit func(_ *samples.Series, job, instance string)) error {
 	expr, err := parse(query, 0, new(patternCost))

@@ -72,7 +72,7 @@ func (f *failedTargets) divide(ctx context.Context, gone []monitoring.Verdict) (
 			kept = append(kept, monitoring.Item{Key: v.Key, Outcome: monitoring.NoData}.Saying(alertfact.TargetLost.New(t.instance, t.job)))
 		case wasHeld && len(feeders) > 0:
 			held[v.Key] = since
-			kept = append(kept, monitoring.Item{Key: v.Key, Outcome: monitoring.Pending, Message: "waiting for the next sample"})
+			kept = append(kept, awaitingSample(v))
 		default:
 			rest = append(rest, v)
 		}

@@ -143,7 +143,7 @@ func (e *Engine) silentScrapes(c *config, queried time.Time) (list []silentScrap
 			continue
 		}
 		// A rate needs two samples, and a recording rule may have to run after them.
-		resuming := now.Sub(in.sampling.resumed) < 2*in.policy.Interval()+time.Minute
+		resuming := now.Sub(in.sampling.resumed) < 2*in.policy.Interval()+recordingLag
 		lost := in.samplesOverdue(now)
 		unseen := in.sampling.queued || !in.sampling.stored.Before(queried)
 		first := !lost && (unseen || in.sampling.last.IsZero() || in.at.IsZero())
@@ -188,6 +188,7 @@ func registeredInKey(nodes *repository.Index, key string) futago.FacilityID {
 // may feed it is silent or has failed. That is no evidence of a recovery.
 func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitoring.Checker {
 	failed := &failedTargets{engine: e, in: in}
+	gap := &rangeGap{failedTargets: failed}
 	return func(ctx context.Context) monitoring.Result {
 		queried := time.Now()
 		r := check(ctx)
@@ -199,6 +200,7 @@ func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitori
 			listed[item.Key] = true
 		}
 		e.mu.Lock()
+		gap.inherit()
 		gone := slices.DeleteFunc(append(in.state.Problems(), in.state.Unknowns()...), func(v monitoring.Verdict) bool {
 			return listed[v.Key] && (v.Key != "" || r[0].Outcome != "" && !r[0].Empty)
 		})
@@ -216,17 +218,24 @@ func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitori
 			return monitoring.Unknown(err.Error())
 		}
 		kept = append(kept, unscraped...)
+		var rest []monitoring.Verdict
 		for _, v := range gone {
 			scrape := feeder(silent, in, e.config.Load().nodes, v)
 			if scrape == nil {
+				rest = append(rest, v)
 				continue
 			}
-			item := monitoring.Item{Key: v.Key, Outcome: monitoring.Pending, Message: "waiting for the next sample"}
+			item := awaitingSample(v)
 			if scrape.lost {
 				item.Outcome, item.Message = monitoring.NoData, "a scrape that the query may read delivers no samples"
 			}
 			kept = append(kept, item)
 		}
+		unfilled, err := gap.keep(ctx, rest)
+		if err != nil {
+			return monitoring.Unknown(err.Error())
+		}
+		kept = append(kept, unfilled...)
 		if kept == nil {
 			return r
 		}

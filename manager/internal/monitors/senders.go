@@ -36,7 +36,7 @@ func (e *Engine) awaitingSenders(ctx context.Context, in *instance, gone []monit
 		case sender == "" || v.Priority == alert.Unknown:
 			rest = append(rest, v)
 		case e.o.Senders.Standing(sender).Outcome == peer.Works:
-			kept = append(kept, monitoring.Item{Key: v.Key, Outcome: monitoring.Pending, Message: "waiting for the next sample"})
+			kept = append(kept, awaitingSample(v))
 		default:
 			kept = append(kept, monitoring.Item{Key: v.Key, Outcome: monitoring.NoData}.Saying(alertfact.SenderLost.New(sender)))
 		}
