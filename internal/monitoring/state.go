@@ -41,6 +41,7 @@ type itemState struct {
 	used     bool // it has been seen other than Down; a path, as a mount point
 	idle     bool // it is Down, and has never been used; or it stands for an empty table of a device
 	writable bool // a file system has been seen so
+	readOnly bool // a file system was so in the last result
 	exact    bool // see [alert.Alert.Exact]
 	listed   bool // by the current result
 }
@@ -259,6 +260,7 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	i.last, i.listed, i.used = v, true, i.used || inUse
 	i.idle = item.Outcome == Down && !i.used || item.Empty && p.profiled()
 	i.writable = i.writable || (!item.ReadOnly && item.Outcome == "")
+	i.readOnly = item.ReadOnly
 	i.pending = item.Outcome == Pending
 	if i.pending {
 		return false

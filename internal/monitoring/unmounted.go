@@ -47,7 +47,7 @@ func (s *State) withUnmounted(p *Policy, r Result) Result {
 	for _, earlier := range []bool{true, false} { // the limit must not displace an open alert
 		for k := range s.items {
 			i := &s.items[k]
-			key, resolved := i.last.Key, i.noData && i.resend
+			key, resolved := i.last.Key, i.unmountAccepted()
 			if i.last.NoData == earlier && i.used && !resolved && len(gone) < maxVanished && !mounted[mountOf(key)] && fixedDisk(key) && p.keeps(brief, i) {
 				gone = append(gone, unmountedItem(key))
 			}
@@ -64,13 +64,16 @@ func (s *State) withUnmountedPath(r Result) Result {
 	if len(r) != 1 || r[0].MountPoint == nil || *r[0].MountPoint {
 		return r
 	}
-	if i := s.item(r[0].Key); i.noData && i.resend {
+	if i := s.item(r[0].Key); i.unmountAccepted() {
 		i.used = false
 	} else if i.used {
 		return Result{unmountedItem(r[0].Key)}
 	}
 	return r
 }
+
+// unmountAccepted reports whether a person has resolved a disk's alert, unless that said it was read-only.
+func (i *itemState) unmountAccepted() bool { return i.noData && i.resend && !i.readOnly }
 
 func unmountedItem(key string) Item {
 	return Item{Key: key, Outcome: NoData, Message: "file system " + key + unmounted}

@@ -24,6 +24,7 @@ func TestUnmounted(t *testing.T) {
 		},
 		"a path":            {path, "mount|directory|mount", "|/d unknown|/d ok"},
 		"a resolved path":   {path, "mount|directory|resolve|directory|directory", "|/d unknown|/d ok|"},
+		"another cause":     {path, "mount|read-only|resolve|directory", "|/d unknown|/d unknown"},
 		"a plain directory": {path, "/d|directory|adopt|directory", "||/d ok"},
 	} {
 		p := monitoring.NewPolicy(monitoringtest.Parse(t, c.check))
@@ -38,8 +39,8 @@ func TestUnmounted(t *testing.T) {
 			case "adopt":
 				s.Adopt(p, &alert.Alert{Subject: alert.Subject{Key: "/d"}, Priority: alert.Warning})
 				continue
-			case "mount", "directory":
-				r = monitoring.Result{{Key: "/d", MountPoint: new(step == "mount")}}
+			case "mount", "read-only", "directory":
+				r = monitoring.Result{{Key: "/d", MountPoint: new(step != "directory"), ReadOnly: step == "read-only"}}
 			default:
 				for key := range strings.SplitSeq(step, ",") {
 					r = append(r, monitoring.Item{Key: key})
