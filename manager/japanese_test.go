@@ -20,6 +20,7 @@ func TestMistakesInJapanese(t *testing.T) {
 		{"monitors/x", `{"name":"x","on":"a b","ping":[],"confirm":"two"}`, "整数"},
 		{"monitors/x", `{"name":"x","on":"ALL","snmp":{"table":"fans"}}`, "のいずれか"},
 		{"monitors/x", `{"name":"x","ping":{}}`, "on は必須"},
+		{"nodes/x", `{"id":"x","addresses":["127.0.0.300"]}`, "IPv6 のアドレス"},
 		{"job-queues/x", `{"places":-1}`, "0 以上"},
 		{"rules/x", `{"name":"x","event":{}}`, "条件が必要"},
 	} {

@@ -2,6 +2,7 @@ package inputfact
 
 import (
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
@@ -37,6 +38,12 @@ var violations = []*fact.Kind{
 	violation("expected-job-id", "expected string to be letters, digits and . _ -, a letter or digit first, at most 64", "英数字で始まり、英数字と . _ - からなる 64 文字以下の ID にしてください"),
 	violation("expected-one-line", "expected string to be one line", "1 行にしてください"),
 	violation("expected-printable", "expected string to be printable", "制御文字は使えません"),
+	violation("expected-address", "expected string to be either RFC 2673 ipv4 or RFC 2373 ipv6", "IPv4 または IPv6 のアドレスにしてください"),
+	violation("invalid-integer", "invalid integer", "整数にしてください"),
+	violation("invalid-float", "invalid float", "数値にしてください"),
+	violation("invalid-boolean", "invalid boolean", "true または false にしてください"),
+	violation("invalid-time", "invalid date/time for format "+time.RFC3339Nano, "2027-01-31T03:00:00Z の形式の日時にしてください"),
+	violation("truncated-json", "unexpected end of JSON input", "JSON が途中で終わっています"),
 	violation("expected-event-id", "expected string to be an event id", "イベント ID にしてください"),
 }
 
