@@ -66,6 +66,7 @@ func sshTo(dir, address string) string {
 		"UserKnownHostsFile=" + dir + "/hosts",
 		"StrictHostKeyChecking=accept-new",
 		"LogLevel=ERROR",
+		"ConnectTimeout=30",
 		"ControlMaster=auto",
 		"ControlPersist=yes",
 		"ControlPath=" + dir + "/" + address,
