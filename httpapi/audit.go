@@ -98,7 +98,7 @@ func (a *API) auditOperation(api huma.API) {
 	}
 	r := rest.For(routerOf(a, api), func(c rest.Caller) subject.Accounts { return c.Accounts })
 	rest.Handle(r, op, rest.Only(futago.RoleAdmin), func(ctx context.Context, accounts subject.Accounts, in *input) (access.Page, error) {
-		rest.WarnOfGap(ctx, r, retention.Changes, in.From, in.To)
+		rest.WarnOfGap(ctx, r, retention.Changes, subject.Search{From: in.From, To: in.To})
 		return accounts.AuditTrail(ctx, in.Query)
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/trap/community"
 )
 
@@ -84,8 +85,9 @@ func (a *API) eventOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		rest.WarnOfGap(ctx, server{a}, retention.Events, in.From, in.To)
 		page, err := a.backend(ctx).Events(ctx, q)
+		empty := err == nil && len(page.Events) == 0 && page.Next == 0 && in.After == 0
+		rest.WarnOfGap(ctx, server{a}, retention.Events, subject.Search{From: in.From, To: in.To, Empty: empty})
 		page.Events = community.Events(callerOf(ctx).role, page.Events)
 		if page.Events == nil {
 			page.Events = []futago.Event{}

@@ -13,7 +13,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/run/fleet"
+	"github.com/futago/futago/internal/site/subject"
 )
 
 // RunBackend is what the API needs of the manager for commands on nodes.
@@ -149,6 +151,8 @@ func (a *API) runOperations(api huma.API) {
 			return nil, err
 		}
 		p, err := a.backend(ctx).Runs(ctx, futago.RunQuery{Batch: in.Batch, Facility: in.Node, State: in.State, Before: in.Before, Limit: in.Limit})
+		empty := err == nil && len(p.Runs) == 0 && p.Next == 0 && in.State == "" && in.Batch == ""
+		rest.WarnOfGap(ctx, server{a}, retention.Runs, subject.Search{Empty: empty})
 		p.Runs = orEmpty(p.Runs)
 		return &body[futago.RunPage]{p}, err
 	})

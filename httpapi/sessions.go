@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/site/subject"
 )
 
 const sessionsPath = "/api/v1/sessions"
@@ -72,10 +73,11 @@ func (a *API) sessionOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		rest.WarnOfGap(ctx, server{a}, retention.Sessions, in.From, in.To)
 		p, err := a.backend(ctx).Sessions(ctx, futago.SessionQuery{
 			Unit: in.Unit, Open: in.Open, Result: in.Result, From: in.From, To: in.To, Day: in.Day, Before: in.Before, Limit: in.Limit,
 		})
+		empty := err == nil && len(p.Sessions) == 0 && p.Next == 0 && !in.Open
+		rest.WarnOfGap(ctx, server{a}, retention.Sessions, subject.Search{From: in.From, To: in.To, Empty: empty})
 		p.Sessions = orEmpty(p.Sessions)
 		return &body[futago.SessionPage]{p}, err
 	})

@@ -5,6 +5,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/human"
 )
 
@@ -12,7 +13,7 @@ import (
 // nor a history has that name. They return nil if they cannot tell.
 
 func knownNode(e *env, cl *client.Client, id futago.FacilityID) error {
-	history, err := cl.Runs(e.ctx, futago.RunQuery{Facility: id, Limit: 1})
+	history, err := cl.Runs(warning.Ignore(e.ctx), futago.RunQuery{Facility: id, Limit: 1})
 	if err != nil || len(history.Runs) > 0 {
 		return nil //nolint:nilerr // it cannot tell
 	}
@@ -20,7 +21,7 @@ func knownNode(e *env, cl *client.Client, id futago.FacilityID) error {
 }
 
 func knownUnit(e *env, cl *client.Client, id futago.JobID) error {
-	history, err := cl.Sessions(e.ctx, futago.SessionQuery{Unit: id, Limit: 1})
+	history, err := cl.Sessions(warning.Ignore(e.ctx), futago.SessionQuery{Unit: id, Limit: 1})
 	if err != nil || len(history.Sessions) > 0 {
 		return nil //nolint:nilerr // it cannot tell
 	}

@@ -22,8 +22,10 @@ func alertRoutes(r routes) {
 	rest.Handle(r, huma.Operation{
 		OperationID: "list-alerts", Path: path, Tags: tags, Summary: "List alerts", Description: "Open alerts, worst first, with the status of each scope.",
 	}, rest.Reads("alerts"), func(ctx context.Context, alerts subject.Alerts, in *listInput) (alert.Page, error) {
-		rest.WarnOfGap(ctx, r, retention.Alerts, in.From, in.To)
-		return alerts.Alerts(ctx, in.Query)
+		page, err := alerts.Alerts(ctx, in.Query)
+		empty := err == nil && len(page.Alerts) == 0 && page.Next == 0 && in.Resolved
+		rest.WarnOfGap(ctx, r, retention.Alerts, subject.Search{From: in.From, To: in.To, Empty: empty})
+		return page, err
 	})
 	type getInput struct {
 		rest.Consistent

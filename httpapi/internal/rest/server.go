@@ -83,9 +83,9 @@ type Site interface {
 	Trigger(ctx context.Context, name string) (futago.Trigger, error)
 }
 
-// WarnOfGap warns if the period of a list begins before its history is complete.
-func WarnOfGap(ctx context.Context, server Server, history retention.Name, from, to time.Time) {
-	gap := subject.Gap(ctx, server.Caller(ctx).Objects, history, from, to)
+// WarnOfGap warns if a search begins before its history is complete.
+func WarnOfGap(ctx context.Context, server Server, history retention.Name, s subject.Search) {
+	gap := subject.Gap(ctx, server.Caller(ctx).Objects, history, s)
 	if gap != nil {
 		server.Warn(ctx, fact.Text(gap))
 	}

@@ -44,3 +44,8 @@ func Deliver(ctx context.Context, h http.Header) {
 		}
 	}
 }
+
+// Ignore returns a context whose warnings are dropped.
+func Ignore(ctx context.Context) context.Context {
+	return WithReceiver(ctx, func(string) {})
+}

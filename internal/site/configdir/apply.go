@@ -70,7 +70,7 @@ func (p *Plan) Apply(ctx context.Context) error {
 	for i, s := range append(steps, p.facilityRemovals...) {
 		ctx := ctx
 		if i < len(p.writes) && !slices.Contains(p.Unchecked, s.file) || s.file == repositoryFile && i-len(steps) < p.heldSteps {
-			ctx = withoutWarnings(ctx) // the validation gave them, and knew what was to come
+			ctx = warning.Ignore(ctx) // the validation gave them, and knew what was to come
 		}
 		if err := s.persist(ctx); err != nil && i > 0 {
 			return fmt.Errorf("the directory is partly applied; it stopped at %s: %w", s.file, err)
@@ -83,10 +83,6 @@ func (p *Plan) Apply(ctx context.Context) error {
 
 func warn(ctx context.Context, text string) {
 	warning.Deliver(ctx, http.Header{warning.Header: {text}})
-}
-
-func withoutWarnings(ctx context.Context) context.Context {
-	return warning.WithReceiver(ctx, func(string) {})
 }
 
 func newKey() string {
@@ -185,7 +181,7 @@ func (p *Plan) remove(ctx context.Context, _ string) error {
 			if slices.ContainsFunc(list, func(r removal) bool { return !r.onlyUsedBy(ctx, p.client, list) }) {
 				return refusal
 			}
-			if err := p.client.Do(withoutWarnings(ctx), http.MethodDelete, list[0].pathOf(list[0].name)+"?force=true", newKey(), nil, nil); err != nil {
+			if err := p.client.Do(warning.Ignore(ctx), http.MethodDelete, list[0].pathOf(list[0].name)+"?force=true", newKey(), nil, nil); err != nil {
 				return err
 			}
 			inUse = inUse[1:]

@@ -87,17 +87,25 @@ func All[T any](ctx context.Context, from Objects, k *resource.Declaration[T]) (
 	return list, nil
 }
 
-// Gap says whether the period of a list begins before its history is complete, or why that is not
-// known. It is nil for a list without a period, and for a nil service.
-func Gap(ctx context.Context, objects Objects, history retention.Name, from, to time.Time) *futago.Fact {
-	if objects == nil || from.IsZero() && to.IsZero() {
+// Search is what a list has read of a history.
+type Search struct {
+	From, To time.Time
+	// Empty says that it has read all that is kept, and found nothing.
+	Empty bool
+}
+
+// Gap says whether a search begins before its history is complete, or why that is not known.
+// It is nil for a list of the newest entries, and for a nil service.
+func Gap(ctx context.Context, objects Objects, history retention.Name, s Search) *futago.Fact {
+	newest := s.From.IsZero() && s.To.IsZero() && !s.Empty
+	if objects == nil || newest {
 		return nil
 	}
 	horizons, err := objects.Horizons(ctx)
 	if err != nil {
 		return fact.Of(err)
 	}
-	return horizons.Gap(from, history)
+	return horizons.Gap(s.From, history)
 }
 
 // Alerts serves alerts, their channels, event rules and the notes on events.
