@@ -23,7 +23,10 @@ const (
 	// it. The unit gives a little more.
 	leaveTime    = 4 * time.Minute
 	farewellTime = 3 * time.Second
-	askTime      = 2 * time.Second
+	// askTime bounds a question to systemd that delays a recovery. lastAskTime is for those
+	// of an ending service: its groups run meanwhile, and a wrong guess would abandon them.
+	askTime     = 2 * time.Second
+	lastAskTime = 20 * time.Second
 )
 
 // Serve runs the groups as a service until ctx ends. When the service is only started anew,
@@ -56,7 +59,7 @@ func Serve(ctx context.Context, o Options, n notify.Notifier) error {
 	go func() { end <- h.Run(outlives) }() //nolint:contextcheck // it ends later than ctx
 	<-ctx.Done()
 	_ = n.Stopping() // systemd knows
-	if h.shutsDown(outlives) || ends(outlives) {
+	if h.askShutdown(outlives, lastAskTime) || ends(outlives) {
 		o.Logger.Info("the service is stopping, and stops its groups")
 		leave, cancel := context.WithTimeout(outlives, leaveTime)
 		defer cancel()
@@ -70,7 +73,7 @@ func Serve(ctx context.Context, o Options, n notify.Notifier) error {
 
 // ends reports whether systemd stops the service for good, or the host.
 func ends(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, lastAskTime)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, "systemctl", "list-jobs", "--no-legend", "--plain", Unit).Output()
 	if err != nil {
@@ -86,11 +89,13 @@ func ends(ctx context.Context) bool {
 
 // shutsDown reports whether systemd is shutting the host down, and then has the groups leave.
 // systemd may stop their units before this service, which is no failure.
-func (h *Host) shutsDown(ctx context.Context) bool {
+func (h *Host) shutsDown(ctx context.Context) bool { return h.askShutdown(ctx, askTime) }
+
+func (h *Host) askShutdown(ctx context.Context, limit time.Duration) bool {
 	if _, err := os.Stat("/run/systemd/system"); err != nil {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	state, _ := exec.CommandContext(ctx, "systemctl", "is-system-running").Output() // it fails for any state but running
 	if strings.TrimSpace(string(state)) != "stopping" {
