@@ -31,6 +31,7 @@ func (p *planner) recordMirror(g *futago.Group, s futago.GroupState) {
 	}
 	for _, h := range g.HostList() {
 		next := mirror.Next(&s, h, p.copyOn(g, h), p.now)
+		next = mirror.Recall(next, h, p.copyOn(g, h), p.copyOn(g, h.Peer()), p.now)
 		if next == was {
 			continue
 		}

@@ -199,12 +199,9 @@ func TestMirror_NewRecordLosesNoWrite(t *testing.T) {
 		for range 1000 {
 			m.disturb()
 			m.step()
-			s := m.log.States[0]
-			if s.Mirror.Outdated != "" && m.chance(50) {
+			if m.log.States[0].Mirror.Outdated != "" && m.chance(50) {
 				degraded++
-				s.Step++
-				s.Mirror = futago.MirrorRecord{Version: s.Step}
-				m.take(Step{Group: &s}, 0)
+				m.deleteRecord()
 			}
 		}
 		if !m.heals() || m.lost {
@@ -213,5 +210,30 @@ func TestMirror_NewRecordLosesNoWrite(t *testing.T) {
 	}
 	if degraded < int(*mirrorSeeds/4) {
 		t.Errorf("%d marks were deleted, want one for a seed", degraded)
+	}
+}
+
+func (m *mirrorSim) deleteRecord() {
+	s := m.log.States[0]
+	s.Step++
+	s.Mirror = futago.MirrorRecord{Version: s.Step}
+	m.take(Step{Group: &s}, 0)
+}
+
+func TestMirror_NewRecordRecallsTheMark(t *testing.T) {
+	m := newMirrorSim(1, "")
+	m.heals()
+	stale := m.log.States[0].Host.Peer()
+	m.disconnect()
+	m.linkCut = m.now.After(time.Hour)
+	m.pass(time.Minute)
+	m.operate(futago.GroupVerbStop)
+	m.pass(time.Minute)
+	m.deleteRecord()
+	before := m.acknowledged
+	m.operate(futago.GroupVerbStart)
+	m.pass(time.Minute)
+	if m.lost || m.acknowledged == before || m.log.States[0].Mirror.Outdated != stale {
+		t.Errorf("state %+v, want service from the current copy", m.log.States[0])
 	}
 }

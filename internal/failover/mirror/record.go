@@ -90,6 +90,19 @@ func begun(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now ti
 	return marked(r, h.Peer(), c, now)
 }
 
+// Recall returns the first record of disconnected copies, if both hosts report and only h has served
+// alone. Otherwise it returns r.
+func Recall(r futago.MirrorRecord, h futago.MemberID, own, other futago.MirrorCopy, now time.Time) futago.MirrorRecord {
+	fresh := own.Version == r.Version && other.Version == r.Version
+	ahead := servedAlone(own) && Complete(other) && other.PeerDisk == Unknown
+	if r.Resource != "" || !fresh || !ahead {
+		return r
+	}
+	r.Resource = own.Resource
+	r.Written = true
+	return marked(r, h.Peer(), own, now)
+}
+
 // servedAlone reports whether DRBD remembers that a copy has continued without the other.
 func servedAlone(c futago.MirrorCopy) bool {
 	return c.Disk == UpToDate && (c.PeerDisk == Outdated || c.PeerDisk == Inconsistent)
@@ -164,8 +177,7 @@ func Judge(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, mayRun
 
 // LossRefused says why an operator cannot make a host's copy the current one, or returns nil.
 func LossRefused(r futago.MirrorRecord, h futago.MemberID, own, other futago.MirrorCopy) *futago.Fact {
-	otherAhead := servedAlone(other) && !servedAlone(own)
-	otherCurrent := other.Disk == UpToDate && r.Resource != "" || own.PeerDisk == UpToDate || otherAhead
+	otherCurrent := other.Disk == UpToDate && r.Resource != "" || own.PeerDisk == UpToDate
 	switch {
 	case Obstacle(r, h, own) == nil:
 		return groupfact.MirrorCurrent.New(h)
