@@ -121,6 +121,7 @@ type Hit struct {
 	alert.Signal
 	rule     *Compiled
 	at       time.Time
+	lag      time.Duration // see deliveryLag
 	count    uint64
 	clears   bool
 	folded   bool
@@ -179,6 +180,19 @@ func (s *Set) hits(o Occurrence, v view, nodes []futago.FacilityID, candidates [
 	return hits
 }
 
+// usualLag is the most that delivery and the difference of two clocks normally add to a log record's time.
+const usualLag = 5 * time.Second
+
+// deliveryLag returns how much longer than usual a log record has waited at its agent, as during an outage.
+func deliveryLag(o Occurrence) time.Duration {
+	t := o.Trap
+	logRecord := t.Custom != nil && !t.Source.IsValid() && !t.Custom.Timestamp.IsZero()
+	if !logRecord || o.At.Sub(t.Custom.Timestamp) <= usualLag {
+		return 0
+	}
+	return o.At.Sub(t.Custom.Timestamp) - usualLag
+}
+
 func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit {
 	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node), Key: strings.Clone(v.key(r))}
 	if r.Absent != 0 && r.On == "" {
@@ -186,7 +200,7 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 	} else if r.Absent == 0 && node == futago.ScopeUnregistered {
 		subject.Node = sender(o.Trap)
 	}
-	h := Hit{rule: r, at: o.At, count: o.since(r.start), clears: v.matcher == r.clear, folded: o.Count > 1, arrivals: o.Arrivals}
+	h := Hit{rule: r, at: o.At, lag: deliveryLag(o), count: o.since(r.start), clears: v.matcher == r.clear, folded: o.Count > 1, arrivals: o.Arrivals}
 	h.Signal = alert.Signal{Subject: subject.Clipped(), Priority: alert.OK, Message: v.text, Event: o.Event, Expire: r.Expire.D()}
 	if v.Syslog != nil && strings.HasPrefix(v.Message, v.tag+":") {
 		h.Message = v.Message // it has kept its tag

@@ -35,6 +35,8 @@ type tally struct {
 	// Waiting is since when an absence rule has waited, and Overdue that it has raised its alert.
 	Waiting time.Time `json:"waiting,omitzero"`
 	Overdue bool      `json:"overdue,omitempty"`
+	// lag is that of the last hit. It is permanent if an agent's clock is slow.
+	lag time.Duration
 }
 
 type bucket struct {
@@ -43,6 +45,17 @@ type bucket struct {
 }
 
 const classTally record.Class[tally] = "event rule tally"
+
+// addHit is add at the time when a log record was read, so that a backlog is no burst.
+func (t *tally) addHit(h Hit) bool {
+	at := h.at.Add(-h.lag)
+	t.lag = h.lag
+	if h.lag > 0 { // records arrive in order, so later buckets mean that the agent's clock was set back
+		end := at.Add(h.rule.Count.Within.D()).UnixMilli()
+		t.Buckets = slices.DeleteFunc(t.Buckets, func(b bucket) bool { return b.At > end })
+	}
+	return t.add(h.rule.Count, at, h.count)
+}
 
 // add counts occurrences and reports whether the window has enough of them.
 func (t *tally) add(c *Count, at time.Time, n uint64) bool {
@@ -230,7 +243,7 @@ func (s *State) apply(h Hit) (effect string) {
 			s.resolveAll(h.Signal)
 		}
 	case r.Count != nil:
-		if !s.edit(h.Subject).add(r.Count, h.at, h.count) {
+		if !s.edit(h.Subject).addHit(h) {
 			return "counted"
 		}
 		if r.Message == "" {
@@ -277,7 +290,7 @@ func (t *tally) needed(r *Compiled, now time.Time) bool {
 	case r == nil:
 		return false
 	case len(t.Buckets) > 0: // the extra minute is for events that are still in a spool
-		return r.Count != nil && now.Sub(time.UnixMilli(t.Buckets[len(t.Buckets)-1].At)) < r.Count.Within.D()+time.Minute
+		return r.Count != nil && now.Sub(time.UnixMilli(t.Buckets[len(t.Buckets)-1].At)) < r.Count.Within.D()+t.lag+time.Minute
 	}
 	return r.Absent != 0 && (r.On == "" && t.Node == "" || r.nodes[futago.FacilityID(t.Node)])
 }
