@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/shirou/gopsutil/v4/common"
 	"github.com/shirou/gopsutil/v4/cpu"
 	"github.com/shirou/gopsutil/v4/disk"
 	"github.com/shirou/gopsutil/v4/load"
@@ -104,6 +105,8 @@ func pathUsage(ctx context.Context, path string) monitoring.Item {
 	if err != nil {
 		return item
 	}
+	// By default the library lists the mounts of process 1, which may be in another namespace.
+	ctx = context.WithValue(ctx, common.EnvKey, common.EnvMap{common.HostProcMountinfo: "/proc/self/mountinfo"})
 	if mounts, err := disk.PartitionsWithContext(ctx, true); err == nil {
 		item.MountPoint = new(slices.ContainsFunc(mounts, func(m disk.PartitionStat) bool { return m.Mountpoint == target }))
 	}
