@@ -225,7 +225,8 @@ func (p *Policy) Up(r Result) (up float64, known bool) {
 				return 0, true
 			}
 		}
-		if item.Outcome != NoData && (item.Outcome != Pending || item.Key != "") {
+		awaitsData := item.Outcome == Pending && (item.Key == "" || p.PromQL != nil && !p.PromQL.Alerting())
+		if item.Outcome != NoData && !awaitsData {
 			up, known = 1, true
 		}
 	}

@@ -177,6 +177,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	}
 	for _, in := range added {
 		in.awaitRestOfEdit(c, old)
+		in.sampling.takenOver = in.sampling.takenOver || first
 		if first && in.assignment != nil { // its last result went to another leader
 			in.demand = &demand{since: time.Now()}
 		}

@@ -170,11 +170,13 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 	if check.Agent != nil {
 		return e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection)
 	}
-	if check.PromQL != nil && (check.PromQL.Record != "" || check.PromQL.Alerting()) {
-		return e.afterFirstSamples(in, e.needingSamples(in, e.unlessLost(in, e.ruleChecker(check.PromQL, in))))
-	}
 	if check.PromQL != nil {
-		return e.afterFirstSamples(in, e.needingSamples(in, e.unlessLost(in, e.promQLChecker(check.PromQL, in))))
+		query := e.promQLChecker(check.PromQL, in)
+		if check.PromQL.Record != "" || check.PromQL.Alerting() {
+			query = e.ruleChecker(check.PromQL, in)
+		}
+		query = e.needingSamples(in, e.unlessLost(in, query))
+		return e.afterRefill(in, e.afterFirstSamples(in, query))
 	}
 	if check.Scrape != nil && check.Scrape.Targets != nil {
 		return e.targetsChecker(check.Scrape, in)

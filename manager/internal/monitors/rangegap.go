@@ -44,7 +44,7 @@ func (g *rangeGap) keep(ctx context.Context, gone []monitoring.Verdict) (kept mo
 	if len(gone) == 0 || len(g.inherited) == 0 {
 		return nil, nil
 	}
-	length, refill := g.times()
+	length, refill := g.engine.rangeOf(g.in)
 	if length == 0 || time.Since(g.began) > refill {
 		g.inherited = nil
 		return nil, nil
@@ -69,9 +69,9 @@ func (g *rangeGap) keep(ctx context.Context, gone []monitoring.Verdict) (kept mo
 	return kept, nil
 }
 
-// times returns the longest range that the query reads, and how long that takes to fill.
-func (g *rangeGap) times() (length, refill time.Duration) {
-	queries := g.engine.config.Load().inputsOf(g.in.policy.PromQL)
+// rangeOf returns the longest range that a query reads, and how long that takes to fill.
+func (e *Engine) rangeOf(in *instance) (length, refill time.Duration) {
+	queries := e.config.Load().inputsOf(in.policy.PromQL)
 	for _, q := range queries {
 		length = max(length, timeseries.LongestRange(q.Query))
 	}

@@ -101,6 +101,8 @@ func (e *Engine) pruneWaits(ctx context.Context, r record.Reader, c *config) err
 // sampling is when a scrape began on this leader, last delivered samples, and did so after a gap.
 type sampling struct {
 	began, last, resumed time.Time
+	// takenOver says that the monitor is older than this leader's term.
+	takenOver bool
 	// queued says that its first samples are on their way to the log, and stored is when they arrived.
 	queued bool
 	stored time.Time

@@ -9,32 +9,44 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 
-// The managers are down for about as long as a rate's range, while a counter keeps rising.
+// The managers are down for much of a rate's range or more, while a counter keeps rising.
 func TestSimRateOutlastsAnOutage(t *testing.T) {
 	tasktest.Seeds(t, 1, func(s *tasktest.Sim) {
 		w := newSite(s)
-		var repaired atomic.Bool
+		var stopped atomic.Bool
 		s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
-			if repaired.Load() {
-				return monitoring.Result{exported("errors_total", 0)}
+			if stopped.Load() {
+				return monitoring.Result{exported("requests_total", 0)}
 			}
-			return monitoring.Result{exported("errors_total", 10*time.Since(tasktest.Epoch).Seconds())}
+			return monitoring.Result{exported("requests_total", 10*time.Since(tasktest.Epoch).Seconds())}
 		})
 		s.AddNodes("db")
 		s.Set(monitoring.Monitors, `{"name":"scrape","on":"db","every":"10s","scrape":{"url":"http://db:9100/metrics"}}`)
-		s.Set(monitoring.Monitors, `{"name":"errors","on":"db","every":"5s","allow_empty":true,"promql":{"query":"rate(errors_total[1m]) > 6"}}`)
-		w.ops.Await("errors", alert.Critical)
+		time.Sleep(70 * time.Second)
+		const query = `{"name":%q,"on":"db","every":"10s","promql":{"query":%q}%s}`
+		s.Set(monitoring.Monitors, query, "high", "rate(requests_total[1m]) > 6", "")
+		s.Set(monitoring.Monitors, query, "long", "rate(requests_total[6m]) > 1.5", "")
+		s.Set(monitoring.Monitors, query, "low", "rate(requests_total[1m]) < 5", "")
+		s.Set(monitoring.Monitors, query, "limit", "rate(requests_total[1m])", `,"thresholds":{"value":{"critical":6}}`)
+		time.Sleep(30 * time.Second)
 		s.Outage(30*time.Second + s.Within(10*time.Minute))
-		time.Sleep(s.Within(time.Minute))
-		s.Transfer()
 		time.Sleep(90 * time.Second)
-		if got := w.messages(); len(got) != 1 {
-			s.Fatalf("got the messages %v, want only the first", got)
+		if got := w.messages(); len(got) != 3 {
+			s.Fatalf("got the messages %v, want one for each of high, long and limit", got)
 		}
-		repaired.Store(true)
-		w.ops.Await("errors", alert.OK)
+		a, err := w.availability(s.Context(), report.Period{From: tasktest.Epoch, To: s.Now()}, report.Query{On: "db", Monitor: "long"})
+		s.Must(err)
+		if a.Total.Up > 0 {
+			s.Errorf("long has failed throughout, but was up for %v s", a.Total.Up)
+		}
+		stopped.Store(true)
+		s.Transfer()
+		w.ops.Await("low", alert.Critical)
+		w.ops.Await("limit", alert.OK)
+		w.ops.Await("high", alert.OK)
 	})
 }
