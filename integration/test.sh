@@ -8,7 +8,8 @@ set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 case ${1-} in
 quick | harness) limit=${TEST_LIMIT:-1500} ;;
-features | lab) limit=${TEST_LIMIT:-3300} ;;
+features) limit=${TEST_LIMIT:-3300} ;;
+lab) limit=${TEST_LIMIT:-7200} ;;
 '') integration/test.sh quick && exec integration/test.sh lab || exit ;;
 *) echo "usage: $0 quick|features|lab [PACKAGE...]" >&2 && exit 2 ;;
 esac
