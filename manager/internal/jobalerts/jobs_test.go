@@ -170,10 +170,9 @@ func TestSimMissedStarts(t *testing.T) {
 				s.Must(s.Propose(&command.PutCalendar{Calendar: futago.Calendar{Name: "old", TimeZone: "UTC", Until: futago.DateOf(tasktest.Epoch.AddDate(0, 0, -2))}}))
 				setUnit(s, c.unit)
 				setTrigger(s, c.trigger)
-				time.Sleep(2 * time.Minute)
+				time.Sleep(2*time.Minute + 5*time.Second) // between two due times: a switchover may repeat a message in flight
 				s.Transfer()
 				time.Sleep(time.Minute)
-				time.Sleep(5 * time.Second)                        // between two due times
 				blocked := name == "no node" || name == "calendar" // no start is missed
 				count := len(unfinished(s, "edit"))
 				if blocked != (count == 0) || count == 1 {
