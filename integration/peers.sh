@@ -29,4 +29,5 @@ apt-get "${private[@]}" update
 for package in "$work"/*.deb; do
 	dpkg-deb -x "$package" "$work/root"
 done
+rm -r "$work/root/usr/share/doc" # its Go examples would become packages of this module
 mv "$work/root" build/current

@@ -26,7 +26,8 @@ fi
 # lead, so that their waiting overlaps the build of the others.
 named=("$@")
 if [ $# -eq 0 ]; then
-	mapfile -t product < <(go list -e ./... | grep -Ev '^github.com/futago/futago/(integration|packaging)(/|$)')
+	all=$(go list -e ./...) || exit
+	mapfile -t product < <(grep -Ev '^github.com/futago/futago/(integration|packaging)(/|$)' <<<"$all")
 	set -- ./raftfsm/thirdvote ./groups/host ./cmd/futago-agent ./raftfsm ./raftfsm/machine ./store ./httpapi "${product[@]}"
 fi
 # The quick tier runs these one at a time, at a higher priority than the rest, or their clusters would miss heartbeats.
