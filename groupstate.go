@@ -187,6 +187,7 @@ type MirrorRecord struct {
 	// Version is the group's step at the last change of the record.
 	Version uint64 `json:"version"`
 	// Outdated is the host whose copy may lack what was written after Since, or "".
+	// Since is zero if the copy was outdated before the record began.
 	Outdated MemberID  `json:"outdated,omitempty"`
 	Since    time.Time `json:"since,omitzero"`
 	// Written means that the other copy has been in use since the mark. Lost means that it was then

@@ -1,6 +1,9 @@
 package groups
 
 import (
+	"slices"
+	"time"
+
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
@@ -90,6 +93,25 @@ func (p *planner) lostCopy(g *futago.Group, s *futago.GroupState) *futago.Fact {
 		return groupfact.MirrorDisk.New(s.Host, c.Disk)
 	}
 	return mirror.Obstacle(s.Mirror, s.Host, c)
+}
+
+// comparisonTime covers two of DRBD's attempts to connect, at its default interval.
+const comparisonTime = 30 * time.Second
+
+// awaitsComparison reports whether a group stays on a host that has just restarted, until DRBD has
+// compared the copies. A former primary then overwrites the other copy, so a failover would come straight back.
+func (p *planner) awaitsComparison(g *futago.Group, s *futago.GroupState) bool {
+	marked := s.Mirror.Outdated == s.Host || s.Mirror.Lost
+	if marked || p.copyOn(g, s.Host).Disk != mirror.Consistent || p.lostCopy(g, s) == nil {
+		return false
+	}
+	began := slices.MaxFunc([]time.Time{p.heard[s.Host].Since, s.Since}, time.Time.Compare)
+	until := began.Add(comparisonTime)
+	if !p.now.Before(until) {
+		return false
+	}
+	p.again(until)
+	return true
 }
 
 // mustLeaveCopy reports whether a group has to leave a host whose copy is not current. While it

@@ -236,4 +236,33 @@ func TestMirror_NewRecordRecallsTheMark(t *testing.T) {
 	if m.lost || m.acknowledged == before || m.log.States[0].Mirror.Outdated != stale {
 		t.Errorf("state %+v, want service from the current copy", m.log.States[0])
 	}
+	why := mirror.Obstacle(m.log.States[0].Mirror, stale, futago.MirrorCopy{})
+	if fact.Find(why, groupfact.MirrorUndated) == nil {
+		t.Errorf("got %q, want no date for a copy of unknown age", fact.Text(why))
+	}
+}
+
+// A held group is released as soon as its host has restarted. The link follows soon, or stays cut.
+func TestMirror_RestartedHostAwaitsTheComparison(t *testing.T) {
+	for seed := range *mirrorSeeds / 10 {
+		m := newMirrorSim(seed, "")
+		m.heals()
+		s := &m.log.States[0]
+		holder := m.nodes[s.Host[0]-'a']
+		m.operate(verbHold)
+		m.pass(10 * time.Second)
+		m.powerOff(holder.pairHost, 200)
+		m.linkCut = m.now.After(time.Hour)
+		m.pass(time.Minute)
+		failovers := int(seed % 2)
+		if failovers == 0 {
+			m.linkCut = m.now.After(time.Duration(m.rnd.IntN(20)) * time.Second)
+		}
+		grants, writes := m.grants, m.acknowledged
+		m.operate(verbRelease)
+		m.pass(time.Minute)
+		if m.lost || m.acknowledged == writes || m.grants-grants != failovers || len(s.Failed) != failovers {
+			t.Fatalf("seed %d: state %+v, want service after %d failovers", seed, s, failovers)
+		}
+	}
 }

@@ -297,6 +297,8 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		p.wish(g, s)
 	case o.Blocked:
 		p.problem(g, groupfact.StopBlocked.New(s.Host, groupfact.OfScript(o.StopFailed)))
+	case p.awaitsComparison(g, &s):
+		p.problem(g, p.lostCopy(g, &s))
 	case p.mustLeaveCopy(g, &s):
 		p.leaveCopy(g, s)
 	case o.Mirror.Suspended:

@@ -92,7 +92,7 @@ func (c *groupsAcceptLossCmd) survivor(g *futago.GroupStatus) (futago.MemberID, 
 func describeLoss(g *futago.GroupStatus, keep futago.MemberID) string {
 	loss := fmt.Sprintf("No missing write is recorded for the copy on host %s, but DRBD cannot confirm that it is current.", keep)
 	if g.State.Mirror.Outdated == keep || g.State.Mirror.Lost {
-		loss = fmt.Sprintf("The copy on host %s lacks everything that was written since %s.", keep, g.State.Mirror.Since.Local().Format(time.DateTime+" MST"))
+		loss = fmt.Sprintf("The copy on host %s lacks everything that was written since %s.", keep, fact.Text(mirror.Since(g.State.Mirror, time.Local)))
 	}
 	return fmt.Sprintf("%s\nOnce the loss is accepted, it overwrites the copy on host %s as soon as they connect.", loss, keep.Peer())
 }

@@ -48,6 +48,11 @@ var (
 		English:  "the only current copy is gone, with all that was written since {since}",
 		Japanese: "唯一の最新コピーが失われました。{since} 以降に書き込まれたデータはありません",
 	})
+	MirrorUndated = fact.Declare(fact.Kind{
+		Code:     "mirror-undated",
+		English:  "an unknown time before the mirror was added to the group",
+		Japanese: "ミラーをグループに追加する前の不明な時点",
+	})
 	MirrorUnread = fact.Declare(fact.Kind{
 		Code: "mirror-unread", Params: "host",
 		English:  "host {host} has not reported its copy yet",

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 )
 
@@ -83,11 +84,11 @@ func begun(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now ti
 	if !compared || c.Disk != UpToDate {
 		return r
 	}
-	r.Resource = c.Resource
-	if c.PeerDisk == UpToDate {
-		return r
+	if c.PeerDisk != UpToDate {
+		r = marked(r, h.Peer(), c, now)
 	}
-	return marked(r, h.Peer(), c, now)
+	r.Resource = c.Resource
+	return r
 }
 
 // Recall returns the first record of disconnected copies, if both hosts report and only h has served
@@ -98,9 +99,10 @@ func Recall(r futago.MirrorRecord, h futago.MemberID, own, other futago.MirrorCo
 	if r.Resource != "" || !fresh || !ahead {
 		return r
 	}
+	r = marked(r, h.Peer(), own, now)
 	r.Resource = own.Resource
 	r.Written = true
-	return marked(r, h.Peer(), own, now)
+	return r
 }
 
 // servedAlone reports whether DRBD remembers that a copy has continued without the other.
@@ -115,22 +117,30 @@ func marked(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now t
 		return r
 	}
 	r.Outdated = h
-	r.Since = now.UTC()
-	if !c.Diverged.IsZero() && c.Diverged.Before(now) {
+	switch {
+	case !c.Diverged.IsZero() && c.Diverged.Before(now):
 		r.Since = c.Diverged
+	case r.Resource != "": // a first record cannot know how old the copy is
+		r.Since = now.UTC()
 	}
 	return r
 }
 
-func since(r futago.MirrorRecord) string { return r.Since.UTC().Format(time.DateTime + " MST") }
+// Since says from when an outdated copy lacks writes.
+func Since(r futago.MirrorRecord, zone *time.Location) *futago.Fact {
+	if r.Since.IsZero() {
+		return groupfact.MirrorUndated.New()
+	}
+	return fact.Output(r.Since.In(zone).Format(time.DateTime + " MST"))
+}
 
 // Obstacle says why a host must not promote its copy, or returns nil.
 func Obstacle(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) *futago.Fact {
 	switch {
 	case r.Outdated == h:
-		return groupfact.MirrorOutdated.New(h, since(r))
+		return groupfact.MirrorOutdated.New(h, Since(r, time.UTC))
 	case r.Lost:
-		return groupfact.MirrorLost.New(since(r))
+		return groupfact.MirrorLost.New(Since(r, time.UTC))
 	case c.Problem != nil:
 		return groupfact.MirrorUnusable.New(h, c.Problem)
 	case c.Disk == "":
