@@ -146,6 +146,10 @@ type SessionJob struct {
 	Late []string `json:"late,omitempty"`
 	// Kept says that it ended with the result of an earlier session, and that nothing in it ran.
 	Kept bool `json:"kept,omitzero" since:"4"`
+	// ResultsDue is until when its deadlines wait for results that an outage has held back.
+	// ElseDue is the same for the deadlines with an else.
+	ResultsDue time.Time `json:"results_due,omitzero" since:"5"`
+	ElseDue    time.Time `json:"else_due,omitzero" since:"5"`
 }
 
 // SessionRun is the state of one job of a session on one node.

@@ -189,25 +189,31 @@ func (s *session) deadlines(i int) {
 			continue
 		}
 		by := s.by(i, &d)
-		if by.IsZero() || !s.reached(i, by) {
+		if by.IsZero() || !s.reached(i, by) || s.awaitsResults(i, &d) {
 			continue
 		}
-		j.Passed = append(slices.Clip(j.Passed), n)
-		s.changed(i)
-		text := fmt.Sprintf("%s did not %s by %s", s.title(i), d.Must, by.Format(time.RFC3339))
-		if slices.Contains(j.Late, d.Must) { // this wording raises no alert
-			text = fmt.Sprintf("%s also missed its deadline %s", s.title(i), by.Format(time.RFC3339))
-		} else if slices.Contains(j.def.Notify, "late") {
-			j.Late = append(slices.Clip(j.Late), d.Must)
-		}
-		if d.Else != "" {
-			text += "; now: " + string(d.Else)
-		}
-		s.report(futago.SeverityWarning, i, text)
-		if d.Else != "" {
-			if refused := s.operate(i, futago.JobOperation{Verb: d.Else, By: "its deadline"}); refused != nil {
-				s.report(futago.SeverityWarning, i, refused.Error())
-			}
+		s.miss(i, n, &d, by)
+	}
+}
+
+// miss reports a job's n-th deadline, and does its else.
+func (s *session) miss(i, n int, d *futago.JobDeadline, by time.Time) {
+	j := &s.jobs[i]
+	j.Passed = append(slices.Clip(j.Passed), n)
+	s.changed(i)
+	text := fmt.Sprintf("%s did not %s by %s", s.title(i), d.Must, by.Format(time.RFC3339))
+	if slices.Contains(j.Late, d.Must) { // this wording raises no alert
+		text = fmt.Sprintf("%s also missed its deadline %s", s.title(i), by.Format(time.RFC3339))
+	} else if slices.Contains(j.def.Notify, "late") {
+		j.Late = append(slices.Clip(j.Late), d.Must)
+	}
+	if d.Else != "" {
+		text += "; now: " + string(d.Else)
+	}
+	s.report(futago.SeverityWarning, i, text)
+	if d.Else != "" {
+		if refused := s.operate(i, futago.JobOperation{Verb: d.Else, By: "its deadline"}); refused != nil {
+			s.report(futago.SeverityWarning, i, refused.Error())
 		}
 	}
 }

@@ -92,6 +92,8 @@ type Engine struct {
 	deferred map[string]bool // sessions that may have deferred jobs
 	ready    []*session      // that begin unless another session of their unit runs
 	recalled []*session      // ended sessions that this input has loaded
+	// backdating says that this input is a result which an outage has held back.
+	backdating bool
 
 	out  Effects
 	jobs []place // that have changed
@@ -348,6 +350,7 @@ func (e *Engine) done() Effects {
 		}
 	}
 	e.recalled = nil
+	e.backdating = false
 	out := e.out
 	e.out, e.jobs, e.runs = Effects{}, e.jobs[:0], e.runs[:0]
 	return out

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -150,6 +151,7 @@ func (s *session) proceed(i int) {
 		return
 	}
 	out := s.result(i)
+	out.at = s.endOfWork(i)
 	r := j.def.Repeat
 	switch {
 	case j.Stopping:
@@ -183,7 +185,8 @@ type end struct {
 	status  futago.JobStatus
 	value   *int
 	detail  string
-	unknown bool // a run may or may not have taken place
+	unknown bool      // a run may or may not have taken place
+	at      time.Time // zero for now
 }
 
 // conclude ends a job, whatever its state, and all within it that has not ended.
@@ -203,7 +206,7 @@ func (s *session) conclude(i int, how end) {
 			j.SkipDetail = j.Detail
 		}
 	}
-	j.State, j.EndedAt, j.Reason, j.Status, j.Value, j.Detail = futago.JobEnded, s.e.now, how.reason, how.status, 0, how.detail
+	j.State, j.EndedAt, j.Reason, j.Status, j.Value, j.Detail = futago.JobEnded, cmp.Or(how.at, s.e.now), how.reason, how.status, 0, how.detail
 	j.Held, j.Skip, j.Stopping, j.NextAt = false, false, false, time.Time{}
 	j.Deferred, j.Listing, j.Halted = false, false, 0
 	j.Kept = how.reason == futago.JobRan && s.allKept(i)
@@ -222,6 +225,7 @@ func (s *session) conclude(i int, how end) {
 			s.mark(p)
 		}
 	}
+	s.judgeAwaited(i)
 	s.announce(i)
 	s.e.tell(s, i)
 	s.wakeWaiting(i)
@@ -244,7 +248,7 @@ func (s *session) announce(i int) {
 		s.report(futago.SeverityInfo, i, text)
 	}
 	if run := s.Trigger.Run; i == 0 && run != "" {
-		s.e.ended(&futago.RunResult{Run: run, End: futago.RunExited, ExitCode: j.Value, Detail: "session " + s.ID})
+		s.e.ended(&futago.RunResult{Run: run, End: futago.RunExited, ExitCode: j.Value, EndedAt: j.EndedAt, Detail: "session " + s.ID})
 	}
 }
 

@@ -38,7 +38,7 @@ func (r *rig) fate(run string) futago.RunResult {
 	j := r.jobs[key(parts[0], futago.JobID(parts[1]))]
 	h := fnv.New32a()
 	fmt.Fprint(h, j.Job, node, j.Times)
-	return futago.RunResult{Run: run, Facility: futago.FacilityID(node), End: futago.RunExited, ExitCode: max(0, int(h.Sum32()>>8%6)-3)}
+	return futago.RunResult{Run: run, Facility: futago.FacilityID(node), EndedAt: r.now.Add(-10 * time.Minute), End: futago.RunExited, ExitCode: max(0, int(h.Sum32()>>8%6)-3)}
 }
 
 // A net of 200 jobs comes to the same end, whatever the order in which its runs end.
@@ -83,8 +83,8 @@ func TestEngine_AnyInputs(t *testing.T) {
 		seed := rapid.Uint64().Draw(t, "seed")
 		m := &maker{Rand: rand.New(rand.NewPCG(seed, 0)), wild: true}
 		p := player{rig: randomRig(t), maker: m, over: map[string]int{}}
-		p.version = rapid.SampledFrom([]uint32{0, 3, 3}).Draw(t, "version")
-		m.netQueues = p.version == 3
+		p.version = rapid.SampledFrom([]uint32{0, 3, 3, 5}).Draw(t, "version")
+		m.netQueues = p.version >= 3
 		p.units = map[futago.JobID]futago.JobUnit{
 			"u":     m.make("u", rapid.IntRange(1, 30).Draw(t, "jobs")),
 			"child": {Job: futago.Job{ID: "child", Jobs: []futago.Job{{ID: "c", On: "n1", Run: &futago.JobCommand{Command: "c"}}}}},
@@ -115,8 +115,8 @@ func (p *player) input() {
 	var out jobs.Effects
 	switch n := p.IntN(20); {
 	case n < 1 && len(p.sessions) < 4 || len(p.sessions) == 0:
-		s := futago.JobSession{Unit: p.units["u"], Alone: p.version == 3 && p.one(2)}
-		if p.version == 3 && len(p.sessions) > 0 && p.one(3) {
+		s := futago.JobSession{Unit: p.units["u"], Alone: p.version >= 3 && p.one(2)}
+		if p.version >= 3 && len(p.sessions) > 0 && p.one(3) {
 			s.After = "s1"
 		}
 		out, _ = p.start(s)
@@ -128,7 +128,11 @@ func (p *player) input() {
 		res.End = pick(p.maker, futago.RunExited, futago.RunExited, futago.RunExited, futago.RunSignalled, futago.RunNotStarted, futago.RunIndeterminate)
 		out = p.end(res)
 	case n < 14:
-		out = p.wait(time.Duration(p.IntN(45)-5) * time.Minute)
+		d := time.Duration(p.IntN(45)-5) * time.Minute
+		if d > 0 && p.one(2) {
+			p.outages = p.outages.With(futago.Period{From: p.now, Until: p.now.Add(d)})
+		}
+		out = p.wait(d)
 	case n < 15:
 		out = p.rebuild()
 	default:
@@ -142,7 +146,7 @@ func (p *player) input() {
 		slices.Sort(ids)
 		op := futago.JobOperation{Session: session, Job: pick(p.maker, ids...), By: "ann", Verb: pick(p.maker,
 			futago.JobVerbStart, futago.JobVerbHold, futago.JobVerbRelease, futago.JobVerbSkip, futago.JobVerbStop, futago.JobVerbEnd, futago.JobVerbApprove, futago.JobVerbDeny)}
-		if p.version == 3 && p.one(3) {
+		if p.version >= 3 && p.one(3) {
 			op.Verb, op.Job = batch.Resume, pick(p.maker, op.Job, "")
 		}
 		if p.one(2) {
@@ -158,7 +162,7 @@ func (p *player) input() {
 		var refused *futago.Error
 		was := before[key(session, op.Job)]
 		allowed := jobs.Verbs(was.State)
-		if p.version == 3 && was.State == futago.JobEnded && (was.StartedAt.IsZero() || was.Status != futago.JobAbnormal) {
+		if p.version >= 3 && was.State == futago.JobEnded && (was.StartedAt.IsZero() || was.Status != futago.JobAbnormal) {
 			allowed = append(allowed, futago.JobVerbHold, futago.JobVerbSkip, futago.JobVerbRelease)
 		}
 		if out, refused = p.operate(op); refused == nil && op.Verb != batch.Resume && !slices.Contains(allowed, op.Verb) {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/jobs"
 )
 
@@ -33,6 +34,7 @@ type rig struct {
 	nodes   []*futago.Node
 	scopes  map[futago.FacilityID][]futago.FacilityID
 	queues  map[string]int
+	outages outage.List
 
 	sessions map[string]futago.JobSession
 	jobs     map[jobs.JobKey]futago.SessionJob
@@ -72,6 +74,8 @@ func (r *rig) Nodes(id futago.FacilityID) (list []*futago.Node) {
 	}
 	return list
 }
+
+func (r *rig) Outages() outage.List { return r.outages }
 
 func (r *rig) Places(queue string) int { return r.queues[queue] }
 

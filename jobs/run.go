@@ -219,6 +219,7 @@ func (e *Engine) ended(res *futago.RunResult) {
 	}
 	r.Interrupted = j.Stopping && r.Node != "" && s.recovers()
 	s.finish(i, n, res.End, status, value, detail)
+	s.backdate(i, n, res)
 	s.reportRound(i, n, res)
 }
 

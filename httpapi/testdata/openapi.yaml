@@ -10444,6 +10444,9 @@ components:
           type: boolean
         detail:
           type: string
+        else_due:
+          format: date-time
+          type: string
         ended_at:
           format: date-time
           type: string
@@ -10504,6 +10507,9 @@ components:
             - unmet
             - stopped
             - set
+          type: string
+        results_due:
+          format: date-time
           type: string
         session:
           type: string
@@ -10646,6 +10652,9 @@ components:
           type: boolean
         detail:
           type: string
+        else_due:
+          format: date-time
+          type: string
         ended_at:
           format: date-time
           type: string
@@ -10716,6 +10725,9 @@ components:
             - unmet
             - stopped
             - set
+          type: string
+        results_due:
+          format: date-time
           type: string
         runs:
           items:

@@ -154,11 +154,11 @@ func (t *transaction) entry(e *Entry, c command.Entry) (Result, error) {
 	case packedEntry:
 		res, err = t.pack(e, c)
 	case *command.TrapBatch:
-		if err = t.logTime(c.ProposedAt); err == nil {
+		if err = t.logTime(e.Term, c.ProposedAt); err == nil {
 			res.Batch, err = t.batch(c)
 		}
 	case command.Proposal:
-		if err = t.logTime(c.Header().At.UnixNano()); err == nil {
+		if err = t.logTime(e.Term, c.Header().At.UnixNano()); err == nil {
 			res, err = t.proposal(e, c)
 		}
 	default:
@@ -185,7 +185,10 @@ func (t *transaction) entry(e *Entry, c command.Entry) (Result, error) {
 // forgotten at the first entry of each hour, so that which of them are known
 // depends on the log alone. What counts is the time before that entry: a clock that is set
 // right may jump by years, just when a change comes again whose answer was lost.
-func (t *transaction) logTime(at int64) error {
+func (t *transaction) logTime(term uint64, at int64) error {
+	if err := t.noteOutage(term, at); err != nil {
+		return err
+	}
 	a := &t.m.applied
 	if at <= a.LogTime {
 		return nil

@@ -49,7 +49,7 @@ func unpack(c command.Entry) (command.Entry, error) {
 func (t *transaction) pack(e *Entry, c packedEntry) (Result, error) {
 	results := make([]Result, len(c.parts))
 	for i, p := range c.parts {
-		err := t.logTime(p.Header().At.UnixNano())
+		err := t.logTime(e.Term, p.Header().At.UnixNano())
 		if err == nil {
 			results[i], err = t.proposal(&Entry{Index: e.Index, Term: e.Term, Data: c.data[i]}, p)
 		}

@@ -1,0 +1,36 @@
+// Package outage records when the cluster had no leader. Nothing is measured or reported in such a
+// time, so what is missing afterwards is no evidence.
+package outage
+
+import (
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/record"
+)
+
+const (
+	// Stored has one document, Name. Apply writes it from cluster version 5.
+	Stored record.Class[List] = "outages"
+	// Name is that of the document.
+	Name = "cluster"
+
+	// Apply depends on these limits.
+	shortest = 5 * time.Second
+	kept     = 20
+)
+
+// List has the latest outages, oldest first. Each lasts from one term's last log entry to the
+// next term's first, so it is longer than the true one in an idle cluster.
+type List []futago.Period
+
+// Counts reports whether the gap between two terms is an outage.
+func Counts(gap futago.Period) bool { return gap.Until.Sub(gap.From) >= shortest }
+
+// With returns the list with a new outage.
+func (l List) With(gap futago.Period) List { return append(l[max(0, len(l)+1-kept):], gap) }
+
+// Source is a jobs.World that knows the outages.
+type Source interface {
+	Outages() List
+}

@@ -1,0 +1,51 @@
+package machine
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/outage"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/store"
+)
+
+// noteOutage records the gap before a term's first entry, whose time is at.
+func (t *transaction) noteOutage(term uint64, at int64) error {
+	last := &t.m.applied
+	if term == last.Term || t.m.version < clusterversion.V5 {
+		return nil
+	}
+	gap := futago.Period{From: time.Unix(0, last.LogTime).UTC(), Until: time.Unix(0, at).UTC()}
+	if !outage.Counts(gap) {
+		return nil
+	}
+	list, err := readOutages(t.tx)
+	if err != nil {
+		return err
+	}
+	value, err := json.Marshal(list.With(gap))
+	if err != nil {
+		return err
+	}
+	return t.tx.Records(private.Key{}).Write(record.Doc{Class: string(outage.Stored), Name: outage.Name, Value: value})
+}
+
+func readOutages(tx *store.Tx) (list outage.List, _ error) {
+	stored, err := tx.Records(private.Key{}).Get(string(outage.Stored), outage.Name)
+	if err == nil && stored != nil {
+		err = json.Unmarshal(stored, &list)
+	}
+	return list, err
+}
+
+var _ outage.Source = (*world)(nil)
+
+// Outages implements [outage.Source].
+func (w *world) Outages() outage.List {
+	list, err := readOutages(w.tx)
+	w.keep(err)
+	return list
+}
