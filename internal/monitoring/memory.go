@@ -12,6 +12,8 @@ type Memory struct {
 	Used []string `json:"used,omitempty"`
 	// Writable has the file systems that have been seen writable.
 	Writable []string `json:"writable,omitempty"`
+	// ReadOnly has those of them that are read-only now.
+	ReadOnly []string `json:"read_only,omitempty"`
 	// NoData has the items whose alert says that they have no data. If that alert is gone, an
 	// operator has accepted the loss.
 	NoData []string `json:"no_data,omitempty"`
@@ -23,6 +25,7 @@ type Memory struct {
 func (m Memory) Equal(other Memory) bool {
 	return slices.Equal(m.Used, other.Used) &&
 		slices.Equal(m.Writable, other.Writable) &&
+		slices.Equal(m.ReadOnly, other.ReadOnly) &&
 		slices.Equal(m.NoData, other.NoData) &&
 		slices.Equal(m.Pools, other.Pools)
 }
@@ -53,6 +56,9 @@ func (s *State) Memory(p *Policy) Memory {
 		}
 		if disks && item.writable && key != "" {
 			m.Writable = append(m.Writable, key)
+			if item.readOnly {
+				m.ReadOnly = append(m.ReadOnly, key)
+			}
 		}
 		if pools && key != "" {
 			m.Pools = append(m.Pools, key)
@@ -70,6 +76,9 @@ func (s *State) Remember(m Memory) {
 	}
 	for _, key := range m.Writable {
 		s.item(key).writable = true
+	}
+	for _, key := range m.ReadOnly {
+		s.item(key).readOnly = true
 	}
 	for _, key := range m.NoData {
 		i := s.item(key)

@@ -80,3 +80,15 @@ func TestAlertsDoNotDependOnTheLeader(t *testing.T) {
 		}
 	}
 }
+
+func TestResolvedReadOnlyAlertAcceptsNoUnmountOnTheNextLeader(t *testing.T) {
+	p := monitoring.NewPolicy(monitoringtest.Parse(t, "confirm: 1, disk: {}"))
+	var first, next monitoring.State
+	first.Observe(p, monitoring.Result{{Key: "/"}, {Key: "/data"}})
+	first.Observe(p, monitoring.Result{{Key: "/"}, {Key: "/data", ReadOnly: true}})
+	next.Remember(first.Memory(p))
+	got := next.Observe(p, monitoring.Result{{Key: "/"}})
+	if len(got) != 1 || !got[0].NoData {
+		t.Errorf("got %+v, want an alert for /data", got)
+	}
+}

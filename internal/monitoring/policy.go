@@ -225,7 +225,7 @@ func (p *Policy) Up(r Result) (up float64, known bool) {
 				return 0, true
 			}
 		}
-		awaitsData := item.Outcome == Pending && (item.Key == "" || p.PromQL != nil && !p.PromQL.Alerting())
+		awaitsData := item.Outcome == Pending && (item.Key == "" || item.Unmeasured)
 		if item.Outcome != NoData && !awaitsData {
 			up, known = 1, true
 		}
@@ -238,4 +238,13 @@ func (p *Policy) Judge(r Result) []Verdict {
 	var s State
 	s.Observe(p, p.Select(r))
 	return s.Verdicts()
+}
+
+// HasLowerLimit reports whether a low value of some item is a problem.
+func (p *Policy) HasLowerLimit() bool {
+	all := slices.Collect(maps.Values(p.Thresholds))
+	for _, o := range p.overrides {
+		all = slices.AppendSeq(all, maps.Values(o.Thresholds))
+	}
+	return slices.ContainsFunc(all, func(t Threshold) bool { return t.Lower() || t.Low != (LowLimits{}) })
 }

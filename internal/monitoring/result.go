@@ -133,6 +133,8 @@ type Item struct {
 	Annotations map[string]string `json:"-"`
 	// Unlisted says that the item is a source of other items, which could not be listed.
 	Unlisted bool `json:"-"`
+	// Unmeasured says that a pending item only keeps its alert as it is.
+	Unmeasured bool `json:"-"`
 
 	// said is the fact of Message, if the leader has found the problem itself.
 	said *futago.Fact

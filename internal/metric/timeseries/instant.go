@@ -78,31 +78,6 @@ func Reads(query string) (names []string, reach time.Duration, _ error) {
 	return names, now.Sub(time.UnixMilli(first)), nil
 }
 
-// gapTolerant are the functions whose result does not depend on how much of their range has samples.
-var gapTolerant = []string{"absent_over_time", "avg_over_time", "last_over_time", "max_over_time", "min_over_time", "present_over_time", "quantile_over_time"}
-
-// LongestRange returns the longest of a query's ranges that a gap distorts. It is 0 for an invalid query.
-func LongestRange(query string) (longest time.Duration) {
-	expr, err := parse(valueLists{}.shorten(query), 0, new(patternCost))
-	if err != nil {
-		return 0
-	}
-	parser.Inspect(expr, func(n parser.Node, _ []parser.Node) error {
-		call, isCall := n.(*parser.Call)
-		if !isCall || slices.Contains(gapTolerant, call.Func.Name) {
-			return nil
-		}
-		for _, arg := range call.Args {
-			selector, hasRange := arg.(*parser.MatrixSelector)
-			if hasRange {
-				longest = max(longest, selector.Range)
-			}
-		}
-		return nil
-	})
-	return longest
-}
-
 // EachInput visits the series that a query selects, of any age, with their labels job and instance.
 func (s Source) EachInput(ctx context.Context, query string, visit func(_ *samples.Series, job, instance string)) error {
 	expr, err := parse(query, 0, new(patternCost))

@@ -156,7 +156,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	}
 	c, err := e.views.load(ctx, replica, old)
 	if err == nil && first {
-		err = errors.Join(e.restore(ctx, replica.Records(), c), e.pruneCursors(ctx, replica))
+		err = errors.Join(e.restore(ctx, replica.Records(), c), e.pruneCursors(ctx, replica), e.loadOutages(ctx, replica))
 	}
 	if err != nil {
 		return err
@@ -177,7 +177,6 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	}
 	for _, in := range added {
 		in.awaitRestOfEdit(c, old)
-		in.sampling.takenOver = in.sampling.takenOver || first
 		if first && in.assignment != nil { // its last result went to another leader
 			in.demand = &demand{since: time.Now()}
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/trap/mib"
@@ -56,6 +57,7 @@ type Engine struct {
 	names       *task.View[*mib.Table]
 	profiles    *task.View[*device.Set]
 	config      atomic.Pointer[config]
+	outages     outage.List // set before the first config
 	wake        chan struct{}
 	queries     chan struct{} // one element for each PromQL check in progress
 	slowQueries chan struct{} // one element while one of them is slow

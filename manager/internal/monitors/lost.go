@@ -54,10 +54,7 @@ func (e *Engine) onlyProblems(in *instance, r monitoring.Result) (kept monitorin
 	}
 	e.mu.Unlock()
 	for _, item := range in.policy.Select(r) {
-		shows := func(v monitoring.Verdict) bool {
-			return v.Priority == alert.Critical || v.Priority == alert.Warning && open[item.Key] != alert.Critical
-		}
-		if item.Outcome != monitoring.Pending && !slices.ContainsFunc(in.policy.Judge(monitoring.Result{item}), shows) {
+		if !in.showsProblem(item, open[item.Key]) {
 			continue
 		}
 		item.Incomplete = []string{queryValue}
@@ -161,4 +158,12 @@ func computes(p *monitoring.Policy, metric string) bool {
 		return metric == "" || metric == p.PromQL.Record
 	}
 	return !p.PromQL.Alerting() && (metric == "" || metric == timeseries.Name(samples.Identity{Type: p.Kind.Name, Metric: queryValue}))
+}
+
+// showsProblem reports whether an item is pending, or a problem that does not lower its open alert.
+func (in *instance) showsProblem(item monitoring.Item, open alert.Priority) bool {
+	shows := func(v monitoring.Verdict) bool {
+		return v.Priority == alert.Critical || v.Priority == alert.Warning && open != alert.Critical
+	}
+	return item.Outcome == monitoring.Pending || slices.ContainsFunc(in.policy.Judge(monitoring.Result{item}), shows)
 }

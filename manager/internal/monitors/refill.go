@@ -1,79 +1,166 @@
 package monitors
 
 import (
-	"cmp"
 	"context"
-	"fmt"
+	"slices"
 	"time"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/manager/internal/task"
 )
 
-// longestPausedRange limits afterRefill, which also delays true alerts. For longer ranges, [rangeGap] only delays recoveries.
-const longestPausedRange = 5 * time.Minute
+const (
+	// recordingLag is the time for a recording rule to run after a sample.
+	recordingLag = time.Minute
+	// storingTime is the time for a new leader to start a scrape and store its samples.
+	storingTime = 5 * time.Second
+)
 
-// afterRefill pauses a query after an outage of the cluster, until its range is full again.
-// Meanwhile its rates would be too low, which would end some alerts and raise others.
+// loadOutages reads those before this term.
+func (e *Engine) loadOutages(ctx context.Context, replica *task.Replica) error {
+	applied, err := replica.Store.Applied(ctx)
+	if err != nil {
+		return err
+	}
+	e.outages, _, err = outage.Stored.Get(ctx, replica.Records(), outage.Name)
+	// This term's first entry, which records the latest one, may be yet to come.
+	gap := futago.Period{From: time.Unix(0, applied.LogTime), Until: e.env.Now()}
+	if outage.Counts(gap) {
+		e.outages = e.outages.With(gap)
+	}
+	return err
+}
+
+// distortion is what outages do to one query.
+type distortion struct {
+	// periods are the times in which one of its ranges begins or ends in an outage, so that its rates are too low.
+	periods []futago.Period
+	// alertsOnLow says that this can raise an alert. Otherwise it can only hide or end one.
+	alertsOnLow bool
+}
+
+// afterRefill keeps the rates that an outage has lowered from raising or ending alerts.
 func (e *Engine) afterRefill(in *instance, check monitoring.Checker) monitoring.Checker {
-	var until time.Time
+	if in.policy.PromQL.Record != "" {
+		return check
+	}
+	var d *distortion
 	return func(ctx context.Context) monitoring.Result {
-		if until.IsZero() {
+		if d == nil {
 			var err error
-			if until, err = e.refilledAt(ctx, in); err != nil {
+			if d, err = e.distortionOf(ctx, in); err != nil {
 				return monitoring.Unknown(err.Error())
 			}
 		}
-		if time.Now().Before(until) {
-			return monitoring.Result{awaitingSample(monitoring.Verdict{})}
+		now := e.env.Now()
+		current := func(p futago.Period) bool { return !now.Before(p.From) && now.Before(p.Until) }
+		switch {
+		case !slices.ContainsFunc(d.periods, current):
+			return check(ctx)
+		case d.alertsOnLow:
+			return monitoring.Result{awaitingRefill("")}
 		}
-		return check(ctx)
+		return e.withoutRecoveries(in, check(ctx))
 	}
 }
 
-// refilledAt returns when a query may first run on this leader, or the zero time with an error.
-func (e *Engine) refilledAt(ctx context.Context, in *instance) (time.Time, error) {
-	e.mu.Lock()
-	began, takenOver := in.sampling.began, in.sampling.takenOver
-	e.mu.Unlock()
-	if !takenOver {
-		return began, nil
+func (e *Engine) distortionOf(ctx context.Context, in *instance) (*distortion, error) {
+	d := &distortion{alertsOnLow: in.policy.HasLowerLimit()}
+	if len(e.outages) == 0 {
+		return d, nil
 	}
-	length, refill := e.rangeOf(in)
-	if length == 0 || length > longestPausedRange || time.Since(began) > refill {
-		return began, nil
+	var ranges []time.Duration
+	queries := e.config.Load().inputsOf(in.policy.PromQL)
+	for _, q := range queries {
+		found, inverts := timeseries.RatesOf(q.Query)
+		ranges = append(ranges, found...)
+		d.alertsOnLow = d.alertsOnLow || inverts
 	}
-	interval, err := e.shortestScrape(ctx, in)
+	// Reading the interval visits every series, which only a recent outage is worth.
+	recent := func(p futago.Period) bool { return e.env.Now().Sub(p.Until) < slices.Max(ranges)+recordingLag }
+	if !slices.ContainsFunc(distorted(e.outages, ranges, 0), recent) {
+		return d, nil
+	}
+	interval, err := e.longestScrape(ctx, in)
 	if err != nil {
-		return time.Time{}, err
+		return nil, err
 	}
-	if interval == 0 {
-		return began, nil
+	if interval > 0 { // senders deliver an outage's samples afterwards
+		d.periods = distorted(e.outages, ranges, interval)
 	}
-	source, err := e.sourceOf(in)
-	if err != nil {
-		return time.Time{}, err
+	if len(queries) > 1 {
+		for i := range d.periods {
+			d.periods[i].Until = d.periods[i].Until.Add(recordingLag)
+		}
 	}
-	outage := interval + length/rangeParts
-	query := fmt.Sprintf("count(count_over_time(up[%dms]))", outage.Milliseconds())
-	scraped, err := source.Instant(ctx, query, e.env.Now().Add(-time.Since(began)))
-	switch {
-	case err != nil:
-		return time.Time{}, err
-	case len(scraped) > 0:
-		return began, nil
-	}
-	return began.Add(refill), nil
+	return d, nil
 }
 
-// shortestScrape returns the shortest interval of the scrapes that a query reads, or 0.
-func (e *Engine) shortestScrape(ctx context.Context, in *instance) (shortest time.Duration, _ error) {
+// distorted returns when a range ends or begins in an outage of over a quarter of its length. While
+// it spans the outage, a counter's samples on both sides give the true rate.
+func distorted(outages outage.List, ranges []time.Duration, interval time.Duration) (periods []futago.Period) {
+	for _, o := range outages {
+		unsampled := futago.Period{From: o.From.Add(-interval), Until: o.Until.Add(interval + storingTime)}
+		for _, length := range ranges {
+			if o.Until.Sub(o.From) > max(length/4, interval+storingTime) {
+				periods = append(periods, unsampled, futago.Period{From: unsampled.From.Add(length), Until: unsampled.Until.Add(length)})
+			}
+		}
+	}
+	return periods
+}
+
+// longestScrape returns the longest interval of the scrapes that a query reads, or 0.
+func (e *Engine) longestScrape(ctx context.Context, in *instance) (longest time.Duration, _ error) {
 	monitors := e.config.Load().monitors
 	err := e.eachInput(ctx, in, func(s *samples.Series, _, _ string) {
 		d := monitors[s.Monitor]
 		if d != nil && d.Policy != nil && d.Scrape != nil {
-			shortest = min(cmp.Or(shortest, d.Interval()), d.Interval())
+			longest = max(longest, d.Interval())
 		}
 	})
-	return shortest, err
+	return longest, err
+}
+
+// withoutRecoveries keeps the items that show a problem, and leaves all other alerts as they are.
+func (e *Engine) withoutRecoveries(in *instance, r monitoring.Result) (kept monitoring.Result) {
+	e.mu.Lock()
+	alerts := append(in.state.Problems(), in.state.Unknowns()...)
+	e.mu.Unlock()
+	open := map[string]alert.Priority{}
+	for _, v := range alerts {
+		open[v.Key] = v.Priority
+	}
+	for _, item := range in.policy.Select(r) {
+		unreadable := item.Outcome == monitoring.NoData && !item.Empty
+		if unreadable || in.showsProblem(item, open[item.Key]) {
+			kept = append(kept, item)
+			delete(open, item.Key)
+		}
+	}
+	if len(kept) == 0 {
+		return monitoring.Result{awaitingRefill("")}
+	}
+	for _, v := range alerts {
+		if open[v.Key] != "" {
+			kept = append(kept, awaitingRefill(v.Key))
+		}
+	}
+	return kept
+}
+
+func awaitingRefill(key string) monitoring.Item {
+	item := awaitingSample(monitoring.Verdict{Key: key})
+	item.Message = "waiting until the query's range is past an outage of the managers"
+	return item
+}
+
+// awaitingSample is the item that leaves an alert as it is.
+func awaitingSample(v monitoring.Verdict) monitoring.Item {
+	return monitoring.Item{Key: v.Key, Outcome: monitoring.Pending, Unmeasured: true, Message: "waiting for the next sample"}
 }

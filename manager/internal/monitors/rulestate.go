@@ -101,8 +101,6 @@ func (e *Engine) pruneWaits(ctx context.Context, r record.Reader, c *config) err
 // sampling is when a scrape began on this leader, last delivered samples, and did so after a gap.
 type sampling struct {
 	began, last, resumed time.Time
-	// takenOver says that the monitor is older than this leader's term.
-	takenOver bool
 	// queued says that its first samples are on their way to the log, and stored is when they arrived.
 	queued bool
 	stored time.Time
@@ -190,7 +188,6 @@ func registeredInKey(nodes *repository.Index, key string) futago.FacilityID {
 // may feed it is silent or has failed. That is no evidence of a recovery.
 func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitoring.Checker {
 	failed := &failedTargets{engine: e, in: in}
-	gap := &rangeGap{failedTargets: failed}
 	return func(ctx context.Context) monitoring.Result {
 		queried := time.Now()
 		r := check(ctx)
@@ -202,7 +199,6 @@ func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitori
 			listed[item.Key] = true
 		}
 		e.mu.Lock()
-		gap.inherit()
 		gone := slices.DeleteFunc(append(in.state.Problems(), in.state.Unknowns()...), func(v monitoring.Verdict) bool {
 			return listed[v.Key] && (v.Key != "" || r[0].Outcome != "" && !r[0].Empty)
 		})
@@ -220,11 +216,9 @@ func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitori
 			return monitoring.Unknown(err.Error())
 		}
 		kept = append(kept, unscraped...)
-		var rest []monitoring.Verdict
 		for _, v := range gone {
 			scrape := feeder(silent, in, e.config.Load().nodes, v)
 			if scrape == nil {
-				rest = append(rest, v)
 				continue
 			}
 			item := awaitingSample(v)
@@ -233,11 +227,6 @@ func (e *Engine) needingSamples(in *instance, check monitoring.Checker) monitori
 			}
 			kept = append(kept, item)
 		}
-		unfilled, err := gap.keep(ctx, rest)
-		if err != nil {
-			return monitoring.Unknown(err.Error())
-		}
-		kept = append(kept, unfilled...)
 		if kept == nil {
 			return r
 		}

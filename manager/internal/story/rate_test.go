@@ -30,13 +30,17 @@ func TestSimRateOutlastsAnOutage(t *testing.T) {
 		const query = `{"name":%q,"on":"db","every":"10s","promql":{"query":%q}%s}`
 		s.Set(monitoring.Monitors, query, "high", "rate(requests_total[1m]) > 6", "")
 		s.Set(monitoring.Monitors, query, "long", "rate(requests_total[6m]) > 1.5", "")
+		s.Set(monitoring.Monitors, query, "long-low", "rate(requests_total[6m]) < 1.5", "")
+		s.Set(monitoring.Monitors, query, "long-limit", "rate(requests_total[6m])", `,"thresholds":{"value":{"critical":1.5}}`)
 		s.Set(monitoring.Monitors, query, "low", "rate(requests_total[1m]) < 5", "")
 		s.Set(monitoring.Monitors, query, "limit", "rate(requests_total[1m])", `,"thresholds":{"value":{"critical":6}}`)
 		time.Sleep(30 * time.Second)
 		s.Outage(30*time.Second + s.Within(10*time.Minute))
+		time.Sleep(s.Within(20 * time.Second))
+		s.Transfer()
 		time.Sleep(90 * time.Second)
-		if got := w.messages(); len(got) != 3 {
-			s.Fatalf("got the messages %v, want one for each of high, long and limit", got)
+		if got := w.messages(); len(got) != 4 {
+			s.Fatalf("got the messages %v, want one for each of high, long and both limits", got)
 		}
 		a, err := w.availability(s.Context(), report.Period{From: tasktest.Epoch, To: s.Now()}, report.Query{On: "db", Monitor: "long"})
 		s.Must(err)
