@@ -28,6 +28,11 @@ func TestLogRecordsCountWhenTheyWereRead(t *testing.T) {
 			for _, h := range set.Match(o, &compiled.Allowance{}) {
 				s.Apply(h)
 			}
+			for _, kept := range s.tallies {
+				if i == 1 { // as a new leader loads it
+					*kept = tally{Subject: kept.Subject, Buckets: kept.Buckets, loaded: true}
+				}
+			}
 			s.Sweep(set, o.At.Add(time.Second))
 		}
 		if (len(s.signals) > 0) != c.alerts {

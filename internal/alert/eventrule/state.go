@@ -37,6 +37,8 @@ type tally struct {
 	Overdue bool      `json:"overdue,omitempty"`
 	// lag is that of the last hit. It is permanent if an agent's clock is slow.
 	lag time.Duration
+	// loaded says that lag is unknown. The first sweep assumes the most that it can be.
+	loaded bool
 }
 
 type bucket struct {
@@ -50,6 +52,7 @@ const classTally record.Class[tally] = "event rule tally"
 func (t *tally) addHit(h Hit) bool {
 	at := h.at.Add(-h.lag)
 	t.lag = h.lag
+	t.loaded = false
 	if h.lag > 0 { // records arrive in order, so later buckets mean that the agent's clock was set back
 		end := at.Add(h.rule.Count.Within.D()).UnixMilli()
 		t.Buckets = slices.DeleteFunc(t.Buckets, func(b bucket) bool { return b.At > end })
@@ -108,6 +111,7 @@ func Load(ctx context.Context, r record.Reader) (*State, error) {
 	s := newState()
 	tallies, errTallies := classTally.Scan(ctx, r, record.Range{})
 	for _, t := range tallies {
+		t.loaded = true
 		s.tallies[t.Subject] = &t
 	}
 	err := alert.EachOpen(ctx, r, alert.FromRule, nil, func(a *alert.Alert) { s.setPriority(a.Subject, a.Priority) })
@@ -269,6 +273,10 @@ func (s *State) Sweep(set *Set, now time.Time) {
 		}
 	}
 	for subject, t := range s.tallies {
+		if t.loaded && len(t.Buckets) > 0 {
+			t.lag = max(0, now.Sub(time.UnixMilli(t.Buckets[len(t.Buckets)-1].At)))
+			t.loaded = false
+		}
 		if !t.needed(set.byName[subject.Name], now) && !set.suspended[subject.Name] && !s.Full() {
 			s.forget(subject)
 			if t.Overdue {
