@@ -98,7 +98,9 @@ func (a *API) auditOperation(api huma.API) {
 	}
 	r := rest.For(routerOf(a, api), func(c rest.Caller) subject.Accounts { return c.Accounts })
 	rest.Handle(r, op, rest.Only(futago.RoleAdmin), func(ctx context.Context, accounts subject.Accounts, in *input) (access.Page, error) {
-		rest.WarnOfGap(ctx, r, retention.Changes, subject.Search{From: in.From, To: in.To})
-		return accounts.AuditTrail(ctx, in.Query)
+		page, err := accounts.AuditTrail(ctx, in.Query)
+		empty := err == nil && len(page.Entries) == 0
+		rest.WarnOfGap(ctx, r, retention.Changes, subject.Search{From: in.From, To: in.To, Empty: empty})
+		return page, err
 	})
 }

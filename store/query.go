@@ -300,7 +300,7 @@ func (s *Store) Event(ctx context.Context, id uint64) (ev futago.Event, err erro
 			return err
 		})
 		if err == nil && ev.ID == 0 {
-			return futago.Errorf(futago.CodeNotFound, "event %d does not exist", id)
+			return futago.Errorf(futago.CodeNotFound, "event %d does not exist", id).WithAction("check the ID; retention may have deleted it")
 		}
 		return err
 	})

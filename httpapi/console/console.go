@@ -296,7 +296,8 @@ func (c *console) show(w http.ResponseWriter, r *http.Request, name string, p pa
 		return nil
 	}
 	p.Unknown = c.unknown(r.Context())
-	p.Gap = c.gap(r)
+	list, searches := p.Body.(historyList)
+	p.Gap = c.gap(r, searches && list.foundNothing())
 	c.render(w, cmp.Or(p.Status, http.StatusOK), name, p)
 	return nil
 }

@@ -185,7 +185,7 @@ func (c *console) live(w http.ResponseWriter, r *http.Request, who Caller) error
 		c.log.Debug("no events for the live page", "err", err)
 	}
 	c.render(w, http.StatusOK, "live", page{
-		Title: "Events", Nav: "/events", Path: r.URL.RequestURI(), Caller: who, Refresh: true, Unknown: c.unknown(r.Context()), Gap: c.gap(r), Body: body,
+		Title: "Events", Nav: "/events", Path: r.URL.RequestURI(), Caller: who, Refresh: true, Unknown: c.unknown(r.Context()), Gap: c.gap(r, body.Events.foundNothing()), Body: body,
 	})
 	return nil
 }

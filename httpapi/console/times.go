@@ -72,12 +72,26 @@ var listedHistories = map[string]retention.Name{
 	"/events": retention.Events, "/alerts": retention.Alerts, "/sessions": retention.Sessions, "/audit": retention.Changes,
 }
 
-// gap says whether the period of a list begins before its history is complete.
-func (c *console) gap(r *http.Request) *futago.Fact {
+// historyList is the body of a page that searches a history.
+type historyList interface{ foundNothing() bool }
+
+func (b eventsBody) foundNothing() bool { return len(b.Events) == 0 && b.Older == "" }
+func (b auditBody) foundNothing() bool  { return len(b.Entries) == 0 && b.More == "" }
+
+func (b alertsBody) foundNothing() bool {
+	return b.Query.Resolved && b.Table != nil && len(b.Table.Rows) == 0 && b.Older == ""
+}
+
+func (b sessionsBody) foundNothing() bool {
+	return len(b.Open)+len(b.Failed)+len(b.Well)+len(b.Skipped) == 0 && b.Older == ""
+}
+
+// gap says whether the period of a list begins before its history is complete. empty says that it has found nothing.
+func (c *console) gap(r *http.Request, empty bool) *futago.Fact {
 	history, listed := listedHistories[r.URL.Path]
 	if !listed {
 		return nil
 	}
 	from, to, _ := parsePeriod(typed(r.URL.Query().Get("from")), typed(r.URL.Query().Get("to")), c.localNow(r)) // the page reports the error
-	return subject.Gap(r.Context(), c.o.Services.Objects, history, subject.Search{From: from, To: to})
+	return subject.Gap(r.Context(), c.o.Services.Objects, history, subject.Search{From: from, To: to, Empty: empty})
 }

@@ -193,7 +193,7 @@ func scopeStatus(nodes *repository.Index, status map[futago.FacilityID]Priority)
 func Get(ctx context.Context, r record.Reader, id uint64) (Alert, error) {
 	a, found, err := firstOf(ctx, r, id, Live, Archive)
 	if err == nil && !found {
-		err = futago.Errorf(futago.CodeNotFound, "alert %d does not exist", id)
+		err = futago.Errorf(futago.CodeNotFound, "alert %d does not exist", id).WithAction("check the ID; retention may have deleted it")
 	}
 	a.Restore()
 	return a, err
