@@ -23,9 +23,14 @@ const (
 	cuts      = 3
 	cutFor    = 2500 * time.Millisecond // an election takes 0.3 to 0.6 s
 	betweenIt = 2500 * time.Millisecond // for the peer to be taken back
+	// warmUp lets the clients connect. They must write in the moment after the first
+	// cut, because a manager that finds two histories stops.
+	warmUp      = 2 * time.Second
+	controlTime = warmUp + cuts*(cutFor+betweenIt)
 )
 
 func (n *nemesis) cutAndHeal(ctx context.Context) {
+	n.sleep(ctx, warmUp, warmUp+time.Millisecond)
 	for range cuts {
 		n.note("cut a|b")
 		n.must(n.r.Lab.Cut("a", "b"))
@@ -51,9 +56,9 @@ func TestControl_MissingRule_IsSeen(t *testing.T) {
 			t.Parallel()
 			x := newTrial(t, conditions{
 				binary: binary, env: env, pair: pairWithin,
-				plan: generate.Plan{Seed: 1, Rate: 60, Duration: cuts * (cutFor + betweenIt), Burst: 0.2, BurstMax: 5},
+				plan: generate.Plan{Seed: 1, Rate: 60, Duration: controlTime, Burst: 0.2, BurstMax: 5},
 			})
-			x.run(cuts*(cutFor+betweenIt), x.n.cutAndHeal)
+			x.run(controlTime, x.n.cutAndHeal)
 			if off == "" {
 				if err := x.check(90 * time.Second); err != nil {
 					t.Error(err)
