@@ -86,12 +86,12 @@ func (e *Engine) distortionOf(ctx context.Context, in *instance) (*distortion, e
 	if !slices.ContainsFunc(distorted(e.outages, ranges, 0), recent) {
 		return d, nil
 	}
-	interval, err := e.longestScrape(ctx, in)
+	intervals, err := e.scrapeIntervals(ctx, in)
 	if err != nil {
 		return nil, err
 	}
-	if interval > 0 { // senders deliver an outage's samples afterwards
-		d.periods = distorted(e.outages, ranges, interval)
+	for _, interval := range intervals { // senders have none, and deliver an outage's samples afterwards
+		d.periods = append(d.periods, distorted(e.outages, ranges, interval)...)
 	}
 	if len(queries) > 1 {
 		for i := range d.periods {
@@ -115,16 +115,17 @@ func distorted(outages outage.List, ranges []time.Duration, interval time.Durati
 	return periods
 }
 
-// longestScrape returns the longest interval of the scrapes that a query reads, or 0.
-func (e *Engine) longestScrape(ctx context.Context, in *instance) (longest time.Duration, _ error) {
+// scrapeIntervals returns the distinct intervals of the scrapes that a query reads.
+func (e *Engine) scrapeIntervals(ctx context.Context, in *instance) (intervals []time.Duration, _ error) {
 	monitors := e.config.Load().monitors
 	err := e.eachInput(ctx, in, func(s *samples.Series, _, _ string) {
 		d := monitors[s.Monitor]
-		if d != nil && d.Policy != nil && d.Scrape != nil {
-			longest = max(longest, d.Interval())
+		scraped := d != nil && d.Policy != nil && d.Scrape != nil
+		if scraped && !slices.Contains(intervals, d.Interval()) {
+			intervals = append(intervals, d.Interval())
 		}
 	})
-	return longest, err
+	return intervals, err
 }
 
 // withoutRecoveries keeps the items that show a problem, and leaves all other alerts as they are.
