@@ -40,6 +40,11 @@ func TestAgents_Outage(t *testing.T) {
 	f := newFleet(t, rig.Options{}, hosts...)
 	f.staff(nil, "e1") // its polls are held for long
 	f.staff(often, "e2", "e3")
+	// An agent's first long poll has a random length, and could end before its host is found silent.
+	warmUp := f.begin(twoJobs("e1"))
+	f.open(warmUp)
+	f.ended(warmUp, time.Minute)
+	earlier := len(f.starts())
 	began := time.Now()
 	runs := f.begin(twoJobs("e1"))
 	f.started(runs, "first")
@@ -71,7 +76,7 @@ func TestAgents_Outage(t *testing.T) {
 			t.Errorf("the session on %s says that it waits for %+v", node, w)
 		}
 	}
-	if len(f.starts()) != 2 {
+	if len(f.starts()) != earlier+2 {
 		t.Errorf("started: %v", f.starts())
 	}
 	for _, h := range hosts {
