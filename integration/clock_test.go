@@ -17,6 +17,8 @@ import (
 func TestClock(t *testing.T) {
 	if !vm.Inside() {
 		vm.Run(t, vm.Options{
+			Processors: 2,
+
 			Run: "^TestClock$", Env: []string{"FUTAGO_BIN=/futago", "FUTAGO_AGENT_BIN=/agent"},
 			Files: map[string]string{"/futago": rig.Binary(t), "/agent": rig.AgentBinary(t)}, Programs: []string{"sh", "sleep"},
 		})

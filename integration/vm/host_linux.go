@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -37,6 +38,9 @@ type Options struct {
 	Modules []string
 	// Limit is for the machine's whole life; ten minutes when 0.
 	Limit time.Duration
+	// Processors is one when 0. Only a whole cluster should have two: QEMU 7.2 can then hang
+	// a kernel that patches its own code, as it does when a netfilter hook is added.
+	Processors int
 	// Env is for the tests: NAME=value without spaces.
 	Env []string
 	// Resets tells that the tests have the machine reset itself. Whatever else ends it, also the
@@ -50,8 +54,8 @@ const emulatedCPU = "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes,+pclmulqdq,+rdra
 // resetting is what the kernel says when a process resets it at once.
 const resetting = "sysrq: Resetting"
 
-// Run runs tests of this binary, whose TestMain calls [Main], in a machine with two
-// processors and two GiB, and fails t when one of them fails. It skips t where the
+// Run runs tests of this binary, whose TestMain calls [Main], in a machine with
+// two GiB, and fails t when one of them fails. It skips t where the
 // emulator or the kernel is missing.
 func Run(t *testing.T, o Options) {
 	t.Helper()
@@ -88,7 +92,8 @@ func Run(t *testing.T, o Options) {
 	line := append([]string{"console=ttyS0", "loglevel=3", "panic=-1", "rdinit=/init", "tsc=reliable", "mitigations=off"}, o.Env...)
 	line = append(line, tier.GuestEnv()...)
 	line = append(line, "--", "-test.v", "-test.run="+o.Run)
-	out, err := exec.CommandContext(ctx, qemu, "-accel", "tcg,thread=multi", "-cpu", emulatedCPU, "-smp", "2", "-m", "2048",
+	processors := strconv.Itoa(cmp.Or(o.Processors, 1))
+	out, err := exec.CommandContext(ctx, qemu, "-accel", "tcg,thread=multi", "-cpu", emulatedCPU, "-smp", processors, "-m", "2048",
 		"-display", "none", "-monitor", "none", "-serial", "stdio", "-no-reboot",
 		"-kernel", k.image, "-initrd", initrd, "-append", strings.Join(line, " ")).CombinedOutput()
 	said, want := string(out), marker+"<nil>"

@@ -72,6 +72,8 @@ func outside(t *testing.T, env []string, programs ...string) bool {
 		modules = append(modules, "ip_vs_"+string(s))
 	}
 	vm.Run(t, vm.Options{
+		Processors: 2,
+
 		Run: "^" + t.Name() + "$", Env: append(env, "FUTAGO_BIN=/futago", "FUTAGO_AGENT_BIN=/agent"), Modules: modules,
 		Files:    map[string]string{"/futago": rig.Binary(t), "/agent": rig.AgentBinary(t)},
 		Programs: append(programs, "sh", "sleep", "unshare", "mount", "ip", "ipvsadm"),
