@@ -62,6 +62,10 @@ func (s *session) begin(i int) {
 		s.conclude(i, end{reason: futago.JobSkipped, value: &j.def.IfSkipped, detail: fmt.Sprintf("calendar %s does not operate", c)})
 		return
 	}
+	if s.overrun(i) {
+		s.mark(i)
+		return
+	}
 	s.enqueueInTurn(i)
 }
 
@@ -143,6 +147,10 @@ func (s *session) proceed(i int) {
 		s.mark(i)
 		return
 	}
+	if s.triesNextNode(i) && s.overrun(i) {
+		s.mark(i)
+		return
+	}
 	if next := s.nextAffordable(i); len(next) > 0 {
 		s.ask(i, next)
 		return
@@ -157,6 +165,10 @@ func (s *session) proceed(i int) {
 	case j.Stopping:
 		out = s.stopped(i)
 	case r != nil && j.Times < r.Times && !out.unknown && !slices.Contains(r.Until, out.status):
+		if s.overrun(i) {
+			s.mark(i)
+			return
+		}
 		j.NextAt = s.e.now.Add(max(r.Interval.D(), leastPause))
 		s.changed(i)
 		s.mark(i)

@@ -68,7 +68,7 @@ func (s *session) endOfWork(i int) time.Time {
 }
 
 // awaitsResults reports whether a deadline that has come is judged later, because the job may have
-// ended in an outage. One with an else does not wait if more work could start meanwhile.
+// ended in an outage. One with an else waits only while no more work starts: see overrun.
 func (s *session) awaitsResults(i int, d *futago.JobDeadline) bool {
 	j := &s.jobs[i]
 	if d.Must != "end" || j.State != futago.JobRunning {
@@ -83,7 +83,7 @@ func (s *session) awaitsResults(i int, d *futago.JobDeadline) bool {
 		return true
 	}
 	until := s.caughtUp(i)
-	if !s.e.now.Before(until) || d.Else != "" && s.mayStartMore(i) {
+	if !s.e.now.Before(until) || d.Else != "" && s.hasBacklog(i) {
 		return false
 	}
 	*due = until
@@ -91,17 +91,62 @@ func (s *session) awaitsResults(i int, d *futago.JobDeadline) bool {
 	return !s.reached(i, until)
 }
 
-// mayStartMore reports whether a job has work that is not under way yet.
-func (s *session) mayStartMore(i int) bool {
-	unstarted := func(r run) bool { return r.State == futago.JobWaiting || r.State == futago.JobQueued }
+// hasBacklog reports whether a job has work that waits for a queue, a node or its next repetition.
+func (s *session) hasBacklog(i int) bool {
 	for k := i; k <= s.jobs[i].last; k++ {
 		j := &s.jobs[k]
-		continues := j.def.Repeat != nil || j.def.Start != nil || j.Listing || slices.ContainsFunc(j.runs, unstarted)
-		if j.State != futago.JobEnded && (j.State != futago.JobRunning || continues) {
+		if j.State == futago.JobQueued || j.Listing || j.Deferred || !j.NextAt.IsZero() {
+			return true
+		}
+		if j.State == futago.JobRunning && slices.ContainsFunc(j.runs, s.e.isBacklog) {
 			return true
 		}
 	}
 	return false
+}
+
+func (e *Engine) isBacklog(r run) bool {
+	if r.Start == nil || r.State != futago.JobRunning {
+		return r.State == futago.JobQueued
+	}
+	child := e.sessions[r.Child]
+	return child == nil || child.jobs[0].State != futago.JobRunning || child.hasBacklog(0)
+}
+
+// triesNextNode reports whether a job that runs on one node at a time is about to order another run.
+func (s *session) triesNextNode(i int) bool {
+	j := &s.jobs[i]
+	if s.ClusterVersion < clusterversion.V5 || !oneByOne(j.def) || j.busy > 0 || j.Stopping {
+		return false
+	}
+	if j.turns == nil {
+		j.turns = turns(j)
+	}
+	return len(j.turns) > 0
+}
+
+// overrun is called before a job starts more work, which proves that it and the jobs around it have
+// not ended in time. It applies each else that waits for results, and reports whether there was one.
+func (s *session) overrun(i int) (applied bool) {
+	for ; i >= 0; i = s.jobs[i].parent {
+		j := &s.jobs[i]
+		for n, d := range j.def.Deadlines {
+			waits := !j.ElseDue.IsZero() && d.Must == "end" && d.Else != "" && !slices.Contains(j.Passed, n)
+			if by := s.by(i, &d); waits && !by.IsZero() && !s.e.now.Before(by) {
+				s.miss(i, n, &d, by)
+				applied = true
+			}
+		}
+		if applied {
+			j.ElseDue = time.Time{}
+			return true
+		}
+	}
+	if s.Trigger.Run == "" {
+		return false
+	}
+	caller, k, _ := s.e.find(s.Trigger.Run)
+	return caller != nil && caller.overrun(k)
 }
 
 // judgeAwaited reports the deadlines that have waited for a job's end, if that was too late. Their else has nothing left to act on.

@@ -27,6 +27,7 @@ var update = flag.Bool("update", false, "write what happens into the scripts of 
 //	plan UNIT [JOB] [NAME=VALUE]...
 //	version N                          of the sessions from here on
 //	wait DURATION
+//	outage DURATION                    a wait without a leader
 //	ends JOB[@NODE][/SESSION] VALUE|signalled|not-started|indeterminate [OUTPUT]
 //	hold, release, skip, run, stop, end, approve, deny JOB[/SESSION] [VALUE] [@NODE]...
 //	waits [SESSION]
@@ -120,10 +121,13 @@ func (s script) step(words []string) string {
 	case "version":
 		s.version = uint32(args[0][0] - '0')
 		return ""
-	case "wait":
+	case "wait", "outage":
 		d, err := time.ParseDuration(args[0])
 		if err != nil {
 			s.t.Fatalf("%v", err)
+		}
+		if verb == "outage" {
+			s.outages = s.outages.With(futago.Period{From: s.now, Until: s.now.Add(d)})
 		}
 		return show(s.wait(d))
 	case "waits":

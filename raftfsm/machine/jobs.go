@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/futago/futago"
@@ -11,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"
@@ -24,6 +26,7 @@ type world struct {
 	scope   futago.FacilityID // the last one resolved: a wide job asks again in each entry
 	members []*futago.Node
 	tx      *store.Tx
+	outages func() (outage.List, error) // reads once for each entry
 	err     error
 }
 
@@ -186,6 +189,7 @@ type director struct {
 // moves on for hours: everything would be due, and then nothing.
 func (t *transaction) director(p command.Proposal, entry uint64) *director {
 	t.m.world.tx = t.tx
+	t.m.world.outages = sync.OnceValues(func() (outage.List, error) { return readOutages(t.tx) })
 	d := &director{t: t, now: p.Header().At.UTC()}
 	if t.pool == nil || t.pool.Entry != entry { // the parts of a pack continue one series of ids
 		t.pool = &runs.Pool{Table: runTable{t.tx, t}, Entry: entry}

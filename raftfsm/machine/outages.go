@@ -45,7 +45,7 @@ var _ outage.Source = (*world)(nil)
 
 // Outages implements [outage.Source].
 func (w *world) Outages() outage.List {
-	list, err := readOutages(w.tx)
+	list, err := w.outages()
 	w.keep(err)
 	return list
 }

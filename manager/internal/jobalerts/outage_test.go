@@ -16,6 +16,8 @@ func TestSimDeadlinesJudgeTheRealEnd(t *testing.T) {
 	tasktest.Seeds(t, 4, func(s *tasktest.Sim) {
 		ops := problemSite(s,
 			"{id: one, "+deadlines+", jobs: [{id: a, "+deadlines+onN1+"]}",
+			"{id: branch, "+deadlines+", jobs: [{id: a, repeat: {times: 3, until: [normal]}"+onN1+", {id: b, when: {job: a, ended: [abnormal]}"+onN1+"]}",
+			"{id: again, "+deadlines+", jobs: [{id: a, repeat: {times: 3, until: [abnormal]}"+onN1+"]}",
 			"{id: window, "+deadlines+", jobs: [{id: a"+onN1+", {id: b, when: {job: a}"+onN1+"]}")
 		// took is 0 for a command that hangs.
 		play := func(unit futago.JobID, took, outage time.Duration) map[futago.JobID]futago.SessionJob {
@@ -48,12 +50,18 @@ func TestSimDeadlinesJudgeTheRealEnd(t *testing.T) {
 				}
 			}
 		}
+		if j := play("branch", time.Second, long)["branch"]; j.Status != futago.JobNormal || j.Passed != nil {
+			s.Errorf("got %+v, want a normal end in time, as neither a retry nor the error branch was needed", j)
+		}
 		if j := play("one", 90*time.Second, long)["a"]; j.Status != futago.JobNormal || len(j.Passed) != 2 {
 			s.Errorf("got %+v, want a normal end after both deadlines", j)
 		}
 		ops.Await("job-late", alert.Warning)
 		if j := play("window", time.Second, long)["b"]; j.Reason != futago.JobStopped || !j.StartedAt.IsZero() {
 			s.Errorf("got %+v, want no start after its net's deadline", j)
+		}
+		if j := play("again", time.Second, long)["a"]; j.Reason != futago.JobStopped || j.Times != 1 {
+			s.Errorf("got %+v, want no repetition after its net's deadline", j)
 		}
 		if j := play("one", 0, long)["a"]; !j.Stopping {
 			s.Errorf("got %+v, want the hanging job to be stopped", j)
