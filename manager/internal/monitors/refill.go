@@ -38,7 +38,7 @@ func (e *Engine) loadOutages(ctx context.Context, replica *task.Replica) error {
 
 // distortion is what outages do to one query.
 type distortion struct {
-	// periods are the times in which one of its ranges begins or ends in an outage, so that its rates are too low.
+	// periods are the times in which its rates, counts or sums are too low.
 	periods []futago.Period
 	// alertsOnLow says that this can raise an alert. Otherwise it can only hide or end one.
 	alertsOnLow bool
@@ -74,7 +74,7 @@ func (e *Engine) distortionOf(ctx context.Context, in *instance) (*distortion, e
 	if len(e.outages) == 0 {
 		return d, nil
 	}
-	var ranges []time.Duration
+	var ranges []timeseries.RateRange
 	queries := e.config.Load().inputsOf(in.policy.PromQL)
 	for _, q := range queries {
 		found, inverts := timeseries.RatesOf(q.Query)
@@ -82,7 +82,11 @@ func (e *Engine) distortionOf(ctx context.Context, in *instance) (*distortion, e
 		d.alertsOnLow = d.alertsOnLow || inverts
 	}
 	// Reading the interval visits every series, which only a recent outage is worth.
-	recent := func(p futago.Period) bool { return e.env.Now().Sub(p.Until) < slices.Max(ranges)+recordingLag }
+	var longest time.Duration
+	for _, r := range ranges {
+		longest = max(longest, r.Length)
+	}
+	recent := func(p futago.Period) bool { return e.env.Now().Sub(p.Until) < longest+recordingLag }
 	if !slices.ContainsFunc(distorted(e.outages, ranges, 0), recent) {
 		return d, nil
 	}
@@ -101,14 +105,19 @@ func (e *Engine) distortionOf(ctx context.Context, in *instance) (*distortion, e
 	return d, nil
 }
 
-// distorted returns when a range ends or begins in an outage of over a quarter of its length. While
-// it spans the outage, a counter's samples on both sides give the true rate.
-func distorted(outages outage.List, ranges []time.Duration, interval time.Duration) (periods []futago.Period) {
+// distorted returns when an outage of over a quarter of a range's length lowers its value.
+func distorted(outages outage.List, ranges []timeseries.RateRange, interval time.Duration) (periods []futago.Period) {
 	for _, o := range outages {
 		unsampled := futago.Period{From: o.From.Add(-interval), Until: o.Until.Add(interval + storingTime)}
-		for _, length := range ranges {
-			if o.Until.Sub(o.From) > max(length/4, interval+storingTime) {
-				periods = append(periods, unsampled, futago.Period{From: unsampled.From.Add(length), Until: unsampled.Until.Add(length)})
+		for _, r := range ranges {
+			if o.Until.Sub(o.From) <= max(r.Length/4, interval+storingTime) {
+				continue
+			}
+			leaving := futago.Period{From: unsampled.From.Add(r.Length), Until: unsampled.Until.Add(r.Length)}
+			if r.Bridges {
+				periods = append(periods, unsampled, leaving)
+			} else {
+				periods = append(periods, futago.Period{From: unsampled.From, Until: leaving.Until})
 			}
 		}
 	}

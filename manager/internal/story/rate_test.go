@@ -57,3 +57,25 @@ func TestSimRateOutlastsAnOutage(t *testing.T) {
 		w.ops.Await("high", alert.OK)
 	})
 }
+
+// Unlike a counter's rate, a sum of samples is also too low while its range spans the outage.
+func TestSimSumOutlastsAnOutage(t *testing.T) {
+	tasktest.Seeds(t, 1, func(s *tasktest.Sim) {
+		w := newSite(s)
+		s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
+			return monitoring.Result{exported("busy", 1)}
+		})
+		s.AddNodes("db")
+		s.Set(monitoring.Monitors, `{"name":"scrape","on":"db","every":"5s","scrape":{"url":"http://db:9100/metrics"}}`)
+		time.Sleep(2 * time.Minute)
+		const query = `{"name":%q,"on":"db","every":"5s","promql":{"query":%q}}`
+		s.Set(monitoring.Monitors, query, "high", "sum_over_time(busy[2m]) > 20")
+		s.Set(monitoring.Monitors, query, "low", "count_over_time(busy[2m]) < 20")
+		time.Sleep(30 * time.Second)
+		s.Outage(35*time.Second + s.Within(10*time.Second))
+		time.Sleep(150 * time.Second)
+		if got := w.messages(); len(got) != 1 {
+			s.Errorf("got the messages %v, want only that of high", got)
+		}
+	})
+}
