@@ -485,11 +485,16 @@ func TestFault_OneWayCut(t *testing.T) {
 			leader := s.leads()
 			name := map[string]string{"leader": leader, "standby": peer(leader), "w": "w"}
 			r := s.reign(leader)
+			s.only(leader, s.send(), "a", "b") // opens the trap streams
+			s.spooled(peer(leader), 0)
 			s.must(s.Lab.CutOneWay(name[cut[0]], name[cut[1]]))
 			on, off, _ := s.oneGoesOn(15 * time.Second)
 			settled := s.reign(on)
 			if cut == [2]string{"leader", "standby"} && on == leader {
-				// Until the standby misses its leader, what it has received still gets there.
+				// The standby's trap stream still delivers, until a batch has had no answer for 2 s.
+				s.send(off)
+				s.spooled(off, 1)
+				time.Sleep(4 * time.Second)
 				s.Await(15*time.Second, off+" misses "+on, func() error {
 					st, err := s.Status(off)
 					if err == nil && string(st.Leader) == on {
