@@ -21,10 +21,12 @@ const (
 	V3 Version = 3
 	// V4 is release 0.4.0, commit 9a576699.
 	V4 Version = 4
-	// V5 is release 0.5.0.
+	// V5 is release 0.5.0, commit be66d99d.
 	V5 Version = 5
+	// V6 is release 0.6.0.
+	V6 Version = 6
 	// Supported is the highest version that this build can apply.
-	Supported = V5
+	Supported = V6
 )
 
 // StateName is the database's state row that holds the version.
