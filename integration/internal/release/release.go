@@ -28,13 +28,14 @@ var (
 	Second = Release{"49042ad", "0.1.0", clusterversion.V2}
 	Third  = Release{"f5aa50a2", "0.3.0", clusterversion.V3}
 	Fourth = Release{"9a576699", "0.4.0", clusterversion.V4}
+	Fifth  = Release{"be66d99d", "0.5.0", clusterversion.V5}
 
-	Latest = Fourth
+	Latest = Fifth
 )
 
 // Each runs a subtest for each release, oldest first.
 func Each(t *testing.T, test func(*testing.T, Release)) {
-	for _, r := range []Release{First, Second, Third, Fourth} {
+	for _, r := range []Release{First, Second, Third, Fourth, Fifth} {
 		t.Run(r.Commit, func(t *testing.T) { test(t, r) })
 	}
 }
