@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -77,9 +78,17 @@ func TestAffectsOtherModules(t *testing.T) {
 	}
 }
 
+var allReleases = flag.Bool("all-releases", false, "compare the Go API with each release, which compiles them all")
+
+// TestGoAPI compares with only the latest release by default. That release has passed this test,
+// so it has every exported name of the earlier ones.
 func TestGoAPI(t *testing.T) {
 	needScript(t)
 	now := goAPI(t, release.Root(t))
+	if !*allReleases {
+		wantCompatible(t, goBreaks(t, goAPI(t, release.Latest.Source(t)), now))
+		return
+	}
 	release.Each(t, func(t *testing.T, r release.Release) {
 		// Only the types are needed. CI's upgrade test compiles the newest release anyway.
 		if r != release.Latest {

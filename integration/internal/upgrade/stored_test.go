@@ -72,6 +72,11 @@ resources:
 - {name: app, exec: {start: "true", stop: "true"}}
 monitors:
 - {name: alive, interval: 1s, command: {command: "true"}}
+---
+name: kept
+hosts: [a, b]
+resources:
+- {name: app, exec: {start: "true", stop: "true"}}
 `
 
 // applyTemplates uses each form of futago monitor add.
@@ -118,6 +123,11 @@ func TestStoreCluster(t *testing.T) {
 	s.followInput(bin)
 	set("template", storedTemplate)
 	s.applyTemplates(bin)
+	s.giveOwnValues(bin, receiver.URL)
+	callSecret := s.issueCallURL(bin)
+	s.leaveFilesWaiting(bin)
+	s.recordMirror(bin)
+	s.env = append(s.env, "PATH=/usr/bin:/bin") // without modprobe, so that the mirror loads no kernel module
 	set("trigger", "{name: missed, start: {unit: half}, limit: {sessions: 1, within: 24h}, event: {pattern: STORED}}")
 	runDir, err := os.MkdirTemp("/dev/shm", "futago-groups-") //nolint:usetesting // it must be in memory
 	s.must(err)
@@ -128,6 +138,8 @@ func TestStoreCluster(t *testing.T) {
 	}
 	set("groups", storedGroups)
 	s.until("running", bin, "groups show web --dir a")
+	s.until("running", bin, "groups show kept --dir a")
+	s.run(bin, "groups hold kept --dir a")
 	for _, text := range []string{"STORED-1", "STORED-2"} {
 		s.run("logger", "-n "+s.hosts["a"]+" -P 5514 -d -t app "+text)
 	}
@@ -148,5 +160,7 @@ func TestStoreCluster(t *testing.T) {
 	w := gzip.NewWriter(&packed)
 	_, err = w.Write([]byte(s.read("b/state.db")))
 	s.must(errors.Join(err, w.Close()))
-	s.must(os.WriteFile(filepath.Join(release.Root(t), storedClusters, release.Latest.Number+".db.gz"), packed.Bytes(), 0o644))
+	name := filepath.Join(release.Root(t), storedClusters, release.Latest.Number)
+	s.must(os.WriteFile(name+".db.gz", packed.Bytes(), 0o644))
+	s.must(os.WriteFile(name+".call", []byte(callSecret), 0o644))
 }

@@ -32,7 +32,7 @@ func content(s *tasktest.Sim) (lines []string) {
 	groups, err := s.Replica().Store.GroupStates(s.Context())
 	s.Must(err)
 	for _, g := range groups {
-		lines = append(lines, fmt.Sprint("group ", g.Group, g.Wanted, g.Host, g.Grant))
+		lines = append(lines, fmt.Sprint("group ", g.Group, g.Wanted, g.Host, g.Grant, g.Held, g.Mirror))
 	}
 	return lines
 }
@@ -40,6 +40,7 @@ func content(s *tasktest.Sim) (lines []string) {
 func TestSimStoredClusterUpgradesWhole(t *testing.T) {
 	t.Run("0.3.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV3, clusterversion.V3) })
 	t.Run("0.4.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV4, clusterversion.V4) })
+	t.Run("0.5.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV5, clusterversion.V5) })
 }
 
 func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversion.Version) {
@@ -58,7 +59,13 @@ func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversio
 			s.Errorf("before the upgrade: %q\nafter it: %q", before, after)
 		}
 		if version >= clusterversion.V4 {
-			wantRoutineWork(s)
+			wantRoutineWork(s, version)
+		}
+		if version >= clusterversion.V5 {
+			wantOwnValues(s)
+			wantCallURL(s)
+			wantWaitingFile(s)
+			wantHoldAndMirror(s)
 		}
 		for _, m := range ops.Accepted() {
 			if n := m.Alerts[0]; n.Unit != "" || (n.Priority.Closes() && strings.HasPrefix(n.Name, "group-")) {
@@ -69,7 +76,7 @@ func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversio
 }
 
 // wantRoutineWork checks what the stored clusters have from 0.4.0 on.
-func wantRoutineWork(s *tasktest.Sim) {
+func wantRoutineWork(s *tasktest.Sim, version clusterversion.Version) {
 	var got []string
 	page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{})
 	s.Must(err)
@@ -89,10 +96,14 @@ func wantRoutineWork(s *tasktest.Sim) {
 	web, err := s.Replica().Store.GroupState(s.Context(), "web")
 	s.Must(err)
 	got = append(got, fmt.Sprint("web on ", web.Host))
-	for _, want := range []string{
+	wanted := []string{
 		"normal daily 2026-12-01", "normal daily 2026-12-02", "normal daily 2026-12-03", "web on a", "template shop",
-		"monitor app", "monitor linux-disk", "monitor linux-disk-db2", "monitor linux-disk-OSAKA", "monitor shop-port-db1",
-	} {
+		"monitor app", "monitor linux-disk", "monitor linux-disk-OSAKA",
+	}
+	if version == clusterversion.V4 { // it copies a monitor for a node's own values
+		wanted = append(wanted, "monitor linux-disk-db2", "monitor shop-port-db1")
+	}
+	for _, want := range wanted {
 		if !slices.Contains(got, want) {
 			s.Errorf("got %q, want %q among them", got, want)
 		}

@@ -36,7 +36,21 @@ const (
 	//   - the template linux-host on node db1, on db2 with disk_warning=70, and on the scope OSAKA with db3;
 	//   - the site's own template "shop" on db1, with port=9.
 	StoredV4 Stored = "0.4.0"
+	// StoredV5 is at cluster version 5. It has all that, but the nodes' own values are uses of the
+	// shared monitors. It also has:
+	//
+	//   - the template web-site on wiki, on store with contains=Checkout and every=10s, and paused on blog with contains=Posts;
+	//   - the call monitor "backup" on db1, which was called once with [StoredV5CallSecret];
+	//   - the file trigger "orders", which has consumed 1.txt on web1, and whose limit keeps 2.txt waiting;
+	//   - the group "kept", which is held on host a;
+	//   - the stopped group "files", whose mirror "data" is outdated on host b.
+	StoredV5 Stored = "0.5.0"
 )
+
+// StoredV5CallSecret is the last part of the call URL in [StoredV5], which stores only its hash.
+//
+//go:embed testdata/0.5.0.call
+var StoredV5CallSecret string
 
 // Write writes the database to a file.
 func (s Stored) Write(path string) error {
