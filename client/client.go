@@ -22,6 +22,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
 )
 
@@ -250,16 +251,22 @@ func (c *Client) once(ctx context.Context, method, base, path string, body conte
 	if err != nil {
 		return err
 	}
+	receiver := &effect.Receiver{}
+	if method != http.MethodGet {
+		receiver = effect.ReceiverOf(ctx)
+	}
+	receiver.Ask(req)
 	res, err := c.sendWithRevision(req)
 	if err != nil {
 		return err
 	}
 	defer res.Body.Close()
+	isReport := receiver.Receive(res)
 	if res.StatusCode >= 300 {
 		return problem(res)
 	}
 	warning.Deliver(ctx, res.Header)
-	if out == nil || res.StatusCode == http.StatusNoContent {
+	if out == nil && !isReport || res.StatusCode == http.StatusNoContent {
 		_, _ = io.Copy(io.Discard, res.Body) // the status is the whole result
 		return nil
 	}
@@ -269,7 +276,16 @@ func (c *Client) once(ctx context.Context, method, base, path string, body conte
 	} else if err != nil {
 		return err
 	}
-	if err := json.NewDecoder(bytes.NewReader(reply)).Decode(out); err != nil {
+	if isReport {
+		reply, err = receiver.Unwrap(reply)
+		if err == nil && (out == nil || reply == nil) {
+			return nil
+		}
+	}
+	if err == nil {
+		err = json.NewDecoder(bytes.NewReader(reply)).Decode(out)
+	}
+	if err != nil {
 		return &problemError{Problem{
 			Status: res.StatusCode, Code: futago.CodeIncompatible, Detail: fmt.Sprintf("cannot parse the response to %s %s: %v", method, path, err),
 			Action: "use the same Futago version as the manager",

@@ -15,13 +15,24 @@ func WithRevision(ctx context.Context, _ private.Key) context.Context {
 	return context.WithValue(ctx, revisionKey{}, new(string))
 }
 
+type absenceKey struct{}
+
+// WithAbsence returns a context in which a change succeeds only if its object does not exist.
+func WithAbsence(ctx context.Context, _ private.Key) context.Context {
+	return context.WithValue(ctx, absenceKey{}, true)
+}
+
 func (c *Client) sendWithRevision(req *http.Request) (*http.Response, error) {
+	reads := req.Method == http.MethodGet
 	revision, tracked := req.Context().Value(revisionKey{}).(*string)
-	if tracked && req.Method != http.MethodGet && *revision != "" {
+	if tracked && !reads && *revision != "" {
 		req.Header.Set("If-Match", *revision)
 	}
+	if !reads && req.Context().Value(absenceKey{}) != nil {
+		req.Header.Set("If-None-Match", "*")
+	}
 	res, err := c.http.Do(req)
-	if tracked && req.Method == http.MethodGet && err == nil {
+	if tracked && reads && err == nil {
 		*revision = res.Header.Get("ETag")
 	}
 	return res, err

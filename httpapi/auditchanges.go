@@ -36,32 +36,50 @@ func withAudit(a *API, op *huma.Operation, f handler) handler {
 			d.Detail = arguments(b)
 		}
 		ctx = resource.WithRequest(ctx, request) // also for operations that set objects on the side, such as silences
-		before := map[objectKey]resource.Object{}
-		var written []objectKey
-		request.Writing = func(ctx context.Context, k resource.Kind, name string) {
-			key := objectKey{k, name}
-			if _, again := before[key]; !again {
-				written = append(written, key)
-			}
-			before[key], _ = a.snapshotOf(ctx, key) // the change meets the same failure
-		}
-		if k := kinds.At(collection); k == kinds.Nodes || k == kinds.Scopes {
-			request.Writing(ctx, k, objectName(exchangeOf(ctx)))
-		}
+		watchObjects(ctx, a, request, d)
 		out, err := f(ctx, in)
 		if imported, ok := reflect.TypeAssert[*body[Imported]](out); ok && err == nil && strings.HasPrefix(collection, repositoryPath) {
 			for _, difference := range imported.Body.Differences {
 				d.Changes = append(d.Changes, access.ImportChange(difference))
 			}
 		}
-		for i := 0; err == nil && i < len(written); i++ {
-			key := written[i]
+		return out, err
+	}
+}
+
+// watchObjects adds the objects that a request changes to its audit entry. They are read while no
+// other change is in progress, so that an entry shows only its own.
+func watchObjects(ctx context.Context, a *API, request *resource.Request, d *auditDraft) {
+	before := map[objectKey]resource.Object{}
+	var written []objectKey
+	request.Writing = func(ctx context.Context, k resource.Kind, name string) {
+		key := objectKey{k, name}
+		_, again := before[key]
+		if !again {
+			written = append(written, key)
+		}
+		before[key], _ = a.snapshotOf(ctx, key) // the change meets the same failure
+	}
+	subject := subjectOf(exchangeOf(ctx))
+	request.Planning = func(ctx context.Context) {
+		clear(before)
+		written = nil
+		if subject.kind == kinds.Nodes || subject.kind == kinds.Scopes {
+			request.Writing(ctx, subject.kind, subject.name)
+		}
+	}
+	noteETag := request.Committed
+	request.Committed = func(ctx context.Context) {
+		if noteETag != nil {
+			noteETag(ctx)
+		}
+		for _, key := range written {
 			// A client that disconnects must not blank its entry.
-			if after, err := a.snapshotOf(context.WithoutCancel(ctx), key); err == nil && after.Revision != before[key].Revision {
+			after, err := a.snapshotOf(context.WithoutCancel(ctx), key)
+			if err == nil && after.Revision != before[key].Revision {
 				d.Changes = append(d.Changes, access.Change{Object: key.String(), Before: before[key].Value, After: after.Value})
 			}
 		}
-		return out, err
 	}
 }
 

@@ -68,3 +68,8 @@ func (calendarBackend) SetGroups(context.Context, subject.Actor, []futago.Group)
 }
 
 func (calendarBackend) Horizons(context.Context) (retention.Horizons, error) { return nil, nil }
+
+// InTurn has nothing to wait for, because [withRequest] makes the changes of such a Backend one at a time.
+func (calendarBackend) InTurn(ctx context.Context, f func(context.Context) error) error {
+	return f(ctx)
+}

@@ -3,11 +3,14 @@ package httpapi
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
+	"strconv"
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/replica/record"
@@ -27,6 +30,7 @@ type collection struct {
 	list         lister
 	get          getter
 	put, putMany setter
+	patch        patcher // every kind with a PUT has a PATCH
 	create       creator
 	remove       remover
 	// snapshot replaces get for ETags and the audit trail.
@@ -67,6 +71,8 @@ type setter struct {
 	// id is the operation's, if that is not the usual one.
 	id, doc  string
 	maxBytes int64
+	// option is as in [lister].
+	option *huma.Param
 	// reply is nil for 204.
 	request, reply reflect.Type
 	write          func(ctx context.Context, w write, doc json.RawMessage) (shown, error)
@@ -140,6 +146,32 @@ func (w write) apply(ctx context.Context, k resource.Kind, c resource.Change) ([
 	return w.to.objects().ChangeObjects(ctx, subject.Actor(w.who), k, c)
 }
 
+// keepExisting is the query parameter of [write.addMissing].
+const keepExisting = "keep_existing"
+
+// addMissing sets the objects of a declared kind that do not exist, and plans again if one appears meanwhile.
+func (w write) addMissing(ctx context.Context, k resource.Kind, docs []json.RawMessage) ([]resource.Object, error) {
+	resource.RequestOf(ctx).Precondition = w.o.Backend.VerifyRead
+	for {
+		var missing []json.RawMessage
+		for _, doc := range docs {
+			name, err := k.Describe().NameOf(doc)
+			if err == nil {
+				_, err = w.to.objects().GetObject(ctx, k, name)
+			}
+			if futago.CodeOf(err) == futago.CodeNotFound {
+				missing = append(missing, doc)
+			} else if err != nil {
+				return nil, err
+			}
+		}
+		added, err := w.apply(ctx, k, resource.Change{Set: missing, IfNoneMatch: "*"})
+		if !errors.Is(err, resource.ErrPrecondition) || ctx.Err() != nil {
+			return orEmpty(added), err
+		}
+	}
+}
+
 // declared returns the collection of a kind that needs nothing but its declaration.
 func declared(k resource.Kind) collection {
 	show := func(o resource.Object) shown { return shown{o.Name, o.Revision, o.Value} }
@@ -163,8 +195,13 @@ func declared(k resource.Kind) collection {
 		return show(set[0]), nil
 	}
 	putMany := setWith(setter{maxBytes: record.MaxBytes}, func(ctx context.Context, w write, docs []json.RawMessage) ([]resource.Object, error) {
+		keep, _ := strconv.ParseBool(optionOf(ctx)) // false without the option
+		if keep {
+			return w.addMissing(ctx, k, docs)
+		}
 		return w.apply(ctx, k, resource.Change{Set: docs})
 	})
+	putMany.option = &huma.Param{Name: keepExisting, Schema: &huma.Schema{Type: huma.TypeBoolean}, Description: "Set and return only the objects whose names are new."}
 	putMany.request = reflect.SliceOf(k.Type())
 	info := k.Describe()
 	return collection{

@@ -98,7 +98,7 @@ func describeKinds(doc *huma.OpenAPI) {
 // complete adds the responses and headers that the framework cannot infer from a handler.
 func complete(doc *huma.OpenAPI) {
 	header := func(op *huma.Operation, name, description string) {
-		ok := cmp.Or(op.Responses["200"], op.Responses["204"])
+		ok := cmp.Or(op.Responses["204"], op.Responses["200"])
 		if ok.Headers == nil {
 			ok.Headers = map[string]*huma.Param{}
 		}
@@ -108,7 +108,10 @@ func complete(doc *huma.OpenAPI) {
 	member := doc.Components.Schemas.Map()["InternalField"].Properties["member"]
 	member.Enum = append(member.Enum, "")
 	for path, item := range doc.Paths {
-		for _, op := range []*huma.Operation{item.Post, item.Put, item.Delete} {
+		for _, op := range []*huma.Operation{item.Post, item.Put, item.Patch, item.Delete} {
+			if op != nil && reportsEffect(op) {
+				describeEffect(doc, op)
+			}
 			if op != nil && op.RequestBody != nil {
 				errorsOf(op, http.StatusBadRequest, http.StatusRequestTimeout, http.StatusRequestEntityTooLarge, http.StatusUnsupportedMediaType)
 			}
@@ -122,6 +125,9 @@ func complete(doc *huma.OpenAPI) {
 		}
 		if singleObject(path) && item.Put != nil {
 			header(item.Put, "ETag", "The revision, for If-Match.")
+		}
+		if singleObject(path) && item.Patch != nil {
+			header(item.Patch, "ETag", "The revision, for If-Match.")
 		}
 		if pagedBy[item.Get.OperationID] != "" {
 			header(item.Get, "Link", "The next page (rel=next), if there is one.")

@@ -34,14 +34,16 @@ func wantsForwarding(r *http.Request) bool {
 }
 
 // needsLeader reports whether even the local operator's change must be relayed. Raft forwards
-// proposals, but only the leader can evaluate a precondition, count series, run a check or transfer leadership.
+// proposals, but only the leader can evaluate a precondition, merge a change into the current object,
+// count series, run a check or transfer leadership.
 func needsLeader(r *http.Request) bool {
 	switch r.URL.Path {
 	case timeseries.UsagePath, timeseries.DeletePath, monitoring.TestPath, device.WalkPath, "/api/v1/switch", groupsPath + "/" + futago.ManagersGroup + "/operations":
 		return true
 	}
 	callURL := strings.HasPrefix(r.URL.Path, monitoring.Monitors.Path()+"/") && strings.HasSuffix(r.URL.Path, "/url")
-	return callURL || conditional(r)
+	merges := r.Method == http.MethodPatch || changesPart(r.URL.Path) || r.URL.Query().Has(keepExisting)
+	return callURL || conditional(r) || merges
 }
 
 // forwarded reports whether it has answered a change that belongs to the leader.

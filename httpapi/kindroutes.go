@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
 )
 
@@ -29,8 +30,9 @@ const maxNameLength = 64
 type kindRoutes struct {
 	resource.Info
 	collection
-	a   *API
-	api huma.API
+	kind resource.Kind
+	a    *API
+	api  huma.API
 }
 
 func collectionFor(k resource.Kind) collection {
@@ -43,7 +45,7 @@ func collectionFor(k resource.Kind) collection {
 
 func (a *API) resourceOperations(api huma.API) {
 	for _, k := range kinds.All {
-		r := kindRoutes{k.Describe(), collectionFor(k), a, api}
+		r := kindRoutes{k.Describe(), collectionFor(k), k, a, api}
 		r.noun = cmp.Or(r.noun, r.Name)
 		key := *cmp.Or(r.key, huma.SchemaFromField(api.OpenAPI().Components.Schemas, reflect.TypeFor[Named]().Field(0), ""))
 		key.PrecomputeMessages() // of a copy, because all routers share the collection
@@ -54,6 +56,7 @@ func (a *API) resourceOperations(api huma.API) {
 		}
 		if r.put.write != nil {
 			r.registerPut()
+			r.registerPatch()
 		}
 		if r.putMany.write != nil {
 			r.registerPutMany()
@@ -65,6 +68,7 @@ func (a *API) resourceOperations(api huma.API) {
 			r.registerRemove()
 		}
 	}
+	a.memberOperations(api)
 }
 
 // operation documents raw JSON bodies with the schemas of in and out, which may be nil.
@@ -249,6 +253,13 @@ func (r kindRoutes) checkName(name string, doc json.RawMessage) error {
 }
 
 func (r kindRoutes) registerPut() {
+	op := r.onOne(cmp.Or(r.put.id, "put-"+r.noun), http.MethodPut, "Set", r.put.doc, r.put.request, r.put.reply)
+	op.MaxBodyBytes = r.put.maxBytes
+	r.registerSetter(op, r.put.write)
+}
+
+// registerSetter registers an operation that sets the object in its path, and replies as the kind's PUT.
+func (r kindRoutes) registerSetter(op huma.Operation, set func(context.Context, write, json.RawMessage) (shown, error)) {
 	put := func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*objectOutput, error) {
 		name, err := r.nameOf(ctx)
 		if err != nil {
@@ -257,11 +268,9 @@ func (r kindRoutes) registerPut() {
 		if err := r.checkName(name, in.Body); err != nil {
 			return nil, err
 		}
-		reply, err := r.put.write(ctx, write{r.a, r.a.view(ctx), who, name}, in.Body)
+		reply, err := set(ctx, write{r.a, r.a.view(ctx), who, name}, in.Body)
 		return reply.output(), err
 	}
-	op := r.onOne(cmp.Or(r.put.id, "put-"+r.noun), http.MethodPut, "Set", r.put.doc, r.put.request, r.put.reply)
-	op.MaxBodyBytes = r.put.maxBytes
 	if r.put.reply != nil {
 		change(r.a, r.api, op, r.writers, put)
 		return
@@ -276,6 +285,7 @@ func (r kindRoutes) registerPutMany() {
 	s := r.putMany
 	op := r.operation(cmp.Or(s.id, "set-"+r.Plural), http.MethodPost, "Set several "+r.Plural, "Sets all of them or none.", s.request, s.reply)
 	op.MaxBodyBytes = s.maxBytes
+	r.addOption(&op, s.option)
 	schema := op.RequestBody.Content["application/json"].Schema
 	schema.MinItems, schema.MaxItems = new(1), new(record.MaxWrites)
 	schema.PrecomputeMessages()
@@ -308,6 +318,10 @@ func (c creation[T, R]) register(r kindRoutes) {
 	op.DefaultStatus = http.StatusCreated
 	change(r.a, r.api, op, r.writers, func(ctx context.Context, who Actor, in *body[T]) (*createdOutput[R], error) {
 		name, reply, err := c.write(ctx, write{API: r.a, to: r.a.view(ctx), who: who}, in.Body)
+		recorder := effect.RecorderOf(ctx)
+		if err == nil && recorder.Report.Effect != effect.Created { // a token need not pass the editor
+			recorder.Record([]effect.Change{{Object: effect.Object{Kind: r.Plural, Name: name}, Effect: effect.Created}}, resource.RequestOf(ctx).DryRun)
+		}
 		out := &createdOutput[R]{Body: reply}
 		if name != "" { // a dry run may have none
 			out.Location = r.Path() + "/" + url.PathEscape(name)

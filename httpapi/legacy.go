@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/mergepatch"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/trap/community"
@@ -63,6 +64,7 @@ func nodeCollection() collection {
 			})
 			return out.Body, err
 		}),
+		patch: patcher{blank: mergepatch.Object{"platform": futago.PlatformOther}},
 		remove: remover{
 			doc:   "It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay.",
 			write: func(ctx context.Context, w write) error { return w.remove(ctx, w.who, w.name, false) },
@@ -81,6 +83,7 @@ func scopeCollection() collection {
 				out, err := w.edit(ctx, w.who, func(e *repository.Edit) error { return e.PutScope(s) })
 				return out.Body, err
 			}),
+		patch:  scopePatcher(),
 		remove: remover{doc: "Its nodes stay. It must have no scopes below it.", write: func(ctx context.Context, w write) error { return w.remove(ctx, w.who, w.name, true) }},
 	}
 }
@@ -94,12 +97,9 @@ func userCollection() collection {
 			u, err := b.User(ctx, name)
 			return viewOf(u), err
 		}),
-		snapshot: func(ctx context.Context, b Backend, name string) (resource.Object, error) {
-			u, err := b.User(ctx, name)
-			return maskedSnapshot(viewOf(u), u, err)
-		},
-		put:    setWith(setter{id: "change-user", doc: "The user must exist, and what is left out stays. A new password ends the user's sessions."}, changeUser),
-		create: createWith("The name must be new.", createUser),
+		snapshot: userSnapshot,
+		put:      setWith(setter{id: "change-user", doc: "The user must exist, and what is left out stays. A new password ends the user's sessions."}, changeUser),
+		create:   createWith("The name must be new.", createUser),
 		remove: remover{
 			doc: "The last admin cannot be removed. A warning names each API token that the user created.", write: removeUser,
 			option: &huma.Param{Name: "revoke_tokens", Schema: &huma.Schema{Type: huma.TypeBoolean}, Description: "Also remove the API tokens that the user created."},

@@ -65,9 +65,9 @@ func describe(a *API) (d document, err error) {
 	// The framework documents its own error type, which never leaves (fromHuma).
 	delete(doc.Components.Schemas.Map(), "ErrorModel")
 	delete(doc.Components.Schemas.Map(), "ErrorDetail")
+	complete(doc)
 	open(doc)
 	markAlwaysReturned(doc.Components.Schemas)
-	complete(doc)
 	describeKinds(doc)
 	if d.json, err = json.MarshalIndent(doc, "", "  "); err != nil {
 		return d, fmt.Errorf("describe the API: %w", err)
@@ -212,6 +212,9 @@ func (a *API) wrap(op *huma.Operation, need rest.Need, output reflect.Type, f ha
 		next(huma.WithValue(ctx, exchangeKey{}, ctx))
 	}
 	f = withPaging(op, output, withETag(a, op, withRequest(a, op, withAudit(a, op, f))))
+	if reportsEffect(op) {
+		op.Middlewares = append(op.Middlewares, reportEffect)
+	}
 	op.Middlewares = append(huma.Middlewares{allow, a.admit}, op.Middlewares...)
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		ctx, cancel := bounded(ctx, op.Path)

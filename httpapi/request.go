@@ -24,7 +24,17 @@ import (
 
 // configures reports whether an operation changes configuration objects.
 func configures(op *huma.Operation) bool {
-	return op.Method != http.MethodGet && (kinds.At(collectionOf(op.Path)) != nil || strings.HasPrefix(op.Path, repositoryPath))
+	ofKind := kinds.At(collectionOf(op.Path)) != nil
+	return op.Method != http.MethodGet && (ofKind || strings.HasPrefix(op.Path, repositoryPath) || changesPart(op.Path))
+}
+
+// changesPart reports whether a route or path is below a node or scope, or that of the uses of templates.
+func changesPart(path string) bool {
+	below := func(collection string) bool {
+		rest, found := strings.CutPrefix(path, collection+"/")
+		return found && strings.Contains(rest, "/")
+	}
+	return below(nodesPath) || below(scopesPath) || path == "/api/v1/template-uses"
 }
 
 // withRequest gives every change of configuration its options and warnings. The handler
@@ -42,6 +52,8 @@ func withRequest(a *API, op *huma.Operation, f handler) handler {
 		request.MayWrite, request.Limited = c.mayWrite, c.custom != nil && c.custom.Role.Limited()
 		if conditional(r) && singleObject(op.Path) {
 			request.Precondition = a.precondition
+		} else if changesPart(op.Path) { // an outdated replica could find nothing to change
+			request.Precondition = a.o.Backend.VerifyRead
 		}
 		if a.o.Services.Objects == nil {
 			// Another program's Backend does not read the request.
@@ -143,11 +155,11 @@ func singleObject(route string) bool {
 	return snapshots[c] != nil && (c != route || slices.Contains([]string{settingsPath, registrationPath, repositoryPath}, c))
 }
 
-// withETag adds the ETag to a GET or PUT of one object of snapshots. A tag that is newer than
+// withETag adds the ETag to a GET, PUT or PATCH of one object of snapshots. A tag that is newer than
 // what the client knows could lose an update, so it is read before a GET, and after a PUT
 // before the next change begins. A dry run has the current tag only if it would change nothing.
 func withETag(a *API, op *huma.Operation, f handler) handler {
-	if op.Method != http.MethodGet && op.Method != http.MethodPut || !singleObject(op.Path) {
+	if !slices.Contains([]string{http.MethodGet, http.MethodPut, http.MethodPatch}, op.Method) || !singleObject(op.Path) {
 		return f
 	}
 	current, reads := snapshots[collectionOf(op.Path)], op.Method == http.MethodGet

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/subject"
 )
 
@@ -49,7 +50,7 @@ func (a *API) openDraftProvider(ctx context.Context, c resource.Change) (draft s
 	if err != nil {
 		return draft, nil, err
 	}
-	dry := resource.WithRequest(ctx, &resource.Request{DryRun: true, Assumed: resource.RequestOf(ctx).Assumed})
+	dry := resource.WithRequest(effect.WithRecorder(ctx, nil), &resource.Request{DryRun: true, Assumed: resource.RequestOf(ctx).Assumed})
 	_, err = a.view(ctx).objects().ChangeObjects(dry, subject.Actor(a.actor(ctx)), sso.Providers, c)
 	if err != nil {
 		return draft, nil, err

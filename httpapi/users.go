@@ -1,11 +1,13 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/account"
+	"github.com/futago/futago/internal/resource"
 )
 
 const usersPath = "/api/v1/users"
@@ -66,15 +68,32 @@ func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
 		if err := w.checkRoleExists(ctx, c.Role); err != nil {
 			return UserView{}, err
 		}
-		u.Role = c.Role
 	}
-	if c.Password != "" && !hasPassword(ctx, u, c.Password) {
-		u.PasswordHash, err = hashPassword(ctx, c.Password)
+	var hash string // of the password that was sent; computing it must not hold up other changes
+	if c.Password != "" && hasPassword(ctx, u, c.Password) {
+		hash = u.PasswordHash
+	} else if c.Password != "" {
+		hash, err = hashPassword(ctx, c.Password)
 		if err != nil {
 			return UserView{}, err
 		}
 	}
-	return viewOf(u), w.to.PutUser(ctx, w.who, u, false)
+	current := func(ctx context.Context) (resource.Object, error) { return userSnapshot(ctx, w.o.Backend, w.name) }
+	err = w.amend(ctx, current, func(ctx context.Context) (err error) {
+		u, err = w.to.User(ctx, w.name)
+		if err != nil {
+			return err
+		}
+		u.Role = cmp.Or(c.Role, u.Role)
+		u.PasswordHash = cmp.Or(hash, u.PasswordHash)
+		return w.to.PutUser(ctx, w.who, u, false)
+	})
+	return viewOf(u), err
+}
+
+func userSnapshot(ctx context.Context, b Backend, name string) (resource.Object, error) {
+	u, err := b.User(ctx, name)
+	return maskedSnapshot(viewOf(u), u, err)
 }
 
 // hasPassword keeps a repeated change from ending the user's sessions.

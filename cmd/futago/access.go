@@ -46,7 +46,7 @@ func (c *certificateLoadCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *access.Certificate) error {
 		return cl.Do(e.ctx, http.MethodPut, objectPath(k.Info, c.Name), newKey(), access.Certificate{Name: c.Name, Chain: string(chain), Key: resource.Secret(key)}, out)
 	}, func(t *tabwriter.Writer, v access.Certificate) {
-		row(t, objectTitle(k.Info, c.Name)+" set: "+printable(strings.Join(k.Row(&v), ", ")))
+		row(t, objectTitle(k.Info, c.Name)+" set: "+printable(strings.Join(k.Row(&v), ", "))+e.did())
 	})
 }
 
@@ -82,12 +82,12 @@ type userSetCmd struct {
 // Run changes the user's role.
 func (c *userSetCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *httpapi.UserView) error {
-		return cl.Do(e.ctx, http.MethodPut, "/api/v1/users/"+url.PathEscape(c.Name)+dryRunQuery(c.DryRun), newKey(), userRequest{Role: c.Role}, out)
+		return cl.Do(e.ctx, http.MethodPut, "/api/v1/users/"+url.PathEscape(c.Name)+c.request(e), newKey(), userRequest{Role: c.Role}, out)
 	}, func(t *tabwriter.Writer, _ httpapi.UserView) {
 		has := " has"
 		if c.DryRun {
 			has = " would have"
 		}
-		row(t, "User "+c.Name+has+" the role "+c.Role+".")
+		row(t, "User "+c.Name+has+" the role "+c.Role+"."+e.did())
 	})
 }

@@ -67,7 +67,7 @@ func (c *userAddCmd) Run(e *env) error {
 	}
 	return call(e, func(cl *client.Client, out *struct{}) error {
 		return cl.Do(e.ctx, http.MethodPost, "/api/v1/users"+dryRunQuery(c.DryRun), newKey(), userRequest{c.Name, c.Role, pw}, out)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "User "+c.Name+" "+c.outcome("added")+".") })
+	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "User "+c.Name+" "+c.outcome("added")+"."+e.did()) })
 }
 
 type userPasswordCmd struct {
@@ -83,7 +83,7 @@ func (c *userPasswordCmd) Run(e *env) error {
 	}
 	return call(e, func(cl *client.Client, out *struct{}) error {
 		return cl.Do(e.ctx, http.MethodPut, "/api/v1/users/"+url.PathEscape(c.Name)+dryRunQuery(c.DryRun), newKey(), userRequest{Password: pw}, out)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Password of "+c.Name+" "+c.outcome("set")+".") })
+	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Password of "+c.Name+" "+c.outcome("set")+"."+e.did()) })
 }
 
 // readPassword asks twice at a terminal, and takes one line of anything else.

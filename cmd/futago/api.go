@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/yamljson"
 )
@@ -67,10 +68,11 @@ func call[T any](e *env, request func(c *client.Client, out *T) error, show func
 	}
 	defer c.Close()
 	var v T
+	e.written.Report = effect.Report{}
 	if err := request(c, &v); err != nil {
 		return err
 	}
-	return e.print(v, func(t *tabwriter.Writer) { show(t, v) })
+	return e.printWritten(v, e.written.Report, func(t *tabwriter.Writer) { show(t, v) })
 }
 
 // print writes v as JSON or by show, as --output says.

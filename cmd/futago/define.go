@@ -15,6 +15,7 @@ import (
 func define[T any](e *env, cl *client.Client, f dryRunFlag, path, first string, list []T) ([]string, error) {
 	var done httpapi.PutUnit
 	if len(list) > 1 || f.DryRun {
+		e.written.WantsChanges = true
 		err := cl.Do(e.ctx, http.MethodPost, path+dryRunQuery(f.DryRun), newKey(), list, &done)
 		return done.Doubts, err
 	}

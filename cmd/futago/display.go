@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/display"
 )
 
@@ -42,14 +43,11 @@ func (c *displayCreateCmd) Run(e *env) error {
 	}
 	return call(e, func(cl *client.Client, out *display.Link) error {
 		path := objectPath(display.Displays.Info, c.Name)
-		err := cl.Get(e.ctx, path, nil, new(display.Display))
-		if err == nil {
+		err := cl.Do(client.WithAbsence(e.ctx, private.Key{}), http.MethodPut, path, newKey(), d, nil)
+		if e.written.Status == http.StatusPreconditionFailed {
 			return futago.Errorf(futago.CodeConflict, "display %q exists already", c.Name).WithAction("see futago display link %s", c.Name)
 		}
-		if futago.CodeOf(err) != futago.CodeNotFound {
-			return err
-		}
-		if err := cl.Do(e.ctx, http.MethodPut, path, newKey(), d, nil); err != nil {
+		if err != nil {
 			return err
 		}
 		return cl.Get(e.ctx, path+"/link", url.Values{"consistency": {"strong"}}, out)

@@ -24,6 +24,8 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/resource/mergepatch"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/yamljson"
@@ -136,7 +138,7 @@ func (d draft) edit(ctx context.Context, e *env, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	info, outcome := d.kind.Describe(), " is unchanged."
+	info, outcome, report := d.kind.Describe(), " is unchanged.", effect.Report{Effect: effect.Unchanged}
 	if before, _ := d.parse(d.stored); !bytes.Equal(before, after) { // what does not parse differs
 		if isMonitorKind(info) {
 			noteReach(e, cl, decodeMonitorChange(d.name, d.stored, after)) //nolint:contextcheck // ctx holds the revision of the edited object
@@ -144,9 +146,9 @@ func (d draft) edit(ctx context.Context, e *env, cl *client.Client) error {
 		if err := cl.Do(ctx, http.MethodPut, objectPath(info, d.name), newKey(), after, nil); err != nil {
 			return withLine(err, text)
 		}
-		outcome = " set."
+		outcome, report = " set."+e.did(), e.written.Report
 	}
-	return e.print(struct{}{}, func(t *tabwriter.Writer) { row(t, objectTitle(info, d.name)+outcome) })
+	return e.printWritten(struct{}{}, report, func(t *tabwriter.Writer) { row(t, objectTitle(info, d.name)+outcome) })
 }
 
 // parse returns the JSON of a text's only document, with its secrets.
@@ -186,14 +188,15 @@ type monitorSwitchCmd struct {
 
 // Run enables or disables the monitor, as the subcommand is named.
 func (c *monitorSwitchCmd) Run(e *env, k *kong.Context) error {
-	ctx, path, verb := client.WithRevision(e.ctx, private.Key{}), objectPath(monitoring.Monitors.Info, c.Name), k.Selected().Name
+	path, verb := objectPath(monitoring.Monitors.Info, c.Name), k.Selected().Name
+	disabled := verb == "disable"
 	return call(e, func(cl *client.Client, m *monitoring.Monitor) error {
-		if err := cl.Get(ctx, path, nil, m); err != nil {
-			return err
+		before, err := readForNote[monitoring.Monitor](e, cl, path)
+		if err == nil {
+			after := before
+			after.Disabled = disabled
+			noteReach(e, cl, monitorChange{c.Name, before, after})
 		}
-		before := *m
-		m.Disabled = verb == "disable"
-		noteReach(e, cl, monitorChange{c.Name, before, *m}) //nolint:contextcheck // ctx holds the revision of the edited object
-		return cl.Do(ctx, http.MethodPut, path, newKey(), m, nil)
-	}, func(t *tabwriter.Writer, _ monitoring.Monitor) { row(t, "Monitor "+c.Name+" "+verb+"d.") })
+		return patch{path: path, fields: mergepatch.Object{"disabled": disabled}}.send(e, cl, m)
+	}, func(t *tabwriter.Writer, _ monitoring.Monitor) { row(t, "Monitor "+c.Name+" "+verb+"d."+e.did()) })
 }

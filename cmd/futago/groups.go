@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -354,7 +355,7 @@ func (c *groupsSetCmd) Run(e *env) error {
 		return err
 	}, func(t *tabwriter.Writer, _ struct{}) {
 		for _, g := range all {
-			row(t, fmt.Sprintf("Group %s %s.", g.Name, c.outcome("is set")))
+			row(t, fmt.Sprintf("Group %s %s.%s", g.Name, c.outcome("is set"), effectWord(e.effectOn(kinds.Groups.Info, g.Name, len(all)))))
 		}
 	})
 }

@@ -32,9 +32,9 @@ func (c *calendarImportCmd) Run(e *env) error {
 	}
 	v.Name, v.TimeZone = c.Name, cmp.Or(c.TimeZone, v.TimeZone, "UTC")
 	return call(e, func(cl *client.Client, out *futago.Calendar) error {
-		return cl.Do(e.ctx, http.MethodPut, calendarPath(v.Name)+dryRunQuery(c.DryRun), newKey(), v, out)
+		return cl.Do(e.ctx, http.MethodPut, calendarPath(v.Name)+c.request(e), newKey(), v, out)
 	}, func(t *tabwriter.Writer, v futago.Calendar) {
-		row(t, fmt.Sprintf("Calendar %s %s: %s in %s, until %s.", v.Name, c.outcome("set"), countHolidays(v.Rules), v.TimeZone, v.Until))
+		row(t, fmt.Sprintf("Calendar %s %s: %s in %s, until %s.%s", v.Name, c.outcome("set"), countHolidays(v.Rules), v.TimeZone, v.Until, e.did()))
 	})
 }
 

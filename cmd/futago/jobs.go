@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -101,17 +102,18 @@ func (c *jobsSetCmd) Run(e *env) error {
 	if len(units) == 0 {
 		return futago.Errorf(futago.CodeInvalid, "no job unit is defined in %s", strings.Join(c.Files, ", "))
 	}
-	cl, err := e.client()
+	var warnings []string
+	err := call(e, func(cl *client.Client, _ *struct{}) (err error) {
+		warnings, err = define(e, cl, c.dryRunFlag, client.JobsPath, string(units[0].ID), units)
+		return err
+	}, func(t *tabwriter.Writer, _ struct{}) {
+		for _, u := range units {
+			did := e.effectOn(kinds.JobUnits.Info, string(u.ID), len(units))
+			row(t, fmt.Sprintf("Unit %s %s.%s", u.ID, c.outcome("set"), effectWord(did)))
+		}
+	})
 	if err != nil {
 		return err
-	}
-	defer cl.Close()
-	warnings, err := define(e, cl, c.dryRunFlag, client.JobsPath, string(units[0].ID), units)
-	if err != nil {
-		return err
-	}
-	for _, u := range units {
-		fmt.Fprintf(e.out, "Unit %s %s.\n", u.ID, c.outcome("set"))
 	}
 	for _, w := range warnings {
 		fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
@@ -288,7 +290,7 @@ func (c *jobsQueueCmd) Run(e *env) error {
 		return removeFlags{c.DryRun, c.Force}.remove(e, path, "Queue "+c.Name, "removed")
 	default:
 		return call(e, func(cl *client.Client, out *struct{}) error {
-			return cl.Do(e.ctx, http.MethodPut, path+dryRunQuery(c.DryRun), newKey(), httpapi.QueuePlaces{Places: *c.Places}, out)
+			return cl.Do(e.ctx, http.MethodPut, path+c.request(e), newKey(), httpapi.QueuePlaces{Places: *c.Places}, out)
 		}, func(t *tabwriter.Writer, _ struct{}) {
 			has := "has"
 			if c.DryRun {
@@ -298,7 +300,7 @@ func (c *jobsQueueCmd) Run(e *env) error {
 			if *c.Places == 1 {
 				slots = "slot"
 			}
-			row(t, fmt.Sprintf("Queue %s %s %d %s.", c.Name, has, *c.Places, slots))
+			row(t, fmt.Sprintf("Queue %s %s %d %s.%s", c.Name, has, *c.Places, slots, e.did()))
 		})
 	}
 }

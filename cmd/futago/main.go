@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
 )
 
@@ -32,7 +33,8 @@ type env struct {
 	out, err    io.Writer
 	global      *globals
 	clients     []*client.Client
-	login       *savedLogin // nil unless the command uses it
+	login       *savedLogin     // nil unless the command uses it
+	written     effect.Receiver // what the last write did
 	printedYAML bool
 	fit         bool          // cut the lines of a table to the width of a terminal
 	timeout     time.Duration // of one request; 0 is the client's default
@@ -46,6 +48,7 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 		c.settle()
 		e := &env{ctx: ctx, out: out, err: errw, global: &c.globals}
 		e.ctx = warning.WithReceiver(ctx, func(w string) { fmt.Fprintf(e.err, "Warning: %s\n", printable(w)) })
+		e.ctx = effect.WithReceiver(e.ctx, &e.written)
 		e.useLogin(k.Command())
 		defer showElapsed(e, program.Path(k.Selected()))()
 		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"net/http"
 	"net/netip"
 	"net/url"
 	"os"
@@ -18,6 +17,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/resource/mergepatch"
 )
 
 const (
@@ -156,19 +156,15 @@ func (c *nodeSetCmd) Run(e *env) error {
 	if c.namesFile() {
 		return (&repositoryImportCmd{File: c.ID, DryRun: c.DryRun}).Run(e)
 	}
-	path := nodesPath + "/" + url.PathEscape(c.ID)
-	return change(e, func(cl *client.Client, out *httpapi.Imported) error {
-		var n httpapi.NodeView
-		if err := cl.Get(e.ctx, path, nil, &n); futago.CodeOf(err) == futago.CodeNotFound {
-			n.Node = futago.Node{ID: futago.FacilityID(c.ID), Platform: futago.PlatformOther}
-		} else if err != nil {
-			return err
-		}
-		if err := c.apply(&n); err != nil {
-			return err
-		}
-		return cl.Do(e.ctx, http.MethodPut, path+dryRunQuery(c.DryRun), newKey(), n, out)
-	})
+	fields, err := c.fields()
+	if err != nil {
+		return err
+	}
+	p := patch{
+		path: nodesPath + "/" + url.PathEscape(c.ID), fields: fields, dryRun: c.DryRun,
+		blank: mergepatch.Object{"id": c.ID, "platform": futago.PlatformOther},
+	}
+	return change(e, func(cl *client.Client, out *httpapi.Imported) error { return p.send(e, cl, out) })
 }
 
 // namesFile reports whether the argument is a file of nodes. An ID may have dots too, so the file
@@ -180,46 +176,40 @@ func (c *nodeSetCmd) namesFile() bool {
 	return noFields && (c.ID == "-" || isData && err == nil)
 }
 
-func (c *nodeSetCmd) apply(n *httpapi.NodeView) error {
-	set(&n.Name, c.Name)
-	set(&n.Description, c.Description)
-	set(&n.Notes, c.Notes)
-	set(&n.Via, c.Via)
-	set(&n.Unmanaged, c.Unmanaged)
-	set(&n.AwakePort, c.AwakePort)
-	set(&n.JobPriority, c.JobPriority)
-	set(&n.JobSlots, c.JobSlots)
-	n.Platform = cmp.Or(futago.Platform(c.Platform), n.Platform)
-	if c.Credential != nil {
-		n.Credentials = given(c.Credential)
-	}
-	if c.Host != nil {
-		n.HostNames = given(c.Host)
-	}
-	if c.Address != nil {
-		n.Addresses = nil
-		for _, s := range given(c.Address) {
-			a, err := netip.ParseAddr(s)
-			if err != nil {
-				return futago.Errorf(futago.CodeInvalid, "%q is not a valid address", s).WithAction("write it like 192.0.2.11 or 2001:db8::11")
-			}
-			n.Addresses = append(n.Addresses, a)
+// fields returns the flags that were given, as a patch.
+func (c *nodeSetCmd) fields() (mergepatch.Object, error) {
+	for _, s := range given(c.Address) {
+		_, err := netip.ParseAddr(s)
+		if err != nil {
+			return nil, futago.Errorf(futago.CodeInvalid, "%q is not a valid address", s).WithAction("write it like 192.0.2.11 or 2001:db8::11")
 		}
 	}
-	if c.Scope != nil {
-		scopes := facilities(c.Scope)
-		n.Scopes = &scopes
+	fields := mergepatch.Object{}
+	put(fields, "name", c.Name)
+	put(fields, "description", c.Description)
+	put(fields, "notes", c.Notes)
+	put(fields, "via", c.Via)
+	put(fields, "unmanaged", c.Unmanaged)
+	put(fields, "awake_port", c.AwakePort)
+	put(fields, "job_priority", c.JobPriority)
+	put(fields, "job_slots", c.JobSlots)
+	putList(fields, "credentials", c.Credential)
+	putList(fields, "host_names", c.Host)
+	putList(fields, "addresses", c.Address)
+	putList(fields, "scopes", c.Scope)
+	removeEmpty(fields, "via")
+	if c.Platform != "" {
+		fields["platform"] = c.Platform
 	}
-	for name, v := range c.Var {
-		if n.Variables == nil {
-			n.Variables = map[string]string{}
-		}
-		n.Variables[name] = v
-		if v == "" {
-			delete(n.Variables, name)
-		}
+	variables := mergepatch.Object{}
+	for name, value := range c.Var {
+		variables[name] = value
+		removeEmpty(variables, name)
 	}
-	return nil
+	if len(variables) > 0 {
+		fields["variables"] = variables
+	}
+	return fields, nil
 }
 
 // set replaces a field by what was given, if it was.

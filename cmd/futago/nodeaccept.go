@@ -1,15 +1,18 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
-	"net/http"
 	"net/url"
+	"reflect"
+	"strings"
 	"text/tabwriter"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource/mergepatch"
 )
 
 type nodeAcceptCmd struct {
@@ -19,21 +22,28 @@ type nodeAcceptCmd struct {
 // Run stores the device that the node's checks have found as its inventory.
 func (c *nodeAcceptCmd) Run(e *env) error {
 	path := nodesPath + "/" + url.PathEscape(c.ID)
-	var n httpapi.NodeView
-	return call(e, func(cl *client.Client, out *httpapi.Imported) error {
-		err := cl.Get(e.ctx, path, nil, &n)
-		if err != nil {
-			return err
+	var found *futago.Inventory
+	return call(e, func(cl *client.Client, out *httpapi.Imported) (err error) {
+		found, err = c.device(e, cl)
+		if err != nil { // a missing node is the better explanation
+			return cmp.Or(cl.Get(e.ctx, path, nil, nil), err)
 		}
-		n.Inventory, err = c.device(e, cl)
-		if err != nil {
-			return err
-		}
-		return cl.Do(e.ctx, http.MethodPut, path, newKey(), n, out)
+		return patch{path: path, fields: mergepatch.Object{"inventory": wholeInventory(found)}}.send(e, cl, out)
 	}, func(t *tabwriter.Writer, _ httpapi.Imported) {
-		row(t, fmt.Sprintf("Accepted the device as node %s.", c.ID))
-		inventoryRows(t, n.Inventory)
+		row(t, fmt.Sprintf("Accepted the device as node %s.%s", c.ID, e.did()))
+		inventoryRows(t, found)
 	})
+}
+
+// wholeInventory returns a patch that leaves nothing of the previous inventory.
+func wholeInventory(i *futago.Inventory) mergepatch.Object {
+	fields := mergepatch.Object{}
+	for field, value := range reflect.ValueOf(*i).Fields() {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		fields[name] = value.Interface()
+		removeEmpty(fields, name)
+	}
+	return fields
 }
 
 func (c *nodeAcceptCmd) device(e *env, cl *client.Client) (*futago.Inventory, error) {

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/access/sso"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/reference"
 	"github.com/futago/futago/internal/text/lazy"
@@ -155,15 +156,18 @@ func (c *kindSetCmd[T]) Run(e *env) error {
 	if len(list) == 1 && !c.DryRun {
 		err = cl.Do(e.ctx, http.MethodPut, objectPath(k, set[0].Name), newKey(), list[0], &set[0].Value)
 	} else {
+		e.written.WantsChanges = true
 		err = cl.Do(e.ctx, http.MethodPost, k.Path()+dryRunQuery(c.DryRun), newKey(), list, &set)
 	}
 	err = withPlace(err, c.File, texts)
 	for i := 0; err == nil && i < len(set); i++ {
-		outcome := " set."
+		report := effect.Report{Effect: e.effectOn(k, set[i].Name, len(set)), DryRun: c.DryRun}
+		outcome := " set." + effectWord(report.Effect)
 		if c.DryRun {
 			outcome = " would be " + set[i].Effect + "."
+			report.Changes = e.written.ChangesOf(effect.Object{Kind: k.Plural, Name: set[i].Name})
 		}
-		err = e.print(set[i].Value, func(t *tabwriter.Writer) { row(t, objectTitle(k, set[i].Name)+outcome) })
+		err = e.printWritten(set[i].Value, report, func(t *tabwriter.Writer) { row(t, objectTitle(k, set[i].Name)+outcome) })
 	}
 	return err
 }

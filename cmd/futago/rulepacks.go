@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"text/tabwriter"
@@ -51,25 +52,37 @@ func (c *ruleAddCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	total, path := len(list), eventrule.Rules.Path()
+	total := len(list)
 	return call(e, func(cl *client.Client, added *[]resource.Object) error {
-		var stored []eventrule.Rule
-		if err := cl.Get(e.ctx, path, nil, &stored); err != nil {
-			return err
+		q := url.Values{"keep_existing": {"true"}, "dry_run": {strconv.FormatBool(c.DryRun)}}
+		err := cl.Do(e.ctx, http.MethodPost, eventrule.Rules.Path()+"?"+q.Encode(), newKey(), list, added)
+		// A manager before 0.6.0 refuses the parameter. A rule that is invalid is refused again.
+		if e.written.Status == http.StatusUnprocessableEntity {
+			return c.addUnlisted(e, cl, list, added)
 		}
-		list = slices.DeleteFunc(list, func(r eventrule.Rule) bool {
-			return slices.ContainsFunc(stored, func(s eventrule.Rule) bool { return s.Name == r.Name })
-		})
-		*added = []resource.Object{}
-		if len(list) == 0 {
-			return nil
-		}
-		return cl.Do(e.ctx, http.MethodPost, path+dryRunQuery(c.DryRun), newKey(), list, added)
+		return err
 	}, func(t *tabwriter.Writer, added []resource.Object) {
 		effect := "added"
 		if c.DryRun {
 			effect = "that would be added"
 		}
-		row(t, fmt.Sprintf("Rules %s: %d. Existing and unchanged: %d.", effect, len(added), total-len(added)))
+		row(t, fmt.Sprintf("Rules %s: %d. Existing and unchanged: %d.%s", effect, len(added), total-len(added), e.did()))
 	})
+}
+
+// addUnlisted stores the rules that the manager does not list.
+func (c *ruleAddCmd) addUnlisted(e *env, cl *client.Client, list []eventrule.Rule, added *[]resource.Object) error {
+	var stored []eventrule.Rule
+	path := eventrule.Rules.Path()
+	if err := cl.Get(e.ctx, path, nil, &stored); err != nil {
+		return err
+	}
+	list = slices.DeleteFunc(list, func(r eventrule.Rule) bool {
+		return slices.ContainsFunc(stored, func(s eventrule.Rule) bool { return s.Name == r.Name })
+	})
+	*added = []resource.Object{}
+	if len(list) == 0 {
+		return nil
+	}
+	return cl.Do(e.ctx, http.MethodPost, path+dryRunQuery(c.DryRun), newKey(), list, added)
 }

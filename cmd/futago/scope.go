@@ -1,15 +1,14 @@
 package main
 
 import (
-	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/resource/mergepatch"
 )
 
 type scopesCmd struct{}
@@ -75,26 +74,17 @@ func (*scopeSetCmd) Help() string {
 
 // Run changes what was given, and adds a scope that is not there.
 func (c *scopeSetCmd) Run(e *env) error {
-	path := scopesPath + "/" + url.PathEscape(c.ID)
-	return change(e, func(cl *client.Client, out *httpapi.Imported) error {
-		s := futago.Scope{ID: futago.FacilityID(c.ID)}
-		if err := cl.Get(e.ctx, path, nil, &s); err != nil && futago.CodeOf(err) != futago.CodeNotFound {
-			return err
-		}
-		set(&s.Name, c.Name)
-		set(&s.Description, c.Description)
-		set(&s.Via, c.Via)
-		if c.Credential != nil {
-			s.Credentials = given(c.Credential)
-		}
-		if c.Parent != nil {
-			s.Parent = futago.FacilityID(*c.Parent)
-		}
-		s.Nodes = slices.DeleteFunc(append(s.Nodes, facilities(c.Add)...), func(id futago.FacilityID) bool {
-			return slices.Contains(c.Drop, string(id))
-		})
-		return cl.Do(e.ctx, http.MethodPut, path+dryRunQuery(c.DryRun), newKey(), s, out)
-	})
+	fields := mergepatch.Object{}
+	put(fields, "name", c.Name)
+	put(fields, "description", c.Description)
+	put(fields, "parent", c.Parent)
+	put(fields, "via", c.Via)
+	putList(fields, "credentials", c.Credential)
+	putList(fields, mergepatch.AddNodes, c.Add)
+	putList(fields, mergepatch.DropNodes, c.Drop)
+	removeEmpty(fields, "parent", "via")
+	p := patch{path: scopesPath + "/" + url.PathEscape(c.ID), fields: fields, dryRun: c.DryRun, blank: mergepatch.Object{"id": c.ID}}
+	return change(e, func(cl *client.Client, out *httpapi.Imported) error { return p.send(e, cl, out) })
 }
 
 type scopeRemoveCmd struct {

@@ -79,8 +79,8 @@ func (c *settingsApplyCmd) Run(e *env) error {
 		return futago.Errorf(futago.CodeInvalid, "%s is not a valid JSON document", c.File).Wrap(err)
 	}
 	return call(e, func(cl *client.Client, out *futago.IntakeSettings) error {
-		return cl.Do(e.ctx, http.MethodPut, settingsPath+dryRunQuery(c.DryRun), newKey(), doc, out)
+		return cl.Do(e.ctx, http.MethodPut, settingsPath+c.request(e), newKey(), doc, out)
 	}, func(t *tabwriter.Writer, s futago.IntakeSettings) {
-		row(t, "Settings "+c.outcome("replaced")+"; revision", s.Revision)
+		row(t, "Settings "+c.outcome("replaced")+"; revision", fmt.Sprint(s.Revision, e.did()))
 	})
 }

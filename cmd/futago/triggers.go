@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"fmt"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -12,6 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/resource/mergepatch"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -151,15 +152,9 @@ func (c *triggerSetCmd) Run(e *env) error {
 		return err
 	}, func(t *tabwriter.Writer, _ struct{}) {
 		for _, x := range all {
-			row(t, fmt.Sprintf("Trigger %s %s.", x.Name, c.outcome("is set")))
+			row(t, fmt.Sprintf("Trigger %s %s.%s", x.Name, c.outcome("is set"), effectWord(e.effectOn(kinds.Triggers.Info, x.Name, len(all)))))
 		}
 	})
-}
-
-func putTrigger(e *env, x futago.Trigger, done string) error {
-	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodPut, triggerPath(x.Name), newKey(), x, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, fmt.Sprintf("Trigger %s is %s.", x.Name, done)) })
 }
 
 type triggerRemoveCmd struct {
@@ -187,19 +182,13 @@ type triggerDisableCmd struct{ triggerArg }
 // Run disables the trigger.
 func (c *triggerDisableCmd) Run(e *env) error { return c.turn(e, true, "disabled") }
 
-// turn changes the trigger unless somebody else does at the same time.
+// turn enables or disables the trigger.
 func (c *triggerArg) turn(e *env, disabled bool, done string) error {
-	cl, err := e.client()
-	if err != nil {
-		return err
-	}
-	defer cl.Close()
-	t, err := cl.Trigger(e.ctx, c.Name)
-	if err != nil {
-		return err
-	}
-	t.Disabled = disabled
-	return putTrigger(e, t, done)
+	return call(e, func(cl *client.Client, _ *struct{}) error {
+		return patch{path: triggerPath(c.Name), fields: mergepatch.Object{"disabled": disabled}}.send(e, cl, nil)
+	}, func(t *tabwriter.Writer, _ struct{}) {
+		row(t, fmt.Sprintf("Trigger %s is %s.%s", c.Name, done, e.did()))
+	})
 }
 
 type triggerPlanCmd struct {

@@ -51,5 +51,5 @@ func (c *tzdataLoadCmd) Run(e *env) error {
 	}
 	return call(e, func(cl *client.Client, _ *struct{}) error {
 		return cl.Do(e.ctx, http.MethodPut, objectPath(tzdata.Releases.Info, r.Name), newKey(), r, nil)
-	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Time zone rules "+r.Version+" are in use.") })
+	}, func(t *tabwriter.Writer, _ struct{}) { row(t, "Time zone rules "+r.Version+" are in use."+e.did()) })
 }

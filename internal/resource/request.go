@@ -7,6 +7,8 @@ import "context"
 // take further arguments.
 type Request struct {
 	DryRun, Force bool
+	// Merged says that the client sent a patch.
+	Merged bool
 	// Limited says that the client has a limited role.
 	Limited bool
 	// Assumed are targets that count as existing.
@@ -15,6 +17,8 @@ type Request struct {
 	MayWrite func(Info) error
 	// Precondition is evaluated before each attempt, while no other change is in progress.
 	Precondition func(context.Context) error
+	// Planning is called before each attempt whose precondition holds.
+	Planning func(context.Context)
 	// Writing is called for each object before it is written.
 	Writing func(ctx context.Context, k Kind, name string)
 	// Committed is called after the change, while no other change is in progress.

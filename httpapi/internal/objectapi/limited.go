@@ -171,3 +171,8 @@ func (v limited) SetGroups(context.Context, subject.Actor, []futago.Group) ([]st
 func (v limited) Horizons(ctx context.Context) (retention.Horizons, error) {
 	return v.next.Horizons(ctx)
 }
+
+// InTurn reads and changes nothing itself.
+func (v limited) InTurn(ctx context.Context, f func(context.Context) error) error {
+	return v.next.InTurn(ctx, f)
+}

@@ -61,6 +61,9 @@ type Objects interface {
 	ListObjects(ctx context.Context, k resource.Kind, r record.Range) ([]resource.Object, error)
 	GetObject(ctx context.Context, k resource.Kind, name string) (resource.Object, error)
 	ChangeObjects(ctx context.Context, a Actor, k resource.Kind, c resource.Change) ([]resource.Object, error)
+	// InTurn runs f while no other change of this manager is in progress, so that it can read
+	// objects and write them back.
+	InTurn(ctx context.Context, f func(context.Context) error) error
 	// References returns the references to an object, or without a kind those that lead nowhere.
 	References(ctx context.Context, k resource.Kind, name string) ([]resource.Link, error)
 	// Horizons says from when the retention policy has left each history complete.

@@ -129,18 +129,21 @@ func stampOf(ctx context.Context, r *task.Replica) (stamp, error) {
 }
 
 func (e Editor) edit(ctx context.Context, prepare func(ctx context.Context, repeated bool) (plan, error)) error {
-	err := e.attempts(ctx, prepare)
-	if futago.CodeOf(err) == futago.CodeInternal && errors.Is(err, context.DeadlineExceeded) {
-		return futago.Errorf(futago.CodeUnavailable, "the change timed out after %s", editTimeout).WithAction("try again, with fewer objects at a time")
-	}
-	return err
+	return e.InTurn(ctx, func(ctx context.Context) error { return e.attempts(ctx, prepare) })
 }
 
-func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, repeated bool) (plan, error)) error {
+// turnKey marks a context whose request holds the turn.
+type turnKey struct{}
+
+// InTurn runs f while no other change of this manager is in progress. The changes that f makes
+// with its context do not wait again.
+func (e Editor) InTurn(ctx context.Context, f func(context.Context) error) error {
+	if ctx.Value(turnKey{}) != nil {
+		return f(ctx)
+	}
 	ctx, cancel := context.WithTimeout(ctx, editTimeout)
 	defer cancel()
-	request := resource.RequestOf(ctx)
-	if e.AwaitLeader != nil && !request.DryRun {
+	if e.AwaitLeader != nil && !resource.RequestOf(ctx).DryRun {
 		if err := e.AwaitLeader(ctx); err != nil {
 			return err
 		}
@@ -151,17 +154,30 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 	case <-ctx.Done():
 		return futago.Errorf(futago.CodeUnavailable, "too many configuration changes are waiting").WithAction("try again")
 	}
-	repeated, err := e.Replica.Store.Remembered(ctx, private.Key{}, e.ID)
-	if err != nil {
-		return err
+	err := f(context.WithValue(ctx, turnKey{}, true))
+	if futago.CodeOf(err) == futago.CodeInternal && errors.Is(err, context.DeadlineExceeded) {
+		return futago.Errorf(futago.CodeUnavailable, "the change timed out after %s", editTimeout).WithAction("try again, with fewer objects at a time")
 	}
+	return err
+}
+
+func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, repeated bool) (plan, error)) error {
+	request := resource.RequestOf(ctx)
 	for try := byte(0); ; try++ {
 		before, err := stampOf(ctx, e.Replica)
+		if err != nil {
+			return err
+		}
+		// An earlier request with this ID that is applied after this makes the plan outdated.
+		repeated, err := e.recall(ctx)
 		if err == nil && request.Precondition != nil && !repeated {
 			err = request.Precondition(ctx)
 		}
 		if err != nil {
 			return err
+		}
+		if request.Planning != nil && !repeated {
+			request.Planning(ctx)
 		}
 		p, err := prepare(ctx, repeated)
 		if err != nil || repeated {
@@ -171,10 +187,14 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 		if request.DryRun {
 			request.Planned = p.revision()
 		}
+		changes, err := e.changesOf(ctx, p)
+		if err != nil {
+			return err
+		}
 		if err := e.complete(ctx, &p.batch, p.repository); err != nil {
 			return err
 		}
-		if err = e.Budget.spend(ctx, e.Replica, p, func() error { return e.commit(ctx, p, try) }); err == nil {
+		if err = e.commitAndRecord(ctx, p, changes, try); err == nil {
 			request.Notes = append(request.Notes, p.notes...)
 		}
 		if err == nil && request.Committed != nil {

@@ -20,10 +20,11 @@ var sealedText = lazy.MustCompile(futago.SealedPrefix + `[A-Za-z0-9+/]+`)
 
 // withoutUnchanged leaves out the objects whose entry would only advance their revision or seal
 // their secrets again. That would change an ETag, and make a group's host retry a failed start.
-// Other kinds have no revision, and keep their sealed text. Settings are set by compare-and-swap.
+// Other kinds have no revision, and keep their sealed text. A PUT of settings is a compare-and-swap.
 func (e Editor) withoutUnchanged(ctx context.Context, k resource.Kind, writes []record.Doc) (changed []record.Doc, _ error) {
 	info := k.Describe()
-	if !info.OwnRoutes || info.Only != "" {
+	swapsSettings := info.Only != "" && !resource.RequestOf(ctx).Merged
+	if !info.OwnRoutes || swapsSettings {
 		return writes, nil
 	}
 	for _, w := range writes {

@@ -49,6 +49,14 @@ func (s Objects) ChangeObjects(ctx context.Context, a subject.Actor, k resource.
 	return out.Objects, err
 }
 
+func (s Objects) InTurn(ctx context.Context, f func(context.Context) error) error {
+	e, err := s.Editor(subject.Actor{})
+	if err != nil {
+		return err
+	}
+	return e.InTurn(ctx, f)
+}
+
 func (s Objects) Horizons(ctx context.Context) (retention.Horizons, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {

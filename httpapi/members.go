@@ -1,0 +1,59 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/resource/mergepatch"
+	"github.com/futago/futago/repository"
+)
+
+func scopePatcher() patcher {
+	list := func(doc string) *huma.Schema {
+		return &huma.Schema{Type: huma.TypeArray, Items: anyKey(), Description: doc}
+	}
+	return patcher{
+		members: map[string]*huma.Schema{
+			mergepatch.AddNodes:  list("Nodes to add, unless they are members."),
+			mergepatch.DropNodes: list("Nodes to drop, if they are members. It applies after " + mergepatch.AddNodes + "."),
+		},
+		finish: mergepatch.ChangeMembers,
+	}
+}
+
+func (a *API) memberOperations(api huma.API) {
+	type input struct {
+		FacilityPath
+		Node string `path:"node" maxLength:"64"`
+	}
+	register := func(op huma.Operation, member bool) {
+		op.Path, op.Tags = scopesPath+"/{id}/nodes/{node}", []string{"repository"}
+		change(a, api, op, rest.Writes("nodes"), func(ctx context.Context, who Actor, in *input) (*body[Imported], error) {
+			return a.edit(ctx, who, func(e *repository.Edit) error {
+				s, err := findScope(ctx, a.o.Backend, in.ID) // in the editor's turn, and for each attempt
+				if err != nil {
+					return err
+				}
+				node := futago.FacilityID(in.Node)
+				s.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(id futago.FacilityID) bool { return id == node })
+				if member {
+					s.Nodes = append(s.Nodes, node)
+				}
+				return e.PutScope(s)
+			})
+		})
+	}
+	register(huma.Operation{
+		OperationID: "add-scope-member", Method: http.MethodPut, Summary: "Add a node to a scope",
+		Description: "Succeeds if the node is a member already.",
+	}, true)
+	register(huma.Operation{
+		OperationID: "drop-scope-member", Method: http.MethodDelete, Summary: "Drop a node from a scope",
+		Description: "The node stays. Succeeds if it is not a member.",
+	}, false)
+}

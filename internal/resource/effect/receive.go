@@ -1,0 +1,85 @@
+package effect
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"slices"
+	"sync"
+)
+
+// Receiver gets the outcome of a client's writes. They may run in parallel, but its fields are
+// only used while none is in flight.
+type Receiver struct {
+	// WantsChanges asks for a whole [Report], and not only its effect.
+	WantsChanges bool
+
+	// Status is the HTTP status of the last write.
+	Status int
+	// Report is that of the last write. It has no Effect if the manager is older than 0.6.0, or
+	// if the write was not one of configuration.
+	Report Report
+
+	mu sync.Mutex
+}
+
+type receiverKey struct{}
+
+// WithReceiver has the outcome of the writes that are sent with the returned context stored in r.
+func WithReceiver(ctx context.Context, r *Receiver) context.Context {
+	return context.WithValue(ctx, receiverKey{}, r)
+}
+
+// ReceiverOf returns the context's receiver, or one that nothing reads.
+func ReceiverOf(ctx context.Context) *Receiver {
+	r, found := ctx.Value(receiverKey{}).(*Receiver)
+	if !found {
+		return &Receiver{}
+	}
+	return r
+}
+
+// Ask prepares a write.
+func (r *Receiver) Ask(req *http.Request) {
+	if r.WantsChanges {
+		req.Header.Set("Accept", MediaType)
+	}
+}
+
+// Receive reads the header of the response to a write. It reports whether the body is a [Report].
+func (r *Receiver) Receive(res *http.Response) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.Status = res.StatusCode
+	r.Report = Report{Effect: Effect(res.Header.Get(Header))}
+	return res.Header.Get("Content-Type") == MediaType
+}
+
+// Unwrap reads a [Report], and returns the operation's own body. That is nil if it has none.
+func (r *Receiver) Unwrap(body []byte) ([]byte, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	err := json.Unmarshal(body, &r.Report)
+	return r.Report.Result, err
+}
+
+// ChangesOf returns the last write's change of one object. The list is empty if there is none.
+func (r *Receiver) ChangesOf(o Object) []Change {
+	at := slices.IndexFunc(r.Report.Changes, func(c Change) bool { return c.Object == o })
+	if at < 0 {
+		return nil
+	}
+	return r.Report.Changes[at : at+1]
+}
+
+// On returns the effect of the last write on one of its objects, or "" if that is not known.
+func (r *Receiver) On(o Object) Effect {
+	own := r.ChangesOf(o)
+	switch {
+	case len(own) > 0:
+		return own[0].Effect
+	case len(r.Report.Changes) > 0 || r.Report.Effect == Unchanged:
+		return Unchanged
+	}
+	return ""
+}
