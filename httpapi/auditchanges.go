@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"path"
 	"reflect"
-	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/repository"
 )
 
 // withAudit adds a change's objects and arguments to its audit entry. Objects are read back
@@ -24,7 +24,6 @@ func withAudit(a *API, op *huma.Operation, f handler) handler {
 	if a.o.Services.Accounts == nil || op.Method == http.MethodGet {
 		return f
 	}
-	collection := collectionOf(op.Path)
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		d, input, request := draftOf(ctx), in.Elem(), resource.RequestOf(ctx)
 		if dry := input.FieldByName("DryRun"); request.DryRun || dry.IsValid() && dry.Bool() {
@@ -38,13 +37,25 @@ func withAudit(a *API, op *huma.Operation, f handler) handler {
 		ctx = resource.WithRequest(ctx, request) // also for operations that set objects on the side, such as silences
 		watchObjects(ctx, a, request, d)
 		out, err := f(ctx, in)
-		if imported, ok := reflect.TypeAssert[*body[Imported]](out); ok && err == nil && strings.HasPrefix(collection, repositoryPath) {
-			for _, difference := range imported.Body.Differences {
+		if err == nil && subjectOf(exchangeOf(ctx)).kind == nil {
+			for _, difference := range differencesIn(out) {
 				d.Changes = append(d.Changes, access.ImportChange(difference))
 			}
 		}
 		return out, err
 	}
+}
+
+// differencesIn returns what an operation's output says about nodes and scopes.
+func differencesIn(out reflect.Value) []repository.Difference {
+	switch reply := out.Interface().(type) {
+	case *body[Imported]:
+		return reply.Body.Differences
+	case *body[any]:
+		imported, _ := reply.Body.(Imported) // any other reply has none
+		return imported.Differences
+	}
+	return nil
 }
 
 // watchObjects adds the objects that a request changes to its audit entry. They are read while no

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access/sso"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/subject"
@@ -203,8 +204,13 @@ func declared(k resource.Kind) collection {
 	})
 	putMany.option = &huma.Param{Name: keepExisting, Schema: &huma.Schema{Type: huma.TypeBoolean}, Description: "Set and return only the objects whose names are new."}
 	putMany.request = reflect.SliceOf(k.Type())
+	var patch patcher
+	if k == monitoring.Monitors {
+		patch.many = putMany
+	}
 	info := k.Describe()
 	return collection{
+		patch:   patch,
 		readers: rest.Reads(info.Plural),
 		writers: rest.Writes(info.Plural).As(info.Write),
 		list:    lister{doc: "Sorted by name.", item: k.Type(), read: list},

@@ -61,6 +61,9 @@ func (a *API) resourceOperations(api huma.API) {
 		if r.putMany.write != nil {
 			r.registerPutMany()
 		}
+		if r.patch.many.write != nil {
+			r.registerPatchMany()
+		}
 		if r.create != nil {
 			r.create.register(r)
 		}

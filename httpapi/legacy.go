@@ -56,20 +56,30 @@ func nodeCollection() collection {
 			return maskedSnapshot(findNode(ctx, b, id))
 		},
 		put: setWith(setter{}, func(ctx context.Context, w write, n NodeView) (Imported, error) {
-			out, err := w.edit(ctx, w.who, func(e *repository.Edit) error {
-				if err := e.PutNode(n.Node); err != nil || n.Scopes == nil {
-					return err
-				}
-				return e.Join(n.ID, *n.Scopes)
-			})
-			return out.Body, err
+			return putNodes(ctx, w, []NodeView{n})
 		}),
-		patch: patcher{blank: mergepatch.Object{"platform": futago.PlatformOther}},
+		patch: patcher{blank: mergepatch.Object{"platform": futago.PlatformOther}, many: setWith(setter{}, putNodes)},
 		remove: remover{
 			doc:   "It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay.",
 			write: func(ctx context.Context, w write) error { return w.remove(ctx, w.who, w.name, false) },
 		},
 	}
+}
+
+func putNodes(ctx context.Context, w write, nodes []NodeView) (Imported, error) {
+	out, err := w.edit(ctx, w.who, func(e *repository.Edit) error {
+		for _, n := range nodes {
+			err := e.PutNode(n.Node)
+			if err == nil && n.Scopes != nil {
+				err = e.Join(n.ID, *n.Scopes)
+			}
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return out.Body, err
 }
 
 func scopeCollection() collection {

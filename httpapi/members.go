@@ -9,7 +9,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/mergepatch"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/repository"
 )
 
@@ -34,18 +36,7 @@ func (a *API) memberOperations(api huma.API) {
 	register := func(op huma.Operation, member bool) {
 		op.Path, op.Tags = scopesPath+"/{id}/nodes/{node}", []string{"repository"}
 		change(a, api, op, rest.Writes("nodes"), func(ctx context.Context, who Actor, in *input) (*body[Imported], error) {
-			return a.edit(ctx, who, func(e *repository.Edit) error {
-				s, err := findScope(ctx, a.o.Backend, in.ID) // in the editor's turn, and for each attempt
-				if err != nil {
-					return err
-				}
-				node := futago.FacilityID(in.Node)
-				s.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(id futago.FacilityID) bool { return id == node })
-				if member {
-					s.Nodes = append(s.Nodes, node)
-				}
-				return e.PutScope(s)
-			})
+			return setMember(ctx, write{a, a.view(ctx), who, in.ID}, futago.FacilityID(in.Node), member)
 		})
 	}
 	register(huma.Operation{
@@ -56,4 +47,24 @@ func (a *API) memberOperations(api huma.API) {
 		OperationID: "drop-scope-member", Method: http.MethodDelete, Summary: "Drop a node from a scope",
 		Description: "The node stays. Succeeds if it is not a member.",
 	}, false)
+}
+
+// setMember makes a node one of a scope's own members, or not.
+func setMember(ctx context.Context, w write, node futago.FacilityID, member bool) (reply *body[Imported], _ error) {
+	current := func(ctx context.Context) (resource.Object, error) {
+		return w.snapshotOf(ctx, objectKey{kinds.Scopes, w.name})
+	}
+	err := w.amendVerified(ctx, current, func(ctx context.Context) error {
+		s, err := findScope(ctx, w.to, w.name)
+		if err != nil {
+			return err
+		}
+		s.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(id futago.FacilityID) bool { return id == node })
+		if member {
+			s.Nodes = append(s.Nodes, node)
+		}
+		reply, err = w.edit(ctx, w.who, func(e *repository.Edit) error { return e.PutScope(s) })
+		return err
+	})
+	return reply, err
 }

@@ -141,7 +141,7 @@ func TestStandbyRefusesChanges(t *testing.T) {
 			continue // any manager serves these: they write nothing to the log
 		}
 		t.Run(o.ID, func(t *testing.T) {
-			path := strings.NewReplacer("{id}", "9", "{name}", "mai", "{member}", "a", "{host}", "a", "{probe}", "p").Replace(o.path)
+			path := strings.NewReplacer("{id}", "9", "{name}", "mai", "{member}", "a", "{host}", "a", "{node}", "x", "{probe}", "p").Replace(o.path)
 			a := s.admin(t, o.method, path, "")
 			p := wantProblem(t, a, http.StatusMisdirectedRequest, futago.CodeNotLeader)
 			if p.Leader != "b" || p.LeaderAddress != "host-b:7700" || p.Action == "" {

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -27,6 +28,8 @@ type patcher struct {
 	finish func(merged mergepatch.Object)
 	// blank has the fields of an object that a patch creates, besides its name.
 	blank mergepatch.Object
+	// many writes a list of merged objects. Without its function, the collection has no PATCH.
+	many setter
 }
 
 // errOvertaken says that an object has changed since it was read for a change.
@@ -64,13 +67,22 @@ func (w write) amend(ctx context.Context, current func(context.Context) (resourc
 	})
 }
 
+// amendVerified is [write.amend] for a request that only the leader serves. It reads every confirmed
+// change: a new leader may not have applied them all yet, and a deposed one never will.
+func (w write) amendVerified(ctx context.Context, current func(context.Context) (resource.Object, error), change func(context.Context) error) error {
+	return w.amend(ctx, current, func(ctx context.Context) error {
+		err := w.o.Backend.VerifyRead(ctx)
+		if err != nil {
+			return err
+		}
+		return change(ctx)
+	})
+}
+
 func (r kindRoutes) registerPatch() {
 	op := r.onOne("patch-"+r.noun, http.MethodPatch, "Change fields of", patchDoc, nil, r.put.reply)
 	op.MaxBodyBytes = r.put.maxBytes
-	content := &huma.MediaType{Schema: &huma.Schema{Type: huma.TypeObject, Properties: r.patch.members, AdditionalProperties: true}}
-	content.Schema.PrecomputeMessages()
-	op.RequestBody = &huma.RequestBody{Content: map[string]*huma.MediaType{formJSON: content, mergepatch.MediaType: content}}
-	op.Middlewares = append(op.Middlewares, r.a.refuseOtherPatches)
+	r.acceptPatch(&op, &huma.Schema{Type: huma.TypeObject, Properties: r.patch.members, AdditionalProperties: true})
 	if r.Only != "" {
 		op.Summary = "Change some of the " + r.Only + " settings"
 	} else if r.create == nil {
@@ -86,16 +98,20 @@ func (r kindRoutes) registerPatch() {
 		current := func(ctx context.Context) (resource.Object, error) {
 			return w.snapshotOf(ctx, objectKey{r.kind, w.name})
 		}
-		err = w.amend(ctx, current, func(ctx context.Context) error {
-			// A new leader may not have applied everything yet, and a deposed one never will.
-			err := w.o.Backend.VerifyRead(ctx)
-			if err == nil {
-				reply, err = r.putMerged(ctx, w, patch, schema)
-			}
+		err = w.amendVerified(ctx, current, func(ctx context.Context) error {
+			reply, err = r.putMerged(ctx, w, patch, schema)
 			return err
 		})
 		return reply, err
 	})
+}
+
+// acceptPatch gives an operation a merge patch as its body.
+func (r kindRoutes) acceptPatch(op *huma.Operation, schema *huma.Schema) {
+	schema.PrecomputeMessages()
+	content := &huma.MediaType{Schema: schema}
+	op.RequestBody = &huma.RequestBody{Content: map[string]*huma.MediaType{formJSON: content, mergepatch.MediaType: content}}
+	op.Middlewares = append(op.Middlewares, r.a.refuseOtherPatches)
 }
 
 // refuseOtherPatches keeps another patch format, such as RFC 6902, from being read as a merge patch.
@@ -111,23 +127,25 @@ func (a *API) refuseOtherPatches(ctx huma.Context, next func(huma.Context)) {
 	writeProblem(w, r, p)
 }
 
-// putMerged applies a patch to the object as the caller sees it, and writes the result as a PUT does.
-func (r kindRoutes) putMerged(ctx context.Context, w write, patch mergepatch.Object, schema *huma.Schema) (shown, error) {
+// merge applies a patch to an object as the caller sees it, and returns the body of a valid PUT.
+func (r kindRoutes) merge(ctx context.Context, w write, patch mergepatch.Object, schema *huma.Schema) (json.RawMessage, error) {
 	current, err := r.patchTarget(ctx, w)
 	if err != nil {
-		return shown{}, err
+		return nil, err
 	}
 	merged := mergepatch.Apply(current, patch)
 	if r.patch.finish != nil {
 		r.patch.finish(merged)
 	}
 	doc, err := json.Marshal(merged)
-	if err == nil {
-		err = r.checkBody(schema, doc)
+	if err != nil {
+		return nil, err
 	}
-	if err == nil {
-		err = r.checkName(w.name, doc)
-	}
+	return doc, cmp.Or(r.checkBody(schema, doc), r.checkName(w.name, doc))
+}
+
+func (r kindRoutes) putMerged(ctx context.Context, w write, patch mergepatch.Object, schema *huma.Schema) (shown, error) {
+	doc, err := r.merge(ctx, w, patch, schema)
 	if err != nil {
 		return shown{}, err
 	}

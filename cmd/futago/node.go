@@ -212,13 +212,6 @@ func (c *nodeSetCmd) fields() (mergepatch.Object, error) {
 	return fields, nil
 }
 
-// set replaces a field by what was given, if it was.
-func set[T any](field, v *T) {
-	if v != nil {
-		*field = *v
-	}
-}
-
 // given leaves out the empty value by which a list is emptied.
 func given(list []string) []string {
 	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return s == "" })

@@ -1,4 +1,14 @@
 components:
+  headers:
+    Effect:
+      description: "What the request did, or in a dry run would do. With Accept: application/vnd.futago.report+json, the body is a report with the diff."
+      schema:
+        enum:
+          - created
+          - changed
+          - unchanged
+          - removed
+        type: string
   responses:
     Problem:
       content:
@@ -2842,6 +2852,76 @@ components:
           type: string
       required:
         - kind
+      type: object
+    EffectChange:
+      properties:
+        effect:
+          enum:
+            - created
+            - changed
+            - removed
+          type: string
+        fields:
+          description: The fields that differ, with secrets masked.
+          items:
+            $ref: "#/components/schemas/EffectField"
+          type:
+            - array
+            - "null"
+        kind:
+          description: The collection, as in its path.
+          type: string
+        name:
+          type: string
+      required:
+        - effect
+        - kind
+        - name
+      type: object
+    EffectField:
+      properties:
+        new:
+          description: Absent if the field is not set.
+        old:
+          description: Absent if the field was not set.
+        path:
+          description: Such as http.url or jobs[2].command.
+          type: string
+      required:
+        - path
+      type: object
+    EffectReport:
+      properties:
+        changes:
+          description: The objects that differ. It is empty for a repeated Idempotency-Key.
+          items:
+            $ref: "#/components/schemas/EffectChange"
+          type:
+            - array
+            - "null"
+        dry_run:
+          description: Nothing was changed.
+          type: boolean
+        effect:
+          description: The same as the header Futago-Effect.
+          enum:
+            - created
+            - changed
+            - unchanged
+            - removed
+          type: string
+        result:
+          description: The operation's own body, if it has one.
+        warnings:
+          description: The same as the Futago-Warning headers.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - effect
+        - changes
       type: object
     Equality:
       properties:
@@ -13396,6 +13476,11 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-backup-schedules
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -13442,7 +13527,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -13523,8 +13614,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -13613,6 +13716,121 @@ paths:
       tags:
         - cluster
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-backup-schedule
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RetentionBackupSchedule"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one backup-schedule
+      tags:
+        - cluster
+      x-futago-role: admin
     put:
       description: A backup schedule has the leader write backups into a directory of its host, and delete the oldest. Requires the role admin.
       operationId: put-backup-schedule
@@ -13671,12 +13889,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/RetentionBackupSchedule"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -13857,6 +14080,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-calendars
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -13903,7 +14131,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -13985,8 +14219,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -14077,6 +14323,122 @@ paths:
         - jobs
       x-futago-permission: calendars:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-calendar
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Calendar"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one calendar
+      tags:
+        - jobs
+      x-futago-permission: calendars:write
+      x-futago-role: operator
     put:
       description: Days are strings like "mon-fri", "2nd tue" or "25th day or previous business day", hours like "09:00-17:30" or, for a night, "22:00-26:00". The calendars that it names must exist. Requires the role operator.
       operationId: put-calendar
@@ -14135,12 +14497,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Calendar"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -14329,6 +14696,11 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-certificates
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -14375,7 +14747,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -14456,8 +14834,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -14546,6 +14936,121 @@ paths:
       tags:
         - accounts
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-certificate
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessCertificate"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one certificate
+      tags:
+        - accounts
+      x-futago-role: admin
     put:
       description: Serves the console and API under further DNS names, with the site's certificate or one from the cluster's CA. Requires the role admin.
       operationId: put-certificate
@@ -14604,12 +15109,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/AccessCertificate"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -14786,6 +15296,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-channels
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -14832,7 +15347,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -14914,8 +15435,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -15006,6 +15539,122 @@ paths:
         - alerts
       x-futago-permission: channels:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-channel
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/NotifyChannel"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one channel
+      tags:
+        - alerts
+      x-futago-permission: channels:write
+      x-futago-role: operator
     put:
       description: A channel is a destination of notifications. Only admins may set a command. Requires the role operator.
       operationId: put-channel
@@ -15064,12 +15713,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/NotifyChannel"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -15305,6 +15959,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-credentials
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -15351,7 +16010,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -15433,8 +16098,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -15525,6 +16202,122 @@ paths:
         - repository
       x-futago-permission: credentials:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-credential
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/MonitoringCredential"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one credential
+      tags:
+        - repository
+      x-futago-permission: credentials:write
+      x-futago-role: operator
     put:
       description: A credential is a sealed SNMP community, or a user for SNMP, SQL, WinRM or SSH, that nodes, scopes and discoveries name. Requires the role operator.
       operationId: put-credential
@@ -15583,12 +16376,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/MonitoringCredential"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -15705,6 +16503,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-dashboards
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -15751,7 +16554,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -15833,8 +16642,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -15925,6 +16746,122 @@ paths:
         - monitoring
       x-futago-permission: dashboards:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-dashboard
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DashboardDashboard"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one dashboard
+      tags:
+        - monitoring
+      x-futago-permission: dashboards:write
+      x-futago-role: operator
     put:
       description: A dashboard is a saved set of graphs and tables in the console. Requires the role operator.
       operationId: put-dashboard
@@ -15983,12 +16920,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/DashboardDashboard"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -16105,6 +17047,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-dependencies
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -16151,7 +17098,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -16233,8 +17186,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -16325,6 +17290,122 @@ paths:
         - alerts
       x-futago-permission: dependencies:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-dependency
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertDependency"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one dependency
+      tags:
+        - alerts
+      x-futago-permission: dependencies:write
+      x-futago-role: operator
     put:
       description: A dependency withholds the notifications of nodes while all their parents are down. Requires the role operator.
       operationId: put-dependency
@@ -16383,12 +17464,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/AlertDependency"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -16504,6 +17590,11 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-destinations
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -16550,7 +17641,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -16631,8 +17728,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -16721,6 +17830,121 @@ paths:
       tags:
         - monitoring
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-destination
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DestinationDestination"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one destination
+      tags:
+        - monitoring
+      x-futago-role: admin
     put:
       description: A destination is an external store that receives a copy of all samples or of all events. Requires the role admin.
       operationId: put-destination
@@ -16779,12 +18003,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/DestinationDestination"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -16981,6 +18210,11 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-directories
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -17027,7 +18261,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -17108,8 +18348,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -17198,6 +18450,121 @@ paths:
       tags:
         - accounts
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-directory
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessDirectory"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one directory
+      tags:
+        - accounts
+      x-futago-role: admin
     put:
       description: An LDAP or Active Directory service whose users may sign in. Requires the role admin.
       operationId: put-directory
@@ -17256,12 +18623,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/AccessDirectory"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -17432,6 +18804,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-discoveries
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -17478,7 +18855,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -17559,8 +18942,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -17649,6 +19044,121 @@ paths:
       tags:
         - repository
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-discovery
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DiscoveryDiscovery"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one discovery
+      tags:
+        - repository
+      x-futago-role: operator
     put:
       description: A discovery scans ranges at an interval, and reports new hosts. It changes no configuration. Requires the role operator.
       operationId: put-discovery
@@ -17707,12 +19217,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/DiscoveryDiscovery"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -17827,6 +19342,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-displays
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -17873,7 +19393,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -17954,8 +19480,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -18044,6 +19582,121 @@ paths:
       tags:
         - monitoring
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-display
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DisplayDisplay"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one display
+      tags:
+        - monitoring
+      x-futago-role: operator
     put:
       description: A display is a wall or a status page that opens by its link, without a sign-in. Requires the role operator.
       operationId: put-display
@@ -18102,12 +19755,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/DisplayDisplay"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -18342,6 +20000,11 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-endpoints
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -18388,7 +20051,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -18469,8 +20138,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -18559,6 +20240,121 @@ paths:
       tags:
         - cluster
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-endpoint
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessEndpoint"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one endpoint
+      tags:
+        - cluster
+      x-futago-role: admin
     put:
       description: The endpoint, named default, has the cluster's outside addresses and trusted proxies. Requires the role admin.
       operationId: put-endpoint
@@ -18617,12 +20413,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/AccessEndpoint"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -19287,6 +21088,11 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-fence-devices
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -19333,7 +21139,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -19414,8 +21226,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -19504,6 +21328,121 @@ paths:
       tags:
         - cluster
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-fence-device
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/FenceDevice"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one fence-device
+      tags:
+        - cluster
+      x-futago-role: admin
     put:
       description: A fence device lets a manager power off the other manager's host. Requires the role admin.
       operationId: put-fence-device
@@ -19562,12 +21501,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/FenceDevice"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -19986,7 +21930,13 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/PutUnit"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -20067,8 +22017,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -20158,6 +22120,123 @@ paths:
         - groups
       x-futago-permission: groups:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-group
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "204":
+          description: No Content
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one group
+      tags:
+        - groups
+      x-futago-role: admin
     put:
       description: A new group starts automatically unless it is manual. A running group continues, and its host applies the changes. Only an admin may do this, because the managers' hosts run the group's commands as root. With a revision in the body, the response is 409 if the object has changed since. Requires the role admin.
       operationId: put-group
@@ -20211,6 +22290,15 @@ paths:
               $ref: "#/components/schemas/Group"
         required: true
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
           headers:
@@ -20218,6 +22306,8 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -20478,6 +22568,11 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-guests
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -20524,7 +22619,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -20605,8 +22706,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -20695,6 +22808,121 @@ paths:
       tags:
         - guests
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-guest
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/GuestGuest"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one guest
+      tags:
+        - guests
+      x-futago-role: admin
     put:
       description: The probes that a virtual machine's host keeps loaded in it. The name is that of the machine's node. Requires the role admin.
       operationId: put-guest
@@ -20753,12 +22981,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/GuestGuest"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -20827,8 +23060,20 @@ paths:
             maxLength: 64
             type: string
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -20900,8 +23145,20 @@ paths:
               $ref: "#/components/schemas/GuestProbe"
         required: true
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -21057,8 +23314,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -21149,6 +23418,124 @@ paths:
         - jobs
       x-futago-permission: job-queues:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-job-queue
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "204":
+          description: No Content
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one job queue
+      tags:
+        - jobs
+      x-futago-permission: job-queues:write
+      x-futago-role: operator
     put:
       description: Running jobs continue. Requires the role operator.
       operationId: put-job-queue
@@ -21202,6 +23589,15 @@ paths:
               $ref: "#/components/schemas/QueuePlaces"
         required: true
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
           headers:
@@ -21209,6 +23605,8 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -21367,7 +23765,13 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/PutUnit"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -21450,8 +23854,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -21543,6 +23959,123 @@ paths:
         - jobs
       x-futago-permission: jobs:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-jobs
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            description: ID of a job or a job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/PutUnit"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one job unit
+      tags:
+        - jobs
+      x-futago-permission: jobs:write
+      x-futago-role: operator
     put:
       description: Running sessions keep the previous definition. With a revision in the body, the response is 409 if the object has changed since. Requires the role operator.
       operationId: put-jobs
@@ -21602,12 +24135,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/PutUnit"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -21978,7 +24516,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -22093,6 +24637,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-mibs
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -22139,7 +24688,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -22221,8 +24776,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -22313,6 +24880,122 @@ paths:
         - events
       x-futago-permission: mibs:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-mib
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/MibModule"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one mib
+      tags:
+        - events
+      x-futago-permission: mibs:write
+      x-futago-role: operator
     put:
       description: A compiled MIB module names SNMP traps and their bindings. Requires the role operator.
       operationId: put-mib
@@ -22371,12 +25054,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/MibModule"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -22693,10 +25381,114 @@ paths:
         - monitoring
       x-futago-permission: monitors:read
       x-futago-role: viewer
+    patch:
+      description: The body has a JSON merge patch (RFC 7396) under the name of each object. All of them are changed, or none. Requires the role operator.
+      operationId: patch-monitors
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties:
+                additionalProperties: true
+                type: object
+              maxProperties: 20000
+              minProperties: 1
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties:
+                additionalProperties: true
+                type: object
+              maxProperties: 20000
+              minProperties: 1
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of several monitors
+      tags:
+        - monitoring
+      x-futago-permission: monitors:write
+      x-futago-role: operator
     post:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-monitors
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -22743,7 +25535,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -22825,8 +25623,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -22917,6 +25727,122 @@ paths:
         - monitoring
       x-futago-permission: monitors:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-monitor
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/MonitoringMonitor"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one monitor
+      tags:
+        - monitoring
+      x-futago-permission: monitors:write
+      x-futago-role: operator
     put:
       description: A monitor runs one check at an interval on a node or on each node of a scope. Requires the role operator.
       operationId: put-monitor
@@ -22975,12 +25901,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/MonitoringMonitor"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -23172,6 +26103,101 @@ paths:
         - repository
       x-futago-permission: nodes:read
       x-futago-role: viewer
+    patch:
+      description: The body has a JSON merge patch (RFC 7396) under the name of each object. All of them are changed, or none. Requires the role operator.
+      operationId: patch-nodes
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties:
+                additionalProperties: true
+                type: object
+              maxProperties: 20000
+              minProperties: 1
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties:
+                additionalProperties: true
+                type: object
+              maxProperties: 20000
+              minProperties: 1
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Imported"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of several nodes
+      tags:
+        - repository
+      x-futago-permission: nodes:write
+      x-futago-role: operator
   /api/v1/nodes/{id}:
     delete:
       description: It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay. Requires the role operator.
@@ -23216,8 +26242,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -23306,6 +26344,120 @@ paths:
         - repository
       x-futago-permission: nodes:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-node
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Imported"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one node
+      tags:
+        - repository
+      x-futago-permission: nodes:write
+      x-futago-role: operator
     put:
       description: Requires the role operator.
       operationId: put-node
@@ -23362,12 +26514,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Imported"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -23483,6 +26640,11 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-oidc-providers
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -23529,7 +26691,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -23610,8 +26778,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -23700,6 +26880,121 @@ paths:
       tags:
         - accounts
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-oidc
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SsoProvider"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one oidc
+      tags:
+        - accounts
+      x-futago-role: admin
     put:
       description: The OpenID Connect provider for single sign-on. A cluster has at most one. Requires the role admin.
       operationId: put-oidc
@@ -23758,12 +27053,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/SsoProvider"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -24111,6 +27411,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-profiles
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -24157,7 +27462,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -24239,8 +27550,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -24331,6 +27654,122 @@ paths:
         - monitoring
       x-futago-permission: profiles:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-profile
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DeviceProfile"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one profile
+      tags:
+        - monitoring
+      x-futago-permission: profiles:write
+      x-futago-role: operator
     put:
       description: A device profile says which SNMP variables hold a device's CPU, memory, sensors and inventory. It replaces a shipped profile of the same name. Requires the role operator.
       operationId: put-profile
@@ -24389,12 +27828,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/DeviceProfile"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -25232,12 +28676,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Imported"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -25331,7 +28780,13 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Imported"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -25445,6 +28900,11 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-retention-policies
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -25491,7 +28951,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -25572,8 +29038,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -25662,6 +29140,121 @@ paths:
       tags:
         - cluster
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-retention
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/RetentionHistoryPolicy"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one retention
+      tags:
+        - cluster
+      x-futago-role: admin
     put:
       description: The retention policy, named default, limits the age and size of the history. Requires the role admin.
       operationId: put-retention
@@ -25720,12 +29313,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/RetentionHistoryPolicy"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -25840,6 +29438,11 @@ paths:
       description: Sets all of them or none. Requires the role admin.
       operationId: set-roles
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -25886,7 +29489,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -25967,8 +29576,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -26057,6 +29678,121 @@ paths:
       tags:
         - accounts
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-role
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AccessRole"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one role
+      tags:
+        - accounts
+      x-futago-role: admin
     put:
       description: A custom role grants permissions by kind of object, within scopes and job units. Requires the role admin.
       operationId: put-role
@@ -26115,12 +29851,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/AccessRole"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -26236,6 +29977,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-routes
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -26282,7 +30028,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -26364,8 +30116,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -26456,6 +30220,122 @@ paths:
         - alerts
       x-futago-permission: routes:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-route
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertRoute"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one route
+      tags:
+        - alerts
+      x-futago-permission: routes:write
+      x-futago-role: operator
     put:
       description: A route sends the alerts that it selects to channels. Requires the role operator.
       operationId: put-route
@@ -26514,12 +30394,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/AlertRoute"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -26701,6 +30586,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-rules
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -26747,7 +30637,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -26829,8 +30725,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -26921,6 +30829,122 @@ paths:
         - events
       x-futago-permission: rules:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-rule
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/EventruleRule"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one rule
+      tags:
+        - events
+      x-futago-permission: rules:write
+      x-futago-role: operator
     put:
       description: An event rule raises and clears alerts from syslog messages, traps and log lines. Requires the role operator.
       operationId: put-rule
@@ -26979,12 +31003,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/EventruleRule"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -27624,7 +31653,13 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/DiscoveryScanProposal"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -27929,8 +31964,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -28019,6 +32066,146 @@ paths:
         - repository
       x-futago-permission: nodes:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-scope
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: id
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              properties:
+                add_nodes:
+                  description: Nodes to add, unless they are members.
+                  items:
+                    maxLength: 64
+                    type: string
+                  type: array
+                drop_nodes:
+                  description: Nodes to drop, if they are members. It applies after add_nodes.
+                  items:
+                    maxLength: 64
+                    type: string
+                  type: array
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              properties:
+                add_nodes:
+                  description: Nodes to add, unless they are members.
+                  items:
+                    maxLength: 64
+                    type: string
+                  type: array
+                drop_nodes:
+                  description: Nodes to drop, if they are members. It applies after add_nodes.
+                  items:
+                    maxLength: 64
+                    type: string
+                  type: array
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Imported"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one scope
+      tags:
+        - repository
+      x-futago-permission: nodes:write
+      x-futago-role: operator
     put:
       description: Its nodes are its own members, without those of the scopes below it. Requires the role operator.
       operationId: put-scope
@@ -28075,12 +32262,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Imported"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -28114,6 +32306,165 @@ paths:
         "507":
           $ref: "#/components/responses/Problem"
       summary: Set one scope
+      tags:
+        - repository
+      x-futago-permission: nodes:write
+      x-futago-role: operator
+  /api/v1/scopes/{id}/nodes/{node}:
+    delete:
+      description: The node stays. Succeeds if it is not a member. Requires the role operator.
+      operationId: drop-scope-member
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - in: path
+          name: id
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+        - in: path
+          name: node
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Imported"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Drop a node from a scope
+      tags:
+        - repository
+      x-futago-permission: nodes:write
+      x-futago-role: operator
+    put:
+      description: Succeeds if the node is a member already. Requires the role operator.
+      operationId: add-scope-member
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+        - in: path
+          name: id
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+        - in: path
+          name: node
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Imported"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Add a node to a scope
       tags:
         - repository
       x-futago-permission: nodes:write
@@ -28780,6 +33131,109 @@ paths:
         - events
       x-futago-permission: settings:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-intake-settings
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/IntakeSettings"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change some of the intake settings
+      tags:
+        - events
+      x-futago-permission: settings:write
+      x-futago-role: operator
     put:
       description: "Send the revision that you read: if it is not the current one, the response is 409. Each change advances it. Requires the role operator."
       operationId: put-intake-settings
@@ -28830,12 +33284,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/IntakeSettings"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -28927,6 +33386,109 @@ paths:
         - agents
       x-futago-permission: settings:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-registration
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Registration"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change some of the registration settings
+      tags:
+        - agents
+      x-futago-permission: settings:write
+      x-futago-role: operator
     put:
       description: "Send the revision that you read: if it is not the current one, the response is 409. Each change advances it. Requires the role operator."
       operationId: put-registration
@@ -28977,12 +33539,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/Registration"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -29099,6 +33666,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-silences
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -29145,7 +33717,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -29227,8 +33805,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -29319,6 +33909,122 @@ paths:
         - alerts
       x-futago-permission: silences:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-silence
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AlertSilence"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one silence
+      tags:
+        - alerts
+      x-futago-permission: silences:write
+      x-futago-role: operator
     put:
       description: A silence withholds notifications for a period, or whenever a calendar operates. Requires the role operator.
       operationId: put-silence
@@ -29377,12 +34083,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/AlertSilence"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -29941,6 +34652,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-templates
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -29987,7 +34703,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -30069,8 +34791,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -30161,6 +34895,122 @@ paths:
         - monitoring
       x-futago-permission: templates:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-template
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TemplatesTemplate"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one template
+      tags:
+        - monitoring
+      x-futago-permission: templates:write
+      x-futago-role: operator
     put:
       description: A template is a set of monitors with parameters, for futago monitor add. It replaces a shipped template of the same name. Requires the role operator.
       operationId: put-template
@@ -30219,12 +35069,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/TemplatesTemplate"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -30555,8 +35410,13 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/CreatedToken"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: Created
           headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
             Location:
               schema:
                 description: The path of the new object.
@@ -30639,8 +35499,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -30911,7 +35783,13 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/PutUnit"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -30993,8 +35871,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -31085,6 +35975,124 @@ paths:
         - jobs
       x-futago-permission: triggers:read
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-trigger
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "204":
+          description: No Content
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one trigger
+      tags:
+        - jobs
+      x-futago-permission: triggers:write
+      x-futago-role: operator
     put:
       description: It has one of schedule, event and file. The unit, the calendar and the nodes that it names must exist. With a revision in the body, the response is 409 if the object has changed since. Requires the role operator.
       operationId: put-trigger
@@ -31138,6 +36146,15 @@ paths:
               $ref: "#/components/schemas/Trigger"
         required: true
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
           headers:
@@ -31145,6 +36162,8 @@ paths:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -31333,6 +36352,11 @@ paths:
       description: Sets all of them or none. Requires the role operator.
       operationId: set-tzdata-releases
       parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
           in: header
           name: Idempotency-Key
@@ -31379,7 +36403,13 @@ paths:
                 type:
                   - array
                   - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -31460,8 +36490,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -31550,6 +36592,121 @@ paths:
       tags:
         - jobs
       x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role operator."
+      operationId: patch-tzdata-release
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TzdataRelease"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one tzdata-release
+      tags:
+        - jobs
+      x-futago-role: operator
     put:
       description: Time zone rules that replace the built-in ones while they are newer. futago tzdata load creates this. Requires the role operator.
       operationId: put-tzdata-release
@@ -31608,12 +36765,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/TzdataRelease"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -31764,8 +36926,13 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/UserView"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: Created
           headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
             Location:
               schema:
                 description: The path of the new object.
@@ -31853,8 +37020,20 @@ paths:
           schema:
             type: boolean
       responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "204":
           description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "401":
           $ref: "#/components/responses/Problem"
         "403":
@@ -31941,6 +37120,114 @@ paths:
       tags:
         - accounts
       x-futago-role: admin
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-user
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/UserView"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one user
+      tags:
+        - accounts
+      x-futago-role: admin
     put:
       description: The user must exist, and what is left out stays. A new password ends the user's sessions. Requires the role admin.
       operationId: change-user
@@ -31997,12 +37284,17 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/UserView"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
           description: OK
           headers:
             ETag:
               schema:
                 description: The revision, for If-Match.
                 type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
         "400":
           $ref: "#/components/responses/Problem"
         "401":

@@ -14,8 +14,7 @@
   }
 
   async function pause(name, disabled) {
-    const { reply } = await ui.api("GET", `${triggerPath(name)}?consistency=strong`, null, { "Futago-Forward": "true" });
-    await ui.api("PUT", triggerPath(name), { ...reply, disabled });
+    await ui.api("PATCH", triggerPath(name), { disabled });
     ui.toast(t(disabled ? "Paused {}." : "Resumed {}.", name));
     ui.refresh();
   }

@@ -47,7 +47,6 @@
   }
   // acceptDevice stores the device that a node's checks have found as its inventory.
   async function acceptDevice(id) {
-    const { reply: node, etag } = await ui.api("GET", objectPath("nodes", id));
     let inventory, after = "";
     do {
       const { reply: page } = await ui.api("GET", `/api/v1/monitor-status?${new URLSearchParams({ on: id, after })}`);
@@ -55,7 +54,8 @@
       after = page.next;
     } while (!inventory && after);
     if (!inventory) throw new Error(t("No check of node {} has found a device to accept.", id));
-    await ui.api("PUT", objectPath("nodes", id), { ...node, inventory }, { "If-Match": etag });
+    const previous = { model: null, serial: null, firmware: null, system_name: null, engine: null, host_key: null };
+    await ui.api("PATCH", objectPath("nodes", id), { inventory: { ...previous, ...inventory } });
     ui.toast(t("Accepted the device as node {}.", id));
   }
   document.addEventListener("click", async ({ target }) => {
@@ -112,17 +112,12 @@
 
   const { selected } = ui;
   const done = (text) => { ui.flash(text); location.reload(); };
+  // patchEach changes the same fields of several objects, all or none.
+  const patchEach = (plural, names, patch) => ui.api("PATCH", `/api/v1/${plural}`, Object.fromEntries(names.map((name) => [name, patch])));
 
   ui.submits($("#monitor-form"), async (_, verb) => {
     const names = await selected($("#monitor-form"));
-    for (const [i, name] of names.entries()) {
-      try {
-        const { reply, etag } = await ui.api("GET", objectPath("monitors", name));
-        await ui.api("PUT", objectPath("monitors", name), { ...reply, disabled: verb === "disable" }, { "If-Match": etag });
-      } catch (e) {
-        throw new Error(`${t("Monitors updated: {}", i)} / ${names.length}. ${name}: ${e.message}`);
-      }
-    }
+    await patchEach("monitors", names, { disabled: verb === "disable" });
     done(t("Monitors updated: {}", names.length));
   });
 
@@ -146,16 +141,13 @@
   }
   ui.submits($("#edit-nodes form"), async (f) => {
     const ids = await selected(nodes), variable = f.variable.value.trim(), credentials = f.credentials.value.split(/[\s,]+/).filter(Boolean);
-    const { reply } = await ui.api("GET", "/api/v1/repository?consistency=strong", null, { "Futago-Forward": "true" });
-    const chosen = new Set(ids), edited = reply.nodes.filter((node) => chosen.has(node.id));
-    for (const node of edited) {
-      if (f.platform.value) node.platform = f.platform.value;
-      if (f.unmanaged.value) node.unmanaged = f.unmanaged.value === "true";
-      if (credentials.length) node.credentials = credentials;
-      if (variable) node.variables = { ...node.variables, [variable]: f.value.value || undefined };
-    }
-    await ui.api("PUT", "/api/v1/repository", { revision: reply.revision, nodes: edited, scopes: [] }); // all or none
-    done(t("Nodes updated: {}", edited.length));
+    const patch = {};
+    if (f.platform.value) patch.platform = f.platform.value;
+    if (f.unmanaged.value) patch.unmanaged = f.unmanaged.value === "true";
+    if (credentials.length) patch.credentials = credentials;
+    if (variable) patch.variables = { [variable]: f.value.value || null };
+    await patchEach("nodes", ids, patch);
+    done(t("Nodes updated: {}", ids.length));
   });
   ui.submits(nodes, async (f, verb) => {
     if (verb === "remove") return removeNodes();
@@ -166,11 +158,9 @@
   });
   ui.submits($("#to-scope form"), async (f) => {
     const id = f.scope.value.trim(), ids = await selected(nodes);
-    const { reply: scope, etag } = await ui.api("GET", objectPath("scopes", id)).catch((e) => e.status === 404 ? { reply: { id } } : Promise.reject(e));
-    const before = scope.nodes ?? [], after = [...new Set([...before, ...ids])];
-    await ui.api("PUT", objectPath("scopes", id), { ...scope, nodes: after }, etag ? { "If-Match": etag } : { "If-None-Match": "*" })
-      .catch((e) => { throw e.status === 412 ? new Error(t("The scope was changed meanwhile, so nothing was added. Try again.")) : e; });
-    done(t("Nodes added to {}: {}", id, after.length - before.length));
+    const { reply } = await ui.api("PATCH", `${objectPath("scopes", id)}?create=true`, { add_nodes: ids });
+    const joined = reply.differences.find((d) => d.id === id)?.fields?.find((x) => x.field === "nodes")?.new;
+    done(t("Nodes added to {}: {}", id, joined?.split(" ").length ?? 0));
   });
 
   // The manager detects the file's character set, so it is sent as it is.
