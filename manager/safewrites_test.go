@@ -167,8 +167,11 @@ func (t safeWrites) request(op writeOperation, n int) configWrite {
 
 func (t safeWrites) requestOfKind(op writeOperation, n int) configWrite {
 	info := op.kind().Describe()
-	version := map[string]string{http.MethodPut: "1", http.MethodPatch: "2", http.MethodPost: "3"}[op.method]
-	body := strings.ReplaceAll(t.fill.Replace(conformanceSamples[info.Plural]), "#", cmp.Or(version, "1"))
+	version := 1 + max(0, slices.Index([]string{http.MethodPut, http.MethodPatch, http.MethodPost}, op.method))
+	if n > 0 { // settings are not removed, and must differ from the first request
+		version += 3
+	}
+	body := strings.ReplaceAll(t.fill.Replace(conformanceSamples[info.Plural]), "#", fmt.Sprint(version))
 	if info.Limit <= parallelWrites || slices.Contains(singleSamples, info.Plural) {
 		n = 0
 	}
@@ -347,16 +350,14 @@ func (t safeWrites) burst(op writeOperation) {
 		list = append(list, t.request(op, n+1))
 	}
 	sameObject, effective := list[0] == list[1], 0
-	for i, a := range t.atOnce(list) {
+	answers := t.atOnce(list)
+	for i, a := range answers {
 		lostRace := sameObject && op.removes() && a.status == http.StatusNotFound
 		if a.effect == "" && !lostRace {
 			t.Errorf("%s in parallel: %+v", list[i], a)
 		}
 		if a.effect != "" && a.effect != effect.Unchanged {
 			effective++
-		}
-		if a.etag != "" && list[i].shown != "" && t.state(list[i]) != a.etag {
-			t.Errorf("%s was confirmed with the ETag %s, which is gone", list[i], a.etag)
 		}
 	}
 	want := parallelWrites
@@ -366,10 +367,11 @@ func (t safeWrites) burst(op writeOperation) {
 	if effective != want {
 		t.Errorf("%s: %d parallel requests had an effect, want %d", op.OperationID, effective, want)
 	}
-	for i, a := range t.atOnce(list) {
-		gone := op.removes() && a.status == http.StatusNotFound
-		if !gone && a.effect != effect.Unchanged {
-			t.Errorf("%s was confirmed, but its second run: %+v", list[i], a)
+	for i, again := range t.atOnce(list) {
+		gone := op.removes() && again.status == http.StatusNotFound
+		kept := again.effect == effect.Unchanged && (again.etag == answers[i].etag || list[i].shown == "")
+		if !gone && !kept {
+			t.Errorf("%s was confirmed with the ETag %s, but its second run: %+v", list[i], answers[i].etag, again)
 		}
 	}
 }

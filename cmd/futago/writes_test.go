@@ -45,7 +45,7 @@ var oneWrite = map[string]string{
 	"session stop": "x", "session end": "x j --value 0", "session approve": "x j", "session deny": "x j",
 	"trigger hold": "x next", "trigger skip": "x next", "trigger release": "x next", "trigger cancel": "x next", "trigger move": "x next --to 2030-01-01T00:00:00Z", "trigger restore": "x next",
 	"group start": "x", "group stop": "x", "group move": "x", "group clear": "x", "group allow": "a", "group bar": "a",
-	"group pause": "x", "group continue": "x", "group hold": "x", "group release": "x", "group accept-loss": "x --yes",
+	"group pause": "x", "group continue": "x", "group hold": "x", "group release": "x",
 	"lb drain": "s r", "lb enable": "s r", "fence confirm": "a --yes", "key rotate": "", "clock confirm": "a", "safe-mode end": "",
 	"maintenance on": "", "maintenance off": "", "switch": "", "witness move": "--to fence:",
 	"job set":      "$FILE|{id: x, jobs: [{id: j, approval: {question: q}}]}",
@@ -69,6 +69,7 @@ var uncounted = map[string]string{
 	"it starts work on other hosts, and follows it":                       "run, job run, agent upgrade, discover scan, drill, winrm set, winrm invoke",
 	"it stores the previous probe again if the guest rejects the new one": "probe load",
 	"it uploads this host's time zone files, which a host may lack":       "tzdata load",
+	"it needs a mirror with an outdated copy":                             "group accept-loss",
 	"it replays a plan": "monitor add, monitor pause, monitor resume, monitor drop",
 }
 
