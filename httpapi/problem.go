@@ -11,9 +11,11 @@ import (
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/validation"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/secretref"
 )
 
 // Problem is an RFC 9457 problem document: what went wrong, as a code for
@@ -179,6 +181,9 @@ func fromHuma(_ huma.Context, _ string, v any) (any, error) {
 		f := FieldError{Field: e.Location, Message: e.Message}
 		if f.Field == "" {
 			f.Field = "body"
+		}
+		if e.Message == validation.MsgExpectedString && secretref.IsMapping(e.Value) {
+			f.Message, p.Action = secretref.Refusal, "send the secret itself"
 		}
 		p.Errors = append(p.Errors, f)
 		all = append(all, f.Field+": "+f.Message)

@@ -24,22 +24,26 @@ func isScalar(t reflect.Type) bool {
 }
 
 // checkNull refuses a missing value that would change the meaning without a word. An empty
-// list of days, for example, is every day.
+// list of days, for example, is every day. The word null is accepted, as in JSON.
 func checkNull(n *yaml.Node, t reflect.Type) error {
-	optional := t.Kind() == reflect.Pointer
-	if optional {
+	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 	switch {
-	case n.Style&yaml.TaggedStyle != 0, optional && n.Value == "null", t == reflect.TypeFor[futago.Date]():
+	case n.Style&yaml.TaggedStyle != 0, n.Value == "null", t == reflect.TypeFor[futago.Date]():
 	case t.Kind() == reflect.String:
 		if n.Value != "" {
-			return wrong(n, "YAML takes %s for no value", n.Value).WithAction("%s, or remove it", quoteIt)
+			return notText(n)
 		}
 	case n.Value == "" && (isScalar(t) || t.Kind() == reflect.Slice && isScalar(t.Elem())):
 		return wrong(n, "the value is missing").WithAction("fill it in, or remove the field")
 	}
 	return nil
+}
+
+// notText refuses a null that may be meant as a string.
+func notText(n *yaml.Node) error {
+	return wrong(n, "YAML takes %s for no value", n.Value).WithAction("%s, or remove it", quoteIt)
 }
 
 // spellings normalise the strings of some types, so that stored values have one form.

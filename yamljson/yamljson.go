@@ -20,6 +20,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/text/secretref"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -52,7 +53,9 @@ func Read[T any](file []byte) (list []T, err error) {
 }
 
 // ReadList is Read into a slice whose type is known only at run time.
-func ReadList(_ private.Key, file []byte, list reflect.Value) error {
+func ReadList(_ private.Key, file []byte, list reflect.Value) error { return readList(file, list, nil) }
+
+func readList(file []byte, list reflect.Value, resolve func(secretref.Reference) string) error {
 	text, err := textfile.Decode(file)
 	if err != nil {
 		return err
@@ -61,7 +64,7 @@ func ReadList(_ private.Key, file []byte, list reflect.Value) error {
 	if err != nil {
 		return err
 	}
-	r := reader{left: maxAliased, fields: map[reflect.Type]map[string][]int{}}
+	r := reader{left: maxAliased, fields: map[reflect.Type]map[string][]int{}, resolve: resolve}
 	for _, n := range docs {
 		next := reflect.New(list.Type()).Elem()
 		next.Set(reflect.MakeSlice(list.Type(), 1, 1))
@@ -82,6 +85,8 @@ type reader struct {
 	depth  int                               // of aliases around the present value
 	key    string                            // of the map entry around the current value
 	fields map[reflect.Type]map[string][]int // places of fields by their names in JSON
+	// resolve is nil where secret references are refused.
+	resolve func(secretref.Reference) string
 }
 
 func wrong(n *yaml.Node, format string, args ...any) *futago.Error {
@@ -104,6 +109,9 @@ func (r *reader) read(n *yaml.Node, v reflect.Value) error {
 	}
 	if isNull(n) {
 		return checkNull(n, v.Type())
+	}
+	if v.Kind() == reflect.String && isReference(n) {
+		return r.reference(n, v)
 	}
 	if isScalar(v.Type()) {
 		return readScalar(n, v, r.key)
@@ -137,6 +145,9 @@ func (r *reader) items(n *yaml.Node, v reflect.Value) error {
 	}
 	v.Set(reflect.MakeSlice(v.Type(), len(items), len(items)))
 	for i, item := range items {
+		if isNull(item) && item.Style&yaml.TaggedStyle == 0 && v.Type().Elem().Kind() == reflect.String {
+			return notText(item)
+		}
 		if err := r.read(item, v.Index(i)); err != nil {
 			return err
 		}

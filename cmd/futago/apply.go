@@ -9,17 +9,23 @@ import (
 
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/repository"
 )
 
 type exportCmd struct {
-	Directory string `arg:"" help:"Where to write one YAML file for each kind of object."`
+	Directory  string `arg:"" help:"Where to write one YAML file for each kind of object."`
+	SecretRefs bool   `help:"Write {env: NAME} in place of each masked secret, and list the names."`
 }
 
 // Run writes the files.
 func (c *exportCmd) Run(e *env) error {
 	if err := program.RefuseVerb(c.Directory); err != nil {
 		return err
+	}
+	if c.SecretRefs {
+		return c.withReferences(e)
 	}
 	return call(e, func(cl *client.Client, out *[]string) (err error) {
 		*out, err = configdir.Export(e.ctx, cl, c.Directory)
@@ -29,10 +35,57 @@ func (c *exportCmd) Run(e *env) error {
 	})
 }
 
+func (c *exportCmd) withReferences(e *env) error {
+	return call(e, func(cl *client.Client, out *configdir.Exported) (err error) {
+		*out, err = configdir.ExportWithReferences(e.ctx, cl, c.Directory)
+		return err
+	}, func(t *tabwriter.Writer, done configdir.Exported) {
+		fmt.Fprintf(t, "Wrote %d files to %s. Environment variables that apply needs: %d.\n", len(done.Files), c.Directory, len(done.Secrets))
+		if len(done.Secrets) > 0 {
+			row(t, "VARIABLE", "OBJECT", "FIELD")
+		}
+		for _, v := range done.Secrets {
+			row(t, v.Env, v.Object, printable(v.Field))
+		}
+	})
+}
+
 type applyCmd struct {
 	Directory string `arg:"" help:"Files as futago export writes them, or one of them."`
 	DryRun    bool   `help:"Validate and show the diff without changing anything."`
-	Prune     bool   `help:"Remove objects that are missing from their kind's file."`
+	Prune     bool   `help:"Remove objects that are missing from their kind's files. Temporary silences stay."`
+	ExitCode  bool   `help:"Exit with 7 if anything was changed, or would be with --dry-run."`
+}
+
+// planOutcome is a plan in the words of all other writes. The released effect of a new object is "added".
+type planOutcome struct {
+	*configdir.Plan
+	Effect  effect.Effect `json:"effect"`
+	DryRun  bool          `json:"dry_run,omitempty"`
+	Created int           `json:"created"`
+	Changed int           `json:"changed"`
+	Removed int           `json:"removed"`
+}
+
+func outcomeOfPlan(plan *configdir.Plan, dryRun bool) planOutcome {
+	count := map[repository.Effect]int{}
+	for _, c := range plan.Changes {
+		count[c.Effect]++
+	}
+	o := planOutcome{plan, effect.Changed, dryRun, count[repository.Added], count[repository.Changed], count[repository.Removed]}
+	switch len(plan.Changes) {
+	case 0:
+		o.Effect = effect.Unchanged
+	case o.Created:
+		o.Effect = effect.Created
+	case o.Removed:
+		o.Effect = effect.Removed
+	}
+	return o
+}
+
+func (o planOutcome) counts() string {
+	return fmt.Sprintf("Objects: %d created, %d changed, %d removed, %d unchanged.", o.Created, o.Changed, o.Removed, o.Unchanged)
 }
 
 // Run prints the diff and applies it.
@@ -42,12 +95,13 @@ func (c *applyCmd) Run(e *env) error {
 		return err
 	}
 	defer cl.Close()
-	plan, err := configdir.NewPlan(e.ctx, cl, c.Directory, c.Prune)
+	plan, err := e.secrets.NewPlan(e.ctx, cl, c.Directory, c.Prune)
 	if err != nil {
 		return err
 	}
 	signal.Ignore(syscall.SIGPIPE) // a reader such as head must not end the command before it applies
-	err = e.print(plan, func(t *tabwriter.Writer) {
+	outcome := outcomeOfPlan(plan, c.DryRun)
+	err = e.print(outcome, func(t *tabwriter.Writer) {
 		for _, change := range plan.Changes {
 			fmt.Fprintf(t, "%s: %s\n", change.Object, change.Effect)
 			writeDiff(t, change.Before, change.After)
@@ -65,11 +119,14 @@ func (c *applyCmd) Run(e *env) error {
 		for _, file := range plan.Unchecked {
 			fmt.Fprintf(e.err, "%s depends on pending changes, so it is not fully validated.\n", file)
 		}
-		fmt.Fprintf(e.err, "Dry run. Changes pending: %d.\n", len(plan.Changes))
+		fmt.Fprintf(e.err, "Dry run. Changes pending: %d. %s\n", len(plan.Changes), outcome.counts())
 	default:
 		if err = plan.Apply(e.ctx); err == nil {
-			fmt.Fprintf(e.err, "Changes applied: %d.\n", len(plan.Changes))
+			fmt.Fprintf(e.err, "Changes applied: %d. %s\n", len(plan.Changes), outcome.counts())
 		}
+	}
+	if err == nil && c.ExitCode && len(plan.Changes) > 0 {
+		return program.ErrDiffers
 	}
 	return err
 }

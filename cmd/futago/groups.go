@@ -339,13 +339,9 @@ func (*groupsSetCmd) Help() string {
 
 // Run sets the groups once all of them are known to be right.
 func (c *groupsSetCmd) Run(e *env) error {
-	var all []futago.Group
-	for _, name := range c.Files {
-		list, err := readGroups(name)
-		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		all = append(all, list...)
+	all, err := readObjectFiles(e, c.Files, (*futago.Group).Validate)
+	if err != nil {
+		return err
 	}
 	if len(all) == 0 {
 		return futago.Errorf(futago.CodeInvalid, "no group is defined in %s", strings.Join(c.Files, ", ")).WithAction("see futago groups set --help")
@@ -358,20 +354,6 @@ func (c *groupsSetCmd) Run(e *env) error {
 			row(t, fmt.Sprintf("Group %s %s.%s", g.Name, c.outcome("is set"), effectWord(e.effectOn(kinds.Groups.Info, g.Name, len(all)))))
 		}
 	})
-}
-
-func readGroups(name string) ([]futago.Group, error) {
-	b, err := readFile(name)
-	if err != nil {
-		return nil, err
-	}
-	list, err := yamljson.Read[futago.Group](b)
-	for i := range list {
-		if err == nil {
-			err = list[i].Validate()
-		}
-	}
-	return list, err
 }
 
 type groupsExportCmd struct {

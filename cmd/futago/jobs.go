@@ -91,19 +91,15 @@ func (*jobsSetCmd) Help() string {
 
 // Run sets the units once all of them are known to be right.
 func (c *jobsSetCmd) Run(e *env) error {
-	var units []futago.JobUnit
-	for _, name := range c.Files {
-		list, err := readUnits(name)
-		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		units = append(units, list...)
+	units, err := readObjectFiles(e, c.Files, (*futago.JobUnit).Validate)
+	if err != nil {
+		return err
 	}
 	if len(units) == 0 {
 		return futago.Errorf(futago.CodeInvalid, "no job unit is defined in %s", strings.Join(c.Files, ", "))
 	}
 	var warnings []string
-	err := call(e, func(cl *client.Client, _ *struct{}) (err error) {
+	err = call(e, func(cl *client.Client, _ *struct{}) (err error) {
 		warnings, err = define(e, cl, c.dryRunFlag, client.JobsPath, string(units[0].ID), units)
 		return err
 	}, func(t *tabwriter.Writer, _ struct{}) {
@@ -122,20 +118,6 @@ func (c *jobsSetCmd) Run(e *env) error {
 		fmt.Fprintln(e.err, "What the warnings name cannot run in the current configuration; see futago nodes, futago agents and futago references.")
 	}
 	return nil
-}
-
-func readUnits(name string) ([]futago.JobUnit, error) {
-	b, err := readLimited(name)
-	if err != nil {
-		return nil, futago.Errorf(futago.CodeInvalid, "it cannot be read").Wrap(err)
-	}
-	units, err := yamljson.Read[futago.JobUnit](b)
-	for i := range units {
-		if err == nil {
-			err = units[i].Validate()
-		}
-	}
-	return units, err
 }
 
 type jobsRemoveCmd struct {

@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/site/configdir"
 )
 
 func main() {
@@ -35,6 +36,7 @@ type env struct {
 	clients     []*client.Client
 	login       *savedLogin     // nil unless the command uses it
 	written     effect.Receiver // what the last write did
+	secrets     configdir.Resolver
 	printedYAML bool
 	fit         bool          // cut the lines of a table to the width of a terminal
 	timeout     time.Duration // of one request; 0 is the client's default
@@ -47,8 +49,9 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 	return program.Run(ctx, l, func(k *kong.Context) error {
 		c.settle()
 		e := &env{ctx: ctx, out: out, err: errw, global: &c.globals}
-		e.ctx = warning.WithReceiver(ctx, func(w string) { fmt.Fprintf(e.err, "Warning: %s\n", printable(w)) })
+		e.ctx = warning.WithReceiver(ctx, func(w string) { fmt.Fprintf(e.err, "Warning: %s\n", printable(e.secrets.Hide(w))) })
 		e.ctx = effect.WithReceiver(e.ctx, &e.written)
+		e.secrets.StoredUnit = e.storedUnit
 		e.useLogin(k.Command())
 		defer showElapsed(e, program.Path(k.Selected()))()
 		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
@@ -56,7 +59,7 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.clients, cutOff) {
 			err = futago.Errorf(futago.CodeUnknown, "the command partially took effect").Wrap(err)
 		}
-		return ofCommand(k, e.login.explain(suggestName(e, k, err)))
+		return e.secrets.HideError(ofCommand(k, e.login.explain(suggestName(e, k, err))))
 	})
 }
 

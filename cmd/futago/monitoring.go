@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -14,7 +13,6 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/yamljson"
 )
 
 type monitorsCmd struct {
@@ -81,13 +79,9 @@ type monitorTestCmd struct {
 
 // Run prints the values and verdicts.
 func (c *monitorTestCmd) Run(e *env) error {
-	file, err := readFile(c.File)
+	monitors, err := readObjectFiles[monitoring.Monitor](e, []string{c.File}, nil)
 	if err != nil {
 		return err
-	}
-	monitors, err := yamljson.Read[monitoring.Monitor](file)
-	if err != nil {
-		return fmt.Errorf("%s: %w", c.File, err)
 	}
 	if len(monitors) == 0 {
 		return futago.Errorf(futago.CodeInvalid, "there is no monitor in %s", c.File).WithAction("see futago monitor set --help")

@@ -8,7 +8,7 @@ import (
 )
 
 func TestOversizedFilesAreRejected(t *testing.T) {
-	_, units := readUnits("/dev/zero")
+	_, units := readObjectFiles[futago.JobUnit](&env{}, []string{"/dev/zero"}, nil)
 	_, other := readFile("/dev/zero")
 	for _, err := range []error{units, other} {
 		if futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), "limit of 8 MiB") {

@@ -103,7 +103,17 @@ func (c *repositoryImportCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	kind := map[string]string{"yaml": "application/yaml", "json": "application/json", "csv": "text/csv"}[formatOf(c.Format, c.File)]
+	format := formatOf(c.Format, c.File)
+	if format != "csv" {
+		resolved, err := resolveDocument[futago.Repository](e, c.File, doc)
+		if err != nil {
+			return err
+		}
+		if resolved != nil {
+			doc, format = resolved, "json"
+		}
+	}
+	kind := map[string]string{"yaml": "application/yaml", "json": "application/json", "csv": "text/csv"}[format]
 	q := url.Values{}
 	for name, on := range map[string]bool{"dry_run": c.DryRun, "prune": c.Prune, "force": c.Force} {
 		if on {

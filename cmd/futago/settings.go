@@ -78,6 +78,13 @@ func (c *settingsApplyCmd) Run(e *env) error {
 	if err := json.Unmarshal([]byte(text), &doc); err != nil {
 		return futago.Errorf(futago.CodeInvalid, "%s is not a valid JSON document", c.File).Wrap(err)
 	}
+	resolved, err := resolveDocument[futago.IntakeSettings](e, c.File, b)
+	if err != nil {
+		return err
+	}
+	if resolved != nil {
+		doc = resolved
+	}
 	return call(e, func(cl *client.Client, out *futago.IntakeSettings) error {
 		return cl.Do(e.ctx, http.MethodPut, settingsPath+c.request(e), newKey(), doc, out)
 	}, func(t *tabwriter.Writer, s futago.IntakeSettings) {

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -67,5 +68,23 @@ func (c *silenceAddCmd) create(e *env, cl *client.Client, s *alert.Silence) erro
 		s.Priorities = []alert.Priority{alert.Priority(c.Priority)}
 	}
 	s.Name = fmt.Sprintf("%.50s-%.8s", cmp.Or(c.On, "silence"), newKey())
-	return cl.Do(e.ctx, http.MethodPut, objectPath(alert.Silences.Info, s.Name), newKey(), s, nil)
+	return putTemporarySilence(e, cl, s)
+}
+
+// putTemporarySilence creates a silence that apply does not prune. A cluster below version 6
+// refuses the field, and gets an ordinary silence.
+func putTemporarySilence(e *env, cl *client.Client, s *alert.Silence) error {
+	path := objectPath(alert.Silences.Info, s.Name)
+	s.Temporary = true
+	err := cl.Do(e.ctx, http.MethodPut, path, newKey(), s, nil)
+	code := futago.CodeOf(err)
+	if code != futago.CodeInvalid && code != futago.CodeIncompatible {
+		return err
+	}
+	status, failure := cl.Status(e.ctx)
+	if failure == nil && status.ClusterVersion >= clusterversion.V6 {
+		return err
+	}
+	s.Temporary = false
+	return cl.Do(e.ctx, http.MethodPut, path, newKey(), s, nil)
 }

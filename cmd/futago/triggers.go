@@ -129,17 +129,9 @@ func (*triggerSetCmd) Help() string {
 
 // Run sets the triggers once all files are read.
 func (c *triggerSetCmd) Run(e *env) error {
-	var all []futago.Trigger
-	for _, name := range c.Files {
-		b, err := readFile(name)
-		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		list, err := yamljson.Read[futago.Trigger](b)
-		if err != nil {
-			return fmt.Errorf("%s: %w", name, err)
-		}
-		all = append(all, list...)
+	all, err := readObjectFiles[futago.Trigger](e, c.Files, nil)
+	if err != nil {
+		return err
 	}
 	if len(all) == 0 {
 		return futago.Errorf(futago.CodeInvalid, "no trigger is defined in these files").WithAction("see futago trigger set --help")

@@ -1323,6 +1323,9 @@ components:
         subject:
           $ref: "#/components/schemas/AlertSubject"
           description: Only exactly this subject.
+        temporary:
+          description: "It is operating state: export leaves it out, and apply does not prune it."
+          type: boolean
         units:
           description: Job units; * and ? are wildcards.
           items:

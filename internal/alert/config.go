@@ -147,6 +147,8 @@ type Silence struct {
 	Subject *Subject  `json:"subject,omitempty" doc:"Only exactly this subject."`
 	From    time.Time `json:"from,omitzero"`
 	Until   time.Time `json:"until,omitzero"`
+
+	Temporary bool `json:"temporary,omitzero" since:"6" doc:"It is operating state: export leaves it out, and apply does not prune it."`
 }
 
 // Silences declares silences and maintenance windows.

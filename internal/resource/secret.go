@@ -50,7 +50,12 @@ func Mask[T any](v *T) { MaskValue(reflect.ValueOf(v)) }
 
 // MaskValue is [Mask] for a value that can be set, or a pointer.
 func MaskValue(v reflect.Value) {
-	walkSecrets(v, func(slot, string) (string, error) { return futago.Masked, nil })
+	ReplaceValue(v, func(string) string { return futago.Masked })
+}
+
+// ReplaceValue replaces each secret of a value that can be set, or of a pointer.
+func ReplaceValue(v reflect.Value, replace func(secret string) string) {
+	walkSecrets(v, func(_ slot, s string) (string, error) { return replace(s), nil })
 }
 
 // Secrets returns the secrets of an opened object, to mask them in output.

@@ -40,7 +40,7 @@ func (g *Globals) Logger(w io.Writer) *slog.Logger {
 // ExitCodes explains them in the help of a program.
 const ExitCodes = `Exit codes: 0 done, 1 failed, 2 wrong usage, 3 not found, 4 not allowed,
 5 unavailable (nothing was changed), 6 unknown (it may have taken effect),
-130 interrupted.`
+7 there were changes (only apply --exit-code), 130 interrupted.`
 
 // Exit codes, for scripts.
 const (
@@ -51,10 +51,17 @@ const (
 	ExitNotAllowed
 	ExitUnavailable
 	ExitUnknown
+	ExitDiffers           // only on request
 	ExitInterrupted = 130 // as shells have it: 128 + SIGINT
 )
 
+// ErrDiffers ends a command that has succeeded with [ExitDiffers], and without a message.
+var ErrDiffers = Tell(errors.New("there are differences"))
+
 func exitCode(err error) int {
+	if errors.Is(err, ErrDiffers) {
+		return ExitDiffers
+	}
 	switch futago.CodeOf(err) {
 	case "":
 		return ExitOK

@@ -51,6 +51,12 @@ const ui = (() => {
     throw Object.assign(new Error(message), { status: r.status, errors: reply?.errors });
   }
 
+  // temporarily sends a silence that apply does not prune. A cluster below version 6 refuses the field.
+  const temporarily = (silence, put) => put({ ...silence, temporary: true }).catch((e) => {
+    if (e.status !== 409 && e.status !== 422) throw e;
+    return put(silence);
+  });
+
   // An error stays until it is closed.
   function toast(text, look = "good") {
     const note = h("p", { className: `note ${look}` }, h("span", {}, text), h("button", { className: "bare small", ariaLabel: t("Close"), onclick: () => note.remove() }, icon("x")));
@@ -228,5 +234,5 @@ const ui = (() => {
   if (sessionStorage.getItem("flash")) toast(sessionStorage.getItem("flash"));
   sessionStorage.removeItem("flash");
 
-  return { h, icon, colour, api, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, exactQuantity, formatSecond, byteSteps };
+  return { h, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, exactQuantity, formatSecond, byteSteps };
 })();

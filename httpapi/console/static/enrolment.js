@@ -5,9 +5,9 @@ const enrolment = (() => {
   const silenceOf = (id) => `install-${id.slice(-56)}`, now = () => +new Date(document.body.dataset.now) + performance.now();
 
   // silence withholds the alert about a missing agent for as long as its token is valid.
-  const silence = (id) => call("PUT", page.pathOf("silences", silenceOf(id)), {
+  const silence = (id) => ui.temporarily({
     name: silenceOf(id), on: [id], alerts: ["agent-connection"], until: new Date(now() + 36e5), comment: t("Its agent is being installed."),
-  }).catch((e) => page.warnings.push(t("The missing agent will be notified until it is installed."), e.message));
+  }, (s) => call("PUT", page.pathOf("silences", s.name), s)).catch((e) => page.warnings.push(t("The missing agent will be notified until it is installed."), e.message));
 
   // A reload shows the same token.
   async function token(id) {

@@ -105,7 +105,7 @@
     if (!on.length && !alerts.length) throw new Error(t("Choose a node, a scope or an alert name."));
     const name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${crypto.randomUUID().slice(0, 4)}`;
     const body = { name, on, alerts, priorities: [f.priority.value].filter(Boolean), comment: f.comment.value, from: f.from.value.trim() ? from : undefined, until };
-    const { warning } = await ui.api("PUT", objectPath("silences", name), body, { "If-None-Match": "*" });
+    const { warning } = await ui.temporarily(body, (s) => ui.api("PUT", objectPath("silences", name), s, { "If-None-Match": "*" }));
     ui.flash([t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until)), warning].filter(Boolean).join(" "));
     location.assign("/silences");
   });

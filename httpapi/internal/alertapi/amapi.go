@@ -97,13 +97,16 @@ func amPostSilence(ctx context.Context, objects subject.Objects, who subject.Act
 		return nil, futago.Errorf(futago.CodeInvalid, "the body is not a valid silence: %.200s", err)
 	}
 	name := posted.ID
+	var stored alert.Silence
+	var err error
 	if name == "" {
 		name = amapi.NewID(who.Proposal)
-	} else if _, err := storedSilence(ctx, objects, name); err != nil {
+	} else if stored, err = storedSilence(ctx, objects, name); err != nil {
 		return nil, err
 	}
 	s, err := posted.Convert(name, time.Now())
 	if err == nil {
+		s.Temporary = stored.Temporary
 		err = storeSilence(ctx, objects, who, &s)
 	}
 	return amReplyOf(map[string]string{"silenceID": name}, err)

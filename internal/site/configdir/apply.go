@@ -73,9 +73,9 @@ func (p *Plan) Apply(ctx context.Context) error {
 			ctx = warning.Ignore(ctx) // the validation gave them, and knew what was to come
 		}
 		if err := s.persist(ctx); err != nil && i > 0 {
-			return fmt.Errorf("the directory is partly applied; it stopped at %s: %w", s.file, err)
+			return fmt.Errorf("the directory is partly applied; it stopped at %s: %w", p.source(s.file), err)
 		} else if err != nil {
-			return fmt.Errorf("%s: %w", s.file, err)
+			return fmt.Errorf("%s: %w", p.source(s.file), err)
 		}
 	}
 	return nil

@@ -2,7 +2,6 @@ package configdir
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -16,6 +15,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -47,10 +47,40 @@ func (r inventory) write(to *bytes.Buffer) error {
 
 // Export replaces the configuration files in dir, after it has read everything, and returns their names.
 func Export(ctx context.Context, c *client.Client, dir string) ([]string, error) {
+	done, err := export(ctx, c, dir, nil)
+	return done.Files, err
+}
+
+// Exported is what an export has written.
+type Exported struct {
+	Files   []string   `json:"files"`
+	Secrets []Variable `json:"secrets"`
+}
+
+// ExportWithReferences is [Export] with a reference to an environment variable in place of each mask.
+func ExportWithReferences(ctx context.Context, c *client.Client, dir string) (Exported, error) {
+	return export(ctx, c, dir, newReferenceWriter())
+}
+
+func export(ctx context.Context, c *client.Client, dir string, references *referenceWriter) (Exported, error) {
+	files, err := exportFiles(ctx, c, references)
+	if err != nil {
+		return Exported{}, err
+	}
+	secrets := references.finish(files)
+	if err := writeFiles(dir, files); err != nil {
+		return Exported{}, err
+	}
+	warnOfOtherFiles(ctx, dir)
+	return Exported{slices.Sorted(maps.Keys(files)), secrets}, nil
+}
+
+func exportFiles(ctx context.Context, c *client.Client, references *referenceWriter) (map[string]*bytes.Buffer, error) {
 	var r inventory
 	if err := c.Get(ctx, repositoryRoute, nil, &r); err != nil {
 		return nil, err
 	}
+	references.markNodes(r.Nodes)
 	for i := range r.Nodes {
 		r.Nodes[i].Inventory = nil // the devices report it, so a file would only become outdated
 	}
@@ -60,7 +90,7 @@ func Export(ctx context.Context, c *client.Client, dir string) ([]string, error)
 	}
 	for _, s := range sections() {
 		files[s.file()] = &bytes.Buffer{}
-		if err := s.export(ctx, c, files[s.file()]); err != nil {
+		if err := s.export(ctx, c, references, files[s.file()]); err != nil {
 			return nil, fmt.Errorf("%s: %w", s.name(), err)
 		}
 	}
@@ -69,28 +99,46 @@ func Export(ctx context.Context, c *client.Client, dir string) ([]string, error)
 		files[missingFile] = bytes.NewBufferString("# The other files name these objects, which do not exist. futago apply accepts that.\n")
 		err = yamljson.Write(files[missingFile], missing)
 	}
-	if err = cmp.Or(err, os.MkdirAll(dir, 0o750)); err != nil {
-		return nil, err
+	return files, err
+}
+
+func writeFiles(dir string, files map[string]*bytes.Buffer) error {
+	if err := os.MkdirAll(dir, 0o750); err != nil {
+		return err
 	}
 	if files[missingFile] == nil {
 		if err := os.Remove(filepath.Join(dir, missingFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return nil, err
+			return err
 		}
 	}
 	for name, content := range files {
 		if err := atomicfile.Write(filepath.Join(dir, name), bytes.TrimPrefix(content.Bytes(), []byte("revision: 0\n")), 0o640); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	return slices.Sorted(maps.Keys(files)), nil
+	return nil
 }
 
-func (s section) export(ctx context.Context, c *client.Client, to *bytes.Buffer) error {
+// warnOfOtherFiles names the files that apply reads beside those of the export.
+func warnOfOtherFiles(ctx context.Context, dir string) {
+	names, _ := listBelow(dir, ".") // apply reports an unreadable folder
+	for _, name := range names {
+		standard := standardFile(name)
+		if standard != "" && standard != name {
+			warning.Add(ctx, fmt.Sprintf("apply reads %s as well as %s, and refuses an object that is in both", name, standard))
+		}
+	}
+}
+
+func (s section) export(ctx context.Context, c *client.Client, references *referenceWriter, to *bytes.Buffer) error {
 	stored, err := s.fetch(ctx, c)
 	if err == nil && s.singleton() {
 		stored[0].doc, err = s.edit(stored[0].doc, masker{}.mask)
 	}
 	if err != nil || len(stored) == 0 {
+		return err
+	}
+	if err := references.markObjects(s, stored); err != nil {
 		return err
 	}
 	return yamljson.Write(to, docsOf(stored))

@@ -12,58 +12,135 @@ import (
 	"github.com/futago/futago/internal/resource/warning"
 )
 
-// readFiles returns the contents of a directory's configuration files by name, or of one such
-// file. It warns of every other file that looks like configuration.
-func readFiles(ctx context.Context, path string) (map[string][]byte, error) {
-	known := []string{repositoryFile, missingFile}
+// source is one file of a kind.
+type source struct {
+	// name is relative to the directory.
+	name, path string
+	text       []byte
+}
+
+// standardFiles are the names that export writes, in dependency order.
+func standardFiles() []string {
+	names := []string{repositoryFile, missingFile}
 	for _, s := range sections() {
-		known = append(known, s.file())
+		names = append(names, s.file())
 	}
+	return names
+}
+
+func isYAML(name string) bool {
+	extension := strings.ToLower(filepath.Ext(name))
+	return extension == ".yaml" || extension == ".yml"
+}
+
+// standardFile returns the name under which export writes the objects of a YAML file, or "".
+// That is monitors.yaml for monitors.yml and for every file below monitors.
+func standardFile(name string) string {
+	kind, _, inFolder := strings.Cut(filepath.ToSlash(name), "/")
+	if !inFolder {
+		kind = strings.TrimSuffix(name, filepath.Ext(name))
+	}
+	if isYAML(name) && slices.Contains(standardFiles(), kind+".yaml") {
+		return kind + ".yaml"
+	}
+	return ""
+}
+
+func isKindFolder(name string) bool { return standardFile(filepath.Join(name, "any.yaml")) != "" }
+
+// readFiles returns a directory's configuration files by their standard names, or one such
+// file. It warns of every other file that looks like configuration.
+func readFiles(ctx context.Context, path string, prune bool) (map[string][]source, error) {
 	dir, names, err := listFiles(path)
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "the directory cannot be read").Wrap(err)
 	}
-	files := map[string][]byte{}
+	files := map[string][]source{}
 	for _, name := range names {
-		extension := strings.ToLower(filepath.Ext(name))
-		isYAML := extension == ".yaml" || extension == ".yml"
+		extension, standard := strings.ToLower(filepath.Ext(name)), standardFile(name)
 		switch {
-		case slices.Contains(known, name):
-			if files[name], err = os.ReadFile(filepath.Join(dir, name)); err != nil {
+		case standard != "":
+			s := source{name: name, path: filepath.Join(dir, name)}
+			if s.text, err = os.ReadFile(s.path); err != nil {
 				return nil, err
 			}
-		case isYAML && filepath.Dir(name) == ".":
-			return nil, futago.Errorf(futago.CodeInvalid, "%s is not a known file name", name).WithAction("use %s", strings.Join(known, ", "))
-		case isYAML || extension == ".json" || extension == ".csv":
-			warning.Add(ctx, name+" is not applied: apply reads only the YAML files at the top of the directory")
+			files[standard] = append(files[standard], s)
+		case isYAML(name) && filepath.Dir(name) == ".":
+			return nil, futago.Errorf(futago.CodeInvalid, "%s is not a known file name", name).WithAction("use %s", strings.Join(standardFiles(), ", "))
+		case isYAML(name) || extension == ".json" || extension == ".csv":
+			warning.Add(ctx, name+" is not applied: apply reads only YAML files such as monitors.yaml and monitors/web.yaml")
 		}
 	}
 	if len(files) == 0 {
 		return nil, futago.Errorf(futago.CodeInvalid, "%s has no configuration files", path).WithAction("create them with futago export")
 	}
+	if prune && dir != path {
+		return files, checkWholeKind(dir, names[0])
+	}
 	return files, nil
 }
 
+// checkWholeKind refuses to prune by one file if its kind has others.
+func checkWholeKind(dir, name string) error {
+	standard := standardFile(name)
+	kind := strings.TrimSuffix(standard, ".yaml")
+	others, _ := listBelow(dir, kind) // the folder is optional
+	for _, other := range []string{kind + ".yaml", kind + ".yml"} {
+		if _, err := os.Stat(filepath.Join(dir, other)); err == nil {
+			others = append(others, other)
+		}
+	}
+	for _, other := range others {
+		if other != name && standardFile(other) == standard {
+			return futago.Errorf(futago.CodeInvalid, "--prune would remove the objects of %s", other).WithAction("apply the whole directory")
+		}
+	}
+	return nil
+}
+
 // listFiles names the files in and below a directory, or a single file, relative to dir.
-// It leaves out hidden ones, such as those of version control.
 func listFiles(path string) (dir string, names []string, _ error) {
 	info, err := os.Stat(path)
 	if err != nil {
 		return "", nil, err
 	}
-	if !info.IsDir() {
-		return filepath.Dir(path), []string{filepath.Base(path)}, nil
+	if info.IsDir() {
+		names, err = listBelow(path, ".")
+		return path, names, err
 	}
-	err = fs.WalkDir(os.DirFS(path), ".", func(name string, entry fs.DirEntry, err error) error {
+	dir, name := filepath.Dir(path), filepath.Base(path)
+	folder := filepath.Base(dir)
+	if standardFile(name) == "" && isKindFolder(folder) {
+		dir, name = filepath.Dir(dir), filepath.Join(folder, name)
+	}
+	return dir, []string{name}, nil
+}
+
+// listBelow names the files below a folder of dir. It leaves out hidden ones, such as those of version control.
+func listBelow(dir, folder string) (names []string, _ error) {
+	err := fs.WalkDir(os.DirFS(dir), folder, func(name string, entry fs.DirEntry, err error) error {
 		switch {
-		case name == ".":
+		case name == folder, err != nil && isKindFolder(name): // its objects would be pruned
 			return err
 		case entry.IsDir() && strings.HasPrefix(entry.Name(), "."):
 			return fs.SkipDir
-		case !entry.IsDir() && !strings.HasPrefix(entry.Name(), "."):
+		case entry.IsDir(), strings.HasPrefix(entry.Name(), "."):
+		case isKindFolder(name) && linksToFolder(filepath.Join(dir, name), entry):
+			linked, err := listBelow(dir, name) // the system limits the links in a path, which ends a cycle
+			names = append(names, linked...)
+			return err
+		default:
 			names = append(names, filepath.FromSlash(name))
 		}
-		return nil // nothing in an unreadable subfolder would be applied
+		return nil
 	})
-	return path, names, err
+	return names, err
+}
+
+func linksToFolder(path string, entry fs.DirEntry) bool {
+	if entry.Type()&fs.ModeSymlink == 0 {
+		return false
+	}
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }

@@ -29,8 +29,7 @@ type Draft struct {
 
 // Add writes the file of a kind, unless the list is empty. Job units must precede triggers.
 func Add[T any](d *Draft, list []T) {
-	k := kinds.Of[T]()
-	d.add(section{k, k.Describe()}.file(), reflect.ValueOf(list))
+	d.add(fileOf(kinds.Of[T]()), reflect.ValueOf(list))
 }
 
 // AddRepository writes the file of nodes and scopes, unless there are none.

@@ -33,6 +33,8 @@ type Change struct {
 // Plan is what would make the cluster match a directory.
 type Plan struct {
 	Changes []Change `json:"changes"`
+	// Unchanged counts the objects of the files that already match.
+	Unchanged int `json:"unchanged"`
 	// Unchecked are the files that the manager can validate only after earlier additions.
 	Unchecked []string `json:"unchecked,omitempty"`
 	// Uncompared counts the objects whose secrets [PlanImport] leaves as they are.
@@ -42,6 +44,10 @@ type Plan struct {
 	client      *client.Client
 	prune       bool
 	secrets     masker
+	// sources has the names of the files that were read, by standard name.
+	sources map[string]string
+	// unstored has a line for each masked secret that the cluster lacks.
+	unstored []string
 	// pending is what the plan adds, pruned what it removes, and provided what the files define.
 	pending, pruned, provided targets
 	// missing is what the objects may name although it does not exist.
@@ -61,12 +67,24 @@ type Plan struct {
 // NewPlan reads and validates a directory, and compares it with the cluster. A kind without
 // a file is left as it is, even with prune.
 func NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Plan, error) {
-	files, err := readFiles(ctx, dir)
+	return (&Resolver{StoredUnit: c.JobUnit}).NewPlan(ctx, c, dir, prune)
+}
+
+// NewPlan is [NewPlan] for a caller that hides the resolved secrets in its messages.
+func (r *Resolver) NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Plan, error) {
+	sources, err := readFiles(ctx, dir, prune)
 	if err != nil {
 		return nil, err
 	}
-	return PlanFiles(ctx, c, files, prune)
+	files, err := r.merge(ctx, sources)
+	if err != nil {
+		return nil, err
+	}
+	return (&Plan{client: c, prune: prune, sources: namesOf(sources)}).build(ctx, files)
 }
+
+// source names the files that have the objects of a standard file.
+func (p *Plan) source(file string) string { return cmp.Or(p.sources[file], file) }
 
 // PlanFiles is [NewPlan] for the contents of a directory's files, by name.
 func PlanFiles(ctx context.Context, c *client.Client, files map[string][]byte, prune bool) (*Plan, error) {
@@ -84,8 +102,9 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 		p.missing[t], p.pending[t] = true, true
 	}
 	if text, ok := files[repositoryFile]; ok {
-		if err := p.addRepository(ctx, text); err != nil {
-			return nil, fmt.Errorf("%s: %w", repositoryFile, err)
+		// The import fails for masks that stand for nothing, which are listed below with those of other kinds.
+		if err := p.addRepository(ctx, text); err != nil && len(p.unstored) == 0 {
+			return nil, fmt.Errorf("%s: %w", p.source(repositoryFile), err)
 		}
 	}
 	// Objects may name those of later files, so all are compared before any is validated.
@@ -100,12 +119,15 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 			p.learnSecrets(s, units)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", s.file(), err)
+			return nil, fmt.Errorf("%s: %w", p.source(s.file()), err)
 		}
+	}
+	if err := p.checkUnstored(); err != nil {
+		return nil, err
 	}
 	for _, c := range all {
 		if err := p.addSection(ctx, c); err != nil {
-			return nil, fmt.Errorf("%s: %w", c.file(), err)
+			return nil, fmt.Errorf("%s: %w", p.source(c.file()), err)
 		}
 	}
 	for _, s := range sections() {
@@ -185,8 +207,13 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 		if err = cmp.Or(err, defined.add(c.kind, o)); err != nil {
 			return err
 		}
+		if err := p.noteUnstored(c.section, o, c.stored[o.name].doc); err != nil {
+			return err
+		}
 		o.revision = c.stored[o.name].revision
-		if !bytes.Equal(o.doc, c.stored[o.name].doc) && !p.keeps(c.section, c.stored[o.name].doc, o.doc) {
+		stored := c.stored[o.name].doc
+		same := bytes.Equal(o.doc, stored) || p.keeps(c.section, stored, o.doc) || p.repeatsSecrets(ctx, c.section, stored, o)
+		if !same {
 			p.differing[c.kind] = append(p.differing[c.kind], o)
 		}
 	}
@@ -219,6 +246,7 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 		}
 		changed = append(changed, objects...)
 	}
+	p.Unchanged += len(c.wanted) - len(changed)
 	for _, o := range changed {
 		p.note(c.section, o.name, c.stored[o.name].doc, o.doc)
 	}

@@ -37,7 +37,7 @@ func (p *Plan) addRepository(ctx context.Context, text []byte) error {
 		stored.Nodes[i], _ = n.WithSecrets(func(string, futago.Secret) (futago.Secret, error) { return futago.SealedPrefix, nil })
 	}
 	x := repository.Of(stored)
-	p.keepNodeSecrets(x, wanted.Nodes)
+	p.compareNodeSecrets(ctx, x, wanted.Nodes)
 	if err := x.Edit().Import(wanted, false); err != nil {
 		return err
 	}
@@ -46,6 +46,7 @@ func (p *Plan) addRepository(ctx context.Context, text []byte) error {
 	if err != nil {
 		return err
 	}
+	p.Unchanged += len(wanted.Nodes) + len(wanted.Scopes) - len(changed.Nodes) - len(changed.Scopes)
 	if err := p.addFacilityChanges(x, changed); err != nil {
 		return err
 	}

@@ -17,32 +17,45 @@ import (
 type masker map[string]bool
 
 func (m masker) mask(v reflect.Value) {
-	walk(v, m.visit)
-	resource.MaskValue(v)
+	walk(v, func(v reflect.Value) {
+		x, ok := reflect.TypeAssert[*futago.JobVariable](v.Addr())
+		if ok && x.Type == futago.JobTypeSecret {
+			m[x.Name] = true
+		}
+	})
+	replaceSecrets(v, func(_ *futago.JobStart, variable string) bool { return m[variable] }, toMask)
 }
 
-func (m masker) visit(v reflect.Value) {
-	switch x := v.Addr().Interface().(type) {
-	case *futago.Secret:
-		if v.Len() > 0 {
-			v.SetString(futago.Masked)
-		}
-	case *futago.IntakeSettings:
-		*x = community.Settings(futago.RoleViewer, *x)
-	case *futago.JobVariable:
-		if x.Type == futago.JobTypeSecret {
-			m[x.Name] = true
-			if x.Value != nil {
-				x.Value = new(string(futago.Masked))
+func toMask(string) string { return futago.Masked }
+
+// replaceSecrets replaces every secret in v, also those that only the kinds of the first release
+// know. isSecret selects the variables of a start.
+func replaceSecrets(v reflect.Value, isSecret func(*futago.JobStart, string) bool, replace func(secret string) string) {
+	walk(v, func(v reflect.Value) {
+		switch x := v.Addr().Interface().(type) {
+		case *futago.Secret:
+			if *x != "" {
+				*x = futago.Secret(replace(x.Reveal()))
+			}
+		case *futago.IntakeSettings:
+			communities := make([]string, len(x.Communities))
+			for i, c := range x.Communities {
+				communities[i] = replace(c)
+			}
+			x.Communities = communities
+		case *futago.JobVariable:
+			if x.Type == futago.JobTypeSecret && x.Value != nil {
+				x.Value = new(replace(*x.Value))
+			}
+		case *futago.JobStart:
+			for name, value := range x.Variables {
+				if isSecret(x, name) {
+					x.Variables[name] = replace(value)
+				}
 			}
 		}
-	case *futago.JobStart:
-		for name := range x.Variables {
-			if m[name] {
-				x.Variables[name] = futago.Masked
-			}
-		}
-	}
+	})
+	resource.ReplaceValue(v, replace)
 }
 
 // walk visits v and every value in it that can be set.

@@ -62,12 +62,15 @@ func (s section) edit(doc json.RawMessage, f func(reflect.Value)) (json.RawMessa
 	return encode(v)
 }
 
-func (s section) canonical(doc json.RawMessage) (o object, err error) {
+// nameOf returns the ID or name in a document, or "".
+func nameOf(doc json.RawMessage) string {
 	var head struct{ ID, Name string }
-	if err := json.Unmarshal(doc, &head); err != nil {
-		return o, err
-	}
-	o.name = cmp.Or(head.ID, head.Name)
+	_ = json.Unmarshal(doc, &head) // decoding it into its type reports the error
+	return cmp.Or(head.ID, head.Name)
+}
+
+func (s section) canonical(doc json.RawMessage) (o object, err error) {
+	o.name = nameOf(doc)
 	o.doc, err = s.edit(doc, func(v reflect.Value) {
 		if r := v.FieldByName("Revision"); s.info.OwnRoutes && r.IsValid() {
 			o.revision = r.Uint()
@@ -93,10 +96,11 @@ func fillDefaults(v reflect.Value) {
 	}
 }
 
-// alertSilence matches the silences of "futago alert silence", which are not configuration.
+// alertSilence matches the silences that "futago alert silence" creates below cluster version 6,
+// which cannot record that they are temporary.
 var alertSilence = regexp.MustCompile(`^alert-\d+$`)
 
-// fetch returns the stored objects, with masked secrets.
+// fetch returns the stored objects, with masked secrets. Temporary silences are not configuration.
 func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, err error) {
 	docs := make([]json.RawMessage, 1)
 	if s.singleton() {
@@ -111,13 +115,15 @@ func (s section) fetch(ctx context.Context, c *client.Client) (stored []object, 
 	}
 	for _, doc := range docs {
 		var head struct {
-			ID, Name string
-			BuiltIn  bool `json:"built_in"`
+			ID, Name  string
+			BuiltIn   bool `json:"built_in"`
+			Temporary bool
 		}
 		if err := json.Unmarshal(doc, &head); err != nil {
 			return nil, err
 		}
-		if head.BuiltIn || s.kind == alert.Silences && alertSilence.MatchString(head.Name) {
+		temporary := s.kind == alert.Silences && (head.Temporary || alertSilence.MatchString(head.Name))
+		if head.BuiltIn || temporary {
 			continue
 		}
 		if s.kind == kinds.JobUnits || s.kind == kinds.Triggers || s.kind == kinds.Groups || s.kind == kinds.Calendars { // their lists show status

@@ -8,14 +8,23 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/subject"
 )
 
 func silenceAlerts(ctx context.Context, s Alerts, a subject.Actor, req *alert.Request, targets []alert.Alert) error {
 	return SetObjects(ctx, s.Host, a, alert.Silences, func(context.Context) (list []alert.Silence, _ error) {
+		replica, err := s.Env.Replica()
+		if err != nil {
+			return nil, err
+		}
 		for _, t := range targets {
-			list = append(list, alert.Silence{Name: fmt.Sprint(alert.OwnSilence, t.ID), Comment: req.Comment, Subject: &t.Subject, Until: req.At.Add(req.For.D())})
+			list = append(list, alert.Silence{
+				Name: fmt.Sprint(alert.OwnSilence, t.ID), Comment: req.Comment, Subject: &t.Subject, Until: req.At.Add(req.For.D()),
+				Temporary: replica.Machine.Version(private.Key{}) >= clusterversion.V6,
+			})
 		}
 		return list, nil
 	})
