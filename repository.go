@@ -70,6 +70,9 @@ type Node struct {
 	Credentials []string `json:"credentials,omitzero" since:"3"`
 	// Inventory is what the device last reported. A change without it keeps the stored one.
 	Inventory *Inventory `json:"inventory,omitzero" since:"3"`
+	// Templates are all the node's monitor templates. A change without them keeps those that it has.
+	// They are stored as its scopes, variables and monitors, and never in this field.
+	Templates NodeTemplates `json:"templates,omitzero" since:"6" doc:"All the node's monitor templates, each with its own values. If omitted from a change, they stay unchanged."`
 }
 
 // Inventory identifies a device. A field is empty if the device does not report it.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/repository"
 )
 
@@ -97,11 +98,11 @@ func (a *API) export(ctx context.Context, in *struct {
 	out, b := &file{ContentType: formJSON}, &bytes.Buffer{}
 	switch in.Format {
 	case "yaml":
-		out.ContentType, err = formYAML, repository.WriteYAML(b, x.Repository())
+		out.ContentType, err = formYAML, repository.WriteYAML(b, x.Based(private.Key{}, x.Repository()))
 	case "csv":
 		out.ContentType, err = formCSV+"; charset=utf-8; header=present", x.WriteCSV(b)
 	default:
-		err = json.NewEncoder(b).Encode(repository.Masked(x.Repository()))
+		err = json.NewEncoder(b).Encode(repository.Masked(x.Based(private.Key{}, x.Repository())))
 	}
 	out.Body = b.Bytes()
 	return out, err

@@ -41,6 +41,8 @@ var aliases = map[reflect.Type]reflect.Type{
 	reflect.TypeFor[futago.Platform]():   reflect.TypeFor[platformSchema](),
 	reflect.TypeFor[repository.Effect](): reflect.TypeFor[effectSchema](),
 
+	reflect.TypeFor[futago.TemplateValue](): reflect.TypeFor[templateValueSchema](),
+
 	reflect.TypeFor[futago.Service](): reflect.TypeFor[serviceSchema](),
 	reflect.TypeFor[futago.Loss]():    reflect.TypeFor[lossSchema](),
 
@@ -92,7 +94,17 @@ type (
 	facilitySchema struct{}
 	platformSchema struct{}
 	effectSchema   struct{}
+
+	templateValueSchema struct{}
 )
+
+// Schema implements [huma.SchemaProvider].
+func (templateValueSchema) Schema(huma.Registry) *huma.Schema {
+	return &huma.Schema{
+		Description: "The value of a template's parameter.",
+		OneOf:       []*huma.Schema{{Type: huma.TypeString}, {Type: huma.TypeNumber}, {Type: huma.TypeBoolean}},
+	}
+}
 
 func text(description string, values ...any) *huma.Schema {
 	return &huma.Schema{Type: huma.TypeString, Description: description, Enum: values}

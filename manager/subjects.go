@@ -27,6 +27,7 @@ func newServices(m *Manager) *serve.Services {
 		Budget:    m.budget,
 		Leads:     service{m}.leads,
 		Fetch:     m.link.Fetch,
+		AgentList: service{m}.Agents,
 		Packages:  fleet.FilesOf(m.cfg.DataDir),
 		CA:        m.dir.Keys().CACertPEM,
 

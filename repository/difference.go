@@ -89,6 +89,9 @@ func fields(v any) map[string]any {
 			out[prefix] = v
 			return
 		}
+		if strings.HasPrefix(prefix, "templates.") { // a template without values is a difference too
+			out[prefix] = "applied"
+		}
 		for name, v := range m {
 			open(strings.TrimPrefix(prefix+"."+name, "."), v)
 		}

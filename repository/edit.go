@@ -21,6 +21,9 @@ type Edit struct {
 	nodes  map[futago.FacilityID]*futago.Node
 	scopes map[futago.FacilityID]*futago.Scope
 	gone   map[futago.FacilityID]bool // all that were removed, put again or not
+
+	pinned func(scope futago.FacilityID) bool // see Pin
+	held   []futago.FacilityID
 }
 
 // Edit begins a change of this repository.
@@ -172,7 +175,7 @@ func (e *Edit) Join(node futago.FacilityID, scopes []futago.FacilityID) error {
 	if err := e.joinable(scopes); err != nil {
 		return err
 	}
-	e.join(node, scopes)
+	e.join(node, e.withPinned(node, scopes))
 	return nil
 }
 

@@ -10,7 +10,7 @@ import (
 // revision that is not the present one, it fails with CodeConflict: what others changed
 // since would be undone.
 func (e *Edit) Import(r futago.Repository, prune bool) error {
-	if have := e.x.revision; r.Revision != 0 && r.Revision != have {
+	if have := e.x.revision; hasRevision(r) && r.Revision != have {
 		return futago.Errorf(futago.CodeConflict, "the repository has changed: it is at revision %d, and the import is based on revision %d", have, r.Revision).
 			WithAction("export it again and make the change there, or leave the revision out to import anyway")
 	}
@@ -32,10 +32,14 @@ func (e *Edit) Import(r futago.Repository, prune bool) error {
 			return err
 		}
 	}
+	kept := e.pinnedScopes(r, prune, stays)
+	for _, s := range kept {
+		stays[s.ID] = true
+	}
 	if prune {
 		e.prune(stays)
 	}
-	return first(putAll(r.Nodes, e.PutNode), putAll(r.Scopes, e.PutScope))
+	return first(putAll(r.Nodes, e.PutNode), putAll(r.Scopes, e.PutScope), putAll(kept, e.PutScope))
 }
 
 // prune removes what does not stay.

@@ -4,18 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
-	"net/http"
-	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/yamljson"
@@ -122,93 +117,56 @@ func (*monitorAddCmd) Help() string {
 		"futago monitor add postgresql databases --set port=5433")
 }
 
-// Run stores what the manager plans, as the console does.
+// Run sends the intent, as the console does.
 func (c *monitorAddCmd) Run(e *env) error {
-	q := url.Values{"template": {c.Template}, "name": c.Names, "set": c.Set, "replace": {strconv.FormatBool(c.Replace)}, "consistency": {"strong"}}
+	pairs := c.Set
 	if c.URL != "" {
-		q.Add("set", "url="+c.URL)
+		pairs = append(slices.Clip(pairs), "url="+c.URL)
 	}
-	var plan templates.Plan
+	values, err := templates.ParseValues(pairs)
+	if err != nil {
+		return err
+	}
+	in := templates.TemplateIntent{
+		Template: c.Template, Names: c.Names, Action: templates.Set, Values: templates.ValuesOf(values), Unset: c.Unset, Replace: c.Replace,
+	}
+	var done templates.TemplateOutcome
 	return call(e, func(cl *client.Client, ids *[]futago.FacilityID) error {
-		if err := c.plan(e, cl, q, &plan); err != nil {
+		if err := sendIntent(e, cl, in, dryRunFlag{c.DryRun}, &done); err != nil {
 			return err
 		}
-		for _, w := range plan.Warnings {
-			fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
-		}
-		for _, u := range plan.Uses {
+		for _, u := range done.Uses {
 			*ids = append(*ids, u.ID)
 			if c.Replace && u.Reach > 1 {
 				fmt.Fprintf(e.err, "This applies to all %d nodes of scope %s.\n", u.Reach, u.ID)
 			}
 		}
-		if c.DryRun {
-			return nil
-		}
-		return storePlan(e, cl, &plan)
-	}, func(t *tabwriter.Writer, _ []futago.FacilityID) { c.show(t, &plan) })
+		return nil
+	}, func(t *tabwriter.Writer, _ []futago.FacilityID) { c.show(t, &done, e.did()) })
 }
 
-// plan asks for recorded values. A manager of an earlier release refuses that parameter, and plans copies without it.
-func (c *monitorAddCmd) plan(e *env, cl *client.Client, q url.Values, plan *templates.Plan) error {
-	recorded := maps.Clone(q)
-	recorded.Set("action", string(templates.Set))
-	recorded["unset"] = c.Unset
-	err := cl.Get(e.ctx, templates.PlanPath, recorded, plan)
-	if futago.CodeOf(err) != futago.CodeInvalid || len(c.Unset) > 0 {
-		return err
-	}
-	lacksUses := futago.CodeOf(cl.Get(e.ctx, templates.UsesPath, nil, new([]templates.AppliedTemplate))) == futago.CodeNotFound
-	if lacksUses {
-		return cl.Get(e.ctx, templates.PlanPath, q, plan)
-	}
-	return err
-}
-
-func (c *monitorAddCmd) show(t *tabwriter.Writer, plan *templates.Plan) {
+func (c *monitorAddCmd) show(t *tabwriter.Writer, done *templates.TemplateOutcome, effect string) {
 	is, were := "is", "set"
 	if c.DryRun {
 		is, were = "would be", "that would be set"
 	}
-	for i, u := range plan.Uses {
+	for i, u := range done.Uses {
 		if u.Paused {
-			row(t, fmt.Sprintf("Node %s stays paused. Run futago monitor resume %s %[1]s.", u.ID, c.Template))
+			row(t, fmt.Sprintf("Node %s stays paused%s. Run futago monitor resume %s %[1]s.", u.ID, effect, c.Template))
 		} else {
-			row(t, fmt.Sprintf("%s %s %s monitored as %s. See futago monitor status --on %[2]s.", map[bool]string{true: "Scope", false: "Node"}[u.Scope], u.ID, is, c.Template))
+			noun := map[bool]string{true: "Scope", false: "Node"}[u.Scope]
+			row(t, fmt.Sprintf("%s %s %s monitored as %s%s. See futago monitor status --on %[2]s.", noun, u.ID, is, c.Template, effect))
 		}
-		getsValues := plan.Repository != nil && slices.ContainsFunc(plan.Repository.Nodes, func(n futago.Node) bool { return n.ID == u.ID })
-		if getsValues && len(plan.Monitors) == 0 {
+		if slices.Contains(done.Nodes, u.ID) && len(done.Monitors) == 0 {
 			row(t, fmt.Sprintf("Node %s %s stored with its new values.", u.ID, is))
 		}
-		if slices.ContainsFunc(plan.Uses[i+1:], func(o templates.Use) bool { return o.On == u.On }) {
+		if slices.ContainsFunc(done.Uses[i+1:], func(o templates.Use) bool { return o.On == u.On }) {
 			continue
 		}
 		state := "unchanged"
-		if slices.ContainsFunc(plan.Monitors, func(m monitoring.Monitor) bool { return m.On == u.On }) {
+		if slices.ContainsFunc(u.Monitors, func(name string) bool { return slices.Contains(done.Monitors, name) }) {
 			state = were
 		}
 		row(t, fmt.Sprintf("Monitors on %s, %s: %s", u.On, state, strings.Join(u.Monitors, ", ")))
 	}
-}
-
-func storePlan(e *env, cl *client.Client, plan *templates.Plan) error {
-	if plan.Repository != nil {
-		if err := cl.Do(e.ctx, http.MethodPut, repositoryPath, newKey(), plan.Repository, nil); err != nil {
-			return err
-		}
-	}
-	if err := storeMonitors(e, cl, plan); err != nil {
-		return fmt.Errorf("not all monitors were set: %w", err)
-	}
-	if len(plan.Dependencies) > 0 {
-		if err := cl.Do(e.ctx, http.MethodPost, alert.Dependencies.Path(), newKey(), plan.Dependencies, nil); err != nil {
-			return fmt.Errorf("the monitors run, but dependency %s was not created: %w", plan.Dependencies[0].Name, err)
-		}
-	}
-	for _, path := range plan.Removals {
-		if err := cl.Do(e.ctx, http.MethodDelete, "/api/v1/"+path, newKey(), nil, nil); err != nil {
-			return fmt.Errorf("%s was not removed: %w", path, err)
-		}
-	}
-	return nil
 }

@@ -3,20 +3,15 @@ package main
 import (
 	"fmt"
 	"maps"
-	"net/http"
 	"net/url"
-	"reflect"
 	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"github.com/alecthomas/kong"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
-	"github.com/futago/futago/internal/private"
 )
 
 type monitorUsesCmd struct {
@@ -52,47 +47,16 @@ type monitorUseCmd struct {
 // Run pauses, resumes or drops the nodes' use of the template, as the subcommand is named.
 func (c *monitorUseCmd) Run(e *env, k *kong.Context) error {
 	action := templates.Action(k.Selected().Name)
-	q := url.Values{"template": {c.Template}, "name": c.Nodes, "action": {string(action)}, "consistency": {"strong"}}
+	in := templates.TemplateIntent{Template: c.Template, Names: c.Nodes, Action: action}
 	return call(e, func(cl *client.Client, out *[]templates.Use) error {
-		var plan templates.Plan
-		err := cl.Get(e.ctx, templates.PlanPath, q, &plan)
-		*out = plan.Uses
-		if err != nil || c.DryRun {
-			return err
-		}
-		return storePlan(e, cl, &plan)
+		var done templates.TemplateOutcome
+		err := sendIntent(e, cl, in, c.dryRunFlag, &done)
+		*out = done.Uses
+		return err
 	}, func(t *tabwriter.Writer, uses []templates.Use) {
 		done := map[templates.Action]string{templates.Pause: "paused", templates.Resume: "resumed", templates.Drop: "dropped"}[action]
 		for _, u := range uses {
-			row(t, fmt.Sprintf("Template %s %s on node %s.", c.Template, c.outcome(done), u.ID))
+			row(t, fmt.Sprintf("Template %s %s on node %s%s.", c.Template, c.outcome(done), u.ID, e.did()))
 		}
 	})
-}
-
-// storeMonitors refuses to overwrite what another command has recorded for its nodes since the plan was made.
-func storeMonitors(e *env, cl *client.Client, plan *templates.Plan) error {
-	var others []monitoring.Monitor
-	for _, m := range plan.Monitors {
-		base, shared := plan.Bases[m.Name]
-		if !shared {
-			others = append(others, m)
-			continue
-		}
-		ctx := client.WithRevision(e.ctx, private.Key{})
-		path := objectPath(monitoring.Monitors.Info, m.Name)
-		var stored monitoring.Monitor
-		if err := cl.Get(ctx, path, url.Values{"consistency": {"strong"}}, &stored); err != nil {
-			return err
-		}
-		if !reflect.DeepEqual(stored, base) {
-			return futago.Errorf(futago.CodeConflict, "monitor %s was changed meanwhile", m.Name).WithAction("repeat the command")
-		}
-		if err := cl.Do(ctx, http.MethodPut, path, newKey(), m, nil); err != nil {
-			return err
-		}
-	}
-	if len(others) == 0 {
-		return nil
-	}
-	return cl.Do(e.ctx, http.MethodPost, monitoring.Monitors.Path(), newKey(), others, nil)
 }

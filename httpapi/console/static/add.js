@@ -6,11 +6,9 @@
   const input = (name) => page.root.querySelector(`[name=${name}]`);
   const nodePage = (id) => `/nodes/${encodeURIComponent(id)}`;
 
-  const { plan } = uses, apply = (planned) => uses.apply(planned, call);
-
-  // test runs the monitors once, as the plan would store them.
-  async function test(planned, title) {
-    const replies = await Promise.all(planned.tests.map((m) => call("POST", "monitor-tests", m)));
+  // test runs monitors once.
+  async function test(monitors, title) {
+    const replies = await Promise.all(monitors.map((m) => call("POST", "monitor-tests", m)));
     const statuses = replies.map(({ reply }) => ({ ...reply[0], title: title ?? reply[0].monitor }));
     if (statuses.some((s) => /certificate/.test(s.items[0]?.message))) input("insecure")?.closest("details")?.setAttribute("open", "");
     page.report(await page.results(statuses));
@@ -56,37 +54,35 @@
     function read() {
       const changes = Object.entries(page.form.read()).filter(([key, value]) => value !== initial[key]), values = Object.fromEntries(changes);
       if (isSite && values.url) values.url = siteAddress(values.url).href;
-      return plan(stored.template, [node], { values, unset: changes.filter(([, value]) => value === undefined).map(([key]) => key) });
+      return { values, unset: changes.filter(([, value]) => value === undefined).map(([key]) => key) };
     }
     const others = h("p", { className: "sub", id: "whole-monitors" }, stored.on === node ? t("All settings:") : t("All settings, for every node of {}:", stored.on),
       ...stored.monitors.flatMap((name) => [" ", link(formOf(name), name)]));
     page.show([page.form.element, others], fields.length > 0 && t("Save"), async () => {
-      const planned = await read();
-      await apply(planned);
-      page.warnings.push(...planned.warnings ?? []);
+      await uses.send(stored.template, [node], read(), call);
       await page.done(t("Saved {}.", node), nodePage(node));
-    }, page.button("test", t("Test"), async () => test(await read())), link(nodePage(node), t("Cancel"), "button quiet"));
+    }, page.button("test", t("Test"), async () => test(await uses.tests(stored.template, [node], read()))), link(nodePage(node), t("Cancel"), "button quiet"));
   }
 
   function site() {
     page.form = buildForm({ fields: siteFields });
-    let suggested = "", started;
-    async function read() {
+    let suggested = "";
+    const explain = (e) => {
+      throw e.message.includes("contains a credential") ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
+    };
+    function read() {
       const { name, ...values } = page.form.read(true), url = siteAddress(values.url);
       page.checkName("name", name);
-      if (name !== started && await page.find("nodes", name)) throw page.fieldError("name", "{} exists already. Choose another name.", name);
-      const planned = await plan("web-site", [name], { values: { ...values, url: url.href } }).catch((e) => {
-        throw e.message.includes("contains a credential") ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
-      });
-      return { name, url: url.href, planned };
+      return { name, values: { ...values, url: url.href } };
     }
     page.show([page.form.element], t("Save"), async () => {
-      const { name, planned } = await read();
-      started = name; // a second attempt completes the first
-      await apply(planned);
-      page.warnings.push(...planned.warnings ?? []);
+      const { name, values } = read();
+      await page.create("nodes", "id", { id: name, platform: "other", templates: { "web-site": values } }, "name").catch(explain);
       await page.done(t("{} is now monitored.", name), nodePage(name));
-    }, page.button("test", t("Test"), () => read().then(({ planned, url }) => test(planned, url))));
+    }, page.button("test", t("Test"), async () => {
+      const { name, values } = read();
+      await test(await uses.tests("web-site", [name], { values }).catch(explain), values.url);
+    }));
     input("url").addEventListener("input", ({ target }) => {
       const url = address(target.value);
       if (input("name").value !== suggested) return;
@@ -119,13 +115,12 @@
         if (!await ui.confirm(t("Create the scope {}?", id))) return page.report();
         await page.create("scopes", "id", { id });
       }
+      node.templates = Object.fromEntries(templates.map((name) => [name, {}]));
       await (created === node.id ? call("PUT", page.pathOf("nodes", node.id), node) : page.create("nodes", "id", node));
       created = node.id; // a second attempt completes the first
-      if (needsAgent) await enrolment.silence(node.id);
-      for (const name of templates) {
-        const planned = await plan(name, [node.id]);
-        page.warnings.push(...(planned.warnings ?? []).filter((w) => !needsAgent || !w.includes("has no agent")));
-        await apply(planned);
+      if (needsAgent) {
+        page.warnings.splice(0, Infinity, ...page.warnings.filter((w) => !w.includes("has no agent"))); // the next page installs it
+        await enrolment.silence(node.id);
       }
       await page.done(t("Saved {}.", node.id), needsAgent || platform === "windows" ? `/add/agent?node=${encodeURIComponent(node.id)}` : nodePage(node.id));
     });
@@ -141,13 +136,13 @@
       { key: "replace", type: "boolean", label: t("Replace its monitors"), help: t("Rewrites the monitors that it already has from this template.") },
     ] }, initial);
     page.show([page.form.element], t("Apply"), async () => {
-      const v = page.form.read(), planned = await plan(v.template, v.on, { values: v.values, replace: !!v.replace }).catch((e) => {
+      const v = page.form.read(), intent = { values: v.values, replace: !!v.replace };
+      const rewritten = v.replace ? (await uses.preview(v.template, v.on, intent)).uses : [];
+      const reached = rewritten.filter((u) => u.reach > 1).map((u) => t("{}: {} nodes", u.id, u.reach));
+      if (reached.length && !await ui.confirm(t("Change the monitors of all these nodes?"), reached)) return page.report();
+      const planned = await uses.send(v.template, v.on, intent, call).catch((e) => {
         throw e.message.includes("pass --replace") ? page.fieldError("replace", "It has this template with other settings. Tick this to rewrite its monitors.") : e;
       });
-      const reached = planned.uses.filter((u) => v.replace && u.reach > 1).map((u) => t("{}: {} nodes", u.id, u.reach));
-      if (reached.length && !await ui.confirm(t("Change the monitors of all these nodes?"), reached)) return page.report();
-      await apply(planned);
-      page.warnings.push(...planned.warnings ?? []);
       const [first, second] = planned.uses;
       await page.done(planned.uses.some((u) => u.paused) ? t("Saved. Paused checks stay paused.") : `${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.added ?? 0)}`,
         second ? "/nodes" : first.scope ? `/nodes?scope=${encodeURIComponent(first.id)}` : nodePage(first.id));

@@ -6,7 +6,7 @@ const formPage = (() => {
 
   page.call = async (method, path, body, headers) => {
     const result = await ui.api(method, `/api/v1/${path}`, body, headers);
-    if (result.warning) warnings.push(...result.warning.split(/, (?=this |and \d+ more$)/)); // fetch joins the headers
+    if (result.warning) warnings.push(...result.warning.split(/, (?=this |node |monitor |and \d+ more$)/)); // fetch joins the headers
     return result;
   };
   page.get = async (path) => (await page.call("GET", path)).reply;
@@ -16,8 +16,8 @@ const formPage = (() => {
   page.checkName = (key, name) => {
     if (!/^[A-Za-z0-9][\w.@-]{0,63}$/.test(name ?? "")) throw page.fieldError(key, "Use up to 64 ASCII letters, digits and . _ @ -, without spaces.");
   };
-  page.create = (plural, key, value) => page.call("PUT", page.pathOf(plural, value[key]), value, { "If-None-Match": "*" })
-    .catch((e) => { throw e.status === 412 ? page.fieldError(key, "{} exists already. Choose another name.", value[key]) : e; });
+  page.create = (plural, key, value, field = key) => page.call("PUT", page.pathOf(plural, value[key]), value, { "If-None-Match": "*" })
+    .catch((e) => { throw e.status === 412 ? page.fieldError(field, "{} exists already. Choose another name.", value[key]) : e; });
 
   // The API words some errors for programmers, or for the command line.
   const rewordings = [

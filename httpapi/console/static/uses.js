@@ -1,5 +1,5 @@
 "use strict";
-// uses plans and stores what futago monitor add, pause, resume and drop do, and lists a node's templates on its page.
+// uses does what futago monitor add, pause, resume and drop do, and lists a node's templates on its page.
 const uses = (() => {
   const { h } = ui, current = { "Futago-Forward": "true" };
   const direct = (method, path, ...rest) => ui.api(method, `/api/v1/${path}`, ...rest);
@@ -7,25 +7,17 @@ const uses = (() => {
   const siteLabels = { contains: t("Must contain"), every: t("Interval"), slow_ms: t("Warn if slower than"), insecure: t("Skip certificate check") };
   const label = (name) => siteLabels[name] ?? window.translations?.[`parameter ${name}`] ?? name.replaceAll("_", " ").replace(/^(cpu|url|tls|.)/, (start) => start.toUpperCase());
 
-  async function plan(template, names, { values = {}, unset = [], replace = false, action = "set" } = {}) {
-    const q = new URLSearchParams({ template, replace, action, consistency: "strong" });
+  // tests resolves to the monitors as an intent would store them for one node.
+  async function tests(template, names, { values = {}, unset = [] }) {
+    const q = new URLSearchParams({ template, action: "set", consistency: "strong" });
     for (const name of names) q.append("name", name);
     for (const name of unset) q.append("unset", name);
     for (const [name, value] of Object.entries(values)) if (value !== undefined) q.append("set", `${name}=${value}`);
-    return (await direct("GET", `template-plan?${q}`, null, current)).reply;
+    return (await direct("GET", `template-plan?${q}`, null, current)).reply.tests;
   }
-  async function apply(p, call = direct) {
-    if (p.repository) await call("PUT", "repository", p.repository);
-    const bases = new Map(Object.entries(p.bases ?? {})), monitors = p.monitors ?? [], others = monitors.filter((m) => !bases.has(m.name));
-    for (const m of monitors.filter((x) => bases.has(x.name))) { // another node's edit must not be overwritten
-      const path = `monitors/${encodeURIComponent(m.name)}`, { reply, etag } = await direct("GET", `${path}?consistency=strong`, null, current);
-      if (JSON.stringify(reply) !== JSON.stringify(bases.get(m.name))) throw new Error(t("Monitor {} was changed meanwhile. Try again.", m.name));
-      await call("PUT", path, m, { "If-Match": etag });
-    }
-    if (others.length) await call("POST", "monitors", others);
-    if (p.dependencies) await call("POST", "dependencies", p.dependencies);
-    for (const path of p.removals ?? []) await call("DELETE", path);
-  }
+  // send has the leader carry out an intent, in one request.
+  const send = async (template, names, intent, call = direct, query = "") => (await call("POST", `template-uses${query}`, { template, names, ...intent })).reply;
+  const preview = (template, names, intent) => send(template, names, intent, direct, "?dry_run=true");
 
   // offerRemoval is for a node that was only a name for its URL. It resolves to whether the node is gone.
   async function offerRemoval(node) {
@@ -35,12 +27,11 @@ const uses = (() => {
     return true;
   }
   async function operate(node, use, action, last) {
-    const planned = () => plan(use.template, [node], { action });
     if (action === "drop") {
-      await planned(); // a refusal comes before the question
+      await preview(use.template, [node], { action }); // a refusal comes before the question
       if (!await ui.confirm(t("Stop monitoring {} as {}?", node, use.template), [t("No other node changes.")])) return;
     }
-    await apply(await planned());
+    await send(use.template, [node], { action });
     const gone = action === "drop" && last && await offerRemoval(node);
     ui.flash(gone ? t("Removed {}.", node) : t("Saved {}.", node));
     if (gone) location.assign("/nodes");
@@ -68,5 +59,5 @@ const uses = (() => {
       panel.hidden = false;
     });
   }
-  return { of, label, plan, apply };
+  return { of, label, tests, send, preview };
 })();

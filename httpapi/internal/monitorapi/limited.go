@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/subject"
 )
@@ -55,10 +56,22 @@ func (v limited) MetricHistory(ctx context.Context) (timeseries.Source, error) {
 	return source, err
 }
 
+// TemplateOwners shows no template to a role that may not read monitors.
+func (v limited) TemplateOwners(ctx context.Context) (templates.Survey, error) {
+	if !v.Reads("monitors") {
+		return templates.Survey{}, nil
+	}
+	return v.next.TemplateOwners(ctx)
+}
+
 // Only a role without limits can be granted the routes of these methods.
 
 func (v limited) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monitoring.Status, error) {
 	return v.next.TestMonitor(ctx, m)
+}
+
+func (v limited) UseTemplate(ctx context.Context, a subject.Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error) {
+	return v.next.UseTemplate(ctx, a, in)
 }
 
 func (v limited) IssueCallURL(ctx context.Context, name string, req monitoring.CallURLRequest) (string, error) {

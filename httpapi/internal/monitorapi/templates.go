@@ -41,7 +41,7 @@ func templateRoutes(r routes) {
 	})
 	plan := huma.Operation{
 		OperationID: "plan-template", Path: templates.PlanPath, Tags: tags, Summary: "Plan the use of a template",
-		Description: "Changes nothing. To apply the template, send the reply's repository, monitors and dependencies to their own paths, in this order, and then delete its removals.",
+		Description: "Changes nothing. It previews a POST to " + templates.UsesPath + ", and lists the monitors to test.",
 	}
 	rest.Errors(&plan, http.StatusNotFound, http.StatusConflict)
 	rest.Handle(r, plan, rest.Writes("monitors"), func(ctx context.Context, _ subject.Monitors, in *templatePlanInput) (templates.Plan, error) {
@@ -54,6 +54,13 @@ func templateRoutes(r routes) {
 	rest.Errors(&uses, http.StatusNotFound)
 	rest.Handle(r, uses, rest.Reads("monitors"), func(ctx context.Context, _ subject.Monitors, in *templateUsesInput) ([]templates.AppliedTemplate, error) {
 		return templateUses(ctx, r.Caller(ctx), futago.FacilityID(in.Node))
+	})
+	rest.Handle(r, huma.Operation{
+		OperationID: "use-template", Method: http.MethodPost, Path: templates.UsesPath, Tags: tags, Summary: "Apply, pause, resume or drop a template",
+		Description: "Changes the nodes, the template's scope, its monitors and its dependency together, or nothing. " +
+			"A node is created for an agent that has none, and for a name that is given the template's variables.",
+	}, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[templates.TemplateIntent]) (templates.TemplateOutcome, error) {
+		return monitors.UseTemplate(ctx, r.Actor(ctx), in.Body)
 	})
 }
 
@@ -89,7 +96,9 @@ func planTemplate(ctx context.Context, c rest.Caller, in *templatePlanInput) (no
 	if err != nil {
 		return none, err
 	}
-	return t.Plan(site, request)
+	plan, err := t.Plan(site, request)
+	plan.NameClearedUses()
+	return plan, err
 }
 
 // templateSite returns the available templates, and what their plans build on.

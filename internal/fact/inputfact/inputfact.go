@@ -76,6 +76,48 @@ var (
 		English:  "node {node} is not monitored as {template}",
 		Japanese: "ノード {node} は {template} として監視されていません",
 	})
+	TemplateKept = fact.Declare(fact.Kind{
+		Code: "template-kept", Params: "node template",
+		English:        "node {node} keeps template {template} and its values",
+		Advice:         "to drop it, run futago monitor drop {template} {node}",
+		Japanese:       "ノード {node} のテンプレート {template} とその値はそのまま残ります",
+		JapaneseAdvice: "外すには futago monitor drop {template} {node} を実行してください",
+	})
+	TemplatesUnnamed = fact.Declare(fact.Kind{
+		Code: "templates-unnamed", Params: "nodes",
+		English:        "these nodes keep templates that the files do not name: {nodes}",
+		Advice:         "to drop one, run futago monitor drop, or list the others under the node's templates and use --prune",
+		Japanese:       "次のノードには、ファイルに記述のないテンプレートがそのまま残ります: {nodes}",
+		JapaneseAdvice: "外すには futago monitor drop を実行するか、残すものをノードの templates に記述して --prune を指定してください",
+	})
+	UsesKept = fact.Declare(fact.Kind{
+		Code: "uses-kept", Params: "monitor nodes",
+		English:        "monitor {monitor} keeps the own values and pauses of {nodes}",
+		Advice:         "to remove them, list the node under uses without any",
+		Japanese:       "監視 {monitor} の {nodes} の個別の値と一時停止はそのまま残ります",
+		JapaneseAdvice: "削除するには、uses にそのノードを値なしで記述してください",
+	})
+	FixedTarget = fact.Declare(fact.Kind{
+		Code: "fixed-target", Params: "monitor scope",
+		English:        "monitor {monitor} checks one fixed address, so every node of {scope} gets the result of that host",
+		Advice:         "let it use the node's address, and give one node another with futago monitor add --set",
+		Japanese:       "監視 {monitor} は固定のアドレスをチェックするため、{scope} のすべてのノードにそのホストの結果が使われます",
+		JapaneseAdvice: "ノードのアドレスを使うように戻し、個別の値は futago monitor add --set で指定してください",
+	})
+	VariableCase = fact.Declare(fact.Kind{
+		Code: "variable-case", Params: "node given template meant",
+		English:        "variable {given} of node {node} has no effect on template {template}, which reads {meant}",
+		Advice:         "names of variables are case-sensitive",
+		Japanese:       "ノード {node} の変数 {given} はテンプレート {template} では使われません。使われるのは {meant} です",
+		JapaneseAdvice: "変数名は大文字と小文字を区別します",
+	})
+	VariableDiffers = fact.Declare(fact.Kind{
+		Code: "variable-differs", Params: "node variable template",
+		English:        "node {node} has different values of {variable} under variables and under template {template}",
+		Advice:         "state it once, under the template",
+		Japanese:       "ノード {node} の {variable} の値が、variables とテンプレート {template} で異なります",
+		JapaneseAdvice: "テンプレートの下に一度だけ記述してください",
+	})
 	TemplateOfScope = fact.Declare(fact.Kind{
 		Code: "template-of-scope", Params: "node template scope",
 		English:        "node {node} has {template} because it is in scope {scope}",

@@ -87,6 +87,7 @@ func (p *planner) record(node, on futago.FacilityID) error {
 		}
 		p.put(old, &next)
 		p.warnOfOverrides(&next, node, values)
+		p.warnOfFixedTarget(member, &next, node)
 	}
 	return nil
 }
@@ -95,7 +96,7 @@ func (p *planner) record(node, on futago.FacilityID) error {
 func (p *planner) warnOfOverrides(m *monitoring.Monitor, node futago.FacilityID, values map[string]string) {
 	overrides := &monitoring.Policy{Monitor: &monitoring.Monitor{Overrides: m.Overrides}}
 	own, enabled := overrides.ForNode(p.Index, node)
-	if m.Disabled || !enabled && !slices.Contains(p.joining, node) { // joining ends an exemption
+	if m.Disabled || !enabled && !p.joining[node] { // joining ends an exemption
 		p.warnf("monitor %s is disabled for node %s", m.Name, node)
 	}
 	for _, path := range slices.Sorted(maps.Keys(values)) {
@@ -111,14 +112,14 @@ func (p *planner) warnOfOverrides(m *monitoring.Monitor, node futago.FacilityID,
 func (p *planner) edited(old *monitoring.Monitor, member *Member, node futago.FacilityID, values map[string]string, unset []string) (monitoring.Monitor, error) {
 	next, use := *old, old.UseOf(node)
 	own := map[string]string{}
-	if !slices.Contains(p.joining, node) && !p.Replace {
+	if !p.joining[node] && !p.Replace {
 		maps.Copy(own, use.Values)
 	}
 	for _, path := range slices.AppendSeq(slices.Clone(unset), maps.Keys(values)) {
 		delete(own, path)
 	}
 	use.Values = own
-	use.Paused = use.Paused && !slices.Contains(p.joining, node)
+	use.Paused = use.Paused && !p.joining[node]
 	if old.On != node || len(values)+len(unset) == 0 {
 		maps.Copy(own, values)
 		next.SetUse(use)
@@ -163,7 +164,7 @@ func (p *planner) operate(node futago.FacilityID) error {
 		}
 	}
 	if p.Action == Drop && slices.Contains(p.Index.ScopesOf(node), p.shared()) {
-		p.leaving = append(p.leaving, node)
+		p.leaving[node] = true
 	}
 	p.Uses = append(p.Uses, u)
 	return nil
@@ -174,7 +175,7 @@ func (p *planner) operateOn(m *monitoring.Monitor, node futago.FacilityID) {
 	use.Paused = p.Action == Pause
 	if p.Action == Drop {
 		if m.On == node {
-			p.Removals = append(p.Removals, monitoring.Monitors.Plural+"/"+m.Name)
+			p.Removals = append(p.Removals, monitorPath(m.Name))
 			return
 		}
 		use.Values = nil
@@ -188,7 +189,7 @@ func (p *planner) operateOn(m *monitoring.Monitor, node futago.FacilityID) {
 func (p *planner) leave(node, on futago.FacilityID) error {
 	if on == node {
 		for _, d := range p.Site.Dependencies {
-			if d.Name == nameOn(p.Name, node) && slices.Equal(d.On, []futago.FacilityID{node}) {
+			if slices.Contains(p.dependencyNames(node), d.Name) && slices.Equal(d.On, []futago.FacilityID{node}) {
 				p.Removals = append(p.Removals, "dependencies/"+d.Name)
 			}
 		}
@@ -206,8 +207,12 @@ func (p *planner) leave(node, on futago.FacilityID) error {
 	return nil
 }
 
-// finish validates the edited monitors, counts the new ones, and notes which uses are paused.
+// finish completes the plan. It validates the edited monitors, counts the new ones, and notes which uses are paused.
 func (p *planner) finish() error {
+	if err := p.planExemptions(); err != nil {
+		return err
+	}
+	p.planRepository()
 	p.Bases = map[string]monitoring.Monitor{}
 	for i := range p.Plan.Monitors {
 		m := &p.Plan.Monitors[i]
@@ -226,9 +231,6 @@ func (p *planner) finish() error {
 		for member := range p.installed[u.On] {
 			u.Paused = u.Paused || p.current(member, u.On).UseOf(u.ID).Paused
 		}
-	}
-	if len(p.Uses) == 1 && !p.Uses[0].Scope && (p.Action == Set || p.Action == "") {
-		return p.planTests(p.Uses[0])
 	}
 	return nil
 }

@@ -33,10 +33,10 @@ func (p *planner) planExemptions() error {
 			return m.On == p.shared() && (m.Name == member.Name || m.Name == nameOn(member.Name, m.On))
 		})
 		if planned >= 0 {
-			p.exemptFrom(&p.Plan.Monitors[planned], slices.Concat(p.Index.Nodes(p.shared()), p.joining))
+			p.exemptFrom(&p.Plan.Monitors[planned], slices.Concat(p.Index.Nodes(p.shared()), p.joining.sorted()))
 		} else if stored != nil {
 			m := *stored
-			if !p.exemptFrom(&m, p.joining) {
+			if !p.exemptFrom(&m, p.joining.sorted()) {
 				continue
 			}
 			if err := m.Validate(); err != nil { // too many overrides
@@ -52,8 +52,9 @@ func (p *planner) planExemptions() error {
 func (p *planner) exemptFrom(m *monitoring.Monitor, nodes []futago.FacilityID) (changed bool) {
 	m.Overrides = slices.Clone(m.Overrides)
 	for _, id := range nodes {
-		joins := slices.Contains(p.joining, id)
-		own := p.installed[id] != nil && !slices.Contains(p.leaving, id) || p.copies && joins
+		joins := p.joining[id]
+		keepsCopies := p.installed[id] != nil && !p.leaving[id]
+		own := keepsCopies || p.copied[id]
 		switch exempt := slices.ContainsFunc(m.Overrides, exempts(id)); {
 		case own && !exempt:
 			m.Overrides, changed = append(m.Overrides, monitoring.Override{On: id, Disabled: true}), true

@@ -49,6 +49,9 @@ type Request struct {
 	Unset []string
 }
 
+// Applies reports whether the request may give the template to a node or scope.
+func (r *Request) Applies() bool { return r.Action == "" || r.Action == Set }
+
 // Plan is what to store, in the order of its fields. Of the monitors and dependencies
 // of other nodes and scopes, it changes only the named nodes' uses and exemptions.
 type Plan struct {
@@ -86,49 +89,82 @@ type planner struct {
 	stored map[string]*monitoring.Monitor
 	// installed has the template's stored monitors by their node or scope, then by their name in the template.
 	installed map[futago.FacilityID]map[string]*monitoring.Monitor
-	nodes     []futago.Node       // new or changed
-	joining   []futago.FacilityID // the shared scope
-	leaving   []futago.FacilityID
+	// nodes are new or changed.
+	nodes []futago.Node
+	// joining and leaving are the changes of the shared scope. The joining nodes in copied get copies.
+	joining, leaving, copied nodeSet
+	// served has the nodes with an agent. It is filled on demand.
+	served nodeSet
+}
+
+type nodeSet map[futago.FacilityID]bool
+
+func (s nodeSet) sorted() []futago.FacilityID { return slices.Sorted(maps.Keys(s)) }
+
+func (t *Template) planner(s Site) *planner {
+	p := &planner{Template: t, Site: s, joining: nodeSet{}, leaving: nodeSet{}, copied: nodeSet{}}
+	p.findInstalled()
+	return p
 }
 
 // Plan applies the template. Nodes join a scope with the template's name and share its monitors,
 // which record each node's own values. A scope gets monitors of its own.
 func (t *Template) Plan(s Site, r Request) (Plan, error) {
-	p := &planner{Template: t, Site: s, Request: r}
-	for _, parameter := range t.Parameters {
-		_, given := r.Values[parameter.Name]
-		p.own = p.own || given && !parameter.Variable
-	}
-	rendered, err := t.fill(p.shared(), r.Values)
-	if err != nil {
+	p := t.planner(s)
+	if err := p.begin(r); err != nil {
 		return Plan{}, err
 	}
-	if err := p.checkUnset(); err != nil {
-		return Plan{}, err
-	}
-	p.findInstalled()
-	p.copies = p.own && (r.Action != Set || !p.sharable(rendered))
 	for _, name := range p.scopesFirst() {
 		if err := p.add(name); err != nil {
 			return Plan{}, err
 		}
 	}
-	if err := p.planExemptions(); err != nil {
-		return Plan{}, err
-	}
 	if err := p.finish(); err != nil {
 		return Plan{}, err
 	}
-	if len(p.nodes)+len(p.joining)+len(p.leaving) > 0 {
-		p.Repository = new(repository.Masked(futago.Repository{Revision: s.Index.Revision(private.Key{}), Nodes: p.nodes}))
-	}
-	if len(p.joining)+len(p.leaving) > 0 {
-		scope, _ := s.Index.Scope(p.shared())
-		scope.ID, scope.Nodes = p.shared(), slices.Compact(slices.Sorted(slices.Values(slices.Concat(scope.Nodes, p.joining))))
-		scope.Nodes = slices.DeleteFunc(scope.Nodes, func(id futago.FacilityID) bool { return slices.Contains(p.leaving, id) })
-		p.Repository.Scopes = []futago.Scope{scope}
+	testsOneNode := len(p.Uses) == 1 && !p.Uses[0].Scope && p.Applies()
+	if testsOneNode {
+		if err := p.planTests(p.Uses[0]); err != nil {
+			return Plan{}, err
+		}
 	}
 	return p.Plan, nil
+}
+
+// begin validates a request, and makes it the current one.
+func (p *planner) begin(r Request) error {
+	p.Request = r
+	p.own = slices.ContainsFunc(p.Parameters, func(parameter Parameter) bool {
+		_, given := r.Values[parameter.Name]
+		return given && !parameter.Variable
+	})
+	if err := cmp.Or(p.checkValues(r.Values), p.checkUnset()); err != nil {
+		return err
+	}
+	p.copies = false
+	if !p.own {
+		return nil
+	}
+	rendered, err := p.fill(p.shared(), r.Values)
+	p.copies = r.Action != Set || !p.sharable(rendered)
+	return err
+}
+
+// planRepository lists the changed nodes, and the shared scope if its members change.
+func (p *planner) planRepository() {
+	moves := len(p.joining)+len(p.leaving) > 0
+	if !moves && len(p.nodes) == 0 {
+		return
+	}
+	r := repository.Masked(futago.Repository{Nodes: p.nodes})
+	if moves {
+		scope, _ := p.Index.Scope(p.shared())
+		members := slices.Compact(slices.Sorted(slices.Values(slices.Concat(scope.Nodes, p.joining.sorted()))))
+		scope.ID = p.shared()
+		scope.Nodes = slices.DeleteFunc(members, func(id futago.FacilityID) bool { return p.leaving[id] })
+		r.Scopes = []futago.Scope{scope}
+	}
+	p.Repository = new(p.Index.Based(private.Key{}, r))
 }
 
 // scopesFirst returns the request's names. With Set, a scope is planned before a node that shares its monitors.
@@ -166,12 +202,17 @@ func (p *planner) checkUnset() error {
 
 func (p *planner) shared() futago.FacilityID { return futago.FacilityID(p.Name) }
 
+// A name that is longer than maxName keeps its first keptOfName bytes, and ends in a hash.
+const (
+	maxName    = 64
+	keptOfName = maxName - 9
+)
+
 // nameOn returns the name of a monitor or dependency for a target that does not have the plain one.
 func nameOn(name string, on futago.FacilityID) string {
-	const maxName = 64
 	name += "-" + string(on)
 	if len(name) > maxName {
-		return fmt.Sprintf("%s-%.4x", name[:maxName-9], sha256.Sum256([]byte(name)))
+		return fmt.Sprintf("%s-%.4x", name[:keptOfName], sha256.Sum256([]byte(name)))
 	}
 	return name
 }
@@ -219,7 +260,7 @@ func (p *planner) findInstalled() {
 }
 
 func (p *planner) add(name string) error {
-	if p.Action != "" && p.Action != Set {
+	if !p.Applies() {
 		return p.operate(futago.FacilityID(name))
 	}
 	if p.isScope(name) {
@@ -229,6 +270,19 @@ func (p *planner) add(name string) error {
 	if err != nil || slices.ContainsFunc(p.Uses, func(u Use) bool { return u.ID == n.ID }) {
 		return err
 	}
+	if n.Unmanaged {
+		return invalidf("node %s is unmanaged, so it would not be monitored", n.ID)
+	}
+	return p.addNode(n)
+}
+
+// canHaveScope reports whether no node has the template's name, which nodes and scopes share.
+func (p *planner) canHaveScope() bool {
+	_, taken := p.Index.Node(p.shared())
+	return !taken
+}
+
+func (p *planner) addNode(n futago.Node) error {
 	if err := p.prepare(n); err != nil {
 		return err
 	}
@@ -244,11 +298,12 @@ func (p *planner) add(name string) error {
 		return futago.Errorf(futago.CodeNotFound, "node %s is not monitored as %s, so there is nothing to replace", n.ID, p.Name)
 	default:
 		on = n.ID
-		if _, taken := p.Index.Node(p.shared()); !taken && n.ID != p.shared() { // nodes and scopes share their names
-			p.joining = append(p.joining, n.ID)
+		if p.canHaveScope() && n.ID != p.shared() {
+			p.joining[n.ID] = true
 			if !p.copies {
 				return p.record(n.ID, p.shared())
 			}
+			p.copied[n.ID] = true
 		}
 	}
 	return p.install(Use{ID: n.ID, On: on}, true)
@@ -259,8 +314,8 @@ func (p *planner) through(node futago.FacilityID) futago.FacilityID {
 	if p.installed[node] != nil {
 		return node
 	}
-	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
-		if slices.Contains(p.Index.Nodes(on), node) && (on != p.shared() || !p.exempt(node)) {
+	for _, on := range p.Index.ScopesOf(node) {
+		if p.installed[on] != nil && (on != p.shared() || !p.exempt(node)) {
 			return on
 		}
 	}
@@ -303,10 +358,25 @@ func (p *planner) lacksAgent(n futago.Node) bool {
 	needs := func(m Member) bool {
 		return m.Type().OnAgent || m.OnWindowsAgent() && !monitoring.HasWinRM(&n) && len(monitoring.CredentialsOf(p.Index, &n)) == 0
 	}
-	return slices.ContainsFunc(p.Template.Monitors, needs) &&
-		!slices.ContainsFunc(p.Agents, func(a futago.AgentStatus) bool {
-			return slices.Contains(a.Serves, n.ID) || slices.Contains(a.Facilities, n.ID)
-		})
+	return slices.ContainsFunc(p.Template.Monitors, needs) && !p.hasAgent(n.ID)
+}
+
+func (p *planner) hasAgent(node futago.FacilityID) bool {
+	if p.served == nil {
+		p.served = nodeSet{}
+		for i := range p.Agents {
+			for _, id := range slices.Concat(p.Agents[i].Serves, p.Agents[i].Facilities) {
+				p.served[id] = true
+			}
+		}
+	}
+	return p.served[node]
+}
+
+func (p *planner) warnOfAgent(n futago.Node) {
+	if !n.Unmanaged && p.lacksAgent(n) {
+		p.warnf("node %s has %s; start its agent if futago agents lists one, or see futago token agent --help", n.ID, p.lack())
+	}
 }
 
 func (p *planner) warnf(format string, args ...any) {
@@ -334,9 +404,7 @@ func (p *planner) warnOf(ids []futago.FacilityID, problem string, has func(futag
 func (p *planner) node(name string) (futago.Node, error) {
 	id := futago.FacilityID(name)
 	if n, found := p.Index.Node(id); found {
-		if !n.Unmanaged && p.lacksAgent(n) {
-			p.warnf("node %s has %s; start its agent if futago agents lists one, or see futago token agent --help", id, p.lack())
-		}
+		p.warnOfAgent(n)
 		return n, nil
 	}
 	for _, a := range p.Agents {
@@ -363,9 +431,6 @@ func (p *planner) node(name string) (futago.Node, error) {
 
 // prepare gives a node the template's variables, and stores it if it is new or changed.
 func (p *planner) prepare(n futago.Node) error {
-	if n.Unmanaged {
-		return invalidf("node %s is unmanaged, so it would not be monitored", n.ID)
-	}
 	_, same := p.Index.Node(n.ID)
 	for _, parameter := range p.Parameters {
 		name := parameter.Name
@@ -376,21 +441,36 @@ func (p *planner) prepare(n futago.Node) error {
 		case value == "":
 			return invalidf("node %s has no variable %s", n.ID, name).WithAction("pass --set %s=VALUE", name)
 		case value == n.Variables[name]:
-		case name == "url" && !plainURL(value):
-			return invalidf("url: must be an http:// or https:// URL without credentials")
-		case len(credential.In("url", "", value)) > 0:
-			return invalidf("%s: contains a credential, which a node's variable would show in clear", name).WithAction("use an http monitor, which encrypts it")
 		default:
-			variables := map[string]string{}
-			maps.Copy(variables, n.Variables)
-			variables[name] = value
-			n.Variables, same = variables, false
+			if err := checkVariable(name, value); err != nil {
+				return err
+			}
+			setVariable(&n, name, value)
+			same = false
 		}
 	}
 	if !same {
 		p.nodes = append(p.nodes, n)
 	}
 	return nil
+}
+
+func checkVariable(name, value string) error {
+	if name == "url" && !plainURL(value) {
+		return invalidf("url: must be an http:// or https:// URL without credentials")
+	}
+	if len(credential.In("url", "", value)) > 0 {
+		return invalidf("%s: contains a credential, which a node's variable would show in clear", name).WithAction("use an http monitor, which encrypts it")
+	}
+	return nil
+}
+
+// setVariable changes a variable of one node. Copies of the node keep theirs.
+func setVariable(n *futago.Node, name, value string) {
+	variables := map[string]string{}
+	maps.Copy(variables, n.Variables)
+	variables[name] = value
+	n.Variables = variables
 }
 
 func plainURL(text string) bool {
@@ -490,6 +570,14 @@ func (p *planner) nameFor(plain string, on futago.FacilityID) (string, error) {
 	return name, nil
 }
 
+// dependencyNames returns the names that the template's dependency for a node or scope may have, the preferred one first.
+func (p *planner) dependencyNames(on futago.FacilityID) []string {
+	if on == p.shared() {
+		return []string{p.Name, nameOn(p.Name, on)}
+	}
+	return []string{nameOn(p.Name, on)}
+}
+
 // depend adds the dependency by which a host or service that is down withholds its other alerts.
 func (p *planner) depend(u Use, down string) {
 	on, hosts := u.On, []futago.FacilityID{u.On}
@@ -497,10 +585,7 @@ func (p *planner) depend(u Use, down string) {
 	if p.Service {
 		only = u.Monitors
 	}
-	names := []string{nameOn(p.Name, on)}
-	if on == p.shared() {
-		names = []string{p.Name, names[0]}
-	}
+	names := p.dependencyNames(on)
 	for _, name := range names {
 		i := slices.IndexFunc(p.Site.Dependencies, func(d alert.Dependency) bool { return d.Name == name })
 		if i < 0 {

@@ -22,24 +22,38 @@ type Available struct {
 
 // All returns a site's templates and the shipped ones that they do not replace, by name.
 func All(site []Template) []Available {
-	shipped, err := yamljson.Read[Template](shippedFile)
-	if err != nil {
-		panic(err) // a test reads the file
-	}
 	var all []Available
-	for i, t := range slices.Concat(site, shipped) {
-		if slices.ContainsFunc(all, func(a Available) bool { return a.Name == t.Name }) {
-			continue
+	for _, t := range site {
+		all = append(all, available(t, false))
+	}
+	for _, a := range shipped() {
+		if !slices.ContainsFunc(site, func(t Template) bool { return t.Name == a.Name }) {
+			all = append(all, a)
 		}
-		a := Available{t, i >= len(site), map[string]string{}}
-		for _, p := range t.Parameters {
-			a.Defaults[p.Name] = t.Default(p)
-		}
-		all = append(all, a)
 	}
 	slices.SortFunc(all, func(a, b Available) int { return strings.Compare(a.Name, b.Name) })
 	return all
 }
+
+func available(t Template, shipped bool) Available {
+	a := Available{t, shipped, map[string]string{}}
+	for _, p := range t.Parameters {
+		a.Defaults[p.Name] = t.Default(p)
+	}
+	return a
+}
+
+// shipped returns the templates that come with Futago. All callers share them.
+var shipped = sync.OnceValue(func() (all []Available) {
+	list, err := yamljson.Read[Template](shippedFile)
+	if err != nil {
+		panic(err) // a test reads the file
+	}
+	for _, t := range list {
+		all = append(all, available(t, true))
+	}
+	return all
+})
 
 // Find returns one template of a list from [All].
 func Find(all []Available, name string) (*Template, error) {

@@ -1,5 +1,5 @@
 // Package templates declares monitor templates, holds the shipped ones, and plans what
-// applying one changes. It does no I/O, so the CLI, the console and discovery share it.
+// applying one changes. The leader commits those plans, and discovery and futago apply preview them.
 package templates
 
 import (

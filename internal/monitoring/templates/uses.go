@@ -28,8 +28,7 @@ func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, e
 	s.Monitors = slices.DeleteFunc(slices.Clone(s.Monitors), func(m monitoring.Monitor) bool { return !slices.Contains(places, m.On) })
 	list := []AppliedTemplate{}
 	for i := range all {
-		p := &planner{Template: &all[i].Template, Site: s}
-		p.findInstalled()
+		p := all[i].planner(s)
 		on := p.through(id)
 		if on != "" {
 			list = append(list, p.applied(&n, on))

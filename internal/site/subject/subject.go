@@ -24,6 +24,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/monitoring/promalert"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/keyring"
 	"github.com/futago/futago/internal/replica/record"
@@ -137,6 +138,10 @@ type Monitors interface {
 	WalkSNMP(ctx context.Context, q device.WalkRequest) (device.WalkPage, error)
 	// RecordsUses reports whether every manager knows the uses of a monitor.
 	RecordsUses() bool
+	// UseTemplate applies, pauses, resumes or drops a template, in one log entry.
+	UseTemplate(ctx context.Context, a Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error)
+	// TemplateOwners says which templates each node owns.
+	TemplateOwners(ctx context.Context) (templates.Survey, error)
 
 	// IssueCallURL returns the path that a job requests, and TakeCall takes such a request.
 	IssueCallURL(ctx context.Context, monitor string, req monitoring.CallURLRequest) (string, error)

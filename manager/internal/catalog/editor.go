@@ -66,6 +66,8 @@ type Editor struct {
 	// AwaitLeader, if set, returns once the replica has a leader. Without one it may be outdated,
 	// and "not found" or "nothing to change" would be a guess.
 	AwaitLeader func(context.Context) error
+	// Agents, if set, lists the agents, which a template's plan takes into account.
+	Agents func(context.Context) ([]futago.AgentStatus, error)
 	// Require fails, naming the manager to upgrade, unless the cluster has a version.
 	Require func(context.Context, clusterversion.Version) error
 }
@@ -86,10 +88,14 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		}
 		c.Force, c.Assumed, c.MayWrite, p.dryRun = request.Force, request.Assumed, request.MayWrite, c.DryRun
 		c.By = e.By
+		kept, err := e.keepUses(ctx, k, &c)
+		if err != nil {
+			return p, err
+		}
 		catalog := Of(e.Replica, e.Keys)
 		catalog.Now = e.Now()
 		p.batch, out, err = catalog.Plan(ctx, k, c)
-		p.notes, p.removal = out.Notes, c.Remove != ""
+		p.notes, p.removal = append(kept, out.Notes...), c.Remove != ""
 		if err == nil && !p.removal {
 			err = cmp.Or(checkRelayedMonitors(p.batch.Writes, request.MayWrite), e.checkCredentialUsers(ctx, p.batch.Writes))
 		}

@@ -136,7 +136,7 @@ func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 		err = e.Require(ctx, need)
 	}
 	// Adding nodes and scopes leaves every reference valid, and they have their own revision.
-	onlyAdds := p.repository != nil && len(p.repository.Change.Remove) == 0
+	onlyAdds := p.repository != nil && len(p.repository.Change.Remove) == 0 && len(b.Writes) == 0
 	switch records := command.Of(entry.WriteRecords(b)); {
 	case err != nil || p.dryRun || len(parts)+len(b.Writes) == 0:
 		return err

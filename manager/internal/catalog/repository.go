@@ -6,61 +6,101 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 )
 
-// ChangeRepository commits an edit of nodes and scopes, together with what their removal
-// does to other objects. It calls edit for each attempt.
+// ChangeRepository commits an edit of nodes and scopes in one entry, together with the monitors of the
+// templates that it names, and with what a removal does to other objects. It calls edit for each attempt.
 func (e Editor) ChangeRepository(ctx context.Context, edit func(*repository.Edit) error) ([]repository.Difference, error) {
-	request, differences := resource.RequestOf(ctx), []repository.Difference{}
+	differences := []repository.Difference{}
 	err := e.edit(ctx, func(ctx context.Context, repeated bool) (p plan, _ error) {
 		if repeated {
 			return p, nil
 		}
 		x := e.Replica.Machine.Index(private.Key{})
 		draft := x.Edit()
-		if err := edit(draft); err != nil {
+		writes, err := e.editWithTemplates(ctx, x, draft, edit)
+		if err != nil {
 			return p, err
 		}
-		c, err := draft.Change()
-		c.Nodes = e.withoutUnchangedNodes(x, c)
-		differences = x.Differences(c)
-		if err != nil || c.Empty() {
-			return p, err
-		}
-		p.batch.Sequence, p.repository = record.Configuration, &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: c}
-		p.removal = len(c.Nodes)+len(c.Scopes) == 0
-		if err := checkNodeTargets(x, c.Nodes); err != nil {
-			return p, err
-		}
-		if err := cmp.Or(e.checkRelays(ctx, x, c), checkCredentialTargets(ctx, x, c)); err != nil {
-			return p, err
-		}
-		if err := e.seal(c.Nodes); err != nil {
-			return p, err
-		}
-		catalog, options := Of(e.Replica, e.Keys), resource.Change{Force: request.Force, MayWrite: request.MayWrite, Assumed: request.Assumed}
-		if len(c.Remove) > 0 {
-			nodes, scopes, err := removed(x, c, differences)
-			if err != nil {
-				return p, err
-			}
-			var out resource.Outcome
-			if p.batch, out, err = catalog.PlanFacilityRemoval(ctx, nodes, scopes, options); err != nil {
-				return p, err
-			}
-			p.notes = out.Notes
-		}
-		notes, err := catalog.Departures(ctx, kinds.Departures(x, c), options)
-		p.notes = slices.Concat(notes, p.notes, missingRelays(x, c), e.missingCredentials(ctx, c))
+		p, differences, err = e.planSite(ctx, x, draft, &writes)
 		return p, err
 	})
 	return differences, err
+}
+
+// planSite plans an edit of the repository x together with the objects of templates.
+func (e Editor) planSite(ctx context.Context, x *repository.Index, draft *repository.Edit, writes *templates.Writes) (p plan, differences []repository.Difference, _ error) {
+	c, err := draft.Change()
+	c.Nodes = e.withoutUnchangedNodes(x, c)
+	differences = writes.Differences(x, c)
+	if err != nil {
+		return p, differences, err
+	}
+	if !c.Empty() {
+		p.repository = &command.ChangeRepository{Revision: x.Revision(private.Key{}), Change: c}
+		if err := e.checkChange(ctx, x, c); err != nil {
+			return p, differences, err
+		}
+	}
+	if err := e.seal(c.Nodes); err != nil {
+		return p, differences, err
+	}
+	o, err := e.planObjects(ctx, x, c, differences, writes)
+	if err != nil {
+		return p, differences, err
+	}
+	p.batch = o.batch
+	p.notes = slices.Concat(o.notes, missingRelays(x, c), e.missingCredentials(ctx, c))
+	p.removal = len(c.Nodes)+len(c.Scopes)+len(writes.Monitors) == 0
+	return p, differences, nil
+}
+
+// checkChange refuses a change of nodes and scopes that the caller may not make.
+func (e Editor) checkChange(ctx context.Context, x *repository.Index, c futago.RepositoryChange) error {
+	mayWrite := resource.RequestOf(ctx).MayWrite
+	if mayWrite != nil {
+		if err := mayWrite(kinds.Nodes.Info); err != nil {
+			return err
+		}
+	}
+	if err := checkNodeTargets(x, c.Nodes); err != nil {
+		return err
+	}
+	return cmp.Or(e.checkRelays(ctx, x, c), checkCredentialTargets(ctx, x, c))
+}
+
+// planObjects plans the objects of templates, and then what removals and departures do to all objects.
+func (e Editor) planObjects(ctx context.Context, x *repository.Index, c futago.RepositoryChange, differences []repository.Difference, writes *templates.Writes) (*overlay, error) {
+	request := resource.RequestOf(ctx)
+	options := resource.Change{Force: request.Force, MayWrite: request.MayWrite, Assumed: request.Assumed, By: e.By}
+	o := e.newOverlay(x, c)
+	if err := o.addWrites(ctx, writes, options); err != nil {
+		return nil, err
+	}
+	if len(o.batch.Writes) > 0 {
+		err := cmp.Or(checkRelayedMonitors(o.batch.Writes, request.MayWrite), e.checkCredentialUsers(ctx, o.batch.Writes))
+		if err != nil {
+			return nil, err
+		}
+	}
+	if len(c.Remove) > 0 {
+		nodes, scopes, err := removed(x, c, differences)
+		if err != nil {
+			return nil, err
+		}
+		if err := o.add(o.catalog.PlanFacilityRemoval(ctx, nodes, scopes, options)); err != nil {
+			return nil, err
+		}
+	}
+	notes, err := Of(e.Replica, e.Keys).Departures(ctx, kinds.Departures(x, c), options)
+	o.notes = append(notes, o.notes...)
+	return o, err
 }
 
 func removed(x *repository.Index, c futago.RepositoryChange, differences []repository.Difference) (nodes, scopes []futago.FacilityID, _ error) {

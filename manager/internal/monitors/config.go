@@ -122,13 +122,31 @@ func (v views) outdated(c *config, replica *task.Replica) bool {
 	return c == nil || c.revision != v.all.Revision(replica)
 }
 
+// maxRereads is how often the monitors are read again because they changed meanwhile.
+const maxRereads = 10
+
+// monitorsAndNodes reads both as of one log entry, because a node and its values in a monitor change together.
+func (v views) monitorsAndNodes(ctx context.Context, replica *task.Replica) (list []*definition, nodes *repository.Index, err error) {
+	source := task.From(v.monitors)
+	for range maxRereads {
+		revision := source.Revision(replica)
+		if list, err = v.monitors.Get(ctx, replica); err != nil {
+			break
+		}
+		nodes, err = replica.Repository(ctx)
+		if err != nil || source.Revision(replica) == revision {
+			break
+		}
+	}
+	return list, nodes, err
+}
+
 func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*config, error) {
 	c := &config{revision: v.all.Revision(replica), records: replica.Records(), monitors: map[string]*definition{}}
-	list, errMonitors := v.monitors.Get(ctx, replica)
+	list, nodes, err := v.monitorsAndNodes(ctx, replica)
 	calendars, errCalendars := v.calendars.Get(ctx, replica)
 	credentials, errCredentials := v.credentials.Get(ctx, replica)
-	nodes, err := replica.Repository(ctx)
-	if err := errors.Join(errMonitors, errCalendars, errCredentials, err); err != nil {
+	if err := errors.Join(err, errCalendars, errCredentials); err != nil {
 		return nil, err
 	}
 	c.nodes, c.stored, c.calendars = nodes, calendars.Stored, calendars.Compiled
@@ -176,7 +194,6 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 		}
 	}
 	for _, in := range added {
-		in.awaitRestOfEdit(c, old)
 		if first && in.assignment != nil { // its last result went to another leader
 			in.demand = &demand{since: time.Now()}
 		}

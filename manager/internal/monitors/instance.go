@@ -35,8 +35,6 @@ type instance struct {
 
 	credential *monitoring.Credential // that the check uses, if any; host has its SNMP settings
 
-	settled time.Time // see awaitRestOfEdit
-
 	// These belong to the schedule.
 	check   monitoring.Checker
 	hanging bool
@@ -126,7 +124,7 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 	running, at := e.inFlight.Add(1), e.wall(due)
 	defer e.inFlight.Add(-1)
 	switch {
-	case in.settling(), !e.config.Load().operates(in.policy.Calendar, at):
+	case !e.config.Load().operates(in.policy.Calendar, at):
 		return
 	case in.hanging && running > maxInFlight()/2:
 		e.o.Metrics.skipped.Inc()

@@ -54,7 +54,7 @@ func (e *Engine) demandResults(c *config, stale map[*instance][]alert.Subject, w
 // repeat starts a check out of turn, if that is possible and worthwhile.
 func (e *Engine) repeat(c *config, in *instance) bool {
 	switch {
-	case in.settling(), in.policy.Interval() <= shortInterval || !c.operates(in.policy.Calendar, e.env.Now()):
+	case in.policy.Interval() <= shortInterval || !c.operates(in.policy.Calendar, e.env.Now()):
 		return false
 	case in.assignment == nil:
 		return in.schedule.Advance()

@@ -75,7 +75,7 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 			e.requests.answer(nodes, &entry)
 		case relay.member(in) == "" && (!serves || in != nil && in.via != ""):
 			foreign++
-		case in != nil && in.assignment != nil && in.assignment.Revision == entry.Revision && !in.settling():
+		case in != nil && in.assignment != nil && in.assignment.Revision == entry.Revision:
 			if err := e.awaitHistory(ctx, monitoring.History.Throttle); err != nil {
 				return err
 			}

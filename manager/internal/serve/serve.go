@@ -51,6 +51,8 @@ type Host struct {
 	// Packages and CA are what new agents download.
 	Packages fleet.Files
 	CA       func() []byte
+	// AgentList returns the agents as the leader knows them.
+	AgentList func(context.Context) ([]futago.AgentStatus, error)
 	// AgentSkew returns how far the clock of an agent is ahead.
 	AgentSkew func(id string) time.Duration
 	// ReportGuests takes the report of an agent on a hypervisor.
@@ -103,7 +105,7 @@ func (s *Host) Editor(a subject.Actor) (catalog.Editor, error) {
 	}
 	return catalog.Editor{
 		Replica: replica, Keys: s.Keys, Now: s.Env.Now, Turn: s.Turn, Budget: s.Budget,
-		By: a.Name, ID: a.Proposal, Require: s.RequireVersion, AwaitLeader: s.AwaitLeader,
+		By: a.Name, ID: a.Proposal, Require: s.RequireVersion, AwaitLeader: s.AwaitLeader, Agents: s.AgentList,
 		Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {
 			return s.Propose(ctx, p, subject.Actor{Name: a.Name, Local: a.Local, Proposal: id})
 		},

@@ -2,7 +2,6 @@ package story
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync/atomic"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/repository"
 )
@@ -50,7 +50,7 @@ func TestSimOwnValuesOfNodes(t *testing.T) {
 	})
 }
 
-// A site's address and its values are stored one after the other. No check mixes the old with the new.
+// A site's address and its values change in one entry, so no check mixes the old with the new.
 func TestSimHalfAnEditIsNotChecked(t *testing.T) {
 	tasktest.Seeds(t, 1, func(s *tasktest.Sim) {
 		var checked atomic.Int64
@@ -61,38 +61,23 @@ func TestSimHalfAnEditIsNotChecked(t *testing.T) {
 			checked.Add(1)
 			return monitoring.Result{down}
 		})
-		storeNode := func(port int, description string) {
-			s.Edit(func(e *repository.Edit) error {
-				n := futago.Node{ID: "shop", Description: description, Platform: futago.PlatformLinux, Variables: map[string]string{"port": fmt.Sprint(port)}}
-				return errors.Join(e.PutNode(n), e.PutScope(futago.Scope{ID: "sites", Nodes: []futago.FacilityID{n.ID}}))
-			})
-		}
-		s.Edit(func(e *repository.Edit) error { return e.PutScope(futago.Scope{ID: "sites"}) })
-		const monitor = `{"name":"port","on":"sites","every":"24h","tcp":{"port":80},"uses":[%s]}`
-		s.Set(monitoring.Monitors, monitor, "")
-		expectOneCheck := func(edit func()) {
-			time.Sleep(time.Second)
+		s.Set(templates.Templates, `{"name":"sites","monitors":[{"name":"port","every":"24h","tcp":{"port":80}}],
+			"parameters":[{"name":"port","variable":true},{"name":"checked","sets":["port.tcp.port"]}]}`)
+		for port := 81; port <= 86; port++ {
+			values := futago.TemplateValues{"port": futago.TemplateValue(fmt.Sprint(port)), "checked": futago.TemplateValue(fmt.Sprint(port))}
 			checked.Store(0)
-			edit()
-			time.Sleep(10 * time.Second)
+			if port%2 == 0 {
+				_, err := s.Services().Monitors.UseTemplate(s.Context(), tasktest.Actor(), templates.TemplateIntent{Template: "sites", Names: []string{"shop"}, Values: values})
+				s.Must(err)
+			} else {
+				s.Edit(func(e *repository.Edit) error {
+					return e.PutNode(futago.Node{ID: "shop", Templates: futago.NodeTemplates{"sites": values}})
+				})
+			}
+			time.Sleep(10*time.Second + s.Within(2*time.Second))
 			if checked.Load() != 1 {
 				s.Fatalf("got %d checks after an edit, want 1", checked.Load())
 			}
-		}
-		for port := 81; port <= 84; port++ {
-			expectOneCheck(func() {
-				storeNode(port, "")
-				time.Sleep(s.Within(2 * time.Second))
-				s.Set(monitoring.Monitors, monitor, fmt.Sprintf(`{"node":"shop","values":{"tcp.port":"%d"}}`, port))
-			})
-		}
-		expectOneCheck(func() { storeNode(84, "only the node") })
-		for i := range 20 {
-			storeNode(84, fmt.Sprint(i))
-			time.Sleep(time.Second)
-		}
-		if checked.Load() < 3 {
-			s.Errorf("constant edits have left %d checks", checked.Load())
 		}
 	})
 }

@@ -1,0 +1,274 @@
+package templates
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/repository"
+)
+
+// Files compares what a directory says about templates with a cluster. Files name a node's template in
+// the node, or in its stored form: as a member of the scope, or by the node's copies of the monitors.
+type Files struct {
+	// Stored is the cluster's survey, and Index its repository.
+	Stored Survey
+	Index  *repository.Index
+	// Available are the templates after the files are applied.
+	Available []Available
+	// Repository is empty if the directory has no such file.
+	Repository futago.Repository
+	// Monitors are those of the files.
+	Monitors []monitoring.Monitor
+	Prune    bool
+
+	wishes map[futago.FacilityID]futago.NodeTemplates
+	inFile nodeSet
+	// listed has the members of each scope whose file has a list.
+	listed map[futago.FacilityID]nodeSet
+	// defined finds the templates' monitors in the files.
+	defined Survey
+}
+
+// Read takes the templates out of the nodes, and returns the repository in its stored form. Templates
+// keep the variables and members that the files do not take from them.
+func (f *Files) Read() (futago.Repository, error) {
+	r := f.Repository
+	r.Nodes, r.Scopes = slices.Clone(r.Nodes), slices.Clone(r.Scopes)
+	f.wishes, f.inFile, f.listed = map[futago.FacilityID]futago.NodeTemplates{}, nodeSet{}, map[futago.FacilityID]nodeSet{}
+	f.defined = NewSurvey(f.Available, Site{Index: f.Index, Monitors: f.Monitors})
+	for _, s := range r.Scopes {
+		if s.Nodes != nil {
+			f.listed[s.ID] = setOf(s.Nodes)
+		}
+	}
+	for i := range r.Nodes {
+		n := &r.Nodes[i]
+		f.inFile[n.ID] = true
+		if n.Templates != nil {
+			f.wishes[n.ID] = n.Templates
+		}
+		if err := f.setVariables(n); err != nil {
+			return r, fmt.Errorf("node %s: %w", n.ID, err)
+		}
+		n.Templates = nil
+	}
+	for i := range f.Available {
+		r.Scopes = f.withScope(r.Scopes, f.Available[i].Name)
+	}
+	return r, nil
+}
+
+func setOf(ids []futago.FacilityID) nodeSet {
+	set := nodeSet{}
+	for _, id := range ids {
+		set[id] = true
+	}
+	return set
+}
+
+func (f *Files) setVariables(n *futago.Node) error {
+	for _, name := range slices.Sorted(maps.Keys(n.Templates)) {
+		t, err := Find(f.Available, name)
+		if err != nil {
+			return err
+		}
+		for _, variable := range t.variables() {
+			value, direct := string(n.Templates[name][variable]), n.Variables[variable]
+			if value == "" {
+				continue
+			}
+			if direct != "" && direct != value {
+				return inputfact.VariableDiffers.Error(futago.CodeInvalid, n.ID, variable, name)
+			}
+			if err := checkVariable(variable, value); err != nil {
+				return err
+			}
+			setVariable(n, variable, value)
+		}
+	}
+	old, _ := f.Index.Node(n.ID)
+	for _, p := range f.Stored.inUse {
+		if p.through(n.ID) == "" || p.owns(n.ID) && !f.keeps(p.Name, n.ID) {
+			continue
+		}
+		for _, variable := range p.variables() {
+			if n.Variables[variable] == "" && old.Variables[variable] != "" {
+				setVariable(n, variable, old.Variables[variable])
+			}
+		}
+	}
+	return nil
+}
+
+// stays reports whether a node exists after the files are applied.
+func (f *Files) stays(node futago.FacilityID) bool {
+	return f.inFile[node] || !f.Prune || len(f.inFile)+len(f.Repository.Scopes) == 0
+}
+
+// wished reports whether a node lists a template.
+func (f *Files) wished(template string, node futago.FacilityID) bool {
+	_, found := f.wishes[node][template]
+	return found
+}
+
+// inStoredForm reports whether the files give a node a template by its scope or by copies.
+func (f *Files) inStoredForm(template string, node futago.FacilityID) bool {
+	return f.listed[futago.FacilityID(template)][node] || f.defines(template, node)
+}
+
+// defines reports whether the files have monitors of a template on a node or scope.
+func (f *Files) defines(template string, on futago.FacilityID) bool {
+	p := f.defined.find(template)
+	return p != nil && p.installed[on] != nil
+}
+
+// unlisted reports whether the files take a node out of a template's scope by listing the scope without it.
+func (f *Files) unlisted(template string, node futago.FacilityID) bool {
+	members := f.listed[futago.FacilityID(template)]
+	return members != nil && !members[node] && f.inFile[node] && f.wishes[node] == nil
+}
+
+// keeps reports whether a node that has a template still has it afterwards. A list of templates
+// drops those that it lacks if it is empty, or with Prune.
+func (f *Files) keeps(template string, node futago.FacilityID) bool {
+	wish := f.wishes[node]
+	switch {
+	case !f.stays(node) || f.unlisted(template, node):
+		return false
+	case wish == nil || f.wished(template, node) || f.inStoredForm(template, node):
+		return true
+	}
+	return len(wish) > 0 && !f.Prune
+}
+
+// byNodes returns the nodes that have a template afterwards without the help of its stored form.
+func (f *Files) byNodes(template string) (nodes []futago.FacilityID) {
+	for id := range f.wishes {
+		if f.wished(template, id) {
+			nodes = append(nodes, id)
+		}
+	}
+	p := f.Stored.find(template)
+	if p == nil {
+		return nodes
+	}
+	for _, id := range slices.Concat(f.Index.Nodes(p.shared()), slices.Collect(maps.Keys(p.installed))) {
+		if p.owns(id) && f.keeps(template, id) && !f.inStoredForm(template, id) {
+			nodes = append(nodes, id)
+		}
+	}
+	return nodes
+}
+
+// withScope returns the scopes with that of a template, and with the members that it keeps. Nodes that
+// list their templates join and leave later, together with their values.
+func (f *Files) withScope(scopes []futago.Scope, template string) []futago.Scope {
+	id := futago.FacilityID(template)
+	scope, stored := f.Index.Scope(id)
+	_, isNode := f.Index.Node(id)
+	needed := len(f.byNodes(template)) > 0 && !isNode && !f.inFile[id]
+	members := slices.DeleteFunc(slices.Clone(scope.Nodes), func(n futago.FacilityID) bool { return !f.stays(n) || f.unlisted(template, n) })
+	i := slices.IndexFunc(scopes, func(s futago.Scope) bool { return s.ID == id })
+	switch {
+	case i >= 0 && f.Stored.IsScope(id):
+		scopes[i].Nodes = slices.Concat(scopes[i].Nodes, members)
+	case i < 0 && needed && (f.Prune || !stored):
+		scope.ID, scope.Nodes = id, members
+		scopes = append(scopes, scope)
+	}
+	return scopes
+}
+
+// Unnamed returns the nodes of the files that keep a template which the files do not name.
+func (f *Files) Unnamed() (nodes []futago.FacilityID) {
+	for _, id := range f.inFile.sorted() {
+		if slices.ContainsFunc(f.Stored.inUse, func(p *planner) bool {
+			return p.owns(id) && f.keeps(p.Name, id) && !f.wished(p.Name, id) && !f.inStoredForm(p.Name, id)
+		}) {
+			nodes = append(nodes, id)
+		}
+	}
+	return nodes
+}
+
+// Wishes returns the whole list of templates for each node whose list differs from that in a survey.
+// The survey is of the cluster as all other changes leave it.
+func (f *Files) Wishes(then Survey) map[futago.FacilityID]futago.NodeTemplates {
+	differing := map[futago.FacilityID]futago.NodeTemplates{}
+	for id, wish := range f.wishes {
+		have, want := then.Of(id), futago.NodeTemplates{}
+		for name, values := range have {
+			if f.keeps(name, id) {
+				want[name] = values
+			}
+		}
+		for name, values := range wish {
+			want[name] = futago.TemplateValues{}
+			maps.Copy(want[name], values)
+		}
+		same := maps.EqualFunc(have, want, func(a, b futago.TemplateValues) bool { return maps.Equal(a, b) })
+		if !same {
+			differing[id] = want
+		}
+	}
+	return differing
+}
+
+// Spared returns the monitors and dependencies that pruning leaves, because nodes need them and the files say nothing of them.
+func (f *Files) Spared() map[resource.Target]bool {
+	spared := map[resource.Target]bool{}
+	for _, p := range f.Stored.inUse {
+		targets := nodeSet{}
+		for _, id := range f.byNodes(p.Name) {
+			on := cmp.Or(p.through(id), p.shared())
+			targets[on] = on == id || on == p.shared()
+		}
+		for on, needed := range targets {
+			if !needed || f.defines(p.Name, on) {
+				continue
+			}
+			for _, m := range p.installed[on] {
+				spared[resource.Target{Class: monitoring.Monitors.Class, Name: m.Name}] = true
+			}
+			for _, name := range p.dependencyNames(on) {
+				spared[resource.Target{Class: alert.Dependencies.Class, Name: name}] = true
+			}
+		}
+	}
+	return spared
+}
+
+// Revise completes a monitor of the files with what the stored one records for its nodes. A pause ends
+// only for the resumed nodes. Pruning removes the values that no node owns, and those that the files state in their stored form.
+func (f *Files) Revise(m *monitoring.Monitor, resumed []futago.FacilityID) {
+	p, member := f.Stored.memberOf(m.Name, m.On)
+	if p == nil {
+		return
+	}
+	clearsAll := m.Uses != nil && len(m.Uses) == 0
+	m.Uses = slices.Clone(m.Uses)
+	for _, stored := range p.installed[m.On][member.Name].Uses {
+		i := slices.IndexFunc(m.Uses, func(u monitoring.NodeUse) bool { return u.Node == stored.Node })
+		if i < 0 {
+			use := monitoring.NodeUse{Node: stored.Node}
+			belongsToNode := p.owns(use.Node) && !f.inStoredForm(p.Name, use.Node)
+			if belongsToNode || !f.Prune && !clearsAll {
+				use.Values = stored.Values
+			}
+			i, m.Uses = len(m.Uses), append(m.Uses, use)
+		}
+		m.Uses[i].Paused = m.Uses[i].Paused || stored.Paused && !slices.Contains(resumed, stored.Node)
+	}
+	sortUses(m.Uses)
+	if len(m.Uses) == 0 {
+		m.Uses = nil
+	}
+	p.inheritExemptions(member, m)
+}

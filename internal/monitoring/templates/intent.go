@@ -1,0 +1,55 @@
+package templates
+
+import (
+	"slices"
+
+	"github.com/futago/futago"
+)
+
+// TemplateIntent is a request that the leader plans and commits in one log entry.
+type TemplateIntent struct {
+	Template string                          `json:"template" maxLength:"64" example:"ping"`
+	Names    []string                        `json:"names" minItems:"1" maxItems:"1000" doc:"Nodes, enrolled agents or scopes."`
+	Action   Action                          `json:"action,omitempty" enum:"set,pause,resume,drop" doc:"What to do for the named nodes. Default: set."`
+	Values   futago.TemplateValues `json:"values,omitempty" maxProperties:"50" doc:"By parameter. A node's other values stay."`
+	Unset    []string                        `json:"unset,omitempty" maxItems:"50" doc:"Parameters whose own values the nodes give up."`
+	Replace  bool                            `json:"replace,omitempty" doc:"Replace all values of a node, or rewrite the monitors of a scope."`
+}
+
+// Request returns the intent for a planner. recordsUses says that the monitors can hold the nodes' values.
+func (in *TemplateIntent) Request(recordsUses bool) Request {
+	r := Request{Names: in.Names, Values: map[string]string{}, Replace: in.Replace, Action: in.Action, Unset: in.Unset}
+	for name, value := range in.Values {
+		r.Values[name] = string(value)
+	}
+	if r.Action == "" {
+		r.Action = Set
+	}
+	if r.Action == Set && len(r.Unset) == 0 && !recordsUses {
+		r.Action = ""
+	}
+	return r
+}
+
+// TemplateOutcome is what an intent did.
+type TemplateOutcome struct {
+	Uses     []Use               `json:"uses" doc:"How each name is monitored afterwards."`
+	Nodes    []futago.FacilityID `json:"nodes,omitempty" doc:"The nodes that were created, or whose variables changed."`
+	Monitors []string            `json:"monitors,omitempty" doc:"The monitors that were created or changed."`
+	Added    int                 `json:"added,omitempty" doc:"How many of the monitors are new."`
+}
+
+// Outcome summarises the plan.
+func (p *Plan) Outcome() TemplateOutcome {
+	out := TemplateOutcome{Uses: append([]Use{}, p.Uses...), Added: p.Added}
+	for i := range p.Monitors {
+		out.Monitors = append(out.Monitors, p.Monitors[i].Name)
+	}
+	slices.Sort(out.Monitors)
+	if p.Repository != nil {
+		for i := range p.Repository.Nodes {
+			out.Nodes = append(out.Nodes, p.Repository.Nodes[i].ID)
+		}
+	}
+	return out
+}

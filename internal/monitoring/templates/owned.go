@@ -1,0 +1,401 @@
+package templates
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/text/textfile"
+	"github.com/futago/futago/repository"
+)
+
+// A node owns its templates. A write that names them gives the whole list, and any other write
+// leaves them and their values alone.
+
+// Writes are the objects that change together with nodes and scopes.
+type Writes struct {
+	Monitors     []monitoring.Monitor
+	Dependencies []alert.Dependency
+	// Removals are paths below /api/v1/.
+	Removals []string
+	Warnings []string
+	// Before and After have the templates of the nodes whose write names them.
+	Before, After map[futago.FacilityID]futago.NodeTemplates
+}
+
+// Add adds a template's plan to the writes and to the edit of the repository.
+func (w *Writes) Add(p *Plan, e *repository.Edit) error {
+	w.Monitors = append(w.Monitors, p.Monitors...)
+	w.Dependencies = append(w.Dependencies, p.Dependencies...)
+	w.Removals = append(w.Removals, p.Removals...)
+	w.Warnings = append(w.Warnings, p.Warnings...)
+	if p.Repository == nil {
+		return nil
+	}
+	return e.Import(futago.Repository{Nodes: p.Repository.Nodes, Scopes: p.Repository.Scopes}, false)
+}
+
+func (w *Writes) warn(f *futago.Fact) { w.Warnings = append(w.Warnings, fact.Text(f)) }
+
+// Affects reports whether [Complete] can have anything to do for an edit, whose change is c.
+func Affects(e *repository.Edit, x *repository.Index, c futago.RepositoryChange) bool {
+	return len(e.Held(private.Key{})) > 0 || slices.ContainsFunc(c.Nodes, func(n futago.Node) bool {
+		old, _ := x.Node(n.ID)
+		return n.Templates != nil || !maps.Equal(n.Variables, old.Variables)
+	})
+}
+
+// NamesAgentTemplate reports whether a node names a template that may need an agent.
+func NamesAgentTemplate(all []Available, nodes []futago.Node) bool {
+	for i := range all {
+		named := func(n futago.Node) bool {
+			_, found := n.Templates[all[i].Name]
+			return found
+		}
+		onAgent := func(m Member) bool { return m.Type().OnAgent || m.OnWindowsAgent() }
+		if slices.ContainsFunc(all[i].Monitors, onAgent) && slices.ContainsFunc(nodes, named) {
+			return true
+		}
+	}
+	return false
+}
+
+// Complete turns the templates of an edit's nodes into their stored form, and gives the other nodes
+// back the variables that their templates need. s is the site before the edit.
+func Complete(e *repository.Edit, all []Available, s Site) (Writes, error) {
+	c := completion{
+		edit: e, all: all, site: s, before: NewSurvey(all, s),
+		wishes: map[futago.FacilityID]futago.NodeTemplates{}, keeping: nodeSet{},
+	}
+	if err := c.readNodes(); err != nil {
+		return Writes{}, err
+	}
+	c.warnOfKept()
+	if len(c.wishes) == 0 {
+		return c.Writes, nil
+	}
+	if err := c.rejoin(); err != nil {
+		return Writes{}, err
+	}
+	if err := c.planTemplates(); err != nil {
+		return Writes{}, err
+	}
+	return c.Writes, nil
+}
+
+type completion struct {
+	Writes
+	edit   *repository.Edit
+	all    []Available
+	site   Site
+	before Survey
+	// wishes are the templates that the edit names, by node.
+	wishes map[futago.FacilityID]futago.NodeTemplates
+	// keeping has the nodes that the edit would have deprived of a template or its variable.
+	keeping nodeSet
+}
+
+// readNodes takes the wishes out of the edit's nodes, and sets the variables of their templates.
+func (c *completion) readNodes() error {
+	change, err := c.edit.Change()
+	if err != nil {
+		return err
+	}
+	for _, n := range change.Nodes {
+		if n.Templates != nil {
+			c.wishes[n.ID] = n.Templates
+		}
+		if err := c.setVariables(&n); err != nil {
+			return fmt.Errorf("node %s: %w", n.ID, err)
+		}
+		n.Templates = nil
+		if err := c.edit.PutNode(n); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (c *completion) setVariables(n *futago.Node) error {
+	old, _ := c.site.Index.Node(n.ID)
+	for _, name := range slices.Sorted(maps.Keys(n.Templates)) {
+		t, err := Find(c.all, name)
+		if err != nil {
+			return err
+		}
+		for _, variable := range t.variables() {
+			if err := c.setVariable(n, &old, name, variable); err != nil {
+				return err
+			}
+		}
+	}
+	for _, p := range c.before.inUse {
+		_, named := n.Templates[p.Name]
+		dropped := n.Templates != nil && !named && p.owns(n.ID)
+		if dropped || p.through(n.ID) == "" {
+			continue
+		}
+		for _, variable := range p.variables() {
+			if n.Variables[variable] == "" && old.Variables[variable] != "" {
+				setVariable(n, variable, old.Variables[variable])
+				c.keeping[n.ID] = true
+			}
+		}
+	}
+	c.warnOfCase(n, &old)
+	return nil
+}
+
+// setVariable stores a template's value as a variable. A node as the API shows it has the value in
+// both places, so where the two differ, the one that was edited counts.
+func (c *completion) setVariable(n, old *futago.Node, template, name string) error {
+	value, direct, stored := string(n.Templates[template][name]), n.Variables[name], old.Variables[name]
+	switch {
+	case value == "" || value == direct:
+	case direct == "" || direct == stored:
+		setVariable(n, name, value)
+	case value == stored:
+		c.warn(inputfact.VariableDiffers.New(n.ID, name, template))
+		return nil
+	default:
+		return inputfact.VariableDiffers.Error(futago.CodeInvalid, n.ID, name, template)
+	}
+	if value == "" || value == stored {
+		return nil
+	}
+	return checkVariable(name, value)
+}
+
+// warnOfCase warns of a new variable that differs from one of a template in use only by case.
+func (c *completion) warnOfCase(n, old *futago.Node) {
+	for _, p := range c.before.inUse {
+		for _, meant := range p.variables() {
+			for _, given := range slices.Sorted(maps.Keys(n.Variables)) {
+				isNew := n.Variables[given] != old.Variables[given]
+				if isNew && given != meant && strings.EqualFold(given, meant) {
+					c.warn(inputfact.VariableCase.New(n.ID, given, p.Name, meant))
+				}
+			}
+		}
+	}
+}
+
+func (c *completion) warnOfKept() {
+	for _, id := range c.edit.Held(private.Key{}) {
+		c.keeping[id] = true
+	}
+	for _, id := range c.keeping.sorted() {
+		if c.wishes[id] != nil {
+			continue
+		}
+		for _, name := range slices.Sorted(maps.Keys(c.before.Of(id))) {
+			c.warn(inputfact.TemplateKept.New(id, name))
+		}
+	}
+}
+
+// edited returns the repository as the edit leaves it so far.
+func (c *completion) edited() (*repository.Index, error) {
+	change, err := c.edit.Change()
+	return c.site.Index.Updated(private.Key{}, change, 0, time.Time{}), err
+}
+
+// rejoin keeps a node in a template's scope although the same edit lists the scope without it.
+// Leaving and joining would cost it its pause, and leaving alone would keep its copies.
+func (c *completion) rejoin() error {
+	next, err := c.edited()
+	if err != nil {
+		return err
+	}
+	for _, p := range c.before.inUse {
+		scope, exists := next.Scope(p.shared())
+		listed := len(scope.Nodes)
+		for id := range c.wishes {
+			if p.lists(id) && !slices.Contains(next.ListedIn(id), scope.ID) {
+				scope.Nodes = append(slices.Clip(scope.Nodes), id)
+			}
+		}
+		if exists && len(scope.Nodes) > listed {
+			if err := c.edit.PutScope(scope); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (c *completion) planTemplates() (err error) {
+	s := c.site
+	if s.Index, err = c.edited(); err != nil {
+		return err
+	}
+	for i := range c.all {
+		plan, err := c.all[i].planWishes(s, c.wishes)
+		if err != nil {
+			return err
+		}
+		if err := c.Add(&plan, c.edit); err != nil {
+			return err
+		}
+		s.Monitors = plan.monitorsAfter(s.Monitors)
+		s.Dependencies = slices.Concat(s.Dependencies, plan.Dependencies)
+	}
+	if s.Index, err = c.edited(); err != nil {
+		return err
+	}
+	after := NewSurvey(c.all, s)
+	c.Before, c.After = map[futago.FacilityID]futago.NodeTemplates{}, map[futago.FacilityID]futago.NodeTemplates{}
+	for id := range c.wishes {
+		c.Before[id], c.After[id] = c.before.Of(id), after.Of(id)
+	}
+	return nil
+}
+
+// monitorsAfter returns a site's monitors as the plan leaves them.
+func (p *Plan) monitorsAfter(stored []monitoring.Monitor) []monitoring.Monitor {
+	if len(p.Monitors)+len(p.Removals) == 0 {
+		return stored
+	}
+	gone := map[string]bool{}
+	for i := range p.Monitors {
+		gone[monitorPath(p.Monitors[i].Name)] = true
+	}
+	for _, path := range p.Removals {
+		gone[path] = true
+	}
+	kept := slices.DeleteFunc(slices.Clone(stored), func(m monitoring.Monitor) bool { return gone[monitorPath(m.Name)] })
+	return append(kept, p.Monitors...)
+}
+
+func monitorPath(name string) string { return monitoring.Monitors.Plural + "/" + name }
+
+// planWishes gives the template to the nodes that name it, and takes it from the other nodes of the list.
+func (t *Template) planWishes(s Site, wishes map[futago.FacilityID]futago.NodeTemplates) (Plan, error) {
+	p := t.planner(s)
+	for _, id := range slices.Sorted(maps.Keys(wishes)) {
+		var err error
+		values, named := wishes[id][t.Name]
+		switch {
+		case named:
+			err = p.wish(id, values)
+		case p.owns(id):
+			p.Request = Request{Action: Drop}
+			err = p.operate(id)
+		}
+		if err != nil {
+			return Plan{}, fmt.Errorf("node %s: templates.%s: %w", id, t.Name, err)
+		}
+	}
+	err := p.finish()
+	return p.Plan, err
+}
+
+// wish makes a node use the template with exactly these values. Without the entry "paused", a pause stays.
+func (p *planner) wish(node futago.FacilityID, wanted futago.TemplateValues) error {
+	n, _ := p.Index.Node(node)
+	values := map[string]string{}
+	for name, value := range wanted {
+		values[name] = string(value)
+	}
+	for _, name := range p.variables() {
+		delete(values, name)
+		if n.Variables[name] != "" {
+			values[name] = n.Variables[name]
+		}
+	}
+	pause, setsPause := values[pausedKey]
+	setsPause = setsPause && !p.hasParameter(pausedKey)
+	if setsPause {
+		delete(values, pausedKey)
+	}
+	on, err := p.setValues(n, values)
+	if err != nil || !setsPause {
+		return err
+	}
+	return p.setPause(node, on, pause)
+}
+
+// setValues returns the node or scope whose monitors check the node afterwards.
+func (p *planner) setValues(n futago.Node, values map[string]string) (futago.FacilityID, error) {
+	on := p.through(n.ID)
+	if on == n.ID && !p.lists(n.ID) && p.canHaveScope() { // its copies came first, from files
+		p.joining[n.ID] = true
+	}
+	r := Request{Action: Set, Values: values}
+	if on != "" {
+		current, _ := p.valuesOfNode(n.ID)
+		if maps.Equal(current, values) {
+			return on, nil
+		}
+		for _, name := range slices.Sorted(maps.Keys(current)) {
+			_, given := values[name]
+			if !given {
+				r.Unset = append(r.Unset, name)
+			}
+		}
+	}
+	if err := p.begin(r); err != nil {
+		return "", err
+	}
+	p.warnOfAgent(n)
+	if err := p.addNode(n); err != nil {
+		return "", err
+	}
+	return p.Uses[len(p.Uses)-1].On, nil
+}
+
+func (p *planner) setPause(node, on futago.FacilityID, value string) error {
+	paused, valid := textfile.Bool(value)
+	if !valid {
+		return inputfact.NotOneOf.Error(futago.CodeInvalid, pausedKey+": "+value, "true, false")
+	}
+	p.Request = Request{Action: Resume}
+	if paused {
+		p.Action = Pause
+	}
+	for i := range p.Template.Monitors {
+		m := p.current(p.Template.Monitors[i].Name, on)
+		if m != nil {
+			p.operateOn(m, node)
+		}
+	}
+	return nil
+}
+
+// Differences is [repository.Index.Differences] with the changes of the nodes' templates.
+func (w *Writes) Differences(x *repository.Index, c futago.RepositoryChange) []repository.Difference {
+	var before []futago.Node
+	c.Nodes = slices.Clone(c.Nodes)
+	place := map[futago.FacilityID]int{}
+	for i := range c.Nodes {
+		place[c.Nodes[i].ID] = i
+	}
+	for id, after := range w.After {
+		if reflect.DeepEqual(w.Before[id], after) {
+			continue
+		}
+		old, exists := x.Node(id)
+		i, changes := place[id]
+		if !changes {
+			i, c.Nodes = len(c.Nodes), append(c.Nodes, old)
+		}
+		c.Nodes[i].Templates = after
+		if exists {
+			old.Templates = w.Before[id]
+			before = append(before, old)
+		}
+	}
+	if len(before) > 0 {
+		x = x.Updated(private.Key{}, futago.RepositoryChange{Nodes: before}, 0, time.Time{})
+	}
+	return x.Differences(c)
+}

@@ -1,0 +1,167 @@
+package templates
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+)
+
+// pausedKey is the entry of a node's values that pauses its checks, unless it names a parameter.
+const pausedKey = "paused"
+
+// Survey says which templates nodes have. The zero value knows no template.
+type Survey struct {
+	// inUse has a planner for each template that has monitors.
+	inUse []*planner
+}
+
+// NewSurvey finds the templates' monitors in a site.
+func NewSurvey(all []Available, s Site) Survey {
+	var survey Survey
+	for i := range all {
+		p := all[i].planner(s)
+		if len(p.installed) > 0 {
+			survey.inUse = append(survey.inUse, p)
+		}
+	}
+	return survey
+}
+
+// ReadMonitors returns the stored monitors whose names the templates could have given, with masked secrets.
+func ReadMonitors(ctx context.Context, r record.Reader, all []Available) ([]monitoring.Monitor, error) {
+	docs := map[string]json.RawMessage{}
+	for i := range all {
+		for j := range all[i].Monitors {
+			if err := readNamed(ctx, r, all[i].Monitors[j].Name, docs); err != nil {
+				return nil, err
+			}
+		}
+	}
+	list := make([]monitoring.Monitor, len(docs))
+	for i, name := range slices.Sorted(maps.Keys(docs)) {
+		if err := json.Unmarshal(docs[name], &list[i]); err != nil {
+			return nil, err
+		}
+		resource.Mask(&list[i])
+	}
+	return list, nil
+}
+
+// readNamed adds the monitors with a member's name, and with any name that nameOn derives from it.
+func readNamed(ctx context.Context, r record.Reader, member string, into map[string]json.RawMessage) error {
+	plain, err := r.Get(ctx, monitoring.Monitors.Class, member)
+	if err != nil {
+		return err
+	}
+	if plain != nil {
+		into[member] = plain
+	}
+	prefix := member + "-"
+	derived, err := r.Scan(ctx, monitoring.Monitors.Class, record.Prefix(prefix[:min(len(prefix), keptOfName)]))
+	for _, d := range derived {
+		into[d.Name] = d.Value
+	}
+	return err
+}
+
+// Of returns the templates that a node owns, or nil. Those that it has through a scope of the
+// site's own belong to that scope.
+func (s Survey) Of(node futago.FacilityID) futago.NodeTemplates {
+	var owned futago.NodeTemplates
+	for _, p := range s.inUse {
+		if !p.owns(node) {
+			continue
+		}
+		values, paused := p.valuesOfNode(node)
+		entry := ValuesOf(values)
+		if paused && !p.hasParameter(pausedKey) {
+			entry[pausedKey] = "true"
+		}
+		if owned == nil {
+			owned = futago.NodeTemplates{}
+		}
+		owned[p.Name] = entry
+	}
+	return owned
+}
+
+// ValuesOf converts the values of parameters to their form in a node.
+func ValuesOf(values map[string]string) futago.TemplateValues {
+	entry := futago.TemplateValues{}
+	for name, value := range values {
+		entry[name] = futago.TemplateValue(value)
+	}
+	return entry
+}
+
+// IsScope reports whether the members of a scope are the nodes of a template.
+func (s Survey) IsScope(id futago.FacilityID) bool {
+	p := s.find(string(id))
+	return p != nil && (p.installed[id] != nil || slices.ContainsFunc(p.Index.Nodes(id), p.owns))
+}
+
+func (s Survey) find(template string) *planner {
+	i := slices.IndexFunc(s.inUse, func(p *planner) bool { return p.Name == template })
+	if i < 0 {
+		return nil
+	}
+	return s.inUse[i]
+}
+
+// owns reports whether a node has the template by itself: as a member of its scope, or with copies
+// where no such scope can exist.
+func (p *planner) owns(node futago.FacilityID) bool {
+	if !p.lists(node) && p.canHaveScope() {
+		return false
+	}
+	on := p.through(node)
+	return on == node || on == p.shared()
+}
+
+// lists reports whether a node is one of the shared scope's own members.
+func (p *planner) lists(node futago.FacilityID) bool {
+	return slices.Contains(p.Index.ListedIn(node), p.shared())
+}
+
+// valuesOfNode returns a node's own values by parameter, and whether its checks are paused.
+func (p *planner) valuesOfNode(node futago.FacilityID) (values map[string]string, paused bool) {
+	n, _ := p.Index.Node(node)
+	on := p.through(node)
+	hasOwn := on == node
+	for _, m := range p.installed[on] {
+		use := m.UseOf(node)
+		hasOwn = hasOwn || len(use.Values) > 0
+		paused = paused || use.Paused
+	}
+	values = map[string]string{}
+	if hasOwn { // most nodes have none, and looking them up is slow
+		values = p.applied(&n, on).Values
+	}
+	for _, name := range p.variables() {
+		delete(values, name)
+		if n.Variables[name] != "" {
+			values[name] = n.Variables[name]
+		}
+	}
+	return values, paused
+}
+
+func (t *Template) hasParameter(name string) bool {
+	return slices.ContainsFunc(t.Parameters, func(p Parameter) bool { return p.Name == name })
+}
+
+// variables returns the parameters that are stored in each node.
+func (t *Template) variables() (names []string) {
+	for _, p := range t.Parameters {
+		if p.Variable {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,286 @@
+package configdir
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/repository"
+	"github.com/futago/futago/yamljson"
+)
+
+// batchOwners is how many nodes one request gives their templates. Each may get copies of monitors.
+const batchOwners = 200
+
+func fileOf(k resource.Kind) string { return section{k, k.Describe()}.file() }
+
+// fetchTemplates returns the cluster's templates and monitors. An early release has no templates,
+// and a role may be unable to read them; nodes then appear to have none.
+func fetchTemplates(ctx context.Context, c *client.Client) (all []templates.Available, monitors []monitoring.Monitor, _ error) {
+	err := c.Get(ctx, monitoring.Monitors.Path(), nil, &monitors)
+	if err == nil {
+		err = c.Get(ctx, templates.AvailablePath, nil, &all)
+	}
+	code := futago.CodeOf(err)
+	if code == futago.CodeNotFound || code == futago.CodeForbidden {
+		return templates.All(nil), nil, nil
+	}
+	return all, monitors, err
+}
+
+// exportTemplates moves the templates of an inventory into its nodes. It returns what does the same to the monitors.
+func exportTemplates(ctx context.Context, c *client.Client, r *inventory) (templates.Export, error) {
+	all, monitors, err := fetchTemplates(ctx, c)
+	if err != nil {
+		return templates.Export{}, err
+	}
+	x := repository.Of(futago.Repository{Nodes: slices.Clone(r.Nodes), Scopes: slices.Clone(r.Scopes)})
+	e := templates.Export{Survey: templates.NewSurvey(all, templates.Site{Index: x, Monitors: monitors})}
+	for i := range r.Nodes {
+		e.Node(&r.Nodes[i])
+	}
+	for i := range r.Scopes {
+		e.Scope(&r.Scopes[i])
+	}
+	return e, nil
+}
+
+// editMonitors changes each object of a section that has monitors.
+func (s section) editMonitors(objects []object, change func(*monitoring.Monitor)) (err error) {
+	for i := 0; s.kind == monitoring.Monitors && err == nil && i < len(objects); i++ {
+		objects[i].doc, err = s.edit(objects[i].doc, func(v reflect.Value) {
+			m, _ := reflect.TypeAssert[*monitoring.Monitor](v.Addr())
+			change(m)
+		})
+	}
+	return err
+}
+
+// templatePlan is what a plan knows of templates.
+type templatePlan struct {
+	templates.Files
+	// wanted is the repository of the files, in its stored form.
+	wanted futago.Repository
+	// monitors are all monitors as the files leave them.
+	monitors []monitoring.Monitor
+	// resumed has the nodes with an explicit "paused: false", by monitor.
+	resumed map[string][]futago.FacilityID
+	spared  map[resource.Target]bool
+}
+
+// writtenMonitor is a monitor in which a missing "paused" differs from false.
+type writtenMonitor struct {
+	monitoring.Monitor
+	Uses []writtenUse `json:"uses"`
+}
+
+type writtenUse struct {
+	monitoring.NodeUse
+	Paused *bool `json:"paused"`
+}
+
+// readTemplates reads the stored repository and the files that say something about templates.
+func (p *Plan) readTemplates(ctx context.Context, files map[string][]byte) error {
+	_, hasNodes := files[repositoryFile]
+	_, hasMonitors := files[fileOf(monitoring.Monitors)]
+	t := &p.templates
+	if !hasNodes && !hasMonitors && !p.prune {
+		return nil
+	}
+	var err error
+	if t.Index, err = p.fetchRepository(ctx, hasNodes); err != nil {
+		return err
+	}
+	all, stored, err := fetchTemplates(ctx, p.client)
+	if err != nil {
+		return err
+	}
+	t.Stored, t.Prune = templates.NewSurvey(all, templates.Site{Index: t.Index, Monitors: stored}), p.prune
+	if t.Available, err = p.availableAfter(files, all); err != nil {
+		return fmt.Errorf("%s: %w", p.source(fileOf(templates.Templates)), err)
+	}
+	if err := t.readMonitors(files[fileOf(monitoring.Monitors)]); err != nil {
+		return fmt.Errorf("%s: %w", p.source(fileOf(monitoring.Monitors)), err)
+	}
+	if hasNodes {
+		t.Repository, err = yamljson.ReadOne[futago.Repository](files[repositoryFile])
+	}
+	if err == nil {
+		t.wanted, err = t.Read()
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", p.source(repositoryFile), err)
+	}
+	t.spared = t.Spared()
+	t.leaveMonitors(stored, hasMonitors && p.prune)
+	return nil
+}
+
+// fetchRepository returns the stored nodes and scopes. Unless they are required, a role that cannot read them gets none.
+func (p *Plan) fetchRepository(ctx context.Context, required bool) (*repository.Index, error) {
+	var stored futago.Repository
+	err := p.client.Get(ctx, repositoryRoute, nil, &stored)
+	if err != nil && (required || futago.CodeOf(err) != futago.CodeForbidden) {
+		return nil, err
+	}
+	for i, n := range stored.Nodes { // so that a mask in the file keeps the secret, and any other value differs
+		stored.Nodes[i], _ = n.WithSecrets(func(string, futago.Secret) (futago.Secret, error) { return futago.SealedPrefix, nil })
+	}
+	return repository.Of(stored), nil
+}
+
+// availableAfter returns the templates that exist once the files are applied.
+func (p *Plan) availableAfter(files map[string][]byte, stored []templates.Available) ([]templates.Available, error) {
+	text, given := files[fileOf(templates.Templates)]
+	if !given {
+		return stored, nil
+	}
+	own, err := yamljson.Read[templates.Template](text)
+	for i := range stored {
+		replaced := slices.ContainsFunc(own, func(t templates.Template) bool { return t.Name == stored[i].Name })
+		if !stored[i].Shipped && !replaced && !p.prune {
+			own = append(own, stored[i].Template)
+		}
+	}
+	return templates.All(own), err
+}
+
+func (t *templatePlan) readMonitors(text []byte) error {
+	written, err := yamljson.Read[writtenMonitor](text)
+	t.resumed = map[string][]futago.FacilityID{}
+	for i := range written {
+		m := written[i].Monitor
+		if written[i].Uses != nil {
+			m.Uses = []monitoring.NodeUse{}
+		}
+		for _, u := range written[i].Uses {
+			u.NodeUse.Paused = u.Paused != nil && *u.Paused
+			if u.Paused != nil && !*u.Paused {
+				t.resumed[m.Name] = append(t.resumed[m.Name], u.Node)
+			}
+			m.Uses = append(m.Uses, u.NodeUse)
+		}
+		t.Monitors = append(t.Monitors, m)
+	}
+	return err
+}
+
+// leaveMonitors works out the monitors that the nodes' templates will find.
+func (t *templatePlan) leaveMonitors(stored []monitoring.Monitor, pruned bool) {
+	written := map[string]bool{}
+	t.monitors = slices.Clone(t.Monitors)
+	for i := range t.monitors {
+		t.revise(&t.monitors[i])
+		written[t.monitors[i].Name] = true
+	}
+	for i := range stored {
+		stays := !pruned || t.spares(monitoring.Monitors, stored[i].Name)
+		if stays && !written[stored[i].Name] {
+			t.monitors = append(t.monitors, stored[i])
+		}
+	}
+}
+
+func (t *templatePlan) revise(m *monitoring.Monitor) { t.Revise(m, t.resumed[m.Name]) }
+
+func (t *templatePlan) spares(k resource.Kind, name string) bool {
+	return t.spared[resource.Target{Class: k.Describe().Class, Name: name}]
+}
+
+// addOwners plans the nodes whose templates change, and returns the other changes. Those nodes are written after
+// all other objects, so that their templates and monitors exist, and each with its values in one request.
+func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago.Repository, error) {
+	t := &p.templates
+	unnamed := t.Unnamed()
+	if len(unnamed) > 0 {
+		warn(ctx, fact.Text(inputfact.TemplatesUnnamed.New(templates.Few(unnamed))))
+	}
+	then := templates.Site{Index: t.Index.Updated(private.Key{}, changeOf(t.Index, changed), 0, time.Time{}), Monitors: t.monitors}
+	wishes := t.Wishes(templates.NewSurvey(t.Available, then))
+	var candidates []futago.Node
+	for _, n := range t.wanted.Nodes {
+		n.Templates = wishes[n.ID]
+		if n.Templates != nil {
+			candidates = append(candidates, n)
+		}
+	}
+	later := map[futago.FacilityID]bool{}
+	for nodes := range slices.Chunk(candidates, batchOwners) {
+		owners, err := p.previewOwners(then, nodes)
+		if err != nil {
+			return changed, err
+		}
+		steps, err := p.facilityWrites(futago.Repository{Nodes: owners})
+		if err != nil {
+			return changed, err
+		}
+		p.owners = append(p.owners, steps...)
+		for i := range owners {
+			_, later[owners[i].ID] = t.Index.Node(owners[i].ID) // other objects may name a new node
+		}
+	}
+	changed.Nodes = slices.DeleteFunc(changed.Nodes, func(n futago.Node) bool { return later[n.ID] })
+	return changed, nil
+}
+
+// previewOwners validates the nodes' templates by the manager's own rules. It notes the differences, and returns the nodes that have any.
+func (p *Plan) previewOwners(then templates.Site, nodes []futago.Node) ([]futago.Node, error) {
+	e := then.Index.Edit()
+	if err := e.Import(futago.Repository{Nodes: nodes}, false); err != nil {
+		return nil, err
+	}
+	writes, err := templates.Complete(e, p.templates.Available, then)
+	if err != nil {
+		return nil, err
+	}
+	for i := range writes.Monitors { // routes and silences in the files may name them
+		for _, class := range []string{monitoring.Monitors.Class, resource.ClassAlert} {
+			target := resource.Target{Class: class, Name: writes.Monitors[i].Name}
+			p.missing[target], p.pending[target], p.provided[target] = true, true, true
+		}
+	}
+	differs := map[futago.FacilityID]bool{}
+	for _, d := range writes.Differences(then.Index, futago.RepositoryChange{}) {
+		differs[d.ID] = true
+		p.noteTemplates(d)
+	}
+	return slices.DeleteFunc(slices.Clone(nodes), func(n futago.Node) bool { return !differs[n.ID] }), nil
+}
+
+// noteTemplates adds the differences of a node's templates to those of the node.
+func (p *Plan) noteTemplates(d repository.Difference) {
+	c := access.ImportChange(d)
+	i := slices.IndexFunc(p.Changes, func(noted Change) bool { return noted.Object == c.Object })
+	if i < 0 {
+		p.Unchanged--
+		p.noteFacility(d)
+		return
+	}
+	p.Changes[i].After = withFields(p.Changes[i].After, c.After)
+	if p.Changes[i].Before != nil {
+		p.Changes[i].Before = withFields(p.Changes[i].Before, c.Before)
+	}
+}
+
+// withFields joins two objects of [access.ImportChange].
+func withFields(doc, more json.RawMessage) json.RawMessage {
+	var fields, added map[string]string
+	_ = json.Unmarshal(doc, &fields) // both were encoded from such maps
+	_ = json.Unmarshal(more, &added)
+	maps.Copy(added, fields)
+	joined, _ := json.Marshal(added)
+	return joined
+}

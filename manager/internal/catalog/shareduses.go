@@ -1,0 +1,55 @@
+package catalog
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
+)
+
+// keepUses lets a write of a template's shared monitor leave the nodes alone that it does not name.
+// A write with If-Match has seen them all, so it is taken as it is. It returns warnings.
+func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Change) (notes []string, _ error) {
+	if k != monitoring.Monitors || len(c.Set) == 0 {
+		return nil, nil
+	}
+	list := make([]monitoring.Monitor, len(c.Set))
+	for i, doc := range c.Set {
+		_ = json.Unmarshal(doc, &list[i]) // planning reports an invalid one
+	}
+	s, err := readSite(ctx, e.Replica.Records(), e.Replica.Machine.Index(private.Key{}), func(t *templates.Template) bool {
+		return slices.ContainsFunc(list, func(m monitoring.Monitor) bool { return t.CouldName(m.Name, m.On) })
+	})
+	if err != nil {
+		return nil, err
+	}
+	survey := templates.NewSurvey(s.all, s.Site)
+	c.Set = slices.Clone(c.Set)
+	for i := range list {
+		notes = append(notes, survey.Revise(&list[i], c.IfMatch != "")...)
+		c.Set[i] = withExceptions(c.Set[i], &list[i])
+	}
+	return notes, nil
+}
+
+// withExceptions returns a monitor's JSON with the uses and overrides of m, if they differ from its own.
+// Everything else stays as the client wrote it, so that validation sees its mistakes.
+func withExceptions(doc json.RawMessage, m *monitoring.Monitor) json.RawMessage {
+	var fields map[string]json.RawMessage
+	var sent monitoring.Monitor
+	if json.Unmarshal(doc, &fields) != nil || json.Unmarshal(doc, &sent) != nil || fields == nil {
+		return doc
+	}
+	if len(m.Overrides) > len(sent.Overrides) {
+		fields["overrides"], _ = json.Marshal(m.Overrides) // they came from JSON
+	} else if m.Uses == nil && sent.Uses == nil {
+		return doc
+	}
+	fields["uses"], _ = json.Marshal(m.Uses)
+	revised, _ := json.Marshal(fields)
+	return revised
+}

@@ -1,0 +1,25 @@
+package serve
+
+import (
+	"context"
+
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/manager/internal/catalog"
+)
+
+func (s Monitors) UseTemplate(ctx context.Context, a subject.Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error) {
+	e, err := s.Editor(a)
+	if err != nil {
+		return templates.TemplateOutcome{}, err
+	}
+	return e.UseTemplate(ctx, in)
+}
+
+func (s Monitors) TemplateOwners(ctx context.Context) (templates.Survey, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return templates.Survey{}, err
+	}
+	return catalog.SurveyOwners(ctx, replica)
+}
