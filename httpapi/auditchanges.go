@@ -109,7 +109,7 @@ func (k objectKey) String() string {
 // snapshotOf reads an object without its secrets. A missing object is the zero value.
 func (a *API) snapshotOf(ctx context.Context, key objectKey) (resource.Object, error) {
 	if read := snapshots[key.kind.Describe().Path()]; read != nil {
-		return read(ctx, a.o.Backend, key.name)
+		return read(ctx, a.viewFor(nil), key.name)
 	}
 	o, err := a.viewFor(nil).objects().GetObject(ctx, key.kind, key.name)
 	if futago.CodeOf(err) == futago.CodeNotFound {

@@ -48,17 +48,17 @@ func nodeCollection() collection {
 			doc: "Sorted by ID, with secrets masked.", item: reflect.TypeFor[NodeView](), read: listNodes,
 			option: &huma.Param{Name: "scope", Schema: anyKey(), Description: "Only the nodes of this scope and of the scopes below it, or this node."},
 		},
-		get: getWith("", func(ctx context.Context, b Backend, id string) (NodeView, error) {
+		get: getter{"", reflect.TypeFor[NodeView](), func(ctx context.Context, b view, id string) (shown, error) {
 			masked, _, err := findNode(ctx, b, id)
-			return masked, err
-		}),
-		snapshot: func(ctx context.Context, b Backend, id string) (resource.Object, error) {
+			return shown{value: masked}, err
+		}},
+		snapshot: func(ctx context.Context, b view, id string) (resource.Object, error) {
 			return maskedSnapshot(findNode(ctx, b, id))
 		},
 		put: setWith(setter{}, func(ctx context.Context, w write, n NodeView) (Imported, error) {
 			return putNodes(ctx, w, []NodeView{n})
 		}),
-		patch: patcher{blank: mergepatch.Object{"platform": futago.PlatformOther}, many: setWith(setter{}, putNodes)},
+		patch: patcher{blank: mergepatch.Object{"platform": futago.PlatformOther}, many: setWith(setter{}, putNodes), finish: patchTemplates},
 		remove: remover{
 			doc:   "It leaves its scopes and the lists that name it, and the monitors, rules and overrides for only this node go with it. Its events stay.",
 			write: func(ctx context.Context, w write) error { return w.remove(ctx, w.who, w.name, false) },
@@ -218,7 +218,7 @@ func intakeCollection() collection {
 		get: getWith("", func(ctx context.Context, b Backend, _ string) (futago.IntakeSettings, error) {
 			return read(ctx, b, callerOf(ctx).role)
 		}),
-		snapshot: func(ctx context.Context, b Backend, _ string) (resource.Object, error) {
+		snapshot: func(ctx context.Context, b view, _ string) (resource.Object, error) {
 			return snapshot(read(ctx, b, futago.RoleViewer))
 		},
 		put: setWith(setter{doc: settingsDoc}, func(ctx context.Context, w write, want futago.IntakeSettings) (futago.IntakeSettings, error) {

@@ -24,7 +24,7 @@ func scopePatcher() patcher {
 			mergepatch.AddNodes:  list("Nodes to add, unless they are members."),
 			mergepatch.DropNodes: list("Nodes to drop, if they are members. It applies after " + mergepatch.AddNodes + "."),
 		},
-		finish: mergepatch.ChangeMembers,
+		finish: func(merged, _ mergepatch.Object) { mergepatch.ChangeMembers(merged) },
 	}
 }
 

@@ -6,8 +6,10 @@ import (
 	"sort"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/mergepatch"
 	"github.com/futago/futago/repository"
 )
 
@@ -39,13 +41,33 @@ type FacilityPath struct {
 	ID string `path:"id" maxLength:"64"`
 }
 
-func viewOfNode(x *repository.Index, n futago.Node) NodeView {
+// templateOwners returns the templates of nodes. Another program's Backend has none.
+func (v view) templateOwners(ctx context.Context) (templates.Survey, error) {
+	if v.services.Monitors == nil {
+		return templates.Survey{}, nil
+	}
+	return v.services.Monitors.TemplateOwners(ctx)
+}
+
+// patchTemplates makes a patched node name its templates only if the patch does. There, null drops them all.
+func patchTemplates(merged, patch mergepatch.Object) {
+	const field = "templates"
+	value, named := patch[field]
+	if !named {
+		delete(merged, field)
+	} else if value == nil {
+		merged[field] = mergepatch.Object{}
+	}
+}
+
+func viewOfNode(x *repository.Index, owners templates.Survey, n futago.Node) NodeView {
 	listed := append([]futago.FacilityID{}, x.ListedIn(n.ID)...)
+	n.Templates = owners.Of(n.ID)
 	return NodeView{Node: repository.MaskedNode(n), Scopes: &listed}
 }
 
 // findNode returns a node with masked secrets, and as it is stored.
-func findNode(ctx context.Context, b Backend, id string) (masked, stored NodeView, _ error) {
+func findNode(ctx context.Context, b view, id string) (masked, stored NodeView, _ error) {
 	x, err := b.Repository(ctx)
 	if err != nil {
 		return masked, stored, err
@@ -54,8 +76,10 @@ func findNode(ctx context.Context, b Backend, id string) (masked, stored NodeVie
 	if !ok {
 		return masked, stored, futago.Errorf(futago.CodeNotFound, "node %q does not exist", id).WithAction("see futago nodes")
 	}
-	masked = viewOfNode(x, n)
-	return masked, NodeView{n, masked.Scopes}, nil
+	owners, err := b.templateOwners(ctx)
+	masked = viewOfNode(x, owners, n)
+	n.Templates = masked.Templates
+	return masked, NodeView{n, masked.Scopes}, err
 }
 
 func listNodes(ctx context.Context, b view, within record.Range) ([]shown, error) {
@@ -72,10 +96,14 @@ func listNodes(ctx context.Context, b view, within record.Range) ([]shown, error
 	if within.Limit > 0 {
 		ids = ids[:min(len(ids), within.Limit)]
 	}
+	owners, err := b.templateOwners(ctx)
+	if err != nil {
+		return nil, err
+	}
 	list := make([]shown, len(ids))
 	for i, id := range ids {
 		n, _ := x.Node(id)
-		list[i] = shown{name: string(id), value: new(viewOfNode(x, n))}
+		list[i] = shown{name: string(id), value: new(viewOfNode(x, owners, n))}
 	}
 	return list, nil
 }

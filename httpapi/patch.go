@@ -25,7 +25,7 @@ type patcher struct {
 	// members describes the members of a patch that are no fields of the object.
 	members map[string]*huma.Schema
 	// finish carries them out on the merged object, and removes them. It may be nil.
-	finish func(merged mergepatch.Object)
+	finish func(merged, patch mergepatch.Object)
 	// blank has the fields of an object that a patch creates, besides its name.
 	blank mergepatch.Object
 	// many writes a list of merged objects. Without its function, the collection has no PATCH.
@@ -135,7 +135,7 @@ func (r kindRoutes) merge(ctx context.Context, w write, patch mergepatch.Object,
 	}
 	merged := mergepatch.Apply(current, patch)
 	if r.patch.finish != nil {
-		r.patch.finish(merged)
+		r.patch.finish(merged, patch)
 	}
 	doc, err := json.Marshal(merged)
 	if err != nil {

@@ -166,7 +166,7 @@ func withETag(a *API, op *huma.Operation, f handler) handler {
 	return func(ctx context.Context, in reflect.Value) (reflect.Value, error) {
 		x, request, revision := exchangeOf(ctx), resource.RequestOf(ctx), ""
 		note := func(ctx context.Context) {
-			o, err := current(ctx, a.o.Backend, objectName(x))
+			o, err := current(ctx, a.viewFor(nil), objectName(x))
 			if err == nil {
 				revision = o.Revision
 			}
@@ -197,7 +197,7 @@ func (a *API) precondition(ctx context.Context) error {
 		return err
 	}
 	x := exchangeOf(ctx)
-	o, err := snapshots[collectionOf(x.Operation().Path)](ctx, a.o.Backend, objectName(x))
+	o, err := snapshots[collectionOf(x.Operation().Path)](ctx, a.viewFor(nil), objectName(x))
 	if err == nil && !(resource.Change{IfMatch: x.Header("If-Match"), IfNoneMatch: x.Header("If-None-Match")}).Allows(o.Revision) {
 		return fmt.Errorf("%s: %w", x.URL().Path, resource.ErrPrecondition)
 	}

@@ -15,12 +15,12 @@ import (
 )
 
 // snapshotFunc reads an object without its secrets. A missing object is the zero value.
-type snapshotFunc func(ctx context.Context, b Backend, name string) (resource.Object, error)
+type snapshotFunc func(ctx context.Context, b view, name string) (resource.Object, error)
 
 // snapshots has the kinds that apply stores, and the repository, by the path of their collection. An
 // object's ETag and audit entry are those of what its route shows.
 var snapshots = func() map[string]snapshotFunc {
-	all := map[string]snapshotFunc{repositoryPath: func(ctx context.Context, b Backend, _ string) (resource.Object, error) {
+	all := map[string]snapshotFunc{repositoryPath: func(ctx context.Context, b view, _ string) (resource.Object, error) {
 		x, err := b.Repository(ctx)
 		if err != nil {
 			return resource.Object{}, err
@@ -32,8 +32,8 @@ var snapshots = func() map[string]snapshotFunc {
 		case c.snapshot != nil:
 			all[info.Path()] = c.snapshot
 		case info.OwnRoutes:
-			all[info.Path()] = func(ctx context.Context, b Backend, name string) (resource.Object, error) {
-				o, err := c.get.read(ctx, view{Backend: b}, name)
+			all[info.Path()] = func(ctx context.Context, b view, name string) (resource.Object, error) {
+				o, err := c.get.read(ctx, b, name)
 				return snapshot(o.value, err)
 			}
 		}

@@ -78,7 +78,7 @@ func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
 			return UserView{}, err
 		}
 	}
-	current := func(ctx context.Context) (resource.Object, error) { return userSnapshot(ctx, w.o.Backend, w.name) }
+	current := func(ctx context.Context) (resource.Object, error) { return userSnapshot(ctx, w.viewFor(nil), w.name) }
 	err = w.amend(ctx, current, func(ctx context.Context) (err error) {
 		u, err = w.to.User(ctx, w.name)
 		if err != nil {
@@ -91,7 +91,7 @@ func changeUser(ctx context.Context, w write, c UserChange) (UserView, error) {
 	return viewOf(u), err
 }
 
-func userSnapshot(ctx context.Context, b Backend, name string) (resource.Object, error) {
+func userSnapshot(ctx context.Context, b view, name string) (resource.Object, error) {
 	u, err := b.User(ctx, name)
 	return maskedSnapshot(viewOf(u), u, err)
 }

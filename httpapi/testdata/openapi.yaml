@@ -8152,6 +8152,17 @@ components:
           $ref: "#/components/schemas/SNMPAccess"
         ssh:
           $ref: "#/components/schemas/SSHAccess"
+        templates:
+          additionalProperties:
+            additionalProperties:
+              description: The value of a template's parameter.
+              oneOf:
+                - type: string
+                - type: number
+                - type: boolean
+            type: object
+          description: All the node's monitor templates, each with its own values. If omitted from a change, they stay unchanged.
+          type: object
         unmanaged:
           type: boolean
         variables:
@@ -8249,6 +8260,17 @@ components:
         ssh:
           $ref: "#/components/schemas/SSHAccess"
           description: Its own SSH settings.
+        templates:
+          additionalProperties:
+            additionalProperties:
+              description: The value of a template's parameter.
+              oneOf:
+                - type: string
+                - type: number
+                - type: boolean
+            type: object
+          description: All the node's monitor templates, each with its own values. If omitted from a change, they stay unchanged.
+          type: object
         unmanaged:
           description: No job runs there, and nothing is monitored.
           type: boolean
@@ -11551,6 +11573,90 @@ components:
       required:
         - name
         - monitors
+      type: object
+    TemplatesTemplateIntent:
+      additionalProperties: false
+      properties:
+        action:
+          description: "What to do for the named nodes. Default: set."
+          enum:
+            - set
+            - pause
+            - resume
+            - drop
+          type: string
+        names:
+          description: Nodes, enrolled agents or scopes.
+          items:
+            type: string
+          maxItems: 1000
+          minItems: 1
+          type:
+            - array
+            - "null"
+        replace:
+          description: Replace all values of a node, or rewrite the monitors of a scope.
+          type: boolean
+        template:
+          examples:
+            - ping
+          maxLength: 64
+          type: string
+        unset:
+          description: Parameters whose own values the nodes give up.
+          items:
+            type: string
+          maxItems: 50
+          type:
+            - array
+            - "null"
+        values:
+          additionalProperties:
+            description: The value of a template's parameter.
+            oneOf:
+              - type: string
+              - type: number
+              - type: boolean
+          description: By parameter. A node's other values stay.
+          maxProperties: 50
+          type: object
+      required:
+        - template
+        - names
+      type: object
+    TemplatesTemplateOutcome:
+      properties:
+        added:
+          description: How many of the monitors are new.
+          format: int64
+          type: integer
+        monitors:
+          description: The monitors that were created or changed.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        nodes:
+          description: The nodes that were created, or whose variables changed.
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        uses:
+          description: How each name is monitored afterwards.
+          items:
+            $ref: "#/components/schemas/TemplatesUse"
+          type:
+            - array
+            - "null"
+      required:
+        - uses
       type: object
     TemplatesUse:
       properties:
@@ -34404,7 +34510,7 @@ paths:
       x-futago-role: viewer
   /api/v1/template-plan:
     get:
-      description: Changes nothing. To apply the template, send the reply's repository, monitors and dependencies to their own paths, in this order, and then delete its removals. Requires the role operator.
+      description: Changes nothing. It previews a POST to /api/v1/template-uses, and lists the monitors to test. Requires the role operator.
       operationId: plan-template
       parameters:
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
@@ -34576,6 +34682,88 @@ paths:
         - monitoring
       x-futago-permission: monitors:read
       x-futago-role: viewer
+    post:
+      description: Changes the nodes, the template's scope, its monitors and its dependency together, or nothing. A node is created for an agent that has none, and for a name that is given the template's variables. Requires the role operator.
+      operationId: use-template
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TemplatesTemplateIntent"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TemplatesTemplateOutcome"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Apply, pause, resume or drop a template
+      tags:
+        - monitoring
+      x-futago-permission: monitors:write
+      x-futago-role: operator
   /api/v1/templates:
     get:
       description: Sorted by name. Requires the role viewer.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
@@ -60,7 +61,11 @@ func templateRoutes(r routes) {
 		Description: "Changes the nodes, the template's scope, its monitors and its dependency together, or nothing. " +
 			"A node is created for an agent that has none, and for a name that is given the template's variables.",
 	}, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[templates.TemplateIntent]) (templates.TemplateOutcome, error) {
-		return monitors.UseTemplate(ctx, r.Actor(ctx), in.Body)
+		done, err := monitors.UseTemplate(ctx, r.Actor(ctx), in.Body)
+		for i := 0; err == nil && i < len(done.Differences); i++ {
+			r.Audit(ctx).Changes = append(r.Audit(ctx).Changes, access.ImportChange(done.Differences[i]))
+		}
+		return done, err
 	})
 }
 

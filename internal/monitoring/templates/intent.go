@@ -4,16 +4,17 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/repository"
 )
 
 // TemplateIntent is a request that the leader plans and commits in one log entry.
 type TemplateIntent struct {
-	Template string                          `json:"template" maxLength:"64" example:"ping"`
-	Names    []string                        `json:"names" minItems:"1" maxItems:"1000" doc:"Nodes, enrolled agents or scopes."`
-	Action   Action                          `json:"action,omitempty" enum:"set,pause,resume,drop" doc:"What to do for the named nodes. Default: set."`
+	Template string                `json:"template" maxLength:"64" example:"ping"`
+	Names    []string              `json:"names" minItems:"1" maxItems:"1000" doc:"Nodes, enrolled agents or scopes."`
+	Action   Action                `json:"action,omitempty" enum:"set,pause,resume,drop" doc:"What to do for the named nodes. Default: set."`
 	Values   futago.TemplateValues `json:"values,omitempty" maxProperties:"50" doc:"By parameter. A node's other values stay."`
-	Unset    []string                        `json:"unset,omitempty" maxItems:"50" doc:"Parameters whose own values the nodes give up."`
-	Replace  bool                            `json:"replace,omitempty" doc:"Replace all values of a node, or rewrite the monitors of a scope."`
+	Unset    []string              `json:"unset,omitempty" maxItems:"50" doc:"Parameters whose own values the nodes give up."`
+	Replace  bool                  `json:"replace,omitempty" doc:"Replace all values of a node, or rewrite the monitors of a scope."`
 }
 
 // Request returns the intent for a planner. recordsUses says that the monitors can hold the nodes' values.
@@ -37,6 +38,8 @@ type TemplateOutcome struct {
 	Nodes    []futago.FacilityID `json:"nodes,omitempty" doc:"The nodes that were created, or whose variables changed."`
 	Monitors []string            `json:"monitors,omitempty" doc:"The monitors that were created or changed."`
 	Added    int                 `json:"added,omitempty" doc:"How many of the monitors are new."`
+	// Differences are those of nodes and scopes, for the audit trail.
+	Differences []repository.Difference `json:"-"`
 }
 
 // Outcome summarises the plan.

@@ -63,13 +63,19 @@ func (s step) persist(ctx context.Context) (err error) {
 
 // Apply writes in dependency order, then removes in the reverse order. It stops at the first error.
 func (p *Plan) Apply(ctx context.Context) error {
-	steps := slices.Clone(p.writes)
+	steps := slices.Concat(p.writes, p.owners)
 	if len(p.removals) > 0 {
 		steps = append(steps, step{"pruning", p.remove})
 	}
-	for i, s := range append(steps, p.facilityRemovals...) {
+	last := p.facilityRemovals
+	if p.heldSteps > 0 { // they may rewrite a template's scope as it was
+		last = slices.Concat(last, p.owners)
+	}
+	for i, s := range append(steps, last...) {
 		ctx := ctx
-		if i < len(p.writes) && !slices.Contains(p.Unchecked, s.file) || s.file == repositoryFile && i-len(steps) < p.heldSteps {
+		validated := i < len(p.writes) && !slices.Contains(p.Unchecked, s.file)
+		held := i >= len(steps) && i-len(steps) < p.heldSteps
+		if validated || held {
 			ctx = warning.Ignore(ctx) // the validation gave them, and knew what was to come
 		}
 		if err := s.persist(ctx); err != nil && i > 0 {

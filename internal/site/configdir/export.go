@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/yamljson"
 )
@@ -80,6 +81,10 @@ func exportFiles(ctx context.Context, c *client.Client, references *referenceWri
 	if err := c.Get(ctx, repositoryRoute, nil, &r); err != nil {
 		return nil, err
 	}
+	owned, err := exportTemplates(ctx, c, &r)
+	if err != nil {
+		return nil, err
+	}
 	references.markNodes(r.Nodes)
 	for i := range r.Nodes {
 		r.Nodes[i].Inventory = nil // the devices report it, so a file would only become outdated
@@ -90,7 +95,7 @@ func exportFiles(ctx context.Context, c *client.Client, references *referenceWri
 	}
 	for _, s := range sections() {
 		files[s.file()] = &bytes.Buffer{}
-		if err := s.export(ctx, c, references, files[s.file()]); err != nil {
+		if err := s.export(ctx, c, references, owned, files[s.file()]); err != nil {
 			return nil, fmt.Errorf("%s: %w", s.name(), err)
 		}
 	}
@@ -130,12 +135,15 @@ func warnOfOtherFiles(ctx context.Context, dir string) {
 	}
 }
 
-func (s section) export(ctx context.Context, c *client.Client, references *referenceWriter, to *bytes.Buffer) error {
+func (s section) export(ctx context.Context, c *client.Client, references *referenceWriter, owned templates.Export, to *bytes.Buffer) error {
 	stored, err := s.fetch(ctx, c)
 	if err == nil && s.singleton() {
 		stored[0].doc, err = s.edit(stored[0].doc, masker{}.mask)
 	}
 	if err != nil || len(stored) == 0 {
+		return err
+	}
+	if err := s.editMonitors(stored, owned.Monitor); err != nil {
 		return err
 	}
 	if err := references.markObjects(s, stored); err != nil {

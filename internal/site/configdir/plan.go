@@ -56,8 +56,11 @@ type Plan struct {
 	differing map[resource.Kind][]object
 	// departures are the nodes that the plan takes out of scopes.
 	departures []resource.Departure
+	templates  templatePlan
 
-	writes   []step
+	writes []step
+	// owners follow the writes, and give nodes their templates.
+	owners   []step
 	removals []removal
 	// facilityRemovals come last: the departures that were held back, then scopes and nodes.
 	facilityRemovals []step
@@ -101,9 +104,12 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 	for _, t := range missing {
 		p.missing[t], p.pending[t] = true, true
 	}
-	if text, ok := files[repositoryFile]; ok {
+	if err := p.readTemplates(ctx, files); err != nil {
+		return nil, err
+	}
+	if _, ok := files[repositoryFile]; ok {
 		// The import fails for masks that stand for nothing, which are listed below with those of other kinds.
-		if err := p.addRepository(ctx, text); err != nil && len(p.unstored) == 0 {
+		if err := p.addRepository(ctx); err != nil && len(p.unstored) == 0 {
 			return nil, fmt.Errorf("%s: %w", p.source(repositoryFile), err)
 		}
 	}
@@ -185,6 +191,9 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 	if c.wanted, err = c.parse(text); err != nil {
 		return err
 	}
+	if err := c.editMonitors(c.wanted, p.templates.revise); err != nil {
+		return err
+	}
 	list, err := c.fetch(ctx, p.client)
 	if err != nil {
 		return err
@@ -224,7 +233,7 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 		}
 	}
 	if p.prune && !c.singleton() {
-		c.extra = slices.Sorted(maps.Keys(extra))
+		c.extra = slices.DeleteFunc(slices.Sorted(maps.Keys(extra)), func(name string) bool { return p.templates.spares(c.kind, name) })
 	}
 	for i := 0; err == nil && i < len(c.extra); i++ {
 		err = p.pruned.add(c.kind, extra[c.extra[i]])

@@ -1,7 +1,6 @@
 package configdir
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -24,19 +23,8 @@ const batchFacilities = 10_000
 
 // addRepository plans nodes and scopes. It compares them here, by the manager's own rules,
 // because the whole file can be far larger than a request.
-func (p *Plan) addRepository(ctx context.Context, text []byte) error {
-	wanted, err := repository.ReadYAML(bytes.NewReader(text))
-	if err != nil {
-		return err
-	}
-	var stored futago.Repository
-	if err := p.client.Get(ctx, repositoryRoute, nil, &stored); err != nil {
-		return err
-	}
-	for i, n := range stored.Nodes { // so that a mask in the file keeps the secret, and any other value differs
-		stored.Nodes[i], _ = n.WithSecrets(func(string, futago.Secret) (futago.Secret, error) { return futago.SealedPrefix, nil })
-	}
-	x := repository.Of(stored)
+func (p *Plan) addRepository(ctx context.Context) error {
+	x, wanted := p.templates.Index, p.templates.wanted
 	p.compareNodeSecrets(ctx, x, wanted.Nodes)
 	if err := x.Edit().Import(wanted, false); err != nil {
 		return err
@@ -47,11 +35,15 @@ func (p *Plan) addRepository(ctx context.Context, text []byte) error {
 		return err
 	}
 	p.Unchanged += len(wanted.Nodes) + len(wanted.Scopes) - len(changed.Nodes) - len(changed.Scopes)
-	if err := p.addFacilityChanges(x, changed); err != nil {
+	first, err := p.addOwners(ctx, changed)
+	if err != nil {
+		return err
+	}
+	if err := p.addFacilityChanges(x, first); err != nil {
 		return err
 	}
 	if p.prune {
-		if err := p.pruneFacilities(stored, wanted); err != nil {
+		if err := p.pruneFacilities(x.Repository(), wanted); err != nil {
 			return err
 		}
 	}
@@ -180,6 +172,7 @@ func (p *Plan) pruneFacilities(stored, wanted futago.Repository) error {
 		}
 	}
 	var scopes, nodes []futago.FacilityID
+	stored.Scopes = slices.Clone(stored.Scopes)
 	sortByDepth(stored.Scopes)
 	for _, s := range slices.Backward(stored.Scopes) {
 		if !stays[s.ID] {

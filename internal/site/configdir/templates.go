@@ -25,8 +25,6 @@ import (
 // batchOwners is how many nodes one request gives their templates. Each may get copies of monitors.
 const batchOwners = 200
 
-func fileOf(k resource.Kind) string { return section{k, k.Describe()}.file() }
-
 // fetchTemplates returns the cluster's templates and monitors. An early release has no templates,
 // and a role may be unable to read them; nodes then appear to have none.
 func fetchTemplates(ctx context.Context, c *client.Client) (all []templates.Available, monitors []monitoring.Monitor, _ error) {
@@ -232,7 +230,7 @@ func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago
 			_, later[owners[i].ID] = t.Index.Node(owners[i].ID) // other objects may name a new node
 		}
 	}
-	changed.Nodes = slices.DeleteFunc(changed.Nodes, func(n futago.Node) bool { return later[n.ID] })
+	changed.Nodes = slices.DeleteFunc(slices.Clone(changed.Nodes), func(n futago.Node) bool { return later[n.ID] })
 	return changed, nil
 }
 

@@ -40,6 +40,10 @@ func (e Editor) newOverlay(x *repository.Index, c futago.RepositoryChange) *over
 	o.catalog.Facility = func(_ context.Context, id futago.FacilityID) (bool, error) {
 		return x.Nodes(id) != nil || next().Nodes(id) != nil, nil
 	}
+	o.catalog.Empty = func(id futago.FacilityID) bool {
+		_, scope := next().Scope(id)
+		return scope && len(next().Nodes(id)) == 0
+	}
 	return o
 }
 

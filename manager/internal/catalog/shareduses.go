@@ -12,7 +12,7 @@ import (
 )
 
 // keepUses lets a write of a template's shared monitor leave the nodes alone that it does not name.
-// A write with If-Match has seen them all, so it is taken as it is. It returns warnings.
+// A patch and a write with If-Match build on the stored list, so they are taken as they are. It returns warnings.
 func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Change) (notes []string, _ error) {
 	if k != monitoring.Monitors || len(c.Set) == 0 {
 		return nil, nil
@@ -28,9 +28,10 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 		return nil, err
 	}
 	survey := templates.NewSurvey(s.all, s.Site)
+	whole := c.IfMatch != "" || resource.RequestOf(ctx).Merged
 	c.Set = slices.Clone(c.Set)
 	for i := range list {
-		notes = append(notes, survey.Revise(&list[i], c.IfMatch != "")...)
+		notes = append(notes, survey.Revise(&list[i], whole)...)
 		c.Set[i] = withExceptions(c.Set[i], &list[i])
 	}
 	return notes, nil

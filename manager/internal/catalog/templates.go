@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -39,11 +40,33 @@ func readSite(ctx context.Context, r record.Reader, x *repository.Index, keep fu
 	return s, err
 }
 
-// SurveyOwners returns a survey of the templates that nodes own.
-func SurveyOwners(ctx context.Context, r *task.Replica) (templates.Survey, error) {
-	x := r.Machine.Index(private.Key{})
+// Owners surveys the templates that nodes own, and keeps the survey until the configuration changes.
+// The zero value is ready for use.
+type Owners struct{ last atomic.Pointer[ownersAt] }
+
+type ownersAt struct {
+	templates.Survey
+	index *repository.Index
+	step  uint64
+}
+
+// Survey returns the survey as of the last commit.
+func (o *Owners) Survey(ctx context.Context, r *task.Replica) (none templates.Survey, _ error) {
+	b, err := record.Begin(ctx, r.Records(), record.Configuration)
+	if err != nil {
+		return none, err
+	}
+	x, last := r.Machine.Index(private.Key{}), o.last.Load()
+	if last != nil && last.index == x && last.step == b.Step {
+		return last.Survey, nil
+	}
 	s, err := readSite(ctx, r.Records(), x, func(t *templates.Template) bool { return len(x.Nodes(futago.FacilityID(t.Name))) > 0 })
-	return templates.NewSurvey(s.all, s.Site), err
+	if err != nil {
+		return none, err
+	}
+	last = &ownersAt{templates.NewSurvey(s.all, s.Site), x, b.Step}
+	o.last.Store(last)
+	return last.Survey, nil
 }
 
 // addPlanInputs adds what a plan needs besides the nodes and monitors.
@@ -74,7 +97,8 @@ func (e Editor) UseTemplate(ctx context.Context, in templates.TemplateIntent) (o
 		if err := writes.Add(&planned, draft); err != nil {
 			return plan{}, err
 		}
-		p, _, err := e.planSite(ctx, x, draft, &writes)
+		p, differences, err := e.planSite(ctx, x, draft, &writes)
+		out.Differences = differences
 		return p, err
 	})
 	return out, err

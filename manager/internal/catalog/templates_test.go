@@ -25,6 +25,7 @@ import (
 type owners struct {
 	*replicatest.Solo
 	entries int
+	surveys catalog.Owners
 }
 
 func newOwners(t *testing.T) *owners {
@@ -95,7 +96,7 @@ func (o *owners) setMonitor(doc, ifMatch string) string {
 }
 
 func (o *owners) of(node futago.FacilityID) futago.NodeTemplates {
-	survey, err := catalog.SurveyOwners(o.Context(), o.Replica())
+	survey, err := o.surveys.Survey(o.Context(), o.Replica())
 	o.Must(err)
 	return survey.Of(node)
 }
@@ -129,7 +130,9 @@ func TestWriteThatDoesNotNameTemplatesLeavesThem(t *testing.T) {
 		"other scopes":       func(e *repository.Edit) error { return e.Join("shop", []futago.FacilityID{"WEB"}) },
 		"only a description": importing(`nodes: [{id: shop, description: new}]`, false),
 		"a pruning import":   importing(`nodes: [{id: shop}]`, true),
-		"a table":            func(e *repository.Edit) error { return e.ImportCSV(strings.NewReader("id,scopes,variable.url\nshop,WEB,\n")) },
+		"a table": func(e *repository.Edit) error {
+			return e.ImportCSV(strings.NewReader("id,scopes,variable.url\nshop,WEB,\n"))
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := newShop(t)

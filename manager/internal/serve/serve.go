@@ -57,6 +57,8 @@ type Host struct {
 	AgentSkew func(id string) time.Duration
 	// ReportGuests takes the report of an agent on a hypervisor.
 	ReportGuests func(context.Context, futago.Agent, guest.Report) (guest.Reply, error)
+
+	owners catalog.Owners
 }
 
 // Services are the services of one manager.

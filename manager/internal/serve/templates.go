@@ -5,7 +5,6 @@ import (
 
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/site/subject"
-	"github.com/futago/futago/manager/internal/catalog"
 )
 
 func (s Monitors) UseTemplate(ctx context.Context, a subject.Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error) {
@@ -21,5 +20,5 @@ func (s Monitors) TemplateOwners(ctx context.Context) (templates.Survey, error) 
 	if err != nil {
 		return templates.Survey{}, err
 	}
-	return catalog.SurveyOwners(ctx, replica)
+	return s.owners.Survey(ctx, replica)
 }
