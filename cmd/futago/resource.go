@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/reference"
 	"github.com/futago/futago/internal/text/lazy"
@@ -111,12 +112,12 @@ type objectFile[T any] struct {
 	names   []resource.Object
 }
 
-func readObjects[T any](path string) (f objectFile[T], err error) {
+func readObjects[T any](e *env, path string) (f objectFile[T], err error) {
 	f.text, err = readFile(path)
 	if err != nil {
 		return f, err
 	}
-	f.objects, err = yamljson.Read[T](f.text)
+	f.objects, err = configdir.Read[T](&e.secrets, path, f.text)
 	if err != nil {
 		return f, fmt.Errorf("%s: %w", path, err)
 	}
@@ -141,11 +142,14 @@ func (c *kindSetCmd[T]) Run(e *env) error {
 	var set []resource.Object
 	var texts [][]byte
 	for _, path := range c.File {
-		f, err := readObjects[T](path)
+		f, err := readObjects[T](e, path)
 		if err != nil {
 			return err
 		}
 		list, set, texts = append(list, f.objects...), append(set, f.names...), append(texts, f.text)
+	}
+	if err := e.secrets.Check(e.ctx); err != nil {
+		return err
 	}
 	cl, err := e.client()
 	if err != nil {
