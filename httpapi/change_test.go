@@ -144,6 +144,37 @@ func TestTokens(t *testing.T) {
 	wantProblem(t, s.admin(t, http.MethodDelete, "/api/v1/tokens/"+tok.ID, ""), 404, futago.CodeNotFound)
 }
 
+func TestTokens_WarnOfTheSameName(t *testing.T) {
+	s := newServer(t)
+	create := func(body, key string) (id, warnings string) {
+		t.Helper()
+		a := s.do(t, request{method: http.MethodPost, path: "/api/v1/tokens", body: body, key: key, token: s.tokens[futago.RoleAdmin]})
+		wantStatus(t, a, http.StatusCreated)
+		return decode[httpapi.CreatedToken](t, a).ID, strings.Join(a.header.Values("Futago-Warning"), "\n")
+	}
+	const ci = `{"name":"ci","role":"viewer"}`
+	create(`{"name":"ci","role":"viewer","expires_in":"1h"}`, "")
+	s.clock.add(time.Hour)
+	first, warnings := create(ci, aKey)
+	if warnings != "" {
+		t.Errorf("an expired token causes %q", warnings)
+	}
+	for body, key := range map[string]string{ci: aKey, `{"name":"other","role":"viewer"}`: ""} {
+		_, warnings = create(body, key)
+		if warnings != "" {
+			t.Errorf("%s causes %q", body, warnings)
+		}
+	}
+	second, warnings := create(ci, "")
+	if !strings.Contains(warnings, "futago token remove "+first) || strings.Contains(warnings, second) {
+		t.Errorf("got %q, want a warning about only %s", warnings, first)
+	}
+	_, warnings = create(`{"name":"ci","role":"viewer","allow_duplicate":true}`, "")
+	if warnings != "" {
+		t.Errorf("an allowed duplicate causes %q", warnings)
+	}
+}
+
 func TestJoinTokens(t *testing.T) {
 	s := newServer(t)
 	got := decode[httpapi.JoinToken](t, s.admin(t, http.MethodPost, "/api/v1/join-tokens", `{"member":"b","valid":"2h0m0s"}`))

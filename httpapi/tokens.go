@@ -15,6 +15,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/account"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -35,6 +37,8 @@ type NewToken struct {
 	Name      string          `json:"name" minLength:"1" maxLength:"64" pattern:"^[^\\x00-\\x1f\\x7f]+$" patternDescription:"printable" doc:"Name that describes the token's purpose."`
 	Role      futago.Role     `json:"role"`
 	ExpiresIn futago.Duration `json:"expires_in,omitempty" doc:"Validity period; by default the token never expires."`
+
+	AllowDuplicate bool `json:"allow_duplicate,omitempty" doc:"Do not warn if a valid token has the same name."`
 }
 
 // CreatedToken is the answer; the token itself is shown only here.
@@ -92,10 +96,33 @@ func createToken(ctx context.Context, w write, n NewToken) (id string, _ Created
 	case d > 0:
 		t.ExpiresAt = w.o.Now().Add(d).UTC().Truncate(time.Second)
 	}
+	if !n.AllowDuplicate {
+		if err := warnOfNamesakes(ctx, w, t); err != nil {
+			return "", CreatedToken{}, err
+		}
+	}
 	if resource.RequestOf(ctx).DryRun {
 		id, secret = "", ""
 	}
 	return id, CreatedToken{ID: id, Token: secret, ExpiresAt: t.ExpiresAt}, w.to.PutToken(ctx, w.who, t)
+}
+
+// warnOfNamesakes names the valid tokens that have a new token's name. A script that creates
+// its token on every run would otherwise collect them unnoticed.
+func warnOfNamesakes(ctx context.Context, w write, created futago.Token) error {
+	all, err := w.to.Tokens(ctx)
+	if err != nil {
+		return err
+	}
+	request := resource.RequestOf(ctx)
+	for _, t := range all {
+		expired := !t.ExpiresAt.IsZero() && !w.o.Now().Before(t.ExpiresAt)
+		repeated := t.ID == created.ID // by a request with the same idempotency key
+		if t.Name == created.Name && !expired && !repeated {
+			request.Notes = append(request.Notes, fact.Text(inputfact.TokenNameTaken.New(t.Name, t.ID)))
+		}
+	}
+	return nil
 }
 
 // deriveToken makes a token of a proposal id under the cluster's key: the same

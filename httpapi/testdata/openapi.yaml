@@ -8049,6 +8049,9 @@ components:
     NewToken:
       additionalProperties: false
       properties:
+        allow_duplicate:
+          description: Do not warn if a valid token has the same name.
+          type: boolean
         expires_in:
           description: Validity period; by default the token never expires.
           examples:

@@ -181,7 +181,7 @@ func (s *agentSuite) startWriter(ctx context.Context, leader *node) (*writer, er
 		defer api.Close()
 		for ctx.Err() == nil {
 			began, key := time.Now(), newKey()
-			for ctx.Err() == nil && api.Do(ctx, http.MethodPost, "/api/v1/tokens", key, map[string]string{"name": "bench", "role": "viewer"}, nil) != nil {
+			for ctx.Err() == nil && api.Do(ctx, http.MethodPost, "/api/v1/tokens", key, benchToken, nil) != nil {
 				_ = sleep(ctx, writePause)
 			}
 			if ctx.Err() != nil {
