@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 type userCmd struct {
@@ -90,7 +91,7 @@ func (c *userPasswordCmd) Run(e *env) error {
 func readPassword(e *env) (string, error) {
 	fd := int(os.Stdin.Fd())
 	if !term.IsTerminal(fd) {
-		line, err := bufio.NewReader(os.Stdin).ReadString('\n')
+		line, err := bufio.NewReader(textfile.SkipBOM(os.Stdin)).ReadString('\n')
 		if line == "" && err != nil {
 			return "", futago.Errorf(futago.CodeInvalid, "no password on standard input").Wrap(err)
 		}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/yamljson"
 )
@@ -46,7 +48,8 @@ func (e *env) client() (*client.Client, error) {
 // clientConfig is what flags say of the managers.
 func (e *env) clientConfig() (client.Config, error) {
 	g := e.global
-	cfg := client.Config{Addresses: g.API, Token: g.APIToken, Timeout: e.timeout}
+	token := strings.TrimSpace(textfile.TrimBOM([]byte(g.APIToken))) // usually from $(cat FILE)
+	cfg := client.Config{Addresses: g.API, Token: token, Timeout: e.timeout}
 	if e.login != nil {
 		cfg.CA = []byte(e.login.CA)
 	}
@@ -55,7 +58,7 @@ func (e *env) clientConfig() (client.Config, error) {
 		if err != nil {
 			return cfg, futago.Errorf(futago.CodeInvalid, "the CA file cannot be read").Wrap(err)
 		}
-		cfg.CA = pem
+		cfg.CA = []byte(textfile.TrimBOM(pem))
 	}
 	return cfg, nil
 }
@@ -87,6 +90,9 @@ func (e *env) print(v any, show func(t *tabwriter.Writer)) error {
 	}
 	return e.table(show)
 }
+
+// structured reports whether the output is JSON or YAML.
+func (e *env) structured() bool { return e.global.Output == "json" }
 
 // printRecord writes one of a series of values, as a line of JSON or a YAML document.
 func printRecord[T any](e *env, v T) error {

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 // passphraseFlag names the file with the passphrase of a backup's keys.
@@ -27,21 +28,52 @@ type passphraseFlag struct {
 // read returns the passphrase, "" when there is none.
 func (f passphraseFlag) read(e *env, prompt string) (string, error) {
 	if f.PassphraseFile != "" {
-		b, err := os.ReadFile(f.PassphraseFile)
+		file, err := f.load()
 		if err != nil {
-			return "", futago.Errorf(futago.CodeInvalid, "the passphrase cannot be read").Wrap(err)
+			return "", err
 		}
-		p := strings.TrimSpace(string(b))
-		if p == "" || strings.ContainsAny(p, "\r\n") {
-			return "", futago.Errorf(futago.CodeInvalid, "%s must contain exactly one line", f.PassphraseFile)
-		}
-		return p, nil
+		return f.parse(file)
 	}
 	if !term.IsTerminal(int(os.Stdin.Fd())) {
 		return "", nil
 	}
 	p, err := ask(e, prompt)
 	return strings.TrimSpace(p), err
+}
+
+// readFor is read for an existing backup. Releases before 0.6.0 took a file's byte order mark
+// for a part of the passphrase, so it returns that form if it opens the backup's keys.
+func (f passphraseFlag) readFor(e *env, r *backup.Reader, prompt string) (string, error) {
+	if f.PassphraseFile == "" {
+		return f.read(e, prompt)
+	}
+	file, err := f.load()
+	if err != nil {
+		return "", err
+	}
+	if textfile.TrimBOM(file) != string(file) {
+		marked := strings.TrimSpace(string(file))
+		if _, err := backup.OpenKeys(e.ctx, marked, r.Manifest().ClusterID, r.Keys()); err == nil {
+			return marked, nil
+		}
+	}
+	return f.parse(file)
+}
+
+func (f passphraseFlag) load() ([]byte, error) {
+	file, err := os.ReadFile(f.PassphraseFile)
+	if err != nil {
+		return nil, futago.Errorf(futago.CodeInvalid, "the passphrase cannot be read").Wrap(err)
+	}
+	return file, nil
+}
+
+func (f passphraseFlag) parse(file []byte) (string, error) {
+	p := strings.TrimSpace(textfile.TrimBOM(file))
+	if p == "" || strings.ContainsAny(p, "\r\n") {
+		return "", futago.Errorf(futago.CodeInvalid, "%s must contain exactly one line", f.PassphraseFile)
+	}
+	return p, nil
 }
 
 // lostWithoutKeys says what a restore without the cluster's keys costs.
@@ -140,7 +172,7 @@ func (c *backupCmd) verify(e *env) error {
 	if c.PassphraseFile != "" && len(r.Keys()) == 0 {
 		return futago.Errorf(futago.CodeConflict, "the backup is complete, but has no keys for the passphrase to open").WithAction("create one with --passphrase-file")
 	} else if c.PassphraseFile != "" {
-		passphrase, err := c.read(e, "")
+		passphrase, err := c.readFor(e, r, "")
 		if err == nil {
 			_, err = backup.OpenKeys(e.ctx, passphrase, m.ClusterID, r.Keys())
 		}

@@ -51,7 +51,7 @@ func (c *restoreCmd) Run(e *env) error {
 	}
 	defer f.Close()
 	m := r.Manifest()
-	passphrase, err := c.passphrase(e, m)
+	passphrase, err := c.passphrase(e, r)
 	if err != nil {
 		return err
 	}
@@ -119,11 +119,11 @@ func (c *restoreCmd) configuration(e *env) (config.Config, error) {
 
 // passphrase wants one when there are keys to open, unless the operator does
 // without them.
-func (c *restoreCmd) passphrase(e *env, m backup.Manifest) (string, error) {
-	if !m.Keys || c.NewKeys {
+func (c *restoreCmd) passphrase(e *env, r *backup.Reader) (string, error) {
+	if !r.Manifest().Keys || c.NewKeys {
 		return "", nil
 	}
-	p, err := c.read(e, "Passphrase of the backup: ")
+	p, err := c.readFor(e, r, "Passphrase of the backup: ")
 	if err == nil && p == "" {
 		err = futago.Errorf(futago.CodeInvalid, "the backup contains the cluster's keys, but no passphrase was given").
 			WithAction("give --passphrase-file, or --new-keys to do without them: all secrets must then be set again, agents enrolled again, and clients need the new CA certificate")

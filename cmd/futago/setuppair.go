@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 // pairing lets both managers be declared before either exists. The first offers a join token that
@@ -42,7 +43,7 @@ func (c *setupCmd) loadSecret() error {
 	if err != nil {
 		return err
 	}
-	key, err := hex.DecodeString(strings.TrimSpace(string(text)))
+	key, err := hex.DecodeString(strings.TrimSpace(textfile.TrimBOM(text)))
 	if err != nil || len(key) != 32 { // anyone can fetch the offer and guess offline, so a password would not do
 		return futago.Errorf(futago.CodeInvalid, "%s must contain 64 random hexadecimal digits", c.PairFile).WithAction("create it with openssl rand -hex 32")
 	}

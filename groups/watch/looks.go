@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/probes/disk"
 	"github.com/futago/futago/probes/http"
 	"github.com/futago/futago/probes/icmp"
@@ -80,7 +81,7 @@ func lookSamba(s futago.MonitorSamba) (func(context.Context) error, error) {
 				return futago.Errorf(futago.CodeInvalid, "the password of user %s cannot be read", s.User).Wrap(err).
 					WithAction("write it into that file, readable only by root")
 			}
-			p.Password = strings.TrimRight(string(b), "\r\n")
+			p.Password = strings.TrimRight(textfile.TrimBOM(b), "\r\n")
 		}
 		return p.Look(ctx)
 	}, nil

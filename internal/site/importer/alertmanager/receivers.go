@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/importer"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 type global struct {
@@ -168,7 +169,7 @@ func (c *converter) receiver(r *receiver) {
 func (x *integration) secret(value, file string) string {
 	if file != "" {
 		data, err := x.ReadFile(file)
-		value, x.err = strings.TrimSpace(string(data)), cmp.Or(x.err, err)
+		value, x.err = strings.TrimSpace(textfile.TrimBOM(data)), cmp.Or(x.err, err)
 	}
 	if strings.Contains(value, "{{") {
 		x.err = cmp.Or(x.err, errors.New("its address or key is a template"))
