@@ -5,7 +5,6 @@ package agentcmd
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -30,6 +29,7 @@ import (
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/memlimit"
 )
 
@@ -65,6 +65,8 @@ type enrolCmd struct {
 	Token string `arg:"" help:"The line that futago token agent printed on a manager's host; - reads it from standard input, where no other user of this host sees it."`
 	Name  string `help:"Display name; the default is host_name in the configuration, or the host name."`
 	Force bool   `help:"Enrol as a new agent even if this host is enrolled, as on a clone."`
+
+	DryRun bool `help:"Report whether this would enrol the host, without changing anything or checking that the token is unused."`
 }
 
 // Help shows the whole way.
@@ -76,7 +78,10 @@ func (*enrolCmd) Help() string {
 func (c *enrolCmd) Run(e *Env) error {
 	cfg, err := config.LoadAgent(c.Config)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = writeConfig(c.Config, cfg)
+		err = nil
+		if !c.DryRun {
+			err = writeConfig(c.Config, cfg)
+		}
 	}
 	if err != nil {
 		return err
@@ -86,15 +91,17 @@ func (c *enrolCmd) Run(e *Env) error {
 		if err != nil {
 			return err
 		}
-		c.Token = string(b)
+		c.Token = textfile.TrimBOM(b)
 	}
 	if c.Name = cmp.Or(c.Name, cfg.HostName); c.Name == "" {
 		if c.Name, err = os.Hostname(); err != nil {
 			return err
 		}
 	}
-	if err := journal.Prepare(cfg.DataDir); err != nil {
-		return err
+	if !c.DryRun {
+		if err := journal.Prepare(cfg.DataDir); err != nil {
+			return err
+		}
 	}
 	proxy, err := cfg.ProxyURL()
 	if err != nil {
@@ -109,12 +116,20 @@ func (c *enrolCmd) Run(e *Env) error {
 		if same, err := former.Covers(e.Ctx, private.Key{}, enrolment); err != nil {
 			return err
 		} else if same {
-			return keepIdentity(e.Out, former, c.Token)
+			return c.keepIdentity(e, former)
 		}
+	}
+	if c.DryRun {
+		out := enrolOutput{Effect: effectOfEnrolling(former), DryRun: true, Name: c.Name}
+		return e.report(out, "This host would be enrolled as agent "+c.Name+".")
 	}
 	id, err := identity.Enrol(e.Ctx, enrolment)
 	if err != nil {
 		return err
+	}
+	if e.structured() {
+		problem := agent.Problem(e.Ctx, private.Key{}, cfg)
+		return printJSON(e.Out, enrolOutput{Effect: effectOfEnrolling(former), Name: id.Name(), Problem: problem})
 	}
 	where := ""
 	if c.Config != DefaultConfig() {
@@ -297,10 +312,8 @@ func (c *statusCmd) Run(e *Env) error {
 	for _, r := range records {
 		s.InHand = append(s.InHand, runOutput{r.Run.Run, r.Run.Job, r.Start.Facility, state(r, hidden), r.Start.At})
 	}
-	if e.Output == "json" || e.Output == "yaml" { // JSON is valid YAML, and the agent has no YAML writer
-		enc := json.NewEncoder(e.Out)
-		enc.SetIndent("", "  ")
-		return errors.Join(err, enc.Encode(s))
+	if e.structured() {
+		return errors.Join(err, printJSON(e.Out, s))
 	}
 	s.print(e.Out)
 	return err
@@ -354,17 +367,3 @@ func (s *statusOutput) print(w io.Writer) {
 }
 
 func when(t time.Time) string { return t.Local().Format(time.DateTime) }
-
-// keepIdentity ends an enrolment that needs no new identity.
-func keepIdentity(out io.Writer, id *identity.Identity, token string) error {
-	added, err := id.Readdress(private.Key{}, token)
-	if err != nil {
-		return err
-	}
-	effect := "nothing was changed"
-	if added {
-		effect = "it now also knows the token's addresses"
-	}
-	fmt.Fprintf(out, "This host is already agent %s; %s. On a clone, use futago agent enrol --force.\n", id.Name(), effect)
-	return nil
-}
