@@ -47,6 +47,12 @@ func Inherit(_ private.Key, token string, c config.Config) (config.Config, error
 	return c, c.Validate()
 }
 
+// JoinTarget returns the member that a join token admits, and the pin of its cluster's CA.
+func JoinTarget(_ private.Key, token string) (_ futago.MemberID, pin string, _ error) {
+	t, err := parseJoinToken(token)
+	return t.Member, t.Pin, err
+}
+
 // WhileAlone calls f if no second manager has been admitted, and admits none meanwhile.
 func (a *Admission) WhileAlone(_ private.Key, f func() error) (alone bool, _ error) {
 	a.mu.Lock()

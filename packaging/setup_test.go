@@ -76,6 +76,8 @@ func TestSetupPair(t *testing.T) {
 	})
 	run("a", 1, create+"20/24", "member a.*exit 0")
 	second.Wait()
+	run("a", 1, create+"20/24", "unchanged.*exit 0")
+	run("b", 1, join, "unchanged.*exit 0")
 
 	for _, step := range []struct{ host, status string }{
 		{"b", `FULL`},
@@ -118,8 +120,8 @@ func TestSetupResumes(t *testing.T) {
 	})
 	run("futago setup", "no admin yet.*exit [1-9]")
 	run(create+" && futago users", "Adding the admin.*member a.*admin.*exit 0")
-	run(create, "already a member.*exit [1-9]")
-	run(strings.TrimSuffix(create, "-")+"/deleted", "already a member.*exit [1-9]") // provisioning may have removed the password file
+	run(create, "unchanged.*exit 0")
+	run(strings.TrimSuffix(create, "-")+"/deleted", "unchanged.*exit 0") // provisioning may have removed the password file
 }
 
 // TestSetupGrows starts on one virtual machine, and adds a host that inherits its settings.

@@ -25,13 +25,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/account"
 	"github.com/futago/futago/atomicfile"
-	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
 	floatingaddress "github.com/futago/futago/controller/address"
-	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
-	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/text/textfile"
 )
 
 const (
@@ -64,11 +62,13 @@ type setupCmd struct {
 	pairing
 
 	password string
+	result   setupResult
 }
 
 // Help shows examples.
 func (*setupCmd) Help() string {
-	return "Run it as root on a host with systemd. It writes " + defaultConfig + " and enables the service.\n\n" + examples(
+	return "Run it as root on a host with systemd. It writes " + defaultConfig + " and enables the service. " +
+		"Repeating create or join with the same arguments changes nothing.\n\n" + examples(
 		"futago setup",
 		"futago setup witness --name plant1",
 		"futago setup create --name plant1 --witness fgw1.… --floating 192.0.2.10/24 --admin-password-file pw",
@@ -76,8 +76,20 @@ func (*setupCmd) Help() string {
 	)
 }
 
-// Run sets up the host.
+// Run sets up the host. With JSON or YAML output, its progress goes to standard error.
 func (c *setupCmd) Run(e *env) error {
+	c.result.Effect = effect.Created
+	if !e.structured() {
+		return c.setUp(e)
+	}
+	progress := &env{ctx: e.ctx, out: e.err, err: e.err, global: e.global}
+	if err := c.setUp(progress); err != nil {
+		return err
+	}
+	return e.print(c.result, nil)
+}
+
+func (c *setupCmd) setUp(e *env) error {
 	if _, err := os.Stat("/run/systemd/system"); err != nil || os.Geteuid() != 0 {
 		return futago.Errorf(futago.CodeInvalid, "futago setup needs root and systemd").WithAction("run it as root, or use futago init or futago join")
 	}
@@ -98,7 +110,7 @@ func (c *setupCmd) Run(e *env) error {
 	if err := c.readPassword(); err != nil {
 		return err
 	}
-	if err := cmp.Or(c.check(e.ctx), c.loadSecret(), c.configure(&cfg)); err != nil {
+	if err := cmp.Or(c.checkFlags(), c.checkAdmin(e.ctx), c.loadSecret(), c.configure(&cfg)); err != nil {
 		return err
 	}
 	if err := c.apply(e.ctx); err != nil {
@@ -112,7 +124,7 @@ func (c *setupCmd) readPassword() error {
 		return nil
 	}
 	text, err := readFile(c.AdminPasswordFile)
-	line, _, _ := strings.Cut(string(text), "\n")
+	line, _, _ := strings.Cut(textfile.TrimBOM(text), "\n")
 	c.password = strings.TrimSuffix(line, "\r")
 	return err
 }
@@ -124,25 +136,32 @@ func hasStarted(cfg config.Config) bool {
 
 func (c *setupCmd) hasVote() bool { return c.Witness != "" || c.Third || c.Isolation || c.Fence }
 
-// check rejects incomplete flags before anything is changed.
-func (c *setupCmd) check(ctx context.Context) error {
-	missing := func(flags string) error {
-		return futago.Errorf(futago.CodeInvalid, "futago setup %s needs %s", c.Mode, flags)
-	}
+func (c *setupCmd) missing(flags string) error {
+	return futago.Errorf(futago.CodeInvalid, "futago setup %s needs %s", c.Mode, flags)
+}
+
+// checkFlags rejects incomplete flags before anything is changed.
+func (c *setupCmd) checkFlags() error {
 	vote := c.hasVote()
 	switch {
 	case c.Mode != modeCreate && (vote || c.password != ""), c.Mode != modeJoin && c.Token != "":
 		return futago.Errorf(futago.CodeInvalid, "a flag does not apply to futago setup %s", c.Mode).WithAction("see futago setup --help")
 	case c.Mode == modeJoin && c.Token == "" && c.PairWith == "":
-		return missing("--token or --pair-with")
+		return c.missing("--token or --pair-with")
 	case c.Mode != modeJoin && c.Name == "":
-		return missing("--name")
-	case c.Mode != modeCreate:
+		return c.missing("--name")
+	case c.Mode == modeCreate && !vote && c.PairFile != "": // a second manager is about to join
+		return c.missing("--witness, --third or --fence")
+	}
+	return nil
+}
+
+func (c *setupCmd) checkAdmin(ctx context.Context) error {
+	if c.Mode != modeCreate {
 		return nil
-	case !vote && c.PairFile != "": // a second manager is about to join
-		return missing("--witness, --third or --fence")
-	case c.password == "":
-		return missing("--admin-password-file")
+	}
+	if c.password == "" {
+		return c.missing("--admin-password-file")
 	}
 	_, err := account.HashPassword(ctx, c.password)
 	return cmp.Or(checkName(c.Admin), err)
@@ -217,7 +236,7 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 	quiet := &env{ctx: e.ctx, out: io.Discard, err: e.err, global: e.global} // their next steps are done here
 	if c.Mode == modeCreate {
 		err = (&initCmd{at, c.registerFlags, c.Name, c.Witness, c.Third, c.Isolation, c.Fence, !c.hasVote()}).Run(quiet)
-	} else {
+	} else if !c.hasJoined(cfg) {
 		err = (&joinCmd{at, c.Token}).Run(quiet)
 	}
 	if err == nil {
@@ -234,7 +253,7 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 	if c.Fence {
 		fmt.Fprintln(e.out, "Add a fence device for each host, in the console under Settings or with futago fence-device set.")
 	}
-	return c.announce(e, cfg, address)
+	return c.announce(e, cfg)
 }
 
 func (c *setupCmd) addAdmin(e *env) error {
@@ -264,30 +283,6 @@ func (c *setupCmd) addAdmin(e *env) error {
 		return fmt.Errorf("the manager runs, but has no admin yet (futago user add %s --role admin): %w", c.Admin, err)
 	}
 	return nil
-}
-
-// announce prints where to sign in, and keeps that on the image's login screen.
-func (c *setupCmd) announce(e *env, cfg config.Config, address netip.Addr) error {
-	d, err := cluster.OpenShared(cfg.DataDir)
-	if err != nil {
-		return err
-	}
-	n := d.Node()
-	text := fmt.Sprintf("This host is Futago member %s.\n", n.Member)
-	if host, port, err := net.SplitHostPort(n.Members[n.Member].API); err == nil && n.Member != futago.MemberW {
-		if len(cfg.Floating.Addresses) > 0 {
-			host = cfg.Floating.Addresses[0].Addr().String()
-		}
-		text += fmt.Sprintf("Console:     https://%s/\nFingerprint: %s\n", net.JoinHostPort(host, port), d.Keys().Pin())
-	}
-	fmt.Fprint(e.out, text)
-	vote, _ := d.Keys().Open(n.Invitation) // a third member has none
-	if vote == single.Address {
-		fmt.Fprintf(e.out, "Note: %s.\n", fact.Text(finding.SingleHost.New()))
-	} else if n.Founder && c.seal == nil && n.ThirdVote == cluster.ThirdVoteRegister {
-		fmt.Fprintf(e.out, "Next: run futago setup on the second host, and join %s.\n", address)
-	}
-	return setBanner(text + dynamicAddressWarning(e.ctx, address.String()))
 }
 
 func setBanner(text string) error {
@@ -324,10 +319,16 @@ func (c *setupCmd) startWitness(e *env, address netip.Addr) error {
 	warnDynamicAddress(e, listen)
 	invite := exec.CommandContext(e.ctx, "futago", "witness", "invite", "--cluster="+c.Name, "--url=https://"+listen)
 	invite.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}}
-	invite.Dir, invite.Stdout, invite.Stderr = "/", e.out, e.err
-	fmt.Fprintln(e.err, "The witness runs. Give this invitation to the first manager:")
-	if err := invite.Run(); err != nil {
+	invite.Dir, invite.Stderr = "/", e.err
+	invitation, err := invite.Output()
+	if err != nil {
 		return fmt.Errorf("futago witness invite: %w", err)
+	}
+	c.result.Cluster, c.result.URL = c.Name, "https://"+listen
+	c.result.Invitation = string(bytes.TrimSpace(invitation))
+	if !e.structured() { // the secret must not reach a log of standard error
+		fmt.Fprintln(e.err, "The witness runs. Give this invitation to the first manager:")
+		fmt.Fprintln(e.out, c.result.Invitation)
 	}
 	return setBanner("This host is a Futago witness at https://" + listen + "\n")
 }

@@ -126,11 +126,29 @@ func (h *hostNetwork) apply(ctx context.Context) error {
 		err = system(ctx, "hostnamectl", "set-hostname", h.HostName)
 	}
 	if err == nil && len(h.NTP) > 0 {
-		if err = writeSystemFile("/etc/systemd/timesyncd.conf.d/futago.conf", "[Time]\nNTP="+strings.Join(h.NTP, " ")+"\n"); err == nil {
+		if err = writeSystemFile(timeServersFile, "[Time]\n"+h.timeServersLine()+"\n"); err == nil {
 			err = system(ctx, "systemctl", "restart", "systemd-timesyncd")
 		}
 	}
 	return err
+}
+
+const timeServersFile = "/etc/systemd/timesyncd.conf.d/futago.conf"
+
+func (h *hostNetwork) timeServersLine() string { return "NTP=" + strings.Join(h.NTP, " ") }
+
+func networkFile(link string) string { return "/etc/systemd/network/05-futago-" + link + ".network" }
+
+// staticLines returns the lines of a .network file that the flags set.
+func (h *hostNetwork) staticLines() []string {
+	lines := []string{"Address=" + h.Static.String()}
+	if h.Gateway.IsValid() {
+		lines = append(lines, "Gateway="+h.Gateway.String())
+	}
+	for _, server := range h.DNS {
+		lines = append(lines, "DNS="+server.String())
+	}
+	return lines
 }
 
 func (h *hostNetwork) applyStatic(ctx context.Context) error {
@@ -143,19 +161,14 @@ func (h *hostNetwork) applyStatic(ctx context.Context) error {
 	}
 	name := l.Attrs().Name
 	// KeepConfiguration preserves floating addresses when networkd restarts.
-	lines := []string{"[Match]", "Name=" + name, "[Network]", "KeepConfiguration=static", "Address=" + h.Static.String()}
-	if h.Gateway.IsValid() {
-		lines = append(lines, "Gateway="+h.Gateway.String())
-	}
-	for _, server := range h.DNS {
-		lines = append(lines, "DNS="+server.String())
-	}
+	lines := []string{"[Match]", "Name=" + name, "[Network]", "KeepConfiguration=static"}
+	lines = append(lines, h.staticLines()...)
 	kept, err := h.inherited(ctx, l)
 	lines = append(lines, kept...)
 	if err != nil { // as with an older systemd
 		fmt.Fprintf(os.Stderr, "Warning: the current settings of %s cannot be read (%v). Check its name servers, time servers and routes.\n", name, err)
 	}
-	if err := writeSystemFile("/etc/systemd/network/05-futago-"+name+".network", strings.Join(lines, "\n")+"\n"); err != nil {
+	if err := writeSystemFile(networkFile(name), strings.Join(lines, "\n")+"\n"); err != nil {
 		return err
 	}
 	if err := system(ctx, "networkctl", "reload"); err != nil {

@@ -5,11 +5,17 @@ import (
 	"fmt"
 	"net/url"
 	"os/exec"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/resource/effect"
 )
+
+// rejoinTimeout is how long a repeated setup waits for a leader, as after a reboot.
+const rejoinTimeout = 30 * time.Second
 
 // startServices shows the journal after a failure, because systemctl does not say why.
 func startServices(e *env) error {
@@ -24,40 +30,124 @@ func startServices(e *env) error {
 		WithAction("see journalctl -u futago, remove the cause, and run the same command again")
 }
 
-// resume finishes a set-up whose manager started, but got no admin.
+// resume is the setup of a host whose manager has run before. It accepts only the arguments
+// that describe this member, and does only the steps that an earlier run left undone.
 func (c *setupCmd) resume(e *env, cfg config.Config) error {
-	member := futago.Errorf(futago.CodeConflict, "this host is already a member of a cluster").WithAction("see futago status")
-	if !hasNoUsers(e) {
-		return member
+	if c.Mode != modeCreate && c.Mode != modeJoin {
+		return c.refuseMember(e)
+	}
+	if err := c.checkFlags(); err != nil {
+		return err
+	}
+	d, err := cluster.OpenShared(cfg.DataDir)
+	if err != nil {
+		return err
+	}
+	if err := c.recognise(e.ctx, d, cfg); err != nil {
+		return err
+	}
+	n := d.Node()
+	c.result.Effect = effect.Unchanged
+	c.Third = c.Third && len(n.Members) == 1 // it cannot lead before another member joins
+	if !c.Third {
+		if err := awaitLeader(e, n); err != nil {
+			return err
+		}
+	}
+	if c.Mode == modeJoin {
+		return c.announce(e, cfg)
+	}
+	if err := c.ensureAdmin(e); err != nil {
+		return err
+	}
+	awaitsPair := c.PairFile != "" && !hasPeer(n)
+	if !awaitsPair {
+		return c.announce(e, cfg)
+	}
+	if err := c.loadSecret(); err != nil {
+		return err
+	}
+	c.result.Effect = effect.Changed
+	if err := c.offerToken(e); err != nil {
+		return err
+	}
+	return c.announce(e, cfg)
+}
+
+func hasPeer(n cluster.Node) bool { return n.Members[n.Member.Peer()].Cluster != "" }
+
+// refuseMember is the answer to the dialogue and to setup witness.
+func (c *setupCmd) refuseMember(e *env) error {
+	member := futago.Errorf(futago.CodeConflict, "this host is already a member of a cluster")
+	users, err := readUsers(e)
+	if err == nil && len(users) == 0 {
+		return member.WithAction("it has no admin yet: run futago user add %s --role admin", c.Admin)
+	}
+	return member.WithAction("see futago status")
+}
+
+// awaitLeader proves that the cluster still accepts this member. One that was replaced finds no leader.
+func awaitLeader(e *env, n cluster.Node) error {
+	err := retry(e.ctx, rejoinTimeout, func() error {
+		if n.Member == futago.MemberW { // it has no API to ask
+			return system(e.ctx, "systemctl", "is-active", "futago")
+		}
+		cl, err := e.client()
+		if err != nil {
+			return err
+		}
+		defer cl.Close()
+		st, err := cl.Status(e.ctx)
+		if err == nil && st.Leader == "" {
+			return futago.Errorf(futago.CodeUnavailable, "it finds no leader")
+		}
+		return err
+	})
+	if err != nil {
+		return futago.Errorf(futago.CodeUnavailable, "this host is set up as member %s of cluster %q, but is not active in it", n.Member, n.ClusterName).
+			WithAction("see systemctl status futago and futago status").Wrap(err)
+	}
+	return nil
+}
+
+// ensureAdmin adds the admin to a cluster without users. Otherwise it does not read the
+// password file, which provisioning may have removed.
+func (c *setupCmd) ensureAdmin(e *env) error {
+	var users []futago.User
+	if !c.Third {
+		err := retry(e.ctx, rejoinTimeout, func() (err error) {
+			users, err = readUsers(e)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+	}
+	if len(users) > 0 {
+		if !slices.ContainsFunc(users, func(u futago.User) bool { return u.Name == c.Admin }) {
+			fmt.Fprintf(e.err, "Warning: user %s does not exist. Setup creates only a cluster's first user; use futago user add.\n", c.Admin)
+		}
+		return nil
 	}
 	if err := c.readPassword(); err != nil {
 		return err
 	}
-	if c.Mode != modeCreate || c.password == "" {
-		return member.WithAction("it has no admin yet: run futago user add %s --role admin", c.Admin)
-	}
-	address, err := c.published()
-	if err != nil {
+	if err := c.checkAdmin(e.ctx); err != nil {
 		return err
 	}
 	fmt.Fprintln(e.err, "The manager already runs, and keeps its settings. Adding the admin.")
-	c.Third = false // another member has joined, or the users could not be read
-	if err := c.addAdmin(e); err != nil {
-		return err
-	}
-	return c.announce(e, cfg, address)
+	c.result.Effect = effect.Changed
+	return c.addAdmin(e)
 }
 
-// hasNoUsers reports false if the manager cannot tell.
-func hasNoUsers(e *env) bool {
+func readUsers(e *env) (users []futago.User, _ error) {
 	cl, err := e.client()
 	if err != nil {
-		return false
+		return nil, err
 	}
 	defer cl.Close()
 	ctx, cancel := context.WithTimeout(e.ctx, 5*time.Second)
 	defer cancel()
-	var users []futago.User
 	err = cl.Get(ctx, "/api/v1/users", url.Values{"consistency": {"strong"}}, &users)
-	return err == nil && len(users) == 0
+	return users, err
 }

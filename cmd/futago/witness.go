@@ -76,6 +76,14 @@ func (c *witnessInviteCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintln(e.out, inv.Encode())
+	issued := struct {
+		Cluster    string `json:"cluster"`
+		URL        string `json:"url"`
+		Invitation string `json:"invitation"`
+	}{inv.Cluster, inv.URL, inv.Encode()}
+	if e.structured() {
+		return e.print(issued, nil)
+	}
+	fmt.Fprintln(e.out, issued.Invitation)
 	return nil
 }

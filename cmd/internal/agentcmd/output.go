@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/cluster/enrol"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource/effect"
 )
 
 // structured reports whether the output is JSON or YAML.
@@ -23,10 +24,9 @@ func printJSON[T any](out io.Writer, v T) error {
 
 // enrolOutput is what enrol prints as JSON.
 type enrolOutput struct {
-	// Effect is created, changed or unchanged.
-	Effect string `json:"effect"`
-	DryRun bool   `json:"dry_run,omitempty"`
-	Name   string `json:"name"`
+	Effect effect.Effect `json:"effect"`
+	DryRun bool          `json:"dry_run,omitempty"`
+	Name   string        `json:"name"`
 	// Problem says why a new agent serves no node.
 	Problem string `json:"problem,omitempty"`
 }
@@ -41,11 +41,11 @@ func (e *Env) report(out enrolOutput, sentence string) error {
 }
 
 // effectOfEnrolling is the effect of a new identity on a host whose former one may be nil.
-func effectOfEnrolling(former *identity.Identity) string {
+func effectOfEnrolling(former *identity.Identity) effect.Effect {
 	if former == nil {
-		return "created"
+		return effect.Created
 	}
-	return "changed"
+	return effect.Changed
 }
 
 // keepIdentity ends an enrolment that needs no new identity.
@@ -55,11 +55,11 @@ func (c *enrolCmd) keepIdentity(e *Env, id *identity.Identity) error {
 		return err
 	}
 	unknown := func(address string) bool { return !slices.Contains(id.Managers(), address) }
-	out := enrolOutput{Effect: "changed", DryRun: c.DryRun, Name: id.Name()}
+	out := enrolOutput{Effect: effect.Changed, DryRun: c.DryRun, Name: id.Name()}
 	var outcome string
 	switch {
 	case !slices.ContainsFunc(token.Managers, unknown):
-		out.Effect = "unchanged"
+		out.Effect = effect.Unchanged
 		outcome = "its enrolment is unchanged"
 	case c.DryRun:
 		outcome = "it would learn the token's addresses"

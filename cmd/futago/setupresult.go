@@ -1,0 +1,61 @@
+package main
+
+import (
+	"fmt"
+	"net"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/failover/single"
+	"github.com/futago/futago/internal/resource/effect"
+)
+
+// setupResult is what futago setup prints as JSON or YAML.
+type setupResult struct {
+	// Effect is changed if this run completed an interrupted one.
+	Effect      effect.Effect   `json:"effect"`
+	Cluster     string          `json:"cluster"`
+	Member      futago.MemberID `json:"member,omitempty"`
+	Console     string          `json:"console,omitempty"`
+	Fingerprint string          `json:"fingerprint,omitempty"`
+	// URL and Invitation are those of a witness.
+	URL        string `json:"url,omitempty"`
+	Invitation string `json:"invitation,omitempty"`
+}
+
+// announce prints where to sign in, and keeps that on the image's login screen.
+func (c *setupCmd) announce(e *env, cfg config.Config) error {
+	d, err := cluster.OpenShared(cfg.DataDir)
+	if err != nil {
+		return err
+	}
+	n := d.Node()
+	own := n.Members[n.Member]
+	c.result.Cluster, c.result.Member = n.ClusterName, n.Member
+	text := fmt.Sprintf("This host is Futago member %s.\n", n.Member)
+	host, port, err := net.SplitHostPort(own.API)
+	if err == nil && n.Member != futago.MemberW {
+		if len(cfg.Floating.Addresses) > 0 {
+			host = cfg.Floating.Addresses[0].Addr().String()
+		}
+		c.result.Console = "https://" + net.JoinHostPort(host, port) + "/"
+		c.result.Fingerprint = d.Keys().Pin()
+		text += fmt.Sprintf("Console:     %s\nFingerprint: %s\n", c.result.Console, c.result.Fingerprint)
+	}
+	fmt.Fprint(e.out, text)
+	if c.result.Effect == effect.Unchanged {
+		fmt.Fprintln(e.out, "The setup is unchanged.")
+		return nil
+	}
+	vote, _ := d.Keys().Open(n.Invitation) // a third member has none
+	awaitsSecond := n.Founder && !hasPeer(n) && c.seal == nil && n.ThirdVote == cluster.ThirdVoteRegister
+	if vote == single.Address {
+		fmt.Fprintf(e.out, "Note: %s.\n", fact.Text(finding.SingleHost.New()))
+	} else if awaitsSecond {
+		fmt.Fprintf(e.out, "Next: run futago setup on the second host, and join %s.\n", hostOf(own.Cluster))
+	}
+	return setBanner(text + dynamicAddressWarning(e.ctx, hostOf(own.Cluster)))
+}
