@@ -356,7 +356,7 @@ func (p *planner) setValues(n futago.Node, values map[string]string) (futago.Fac
 func (p *planner) setPause(node, on futago.FacilityID, value string) error {
 	paused, valid := textfile.Bool(value)
 	if !valid {
-		return inputfact.NotOneOf.Error(futago.CodeInvalid, pausedKey+": "+value, "true, false")
+		return invalidf("paused: %.64q is neither true nor false", value)
 	}
 	p.Request = Request{Action: Resume}
 	if paused {

@@ -201,7 +201,7 @@ func TestInvalidTemplatesChangeNothing(t *testing.T) {
 		`{web-site: {url: "http://user:secret@a.test/"}}`:       "without credentials",
 		`{ping: {}, web-site: {url: "http://a.test/", x: 1}}`:   "has no parameter",
 		`{web-site: {url: "http://a.test/", slow_ms: slow}}`:    "not a valid",
-		`{web-site: {url: "http://a.test/", paused: sometime}}`: "not one of",
+		`{web-site: {url: "http://a.test/", paused: sometime}}`: "neither true nor false",
 	} {
 		_, err := o.tryEdit(importing(`nodes: [{id: good, templates: {ping: {}}}, {id: bad, templates: `+list+`}]`, false))
 		if futago.CodeOf(err) != futago.CodeInvalid || !strings.Contains(err.Error(), want) {
