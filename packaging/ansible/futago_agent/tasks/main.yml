@@ -28,6 +28,22 @@
   register: futago_agent_status
   changed_when: false
   failed_when: false
+  check_mode: false
+
+# The node comes first, so that no registration rule creates another for this host.
+- name: Declare the node
+  ansible.builtin.include_tasks: node.yml
+  when: futago_agent_node | length > 0
+
+# An agent before 0.6.0 has no dry run, and so reports no change.
+- name: Check whether the host would be enrolled
+  ansible.builtin.command: {cmd: "{{ futago_agent_program }} agent enrol - --dry-run --output=json", stdin: "{{ futago_agent_token }}"}
+  register: futago_agent_enrolment
+  changed_when: futago_agent_enrolment.rc == 0 and (futago_agent_enrolment.stdout | from_json).effect != 'unchanged'
+  failed_when: false
+  no_log: true
+  check_mode: false
+  when: ansible_check_mode
 
 - name: Enrol the host
   ansible.builtin.command: {cmd: "{{ futago_agent_program }} agent enrol -", stdin: "{{ futago_agent_token }}"}
@@ -44,3 +60,15 @@
 - name: Start the service
   ansible.builtin.command: "{{ futago_agent_program }} agent install"
   when: futago_agent_enrolled is changed or futago_agent_configured is changed or 'running since' not in futago_agent_status.stdout
+
+- name: Report that the service would be started
+  ansible.builtin.debug: {msg: The agent is not running.}
+  changed_when: true
+  when: ansible_check_mode and 'running since' not in futago_agent_status.stdout
+
+# A dry run cannot add a node that does not exist yet.
+- name: Monitor the node
+  ansible.builtin.include_tasks: monitoring.yml
+  when:
+    - futago_agent_node | length > 0
+    - not (ansible_check_mode and (futago_agent_node_set.stdout | from_json).effect == 'created')
