@@ -42,7 +42,7 @@ func needsLeader(r *http.Request) bool {
 		return true
 	}
 	callURL := strings.HasPrefix(r.URL.Path, monitoring.Monitors.Path()+"/") && strings.HasSuffix(r.URL.Path, "/url")
-	merges := r.Method == http.MethodPatch || changesPart(r.URL.Path) || r.URL.Query().Has(keepExisting)
+	merges := r.Method == http.MethodPatch || changesPart(r.URL.Path) || r.URL.Path == silenceRemovalsPath || r.URL.Query().Has(keepExisting)
 	return callURL || conditional(r) || merges
 }
 

@@ -72,6 +72,7 @@ func (a *API) resourceOperations(api huma.API) {
 		}
 	}
 	a.memberOperations(api)
+	a.silenceRemovalOperation(api)
 }
 
 // operation documents raw JSON bodies with the schemas of in and out, which may be nil.

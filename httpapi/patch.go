@@ -128,7 +128,8 @@ func (a *API) refuseOtherPatches(ctx huma.Context, next func(huma.Context)) {
 }
 
 // merge applies a patch to an object as the caller sees it, and returns the body of a valid PUT.
-func (r kindRoutes) merge(ctx context.Context, w write, patch mergepatch.Object, schema *huma.Schema) (json.RawMessage, error) {
+// field is the place of the patch in the request.
+func (r kindRoutes) merge(ctx context.Context, w write, patch mergepatch.Object, schema *huma.Schema, field string) (json.RawMessage, error) {
 	current, err := r.patchTarget(ctx, w)
 	if err != nil {
 		return nil, err
@@ -141,11 +142,11 @@ func (r kindRoutes) merge(ctx context.Context, w write, patch mergepatch.Object,
 	if err != nil {
 		return nil, err
 	}
-	return doc, cmp.Or(r.checkBody(schema, doc), r.checkName(w.name, doc))
+	return doc, cmp.Or(r.checkBody(field, schema, doc), r.checkName(w.name, doc))
 }
 
 func (r kindRoutes) putMerged(ctx context.Context, w write, patch mergepatch.Object, schema *huma.Schema) (shown, error) {
-	doc, err := r.merge(ctx, w, patch, schema)
+	doc, err := r.merge(ctx, w, patch, schema, "body")
 	if err != nil {
 		return shown{}, err
 	}
@@ -175,14 +176,14 @@ func (r kindRoutes) patchTarget(ctx context.Context, w write) (mergepatch.Object
 }
 
 // checkBody validates a document as the framework validates the body of a request.
-func (r kindRoutes) checkBody(schema *huma.Schema, doc []byte) error {
+func (r kindRoutes) checkBody(field string, schema *huma.Schema, doc []byte) error {
 	var decoded any
 	if err := json.Unmarshal(doc, &decoded); err != nil {
 		return fieldProblem("body", err.Error())
 	}
 	var result huma.ValidateResult
 	path := huma.NewPathBuffer(nil, 0)
-	path.Push("body")
+	path.Push(field)
 	huma.Validate(r.api.OpenAPI().Components.Schemas, schema, path, huma.ModeWriteToServer, decoded, &result)
 	for _, failure := range result.Errors {
 		detail, ok := errors.AsType[*huma.ErrorDetail](failure)

@@ -32,11 +32,11 @@ func (r kindRoutes) registerPatchMany() {
 		}
 		w, names := write{API: r.a, to: r.a.view(ctx), who: who}, slices.Sorted(maps.Keys(patches))
 		var reply shown
-		err = w.amendVerified(ctx, r.revisionOfAll(names), func(ctx context.Context) error {
+		err = w.amendVerified(ctx, w.revisionOfAll(r.kind, names), func(ctx context.Context) error {
 			docs := make([]json.RawMessage, len(names))
 			for i, name := range names {
 				patch, _ := patches[name].(mergepatch.Object) // it has passed its schema
-				docs[i], err = r.merge(ctx, write{w.API, w.to, who, name}, patch, schema)
+				docs[i], err = r.merge(ctx, write{w.API, w.to, who, name}, patch, schema, "body."+name)
 				if err != nil {
 					return fmt.Errorf("%s %q: %w", r.Name, name, err)
 				}
@@ -50,11 +50,11 @@ func (r kindRoutes) registerPatchMany() {
 }
 
 // revisionOfAll returns the function that reads a revision which changes with each of some objects.
-func (r kindRoutes) revisionOfAll(names []string) func(context.Context) (resource.Object, error) {
+func (a *API) revisionOfAll(k resource.Kind, names []string) func(context.Context) (resource.Object, error) {
 	return func(ctx context.Context) (resource.Object, error) {
 		var revisions []byte
 		for _, name := range names {
-			o, err := r.a.snapshotOf(ctx, objectKey{r.kind, name})
+			o, err := a.snapshotOf(ctx, objectKey{k, name})
 			if err != nil {
 				return o, err
 			}

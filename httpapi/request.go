@@ -24,7 +24,7 @@ import (
 
 // configures reports whether an operation changes configuration objects.
 func configures(op *huma.Operation) bool {
-	ofKind := kinds.At(collectionOf(op.Path)) != nil
+	ofKind := kinds.At(collectionOf(op.Path)) != nil || op.Path == silenceRemovalsPath
 	return op.Method != http.MethodGet && (ofKind || strings.HasPrefix(op.Path, repositoryPath) || changesPart(op.Path))
 }
 

@@ -45,11 +45,12 @@ var unrepeatedWrites = map[string]string{
 }
 
 // writeBodies has the bodies of operations that belong to no kind and have no example in the
-// OpenAPI document. $NODE is a node that exists, and $NEW a name that is free.
+// OpenAPI document. $NODE names a node and a silence that exist, and $NEW is free.
 var writeBodies = map[string]string{
 	"put-repository":    `{"nodes":[{"id":"$NEW","platform":"other"}],"scopes":[]}`,
 	"remove-facilities": `["$NEW"]`,
 	"use-template":      `{"template":"web-site","names":["site-$NEW"],"values":{"url":"http://127.0.0.1:1/","contains":"$NEW"}}`,
+	"remove-silences":   `["$NODE"]`,
 	"load-probe":        `{"name":"$NEW","memory":{}}`,
 	"upload-mibs":       `[{"name":"m","text":"M-$NEW DEFINITIONS ::= BEGIN\nIMPORTS enterprises FROM SNMPv2-SMI;\n$NEW OBJECT IDENTIFIER ::= { enterprises 32473 9 $NUMBER }\nEND"}]`,
 }
@@ -87,7 +88,7 @@ func (op writeOperation) kind() resource.Kind {
 
 // removes reports whether the operation removes whole objects, so that a second run finds none.
 func (op writeOperation) removes() bool {
-	return op.method == http.MethodDelete && op.kind() != nil || op.OperationID == "remove-facilities"
+	return op.method == http.MethodDelete && op.kind() != nil || strings.HasSuffix(op.route, "/removals")
 }
 
 // configurationWrites returns the operations to cover, each after those that create what it needs.
@@ -319,6 +320,7 @@ func newSafeWrites(t *testing.T) safeWrites {
 	leader.do(200, "PUT", "jobs/base-unit", `{"id":"base-unit","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"j","approval":{"question":"q"}}]}`)
 	for n := range parallelWrites + 1 {
 		leader.do(200, "PUT", fmt.Sprint("nodes/host", n), fmt.Sprintf(`{"id":"host%d","platform":"other","addresses":["127.0.0.%d"]}`, n, n+1))
+		leader.do(200, "PUT", fmt.Sprint("silences/host", n), w.fill.Replace(fmt.Sprintf(`{"name":"host%d","on":["base"],"until":"$TOMORROW"}`, n)))
 		leader.do(201, "POST", "users", fmt.Sprintf(`{"name":"users%d","role":"operator","password":"a long password 1"}`, n))
 	}
 	return w

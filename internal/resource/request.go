@@ -13,6 +13,8 @@ type Request struct {
 	Limited bool
 	// Assumed are targets that count as existing.
 	Assumed []Target
+	// RemovedToo names further objects that a removal takes with it. Nothing can refer to their kind.
+	RemovedToo []string
 	// MayWrite refuses a kind whose objects the client may not change by force.
 	MayWrite func(Info) error
 	// Precondition is evaluated before each attempt, while no other change is in progress.

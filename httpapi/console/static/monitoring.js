@@ -124,9 +124,10 @@
   ui.submits($("#end-form"), async () => {
     const names = await selected($("#end-form"));
     if (!await ui.confirm(t("Remove the selected silences ({})?", names.length))) return;
-    for (const [i, name] of names.entries()) {
-      await ui.api("DELETE", objectPath("silences", name)).catch((e) => {
-        if (e.status !== 404) throw new Error(`${t("Silences removed: {}", i)} / ${names.length}. ${name}: ${e.message}`);
+    const most = 1000; // of one request
+    for (let i = 0; i < names.length; i += most) {
+      await ui.api("POST", "/api/v1/silences/removals", names.slice(i, i + most)).catch((e) => {
+        throw i ? new Error(`${t("Silences removed: {}", i)} / ${names.length}. ${e.message}`) : e;
       });
     }
     done(t("Silences removed: {}", names.length));

@@ -1,0 +1,50 @@
+package httpapi
+
+import (
+	"context"
+	"net/http"
+	"slices"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/resource"
+)
+
+const silenceRemovalsPath = "/api/v1/silences/removals"
+
+func (a *API) silenceRemovalOperation(api huma.API) {
+	type input struct {
+		Body []string `minItems:"1" maxItems:"1000" nullable:"false"`
+	}
+	op := huma.Operation{
+		OperationID: "remove-silences", Method: http.MethodPost, Path: silenceRemovalsPath, Tags: []string{"alerts"}, Summary: "Remove several silences",
+		Description: "Removes all of them or none. A name that does not exist is skipped.",
+	}
+	change(a, api, op, declared(alert.Silences).writers, func(ctx context.Context, who Actor, in *input) (*nothing, error) {
+		return nil, removeSilences(ctx, write{API: a, to: a.view(ctx), who: who}, slices.Compact(slices.Sorted(slices.Values(in.Body))))
+	})
+}
+
+func removeSilences(ctx context.Context, w write, names []string) error {
+	return w.amendVerified(ctx, w.revisionOfAll(alert.Silences, names), func(ctx context.Context) error {
+		var found []string
+		for _, name := range names {
+			_, err := w.to.objects().GetObject(ctx, alert.Silences, name) // a limited role reads only those that it may remove
+			if err == nil {
+				found = append(found, name)
+			} else if futago.CodeOf(err) != futago.CodeNotFound {
+				return err
+			}
+		}
+		var c resource.Change
+		request := resource.RequestOf(ctx)
+		request.RemovedToo = nil // of an earlier attempt
+		if len(found) > 0 {
+			c.Remove, request.RemovedToo = found[0], found[1:]
+		}
+		_, err := w.apply(ctx, alert.Silences, c)
+		return err
+	})
+}
