@@ -29,6 +29,7 @@ func TestPatch(t *testing.T) {
 		return h.Get("ETag")
 	}
 
+	admin.awaitStatus(200, "whoami") // the token has reached the standby
 	has(admin, 404, "PATCH nodes/n", `{}`)
 	first := has(admin, 200, "PATCH nodes/n?create=true", `{"addresses":["127.0.0.1"],"snmp":{"community":"secret1"},"variables":{"A":"1","B":"2"}}`, `"effect":"created"`, "!secret1")
 	has(admin, 200, "PATCH nodes/n", `{"snmp":{"community":"secret1"}}`, `{"effect":"unchanged","changes":[]`)
