@@ -31732,7 +31732,7 @@ paths:
       x-futago-role: viewer
   /api/v1/scans/{id}/accept:
     post:
-      description: Returns what was stored. A repeated request stores what is still missing. Requires the role operator.
+      description: Stores all or nothing, up to 500 dependencies and 500 monitors, and returns it. A larger proposal is stored in parts, and a repeated request stores what is still missing. Requires the role operator.
       operationId: accept-scan
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.

@@ -1,6 +1,9 @@
 package resource
 
-import "context"
+import (
+	"context"
+	"encoding/json"
+)
 
 // Request is how a client asked for a change, and collects what the change has to report.
 // It travels in the context, because the methods of httpapi.Backend are released and cannot
@@ -15,6 +18,8 @@ type Request struct {
 	Assumed []Target
 	// RemovedToo names further objects that a removal takes with it. Nothing can refer to their kind.
 	RemovedToo []string
+	// Along are objects to set in the same entry as a change of the repository. Its edit may replace them.
+	Along []Objects
 	// MayWrite refuses a kind whose objects the client may not change by force.
 	MayWrite func(Info) error
 	// Precondition is evaluated before each attempt, while no other change is in progress.
@@ -30,6 +35,12 @@ type Request struct {
 	Notes []string
 	// Planned identifies what a dry run would write. It is empty if that is nothing.
 	Planned string
+}
+
+// Objects are some objects of one kind.
+type Objects struct {
+	Kind Kind
+	Set  []json.RawMessage
 }
 
 // Usable returns how much of a shared limit the client may use.

@@ -58,7 +58,8 @@ func scanRoutes(r routes) {
 		})
 	rest.Handle(r, operation("start-scan", http.MethodPost, "", "Start a scan", "Returns at once, and changes no configuration."), rest.Only(futago.RoleOperator), scanChanges{r}.startScan)
 	rest.Handle(r, operation("stop-scan", http.MethodPost, "/{id}/stop", "Stop a scan", "Its findings so far stay."), rest.Only(futago.RoleOperator), scanChanges{r}.stopScan)
-	rest.Handle(r, operation("accept-scan", http.MethodPost, "/{id}/accept", "Accept what a scan proposes", "Returns what was stored. A repeated request stores what is still missing."),
+	rest.Handle(r, operation("accept-scan", http.MethodPost, "/{id}/accept", "Accept what a scan proposes", "Stores all or nothing, up to 500 dependencies and 500 monitors, and returns it. "+
+		"A larger proposal is stored in parts, and a repeated request stores what is still missing."),
 		rest.Only(futago.RoleOperator), scanChanges{r}.acceptScan)
 }
 
@@ -139,13 +140,18 @@ func nextStep(who subject.Actor) subject.Actor {
 func (h scanChanges) acceptScan(ctx context.Context, _ subject.Monitors, in *acceptInput) (discovery.ScanProposal, error) {
 	who := h.Actor(ctx)
 	var p discovery.ScanProposal
-	var w discovery.Writes
-	request := &resource.Request{}
+	var later []resource.Objects
+	request := resource.RequestOf(ctx)
 	differences, err := h.Caller(ctx).ChangeRepository(resource.WithRequest(ctx, request), nextStep(who), func(e *repository.Edit) (err error) {
+		var w discovery.Writes
 		if p, w, err = scanProposal(ctx, h.Caller(ctx), &proposalInput{ID: in.ID, ScanSelection: *cmp.Or(in.Body, &discovery.ScanSelection{})}); err != nil {
 			return err
 		} else if p.Scan.Open() {
 			return futago.Errorf(futago.CodeConflict, "scan %d is still %s", in.ID, p.Scan.State).WithAction("wait, or run futago discover stop %d", in.ID)
+		}
+		request.Along, later, err = splitAccepted(&w)
+		if err != nil {
+			return err
 		}
 		return e.Import(w.Repository, false)
 	})
@@ -156,31 +162,43 @@ func (h scanChanges) acceptScan(ctx context.Context, _ subject.Monitors, in *acc
 	for _, d := range differences {
 		h.Audit(ctx).Changes = append(h.Audit(ctx).Changes, access.ImportChange(d))
 	}
-	if err = storeAccepted(ctx, h, who, alert.Dependencies, w.Dependencies); err == nil {
-		err = storeAccepted(ctx, h, who, monitoring.Monitors, w.Monitors)
-	}
-	if err != nil {
-		return discovery.ScanProposal{}, fmt.Errorf("the nodes are stored, but not all their dependencies and monitors; accept the scan again for the rest: %w", err)
+	request.Along = nil
+	for _, part := range later {
+		_, err := h.Caller(ctx).Objects.ChangeObjects(ctx, nextStep(who), part.Kind, resource.Change{Set: part.Set})
+		if err != nil {
+			return discovery.ScanProposal{}, fmt.Errorf("the nodes are stored, but not all their dependencies and monitors; accept the scan again for the rest: %w", err)
+		}
 	}
 	return p, nil
 }
 
-func storeAccepted[T any](ctx context.Context, h scanChanges, who subject.Actor, k *resource.Declaration[T], list []T) error {
-	const perChange = 500
-	for part := range slices.Chunk(list, perChange) {
-		var c resource.Change
-		for i := range part {
-			doc, err := json.Marshal(&part[i])
-			if err != nil {
-				return err
-			}
-			c.Set = append(c.Set, doc)
-		}
-		if _, err := h.Caller(ctx).Objects.ChangeObjects(ctx, nextStep(who), k, c); err != nil {
-			return err
-		}
+// acceptedPerEntry is how many objects of one kind a log entry takes.
+const acceptedPerEntry = 500
+
+// splitAccepted returns the objects that fit into the entry of the nodes, and the parts that must follow it.
+func splitAccepted(w *discovery.Writes) (along, later []resource.Objects, _ error) {
+	dependencies, errDependencies := inParts(alert.Dependencies, w.Dependencies)
+	monitors, errMonitors := inParts(monitoring.Monitors, w.Monitors)
+	all, err := slices.Concat(dependencies, monitors), cmp.Or(errDependencies, errMonitors)
+	if len(dependencies) > 1 || len(monitors) > 1 {
+		return nil, all, err
 	}
-	return nil
+	return all, nil, err
+}
+
+func inParts[T any](k *resource.Declaration[T], list []T) (parts []resource.Objects, _ error) {
+	for some := range slices.Chunk(list, acceptedPerEntry) {
+		part := resource.Objects{Kind: k}
+		for i := range some {
+			doc, err := json.Marshal(&some[i])
+			if err != nil {
+				return nil, err
+			}
+			part.Set = append(part.Set, doc)
+		}
+		parts = append(parts, part)
+	}
+	return parts, nil
 }
 
 // Proposal returns what a scan proposes, or nil while it runs.

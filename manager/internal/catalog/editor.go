@@ -192,6 +192,9 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 		if err != nil || repeated {
 			return err
 		}
+		if err := e.planAlong(ctx, &p); err != nil {
+			return err
+		}
 		p.batch.Step, p.dryRun = before.step, p.dryRun || request.DryRun
 		if request.DryRun {
 			request.Planned = p.revision()

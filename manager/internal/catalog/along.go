@@ -1,0 +1,34 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
+)
+
+// planAlong adds the objects that a request sets along with its change of the repository.
+// They may refer to its new nodes and scopes.
+func (e Editor) planAlong(ctx context.Context, p *plan) error {
+	request := resource.RequestOf(ctx)
+	if len(request.Along) == 0 {
+		return nil
+	}
+	var nodes futago.RepositoryChange
+	if p.repository != nil {
+		nodes = p.repository.Change
+	}
+	o := e.newOverlay(e.Replica.Machine.Index(private.Key{}), nodes)
+	err := o.add(p.batch, resource.Outcome{}, nil)
+	for i := 0; err == nil && i < len(request.Along); i++ {
+		objects := request.Along[i]
+		err = o.plan(ctx, objects.Kind, resource.Change{Set: objects.Set, MayWrite: request.MayWrite, By: e.By})
+	}
+	if err != nil {
+		return err
+	}
+	p.batch, p.removal = o.batch, false
+	return cmp.Or(checkRelayedMonitors(p.batch.Writes, request.MayWrite), e.checkCredentialUsers(ctx, p.batch.Writes))
+}
