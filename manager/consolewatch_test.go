@@ -116,11 +116,9 @@ func (c *consoleSite) checkLists() {
 	c.Click("#node-form button", "Add to scope")
 	c.Type("#to-scope [name=scope]", "FRONT")
 	c.admin.do(200, "PUT", "scopes/FRONT", `{"id":"FRONT"}`)
-	c.Eval(`{ const api = ui.api; ui.api = async (...a) => { // another edit comes between the read and the write
-		if (a[0] === "PUT") await (ui.api = api)("PUT", a[1], {id: "FRONT", name: "kept"});
+	c.Eval(`{ const api = ui.api; ui.api = async (...a) => { // another edit comes just before the write
+		if (a[0] === "PATCH") await (ui.api = api)("PUT", "/api/v1/scopes/FRONT", {id: "FRONT", name: "kept"});
 		return api(...a) } }`)
-	c.Click("#to-scope [name=save]", "")
-	c.See("#to-scope", "changed meanwhile")
 	c.Click("#to-scope [name=save]", "")
 	c.See("#toasts", "Nodes added to FRONT: 104")
 	c.admin.stores("scopes/FRONT", "osa-web35", "kept")

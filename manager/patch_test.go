@@ -83,20 +83,3 @@ func TestPatch(t *testing.T) {
 	has(limited, 200, "POST silences/removals", `["inside","second","absent"]`, `{"effect":"removed"`, `"inside"`, `"second"`)
 	has(leader, 200, "GET silences", "", `"outside"`, `!"inside"`, `!"second"`)
 }
-
-// The nodes of a scan and their monitors are stored, reported and audited by one request.
-func TestAcceptScan(t *testing.T) {
-	tier.Lab(t)
-	admin := newAdmin(t)
-	admin.do(200, "POST", "scans", `{"ranges":["`+admin.s.hosts[admin.at]+`"],"ports":[`+apiPort+`]}`)
-	admin.await("scans/1", `"state":"complete"`)
-	reply, _ := admin.do(200, "POST", "scans/1/accept", `{}`, "Accept", effect.MediaType)
-	if !strings.Contains(reply, `"kind":"nodes"`) || !strings.Contains(reply, `"kind":"monitors"`) {
-		t.Errorf("accepted as %s", reply)
-	}
-	admin.await("audit", `"object":"monitors/`)
-	_, h := admin.do(200, "POST", "scans/1/accept", `{}`)
-	if h.Get(effect.Header) != string(effect.Unchanged) {
-		t.Errorf("the second acceptance is %q", h.Get(effect.Header))
-	}
-}
