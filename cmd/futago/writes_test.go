@@ -290,7 +290,8 @@ func TestPatchAtOlderManager(t *testing.T) {
 	read, merged := stubRequest{"GET", path, "", ""}, stubRequest{"PUT", path, `"1"`, `{"id":"S","name":"kept","nodes":["b","c"]}`}
 	want := []stubRequest{
 		{"PATCH", path, "", `{"add_nodes":["c"],"drop_nodes":["a"]}`},
-		read, {"PUT", path, "*", `{"id":"S","nodes":["c"]}`},
+		read,
+		{"PUT", path, "*", `{"id":"S","nodes":["c"]}`},
 		read, merged, read, merged,
 	}
 	if code != 0 || !slices.Equal(requests, want) {
