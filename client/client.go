@@ -131,6 +131,7 @@ func (p *Problem) err() *futago.Error {
 
 // Get decodes the answer to a GET into out.
 func (c *Client) Get(ctx context.Context, path string, query url.Values, out any) error {
+	query = withConsistency(ctx, query)
 	if len(query) > 0 {
 		path += "?" + query.Encode()
 	}
@@ -189,7 +190,9 @@ func (c *Client) do(ctx context.Context, method, path string, body content, key 
 					err = c.once(context.WithValue(ctx, forwardKey{}, true), method, base, path, body, key, out)
 				}
 			} else if p.Code == futago.CodeNotLeader && c.cfg.Socket != "" && !c.cfg.StayPut {
-				err = c.once(context.WithValue(ctx, forwardKey{}, true), method, base, path, body, key, out) // a socket leads nowhere else
+				err = throughFailover(ctx, func() error { // a socket leads nowhere else
+					return c.once(context.WithValue(ctx, forwardKey{}, true), method, base, path, body, key, out)
+				})
 			}
 			return unwrapProblem(err)
 		}

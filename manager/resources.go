@@ -13,7 +13,8 @@ import (
 	"github.com/futago/futago/manager/internal/serve"
 )
 
-// awaitCurrent waits, for as long as a proposal would, until the replica leads or follows a leader.
+// awaitCurrent waits, for as long as a proposal would, until the replica leads, or has all that its leader has confirmed.
+// A dry run does not wait for a leader to be elected.
 func awaitCurrent(ctx context.Context, m *Manager) error {
 	ses, err := m.session()
 	if err != nil {
@@ -22,11 +23,18 @@ func awaitCurrent(ctx context.Context, m *Manager) error {
 	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
 	defer cancel()
 	for ; ctx.Err() == nil; sleep(ctx, 2*time.Millisecond) {
-		if halted := ses.halted.Load(); halted != nil {
+		if halted := ses.halted.Load(); halted != nil && resource.RequestOf(ctx).DryRun {
+			return nil
+		} else if halted != nil {
 			return haltedError(halted)
 		}
-		if leader, known := ses.raft.Leader(); ses.raft.Acting() || known && leader != ses.raft.Member() {
+		leader, known := ses.raft.Leader()
+		follows := known && leader != ses.raft.Member()
+		if ses.raft.Acting() || !known && resource.RequestOf(ctx).DryRun || follows && catchUp(ctx, m, ses, leader) {
 			return nil
+		}
+		if follows {
+			sleep(ctx, changePause)
 		}
 	}
 	return futago.Errorf(futago.CodeUnavailable, "no leader accepted the change in time; nothing was changed").

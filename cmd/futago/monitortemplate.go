@@ -109,6 +109,7 @@ type monitorAddCmd struct {
 	Unset    []string `placeholder:"NAME" help:"A parameter whose own value the nodes give up."`
 	Replace  bool     `help:"Replace all values of a node, or rewrite the monitors of a scope. Overrides are kept."`
 	DryRun   bool     `help:"Show what would be done, without changing anything."`
+	Details  bool     `help:"With -o json, print the effect and the monitors instead of the list of IDs."`
 }
 
 // Help shows examples.
@@ -131,17 +132,27 @@ func (c *monitorAddCmd) Run(e *env) error {
 		Template: c.Template, Names: c.Names, Action: templates.Set, Values: templates.ValuesOf(values), Unset: c.Unset, Replace: c.Replace,
 	}
 	var done templates.TemplateOutcome
-	return call(e, func(cl *client.Client, ids *[]futago.FacilityID) error {
-		if err := sendIntent(e, cl, in, dryRunFlag{c.DryRun}, &done); err != nil {
-			return err
-		}
+	send := func(cl *client.Client) error {
+		err := sendIntent(e, cl, in, dryRunFlag{c.DryRun}, &done)
 		for _, u := range done.Uses {
-			*ids = append(*ids, u.ID)
 			if c.Replace && u.Reach > 1 {
 				fmt.Fprintf(e.err, "This applies to all %d nodes of scope %s.\n", u.Reach, u.ID)
 			}
 		}
-		return nil
+		return err
+	}
+	if c.Details {
+		return call(e, func(cl *client.Client, out **templates.TemplateOutcome) error {
+			*out = &done
+			return send(cl)
+		}, func(t *tabwriter.Writer, _ *templates.TemplateOutcome) { c.show(t, &done, e.did()) })
+	}
+	return call(e, func(cl *client.Client, ids *[]futago.FacilityID) error {
+		err := send(cl)
+		for _, u := range done.Uses {
+			*ids = append(*ids, u.ID)
+		}
+		return err
 	}, func(t *tabwriter.Writer, _ []futago.FacilityID) { c.show(t, &done, e.did()) })
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/resource/effect"
 )
 
 type monitorUsesCmd struct {
@@ -44,16 +45,24 @@ type monitorUseCmd struct {
 	dryRunFlag
 }
 
+// operatedUse is a node's use with the effect of the whole request.
+type operatedUse struct {
+	templates.Use
+	Effect effect.Effect `json:"effect,omitempty"`
+}
+
 // Run pauses, resumes or drops the nodes' use of the template, as the subcommand is named.
 func (c *monitorUseCmd) Run(e *env, k *kong.Context) error {
 	action := templates.Action(k.Selected().Name)
 	in := templates.TemplateIntent{Template: c.Template, Names: c.Nodes, Action: action}
-	return call(e, func(cl *client.Client, out *[]templates.Use) error {
+	return call(e, func(cl *client.Client, out *[]operatedUse) error {
 		var done templates.TemplateOutcome
 		err := sendIntent(e, cl, in, c.dryRunFlag, &done)
-		*out = done.Uses
+		for _, u := range done.Uses {
+			*out = append(*out, operatedUse{u, e.written.Report.Effect})
+		}
 		return err
-	}, func(t *tabwriter.Writer, uses []templates.Use) {
+	}, func(t *tabwriter.Writer, uses []operatedUse) {
 		done := map[templates.Action]string{templates.Pause: "paused", templates.Resume: "resumed", templates.Drop: "dropped"}[action]
 		for _, u := range uses {
 			row(t, fmt.Sprintf("Template %s %s on node %s%s.", c.Template, c.outcome(done), u.ID, e.did()))

@@ -121,7 +121,9 @@ func (p *planner) edited(old *monitoring.Monitor, member *Member, node futago.Fa
 	use.Values = own
 	use.Paused = use.Paused && !p.joining[node]
 	if old.On != node || len(values)+len(unset) == 0 {
-		maps.Copy(own, values)
+		for path, value := range values {
+			own[path] = spelling(old, node, path, value)
+		}
 		next.SetUse(use)
 		return next, nil
 	}
@@ -133,6 +135,20 @@ func (p *planner) edited(old *monitoring.Monitor, member *Member, node futago.Fa
 	}
 	next.SetUse(use)
 	return next.WithFields(values, unset...)
+}
+
+// spelling returns the value that a node has at a path if it means the same as a new one, such as 60s for 1m.
+func spelling(m *monitoring.Monitor, node futago.FacilityID, path, value string) string {
+	stored, found := m.UseOf(node).Values[path]
+	if !found || stored == value {
+		return value
+	}
+	before, errBefore := m.WithFields(map[string]string{path: stored})
+	after, errAfter := m.WithFields(map[string]string{path: value})
+	if errBefore == nil && errAfter == nil && before.Field(path) == after.Field(path) {
+		return stored
+	}
+	return value
 }
 
 // operate pauses, resumes or drops a node's use.

@@ -95,6 +95,7 @@ func PlanFiles(ctx context.Context, c *client.Client, files map[string][]byte, p
 }
 
 func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error) {
+	ctx = client.WithStrongReads(ctx, private.Key{}) // a standby may lack the change that makes the files differ
 	p.Changes, p.secrets, p.differing = []Change{}, masker{}, map[resource.Kind][]object{}
 	p.pending, p.pruned, p.provided, p.missing = targets{}, targets{}, targets{}, targets{}
 	missing, err := yamljson.Read[resource.Target](files[missingFile])

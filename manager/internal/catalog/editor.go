@@ -63,7 +63,7 @@ type Editor struct {
 	ID command.ID
 	// Propose returns once the entry is applied here, also if apply refused it.
 	Propose func(context.Context, command.ID, command.Proposal) error
-	// AwaitLeader, if set, returns once the replica has a leader. Without one it may be outdated,
+	// AwaitLeader, if set, returns once the replica has all that a leader has confirmed. Until then it may be outdated,
 	// and "not found" or "nothing to change" would be a guess.
 	AwaitLeader func(context.Context) error
 	// Agents, if set, lists the agents, which a template's plan takes into account.
@@ -152,7 +152,7 @@ func (e Editor) InTurn(ctx context.Context, f func(context.Context) error) error
 	}
 	ctx, cancel := context.WithTimeout(ctx, editTimeout)
 	defer cancel()
-	if e.AwaitLeader != nil && !resource.RequestOf(ctx).DryRun {
+	if e.AwaitLeader != nil {
 		if err := e.AwaitLeader(ctx); err != nil {
 			return err
 		}

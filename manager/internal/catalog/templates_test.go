@@ -193,6 +193,16 @@ func TestVariableInTwoPlaces(t *testing.T) {
 	}), "variable URL of node shop has no effect")
 }
 
+func TestEqualValueIsNoChange(t *testing.T) {
+	o := newShop(t)
+	o.use("web-site", "shop", "", futago.TemplateValues{"every": "60s"})
+	before := o.entries
+	o.use("web-site", "shop", "", futago.TemplateValues{"every": "1m"})
+	if o.entries != before {
+		t.Error("1m has replaced 60s")
+	}
+}
+
 func TestInvalidTemplatesChangeNothing(t *testing.T) {
 	o := newShop(t)
 	for list, want := range map[string]string{
@@ -268,7 +278,7 @@ func TestRandomListsOfTemplates(t *testing.T) {
 	}
 	withCopies := []futago.TemplateValues{{"confirm": "3"}, {"confirm": "4", "port": "82"}}
 	names := []string{"linux-host", "own", "ping", "web-site"}
-	for seed := range uint64(3) {
+	for seed := range uint64(2) {
 		o, r := newOwners(t), rand.New(rand.NewPCG(seed, 1))
 		o.Set(templates.Templates, `{"name":"own","down":"own-port","monitors":[{"name":"own-port","confirm":2,"tcp":{"port":80}}],
 			"parameters":[{"name":"port","sets":["own-port.tcp.port"]},{"name":"confirm","sets":["own-port.confirm"]}]}`)

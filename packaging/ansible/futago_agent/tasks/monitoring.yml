@@ -17,10 +17,9 @@
   register: futago_agent_scope_set
   changed_when: futago_agent_scope_set.rc == 0 and (futago_agent_scope_set.stdout | from_json).effect != 'unchanged'
 
-# The JSON of this command is a list of IDs, so only its table has the effect.
 - name: Apply the node's templates
   ansible.builtin.command:
-    argv: "{{ futago_agent_cli + ['monitor', 'add', item.key, futago_agent_node] + values + (['--dry-run'] if ansible_check_mode else []) }}"
+    argv: "{{ futago_agent_cli + ['monitor', 'add', item.key, futago_agent_node, '--details', '-o', 'json'] + values + (['--dry-run'] if ansible_check_mode else []) }}"
   vars:
     values: >-
       {%- set options = [] -%}
@@ -34,4 +33,4 @@
   become: "{{ futago_agent_cli_become }}"
   check_mode: false
   register: futago_agent_template_set
-  changed_when: "'(unchanged)' not in futago_agent_template_set.stdout"
+  changed_when: futago_agent_template_set.rc == 0 and (futago_agent_template_set.stdout | from_json).effect != 'unchanged'

@@ -1,0 +1,52 @@
+package client
+
+import (
+	"context"
+	"maps"
+	"net/url"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+)
+
+type strongKey struct{}
+
+// WithStrongReads returns a context in which [Client.Get] sees every change that was confirmed before.
+// It is for a command that decides from its reads what to write.
+func WithStrongReads(ctx context.Context, _ private.Key) context.Context {
+	return context.WithValue(ctx, strongKey{}, true)
+}
+
+func withConsistency(ctx context.Context, query url.Values) url.Values {
+	if ctx.Value(strongKey{}) == nil {
+		return query
+	}
+	strong := url.Values{"consistency": {"strong"}}
+	maps.Copy(strong, query)
+	return strong
+}
+
+// A standby that cannot reach its leader is asked again for as long as a manager waits for an election.
+const (
+	failoverPatience = 10 * time.Second
+	failoverPause    = 100 * time.Millisecond
+)
+
+// throughFailover repeats a forwarded request while it reaches no leader.
+func throughFailover(ctx context.Context, send func() error) error {
+	deadline := time.Now().Add(failoverPatience)
+	for {
+		err := send()
+		code := futago.CodeOf(unwrapProblem(err))
+		leaderless := code == futago.CodeUnavailable || code == futago.CodeNotLeader
+		if !leaderless || time.Now().After(deadline) {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return err
+		case <-time.After(failoverPause):
+		}
+	}
+}
