@@ -139,26 +139,41 @@ func CallItem(outcome Outcome, f *futago.Fact) Item {
 	return Item{Outcome: outcome, Message: fact.Text(f), Author: ByFutago, said: f}
 }
 
-// Judge compares the calls with what is expected. outages are the times without a leader, the
-// oldest first. A call that may have come in one of them is not missing: the next one is awaited.
-func (x Expectation) Judge(l *CallLog, outages []futago.Period, now time.Time) Item {
-	stamp := func(t time.Time) string { return t.Format("2006-01-02 15:04:05 MST") }
-	first := cmp.Or(l.Started, x.next(cmp.Or(l.Ended, l.Since)))
-	due := first
-	for _, o := range outages {
-		if o.Until.After(due) && o.From.Before(due.Add(x.grace)) {
-			due = x.next(o.Until)
+// deadline returns when a call is overdue, and the last outage that has extended its grace, if any.
+// Only the time in which the managers could take the call counts towards the grace.
+func (x Expectation) deadline(due time.Time, outages []futago.Period) (deadline time.Time, last *futago.Period) {
+	deadline = due.Add(x.grace)
+	counted := due
+	for i, o := range outages {
+		if o.Until.After(counted) && o.From.Before(deadline) {
+			deadline = deadline.Add(min(o.Until.Sub(o.From), o.Until.Sub(counted)))
+			counted, last = o.Until, &outages[i]
 		}
 	}
-	overdue := now.After(due.Add(x.grace))
+	return deadline, last
+}
+
+// Judge compares the calls with what is expected. outages are the times without a leader, the
+// oldest first. They extend a call's grace, and never cancel its due time.
+func (x Expectation) Judge(l *CallLog, outages []futago.Period, now time.Time) Item {
+	stamp := func(t time.Time) string { return t.Format("2006-01-02 15:04:05 MST") }
+	due := cmp.Or(l.Started, x.next(cmp.Or(l.Ended, l.Since)))
+	deadline, outage := x.deadline(due, outages)
+	var mayBeLost *futago.Fact
+	if outage != nil {
+		mayBeLost = jobfact.CallMayBeLost.New(stamp(outage.From.In(due.Location())), stamp(outage.Until.In(due.Location())))
+	}
+	overdue := now.After(deadline)
 	switch {
 	case l.Failed:
 		return CallItem(Failed, jobfact.CallFailed.New(stamp(l.Ended), l.Code))
 	case overdue && due.Equal(l.Started):
-		return CallItem(Failed, jobfact.CallUnended.New(stamp(due), human.Duration(x.grace)))
+		return CallItem(Failed, fact.All(jobfact.CallUnended.New(stamp(due), human.Duration(x.grace)), mayBeLost))
 	case overdue:
-		return CallItem(Failed, jobfact.CallMissing.New(stamp(due), human.Duration(x.grace)))
-	case l.Ended.IsZero() || now.After(x.next(l.Ended).Add(x.grace)) || now.After(first.Add(x.grace)): // a start is no success
+		return CallItem(Failed, fact.All(jobfact.CallMissing.New(stamp(due), human.Duration(x.grace)), mayBeLost))
+	case now.After(due.Add(x.grace)):
+		return CallItem(Pending, jobfact.CallExtended.New(stamp(due), stamp(deadline)))
+	case l.Ended.IsZero() || now.After(x.next(l.Ended).Add(x.grace)): // a start is no success
 		return CallItem(Pending, jobfact.CallAwaited.New(stamp(due)))
 	case l.Took > 0:
 		return CallItem("", jobfact.CallOK.New(stamp(l.Ended))).With("duration_seconds", l.Took.Seconds())

@@ -40,7 +40,7 @@ func TestLongNameKeepsItsAlertWhileTheCheckFails(t *testing.T) {
 	adopted.Adopt(p, &alert.Alert{Subject: alert.Subject{Key: r[0].Key}, Priority: alert.Critical})
 	observed.Observe(p, r)
 	for _, s := range []*monitoring.State{&observed, &adopted} {
-		if changes := s.Observe(p, monitoring.Unknown("timeout")); len(s.Problems()) != 1 {
+		if changes := s.Observe(p, monitoring.Unknown("timeout")); len(s.Open()) != 2 {
 			t.Errorf("got %+v", changes)
 		}
 	}

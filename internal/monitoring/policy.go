@@ -239,12 +239,3 @@ func (p *Policy) Judge(r Result) []Verdict {
 	s.Observe(p, p.Select(r))
 	return s.Verdicts()
 }
-
-// HasLowerLimit reports whether a low value of some item is a problem.
-func (p *Policy) HasLowerLimit() bool {
-	all := slices.Collect(maps.Values(p.Thresholds))
-	for _, o := range p.overrides {
-		all = slices.AppendSeq(all, maps.Values(o.Thresholds))
-	}
-	return slices.ContainsFunc(all, func(t Threshold) bool { return t.Lower() || t.Low != (LowLimits{}) })
-}

@@ -50,3 +50,6 @@ func (m *Monitor) validateRule() error {
 	}
 	return require(thresholds == 0, "thresholds: cannot be combined with record, for, labels or annotations; compare in the query")
 }
+
+// QueryValue is the metric of each item of a PromQL monitor.
+const QueryValue = "value"

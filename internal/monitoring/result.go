@@ -133,7 +133,7 @@ type Item struct {
 	Annotations map[string]string `json:"-"`
 	// Unlisted says that the item is a source of other items, which could not be listed.
 	Unlisted bool `json:"-"`
-	// Unmeasured says that a pending item only keeps its alert as it is.
+	// Unmeasured says that the item only keeps its alert open.
 	Unmeasured bool `json:"-"`
 
 	// said is the fact of Message, if the leader has found the problem itself.

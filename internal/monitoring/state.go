@@ -37,6 +37,7 @@ type itemState struct {
 	noData   bool              // as signalled
 	resend   bool
 	pending  bool // the last result
+	held     bool // the last result only kept the alert open, and says why
 	missed   bool // the latest check failed before it reached this item
 	used     bool // it has been seen other than Down; a path, as a mount point
 	idle     bool // it is Down, and has never been used; or it stands for an empty table of a device
@@ -201,24 +202,19 @@ func (p *Policy) lists(i *itemState) bool {
 	return p.PromQL != nil && len(p.ThresholdsOf(i.last.Key)) == 0 && p.keeps(compiled.Brief(), i)
 }
 
-// Problems returns the items that have an open warning or critical alert, as they were signalled.
-func (s *State) Problems() (list []Verdict) {
+// Open returns the items whose alerts are open, with their latest messages. It omits those that an operator has resolved.
+func (s *State) Open() (list []Verdict) {
 	for _, i := range s.items {
-		if i.priority == alert.Warning || i.priority == alert.Critical {
-			list = append(list, Verdict{Key: i.last.Key, Priority: i.priority, Message: i.message, Labels: i.labels})
+		if i.priority != alert.OK && !i.resend {
+			list = append(list, Verdict{Key: i.last.Key, Priority: i.priority, NoData: i.noData, Message: i.last.Message, Fact: i.last.Fact, Labels: i.labels})
 		}
 	}
 	return list
 }
 
-// Unknowns returns the items whose alert says only that they have no data.
-func (s *State) Unknowns() (list []Verdict) {
-	for _, i := range s.items {
-		if i.priority == alert.Unknown {
-			list = append(list, Verdict{Key: i.last.Key, Priority: i.priority, Message: i.message, Labels: i.labels})
-		}
-	}
-	return list
+// Forget drops an item, whose alert the caller ends.
+func (s *State) Forget(key string) {
+	s.items = slices.DeleteFunc(s.items, func(i itemState) bool { return i.last.Key == key })
 }
 
 // Retire forgets all items, and returns the keys of those that had a problem.
@@ -237,7 +233,8 @@ func (s *State) Refresh() (changed []Verdict) {
 	for k := range s.items {
 		i := &s.items[k]
 		relabelled := i.last.Labels != nil && !maps.Equal(i.last.Labels, i.labels)
-		if i.priority != alert.OK && i.last.Priority != alert.OK && i.last.NoData == i.noData && !i.pending && (i.last.Message != i.message || relabelled) {
+		unchanged := i.last.Priority != alert.OK && i.last.NoData == i.noData && !i.pending
+		if i.priority != alert.OK && (unchanged || i.held) && (i.last.Message != i.message || relabelled) {
 			i.message, changed = i.last.Message, append(changed, i.last)
 			if relabelled {
 				i.labels = i.last.Labels
@@ -261,7 +258,8 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	i.idle = item.Outcome == Down && !i.used || item.Empty && p.profiled()
 	i.writable = i.writable || (!item.ReadOnly && item.Outcome == "")
 	i.readOnly = item.ReadOnly
-	i.pending = item.Outcome == Pending
+	i.held = item.Unmeasured && item.Outcome == Pending
+	i.pending = item.Outcome == Pending || (item.Unmeasured && i.resend) // an alert that was resolved by hand is not held
 	if i.pending {
 		return false
 	}

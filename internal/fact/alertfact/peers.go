@@ -46,13 +46,13 @@ var (
 	})
 	SenderLost = fact.Declare(fact.Kind{
 		Code: "sender-lost", Params: "sender",
-		English:  "nothing is received from {sender}",
-		Japanese: "{sender} からデータを受信していません",
+		English:  "nothing is received from {sender}, so the alert stays open until it sends again or is retired",
+		Japanese: "{sender} からデータを受信していません。受信が再開するか送信元が廃止されるまでアラートは継続します",
 	})
 	TargetLost = fact.Declare(fact.Kind{
 		Code: "target-lost", Params: "instance job",
-		English:  "the target {instance} of job {job} cannot be scraped",
-		Japanese: "ジョブ {job} のターゲット {instance} をスクレイプできません",
+		English:  "the target {instance} of job {job} cannot be scraped, so the alert stays open until it answers or is removed",
+		Japanese: "ジョブ {job} のターゲット {instance} をスクレイプできません。応答するか削除されるまでアラートは継続します",
 	})
 	TokenExpires = fact.Declare(fact.Kind{
 		Code: "token-expires", Params: "token id date",

@@ -59,8 +59,8 @@ manager/internal/monitors/instance.go
 manager/internal/monitors/signals.go
 manager/internal/monitors/status.go
 manager/internal/monitors/relay*.go
-manager/internal/monitors/promql.go
-manager/internal/monitors/rulestate.go needingSamples
+manager/internal/queries/queries.go
+manager/internal/queries/slots.go
 internal/alert/state.go
 controller/child.go
 controller/outside.go

@@ -38,8 +38,8 @@ func TestSimCalls(t *testing.T) {
 				s.Must(call(""))
 				expect(10)
 				s.Outage(time.Hour)
-				expect(40)
-				expect(50, "has not called")
+				expect(8)
+				expect(12, "has not called")
 				s.Transfer()
 				s.Must(call("start"))
 				expect(6)
@@ -63,6 +63,55 @@ func TestSimCalls(t *testing.T) {
 				_, err = s.Services().Monitors.IssueCallURL(s.Context(), "backup", monitoring.CallURLRequest{Renew: true})
 				if err != nil || futago.CodeOf(call("")) != futago.CodeNotFound {
 					s.Errorf("the old URL is not revoked: %v", err)
+				}
+			})
+		})
+	}
+}
+
+// A daily job hangs, or never calls, while the managers are unavailable within its grace.
+func TestSimOutageOnlyExtendsTheGrace(t *testing.T) {
+	const length = 30 * time.Second
+	pause := func(s *tasktest.Sim) {
+		s.StepClock(tasktest.A, length)
+		s.StepClock(tasktest.B, length)
+	}
+	for name, outage := range map[string]func(*tasktest.Sim){
+		"restart": func(s *tasktest.Sim) { s.Outage(length) },
+		"pause":   pause,
+		"pause and switchover": func(s *tasktest.Sim) {
+			pause(s)
+			time.Sleep(2 * time.Second)
+			s.Transfer()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				ops := s.RouteAll()
+				s.AddNodes("n1")
+				due := s.Now().UTC().Add(70 * time.Second).Truncate(time.Minute)
+				s.Set(monitoring.Monitors, `{"name":"missed","on":"n1","call":{"cron":"%s * * *","grace":"1m"}}`, due.Format("4 15"))
+				s.Set(monitoring.Monitors, `{"name":"hung","on":"n1","call":{"period":"24h","grace":"1m"}}`)
+				_, err := s.Services().Monitors.IssueCallURL(s.Context(), "missed", monitoring.CallURLRequest{})
+				s.Must(err)
+				path, err := s.Services().Monitors.IssueCallURL(s.Context(), "hung", monitoring.CallURLRequest{})
+				s.Must(err)
+				time.Sleep(due.Sub(s.Now()))
+				s.Must(s.Services().Monitors.TakeCall(s.Context(), monitoring.CallRequest{Monitor: "hung", Node: "n1", Secret: strings.TrimPrefix(path, "/call/hung/n1/"), Signal: "start"}))
+				time.Sleep(10 * time.Second)
+				outage(s)
+				until := func(d time.Duration) { time.Sleep(due.Add(time.Minute + length + d).Sub(s.Leader().Env.Now())) }
+				until(-2 * time.Second)
+				early := append(ops.Notices("missed"), ops.Notices("hung")...)
+				if len(early) > 0 {
+					s.Errorf("the grace was not extended: %+v", early)
+				}
+				until(15 * time.Second)
+				for _, name := range []string{"missed", "hung"} {
+					got := ops.Notices(name)
+					if len(got) != 1 || got[0].Priority != alert.Critical || !strings.Contains(got[0].Message, "a call may have been lost") {
+						s.Errorf("%s: got %+v", name, got)
+					}
 				}
 			})
 		})

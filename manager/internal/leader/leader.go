@@ -31,6 +31,7 @@ import (
 	"github.com/futago/futago/manager/internal/jobalerts"
 	"github.com/futago/futago/manager/internal/logins"
 	"github.com/futago/futago/manager/internal/monitors"
+	"github.com/futago/futago/manager/internal/outages"
 	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/safemode"
@@ -81,6 +82,7 @@ type Term struct {
 	Guests   *guests.Registry
 	Samples  *history.Recorder
 	Senders  *senders.Watch
+	Outages  *outages.Watch
 	Remote   *remote.Runner
 	Balancer *balancer.Balancer
 	Triggers *triggerrunner.Runner
@@ -94,7 +96,9 @@ type Term struct {
 func New(ctx context.Context, h Host) *Term {
 	t := &Term{SignIns: &signin.Gate{Alerts: true}, Alerts: alerting.New(h.Env, h.Courier)}
 	ctx = t.SignIns.With(ctx, signin.Routine)
-	t.Senders = senders.New(h.Env, t.Alerts)
+	t.Outages = outages.New(h.Env)
+	h.Monitors.Outages = t.Outages
+	t.Senders = senders.New(h.Env, t.Alerts, t.Outages)
 	t.Alerts.Senders = t.Senders.Standing
 	h.Monitors.Senders = t.Senders
 	t.Triggers = triggerrunner.New(h.Env, h.Scheduler, h.Agents.News)
@@ -149,6 +153,8 @@ func (t *Term) tasks() []func(context.Context) {
 	}
 	return append(everywhere,
 		t.Groups.Run,
+		t.Outages.Run,
+		t.Outages.Record,
 		t.Monitors.Run,
 		t.Calls.Run,
 		scans.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Probe: t.probe}.Run,

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/gap"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task/tasktest"
@@ -169,7 +170,7 @@ func TestSimSeriesLimitHoldsAndMisleadsNoRule(t *testing.T) {
 		// Each rule of the longest chain looks back 5 minutes.
 		s.StepClock(tasktest.A, 16*time.Minute)
 		s.StepClock(tasktest.B, 16*time.Minute)
-		time.Sleep(settling)
+		time.Sleep(gap.Wait + 10*time.Second) // the step counts as a pause
 		expectAlertsOf(s)
 		if got := c.values("depth:sum"); !slices.Equal(got, []int{10}) {
 			s.Errorf("the recording rule has stored %v", got)
@@ -198,9 +199,10 @@ func TestSimLossLastsAsLongAsTheRangeOfAQuery(t *testing.T) {
 		expectAlertsOf(s, "hour", "now")
 		skip(10 * time.Minute)
 		s.Transfer()
-		time.Sleep(settling)
+		time.Sleep(gap.Wait + 10*time.Second)
 		expectAlertsOf(s, "hour")
 		skip(time.Hour)
+		time.Sleep(gap.Wait + 10*time.Second - settling) // the step counts as a pause
 		expectAlertsOf(s)
 	})
 }

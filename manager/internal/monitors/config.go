@@ -57,7 +57,7 @@ type definition struct {
 	err      error // why it cannot run
 	masked   sharedMask
 	object   safemode.Object
-	slow     atomic.Bool // its last PromQL query took slowQuery or longer
+	slow     atomic.Bool // its last PromQL query was slow
 	// ofNodes replace it on the nodes that have values of their own.
 	ofNodes map[futago.FacilityID]*definition
 }
@@ -174,7 +174,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	}
 	c, err := e.views.load(ctx, replica, old)
 	if err == nil && first {
-		err = errors.Join(e.restore(ctx, replica.Records(), c), e.pruneCursors(ctx, replica), e.loadOutages(ctx, replica))
+		err = errors.Join(e.restore(ctx, replica.Records(), c), e.pruneCursors(ctx, replica))
 	}
 	if err != nil {
 		return err
@@ -194,6 +194,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 		}
 	}
 	for _, in := range added {
+		in.inherited = first
 		if first && in.assignment != nil { // its last result went to another leader
 			in.demand = &demand{since: time.Now()}
 		}

@@ -13,10 +13,11 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/manager/internal/outages"
+	"github.com/futago/futago/manager/internal/queries"
 	"github.com/futago/futago/manager/internal/senders"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -43,6 +44,8 @@ type Options struct {
 	History monitoring.History
 	// Senders, if set, says whose pushed samples are current.
 	Senders *senders.Watch
+	// Outages says when the cluster was unavailable.
+	Outages *outages.Watch
 	// Checker, if set, replaces the checks that use the network.
 	Checker func(*monitoring.Check, *futago.Node) monitoring.Checker
 }
@@ -52,22 +55,20 @@ type Engine struct {
 	env task.Env
 	o   Options
 	// term ends with the leadership. Commits use it, so that no request abandons one.
-	term        context.Context
-	views       views
-	names       *task.View[*mib.Table]
-	profiles    *task.View[*device.Set]
-	config      atomic.Pointer[config]
-	outages     outage.List // set before the first config
-	wake        chan struct{}
-	queries     chan struct{} // one element for each PromQL check in progress
-	slowQueries chan struct{} // one element while one of them is slow
-	items       int           // as of the last sweep
-	scheduler   monitoring.Scheduler
-	inFlight    atomic.Int64
-	pauseLogs   atomic.Bool
-	requests    requests
-	relay       relayState
-	reporting   sync.Map // IDs of agents with a report in progress, their logs, and targets whose event log is being read
+	term      context.Context
+	views     views
+	names     *task.View[*mib.Table]
+	profiles  *task.View[*device.Set]
+	config    atomic.Pointer[config]
+	wake      chan struct{}
+	queries   *queries.Runner
+	items     int // as of the last sweep
+	scheduler monitoring.Scheduler
+	inFlight  atomic.Int64
+	pauseLogs atomic.Bool
+	requests  requests
+	relay     relayState
+	reporting sync.Map // IDs of agents with a report in progress, their logs, and targets whose event log is being read
 
 	committing task.Mutex // orders commits; taken before mu
 	doubtful   *queuePart // of a failed commit; guarded by committing
@@ -84,11 +85,13 @@ type Engine struct {
 // New creates the engine of a leadership term.
 func New(term context.Context, env task.Env, o Options) *Engine {
 	names := watchNames()
-	return &Engine{
+	e := &Engine{
 		env: env, o: o, term: term, views: newViews(o.Keys, names), names: names, profiles: watchProfiles(names),
-		wake: make(chan struct{}, 1), queries: make(chan struct{}, maxQueries), slowQueries: make(chan struct{}, 1), committing: task.NewMutex(),
+		wake: make(chan struct{}, 1), committing: task.NewMutex(),
 		inventories: map[futago.FacilityID]*futago.Inventory{}, identities: map[futago.FacilityID]*identity{},
 	}
+	e.queries = e.newQueries()
+	return e
 }
 
 // Run works until ctx is done.

@@ -32,12 +32,12 @@ func TestSimFailedScrapeResolvesNoRule(t *testing.T) {
 		s.AddNodes("n1", "n2")
 		s.Set(monitoring.Monitors, scrapeLinux)
 		for name, query := range map[string]string{
-			"Each": "raid_failed > 0", "Sum": "sum(raid_failed) > 0", "Recorded": "all:raid > 0",
+			"Each": "raid_failed > 0", "Sum": "sum(raid_failed{instance='n1:9100'}) > 0", "OfBoth": "sum(raid_failed) > 0", "Recorded": "all:raid > 0",
 			"Down": "up == 0", "Load": "load > 5", "Later": "sum(load) > 50",
 		} {
 			s.Set(monitoring.Monitors, `{"name":%q,"on":"n2","every":"15s","allow_empty":true,"promql":{"all_nodes":true,"query":%q,"labels":{"k":"v"}}}`, name, query)
 		}
-		s.Set(monitoring.Monitors, `{"name":"all","on":"n2","every":"15s","promql":{"all_nodes":true,"query":"sum(raid_failed)","record":"all:raid"}}`)
+		s.Set(monitoring.Monitors, `{"name":"all","on":"n2","every":"15s","promql":{"all_nodes":true,"query":"sum by (instance) (raid_failed)","record":"all:raid"}}`)
 		s.Set(monitoring.Monitors, `{"name":"Plain","on":"n1","every":"15s","allow_empty":true,"promql":{"query":"raid_failed > 0"}}`)
 		after := func(wait time.Duration, want string) {
 			s.Helper()
@@ -50,7 +50,8 @@ func TestSimFailedScrapeResolvesNoRule(t *testing.T) {
 		serve("n1", "")
 		serve("n2", "raid_failed 0\nload 0\n")
 		after(90*time.Second, "critical no-data")
-		wantRule(s, ops, "Load", "critical ok") // of the other target
+		wantRule(s, ops, "Load", "critical ok")   // of the other target
+		wantRule(s, ops, "OfBoth", "critical ok") // one of its inputs still delivers
 
 		s.Outage(time.Hour)
 		serve("n2", "raid_failed 0\nload 99\n")

@@ -35,9 +35,12 @@ type instance struct {
 
 	credential *monitoring.Credential // that the check uses, if any; host has its SNMP settings
 
+	inherited bool // it was in this leader's first configuration
+
 	// These belong to the schedule.
 	check   monitoring.Checker
 	hanging bool
+	resumed time.Time // the start or pause after which a query has awaited its round of scrapes
 
 	// Engine.mu guards these.
 	state     monitoring.State
@@ -106,7 +109,7 @@ func (in *instance) stop() {
 
 func (e *Engine) start(ctx context.Context, in *instance, within time.Duration) {
 	if in.assignment == nil {
-		in.schedule = e.scheduler.Add(in.String(), in.policy.Interval(), within, func(due time.Time) { e.guardedCheck(ctx, in, due) })
+		in.schedule = e.scheduler.Add(in.String(), in.policy.Interval(), within, func(due time.Time) { e.guardedCheck(ctx, in, e.afterResuming(ctx, in, due)) })
 	}
 }
 
@@ -144,7 +147,8 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 	e.o.Metrics.lateness.Observe(start.Sub(due).Seconds())
 	result := in.check.Run(ctx, in.policy.TimeLimit())
 	in.hanging = time.Since(start) >= in.policy.TimeLimit()
-	if ctx.Err() == nil {
+	paused := in.hanging && start.Before(e.o.Outages.Resumed()) // the timeout is this host's fault
+	if ctx.Err() == nil && !paused {
 		result = in.policy.Select(result) // not in the shared queue, because patterns can be slow
 		cpuqueue.Run(func() { e.evaluate(in, at, result, true) })
 	}
@@ -163,18 +167,13 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 		return monitoring.Constant(err)
 	}
 	if check.Call != nil {
-		return calls.Checker(e.env, check.Call, in.monitor, in.node)
+		return calls.Checker(e.env, e.o.Outages, check.Call, in.monitor, in.node)
 	}
 	if check.Agent != nil {
 		return e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection)
 	}
 	if check.PromQL != nil {
-		query := e.promQLChecker(check.PromQL, in)
-		if check.PromQL.Record != "" || check.PromQL.Alerting() {
-			query = e.ruleChecker(check.PromQL, in)
-		}
-		query = e.needingSamples(in, e.unlessLost(in, query))
-		return e.afterRefill(in, e.afterFirstSamples(in, query))
+		return e.queryChecker(check.PromQL, in)
 	}
 	if check.Scrape != nil && check.Scrape.Targets != nil {
 		return e.targetsChecker(check.Scrape, in)

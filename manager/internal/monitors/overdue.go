@@ -21,10 +21,14 @@ type inquiry struct {
 }
 
 // overdue reports whether an instance needs an alert because it has no result, and adds the
-// nodes whose agents must poll to prod. An agent that does not poll is one alert, that of its connection.
-func (e *Engine) overdue(c *config, in *instance, now time.Time, prod map[futago.FacilityID]bool) bool {
+// nodes whose agents must poll to prod. The time before the leader resumed does not count.
+// An agent that does not poll is one alert, that of its connection.
+func (e *Engine) overdue(c *config, in *instance, now, resumed time.Time, prod map[futago.FacilityID]bool) bool {
 	if e.outsideCalendar(c, in, now) {
 		in.awaited, in.inquiry = now, inquiry{}
+	}
+	if in.awaited.Before(resumed) {
+		in.awaited, in.inquiry = resumed, inquiry{}
 	}
 	agent, left := in.node, in.patience()-now.Sub(in.awaited)
 	if in.via != "" && in.assignment != nil {

@@ -2,16 +2,13 @@ package monitors
 
 import (
 	"context"
-	"fmt"
-	"time"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/metric/exposition"
-	"github.com/futago/futago/internal/metric/timeseries"
-	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/promalert"
-	"github.com/futago/futago/repository"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/queries"
 )
 
 // alertsOnOtherNodes reports whether the instance is the only one of an alerting rule over all
@@ -38,80 +35,22 @@ func (c *config) owner(t target) *instance {
 	return c.find(t)
 }
 
-// ruleChecker evaluates an alerting or recording rule.
-func (e *Engine) ruleChecker(c *monitoring.PromQL, in *instance) monitoring.Checker {
-	rule, err := promalert.Compile(c)
-	if err != nil {
-		return monitoring.Constant(err)
-	}
-	state := &ruleState{engine: e, in: in}
-	return func(ctx context.Context) monitoring.Result {
-		var unfed bool
-		now := time.Now()
-		elements, err := e.query(ctx, c, in, &unfed)
-		if err != nil {
-			return monitoring.Unknown(err.Error())
-		}
-		if c.Record != "" {
-			return recorded(c, elements, unfed)
-		}
-		if len(elements) > monitoring.MaxItems {
-			return monitoring.Unknown(fmt.Sprintf("the query returned %d series; the limit is %d", len(elements), monitoring.MaxItems))
-		}
-		nodes, found := e.config.Load().nodes, make([]promalert.Firing, len(elements))
-		for i, el := range elements {
-			if ctx.Err() != nil {
-				return monitoring.Unknown("the templates of labels and annotations took longer than the timeout")
-			}
-			found[i] = rule.Expand(el.All, el.Value, func(labels exposition.Labels) futago.FacilityID {
-				if !in.alertsOnOtherNodes() {
-					return ""
-				}
-				return nodeOfAlert(nodes, el, labels)
-			})
-			if el.Own.Get(exposition.Node)+c.Labels[exposition.Node] == "" {
-				delete(found[i].Labels, exposition.Node) // only Futago has added it
-			}
-		}
-		r := state.update(ctx, c, found, now)
-		if len(r) == 0 && unfed {
-			return r.OrUnknown("the query's selectors found no samples")
-		} else if len(in.policy.Select(append(monitoring.Result{}, r...))) == 0 { //nolint:contextcheck // it has its own time limit
-			return monitoring.Result{{Message: "the query matches nothing"}}
-		}
-		return r
+// forgetWaits is called when a rule's alerts are retired. The caller holds mu.
+func (e *Engine) forgetWaits(in *instance) {
+	if in.policy.PromQL != nil && in.policy.PromQL.For > 0 {
+		e.writes = append(e.writes, record.Doc{Class: string(queries.Waits), Name: in.String()})
 	}
 }
 
-// nodeOfAlert returns the node of an alert's series, unless the rule's labels name another.
-func nodeOfAlert(nodes *repository.Index, el timeseries.Element, labels exposition.Labels) futago.FacilityID {
-	_, registered := nodes.Node(el.Node)
-	if registered && labels.Get(exposition.Node) == el.All.Get(exposition.Node) {
-		return el.Node
-	}
-	return promalert.Registered(nodes, labels)
-}
-
-// recorded packs the result of a recording rule. Each series stays with the node that it came from.
-func recorded(c *monitoring.PromQL, elements []timeseries.Element, unfed bool) monitoring.Result {
-	var p exposition.Packer
-	nodes := map[string]futago.FacilityID{}
-	for _, el := range elements {
-		for name, value := range c.Labels {
-			el.Own = el.Own.Set(name, value)
-		}
-		instance := el.Own.Get(exposition.Instance)
-		if node, seen := nodes[instance]; instance == "" || (seen && node != el.Node) {
-			el.Node = "" // its labels must tell
-		}
-		nodes[instance] = el.Node
-		if err := p.Add(&exposition.Sample{Name: c.Record, Labels: el.Own, Value: el.Value}); err != nil {
-			return monitoring.Unknown(err.Error())
+// pruneWaits deletes those of rules that were removed between two leaders. The caller holds mu.
+func (e *Engine) pruneWaits(ctx context.Context, r record.Reader, c *config) error {
+	docs, err := r.Scan(ctx, string(queries.Waits), record.Range{})
+	for _, d := range docs {
+		monitor, node, _ := strings.Cut(d.Name, "/")
+		in := c.find(target{monitor, futago.FacilityID(node)})
+		if in == nil || !in.policy.PromQL.Alerting() {
+			e.writes = append(e.writes, record.Doc{Class: d.Class, Name: d.Name})
 		}
 	}
-	item := monitoring.Item{Message: fmt.Sprintf("%d series of %s", p.Count, c.Record), Samples: &monitoring.Samples{Series: p.Packed, Nodes: nodes}}
-	if p.Count == 0 && unfed {
-		item.Outcome, item.Empty, item.Message = monitoring.NoData, true, "the query's selectors found no samples"
-	}
-	return monitoring.Result{item}
+	return err
 }

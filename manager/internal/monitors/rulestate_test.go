@@ -89,3 +89,42 @@ func TestSimLostRelayResolvesNoRule(t *testing.T) {
 		expect("critical", "no data", "critical", "ok")
 	})
 }
+
+// A relay is lost whose samples one rule reads, and the other does not.
+func TestSimLostRelayHoldsOnlyItsSeries(t *testing.T) {
+	for name, disturbed := range map[string]bool{"calm": false, "failover": true} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				ops, b, serve := s.RouteAll(), newBranch(s, "r1"), exporters(s)
+				s.Remove(monitoring.Monitors, "ping")
+				var p exposition.Packer
+				s.Must(p.Add(&exposition.Sample{Name: "disk_full", Value: 1}))
+				var err error
+				b.healthy, err = json.Marshal(monitoring.Result{{Samples: &monitoring.Samples{Series: p.Packed, Scraped: 1, Kept: 1}}})
+				s.Must(err)
+				serve("hq", "queue_depth 9\ndisk_full 0\n")
+				s.AddNodes("hq")
+				for _, node := range []string{"h00", "hq"} {
+					s.Set(monitoring.Monitors, `{"name":"m-%s","on":%[1]q,"every":"5s","scrape":{"url":"http://{{node.id}}:9100/metrics"}}`, node)
+				}
+				for name, query := range map[string]string{"Total": "sum(queue_depth) > 5", "Disk": "min_over_time(disk_full[20s]) > 0"} {
+					s.Set(monitoring.Monitors, `{"name":%q,"on":"hq","every":"5s","allow_empty":true,"promql":{"all_nodes":true,"query":%q,"labels":{"k":"v"}}}`, name, query)
+				}
+				b.run(30)
+				b.change("r1", func(a *simAgent) { a.cut, a.mute = true, true })
+				b.run(35)
+				serve("hq", "queue_depth 0\ndisk_full 0\n")
+				b.run(15)
+				wantRule(s, ops, "Total", "critical ok")
+				wantRule(s, ops, "Disk", "critical no-data")
+				if disturbed {
+					s.Transfer()
+				}
+				serve("hq", "queue_depth 9\ndisk_full 1\n")
+				b.run(45)
+				wantRule(s, ops, "Total", "critical ok critical")
+				wantRule(s, ops, "Disk", "critical no-data critical")
+			})
+		})
+	}
+}

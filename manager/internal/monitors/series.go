@@ -56,7 +56,6 @@ func (e *Engine) queueSeries(in *instance, at time.Time, r monitoring.Result, se
 		healthy := r[i].Outcome == ""
 		set.Done = func(dropped error) {
 			e.mu.Lock()
-			in.sampling.queued, in.sampling.stored = false, cmp.Or(in.sampling.stored, time.Now())
 			if healthy {
 				r[i] = withLoss(r[i], dropped)
 				waiting--
@@ -68,9 +67,6 @@ func (e *Engine) queueSeries(in *instance, at time.Time, r monitoring.Result, se
 			}
 		}
 		err := e.o.History.AddSeries(set)
-		if err == nil {
-			in.sampling.queued = in.sampling.stored.IsZero()
-		}
 		if err == nil && healthy {
 			waiting++
 		}

@@ -234,6 +234,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 		return err
 	}
 	var overdue []*instance
+	resumed := e.o.Outages.Resumed()
 	now, prod, relayed := time.Now(), map[futago.FacilityID]bool{}, map[futago.FacilityID]int{}
 	e.mu.Lock()
 	for _, s := range e.signals {
@@ -247,7 +248,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 		e.items += in.state.Len()
 		in.state.Reconcile(func(key string) bool { return open[in.subject(key)] })
 		switch {
-		case !e.overdue(c, in, now, prod):
+		case !e.overdue(c, in, now, resumed, prod):
 		case in.via != "" && in.assignment != nil: // the relay has one alert for all of them
 			relayed[e.relay.current()[in.via].node]++
 		default:

@@ -44,7 +44,7 @@ func TestAgentWithoutResults(t *testing.T) {
 					agent.presence = monitoring.Presence{Connected: true, Capable: true, Since: time.Now(), Polled: time.Now()}
 				}
 				prod := map[futago.FacilityID]bool{}
-				alerted, status := e.overdue(&config{}, in, time.Now(), prod), e.status(in)
+				alerted, status := e.overdue(&config{}, in, time.Now(), time.Time{}, prod), e.status(in)
 				for what, is := range map[string]bool{"alerted": alerted, "prodded": prod["n1"], "shown": status.Worst() == alert.Unknown} {
 					if is && first[what] == never {
 						first[what] = second

@@ -6,19 +6,22 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"iter"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/host/peer"
+	"github.com/futago/futago/internal/monitoring/gap"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/manager/internal/outages"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -31,7 +34,9 @@ const (
 	// silentAfter is below the 5 minutes for which a query still sees a sample.
 	silentAfter = 3 * time.Minute
 	// catchUp is how long a sender that resumes may need to send its backlog and its alerts.
-	catchUp = 2 * time.Minute
+	catchUp = gap.Wait
+	// backlogTime is how long after an outage a request comes after the backlog. Prometheus retries every 5 seconds.
+	backlogTime = 7 * time.Second
 	// minLate is the shortest pause after which a steady sender is awaited.
 	minLate    = 15 * time.Second
 	maxSenders = 1000
@@ -59,9 +64,9 @@ type contact struct {
 
 // Watch belongs to one leadership term. Its methods are safe for concurrent use.
 type Watch struct {
-	env   task.Env
-	sink  alert.Sink
-	began time.Time
+	env     task.Env
+	sink    alert.Sink
+	outages *outages.Watch
 
 	mu       sync.Mutex
 	contacts map[string]contact
@@ -71,12 +76,12 @@ type Watch struct {
 }
 
 // New creates the watch of a term.
-func New(env task.Env, sink alert.Sink) *Watch {
-	return &Watch{env: env, sink: sink, began: time.Now(), contacts: map[string]contact{}}
+func New(env task.Env, sink alert.Sink, o *outages.Watch) *Watch {
+	return &Watch{env: env, sink: sink, outages: o, contacts: map[string]contact{}}
 }
 
 // Heard notes an accepted request, which had samples or alerts.
-func (w *Watch) Heard(name string, samples bool) {
+func (w *Watch) Heard(name string, sampled bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c, known := w.contacts[name]
@@ -89,7 +94,7 @@ func (w *Watch) Heard(name string, samples bool) {
 		c.resumed = now
 	}
 	c.accepted = w.env.Now()
-	if samples {
+	if sampled {
 		c.pause = max(c.pause, now.Sub(c.last))
 		if c.pause > steadyPause {
 			c.first = now
@@ -110,7 +115,7 @@ func (w *Watch) Standing(name string) peer.Standing {
 func (w *Watch) standing(name string) peer.Standing {
 	c := w.contacts[name]
 	stored, steady := w.steady[name]
-	quiet := min(time.Since(c.last), time.Since(w.began))
+	quiet := time.Since(w.quietSince(c))
 	switch {
 	case w.refused[name].After(c.accepted):
 		return peer.Standing{Outcome: peer.CredentialRefused}
@@ -121,18 +126,51 @@ func (w *Watch) standing(name string) peer.Standing {
 	return peer.Standing{Awaited: w.steady == nil || late || time.Since(c.resumed) < catchUp}
 }
 
-// AllCurrent reports whether no sender has failed or is awaited.
-func (w *Watch) AllCurrent() bool {
+// Gaps returns those of the senders that have failed, are late, or have just resumed.
+func (w *Watch) Gaps() (gaps []gap.Gap) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, names := range []iter.Seq[string]{maps.Keys(w.contacts), maps.Keys(w.steady), maps.Keys(w.refused)} {
-		for name := range names {
-			if !w.standing(name).Current() {
-				return false
-			}
+	names := slices.Collect(maps.Keys(w.contacts))
+	names = slices.AppendSeq(names, maps.Keys(w.steady))
+	names = slices.AppendSeq(names, maps.Keys(w.refused))
+	slices.Sort(names)
+	for _, name := range slices.Compact(names) {
+		c, standing := w.contacts[name], w.standing(name)
+		source := gap.Source{Monitor: samples.SenderPrefix + name}
+		switch {
+		case standing.Current():
+		case standing.Outcome != peer.Works:
+			gaps = append(gaps, gap.Gap{Source: source, Kind: gap.Failed, Why: alertfact.SenderLost.New(name)})
+		case time.Since(c.resumed) < catchUp:
+			gaps = append(gaps, gap.ResumedAt(source, c.resumed, alertfact.SourceResumed.New()))
+		default:
+			late := futago.Period{From: time.Now(), Until: w.quietSince(c).Add(silentAfter + time.Second)}
+			gaps = append(gaps, gap.Gap{Source: source, Kind: gap.Resumed, Period: late, Why: alertfact.SourceLate.New(name)})
 		}
 	}
-	return w.steady != nil
+	return gaps
+}
+
+// CatchingUp reports whether a steady sender has yet to deliver what it collected before the leader resumed.
+func (w *Watch) CatchingUp() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	caughtUp := w.outages.Resumed().Add(backlogTime)
+	for name, s := range w.steady {
+		if !s.Silent && w.contacts[name].last.Before(caughtUp) {
+			return true
+		}
+	}
+	return w.steady == nil
+}
+
+// quietSince returns since when a sender has sent no samples although it could have.
+func (w *Watch) quietSince(c contact) time.Time {
+	resumed := w.outages.Resumed()
+	if c.last.After(resumed) {
+		return c.last
+	}
+	return resumed
 }
 
 // Run works until ctx is done.
@@ -238,7 +276,7 @@ func (w *Watch) changes(alerts *task.Alerts) (b record.Batch, err error) {
 func (w *Watch) qualify(b *record.Batch) (err error) {
 	for name, since := range w.starting {
 		c := w.contacts[name]
-		interrupted := min(time.Since(c.last), time.Since(w.began)) > steadyPause
+		interrupted := time.Since(w.quietSince(c)) > steadyPause
 		switch {
 		case len(b.Writes) >= alert.MaxSignals:
 		case interrupted:

@@ -158,3 +158,32 @@ func TestSimRefusedSenderHoldsOnlyItsSeries(t *testing.T) {
 		p.expect("all", "critical ok")
 	})
 }
+
+// The series of a sender outlast a restart. When it then falls silent, the fault of another is notified.
+func TestSimSilentSenderHidesNoOtherFault(t *testing.T) {
+	for name, disturbed := range map[string]bool{"calm": false, "failovers": true} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				p := newPrometheus(s, time.Hour)
+				p.send(330*time.Second, 1)
+				if disturbed {
+					s.Outage(time.Minute)
+					p.send(30*time.Second, 1)
+				}
+				time.Sleep(190 * time.Second)
+				p.expect("raid", "critical critical?")
+				if disturbed {
+					s.Transfer()
+				}
+				to, err := s.Services().Monitors.PrometheusReceiver()
+				s.Must(err)
+				var series exposition.Packer
+				labels := exposition.FromMap(map[string]string{"instance": "n1:9200"})
+				s.Must(series.Add(&exposition.Sample{Name: "raid_failed", Labels: labels, Value: 1, Timed: true, Time: time.Now().UnixMilli()}))
+				s.Must(to.Write(s.Context(), "another", series.Packed))
+				time.Sleep(20 * time.Second)
+				p.expect("raid", "critical critical? critical")
+			})
+		})
+	}
+}

@@ -30,13 +30,15 @@ func TestSimRateOutlastsAnOutage(t *testing.T) {
 		s.Set(monitoring.Monitors, `{"name":"slow","on":"db","every":"15m","scrape":{"url":"http://db:9101/metrics"}}`)
 		time.Sleep(70 * time.Second)
 		const query = `{"name":%q,"on":"db","every":"10s","promql":{"query":%q}%s}`
+		// An outage lowers a rate for a while, so a rule on a low one needs for.
+		const lowRate = `{"name":%q,"on":"db","every":"10s","promql":{"query":%q,"for":"70s"}}`
 		s.Set(monitoring.Monitors, query, "high", "rate(requests_total{instance='db:9100'}[1m]) > 6", "")
 		s.Set(monitoring.Monitors, query, "long", "rate(requests_total{instance='db:9100'}[6m]) > 1.5", "")
-		s.Set(monitoring.Monitors, query, "long-low", "rate(requests_total{instance='db:9100'}[6m]) < 1.5", "")
+		s.Set(monitoring.Monitors, lowRate, "long-low", "rate(requests_total{instance='db:9100'}[6m]) < 1.5")
 		s.Set(monitoring.Monitors, query, "long-limit", "rate(requests_total{instance='db:9100'}[6m])", `,"thresholds":{"value":{"critical":1.5}}`)
-		s.Set(monitoring.Monitors, query, "low", "rate(requests_total{instance='db:9100'}[1m]) < 5", "")
+		s.Set(monitoring.Monitors, lowRate, "low", "rate(requests_total{instance='db:9100'}[1m]) < 5")
 		s.Set(monitoring.Monitors, query, "limit", "rate(requests_total{instance='db:9100'}[1m])", `,"thresholds":{"value":{"critical":6}}`)
-		s.Set(monitoring.Monitors, query, "mixed", "max(rate(requests_total[1m])) < 5", "")
+		s.Set(monitoring.Monitors, lowRate, "mixed", "max(rate(requests_total[1m])) < 5")
 		time.Sleep(30 * time.Second)
 		s.Outage(30*time.Second + s.Within(10*time.Minute))
 		time.Sleep(s.Within(20 * time.Second))
@@ -52,6 +54,7 @@ func TestSimRateOutlastsAnOutage(t *testing.T) {
 		}
 		stopped.Store(true)
 		s.Transfer()
+		time.Sleep(2 * time.Minute)
 		w.ops.Await("low", alert.Critical)
 		w.ops.Await("limit", alert.OK)
 		w.ops.Await("high", alert.OK)
@@ -70,7 +73,7 @@ func TestSimSumOutlastsAnOutage(t *testing.T) {
 		time.Sleep(2 * time.Minute)
 		const query = `{"name":%q,"on":"db","every":"5s","promql":{"query":%q}}`
 		s.Set(monitoring.Monitors, query, "high", "sum_over_time(busy[2m]) > 20")
-		s.Set(monitoring.Monitors, query, "low", "count_over_time(busy[2m]) < 20")
+		s.Set(monitoring.Monitors, `{"name":"low","on":"db","every":"5s","promql":{"query":"count_over_time(busy[2m]) < 20","for":"2m"}}`)
 		time.Sleep(30 * time.Second)
 		s.Outage(35*time.Second + s.Within(10*time.Second))
 		time.Sleep(150 * time.Second)

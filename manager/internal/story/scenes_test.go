@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/display"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/task/tasktest"
@@ -171,8 +172,10 @@ var scenes = map[string]func(*scene){
 		c.tells(alert.Critical) // with no data
 		c.answers(exported("raid_failed", 1))
 		c.tells(alert.Critical)
-		c.answers(exported("raid_failed", 0))
-		c.tells(alert.OK)
+		// Each new leader postpones a recovery by more than the runs may differ, so the alert ends with its rule.
+		c.then(func() { c.change(monitoring.Monitors, resource.Change{Remove: string(c.node)}) })
+		c.objects = c.objects[1:]
+		c.tells(alert.Removed)
 	},
 	"moving-node": func(c *scene) {
 		c.set(kinds.JobUnits, oneCommand)

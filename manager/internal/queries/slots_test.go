@@ -1,7 +1,8 @@
-package monitors
+package queries
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -11,10 +12,10 @@ import (
 
 func TestSlowQueriesLeaveASlot(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		e, slow := New(t.Context(), task.Env{}, Options{}), &definition{}
+		s, slow := newSlots(), new(atomic.Bool)
 		for range 20 {
 			go func() {
-				if done, err := e.awaitQuery(t.Context(), slow); err == nil {
+				if done, err := s.await(t.Context(), slow); err == nil {
 					task.Sleep(t.Context(), 5*time.Second)
 					done()
 				}
@@ -23,13 +24,13 @@ func TestSlowQueriesLeaveASlot(t *testing.T) {
 		time.Sleep(6 * time.Second)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		done, err := e.awaitQuery(ctx, &definition{})
+		done, err := s.await(ctx, new(atomic.Bool))
 		if err != nil {
 			t.Fatal(err)
 		}
 		done()
 		time.Sleep(100 * time.Second)
-		if len(e.queries)+len(e.slowQueries) > 0 {
+		if len(s.all)+len(s.slow) > 0 {
 			t.Error("a slot was not released")
 		}
 	})
