@@ -165,6 +165,9 @@ func (c *alertWhyCmd) Run(e *env) error {
 		for _, o := range a.Outcomes {
 			rowsOf(t, "Channel "+o.Channel, strings.TrimSuffix(o.State+": "+o.Error, ": "))
 		}
+		for _, p := range a.Protections {
+			rowsOf(t, "Held by", p.Describe(time.Local))
+		}
 		if a.Detail != "" {
 			row(t)
 			for line := range strings.SplitSeq(strings.TrimSpace(a.Detail), "\n") {

@@ -466,6 +466,9 @@ components:
             type: string
           description: Prometheus's annotations.
           type: object
+        answered:
+          description: Its check gets an answer, so the alert does not mean that its node is down.
+          type: boolean
         blocked:
           type: boolean
         changed_at:
@@ -505,6 +508,9 @@ components:
           type:
             - array
             - "null"
+        easing:
+          $ref: "#/components/schemas/AlertEasing"
+          description: The lower priority that the subject of a flapping alert has now.
         ending:
           description: How the alert ended.
           enum:
@@ -535,6 +541,11 @@ components:
           description: What the message says, for programs.
         flapping:
           type: boolean
+        forwarded:
+          additionalProperties:
+            type: string
+          description: The variables and series labels that Alertmanager channels got with it.
+          type: object
         healthy:
           description: The subject has recovered, and the alert stays open only because it flaps.
           type: boolean
@@ -558,6 +569,9 @@ components:
           type: string
         hold_until:
           format: date-time
+          type: string
+        host:
+          description: The host name in a syslog message, if it is not one of the node's.
           type: string
         id:
           format: int64
@@ -594,6 +608,9 @@ components:
           type:
             - array
             - "null"
+        own_host:
+          description: Its syslog message had one of the node's own names, so no relayed host can clear it.
+          type: boolean
         partial:
           description: "Of channel-failing: the channel still reaches some of its recipients."
           type: boolean
@@ -618,6 +635,13 @@ components:
           type: string
         problem:
           $ref: "#/components/schemas/AlertProblem"
+        protections:
+          description: The rules that delay its messages now. Only a request for one alert has them.
+          items:
+            $ref: "#/components/schemas/AlertProtection"
+          type:
+            - array
+            - "null"
         registered:
           description: Its node is a registered one, whose removal closes the alert.
           type: boolean
@@ -634,6 +658,9 @@ components:
           format: int64
           minimum: 0
           type: integer
+        scrape:
+          $ref: "#/components/schemas/AlertScrape"
+          description: Where the alert of a scrape comes from.
         sender:
           description: Who has posted it. It does not expire while that sender is silent or refused.
           type: string
@@ -705,7 +732,7 @@ components:
       additionalProperties: false
       properties:
         alerts:
-          description: "The critical alerts that mean a parent is down. Default: any monitor's."
+          description: "The critical alerts that mean a parent is down. Default: its reachability check gets no answer."
           items:
             type: string
           type:
@@ -774,6 +801,20 @@ components:
         - name
         - "on"
         - parents
+      type: object
+    AlertEasing:
+      properties:
+        priority:
+          enum:
+            - warning
+            - unknown
+          type: string
+        since:
+          format: date-time
+          type: string
+      required:
+        - priority
+        - since
       type: object
     AlertEntry:
       properties:
@@ -1074,6 +1115,32 @@ components:
         - priority
         - message
       type: object
+    AlertProtection:
+      properties:
+        name:
+          description: The silence, calendar or route.
+          type: string
+        rule:
+          enum:
+            - silence
+            - calendar
+            - dependency
+            - dependency-wait
+            - dependency-recovery
+            - acknowledgement
+            - flapping
+            - group-wait
+            - route-limit
+            - outbox
+            - sender
+          type: string
+        until:
+          description: Absent if no time ends it.
+          format: date-time
+          type: string
+      required:
+        - rule
+      type: object
     AlertRateLimit:
       additionalProperties: false
       properties:
@@ -1252,6 +1319,20 @@ components:
         - priority
         - nodes
       type: object
+    AlertScrape:
+      properties:
+        labels:
+          additionalProperties:
+            type: string
+          description: Those of the target's series up.
+          type: object
+        monitor_node:
+          description: The node of the monitor, if the alert belongs to that of a listed target. Routes and silences select by both.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+      type: object
     AlertSilence:
       additionalProperties: false
       properties:
@@ -1372,6 +1453,9 @@ components:
     AlertSubject:
       additionalProperties: false
       properties:
+        host:
+          description: The host name in a syslog message, if it is not one of the node's.
+          type: string
         key:
           description: Tells apart the alerts of one name and node.
           type: string
@@ -3144,6 +3228,9 @@ components:
           format: int64
           minimum: 0
           type: integer
+        host:
+          description: The host name in a syslog message, if it is not one of the node's.
+          type: string
         key:
           type: string
         message:

@@ -62,6 +62,9 @@ func (p *policy) candidatesOf(x byPlace, a *Alert) (list []int) {
 	for _, node := range a.nodes() {
 		list = p.candidates(x, node, list)
 	}
+	if a.monitorNode() != "" {
+		list = p.candidates(x, a.monitorNode(), list)
+	}
 	return list
 }
 

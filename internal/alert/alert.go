@@ -79,11 +79,14 @@ type Subject struct {
 	Key string `json:"key"`
 	// Work tells apart the alerts of one job unit.
 	Work string `json:"work,omitzero" since:"4" doc:"The oldest piece of work that a job alert has been about."`
+	// Host tells apart the unregistered hosts whose syslog messages one node relays.
+	Host string `json:"host,omitzero" since:"6" doc:"The host name in a syslog message, if it is not one of the node's."`
 }
 
 // Title names the subject for people.
 func (s Subject) Title() string {
 	title := s.Name
+	s = s.shownWith(nil)
 	if s.Key != "" {
 		title += " [" + s.Key + "]"
 	}
@@ -96,6 +99,7 @@ func (s Subject) Title() string {
 // Clipped returns the subject as it is stored: valid UTF-8 of bounded length.
 func (s Subject) Clipped() Subject {
 	s.Node, s.Key = clip(s.Node, maxKey), clip(s.Key, maxKey)
+	s.Host = clip(s.Host, maxKey)
 	return s
 }
 
@@ -133,6 +137,10 @@ type Signal struct {
 	Labels map[string]string
 	// Annotations accompany Labels. Nil leaves them as they are.
 	Annotations map[string]string
+	// Answered and OwnHost are stored in the alert; see [Alert].
+	Answered, OwnHost bool
+	// Target is the exporter that a scrape has checked, if any.
+	Target *Target
 }
 
 // SignalKind is what a signal does to an open alert.
@@ -148,6 +156,8 @@ const (
 	Refresh
 	// Confirm only says that the subject was checked after its alert began to await that; see [Alert.AwaitsCheck].
 	Confirm
+	// Answer only says whether the check gets an answer now; see [Alert.Answered].
+	Answer
 )
 
 // System returns the signal of a built-in alert.
@@ -231,6 +241,15 @@ type Alert struct {
 
 	Affects Affected `json:"affects,omitzero" since:"5" doc:"The nodes and outer units of a job alert."`
 	Renewed bool     `json:"renewed,omitzero" since:"5" doc:"The problem has spread since the alert was silenced, so its own silence no longer applies."`
+
+	Answered bool    `json:"answered,omitzero" since:"6" doc:"Its check gets an answer, so the alert does not mean that its node is down."`
+	OwnHost  bool    `json:"own_host,omitzero" since:"6" doc:"Its syslog message had one of the node's own names, so no relayed host can clear it."`
+	Scrape   *Scrape `json:"scrape,omitzero" since:"6" doc:"Where the alert of a scrape comes from."`
+	Easing   *Easing `json:"easing,omitzero" since:"6" doc:"The lower priority that the subject of a flapping alert has now."`
+	// Forwarded never changes, because labels are an alert's identity at an Alertmanager.
+	Forwarded map[string]string `json:"forwarded,omitzero" since:"6" doc:"The variables and series labels that Alertmanager channels got with it."`
+	// Protections is never stored; see [Protections].
+	Protections []Protection `json:"protections,omitzero" doc:"The rules that delay its messages now. Only a request for one alert has them."`
 
 	Since         time.Time `json:"since"`
 	ChangedAt     time.Time `json:"changed_at"`
@@ -439,6 +458,8 @@ type Message struct {
 	ValidUntil time.Time `json:"-"`
 	// Groups is set for a channel with [Traits.Grouped].
 	Groups Groups `json:"-"`
+	// RenewsToken says that nothing is sent, and only the channel's refresh token is used.
+	RenewsToken bool `json:"-"`
 }
 
 // The statuses of a message. It is Resolved if all its alerts are, "removed" if they are closed but not all resolved,
@@ -478,6 +499,10 @@ type Notice struct {
 	// Labels are stored only if they are Prometheus's; see [Notice.AllLabels].
 	Labels      map[string]string `json:"labels,omitzero" since:"4"`
 	Annotations map[string]string `json:"annotations,omitzero" since:"5"`
+	// MoreLabels are those of a scrape's series. For an Alertmanager, they are [Alert.Forwarded].
+	MoreLabels map[string]string `json:"more_labels,omitzero" since:"6"`
+	// Reopens says that the receiver's incident may be acknowledged, although the alert no longer is.
+	Reopens bool `json:"reopens,omitzero" since:"6"`
 	// Group is that of [Notified].
 	Group string `json:"group,omitzero" since:"5"`
 	Owner string `json:"owner,omitzero" since:"4" doc:"Who has acknowledged it."`

@@ -194,7 +194,7 @@ type Dependency struct {
 	Name    string              `json:"name"`
 	On      []futago.FacilityID `json:"on" required:"false" doc:"The dependent nodes and scopes."`
 	Parents []futago.FacilityID `json:"parents" required:"false" doc:"Nodes and scopes. One healthy parent is enough."`
-	Alerts  []string            `json:"alerts,omitempty" doc:"The critical alerts that mean a parent is down. Default: any monitor's."`
+	Alerts  []string            `json:"alerts,omitempty" doc:"The critical alerts that mean a parent is down. Default: its reachability check gets no answer."`
 	Wait    *futago.Duration    `json:"wait,omitempty" doc:"How long an alert waits for its parents' next check, and after their recovery. Default 1m."`
 	Only    []string            `json:"only,omitzero" since:"3" doc:"The alerts that are withheld; * and ? are wildcards. Default: all."`
 

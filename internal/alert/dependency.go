@@ -39,6 +39,8 @@ type dependencies struct {
 	on, parents byPlace
 	byLabels    []int // the dependencies whose causes are found by labels
 
+	checks   Checks
+	open     map[Subject]*Alert
 	critical map[string]map[Subject]*Alert // by node
 	// sources has, for each of byLabels, the open alerts that match its Cause, by the values of Equal. It is nil until it is needed.
 	sources map[causeKey][]*Alert
@@ -76,10 +78,14 @@ func (x *dependencies) update(list []Dependency) {
 	}
 }
 
-// nodeChanged is called when a node gains or loses a critical alert.
+// nodeChanged is called when a node gains or loses a critical alert, or the answer to a check.
 func (p *policy) nodeChanged(node string) {
+	p.dependencies.outdated = p.dependencies.outdated || p.isParent(node)
+}
+
+func (p *policy) isParent(node string) bool {
 	x := &p.dependencies
-	x.outdated = x.outdated || len(x.list) > 0 && slices.ContainsFunc(p.placesOf(node), func(id futago.FacilityID) bool { return x.parents[id] != nil })
+	return len(x.list) > 0 && slices.ContainsFunc(p.placesOf(node), func(id futago.FacilityID) bool { return x.parents[id] != nil })
 }
 
 // blockingOf returns the causes that an alert has now.
@@ -132,9 +138,12 @@ func (x *dependencies) remember(key causeKey, find func() *cause) *cause {
 
 // downAlerts returns the alerts by which a dependency takes a node for down, oldest first.
 func (p *policy) downAlerts(node string, d *Dependency) (list []*Alert) {
+	if len(d.Alerts) == 0 {
+		return p.unreachable(node)
+	}
 	for s, a := range p.dependencies.critical[node] {
 		p.work += int64(1 + len(d.Alerts))
-		if matchesName(d.Alerts, s.Name) && (len(d.Alerts) > 0 || s.Source == FromMonitor) {
+		if matchesName(d.Alerts, s.Name) {
 			list = append(list, a)
 		}
 	}
@@ -220,9 +229,13 @@ func (p *policy) ownCause(i int, a *Alert) (c *cause, waits bool) {
 func (p *policy) marksHostDown(a *Alert) bool {
 	x := &p.dependencies
 	return slices.ContainsFunc(p.candidates(x.on, a.Node, nil), func(i int) bool {
-		d := &x.list[i]
-		return len(d.Only) == 0 && len(d.Alerts) > 0 && matchesName(d.Alerts, a.Name) && p.within(a.Node, d.Parents)
+		return matchesName(x.list[i].Alerts, a.Name) && p.definesDown(&x.list[i], a.Node)
 	})
+}
+
+// definesDown reports whether a dependency of a node names the alerts by which that whole node is down, as a template's does.
+func (p *policy) definesDown(d *Dependency, node string) bool {
+	return len(d.Only) == 0 && len(d.Alerts) > 0 && p.within(node, d.Parents)
 }
 
 // horizonKey asks what a channel knows of a cause.

@@ -66,6 +66,42 @@ func (s *State) countFlap(a *Alert, now time.Time) {
 	}
 }
 
+// Easing is a priority that the subject of a flapping alert has improved to. The alert takes it
+// after flapQuiet, or else it would hide the subject's next change for the worse.
+type Easing struct {
+	Priority Priority  `json:"priority" enum:"warning,unknown"`
+	Since    time.Time `json:"since"`
+}
+
+// noteEasing is called for each problem signal, after the alert has taken any priority that it may.
+func (a *Alert) noteEasing(now time.Time, sig Signal) {
+	switch {
+	case sig.NoData || sig.Priority == a.Priority:
+		a.Easing = nil
+	case a.Easing == nil || a.Easing.Priority != sig.Priority:
+		a.Easing = &Easing{sig.Priority, now}
+	}
+}
+
+// ease ends the flapping of an alert whose subject has kept a lower priority for flapQuiet.
+func (s *State) ease(a *Alert, now time.Time) {
+	if a.Easing == nil || !passed(now, a.Easing.Since.Add(flapQuiet), flapQuiet) {
+		return
+	}
+	s.noteWorst(a, a.Easing.Priority)
+	a.Priority, a.ChangedAt = a.Easing.Priority, now
+	a.Flapping, a.Easing = false, nil
+	s.logSignal(a, now, string(a.Priority), Signal{Message: a.Message, Fact: a.Fact})
+	s.index(a)
+}
+
+// noteWorst keeps the priority that an open alert leaves for a better one.
+func (s *State) noteWorst(a *Alert, next Priority) {
+	if s.v3() && next.Rank() < a.Priority.Rank() && a.Priority.Rank() > a.Worst.Rank() {
+		a.Worst = a.Priority
+	}
+}
+
 // keepFailures is called when an alert closes, because its start still counts.
 func (s *State) keepFailures(a *Alert, now time.Time) {
 	f, recorded := s.recentFailures(a, now)

@@ -105,11 +105,15 @@ func (p *policy) audience(a *Alert, routes []*Route) []string {
 // awaitsCause reports whether an alert's problem, or its loss of data, is younger than the wait of its dependencies.
 func (p *policy) awaitsCause(a *Alert, wait time.Duration) bool {
 	onlyEndLeft := !a.Open() && a.Hold == "" && len(a.Notified)+len(a.Closed) > 0
-	start := a.Since
-	if a.NoData && len(a.Notified) > 0 && a.DataChangedAt.After(start) {
-		start = a.DataChangedAt
+	return wait > 0 && !onlyEndLeft && !passed(p.now, a.waitsSince().Add(wait), wait)
+}
+
+// waitsSince returns when the wait of an alert's dependencies began.
+func (a *Alert) waitsSince() time.Time {
+	if a.NoData && len(a.Notified) > 0 && a.DataChangedAt.After(a.Since) {
+		return a.DataChangedAt
 	}
-	return wait > 0 && !onlyEndLeft && !passed(p.now, start.Add(wait), wait)
+	return a.Since
 }
 
 // causeWithholding returns the channels that know an alert's cause, and keeps them in the alert.

@@ -84,7 +84,7 @@ func (p *policy) causeKeys(a *Alert) (keys []causeKey) {
 // useAlerts gives the dependencies the open alerts, after each update of the configuration.
 func (p *policy) useAlerts(open map[Subject]*Alert, critical map[string]map[Subject]*Alert) {
 	x := &p.dependencies
-	x.critical = critical
+	x.open, x.critical = open, critical
 	if x.sources != nil || len(x.byLabels) == 0 {
 		return
 	}

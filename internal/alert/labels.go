@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/text/credential"
 	"github.com/futago/futago/repository"
 )
@@ -70,18 +71,53 @@ func textSize(s string) (size int) {
 }
 
 // nodeLabels returns the labels of an alert that has none of its own: its name, node and priority,
-// and its node's variables. Labels leave the site in messages, so credentials are left out.
-func nodeLabels(nodes *repository.Index, s Subject, p Priority) map[string]string {
+// its node's variables, and more.
+func nodeLabels(nodes *repository.Index, s Subject, p Priority, more map[string]string) map[string]string {
+	labels := variableLabels(nodes, s.Node)
+	maps.Copy(labels, more)
+	labels[LabelName], labels[LabelNode], labels[LabelSeverity] = s.Name, s.Node, string(p)
+	return boundLabels(labels)
+}
+
+// variableLabels returns a node's variables. Labels leave the site in messages, so credentials are left out.
+func variableLabels(nodes *repository.Index, id string) map[string]string {
 	labels := map[string]string{}
-	node, _ := nodes.Node(futago.FacilityID(s.Node))
+	node, _ := nodes.Node(futago.FacilityID(id))
 	for name, value := range node.Variables {
 		secret := credential.Named(name) || len(credential.In("url", name, value))+len(credential.In("env", name, value)) > 0
 		if !secret {
 			labels[name] = value
 		}
 	}
-	labels[LabelName], labels[LabelNode], labels[LabelSeverity] = s.Name, s.Node, string(p)
-	return boundLabels(labels)
+	return labels
+}
+
+// moreLabels returns [Notice.MoreLabels] for a channel. The first notice to an Alertmanager fixes what all of them get.
+func (s *State) moreLabels(a *Alert, channel string) map[string]string {
+	if a.Labels != nil || s.Version < clusterversion.V6 {
+		return nil
+	}
+	more := a.scrapeLabels(s.policy.Nodes)
+	if !s.traits[channel].Renew {
+		return boundPairs(more, MaxLabelBytes)
+	}
+	forwarded := slices.ContainsFunc(a.Notified, func(n Notified) bool { return s.traits[n.Channel].Renew })
+	if !forwarded && a.Forwarded == nil {
+		labels := variableLabels(s.policy.Nodes, a.Node)
+		maps.Copy(labels, more)
+		if len(labels) > 0 {
+			a.Forwarded = boundPairs(labels, MaxLabelBytes/2)
+		}
+	}
+	return a.Forwarded
+}
+
+// HideLabels removes all that may repeat a node's variables.
+func (a *Alert) HideLabels() {
+	a.Labels, a.Forwarded = nil, nil
+	if a.Scrape != nil {
+		a.Scrape = &Scrape{MonitorNode: a.Scrape.MonitorNode}
+	}
 }
 
 // AllLabels returns the alert's labels from Prometheus, or else those that its node gives it.
@@ -90,7 +126,7 @@ func (a *Alert) AllLabels(nodes *repository.Index) map[string]string {
 	if a.Labels != nil {
 		return a.Labels
 	}
-	return nodeLabels(nodes, a.Subject, a.LastProblem().Priority)
+	return nodeLabels(nodes, a.Subject, a.LastProblem().Priority, a.scrapeLabels(nodes))
 }
 
 // AllLabels is [Alert.AllLabels] for a notice. An end has the severity that its channel last heard.
@@ -99,9 +135,9 @@ func (n Notice) AllLabels(nodes *repository.Index) map[string]string {
 	case n.Labels != nil:
 		return n.Labels
 	case n.Priority.Closes():
-		return nodeLabels(nodes, n.Subject, n.Previous)
+		return nodeLabels(nodes, n.Subject, n.Previous, n.MoreLabels)
 	}
-	return nodeLabels(nodes, n.Subject, n.Priority)
+	return nodeLabels(nodes, n.Subject, n.Priority, n.MoreLabels)
 }
 
 // labelsOf is [Alert.AllLabels]. Many selectors ask for the same alert in a row, so it keeps the last answer.
@@ -110,8 +146,8 @@ func (p *policy) labelsOf(a *Alert) map[string]string {
 		return a.Labels
 	}
 	last, priority := &p.lastLabels, a.LastProblem().Priority
-	if last.labels == nil || last.subject != a.Subject || last.priority != priority {
-		*last = derivedLabels{a.Subject, priority, a.AllLabels(p.Nodes)}
+	if last.labels == nil || last.subject != a.Subject || last.priority != priority || last.scrape != a.Scrape {
+		*last = derivedLabels{a.Subject, priority, a.Scrape, a.AllLabels(p.Nodes)}
 		p.work += 8 * int64(len(last.labels))
 	}
 	return last.labels
@@ -120,6 +156,7 @@ func (p *policy) labelsOf(a *Alert) map[string]string {
 type derivedLabels struct {
 	subject  Subject
 	priority Priority
+	scrape   *Scrape
 	labels   map[string]string
 }
 
@@ -150,8 +187,12 @@ func (a *Alert) uncutKey() string {
 }
 
 // shownWith returns the subject as people read it. A key has only one node, which is Futago's, so it
-// calls a series' own node exported_node. People know that label as node.
+// calls a series' own node exported_node. People know that label as node. A relayed host is part of the key.
 func (s Subject) shownWith(labels map[string]string) Subject {
+	if s.Host != "" {
+		s.Key, s.Host = strings.TrimPrefix(s.Key+", "+LabelPair("host", s.Host), ", "), ""
+		return s
+	}
 	const exported = "exported_"
 	own := labels[LabelNode]
 	rest, found := strings.CutPrefix(s.Key, LabelPair(LabelNode, s.Node)+",")

@@ -180,6 +180,14 @@ func (a *Alert) belowV4() Alert {
 	return c
 }
 
+func noticesBelowV6(list []Notice) []Notice {
+	list = slices.Clone(list)
+	for i := range list {
+		list[i].Reopens = false
+	}
+	return list
+}
+
 func noticesBelowV4(list []Notice) []Notice {
 	list = slices.Clone(list)
 	for i := range list {

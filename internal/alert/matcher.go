@@ -163,7 +163,7 @@ func (m *Matcher) Holds(c Condition, value string) bool {
 // hasLabels reports whether an alert meets all conditions.
 func (p *policy) hasLabels(a *Alert, want Matchers) bool {
 	for name, c := range want {
-		if !p.Holds(c, p.labelsOf(a)[name]) {
+		if !p.Holds(c, p.labelsOf(a)[name]) && !p.namesMonitorNode(a, name, c) {
 			return false
 		}
 	}

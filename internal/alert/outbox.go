@@ -88,8 +88,11 @@ func (d *Delivery) urgency() int { return max(0, d.Alerts[0].Priority.Rank()) }
 // store writes a delivery. Below version 3, its finished parts are known only until a failover.
 func (s *State) store(class record.Class[Delivery], d *Delivery) {
 	stored := *d
+	if s.Version < clusterversion.V6 {
+		stored.Alerts = noticesBelowV6(stored.Alerts)
+	}
 	if s.Version < clusterversion.V4 {
-		stored.Alerts = noticesBelowV4(d.Alerts)
+		stored.Alerts = noticesBelowV4(stored.Alerts)
 	}
 	if !s.v3() {
 		stored.Parts, stored.Partial = nil, false

@@ -141,6 +141,7 @@ func (s *State) unlimitedFirst(now time.Time, list []due) []due {
 
 func (s *State) expire(a *Alert, now time.Time) {
 	s.rewind(a, now)
+	s.ease(a, now)
 	if a.Ack != nil && !a.Ack.Until.IsZero() && !now.Before(a.Ack.Until) {
 		a.Ack = nil
 		s.log(a, now, "the acknowledgement expired")
@@ -239,9 +240,15 @@ func (p *policy) dataNotices(a *Alert, n Notified, routes []*Route) (list []due)
 }
 
 // ownerNotices tells people who has taken an alert. Receivers that were set up without links expect
-// no such message, so they get it only if a link was used.
+// no such message, so they get it only if a link was used. A paging service also learns when that ends.
 func (s *State) ownerNotices(p *policy, a *Alert, n Notified, routes []*Route) (list []due) {
 	traits := p.Traits[n.Channel]
+	if traits.Incidents && a.Open() && a.Ack == nil && n.Owner != "" { // the receiver still takes it for acknowledged
+		for _, r := range p.routesTo(a, n, routes, true) {
+			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: "reminder", at: p.now})
+		}
+		return list
+	}
 	outdated := a.Open() && a.Ack != nil && a.Ack.Owner != n.Owner && n.Lost == nil && s.Version >= clusterversion.V4
 	if !outdated || !a.Ack.ByLink && !traits.Acknowledges || traits.Job || traits.Renew || traits.Ownerless {
 		return nil

@@ -16,6 +16,8 @@ type Config struct {
 	Dependencies []Dependency
 	Calendars    map[string]*calendar.Calendar
 	Nodes        *repository.Index
+	// Checks finds the monitors of a parent. Without it, only a dependency's own alerts take one for down.
+	Checks Checks
 	// Traits has every channel.
 	Traits map[string]Traits
 }
@@ -52,6 +54,7 @@ func (p *policy) update(c *Config, now time.Time) {
 	p.routing.update(c.Routes)
 	p.silencing.update(p)
 	p.dependencies.update(c.Dependencies)
+	p.dependencies.useChecks(c.Checks)
 }
 
 // forget drops what is known of an alert.
@@ -231,6 +234,12 @@ func (p *policy) silence(a *Alert) string {
 		exact := x.bySubject[a.Subject]
 		if a.Work != "" { // a subject without work stands for all that of its unit
 			exact = slices.Concat(exact, x.bySubject[Subject{Source: a.Source, Name: a.Name, Node: a.Node, Key: a.Key}])
+		}
+		if a.Host != "" { // a subject without a host stands for all hosts that its node relays
+			exact = slices.Concat(exact, x.bySubject[Subject{Source: a.Source, Name: a.Name, Node: a.Node, Key: a.Key}])
+		}
+		if a.monitorNode() != "" {
+			exact = p.candidates(x.index, a.monitorNode(), slices.Concat(exact, x.bySubject[a.SignalledAs()]))
 		}
 		return p.silenceOfAll(a, exact)
 	})

@@ -31,6 +31,10 @@ type Traits struct {
 	Renew bool
 	// Heartbeat is the interval of a channel that only reports that alerting works.
 	Heartbeat time.Duration
+	// Incidents says that its receiver pages nobody about an incident that is acknowledged there.
+	Incidents bool
+	// RefreshToken says that it signs in with a token which expires unless it is used.
+	RefreshToken bool
 	// Revision changes with its settings.
 	Revision string
 }
@@ -57,6 +61,8 @@ func (s *State) tend(now time.Time) (more bool) {
 	for channel, t := range s.traits {
 		if t.Renew || t.Heartbeat > 0 && !s.Alone {
 			s.startRoutine(now, channel, t)
+		} else if t.RefreshToken {
+			s.startTokenRenewal(now, channel)
 		}
 	}
 	for _, channel := range slices.Sorted(maps.Keys(s.outbox)) {
@@ -131,6 +137,10 @@ func (s *State) routineMessage(now time.Time, channel string) (d Delivery, due b
 		d.Status, d.Alerts = string(Info), []Notice{{Subject: Subject{Source: FromSystem, Name: "heartbeat"}, Priority: Info, Reason: string(Info), Since: now}}
 		return d, true
 	}
+	if t.RefreshToken {
+		d.RenewsToken = true
+		return d, true
+	}
 	for t.Renew && len(r.alerts) > 0 {
 		for _, id := range r.alerts[:min(len(r.alerts), maxNotices)] {
 			if a := s.live[id]; a != nil && a.Open() && a.notified(channel) >= 0 &&
@@ -138,7 +148,7 @@ func (s *State) routineMessage(now time.Time, channel string) (d Delivery, due b
 				d.Alerts = append(d.Alerts, Notice{
 					ID: a.ID, Subject: a.Subject, Priority: a.Notified[a.notified(channel)].Priority, Message: a.Message, Since: a.Since,
 					Reason: "reminder", NoData: a.NoData, Flapping: a.Flapping, Detail: a.Detail, Unit: a.Unit, Fact: a.Fact, Session: a.Session,
-					Labels: a.Labels, Annotations: a.Annotations,
+					Labels: a.Labels, Annotations: a.Annotations, MoreLabels: a.Forwarded,
 				})
 			}
 		}
@@ -154,6 +164,9 @@ func (s *State) routineMessage(now time.Time, channel string) (d Delivery, due b
 func (s *State) recordRoutine(now time.Time, q *queue, result Attempt) {
 	r, t := &q.routine, s.traits[result.Channel]
 	switch {
+	case t.RefreshToken:
+		s.recordTokenRenewal(now, r, result)
+		return
 	case result.Error != "":
 		r.failures++
 		r.running, r.at = false, now.Add(min(max(backoff(r.failures, maxPause), result.RetryAfter), cmp.Or(t.Heartbeat, renewInterval)))

@@ -160,10 +160,10 @@ func (p *policy) routesAsUnknown(r *Route, a *Alert) bool {
 func (p *policy) selectsView(s *Selector, a *Alert) bool {
 	p.work += int64(1 + len(s.Alerts) + len(s.Keys) + len(s.Units) + len(s.Variables))
 	return (len(s.Priorities) == 0 || slices.Contains(s.Priorities, a.LastProblem().Priority)) &&
-		matchesName(s.Alerts, a.Name) && (len(s.On) == 0 || p.within(a.Node, s.On)) &&
+		matchesName(s.Alerts, a.Name) && p.isOn(a, s.On) &&
 		(len(s.Keys) == 0 || a.hasKey(s.Keys)) &&
 		(len(s.Units) == 0 || a.unit() != "" && matchesName(s.Units, a.unit())) &&
-		p.hasVariables(a.Node, s.Variables) && p.hasLabels(a, s.Labels) &&
+		p.eitherHasVariables(a, s.Variables) && p.hasLabels(a, s.Labels) &&
 		!slices.ContainsFunc(s.Except, func(x Exclusion) bool { return p.selectsView(x.selector(), a) })
 }
 

@@ -175,6 +175,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		n.Unit, n.Fact, n.Session, n.Labels = a.Unit, a.Fact, a.Session, a.Labels
 		n.Annotations = a.Annotations
 		n.Group = s.groupKey(d)
+		n.MoreLabels = s.moreLabels(a, m.Channel)
 		if a.Ack != nil && a.Open() {
 			n.Owner = a.Ack.Owner
 		}
@@ -186,6 +187,8 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			if d.reason == "new" { // the last message was lost
 				n.Previous, resent = "", true
 			}
+			mayBeAcknowledged := a.Notified[i].Owner != "" || resent
+			n.Reopens = s.traits[m.Channel].Incidents && mayBeAcknowledged && a.Ack == nil && !d.ends()
 			a.Notified = slices.Delete(a.Notified, i, i+1)
 		}
 		at := a.ChangedAt
@@ -194,7 +197,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 			a.Closed, n.Detail = append(a.Closed, m.Channel), a.Detail
 		case d.ends():
 			a.Closed = append(a.Closed, m.Channel)
-			if again := s.open[a.Subject]; again != nil && !again.Quiet() {
+			if again := s.open[a.SignalledAs()]; again != nil && !again.Quiet() {
 				n.saying(alertfact.FailedAgain.New(again.ID, Said(n.Source, n.Message, n.Fact)))
 				if len(a.Closed) == 1 {
 					relapse := alertfact.FailedAgain.New(again.ID, nil)

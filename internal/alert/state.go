@@ -47,7 +47,7 @@ type State struct {
 	nonce      string
 	counters   counters
 	live       map[uint64]*Alert
-	open       map[Subject]*Alert
+	open       map[Subject]*Alert            // by [Alert.SignalledAs]
 	critical   map[string]map[Subject]*Alert // by node
 	outbox     map[string]*queue             // by channel
 	usage      map[string]usage
@@ -137,6 +137,9 @@ func (s *State) Flush() (b record.Batch, changed bool, err error) {
 
 // storable leaves out what a leader below the current version knows only until a failover.
 func (s *State) storable(a Alert) Alert {
+	if s.Version < clusterversion.V6 {
+		a.Answered, a.Easing = false, nil
+	}
 	if s.Version < clusterversion.V4 {
 		a = a.belowV4()
 	}
@@ -190,7 +193,10 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case sig.Priority == Info:
 		s.inform(now, sig)
 		return
-	case (sig.Priority.Closes() || sig.Kind == Refresh || sig.Kind == Confirm) && a == nil:
+	case (sig.Priority.Closes() || sig.Kind == Refresh || sig.Kind == Confirm || sig.Kind == Answer) && a == nil:
+		return
+	case sig.Kind == Answer:
+		s.noteAnswer(a, now, sig)
 		return
 	case sig.Kind == Confirm:
 		s.confirm(a)
@@ -208,7 +214,8 @@ func (s *State) signal(now time.Time, sig Signal) {
 			a.ExpiresAt = now.Add(flapQuiet)
 		}
 		if !a.Healthy {
-			a.Healthy, a.NoData = true, false
+			a.Healthy, a.NoData, a.Easing = true, false, nil
+			s.policy.nodeChanged(a.Node)
 			a.say(sig.Saying(alertfact.HealthyButFlapping.New(Said(sig.Source, sig.Message, sig.Fact))))
 			s.logFact(a, now, a.Message, a.Fact)
 		}
@@ -221,6 +228,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 		return
 	case a == nil:
 		a, again = s.raise(now, sig.Subject), false
+		s.locate(a, sig)
 		if sig.Labels != nil && s.Version >= clusterversion.V5 {
 			a.Annotations = map[string]string{}
 		}
@@ -229,12 +237,11 @@ func (s *State) signal(now time.Time, sig Signal) {
 		a.Repeats++
 	}
 	s.label(a, sig)
+	wasUnanswered := a.unanswered()
 	raised, worse := a.Priority == OK, sig.Priority.Rank() > a.Priority.Rank()
 	if worse || sig.Priority != a.Priority && !sig.NoData && (!a.Flapping || again) {
 		s.notePeak(a, sig.Priority)
-		if !worse && s.v3() && a.Priority.Rank() > a.Worst.Rank() {
-			a.Worst = a.Priority
-		}
+		s.noteWorst(a, sig.Priority)
 		a.Priority, a.ChangedAt = sig.Priority, now
 		s.logSignal(a, now, string(sig.Priority), sig)
 		s.index(a)
@@ -263,9 +270,16 @@ func (s *State) signal(now time.Time, sig Signal) {
 			s.log(a, now, "the acknowledgement ended because the alert got worse")
 		}
 	}
+	a.noteEasing(now, sig)
 	a.say(sig)
 	a.NoData, a.Event, a.ExpiresAt = sig.NoData, sig.Event, time.Time{}
 	a.Exceeded, a.Exact, a.Detail, a.Unit, a.Healthy = sig.Exceeded, sig.Exact, sig.Detail, sig.Unit, false
+	if !sig.NoData {
+		a.Answered = sig.Answered
+	}
+	if a.unanswered() != wasUnanswered {
+		s.policy.nodeChanged(a.Node)
+	}
 	if s.Version >= clusterversion.V5 {
 		a.Sender = sig.Sender
 		a.reposted = sig.Sender != ""
@@ -285,6 +299,7 @@ func (a *Alert) say(sig Signal) {
 // label gives an alert a signal's labels. They change only if it was stored without any, or its rule was edited.
 func (s *State) label(a *Alert, sig Signal) {
 	s.affect(a, sig.Affects)
+	s.labelScrape(a, sig.Target)
 	if a.Annotations != nil && sig.Annotations != nil {
 		a.Annotations = boundAnnotations(sig.Annotations, sig.Labels)
 	}
@@ -354,7 +369,10 @@ func (s *State) close(a *Alert, now time.Time, ending string, sig Signal) {
 	if ending == Resolved {
 		s.noteRecovery(a, now)
 	}
-	a.Exceeded, a.Clocks, a.Healthy, a.Ending = nil, nil, false, ending
+	if a.unanswered() {
+		s.policy.nodeChanged(a.Node)
+	}
+	a.Exceeded, a.Clocks, a.Healthy, a.Ending, a.Easing = nil, nil, false, ending, nil
 	a.Problem = new(a.measured())
 	a.say(sig)
 	a.Priority, a.NoData, a.ChangedAt, a.ExpiresAt = as, false, now, time.Time{}
@@ -386,9 +404,9 @@ func (s *State) index(a *Alert) {
 	if a.Priority == Info {
 		return
 	}
-	s.open[a.Subject] = a
+	s.open[a.SignalledAs()] = a
 	if !a.Open() {
-		delete(s.open, a.Subject)
+		delete(s.open, a.SignalledAs())
 	}
 	if (s.critical[a.Node][a.Subject] != nil) != (a.Priority == Critical) {
 		s.policy.nodeChanged(a.Node)

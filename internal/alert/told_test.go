@@ -49,14 +49,14 @@ func TestWhoIsTold(t *testing.T) {
 			"gw=critical > ops:ping=critical; 1h a:pc=critical gw2=critical; 1m > ops:pc=critical",
 		},
 		"the cause of the cause": {
-			"routes: [{name: r, channels: ops, group_wait: 0s, on: [a, gw2]}]\ndependencies: [{name: d, on: a, parents: gw}, {name: e, on: gw, parents: gw2}]",
+			"routes: [{name: r, channels: ops, group_wait: 0s, on: [a, gw2]}]\ndependencies: [{name: d, on: a, parents: gw}, {name: e, on: gw, parents: gw2, alerts: core}]",
 			"a:pc=critical gw=critical gw2:core=critical > ops:core=critical; 1h",
 		},
 		"an acknowledgement covers only earlier alerts": {
 			host + atOnce, "a=critical a:disk=critical > ops:ping=critical; 1m acknowledge; 1m a:shop=critical; 1m > ops:shop=critical; 1h",
 		},
 		"also through a withheld cause": {
-			atOnce + "dependencies: [{name: d, on: a, parents: gw}, {name: e, on: gw, parents: gw2}]",
+			atOnce + "dependencies: [{name: d, on: a, parents: gw}, {name: e, on: gw, parents: gw2, alerts: core}]",
 			"gw2:core=critical gw=critical > ops:core=critical; 1m acknowledge; 1m a:pc=critical; 1m > ops:pc=critical",
 		},
 		"a silenced cause withholds where it is routed": {

@@ -131,6 +131,8 @@ type Item struct {
 	// Labels and Annotations are those of a series that a query on the leader has returned, for its alert.
 	Labels      map[string]string `json:"-"`
 	Annotations map[string]string `json:"-"`
+	// Target is the exporter of a scrape that has several. Only the leader sets it.
+	Target *alert.Target `json:"-"`
 	// Unlisted says that the item is a source of other items, which could not be listed.
 	Unlisted bool `json:"-"`
 	// Unmeasured says that the item only keeps its alert open.

@@ -63,6 +63,9 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 	i := s.item(a.Key)
 	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message, Fact: adoptedFact(a)}
 	i.priority, i.message, i.noData = a.Priority, a.Message, a.NoData
+	if a.Easing != nil { // it was signalled last
+		i.priority = a.Easing.Priority
+	}
 	i.exceeded = a.Exceeded
 	if a.Exceeded == nil {
 		i.exceeded = exceededInMessage(p, a)

@@ -73,7 +73,7 @@ func (v limited) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 // the labels that may be a node's variables, unless it reads nodes.
 func (v limited) withoutOutput(a alert.Alert) alert.Alert {
 	if a.Source != alert.FromPrometheus && !v.Reads("nodes") {
-		a.Labels = nil
+		a.HideLabels()
 	}
 	if a.Unit == "" && a.Source != alert.FromSystem || v.Reads("jobs") && v.Reads("runs") && v.Role.HasUnit(futago.JobID(a.Unit)) && len(v.Role.Scopes) == 0 {
 		return a

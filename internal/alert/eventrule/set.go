@@ -125,6 +125,7 @@ type Hit struct {
 	count    uint64
 	clears   bool
 	folded   bool
+	syslog   bool
 	arrivals Arrivals
 }
 
@@ -172,6 +173,7 @@ func (s *Set) hits(o Occurrence, v view, nodes []futago.FacilityID, candidates [
 				continue
 			}
 			h := newHit(r, node, o, variables{v, m, groups})
+			s.nameHost(&h, node, o.Trap)
 			if h.Priority == alert.OK || s.operates(r, o.At) {
 				hits, won = append(hits, h), won || h.wins()
 			}

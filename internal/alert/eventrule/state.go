@@ -83,6 +83,13 @@ func (t *tally) add(c *Count, at time.Time, n uint64) bool {
 // State turns hits into signals. If what [State.Flush] returns is not committed, the state
 // must be loaded again.
 type State struct {
+	// MergeHosts gives all hosts that a node relays one alert, as a cluster below version 6 must.
+	MergeHosts bool
+	// ownHost has the open alerts with [alert.Alert.OwnHost].
+	ownHost map[alert.Subject]bool
+	// hosts has the relayed hosts with open alerts, by rule and node.
+	hosts map[alert.Subject]map[string]bool
+
 	tallies map[alert.Subject]*tally
 	// open is by subject without its key, then by key. It still lists alerts that expired,
 	// or that an operator resolved, after the state was loaded.
@@ -102,7 +109,7 @@ func newState() *State {
 	return &State{
 		tallies: map[alert.Subject]*tally{}, open: map[alert.Subject]map[string]alert.Priority{},
 		last: map[alert.Subject]int{}, separate: map[alert.Subject]int{}, dirty: map[alert.Subject]bool{},
-		skips: map[string]skips{},
+		skips: map[string]skips{}, ownHost: map[alert.Subject]bool{}, hosts: map[alert.Subject]map[string]bool{},
 	}
 }
 
@@ -114,7 +121,10 @@ func Load(ctx context.Context, r record.Reader) (*State, error) {
 		t.loaded = true
 		s.tallies[t.Subject] = &t
 	}
-	err := alert.EachOpen(ctx, r, alert.FromRule, nil, func(a *alert.Alert) { s.setPriority(a.Subject, a.Priority) })
+	err := alert.EachOpen(ctx, r, alert.FromRule, nil, func(a *alert.Alert) {
+		s.setPriority(a.Subject, a.Priority)
+		s.noteOwnHost(a.Subject, a.OwnHost)
+	})
 	return s, errors.Join(err, errTallies)
 }
 
@@ -135,6 +145,9 @@ func (s *State) Flush() (in alert.Input, err error) {
 	var b record.Batch
 	for subject := range s.dirty {
 		name := fmt.Sprintf("%s %q %q", subject.Name, subject.Node, subject.Key)
+		if subject.Host != "" {
+			name += fmt.Sprintf(" %q", subject.Host)
+		}
 		if t := s.tallies[subject]; t != nil {
 			err = errors.Join(err, classTally.Put(&b, name, *t))
 		} else {
@@ -165,10 +178,12 @@ func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bo
 		delete(s.open[subject], key)
 		if len(s.open[subject]) == 0 {
 			delete(s.open, subject)
+			s.fileHost(subject, false)
 		}
 		return true
 	case s.open[subject] == nil:
 		s.open[subject] = map[string]alert.Priority{}
+		s.fileHost(subject, true)
 	}
 	s.open[subject][key] = p
 	if old == alert.OK {
@@ -180,6 +195,9 @@ func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bo
 // emit queues a signal. One that changes nothing replaces the subject's previous one.
 func (s *State) emit(sig alert.Signal) {
 	changed := sig.Priority != alert.Info && s.setPriority(sig.Subject, sig.Priority)
+	if changed {
+		s.noteOwnHost(sig.Subject, sig.OwnHost && !sig.Priority.Closes())
+	}
 	eachNotified := sig.Kind == alert.Again || sig.Priority == alert.Info
 	switch i, queued := s.last[sig.Subject]; {
 	case !changed && sig.Priority.Closes():
@@ -232,6 +250,9 @@ func (s *State) resolveAll(sig alert.Signal) {
 
 // apply processes a hit and names its effect.
 func (s *State) apply(h Hit) (effect string) {
+	if s.MergeHosts {
+		h.Host, h.OwnHost = "", false
+	}
 	switch r := h.rule; {
 	case r.Ignore:
 		return "ignored"
@@ -246,6 +267,7 @@ func (s *State) apply(h Hit) (effect string) {
 		if h.clears && h.Key == "" {
 			s.resolveAll(h.Signal)
 		}
+		s.resolveUnnamed(h)
 	case r.Count != nil:
 		if !s.edit(h.Subject).addHit(h) {
 			return "counted"

@@ -56,7 +56,12 @@ func (a *Alertmanager) send(ctx context.Context, _ *Sender, l *letter) error {
 // amLabels returns an alert's identity at an Alertmanager. Prometheus's own labels win, except in an
 // alert from before cluster version 5, which Alertmanager already knows without them.
 func amLabels(n alert.Notice, p alert.Priority) map[string]string {
-	labels := map[string]string{"alertname": n.Name, "instance": n.Node, "key": n.Key, "source": string(n.Source), "severity": string(p)}
+	labels := map[string]string{}
+	copyEscaped(labels, n.MoreLabels)
+	maps.Copy(labels, map[string]string{"alertname": n.Name, "instance": n.Node, "key": n.Key, "source": string(n.Source), "severity": string(p)})
+	if n.Host != "" {
+		labels["host"] = n.Host
+	}
 	if n.Work != "" {
 		labels["work"] = n.Work
 	}

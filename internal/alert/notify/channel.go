@@ -191,6 +191,9 @@ func (s *Sender) SendWithLinks(ctx context.Context, c *Channel, m alert.Message,
 	if t == nil {
 		return errTransport
 	}
+	if m.RenewsToken {
+		return s.renewToken(ctx, c)
+	}
 	if c.Webhook != nil && c.Webhook.Preset == slack {
 		m = escaped(m, slackEscaper.Replace)
 	}

@@ -35,6 +35,8 @@ func (h *Heartbeat) send(ctx context.Context, _ *Sender, l *letter) error {
 func (c *Channel) Traits() alert.Traits {
 	t := alert.Traits{Job: c.Job != nil, Renew: c.Alertmanager != nil, PerAlert: c.Job != nil || c.Webhook != nil && c.Webhook.Preset == pagerDuty}
 	t.Acknowledges = c.Acknowledge
+	t.Incidents = c.Webhook != nil && c.Webhook.Preset == pagerDuty
+	t.RefreshToken = c.Mail != nil && c.Mail.OAuth2 != nil && c.Mail.OAuth2.RefreshToken != ""
 	t.Grouped = c.Webhook != nil && c.Webhook.Preset == amPreset
 	t.Ownerless = t.Grouped
 	if c.Heartbeat != nil {

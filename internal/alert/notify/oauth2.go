@@ -80,6 +80,18 @@ func (s *Sender) token(ctx context.Context, c *Channel, o *OAuth2) (string, erro
 	return token.AccessToken, nil
 }
 
+// renewToken uses a channel's refresh token, so that its provider issues a successor.
+func (s *Sender) renewToken(ctx context.Context, c *Channel) error {
+	ctx, cancel := context.WithTimeout(ctx, c.timeout())
+	defer cancel()
+	s.dropToken(c)
+	_, err := s.token(ctx, c, c.Mail.OAuth2)
+	if err != nil {
+		return c.masker().Err(err)
+	}
+	return nil
+}
+
 // dropToken forgets an access token that a server has refused. A rotated refresh token stays.
 func (s *Sender) dropToken(c *Channel) {
 	s.mu.Lock()

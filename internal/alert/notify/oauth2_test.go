@@ -7,6 +7,8 @@ import (
 	"net/http/httptest"
 	"sync/atomic"
 	"testing"
+
+	"github.com/futago/futago/internal/alert"
 )
 
 type sharedTokens map[string]string
@@ -34,6 +36,24 @@ func TestManagersShareAReplacedRefreshToken(t *testing.T) {
 	for i, manager := range []*Sender{a, b, a, a, b} {
 		if _, err := manager.token(t.Context(), &Channel{Name: "mail"}, &OAuth2{TokenURL: provider.URL, RefreshToken: "0"}); err != nil {
 			t.Fatalf("message %d: %v", i, err)
+		}
+	}
+}
+
+func TestRenewalReplacesATokenThatIsStillValid(t *testing.T) {
+	var issued atomic.Int64
+	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		fmt.Fprintf(w, `{"access_token":"a","expires_in":3600,"refresh_token":"%d"}`, issued.Add(1))
+	}))
+	defer provider.Close()
+	store := sharedTokens{}
+	sender := &Sender{Replaced: store}
+	c := &Channel{Name: "mail", Mail: &Mail{OAuth2: &OAuth2{TokenURL: provider.URL, RefreshToken: "0"}}}
+	for _, want := range []string{"1", "2"} {
+		err := sender.Send(t.Context(), c, alert.Message{RenewsToken: true})
+		if got := store.Newest(t.Context(), "0"); err != nil || got != want {
+			t.Errorf("stored %q (%v), want %q", got, err, want)
 		}
 	}
 }

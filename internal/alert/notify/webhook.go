@@ -147,6 +147,11 @@ func (w *Webhook) page(ctx context.Context, l *letter) error {
 		if n.Priority.Closes() || n.Reason == alert.Acknowledged {
 			return post(ctx, to, l, e)
 		}
+		if pagesAgain(n) {
+			if err := post(ctx, to, l, e); err != nil {
+				return err
+			}
+		}
 		if !n.EndedAt.IsZero() {
 			summary = "(already over) " + summary
 		}
@@ -163,7 +168,14 @@ func (w *Webhook) page(ctx context.Context, l *letter) error {
 	})
 }
 
+// pagesAgain reports whether an alert needs a new incident. PagerDuty notifies nobody of a further trigger,
+// and does not report that a responder has acknowledged the incident there.
+func pagesAgain(n alert.Notice) bool {
+	worse := n.Previous != "" && n.Priority.Rank() > n.Previous.Rank()
+	return n.Reopens || worse && n.Owner == ""
+}
+
 // dedupKey identifies a subject at PagerDuty. It must not change, or open incidents would never resolve.
 func dedupKey(s alert.Subject) string {
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "{%q %q %q %q}%s", s.Source, s.Name, s.Node, s.Key, s.Work)))
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "{%q %q %q %q}%s%s", s.Source, s.Name, s.Node, s.Key, s.Work, s.Host)))
 }

@@ -236,6 +236,9 @@ func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]che
 		if b.Monitor != m.Name && (b.Monitor != "" || m.Disabled) {
 			continue
 		}
+		if b.past.monitorNode(within.Nodes, m.Name) != "" {
+			continue // only its results say which nodes it checks
+		}
 		policy := monitoring.NewPolicy(m)
 		for _, n := range within.Nodes.Members(m.On) {
 			if _, enabled := policy.ForNode(within.Nodes, n.ID); !enabled || n.Unmanaged || !within.Visible(n.ID) {
@@ -303,6 +306,8 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 		end = removed
 	} else if len(o.up)+len(o.down) == 0 {
 		return s, nil
+	} else if b.past.monitorNode(b.source.Nodes, c.monitor) != "" {
+		end = min(end, active.to) // the target may have left its list
 	}
 	if !b.Until.IsZero() {
 		end = min(end, b.Until.UnixMilli())

@@ -29,6 +29,8 @@ type past struct {
 	confirm map[string]int
 	closed  map[string]spans
 	moves   []pastMove // the newest first
+	// listing has the node or scope of each scrape that lists its targets.
+	listing map[string]futago.FacilityID
 }
 
 // window is one version of a silence, with the times when it was in effect.
@@ -71,10 +73,14 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 	if err = cmp.Or(errMonitors, errSilences, errCalendars, err); err != nil {
 		return nil, err
 	}
-	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}, map[string]int{}, map[string]spans{}, nil}
+	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}, map[string]int{}, map[string]spans{}, nil, map[string]futago.FacilityID{}}
 	p.readSchedules()
 	for i := range monitors {
 		p.paces[monitors[i].Name] = paces{{paceOf(&monitors[i]), math.MaxInt64}}
+		m := &monitors[i]
+		if m.Scrape != nil && m.Scrape.Targets != nil {
+			p.listing[m.Name] = m.On
+		}
 	}
 	type version struct {
 		silence *alert.Silence
@@ -159,14 +165,28 @@ func (p *past) maintenance(nodes *repository.Index, node futago.FacilityID, moni
 		return nil
 	}
 	var all []spans
-	for _, place := range slices.Concat([]futago.FacilityID{node, futago.ScopeAll}, nodes.ScopesOf(node)) {
+	places := slices.Concat([]futago.FacilityID{node, futago.ScopeAll}, nodes.ScopesOf(node))
+	monitorNode := p.monitorNode(nodes, monitor)
+	if monitorNode != "" {
+		places = slices.Concat(places, []futago.FacilityID{monitorNode}, nodes.ScopesOf(monitorNode))
+	}
+	for _, place := range places {
 		for _, w := range p.windows[place] {
-			if w.silence.Covers(nodes, node, monitor) {
+			if w.silence.CoversTarget(nodes, node, monitorNode, monitor) {
 				all = append(all, w.times)
 			}
 		}
 	}
 	return union(all...)
+}
+
+// monitorNode returns the node of a scrape whose results belong to the nodes of its listed targets, or else "".
+func (p *past) monitorNode(nodes *repository.Index, monitor string) futago.FacilityID {
+	_, isNode := nodes.Node(p.listing[monitor])
+	if !isNode {
+		return ""
+	}
+	return p.listing[monitor]
 }
 
 func (p *past) readSchedules() {

@@ -41,14 +41,15 @@ func watchChannels() *task.View[[]record.Doc] {
 func watchConfig() *task.View[*config] {
 	routes, silences := task.WatchAll(alert.Routes.Records()), task.WatchAll(alert.Silences.Records())
 	dependencies, calendars := task.WatchAll(alert.Dependencies.Records()), task.WatchCalendars()
-	channels := watchChannels()
+	channels, monitors := watchChannels(), watchChecks()
 	return task.Watch(func(ctx context.Context, r *task.Replica, _ *config) (*config, error) {
 		c := new(config)
-		var errs [4]error
+		var errs [5]error
 		c.Routes, errs[0] = routes.Get(ctx, r)
 		c.Silences, errs[1] = silences.Get(ctx, r)
 		c.Dependencies, errs[2] = dependencies.Get(ctx, r)
 		c.Nodes, errs[3] = r.Repository(ctx)
+		c.Checks, errs[4] = monitors.Get(ctx, r)
 		times, errCalendars := calendars.Get(ctx, r)
 		docs, errChannels := channels.Get(ctx, r)
 		if err := errors.Join(append(errs[:], errCalendars, errChannels)...); err != nil {
@@ -57,5 +58,5 @@ func watchConfig() *task.View[*config] {
 		c.Calendars = times.Compiled
 		c.setChannels(docs)
 		return c, nil
-	}, routes, silences, dependencies, calendars, channels, task.Nodes)
+	}, routes, silences, dependencies, calendars, channels, monitors, task.Nodes)
 }

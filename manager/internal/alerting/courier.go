@@ -51,6 +51,9 @@ func (c Courier) send(ctx context.Context, stored []byte, m alert.Message) error
 	if replica, err := c.Replica(); err == nil {
 		describe(ctx, replica, &m, channel.Mail != nil)
 	}
+	for i := 0; channel.Alertmanager == nil && i < len(m.Alerts); i++ {
+		m.Alerts[i].MoreLabels = nil // they are among its labels now
+	}
 	return c.Sender.SendWithLinks(ctx, &channel, m, func(n *alert.Notice, recipient string) string { return c.ackLink(&channel, n, recipient) })
 }
 

@@ -198,7 +198,7 @@ func (e *Engine) verifyTargets(in *instance, r monitoring.Result) monitoring.Res
 		e.mu.Unlock()
 		if stranger {
 			r[i] = d.Item(node, monitoring.Pending)
-			r[i].Key = item.Key
+			r[i].Key, r[i].Target = item.Key, item.Target
 		}
 	}
 	return r

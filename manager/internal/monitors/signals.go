@@ -65,12 +65,19 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	if checked {
 		in.at, in.awaited, in.inquiry = at, time.Now(), inquiry{}
 	}
+	wasUp := in.state.Up(in.policy)
 	changes := in.state.Observe(in.policy, r)
+	targetOf := in.targetsOf(r, changes)
 	for _, v := range changes {
 		v.Message = cmp.Or(v.Message, strings.TrimSuffix("healthy: "+v.Measurements(), ": "))
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(), Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels, Annotations: v.Annotations})
+		e.signals = append(e.signals, alert.Signal{
+			Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(),
+			Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels, Annotations: v.Annotations,
+			Answered: in.answers(), Target: targetOf[v.Key],
+		})
 		e.notify()
 	}
+	e.tellAnswer(in, wasUp)
 	e.tellNewCause(in)
 	e.satisfy(in, at, r)
 	e.refresh(in)
@@ -89,10 +96,44 @@ func (e *Engine) record(in *instance, at time.Time, r monitoring.Result) {
 				e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: in.policy.Kind.Name, Node: in.node, Key: item.Key, Value: in.policy.Kind.Rounded(v), At: at})
 			}
 		}
-		if up, known := in.policy.Up(r); known && (up == 1 || r[0].Key != "" || !e.unmonitored(in)) {
-			e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: monitoring.UpType, Node: in.node, Value: monitoring.Value{Metric: monitoring.UpMetric, Value: up}, At: at})
+		if !in.followsTargets() {
+			e.recordUp(in, in.node, at, r)
+			return
+		}
+		for node, part := range in.byNode(r) {
+			e.recordUp(in, node, at, part)
 		}
 	}
+}
+
+// recordUp adds to the history whether the items of a node were up.
+func (e *Engine) recordUp(in *instance, node futago.FacilityID, at time.Time, r monitoring.Result) {
+	up, known := in.policy.Up(r)
+	if known && (up == 1 || r[0].Key != "" || !e.unmonitored(in)) {
+		e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: monitoring.UpType, Node: node, Value: monitoring.Value{Metric: monitoring.UpMetric, Value: up}, At: at})
+	}
+}
+
+// answers reports whether the check has no confirmed failure, whatever its thresholds say. The caller holds mu.
+func (in *instance) answers() bool {
+	up := in.state.Up(in.policy)
+	return up != nil && *up
+}
+
+// tellAnswer reports that a check with an open alert has lost or regained its answer, which need
+// not change the alert's priority. The caller holds mu.
+func (e *Engine) tellAnswer(in *instance, wasUp *bool) {
+	up := in.state.Up(in.policy)
+	if up == nil || wasUp != nil && *wasUp == *up {
+		return
+	}
+	problems := in.state.Open()
+	if len(problems) == 0 || problems[0].Key != "" {
+		return
+	}
+	v := problems[0]
+	e.signals = append(e.signals, alert.Signal{Subject: in.subject(""), Kind: alert.Answer, Answered: *up, Message: v.Message, Fact: v.Said()})
+	e.notify()
 }
 
 // unmonitored reports whether a device has never had anything in an optional table. Its answers
@@ -194,7 +235,7 @@ func (e *Engine) settle() error {
 func eachProblem(ctx context.Context, r record.Reader, visit func(target, *alert.Alert)) error {
 	return alert.EachOpen(ctx, r, alert.FromMonitor, nil, func(a *alert.Alert) {
 		if a.ExpiresAt.IsZero() {
-			visit(target{a.Name, futago.FacilityID(a.Node)}, a)
+			visit(target{a.Name, futago.FacilityID(a.SignalledAs().Node)}, a)
 		}
 	})
 }
@@ -208,7 +249,7 @@ func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error 
 		if in := c.owner(t); in != nil {
 			in.state.Adopt(in.policy, a)
 		} else {
-			e.signals = append(e.signals, alert.Signal{Subject: a.Subject, Priority: alert.Removed, Message: retired, Fact: fact.Sentence(retired)})
+			e.signals = append(e.signals, alert.Signal{Subject: a.SignalledAs(), Priority: alert.Removed, Message: retired, Fact: fact.Sentence(retired)})
 		}
 	}))
 }
@@ -223,10 +264,10 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	defer e.committing.Unlock()
 	stale, waiting := map[*instance][]alert.Subject{}, map[*instance]bool{}
 	if err := eachProblem(ctx, r, func(t target, a *alert.Alert) {
-		open[a.Subject] = true
+		open[a.SignalledAs()] = true
 		if a.AwaitsCheck() {
 			in := c.owner(t)
-			stale[in] = append(stale[in], a.Subject)
+			stale[in] = append(stale[in], a.SignalledAs())
 		} else if a.AwaitsParents() {
 			waiting[c.owner(t)] = true
 		}

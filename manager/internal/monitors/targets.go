@@ -9,7 +9,11 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/promalert"
 	"github.com/futago/futago/internal/monitoring/targets"
 )
 
@@ -46,5 +50,50 @@ func (e *Engine) scrapeTarget(ctx context.Context, s *monitoring.Scrape, in *ins
 	if item.Samples != nil {
 		item.Samples.Target = s
 	}
+	labels, _ := s.Target(in.monitor, in.host) // storing the samples reports an error
+	item.Target = alertTarget(labels)
+	if in.policy.On == in.node { // on a scope, every node scrapes the same targets, and has its own results
+		item.Target.Node = promalert.Registered(e.config.Load().nodes, labels)
+	}
 	return item
+}
+
+func alertTarget(labels exposition.Labels) *alert.Target {
+	t := &alert.Target{Labels: make(map[string]string, len(labels))}
+	for _, l := range labels {
+		t.Labels[l.Name] = l.Value
+	}
+	return t
+}
+
+// targetsOf returns the exporter of each item of a scrape's result, by key, if there are changes to signal.
+func (in *instance) targetsOf(r monitoring.Result, changes []monitoring.Verdict) map[string]*alert.Target {
+	if in.policy.Scrape == nil || len(changes) == 0 {
+		return nil
+	}
+	if !in.followsTargets() {
+		labels, _ := in.policy.Scrape.Target(in.monitor, in.host) // the check reports an error
+		return map[string]*alert.Target{"": alertTarget(labels)}
+	}
+	byKey := make(map[string]*alert.Target, len(r))
+	for _, item := range r {
+		byKey[item.Key] = item.Target
+	}
+	return byKey
+}
+
+// byNode divides the result of listed targets among their nodes. The monitor's node has the rest.
+func (in *instance) byNode(r monitoring.Result) map[futago.FacilityID]monitoring.Result {
+	if len(r) == 0 {
+		return map[futago.FacilityID]monitoring.Result{in.node: r}
+	}
+	parts := map[futago.FacilityID]monitoring.Result{}
+	for _, item := range r {
+		node := in.node
+		if item.Target != nil {
+			node = cmp.Or(item.Target.Node, node)
+		}
+		parts[node] = append(parts[node], item)
+	}
+	return parts
 }

@@ -9,6 +9,8 @@ import (
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/manager/internal/task"
@@ -103,6 +105,7 @@ func (x *run) step(ctx context.Context) (wait time.Duration, err error) {
 	if err := x.configure(ctx); err != nil {
 		return 0, err
 	}
+	x.state.MergeHosts = x.replica.Machine.Version(private.Key{}) < clusterversion.V6
 	if err := x.scan(ctx, news); err != nil {
 		return 0, err
 	}

@@ -42,9 +42,11 @@ func (s Alerts) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 		return a, err
 	}
 	nodes, err := replica.Repository(ctx)
-	if err == nil {
-		a.Labels = a.AllLabels(nodes)
+	if err != nil {
+		return a, err
 	}
+	a.Protections, err = alert.Protections(ctx, replica.Records(), nodes, &a, s.Env.Now())
+	a.Labels = a.AllLabels(nodes)
 	return a, err
 }
 

@@ -72,6 +72,10 @@ func newSite(s *tasktest.Sim) *site {
 
 // play runs some scenes at the same time, each on a new node whose ID ends in a suffix.
 func (w *site) play(names []string, suffix string, disturbed bool) {
+	w.playFrom(scenes, names, suffix, disturbed)
+}
+
+func (w *site) playFrom(scenes map[string]func(*scene), names []string, suffix string, disturbed bool) {
 	w.disturbed = disturbed
 	var length time.Duration
 	for _, name := range names {

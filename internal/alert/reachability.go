@@ -1,0 +1,92 @@
+package alert
+
+import (
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/repository"
+)
+
+// Check is a monitor that runs on a node.
+type Check struct {
+	Name string
+	Ping bool
+	// Contacts says that the check fails if the node is unreachable.
+	Contacts bool
+}
+
+// Checks finds the enabled checks of a node. It is immutable and comparable.
+type Checks interface {
+	Of(nodes *repository.Index, node futago.FacilityID) []Check
+}
+
+func (x *dependencies) useChecks(checks Checks) {
+	if x.checks != checks {
+		x.checks, x.outdated = checks, true
+	}
+}
+
+// unanswered reports whether the alert says that a whole check fails now.
+func (a *Alert) unanswered() bool {
+	ofWholeCheck := a.Source == FromMonitor && a.Key == ""
+	return ofWholeCheck && a.Open() && !a.Answered && !a.NoData && !a.Quiet()
+}
+
+// reachabilityChecks returns the checks that decide whether a node is down: those that its template
+// names, or else its pings, or else all that contact it.
+func (p *policy) reachabilityChecks(node string) []Check {
+	x := &p.dependencies
+	if x.checks == nil {
+		return nil
+	}
+	all := x.checks.Of(p.Nodes, futago.FacilityID(node))
+	p.work += int64(len(all))
+	for _, decides := range []func(Check) bool{
+		func(c Check) bool { return p.marksHostDown(&Alert{Subject: Subject{Name: c.Name, Node: node}}) },
+		func(c Check) bool { return c.Ping },
+		func(c Check) bool { return c.Contacts },
+	} {
+		checks := slices.DeleteFunc(slices.Clone(all), func(c Check) bool { return !decides(c) })
+		if len(checks) > 0 {
+			return checks
+		}
+	}
+	return nil
+}
+
+// unreachable returns the critical alerts of a node's reachability checks, oldest first.
+// It returns nil unless all of those checks get no answer.
+func (p *policy) unreachable(node string) (list []*Alert) {
+	x := &p.dependencies
+	if len(x.critical[node]) == 0 {
+		return nil
+	}
+	for _, c := range p.reachabilityChecks(node) {
+		a := x.open[Subject{Source: FromMonitor, Name: c.Name, Node: node}]
+		if a == nil || !a.unanswered() {
+			return nil
+		}
+		if a.Priority == Critical {
+			list = append(list, a)
+		}
+	}
+	slices.SortFunc(list, byID)
+	return list
+}
+
+// noteAnswer processes a signal of the kind [Answer]. A parent that was critical only by a threshold
+// is notified again when it stops answering, because its alert now stands for those behind it.
+func (s *State) noteAnswer(a *Alert, now time.Time, sig Signal) {
+	if a.Answered == sig.Answered {
+		return
+	}
+	a.Answered = sig.Answered
+	s.policy.nodeChanged(a.Node)
+	s.touch(a)
+	if a.unanswered() && a.Priority == Critical && !a.Flapping && s.policy.isParent(a.Node) {
+		s.countFlap(a, now)
+		sig.Kind, sig.Priority, sig.Exceeded, sig.Exact = Again, a.Priority, a.Exceeded, a.Exact
+		s.signal(now, sig)
+	}
+}
