@@ -91,7 +91,8 @@ func TestOpenAlertOfATargetKeepsItsNode(t *testing.T) {
 		w.failover()
 		w.Version = s.version
 		w.scrapeIs(s.priority)
-		if got := w.step(""); got != s.want {
+		got := w.step("")
+		if got != s.want {
 			t.Errorf("got %q, want %q", got, s.want)
 		}
 	}
@@ -115,7 +116,8 @@ func TestAlertmanagerKeepsItsFirstLabels(t *testing.T) {
 	w.failover()
 	w.step("2m")
 	w.step("b#old=ok b#new=ok b#next=warning")
-	if want := (map[uint64][]string{1: {""}, 2: {"db-east"}, 3: {"web"}}); !maps.EqualFunc(seen, want, slices.Equal) {
+	want := map[uint64][]string{1: {""}, 2: {"db-east"}, 3: {"web"}}
+	if !maps.EqualFunc(seen, want, slices.Equal) {
 		t.Errorf("got %v, want %v", seen, want)
 	}
 }

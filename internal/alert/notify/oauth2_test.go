@@ -52,7 +52,8 @@ func TestRenewalReplacesATokenThatIsStillValid(t *testing.T) {
 	c := &Channel{Name: "mail", Mail: &Mail{OAuth2: &OAuth2{TokenURL: provider.URL, RefreshToken: "0"}}}
 	for _, want := range []string{"1", "2"} {
 		err := sender.Send(t.Context(), c, alert.Message{RenewsToken: true})
-		if got := store.Newest(t.Context(), "0"); err != nil || got != want {
+		got := store.Newest(t.Context(), "0")
+		if err != nil || got != want {
 			t.Errorf("stored %q (%v), want %q", got, err, want)
 		}
 	}

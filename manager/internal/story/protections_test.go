@@ -316,6 +316,18 @@ var protections = map[string]func(*story){
 		}
 		c.why("$", "acknowledgement", 0) // the relay's own alert is still open
 	},
+	"stranger": func(c *story) { // only what the other device answers is held
+		hasKey := func(key string) { c.finds("$", "tcp", monitoring.Item{Inventory: &futago.Inventory{HostKey: key}}) }
+		c.pinged("$", "")
+		hasKey("ssh-ed25519 SHA256:first")
+		c.set(monitoring.Monitors, `{"name":"$-ssh","on":"$","every":"5s","tcp":{"port":22,"ssh":true}}`)
+		c.pause(2 * beat)
+		hasKey("ssh-ed25519 SHA256:second")
+		c.pages(c.ops, "$-ssh on $", alert.Critical, nextCheck)
+		c.acknowledges("$-ssh", 0)
+		c.finds("$", "ping", down)
+		c.pages(c.ops, own, alert.Critical, nextCheck)
+	},
 	"listed-targets": func(c *story) {
 		file := filepath.Join(c.TempDir(), "targets.json")
 		c.Must(os.WriteFile(file, []byte(`[{"targets":["host-a:9100","host-b:9100","host-c:9100"]}]`), 0o600))
@@ -346,7 +358,8 @@ var protections = map[string]func(*story){
 				got = append(got, fmt.Sprintf("%s down %t", r.Node, r.Down > 0))
 			}
 			slices.Sort(got)
-			if want := []string{"host-a down false", "host-b down true", "host-c down true"}; !slices.Equal(got, want) {
+			want := []string{"host-a down false", "host-b down true", "host-c down true"}
+			if !slices.Equal(got, want) {
 				c.Errorf("the report has %v, want %v", got, want)
 			}
 		})
