@@ -40,7 +40,8 @@ type GroupState struct {
 	// without a confirmed stop. It is 0 if nothing can still run under an earlier grant.
 	Lapsed Duration `json:"lapsed,omitzero" since:"5"`
 	// Held means that an operator has suspended all actions on the group. Releasing means that
-	// the hold has ended, and Host has not acknowledged that yet.
+	// the hold has ended, and Host has not acknowledged that yet. From cluster version 6, both are
+	// set while a release waits for the other host's observations.
 	Held      bool `json:"held,omitzero" since:"5"`
 	Releasing bool `json:"releasing,omitzero" since:"5"`
 	// Exempt means that Host needs no lease, because no other host could take the group.
@@ -104,6 +105,9 @@ type GroupHostState struct {
 	Why     string     `json:"why,omitempty"`
 	By      string     `json:"by,omitempty"`
 	WhyFact *Fact      `json:"why_fact,omitzero" since:"4"`
+
+	Takeover    string `json:"takeover,omitzero" since:"6" doc:"Identifies the latest forced takeover from this host's manager."`
+	Unconfirmed bool   `json:"unconfirmed,omitzero" since:"6" doc:"The host may still run groups from before that takeover."`
 }
 
 // GroupPhase is how a group or a resource is on its host.
@@ -135,6 +139,8 @@ type GroupReport struct {
 	// Leaving: the host is about to go down, or this process for good. It stops its groups, and
 	// they are to go to another host at once.
 	Leaving bool `json:"leaving,omitempty"`
+	// Surveys means that the host answers [GroupOrder.Survey].
+	Surveys bool `json:"surveys,omitempty"`
 	// Director is the state of the host's virtual services, in an internal format.
 	Director json.RawMessage `json:"director,omitempty"`
 }
@@ -162,7 +168,10 @@ type GroupOnHost struct {
 	// Stray: the host runs a part of the group by itself, or will from its next start on.
 	Stray     string `json:"stray,omitempty"`
 	StrayRuns bool   `json:"stray_runs,omitempty" doc:"That part is running, and not only enabled."`
+	StrayFact *Fact  `json:"stray_fact,omitzero" doc:"The fact of stray."`
 	Exempt    bool   `json:"exempt,omitempty" doc:"The host runs the group without a lease."`
+
+	Survey GroupSurvey `json:"survey,omitzero" doc:"What the host has observed of the resources."`
 	// Neither Linked nor Unlinked is set until the host has found out.
 	Linked   bool   `json:"linked,omitempty" doc:"The other host could renew the lease if no leader did."`
 	Unlinked string `json:"unlinked,omitempty" doc:"Why it could not."`
@@ -234,6 +243,36 @@ type ResourceOnHost struct {
 	Problem string     `json:"problem,omitempty"`
 }
 
+// GroupSurvey is what a host has observed of a group's resources, also while it does not run the group.
+type GroupSurvey struct {
+	Request  uint64 `json:"request,omitempty" doc:"The leader's request that it answers, if any."`
+	Revision uint64 `json:"revision,omitempty" doc:"The revision of the group's definition."`
+	Complete bool   `json:"complete,omitempty" doc:"Every resource has answered since that request, and since the group last started here."`
+
+	Answers []ResourceAnswer `json:"answers,omitempty" doc:"One for each resource that has answered."`
+}
+
+// ResourceAnswer is one host's observation of a resource.
+type ResourceAnswer struct {
+	Resource string   `json:"resource" doc:"The name of the resource."`
+	Presence Presence `json:"presence,omitempty" doc:"running, stopped, unfit (it cannot run here) or unknown. It is empty while the group runs here."`
+	Cause    *Fact    `json:"cause,omitzero" doc:"Explains any presence but stopped."`
+	Warning  *Fact    `json:"warning,omitzero" doc:"Why a stop may leave part of the resource running."`
+}
+
+// Presence is whether a resource runs on a host.
+type Presence string
+
+// The presences.
+const (
+	PresenceRunning Presence = "running"
+	PresenceStopped Presence = "stopped"
+	// PresenceUnfit means that the resource does not run, and lacks something that its start needs.
+	PresenceUnfit Presence = "unfit"
+	// PresenceUnknown means that the host cannot tell.
+	PresenceUnknown Presence = "unknown"
+)
+
 // GroupOrders are the leader's answer to a report.
 type GroupOrders struct {
 	// Lease is for how long, from the moment at which the host began to send its report, it
@@ -271,6 +310,8 @@ type GroupOrder struct {
 	Renewable bool `json:"renewable,omitempty"`
 	// Revoked means that no host is to run the group under Grant any more.
 	Revoked bool `json:"revoked,omitempty"`
+	// Survey, unless it is 0, identifies a request to observe every resource again.
+	Survey uint64 `json:"survey,omitempty"`
 	// Unwatched are the resources whose monitors are paused, so that their exit is no failure.
 	Unwatched []string `json:"unwatched,omitempty"`
 	// Mirror is that of the [GroupState]. MirrorHeld tells both hosts to leave DRBD as it is.

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -72,7 +73,7 @@ func (p *planner) refuge(g *futago.Group, s *futago.GroupState, since time.Time)
 // evacuate moves a group off a host in maintenance.
 func (p *planner) evacuate(g *futago.Group, s futago.GroupState) {
 	why := groupfact.InMaintenance.New(s.Host)
-	no := p.refuge(g, &s, p.conditions[s.Host].Maintenance)
+	no := cmp.Or(p.refuge(g, &s, p.conditions[s.Host].Maintenance), p.cannotRun(g, s.Host.Peer()))
 	if no != nil {
 		p.problem(g, groupfact.StaysBarred.New(why, []*futago.Fact{no}))
 		return

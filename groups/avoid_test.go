@@ -85,7 +85,7 @@ func TestPlan_StartsWherePartOfItRuns(t *testing.T) {
 		want         futago.MemberID
 	}{
 		"on the standby":      {stray: said{"b": "runs"}, want: "b"},
-		"on both hosts":       {stray: said{"a": "runs", "b": "runs"}, want: "a"},
+		"on both hosts":       {stray: said{"a": "runs", "b": "runs"}},
 		"only enabled":        {stray: said{"b": "enabled"}, unfit: said{"b": "enabled"}, want: "a"},
 		"enabled and running": {stray: said{"b": "runs"}, unfit: said{"b": "enabled"}},
 		"on a barred host":    {stray: said{"b": "runs"}, barred: true},

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -59,6 +60,8 @@ func (p *planner) rank(g *futago.Group, s *futago.GroupState, h futago.MemberID)
 	switch {
 	case h == s.To:
 		return 0
+	case p.cannotRun(g, h) != nil:
+		return 4
 	case p.avoided(h) != nil:
 		return 3
 	case p.failureOn(g, s, h) != nil:
@@ -130,7 +133,7 @@ func Exclusions(_ private.Key, w *World, h futago.MemberID, now time.Time) map[s
 	for i := range p.Groups {
 		g := &p.Groups[i]
 		if s := p.state(g.Name); s != nil {
-			why := p.excluded(g, s, h)
+			why := cmp.Or(p.excluded(g, s, h), lacks(p.on(h, g.Name)))
 			if why != nil {
 				reasons[g.Name] = why
 			}

@@ -37,7 +37,7 @@ func (p *planner) irreplaceable(g *futago.Group, h futago.MemberID) bool {
 // stays reports whether a host reports, and is not going down.
 func (p *planner) stays(h futago.MemberID) bool { return p.well(h, p.now) && !p.heard[h].Leaving }
 
-// recordExemption begins and ends a group's exemption from its lease. The group keeps the reason for its state.
+// recordExemption begins and ends a group's exemption from its lease.
 func (p *planner) recordExemption(g *futago.Group, s futago.GroupState) {
 	if s.Host == "" || s.Leaving {
 		return
@@ -55,7 +55,5 @@ func (p *planner) recordExemption(g *futago.Group, s futago.GroupState) {
 	default:
 		return
 	}
-	s.Step++
-	*p.state(s.Group) = s
-	p.steps = append(p.steps, Step{Group: &s})
+	p.record(s)
 }

@@ -28,10 +28,14 @@ func IfLost(w *World, h futago.MemberID, now time.Time) (list []futago.GroupFate
 		}
 		p.decide(g, *s)
 		f := futago.GroupFate{Group: g.Name, To: p.state(g.Name).To}
-		if f.To == "" {
+		unfit := p.cannotRun(g, f.To)
+		switch {
+		case f.To == "":
 			f.WhyFact = withoutSilence(cmp.Or(p.problems[g.Name], p.state(g.Name).WhyFact))
-			f.Why = fact.Text(f.WhyFact)
+		case unfit != nil: // a last attempt is no promise
+			f.To, f.WhyFact = "", groupfact.NoOtherCan.New([]*futago.Fact{unfit})
 		}
+		f.Why = fact.Text(f.WhyFact)
 		list = append(list, f)
 	}
 	return list

@@ -3,6 +3,7 @@ package groups
 import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/private"
 )
 
 const (
@@ -15,7 +16,7 @@ func pinned(s *futago.GroupState) bool { return s.Held || s.Releasing }
 
 func hold(s *futago.GroupState, by string) (*futago.Fact, error) {
 	switch {
-	case s.Held:
+	case s.Held && !s.Releasing:
 		return nil, futago.Errorf(futago.CodeConflict, "group %q is already held", s.Group)
 	case s.Leaving || s.Host != "" && s.To != "":
 		return nil, futago.Errorf(futago.CodeConflict, "group %q is stopping or moving", s.Group).WithAction("see futago groups show %s", s.Group)
@@ -39,6 +40,33 @@ func release(s *futago.GroupState, by string, off futago.MemberID) (*futago.Fact
 	s.Held = false
 	s.Releasing = s.Host != "" && off == ""
 	return groupfact.ReleaseOrdered.New(by, off), nil
+}
+
+// ObserveBeforeRelease keeps a group held that an operator's request would release, until the leader
+// knows that the other host runs nothing of it. Only leaders of cluster version 6 complete such a release.
+func ObserveBeforeRelease(_ private.Key, before, after futago.GroupState) futago.GroupState {
+	after.Held = after.Held || before.Held && after.Releasing
+	return after
+}
+
+// checkRelease ends a hold unless the group's host could then start a second copy of a resource.
+func (p *planner) checkRelease(g *futago.Group, s futago.GroupState) {
+	other := s.Host.Peer()
+	if observes(g, &s, other) && p.awaitsAnswer(g, &s, other) {
+		p.problem(g, groupfact.Unobserved.New(other))
+		return
+	}
+	why, brief := p.otherMayRun(g, &s, s.Host)
+	switch {
+	case why == nil:
+		s.Held = false
+		p.record(s)
+	case brief:
+		p.problem(g, why)
+	default:
+		s.Releasing = false
+		p.step(s, groupfact.StaysHeld.New(why))
+	}
 }
 
 // held only reports what is wrong with a held group.

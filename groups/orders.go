@@ -24,11 +24,15 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 	for i := range w.Groups {
 		g := &w.Groups[i]
 		s := w.state(g.Name)
-		if s == nil || s.Host != h && !slices.Contains(g.HostList(), h) {
+		if s == nil || !observes(g, s, h) {
 			continue
 		}
 		x, step := futago.GroupOrder{Group: *g, Grant: s.Grant}, uint64(0)
 		x.Revoked = s.Leaving || s.Host == ""
+		x.Survey = surveyRequest(s)
+		if x.Survey != 0 {
+			content = binary.BigEndian.AppendUint64(content, x.Survey)
+		}
 		if mirror.Of(g) != "" {
 			x.Mirror = s.Mirror
 			x.MirrorHeld = s.Held

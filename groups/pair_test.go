@@ -193,7 +193,7 @@ func (m *unattended) check(first bool) {
 		if absent || h.on.Phase == futago.GroupBroken {
 			m.excused = m.now.After(2 * lease)
 		}
-		if first || absent || m.serves() || m.now < max(h.cannotStart, m.outage) {
+		if first || absent || m.serves() || m.now < max(h.cannotStart, m.outage, other.blind) {
 			m.able[i] = m.now
 		}
 		limit := runsWithin
@@ -254,6 +254,10 @@ func TestPair_EachRuleIsNeeded(t *testing.T) {
 		"promises":                      {runUnattended, stoppedUnasked},
 		"exemption":                     {patchDay, stopsWithOther},
 		"acknowledged end of exemption": {chaosWithShutdowns, onTwoHosts},
+		"observe before a grant":        {inherited, onTwoHosts},
+		"fresh answer":                  {inherited, onTwoHosts},
+		"wait for the other answer":     {inherited, onTwoHosts},
+		"observed release":              {inherited, onTwoHosts},
 		"retries":                       {runUnattended, staysDown},
 	} {
 		t.Run(rule, func(t *testing.T) {

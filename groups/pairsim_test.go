@@ -27,6 +27,8 @@ type pairSim struct {
 	// started is the grant of the latest start, and wentBack whether one had an older grant than the one before.
 	started  uint64
 	wentBack bool
+	// surveys has the hosts observe the group's resource.
+	surveys bool
 }
 
 // pairHost is a host. Its instants are the ends of faults.
@@ -36,6 +38,8 @@ type pairHost struct {
 	old                   bool
 	off, cut, cannotStart control.Instant
 	boots                 int
+	// blind is until when it cannot tell whether the resource runs.
+	blind control.Instant
 	memory
 }
 
@@ -47,6 +51,9 @@ type memory struct {
 	promises grant.Promises
 	on       futago.GroupOnHost
 	leaving  bool
+	// outside means that the resource runs without the group.
+	outside bool
+	survey  surveyor
 	// change is when a start, stop or pause ends.
 	change, asks, frozen control.Instant
 }
@@ -68,6 +75,11 @@ func newPairSim(seed uint64, without string) *pairSim {
 			w.States[0].ExemptionEnds = false
 		case "longest chosen lease":
 			w.States[0].Lease = w.Groups[0].Lease
+		case "wait for the other answer":
+			for id, heard := range w.heard {
+				heard.Since = epoch
+				w.heard[id] = heard
+			}
 		case "acknowledged release":
 			w.States[0].Releasing = false
 		}
@@ -107,11 +119,17 @@ func (m *pairSim) tickHost(h *pairHost) {
 	}
 	m.askPeer(h)
 	m.work(h)
+	if m.surveys {
+		m.observe(h)
+	}
 }
 
 func (m *pairSim) reportGroup(h *pairHost) {
 	sent, boots := m.now, h.boots
 	r := futago.GroupReport{Host: h.id, Instance: fmt.Sprint(boots), Seen: h.tenure.Orders().Revision, Leaving: h.leaving, Groups: []futago.GroupOnHost{h.on}}
+	if m.surveys {
+		m.addSurvey(h, &r)
+	}
 	noQuorum := m.now < min(m.voteAway, m.host(h.id.Peer()).off)
 	if noQuorum || m.now < max(m.outage, h.cut) {
 		return
@@ -248,4 +266,6 @@ func (m *pairSim) redefine() {
 	m.applied++
 }
 
-func (m *pairSim) twice() bool { return live(m.pair[0].on) && live(m.pair[1].on) }
+func (m *pairSim) twice() bool { return m.pair[0].runs() && m.pair[1].runs() }
+
+func (h *pairHost) runs() bool { return live(h.on) || h.outside }

@@ -106,6 +106,8 @@ func (p *planner) run() {
 
 func (p *planner) decide(g *futago.Group, s futago.GroupState) {
 	switch {
+	case s.Held && s.Releasing:
+		p.checkRelease(g, s)
 	case s.Held:
 		p.held(g, s)
 	case s.Releasing:
@@ -140,6 +142,13 @@ func (p *planner) step(s futago.GroupState, why *futago.Fact) {
 	s.Failed = recent(s.Failed, p.now)
 	*p.state(s.Group) = s
 	p.steps = append(p.steps, Step{Group: &s, Reports: []string{s.Why}, Facts: []*futago.Fact{groupfact.Report.New(s.Group, why)}})
+}
+
+// record takes a step that is not reported. The group keeps the reason for its state.
+func (p *planner) record(s futago.GroupState) {
+	s.Step++
+	*p.state(s.Group) = s
+	p.steps = append(p.steps, Step{Group: &s})
 }
 
 // finish notes that what was to be done with a host is about to be done. The host waits for
@@ -179,9 +188,13 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 			return
 		}
 	}
-	running := p.onlyStray(g)
-	if running != "" {
-		p.placeOnStray(g, s, running)
+	for _, h := range g.HostList() {
+		if p.awaitsAnswer(g, &s, h) {
+			p.unobserved(g, &s, h)
+			return
+		}
+	}
+	if p.adopt(g, s) {
 		return
 	}
 	from := p.Elected
@@ -199,6 +212,11 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 	}
 	if h == "" {
 		p.problem(g, groupfact.NoHost.New(why))
+		return
+	}
+	doubt, _ := p.otherMayRun(g, &s, h)
+	if doubt != nil {
+		p.problem(g, groupfact.NoHost.New([]*futago.Fact{doubt}))
 		return
 	}
 	p.grant(g, s, h, p.arrival(&s, h, nil))
@@ -263,8 +281,21 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 		}
 	}
 	if s.Wanted && h != "" {
-		p.grant(g, s, h, p.arrival(&s, h, how))
-		return
+		other := h.Peer()
+		if observes(g, &s, other) && p.well(other, p.now) && p.awaitsAnswer(g, &s, other) {
+			p.problem(g, groupfact.Unobserved.New(other))
+			return
+		}
+		doubt, brief := p.otherMayRun(g, &s, h)
+		switch {
+		case doubt == nil:
+			p.grant(g, s, h, p.arrival(&s, h, how))
+			return
+		case brief:
+			p.problem(g, doubt)
+			return
+		}
+		why = []*futago.Fact{doubt}
 	}
 	// A later start needs the cause too, since no recorded failure may explain it.
 	forLaterStart := s.Wanted && s.Event == futago.GroupFailover && hostCaused(&s)
@@ -394,6 +425,9 @@ func (p *planner) down(g *futago.Group, s futago.GroupState) {
 func (p *planner) wish(g *futago.Group, s futago.GroupState) {
 	to := s.To
 	why, await := p.unable(g, &s, to)
+	if why == nil && p.on(s.Host, g.Name).Phase != futago.GroupBroken {
+		why = p.cannotRun(g, to)
+	}
 	if why == nil && p.avoided(s.Host) == nil {
 		why = p.avoided(to) // it would come straight back
 	}
@@ -415,7 +449,12 @@ func (p *planner) wish(g *futago.Group, s futago.GroupState) {
 func (p *planner) barred(g *futago.Group, s futago.GroupState) {
 	why := groupfact.Barred.New(s.Host, nil)
 	h, no, _ := p.untried(g, &s)
-	switch o := p.on(s.Host, g.Name); {
+	o := p.on(s.Host, g.Name)
+	mayStay := o.Phase != futago.GroupBroken && p.host(s.Host).Final == futago.FinalNone
+	if h != "" && mayStay && p.cannotRun(g, h) != nil {
+		h, no = "", []*futago.Fact{p.cannotRun(g, h)}
+	}
+	switch {
 	case h != "":
 		p.goes(s, h, futago.GroupFailover, groupfact.LeavesHost.New(why, h))
 	case failedUnder(&s) && o.Phase == futago.GroupBroken:
@@ -469,7 +508,7 @@ func (p *planner) failback(g *futago.Group, s futago.GroupState, runs bool) {
 	if losses > 1 {
 		calm = futago.GroupCalm
 	}
-	if why, _ := p.unable(g, &s, home); why != nil || p.avoided(home) != nil {
+	if why, _ := p.unable(g, &s, home); why != nil || p.avoided(home) != nil || p.cannotRun(g, home) != nil {
 		return // what it waits for makes itself heard, or is a failure
 	}
 	since := s.Since

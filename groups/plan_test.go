@@ -24,6 +24,7 @@ type story struct {
 	stray  map[futago.MemberID]string
 	checks map[futago.MemberID][]futago.CheckStatus
 	told   []string
+	amend  func(*futago.GroupOrder, *futago.GroupReport) // optional
 }
 
 func newStory(list ...futago.Group) *story {
@@ -83,6 +84,9 @@ func (s *story) report(h futago.MemberID) futago.GroupReport {
 		on.StrayRuns = on.Stray == "runs"
 		on.Exempt = x.Exempt
 		r.Groups = append(r.Groups, on)
+		if s.amend != nil {
+			s.amend(&x, &r)
+		}
 	}
 	return r
 }

@@ -50,7 +50,7 @@ func need(g *futago.GroupStatus) *futago.Fact {
 	switch phase := g.Whole(); {
 	case g.State.Awaits:
 		return groupfact.AwaitsOperator.New(g.Name, trouble(g))
-	case phase == futago.GroupWaiting:
+	case phase == futago.GroupWaiting && !fact.Is(g.ProblemFact, groupfact.Unobserved):
 		return groupfact.NotRunning.New(g.Name, trouble(g))
 	case phase == futago.GroupBroken, outOfService(g.ProblemFact):
 		return groupfact.Broken.New(g.Name, g.State.Host, trouble(g))
@@ -59,7 +59,7 @@ func need(g *futago.GroupStatus) *futago.Fact {
 	}
 	for _, on := range g.On {
 		if on.Stray != "" {
-			return groupfact.Stray.New(on.Host, g.Name, fact.Sentence(on.Stray))
+			return groupfact.Stray.New(on.Host, g.Name, strayFact(on.GroupOnHost))
 		}
 	}
 	return nil

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/coordinator"
@@ -93,6 +94,9 @@ func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string,
 			return nil, err
 		}
 		next, err := groups.Operate(g, state, w, a.Name, s.m.now())
+		if ses.machine.Version(private.Key{}) >= clusterversion.V6 {
+			next = groups.ObserveBeforeRelease(private.Key{}, state, next)
+		}
 		report := groupfact.Report.New(name, next.WhyFact)
 		return &command.StepGroup{State: next, Reports: []string{next.Why}, Facts: []*futago.Fact{report}}, err
 	})

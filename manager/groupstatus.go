@@ -42,6 +42,7 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 				place.Unfit = fact.Text(place.UnfitFact)
 				finding.Advise(st, place.UnfitFact)
 			}
+			adviseOfSurvey(st, on)
 		}
 		st.Groups = append(st.Groups, place)
 		if g.State.Held {
@@ -59,6 +60,18 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 		if h.Barred {
 			h.WhyFact = groupfact.OfBar(h.Why, h.WhyFact)
 			st.BarredHosts = append(st.BarredHosts, h)
+		}
+	}
+}
+
+// adviseOfSurvey adds a finding for each resource that a host cannot observe, or may not stop completely.
+func adviseOfSurvey(st *futago.ClusterStatus, on futago.GroupOnHostStatus) {
+	for _, a := range on.Survey.Answers {
+		if a.Presence == futago.PresenceUnknown {
+			finding.Advise(st, groupfact.Report.New(on.Group, groupfact.CannotTell.New(on.Host, a.Resource, a.Cause)))
+		}
+		if a.Warning != nil {
+			finding.Advise(st, groupfact.Report.New(on.Group, groupfact.OnHost.New(on.Host, a.Warning)))
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 )
 
 type groupsHoldCmd struct{ groupArg }
@@ -38,6 +40,9 @@ func (c *groupArg) confirm(e *env, w futago.GroupWord, outcome string, done func
 			*g, err = c.status(e, cl)
 			if err != nil || done(g) {
 				break
+			}
+			if w.Verb == "release" && fact.Is(g.State.WhyFact, groupfact.StaysHeld) {
+				return futago.Errorf(futago.CodeConflict, "group %s: %s", c.Name, g.State.Why).WithAction("see futago groups show %s", c.Name)
 			}
 			if time.Since(began) > groupPatience {
 				return futago.Errorf(futago.CodeUnavailable, "the %s is stored, but host %s has not confirmed it", w.Verb, g.State.Host).WithAction("see futago groups show %s", c.Name)

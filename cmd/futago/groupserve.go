@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/groups/host"
 	"github.com/futago/futago/groups/report"
+	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/grouplink"
 	"github.com/futago/futago/internal/failover/reset"
 	"github.com/futago/futago/internal/host/dial"
@@ -140,6 +141,8 @@ type way struct {
 	member  futago.MemberID
 	joined  string // the directory identity that the keys belong to
 	members atomic.Pointer[link.Dialer]
+	// peerFailed means that the other host has not answered since its address was last read.
+	peerFailed atomic.Bool
 }
 
 func newWay(dir *cluster.Dir, cfg config.Config) *way {
@@ -184,11 +187,22 @@ func (w *way) follow() {
 // Report implements [host.Leader].
 func (w *way) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOrders, control.Instant, error) {
 	o, sent, err := w.Client.Report(ctx, r)
-	if err != nil && ctx.Err() == nil && w.dir.Refresh() == nil { // a manager may have joined, or moved
+	_, paired := w.dir.Node().Members[w.member.Peer()]
+	failed := w.peerFailed.Swap(false) || err != nil && ctx.Err() == nil
+	if (failed || !paired) && w.dir.Refresh() == nil { // a manager may have joined, or moved
 		w.reloadKeys()
 		w.follow()
 	}
 	return o, sent, err
+}
+
+// AskPeer has the next report read the other host's address again if that does not answer.
+func (w *way) AskPeer(ctx context.Context, requests []grant.Request) ([]grant.Request, error) {
+	given, err := w.Link.AskPeer(ctx, requests)
+	if err != nil {
+		w.peerFailed.Store(true)
+	}
+	return given, err
 }
 
 type groupsGuardCmd struct {

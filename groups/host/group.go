@@ -12,7 +12,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/groups/resource"
-	"github.com/futago/futago/internal/fact"
 )
 
 // member is a resource of a group on this host. The group's mu guards all but r.
@@ -68,14 +67,15 @@ type group struct {
 	failing  string       // the monitor that has failed and was not acted upon yet
 	restarts map[string]int
 	calm     time.Time // of the last restart
-	stray    stray
+	survey   survey
 	warm     warmup
 }
 
 func newGroup(h *Host, name string) *group {
 	return &group{
 		h: h, name: name, wake: make(chan struct{}, 1), within: futago.DefaultStopWithin.D(), forced: make(chan struct{}), restarts: map[string]int{},
-		on: futago.GroupOnHost{Group: name, Phase: futago.GroupStopped, Since: time.Now().UTC()},
+		survey: newSurvey(),
+		on:     futago.GroupOnHost{Group: name, Phase: futago.GroupStopped, Since: time.Now().UTC()},
 	}
 }
 
@@ -102,6 +102,7 @@ func (g *group) set(o *futago.GroupOrder) {
 		}
 	}
 	g.mirror.ordered(&was, &g.order)
+	g.survey.ordered(&was, &g.order)
 	if !reflect.DeepEqual(was.Group.Monitors, g.order.Group.Monitors) { // pausing a monitor interrupts no start
 		was.Group.Monitors = g.order.Group.Monitors
 		g.poke()
@@ -205,15 +206,9 @@ func (g *group) status() futago.GroupOnHost {
 	on := g.on
 	on.Mirror = g.mirror.Load().Copy()
 	on.Monitors = g.monitorResults()
-	on.StrayRuns = g.stray.runs && !g.alive()
 	on.Exempt = g.order.Exempt
 	on.Retrying = on.Phase == futago.GroupBroken && g.willRetry()
-	if on.Stray = g.stray.problem; g.stray.enabled && on.Unfit == "" && !g.alive() {
-		on.Unfit, on.UnfitFact = on.Stray, fact.Sentence(on.Stray)
-	}
-	if on.Unfit == "" && g.stray.unfit != "" && !g.alive() {
-		on.Unfit, on.UnfitFact = g.stray.unfit, fact.Sentence(g.stray.unfit)
-	}
+	g.addSurvey(&on)
 	for _, n := range g.restarts {
 		on.Restarts += n
 	}

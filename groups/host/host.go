@@ -198,7 +198,6 @@ func (h *Host) Run(ctx context.Context) error {
 		h.begin(g)
 	}
 	h.workers.Go(func() { h.keepTenure(ctx) })
-	h.workers.Go(func() { h.lookForStrays(ctx) })
 	p, paired := h.o.Leader.(peer)
 	if paired {
 		h.workers.Go(func() { h.servePeer(ctx, p) })

@@ -104,7 +104,7 @@ func TestHost_FailedStopBlocksWhileTheResourceRuns(t *testing.T) {
 	}
 	s.wantLog("+db") // the new stop script needed no restart
 	note(s.dir, "primary", "")
-	h.group("files").lookForStrays(t.Context())
+	h.group("files").surveyOnce(t.Context(), true)
 	s.until("the standby reports it", func() bool { return s.on("files").Stray != "" && s.on("files").StrayRuns })
 }
 

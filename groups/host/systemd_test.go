@@ -45,7 +45,7 @@ systemctl enable -q --now own
 order() { mv /site/orders.$1 /site/orders; }
 order elsewhere
 systemctl start futago-groups
-await grep -q 'own.service is enabled and runs here without the group' /site/report
+await grep -q 'own.service runs here without the group.*own.service is enabled' /site/report
 grep -q '"unfit"' /site/report && echo "what runs without its group is found"
 order own
 await grep -q 'so each host would start it by itself' /site/report

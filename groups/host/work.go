@@ -26,6 +26,9 @@ func (g *group) run(ctx context.Context) {
 		}
 	}
 	g.takeUp(ctx)
+	if !g.h.guarding {
+		g.h.workers.Go(func() { g.keepSurvey(ctx) })
+	}
 	for ctx.Err() == nil {
 		g.due = time.Time{}
 		for g.step(ctx) && ctx.Err() == nil {
@@ -96,6 +99,7 @@ func (g *group) step(ctx context.Context) bool {
 		g.look.stop()
 		g.mu.Lock()
 		g.gaveUp = false // the lease may return before the stop ends
+		g.survey.outdate()
 		g.mu.Unlock()
 		g.phase(futago.GroupStopping, "", "")
 		return g.stop(ctx, nil) == nil
@@ -145,7 +149,11 @@ func (g *group) stopped(ctx context.Context) {
 	g.warm = warmup{}
 	g.on.Retries, g.on.Ended = 0, false
 	def := g.order.Group
+	complete := g.surveyed().Survey.Complete
 	g.mu.Unlock()
+	if !complete {
+		wake(g.survey.wake)
+	}
 	g.phase(futago.GroupStopped, "", "")
 	g.look.start(ctx, g, def, true)
 }
@@ -238,6 +246,7 @@ func (g *group) start(parent context.Context) bool {
 			}
 			missing = append(missing, m)
 			g.warm.due = true
+			g.survey.starts(m.def.Name)
 			m.on.Phase, m.on.Since = futago.GroupStarting, time.Now().UTC() // the journal has it before it is begun
 		}
 	}
@@ -446,6 +455,9 @@ func (g *group) stopOne(ctx context.Context, m *member) error {
 	defer g.mu.Unlock()
 	m.stuck = 0
 	m.blocked = false
+	if !m.refused() {
+		g.survey.record(m.def.Name, futago.PresenceStopped)
+	}
 	m.on.Phase, m.on.Since, m.on.Problem = futago.GroupStopped, time.Now().UTC(), ""
 	return nil
 }

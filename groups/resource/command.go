@@ -25,6 +25,9 @@ type commands struct {
 	end <-chan struct{} // of the last one
 }
 
+// Refused implements [observe.Refuser].
+func (c *commands) Refused() bool { return c.refused.Load() }
+
 // hangTime is how long a command that was killed, and its output, are waited for.
 const hangTime = 200 * time.Millisecond
 

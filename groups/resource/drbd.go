@@ -96,8 +96,3 @@ func (m *mirrored) Observe(ctx context.Context) observe.Result {
 	}
 	return observe.Result{Condition: observe.Running}
 }
-
-// ObserveStandby implements [observe.Standby].
-func (m *mirrored) ObserveStandby(ctx context.Context) (observe.Result, error) {
-	return m.Observe(ctx), nil
-}

@@ -57,11 +57,6 @@ func (x *execution) Observe(ctx context.Context) observe.Result {
 	return r
 }
 
-// ObserveStandby implements [observe.Standby].
-func (x *execution) ObserveStandby(ctx context.Context) (observe.Result, error) {
-	return x.askStatus(ctx, observe.Unknown), nil
-}
-
 // askStatus runs the status script. Without one, it returns the assumed condition.
 func (x *execution) askStatus(ctx context.Context, assumed observe.Condition) observe.Result {
 	_, status := x.scripts()
@@ -80,6 +75,7 @@ func (x *execution) askStatus(ctx context.Context, assumed observe.Condition) ob
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	code, output, err := runAction(ctx, cmd, (*exec.Cmd).Start)
+	missing := code == exitNotExecutable || code == exitNotFound
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return observe.Result{Condition: observe.Failed, Detail: "its status script timed out"}
@@ -87,10 +83,10 @@ func (x *execution) askStatus(ctx context.Context, assumed observe.Condition) ob
 		return unknown(err)
 	case code < 0:
 		return observe.Result{Detail: "its status script was killed"}
-	case (code == exitNotExecutable || code == exitNotFound) && x.unaccounted():
+	case missing && x.unaccounted():
 		return observe.Result{Condition: observe.Failed, Detail: withLastLine("its status script cannot be executed", output)}
 	case code > 0:
-		return observe.Result{Condition: observe.Stopped, Detail: withLastLine(fmt.Sprintf("its status script exited with status %d", code), output)}
+		return observe.Result{Condition: observe.Stopped, Missing: missing, Detail: withLastLine(fmt.Sprintf("its status script exited with status %d", code), output)}
 	}
 	return observe.Result{Condition: observe.Running}
 }

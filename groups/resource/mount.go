@@ -125,6 +125,14 @@ func (m *mount) Find(context.Context) bool {
 	return true
 }
 
+// target returns the mount point as it would appear among all mounts.
+func (m *mount) target(all []mounted) string {
+	if slices.ContainsFunc(all, func(at mounted) bool { return at.path == m.def.Path }) {
+		return m.def.Path // resolving it would hang with its server
+	}
+	return resolved(m.def.Path)
+}
+
 // Start implements [Resource].
 func (m *mount) Start(ctx context.Context) error {
 	m.refused.Store(true)
@@ -132,11 +140,7 @@ func (m *mount) Start(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	device := m.device()
-	path := m.def.Path
-	if !slices.ContainsFunc(all, func(at mounted) bool { return at.path == path }) { // its server may hang
-		path = resolved(path)
-	}
+	device, path := m.device(), m.target(all)
 	for _, at := range all {
 		switch {
 		case at.path == path && m.resembles(at):

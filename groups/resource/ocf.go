@@ -38,6 +38,8 @@ type agent struct {
 	metadata atomic.Pointer[ocf.Metadata]
 	// refused means that Start has not called the agent, and rejected that the agent could not use its configuration.
 	refused, rejected atomic.Bool
+	// failed means that the start or the latest observation has failed.
+	failed atomic.Bool
 }
 
 func newAgent(e Env, def *futago.GroupResource) Resource {
@@ -145,6 +147,9 @@ func (a *agent) Observe(ctx context.Context) observe.Result {
 	daemon := a.daemon()
 	r := a.monitor(ctx, time.Duration(a.interval.Load()))
 	r.PID = daemon
+	if ctx.Err() == nil && r.Condition != observe.Unknown {
+		a.failed.Store(r.Ended())
+	}
 	return r
 }
 
@@ -157,12 +162,12 @@ func (a *agent) daemon() int {
 	return slices.Min(pids)
 }
 
-// ObserveStandby implements [observe.Standby].
-func (a *agent) ObserveStandby(ctx context.Context) (observe.Result, error) {
-	if _, err := a.check(ctx); futago.CodeOf(err) == futago.CodeInvalid {
-		return observe.Result{}, err
-	}
-	return a.monitor(ctx, 0), nil
+// Refused implements [observe.Refuser].
+func (a *agent) Refused() bool { return a.refused.Load() }
+
+// unusable reports whether an exit code says that the agent cannot use this host or its configuration.
+func unusable(code int) bool {
+	return code == ocf.InvalidArgument || code == ocf.NotInstalled || code == ocf.NotConfigured
 }
 
 // Find implements [Resource]. The first observation finds out whether it still runs.
@@ -177,18 +182,26 @@ func (a *agent) Start(ctx context.Context) error {
 	}
 	_ = os.MkdirAll(agentStateDir, 0o755) // an agent that needs it says so
 	code, err := a.act(ctx, "start", 0)
-	a.rejected.Store(code == ocf.InvalidArgument || code == ocf.NotInstalled || code == ocf.NotConfigured)
+	a.rejected.Store(unusable(code))
+	a.failed.Store(err != nil)
 	return err
 }
 
-// Stop implements [Resource]. It spares remaining processes, which may be shared daemons such as iscsid.
+// Stop implements [Resource]. After a failure it ends the remaining processes, such as the workers of
+// a dead master, which the agent no longer finds. Otherwise it spares them: they may be shared daemons such as iscsid.
 func (a *agent) Stop(ctx context.Context) error {
 	if a.refused.Load() {
 		return nil
 	}
 	_, err := a.act(ctx, "stop", 0)
-	_, _ = a.family.members() // removes the empty control groups
-	return err
+	if err != nil || !a.failed.Load() {
+		_, _ = a.family.members() // removes the empty control groups
+		return err
+	}
+	orderly, cancel := context.WithTimeout(ctx, killTime)
+	defer cancel()
+	_ = a.family.end(orderly, unix.SIGTERM) // what remains is killed
+	return a.family.end(ctx, unix.SIGKILL)
 }
 
 // Force implements [Resource].

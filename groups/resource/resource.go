@@ -3,7 +3,7 @@
 // in which order, is for groups/host to say.
 //
 // A new kind of resource is a file of its own with a function like the others in kinds,
-// and a line there. It also implements observe.Observer.
+// and a line there. It also implements observe.Observer and observe.Prober.
 package resource
 
 import (

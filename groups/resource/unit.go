@@ -3,21 +3,20 @@ package resource
 import (
 	"context"
 	"errors"
-	"fmt"
-	"os"
 	"path/filepath"
-	"strconv"
+	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/private"
 )
 
-// unit is a unit of systemd.
+// unit is a unit of systemd, with its members and triggers; see [unitgraph.Family].
 type unit struct {
 	name    string
 	restart bool // see [Env.Restart]
@@ -26,6 +25,8 @@ type unit struct {
 	state   sync.Mutex // guards what follows
 	main    process.ID // the zero value for none
 	looking bool
+	// ran names the members that were seen active, so that their stop is a failure.
+	ran map[string]bool
 }
 
 func newUnit(e Env, def *futago.GroupResource) Resource {
@@ -36,38 +37,41 @@ func newUnit(e Env, def *futago.GroupResource) Resource {
 	if !strings.Contains(name, ".") {
 		name += ".service"
 	}
-	return &unit{name: name, restart: e.Restart}
+	return &unit{name: name, restart: e.Restart, ran: map[string]bool{}}
 }
 
-// systemd is there when it is the first process of the host.
-const systemd = "/run/systemd/system"
+func (u *unit) errNoSystemd() error {
+	return futago.Errorf(futago.CodeIncompatible, "this host is not run by systemd, so it cannot start %s", u.name).
+		WithAction("use an exec resource with a start and a stop script")
+}
 
-func (u *unit) systemctl(ctx context.Context, args ...string) (string, error) {
-	if _, err := os.Stat(systemd); err != nil {
-		return "", futago.Errorf(futago.CodeIncompatible, "this host is not run by systemd, so it cannot start %s", u.name).
-			WithAction("use an exec resource with a start and a stop script")
+// systemctl applies a command to some units.
+func (u *unit) systemctl(ctx context.Context, units []unitgraph.Unit, command ...string) error {
+	args := append(slices.Clone(command), "--")
+	for _, part := range units {
+		args = append(args, part.Name())
 	}
-	return u.run(ctx, "systemctl", args...)
+	if len(units) == 0 {
+		return nil // without a unit, reset-failed would apply to all
+	}
+	_, err := u.run(ctx, "systemctl", args...)
+	return err
 }
 
-// look asks for properties of the unit.
-func (u *unit) look(ctx context.Context) (map[string]string, error) {
-	query := unit{name: u.name} // with commands of its own, so that it waits for no start or stop
-	out, err := query.systemctl(ctx, "show", "--property="+unitProperties, u.name)
+// look reads the unit and what belongs to it. It waits for no start or stop.
+func (u *unit) look(ctx context.Context) (unitgraph.Family, error) {
+	if !unitgraph.Booted() {
+		return unitgraph.Family{}, u.errNoSystemd()
+	}
+	f, err := unitgraph.Read(ctx, unitgraph.Systemctl, u.name)
 	if err != nil {
-		return nil, err
+		return f, err
 	}
-	p := map[string]string{}
-	for line := range strings.Lines(out) {
-		k, v, _ := strings.Cut(strings.TrimSpace(line), "=")
-		p[k] = v
-	}
-	pid, _ := strconv.Atoi(p["MainPID"]) // units without a process have 0
-	id, _ := process.Find(pid)           // it may have ended
+	id, _ := process.Find(mainPID(f)) // it may have ended
 	u.state.Lock()
 	defer u.state.Unlock()
 	u.main = id
-	return p, nil
+	return f, nil
 }
 
 // Find implements [Resource].
@@ -90,65 +94,91 @@ func FindStray(ctx context.Context, _ private.Key, def *futago.GroupResource, he
 	if !ok {
 		return "", false, false
 	}
-	p, err := u.look(ctx)
-	if err != nil { // without systemd nothing starts it
-		return "", false, false
+	setup, answer := u.Inspect(ctx, here), u.Probe(ctx, observe.Context{})
+	runs = !here && answer.Presence == futago.PresenceRunning
+	if runs && setup.SelfStart == nil {
+		return fact.Text(answer.Cause), false, true
 	}
-	enabled = strings.HasPrefix(p["UnitFileState"], "enabled")
-	runs = !here && p["ActiveState"] == "active"
-	switch {
-	case enabled && runs:
-		problem = fmt.Sprintf("%s is enabled and runs here without the group: systemctl disable --now %[1]s", u.name)
-	case enabled:
-		problem = fmt.Sprintf("%s is enabled, so this host starts it by itself when it boots: systemctl disable %[1]s", u.name)
-	case runs:
-		problem = fmt.Sprintf("%s runs here without the group: systemctl stop %[1]s", u.name)
-	}
-	return problem, enabled, runs
+	return fact.Text(setup.SelfStart), setup.Refused, runs
 }
 
 // Start implements [Resource].
 func (u *unit) Start(ctx context.Context) error {
 	u.refused.Store(true)
-	p, err := u.look(ctx)
+	f, err := u.look(ctx)
 	if err != nil {
 		return err
 	}
+	enabler, err := unitgraph.Enabler(ctx, unitgraph.Systemctl, f.Main)
 	switch {
-	case p["LoadState"] == "not-found":
+	case err != nil:
+		return err
+	case f.Main["LoadState"] == "not-found":
 		return futago.Errorf(futago.CodeNotFound, "there is no unit %s on this host", u.name).WithAction("install its package on both hosts, and do not enable it")
-	case strings.HasPrefix(p["UnitFileState"], "enabled") && !u.restart:
-		return futago.Errorf(futago.CodeConflict, "%s is enabled, so each host would start it by itself", u.name).
-			WithAction("run on both hosts: systemctl disable %s", u.name)
+	case enabler != "" && !u.restart:
+		return futago.Errorf(futago.CodeConflict, "%s is enabled, so each host would start it by itself", enabler).
+			WithAction("run on both hosts: systemctl disable %s", enabler)
 	}
 	u.refused.Store(false)
-	if p["ActiveState"] == "failed" {
-		_, _ = u.systemctl(ctx, "reset-failed", u.name) // lifts the start limit; the start reports what remains
-	}
-	if _, err := u.systemctl(ctx, "start", u.name); err != nil {
+	failed := only(f.All(), func(part unitgraph.Unit) bool { return part["ActiveState"] == "failed" })
+	_ = u.systemctl(ctx, failed, "reset-failed") // lifts the start limit; the start reports what remains
+	// The service may rely on an enabled socket, which an earlier stop has stopped.
+	enabled := only(f.Triggers, func(part unitgraph.Unit) bool { return part["UnitFileState"] == "enabled" && f.Main.Idle() })
+	_ = u.systemctl(ctx, enabled, "start") // likewise
+	if err := u.systemctl(ctx, []unitgraph.Unit{f.Main}, "start"); err != nil {
 		return futago.Errorf(futago.CodeUnavailable, "%s did not start", u.name).Wrap(err).WithAction("see journalctl -u %s on that host", u.name)
 	}
-	_, err = u.look(ctx)
-	return err
+	return u.awaitMembers(ctx)
+}
+
+// awaitMembers waits for the members, because systemctl start does so only for those that are ordered before the unit.
+func (u *unit) awaitMembers(ctx context.Context) error {
+	for {
+		f, err := u.look(ctx)
+		if err != nil {
+			return err
+		}
+		unfinished := only(f.Started(), func(part unitgraph.Unit) bool { return part["Job"] != "" || part["ActiveState"] == "failed" })
+		if len(unfinished) == 0 {
+			return nil
+		}
+		member := unfinished[0]
+		if member["Job"] == "" || !sleep(ctx, jobPoll) {
+			return futago.Errorf(futago.CodeUnavailable, "%s did not start", member.Name()).WithAction("see journalctl -u %s on that host", member.Name())
+		}
+	}
+}
+
+func only(units []unitgraph.Unit, keep func(unitgraph.Unit) bool) []unitgraph.Unit {
+	return slices.DeleteFunc(slices.Clone(units), func(part unitgraph.Unit) bool { return !keep(part) })
 }
 
 // begun reports whether the group may have started the unit. Without systemd nobody has.
-func (u *unit) begun() bool {
-	_, err := os.Stat(systemd)
-	return err == nil && !u.refused.Load()
-}
+func (u *unit) begun() bool { return unitgraph.Booted() && !u.refused.Load() }
+
+// busy reports whether a unit runs, or is about to.
+func busy(part unitgraph.Unit) bool { return !part.Idle() || part["Job"] != "" }
 
 // Stop implements [Resource].
 func (u *unit) Stop(ctx context.Context) error {
 	if !u.begun() {
 		return nil
 	}
-	if _, err := u.systemctl(ctx, "stop", u.name); err != nil {
-		// During a shutdown, systemd may refuse the job because it stops the unit itself.
-		if p, lerr := u.look(ctx); lerr != nil || p["LoadState"] != "not-found" && p["ActiveState"] == "active" && p["Job"] == "" {
+	f, err := u.look(ctx)
+	if err != nil {
+		return err
+	}
+	if err := u.systemctl(ctx, only(f.All(), busy), "stop"); err != nil {
+		// During a shutdown, systemd may refuse the job because it stops the units itself.
+		after, lerr := u.look(ctx)
+		stays := func(part unitgraph.Unit) bool { return part["ActiveState"] == "active" && part["Job"] == "" }
+		if lerr != nil || slices.ContainsFunc(after.All(), stays) {
 			return err
 		}
 	}
+	// With KillMode=process, a failed service leaves its children behind.
+	crashed := only(f.Services(), func(part unitgraph.Unit) bool { return part["ActiveState"] == "failed" && part["ControlGroup"] != "" })
+	_ = u.systemctl(ctx, crashed, "kill", "--signal=SIGKILL") // gone reports what remains
 	return u.gone(ctx)
 }
 
@@ -157,9 +187,13 @@ func (u *unit) Force(ctx context.Context) error {
 	if !u.begun() {
 		return nil
 	}
+	f, err := u.look(ctx)
+	if err != nil { // the unit itself can still be killed
+		f = unitgraph.Family{Main: unitgraph.Unit{"Id": u.name}}
+	}
 	// A unit that systemd would start again has to be told to stop, too.
-	_, kerr := u.systemctl(ctx, "kill", "--signal=SIGKILL", u.name)
-	_, serr := u.systemctl(ctx, "stop", u.name)
+	kerr := u.systemctl(ctx, f.Services(), "kill", "--signal=SIGKILL")
+	serr := u.systemctl(ctx, f.All(), "stop")
 	if err := u.gone(ctx); err != nil {
 		return errors.Join(err, kerr, serr)
 	}
@@ -170,25 +204,38 @@ func (u *unit) Force(ctx context.Context) error {
 // included.
 func (u *unit) gone(ctx context.Context) error {
 	for pause := firstLook; ; pause = min(2*pause, lastLook) {
-		p, err := u.look(ctx)
+		f, err := u.look(ctx)
 		if err != nil {
 			return err
 		}
-		left := 0
-		if g := p["ControlGroup"]; g != "" {
-			if left, err = populated(g); err != nil {
-				return err
-			}
-		}
-		if s := p["ActiveState"]; left == 0 && (s == "inactive" || s == "failed") {
-			return nil
-		}
-		select {
-		case <-ctx.Done():
-			return futago.Errorf(futago.CodeUnavailable, "%s is %s, and has %d processes", u.name, p["ActiveState"], left).WithAction("see systemctl status %s on that host", u.name)
-		case <-time.After(pause):
+		err = remains(f)
+		if err == nil || !sleep(ctx, pause) {
+			return err
 		}
 	}
+}
+
+// remains returns an error that names the first unit of which something is left.
+func remains(f unitgraph.Family) error {
+	for _, part := range f.All() {
+		left, err := leftOf(part)
+		if err != nil {
+			return err
+		}
+		if left > 0 || !part.Idle() {
+			return futago.Errorf(futago.CodeUnavailable, "%s is %s, and has %d processes", part.Name(), part["ActiveState"], left).
+				WithAction("see systemctl status %s on that host", part.Name())
+		}
+	}
+	return nil
+}
+
+// leftOf counts a unit's processes.
+func leftOf(part unitgraph.Unit) (int, error) {
+	if part["ControlGroup"] == "" {
+		return 0, nil
+	}
+	return populated(part["ControlGroup"])
 }
 
 // populated counts the processes in a control group, as systemd calls it.

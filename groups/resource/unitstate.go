@@ -7,9 +7,8 @@ import (
 	"time"
 
 	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/failover/unitgraph"
 )
-
-const unitProperties = "ActiveState,SubState,LoadState,UnitFileState,MainPID,ControlGroup,Result,Type,RemainAfterExit,Job,NRestarts,InvocationID"
 
 // jobPoll is the time between two observations while systemd works on a unit.
 const jobPoll = 200 * time.Millisecond
@@ -18,18 +17,48 @@ const jobPoll = 200 * time.Millisecond
 func (u *unit) Observe(ctx context.Context) observe.Result {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	p, err := u.look(ctx)
+	f, err := u.look(ctx)
 	if err != nil {
 		return unknown(err)
 	}
-	return unitState(u.name, p)
+	u.state.Lock()
+	defer u.state.Unlock()
+	return familyState(f, u.ran)
+}
+
+// familyState is the state of a unit, or that of a member which does not run with it. It adds the
+// active members to ran. One that was never active, as after a failed condition, is no failure.
+func familyState(f unitgraph.Family, ran map[string]bool) observe.Result {
+	r := unitState(f.Main.Name(), f.Main)
+	r.PID = mainPID(f)
+	for _, member := range f.Started() {
+		name := member.Name()
+		m := unitState(name, member)
+		ran[name] = ran[name] || member["ActiveState"] == "active"
+		r.Crashes += m.Crashes
+		excused := m.Condition == observe.Running || m.Condition == observe.Stopped && !ran[name]
+		if r.Condition == observe.Running && !excused {
+			r.Condition, r.Detail, r.Next = m.Condition, m.Detail, m.Next
+		}
+	}
+	return r
+}
+
+// mainPID returns the main process of a unit, or else that of its first member which has one, or 0.
+func mainPID(f unitgraph.Family) int {
+	for _, part := range append([]unitgraph.Unit{f.Main}, f.Started()...) {
+		pid, _ := strconv.Atoi(part["MainPID"]) // only services have one
+		if pid != 0 {
+			return pid
+		}
+	}
+	return 0
 }
 
 // unitState interprets a unit's properties. A stop that someone has requested has a job, and a crash has none.
 func unitState(name string, p map[string]string) observe.Result {
 	r := observe.Result{Instance: p["InvocationID"]}
-	r.PID, _ = strconv.Atoi(p["MainPID"])       // only services have one
-	r.Crashes, _ = strconv.Atoi(p["NRestarts"]) // likewise
+	r.Crashes, _ = strconv.Atoi(p["NRestarts"]) // only services count them
 	state := p["ActiveState"]
 	finished := state == "inactive" && p["Type"] == "oneshot" && p["RemainAfterExit"] == "no" && p["Result"] == "success"
 	switch {

@@ -4009,6 +4009,12 @@ components:
           format: int64
           minimum: 0
           type: integer
+        takeover:
+          description: Identifies the latest forced takeover from this host's manager.
+          type: string
+        unconfirmed:
+          description: The host may still run groups from before that takeover.
+          type: boolean
         why:
           type: string
         why_fact:
@@ -4246,9 +4252,13 @@ components:
         stray:
           description: A part of the group that the host starts by itself.
           type: string
+        stray_fact:
+          $ref: "#/components/schemas/Fact"
         stray_runs:
           description: That part is running, and not only enabled.
           type: boolean
+        survey:
+          $ref: "#/components/schemas/GroupSurvey"
         unfit:
           description: Why it must not be started on this host.
           type: string
@@ -4593,6 +4603,28 @@ components:
         - state
         - name
         - resources
+      type: object
+    GroupSurvey:
+      properties:
+        answers:
+          items:
+            $ref: "#/components/schemas/ResourceAnswer"
+          type:
+            - array
+            - "null"
+        complete:
+          description: Every resource has answered since that request, and since the group last started here.
+          type: boolean
+        request:
+          description: The leader's request that it answers, if any.
+          format: int64
+          minimum: 0
+          type: integer
+        revision:
+          description: The revision of the group's definition.
+          format: int64
+          minimum: 0
+          type: integer
       type: object
     GroupUnit:
       additionalProperties: false
@@ -9767,6 +9799,22 @@ components:
         - revision
         - nodes
         - scopes
+      type: object
+    ResourceAnswer:
+      properties:
+        cause:
+          $ref: "#/components/schemas/Fact"
+          description: Explains any presence but stopped.
+        presence:
+          description: running, stopped, unfit (it cannot run here) or unknown. It is empty while the group runs here.
+          type: string
+        resource:
+          type: string
+        warning:
+          $ref: "#/components/schemas/Fact"
+          description: Why a stop may leave part of the resource running.
+      required:
+        - resource
       type: object
     ResourceLink:
       properties:

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 )
 
 // Condition is what an observation has found.
@@ -33,6 +34,8 @@ type Result struct {
 	Condition Condition
 	// Detail explains any condition but Running.
 	Detail string
+	// Missing means that the program which would tell cannot be executed.
+	Missing bool
 	// PID is a process whose exit is a reason to observe again, or 0.
 	PID int
 	// Instance changes when an operator restarts the resource, and Crashes rises when something
@@ -52,10 +55,51 @@ type Observer interface {
 	Observe(ctx context.Context) Result
 }
 
-// Standby is a resource that can also be observed on a host where the group has not started it.
-type Standby interface {
-	// ObserveStandby returns an error if the resource cannot be started on this host.
-	ObserveStandby(ctx context.Context) (Result, error)
+// Prober is a resource on a host where the group has not started it.
+type Prober interface {
+	// Probe limits its own time, and changes nothing.
+	Probe(ctx context.Context, c Context) Answer
+}
+
+// Context is what the resources that start earlier would provide. A probe must not miss those things.
+type Context struct {
+	// First means that at most addresses start earlier, and Scripted that an exec resource does.
+	First, Scripted bool
+	// Disks are their mount points.
+	Disks []string
+}
+
+// Answer is the result of a probe.
+type Answer struct {
+	Presence futago.Presence
+	// Cause explains any presence but stopped.
+	Cause *futago.Fact
+}
+
+// CannotTell is the answer of a probe that has failed.
+func CannotTell(err error) Answer {
+	return Answer{Presence: futago.PresenceUnknown, Cause: fact.Of(err)}
+}
+
+// Inspector is a resource that its host can be set up to run outside the group.
+type Inspector interface {
+	// Inspect limits its own time. started says whether the group is started on this host.
+	Inspect(ctx context.Context, started bool) Setup
+}
+
+// Setup is the result of an inspection.
+type Setup struct {
+	// SelfStart says how the host would start part of the resource by itself.
+	// Refused means that the resource's start fails for that reason.
+	SelfStart *futago.Fact
+	Refused   bool
+	// Warning says why a stop may leave part of the resource running.
+	Warning *futago.Fact
+}
+
+// Refuser is a resource whose start can refuse to begin. Its stop then leaves the host as it is.
+type Refuser interface {
+	Refused() bool
 }
 
 // Adjustable is a resource with settings that need no restart, such as a stop script.

@@ -25,7 +25,7 @@ groupstate.go Needs
 groups/*.go
 groups/host/group.go
 groups/host/looks.go
-groups/host/stray.go
+groups/host/survey.go
 internal/failover/fence/status.go
 internal/failover/fence/rule/*.go
 internal/failover/fence/agent.go Call

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/mirror"
 	"github.com/futago/futago/internal/failover/ocf"
+	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -45,7 +47,7 @@ var Groups = resource.Declare(resource.Declaration[futago.Group]{
 		return refs
 	},
 	Check: func(ctx context.Context, r record.Reader, old, next *futago.Group) error {
-		return cmp.Or(checkGroup(ctx, r, old, next), checkAgents(ctx, old, next), checkMirror(ctx, r, next), checkMark(ctx, r, old, next))
+		return cmp.Or(checkGroup(ctx, r, old, next), checkAgents(ctx, old, next), checkUnits(ctx, old, next), checkMirror(ctx, r, next), checkMark(ctx, r, old, next))
 	},
 	Disrupts: groupDisruption,
 	Idle:     sharedResource,
@@ -100,6 +102,30 @@ func checkAgents(ctx context.Context, old, next *futago.Group) error {
 	}
 	return nil
 }
+
+// checkUnits refuses a new unit whose stop would leave its services running. If this host cannot
+// tell, the groups' hosts report it as a finding.
+func checkUnits(ctx context.Context, old, next *futago.Group) error {
+	if next == nil || !unitgraph.Booted() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, unitsTimeout)
+	defer cancel()
+	for _, r := range next.Resources {
+		unchanged := old != nil && slices.ContainsFunc(old.Resources, func(o futago.GroupResource) bool { return groupdef.Same(o, r) })
+		if r.Unit == nil || unchanged {
+			continue
+		}
+		family, unreadable := unitgraph.Read(ctx, unitgraph.Systemctl, r.Unit.Unit)
+		if err := family.Uncontained(); err != nil && unreadable == nil {
+			return fmt.Errorf("resource %q: %w", r.Name, err)
+		}
+	}
+	return nil
+}
+
+// unitsTimeout bounds the questions to systemd about one definition.
+const unitsTimeout = 2 * time.Second
 
 // checkMirror refuses a DRBD resource that another group has, because each would keep its own record of it.
 func checkMirror(ctx context.Context, r record.Reader, next *futago.Group) error {

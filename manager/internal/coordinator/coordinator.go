@@ -63,6 +63,7 @@ type Coordinator struct {
 	mu      sync.Mutex        // guards the fields below
 	masker  *runoutput.Masker // of the groups' credentials
 	world   groups.World
+	quorum  groupdef.Quorum
 	changed chan struct{} // closed and replaced when world is reloaded
 }
 

@@ -55,11 +55,12 @@ func standbyMonitors(g *futago.GroupStatus) (names []string) {
 	return names
 }
 
-// readyStandby returns the other host's report if all its monitors pass, or else the zero value.
+// readyStandby returns the other host's report if it has observed its resources and all its monitors pass, or else the zero value.
 func readyStandby(g *futago.GroupStatus) futago.GroupOnHostStatus {
 	for _, on := range g.On {
 		unproven := func(name string) bool { return !passes(on.Monitors, name) }
-		if g.State.Host != "" && on.Host != g.State.Host && !slices.ContainsFunc(standbyMonitors(g), unproven) {
+		unobserved := on.Survey.Revision != 0 && !on.Survey.Complete
+		if g.State.Host != "" && on.Host != g.State.Host && !unobserved && !slices.ContainsFunc(standbyMonitors(g), unproven) {
 			return on
 		}
 	}

@@ -45,6 +45,7 @@ func (c *Coordinator) readHosts(ctx context.Context, replica *task.Replica, last
 	last.update(c.env.Member, status, work, time.Now())
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.quorum = quorum
 	c.world.SetQuorum(private.Key{}, quorum)
 	c.world.SetHosts(private.Key{}, last.of, c.opts.MovesPerHour)
 	return nil

@@ -26,6 +26,10 @@ func maskReport(m *runoutput.Masker, r *futago.GroupReport) {
 		g.Problem, g.Unfit, g.Stray = m.Text(g.Problem), m.Text(g.Unfit), m.Text(g.Stray)
 		g.StopFailed = m.Text(g.StopFailed)
 		g.UnfitFact = fact.EditArgs(g.UnfitFact, m.Text)
+		g.StrayFact = fact.EditArgs(g.StrayFact, m.Text)
+		for j := range g.Survey.Answers {
+			g.Survey.Answers[j].Cause = fact.EditArgs(g.Survey.Answers[j].Cause, m.Text)
+		}
 		for j := range g.Resources {
 			g.Resources[j].Problem = m.Text(g.Resources[j].Problem)
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
@@ -53,7 +54,8 @@ func (c *Coordinator) Status() (g Status) {
 		g.ExcludedFacts[h] = groups.Exclusions(private.Key{}, &c.world, h, time.Now())
 		g.Excluded[h] = texts(g.ExcludedFacts[h])
 		last := c.world.Heard(h)
-		if min(time.Since(last.At), time.Since(c.world.Elected)) > c.world.Lease+silenceGrace {
+		exists := h == c.world.Leader || c.quorum != groupdef.OneManager
+		if exists && min(time.Since(last.At), time.Since(c.world.Elected)) > c.world.Lease+silenceGrace {
 			g.Silent = append(g.Silent, h)
 		}
 		if last.At.IsZero() {

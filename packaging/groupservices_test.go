@@ -1,0 +1,131 @@
+package packaging
+
+import (
+	"fmt"
+	"strings"
+	"syscall"
+	"testing"
+)
+
+// groupService is a daemon that a group runs as its resource s.
+type groupService struct {
+	name, resource string
+	// process is the name of its processes, of which the oldest is the main one.
+	process string
+	// serves succeeds on the host where it works.
+	serves string
+}
+
+const prepareServices = `
+chmod a+r /etc/passwd /etc/group; chmod 777 /srv
+mkdir -p /etc/samba /var/lib/samba/private /var/cache/samba /var/log/samba /run/samba /var/log/postgresql
+printf '[global]\nserver role = standalone server\n' >/etc/samba/smb.conf
+sed 's/; /;\n/g' /etc/nginx/nginx.conf >/etc/nginx/agent.conf # the agent reads it line by line
+cd /etc/systemd/system
+printf '[Service]\nExecStart=sleep 600\n' | tee shared.service >loose.service
+printf '[Unit]\nWants=loose.service\n' >loose.target
+printf '[Unit]\nWants=slow.service shared.service\n' >app.target
+printf '[Unit]\nPartOf=app.target\nWants=slow.socket\n[Service]\nExecStart=tail -f /dev/null\nExecStop=sleep 2\n' >slow.service
+printf '[Socket]\nListenStream=127.0.0.1:7999\n' >slow.socket
+systemctl daemon-reload
+`
+
+// defineGroup returns the command that sets a group with one resource.
+func defineGroup(name, resource string) string {
+	return fmt.Sprintf(`echo "{name: %s, resources: [{name: s, %s}]}" | futago groups set -`, name, resource)
+}
+
+// once runs a script that must succeed at the first attempt.
+func (p *bootedPair) once(host, script string) {
+	p.t.Helper()
+	out, err := p.try(host, script)
+	if err != nil {
+		state, _ := p.try(host, "journalctl -n 30 -o cat -u futago-groups; futago groups")
+		p.t.Fatalf("on %s, want success of %s: %v\n%s\n%s", host, script, err, out, state)
+	}
+}
+
+func runsOn(group, host string) string {
+	return fmt.Sprintf("futago groups | grep -E '^%s +running +%s'", group, host)
+}
+
+// exercise kills a service's main process on host a, and then moves it to b.
+func (p *bootedPair) exercise(s groupService) {
+	p.t.Helper()
+	p.once("a", defineGroup(s.name, s.resource))
+	p.await("a", runsOn(s.name, "a")+"; "+s.serves)
+	before := p.await("a", "pgrep -d, -x "+s.process+"; kill -9 $(pgrep -o -x "+s.process+")")
+	p.await("a", "test -z \"$(ps -o pid= -p "+before+")\"; "+runsOn(s.name, "a")+"; "+s.serves)
+	p.once("a", "futago groups move "+s.name+" --wait; ! pgrep -a -x "+s.process)
+	p.await("b", s.serves)
+	p.t.Log(s.name, "was restarted and moved")
+}
+
+func TestGroups_DebianServices(t *testing.T) {
+	p := newBootedPair(t)
+	version := strings.Split(p.postgres, "/")[4]
+	p.onBoth(prepareServices)
+	p.form()
+	p.once("a", "pg_createcluster --locale C -d /srv/pg "+version+" main -- -N; cp -a /etc/postgresql /srv/etc; systemctl daemon-reload")
+	p.once("b", "cp -a /srv/etc /etc/postgresql; systemctl daemon-reload")
+
+	ready := p.postgres + "/pg_isready -h /run/postgresql"
+	const page = "curl --noproxy '*' -sSm 1 http://127.0.0.1/"
+	pgsql := fmt.Sprintf("ocf: {agent: 'heartbeat:pgsql', params: {pgctl: %s/pg_ctl, psql: %[1]s/psql, pgdata: /srv/pg, config: /etc/postgresql/%s/main/postgresql.conf}}", p.postgres, version)
+	for _, s := range []groupService{
+		{"nginx-agent", "ocf: {agent: 'heartbeat:nginx', params: {configfile: /etc/nginx/agent.conf}}", "nginx", page},
+		{"pg-agent", pgsql, "postgres", ready},
+		{"pg-cluster", "unit: {unit: postgresql@" + version + "-main.service}", "postgres", ready},
+	} {
+		p.exercise(s)
+		p.once("a", "futago groups stop "+s.name+" --wait; futago groups remove "+s.name)
+	}
+	staying := []groupService{
+		{"pg", "unit: {unit: postgresql.service}", "postgres", ready},
+		{"nginx", "unit: {unit: nginx.service}", "nginx", page},
+		{"samba", "unit: {unit: smbd.service}", "smbd", "ss -Hltn 'sport = :445' | grep ."},
+		{"app", "unit: {unit: app.target}", "tail", "systemctl is-active slow.socket; systemctl is-active slow.service"},
+	}
+	for _, s := range staying {
+		p.exercise(s)
+	}
+	p.once("a", "systemctl is-active shared.service; ! systemctl is-active slow.socket")
+
+	if err := p.running["b"].Process.Signal(syscall.SIGTERM); err != nil { // an orderly shutdown
+		t.Fatal(err)
+	}
+	_ = p.running["b"].Wait()
+	delete(p.running, "b")
+	for _, s := range staying {
+		p.await("a", runsOn(s.name, "a")+"; "+s.serves)
+	}
+}
+
+func TestGroups_ObserveBothHosts(t *testing.T) {
+	p := newBootedPair(t)
+	p.onBoth(prepareServices)
+	p.form()
+
+	p.once("b", "systemctl start nginx; mkdir /data; mount -t tmpfs data /data")
+	adopted := p.await("b", nginxPID)
+	p.once("a", "futago groups set /web.yaml; "+defineGroup("disk", "mount: {device: data, type: tmpfs, path: /data}"))
+	p.await("a", runsOn("web", "b")+"; "+runsOn("disk", "b"))
+	p.once("a", "test ! -e /data; ! pgrep nginx")
+	if p.await("b", nginxPID) != adopted {
+		t.Error("the adopted nginx was restarted")
+	}
+	p.await("a", "futago groups -o json | grep '\"linked\": true'")
+
+	p.once("a", "futago groups hold web; systemctl start nginx")
+	p.once("b", "systemctl stop nginx; futago groups release web 2>&1 | grep 'nginx.service runs here'; sleep 1; ! pgrep nginx")
+	p.once("a", "systemctl stop nginx; futago groups release web")
+	p.await("w", webServer+" | grep -x a") // its monitor has failed on b
+
+	p.once("b", "systemctl mask nginx")
+	p.once("a", "futago groups clear web")
+	p.await("a", "futago status | grep 'host b cannot take over group web.*masked'; futago alerts | grep group-standby")
+	p.once("a", "futago what-if | grep masked; ! futago groups move web --wait")
+	p.once("a", runsOn("web", "a"))
+
+	p.once("a", "("+defineGroup("loose", "unit: {unit: loose.target}")+") 2>&1 | grep 'use loose.service as the unit'")
+}
