@@ -31,7 +31,14 @@ func (w *World) lingers(h futago.MemberID) bool {
 func (p *planner) irreplaceable(g *futago.Group, h futago.MemberID) bool {
 	other := h.Peer()
 	onlyHost := p.quorum == groupdef.OneManager || !slices.Contains(g.HostList(), other)
-	return p.promises && onlyHost || p.endsQuorum(other) && p.well(other, p.now)
+	return p.promises && onlyHost || p.endsQuorum(other) && p.well(other, p.now) || p.lastHost(h)
+}
+
+// lastHost reports whether no other manager could lead, and no other host could renew a lease.
+// Only a forced takeover can then move a group without this log, and that waits for this host.
+func (p *planner) lastHost(h futago.MemberID) bool {
+	alone := p.quorum == groupdef.LastManager && h == p.Leader
+	return alone && !p.unconfirmed(h.Peer()) && !p.now.Before(p.silentFrom(h.Peer()))
 }
 
 // stays reports whether a host reports, and is not going down.

@@ -45,7 +45,8 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 		}
 		if s.Host == h {
 			last, step, x.Within = false, s.Step, s.Within
-			if x.Run = !s.Leaving && !w.awaitsPerson(g, s); x.Run {
+			x.Run = !s.Leaving && !w.awaitsPerson(g, s) && !w.mayCollide(g, s, h)
+			if x.Run {
 				x.Event = s.Event
 				x.Held = s.Held
 				x.Exempt = s.Exempt

@@ -15,12 +15,13 @@ var pairSeeds = flag.Uint64("pairseeds", 100, "seeds of each simulation of promi
 
 // The violations.
 const (
-	onTwoHosts     = "the group runs on two hosts"
-	staysDown      = "a wanted group does not run beside a host that could run it"
-	stoppedUnasked = "a healthy group was stopped while both hosts were healthy and in contact"
-	olderGrant     = "the group starts under an older grant than it has run under"
-	stopsWithOther = "the shutdown of one host stops the group on the other"
-	overstays      = "a host keeps a group that the other host knows it must leave"
+	onTwoHosts       = "the group runs on two hosts"
+	staysDown        = "a wanted group does not run beside a host that could run it"
+	stoppedUnasked   = "a healthy group was stopped while both hosts were healthy and in contact"
+	olderGrant       = "the group starts under an older grant than it has run under"
+	stopsWithOther   = "the shutdown of one host stops the group on the other"
+	stopsWithManager = "the last host stops the group while its manager restarts"
+	overstays        = "a host keeps a group that the other host knows it must leave"
 )
 
 // The times within which a wanted group runs: in general, and after a host that could not start it.
@@ -258,6 +259,8 @@ func TestPair_EachRuleIsNeeded(t *testing.T) {
 		"fresh answer":                  {inherited, onTwoHosts},
 		"wait for the other answer":     {inherited, onTwoHosts},
 		"observed release":              {inherited, onTwoHosts},
+		"last host":                     {lastHost, stopsWithManager},
+		"wait after a takeover":         {lastHost, onTwoHosts},
 		"retries":                       {runUnattended, staysDown},
 	} {
 		t.Run(rule, func(t *testing.T) {

@@ -29,6 +29,9 @@ type pairSim struct {
 	wentBack bool
 	// surveys has the hosts observe the group's resource.
 	surveys bool
+	// alone is the manager that the register names, if it names only one, and takeover says that it was forced to.
+	alone    futago.MemberID
+	takeover groupdef.Takeover
 }
 
 // pairHost is a host. Its instants are the ends of faults.
@@ -70,6 +73,7 @@ func newPairSim(seed uint64, without string) *pairSim {
 	m.beforePlan = func(_ int, d *deputy) {
 		w := d.world
 		w.promises, w.conditions, w.movesPerHour = true, m.conditions, 6
+		w.takeover = m.takeover
 		switch without {
 		case "acknowledged end of exemption":
 			w.States[0].ExemptionEnds = false
@@ -142,6 +146,10 @@ func (m *pairSim) reportGroup(h *pairHost) {
 		if m.now < m.voteAway && m.without != "exemption" {
 			d.world.quorum = groupdef.BothManagers
 		}
+		if m.alone == d.world.Leader && m.without != "last host" {
+			d.world.quorum = groupdef.LastManager
+		}
+		d.world.takeover = m.takeover
 		d.look = m.now
 		orders := d.world.Orders(h.id)
 		m.send(func() {

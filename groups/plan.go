@@ -91,8 +91,10 @@ func (p *planner) current(h futago.MemberID) bool {
 }
 
 func (p *planner) run() {
+	p.recordTakeover()
 	for _, h := range p.Hosts {
 		p.finish(h)
+		p.confirm(p.host(h.Host))
 	}
 	for i := range p.Groups {
 		g := &p.Groups[i]
@@ -105,7 +107,10 @@ func (p *planner) run() {
 }
 
 func (p *planner) decide(g *futago.Group, s futago.GroupState) {
+	unconfirmed := p.unconfirmedFor(g, &s)
 	switch {
+	case unconfirmed != "":
+		p.problem(g, groupfact.AwaitsSeizedHost.New(unconfirmed, g.Name))
 	case s.Held && s.Releasing:
 		p.checkRelease(g, s)
 	case s.Held:
@@ -163,14 +168,23 @@ func (p *planner) finish(h futago.GroupHostState) {
 }
 
 func (p *planner) stepHost(h futago.GroupHostState, report *futago.Fact) {
-	h.Step++
 	h.Since, h.By = p.now.UTC(), string(p.Leader)
+	p.recordHost(h, report)
+}
+
+// recordHost takes a step that leaves a bar as it is. The report may be nil.
+func (p *planner) recordHost(h futago.GroupHostState, report *futago.Fact) {
+	h.Step++
 	if i := slices.IndexFunc(p.Hosts, func(x futago.GroupHostState) bool { return x.Host == h.Host }); i >= 0 {
 		p.Hosts[i] = h
 	} else {
 		p.Hosts = append(p.Hosts, h)
 	}
-	p.steps = append(p.steps, Step{Host: &h, Reports: []string{fact.Text(report)}, Facts: []*futago.Fact{groupfact.HostReport.New(h.Host, report)}})
+	step := Step{Host: &h}
+	if report != nil {
+		step.Reports, step.Facts = []string{fact.Text(report)}, []*futago.Fact{groupfact.HostReport.New(h.Host, report)}
+	}
+	p.steps = append(p.steps, step)
 }
 
 // place finds a host for a group that has none.

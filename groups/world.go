@@ -43,6 +43,8 @@ type World struct {
 	movesPerHour int
 	promises     bool
 
+	takeover groupdef.Takeover // see SetTakeover
+
 	// See SetFenceVote.
 	fenceVote, hadFenceVote bool
 	voteLeft                time.Time

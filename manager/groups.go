@@ -1,7 +1,9 @@
 package manager
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -84,7 +86,11 @@ func (s service) DeleteGroup(ctx context.Context, a httpapi.Actor, name string) 
 
 // OperateGroup implements [httpapi.GroupBackend].
 func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string, w futago.GroupWord) error {
-	err := s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
+	confirmed, err := s.confirmOff(ctx, a, name, w)
+	if err != nil {
+		return err
+	}
+	err = s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
 		g, err := ses.store.Group(ctx, name)
 		if err != nil {
 			return nil, err
@@ -103,7 +109,40 @@ func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string,
 	if isOwn(name, err) {
 		return s.ownGroup(ctx, a, w)
 	}
+	if confirmed && futago.CodeOf(err) == futago.CodeConflict { // the group itself had nothing to release
+		return nil
+	}
 	return err
+}
+
+var errNotAwaited = errors.New("no group waits for that host")
+
+// confirmOff ends the wait of all groups for a host that a forced takeover has left behind, if a
+// release confirms that it is off. It reports whether there was such a wait.
+func (s service) confirmOff(ctx context.Context, a httpapi.Actor, group string, w futago.GroupWord) (confirmed bool, _ error) {
+	if w.Verb != "release" || w.Host == "" {
+		return false, nil
+	}
+	a.Proposal[0]++ // the release is a proposal of its own
+	err := s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
+		_, groupErr := ses.store.Group(ctx, group)
+		list, err := ses.groupHosts(ctx)
+		if err := cmp.Or(groupErr, err); err != nil {
+			return nil, err
+		}
+		i := slices.IndexFunc(list, func(h futago.GroupHostState) bool { return h.Host == w.Host && h.Unconfirmed })
+		if i < 0 {
+			return nil, errNotAwaited
+		}
+		h, why := list[i], groupfact.HostConfirmedOff.New(a.Name)
+		h.Step++
+		h.Unconfirmed = false
+		return &command.StepGroupHost{State: h, Reports: []string{fact.Text(why)}, Facts: []*futago.Fact{groupfact.HostReport.New(h.Host, why)}}, nil
+	})
+	if errors.Is(err, errNotAwaited) || isOwn(group, err) {
+		return false, nil
+	}
+	return err == nil, err
 }
 
 // GroupHosts implements [httpapi.GroupBackend].
@@ -149,6 +188,7 @@ func (s service) OperateGroupHost(ctx context.Context, a httpapi.Actor, id futag
 			why = groupfact.BarOrdered.New(a.Name, w.Why)
 		}
 		h = futago.GroupHostState{Host: id, Step: h.Step + 1, Barred: w.Barred, Since: s.m.now().UTC(), Why: fact.Text(why), WhyFact: why, By: a.Name}
+		h.Takeover, h.Unconfirmed = list[i].Takeover, list[i].Unconfirmed
 		return &command.StepGroupHost{State: h, Reports: []string{h.Why}, Facts: []*futago.Fact{groupfact.HostReport.New(id, why)}}, nil
 	})
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/fact/groupfact"
@@ -78,7 +79,7 @@ func adviseOfSurvey(st *futago.ClusterStatus, on futago.GroupOnHostStatus) {
 
 // quorumOf says what this leader depends on, by its last contact with the third vote.
 func quorumOf(m *Manager) groupdef.Quorum {
-	_, address := m.registerPlace()
+	kind, address := m.registerPlace()
 	if address == single.Address {
 		return groupdef.OneManager
 	}
@@ -89,6 +90,11 @@ func quorumOf(m *Manager) groupdef.Quorum {
 	vote, register := s.raft.VoteStatus()
 	if register && !vote.Reachable && !vote.Solo {
 		return groupdef.BothManagers
+	}
+	// With the other kinds of third vote, the other manager can take over without this log.
+	arbitrated := kind == string(cluster.ThirdVoteRegister) && address != ""
+	if register && vote.Solo && arbitrated {
+		return groupdef.LastManager
 	}
 	return groupdef.AnyTwo
 }

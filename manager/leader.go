@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/manager/internal/monitors"
 	"github.com/futago/futago/manager/internal/remote"
 	"github.com/futago/futago/manager/internal/scheduler"
+	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/triggerrunner"
 	"github.com/futago/futago/raftfsm"
@@ -64,7 +65,8 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 		Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
 		Host:  func() futago.HostStatus { return m.tether.host().Host }, MovesPerHour: m.cfg.Controller.SwitchesPerHour,
 		Fencer: m.fence.Fencer, FenceVote: m.fence.voteHistory,
-		Quorum: func() groupdef.Quorum { return quorumOf(m) },
+		Quorum:   func() groupdef.Quorum { return quorumOf(m) },
+		Takeover: takeover.ForGroups(m.dir.Path()), ForgetTakeover: func() error { return takeover.ForgetGroups(m.dir.Path()) },
 	}
 	h.ClusterAlerts = clusteralerts.Runner{
 		Status: m.status, PeerLost: m.fence.Lost,

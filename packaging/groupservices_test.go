@@ -17,10 +17,13 @@ type groupService struct {
 }
 
 const prepareServices = `
-chmod a+r /etc/passwd /etc/group; chmod 777 /srv
+echo 127.0.0.1 localhost >/etc/hosts
+chmod a+r /etc/passwd /etc/group /etc/hosts; chmod 777 /srv
 mkdir -p /etc/samba /var/lib/samba/private /var/cache/samba /var/log/samba /run/samba /var/log/postgresql
+chmod 1777 /var/log/postgresql
 printf '[global]\nserver role = standalone server\n' >/etc/samba/smb.conf
 sed 's/; /;\n/g' /etc/nginx/nginx.conf >/etc/nginx/agent.conf # the agent reads it line by line
+echo 'error_log /var/log/nginx/error.log;' >>/etc/nginx/agent.conf # or its start waits for the end of stderr
 cd /etc/systemd/system
 printf '[Service]\nExecStart=sleep 600\n' | tee shared.service >loose.service
 printf '[Unit]\nWants=loose.service\n' >loose.target
@@ -40,7 +43,7 @@ func (p *bootedPair) once(host, script string) {
 	p.t.Helper()
 	out, err := p.try(host, script)
 	if err != nil {
-		state, _ := p.try(host, "journalctl -n 30 -o cat -u futago-groups; futago groups")
+		state, _ := p.try(host, "journalctl -n 30 -o cat; futago groups")
 		p.t.Fatalf("on %s, want success of %s: %v\n%s\n%s", host, script, err, out, state)
 	}
 }
@@ -67,15 +70,16 @@ func TestGroups_DebianServices(t *testing.T) {
 	p.onBoth(prepareServices)
 	p.form()
 	p.once("a", "pg_createcluster --locale C -d /srv/pg "+version+" main -- -N; cp -a /etc/postgresql /srv/etc; systemctl daemon-reload")
+	p.once("a", "runuser postgres -c '"+p.postgres+"/initdb -N --no-locale /srv/agent'")
 	p.once("b", "cp -a /srv/etc /etc/postgresql; systemctl daemon-reload")
 
 	ready := p.postgres + "/pg_isready -h /run/postgresql"
 	const page = "curl --noproxy '*' -sSm 1 http://127.0.0.1/"
-	pgsql := fmt.Sprintf("ocf: {agent: 'heartbeat:pgsql', params: {pgctl: %s/pg_ctl, psql: %[1]s/psql, pgdata: /srv/pg, config: /etc/postgresql/%s/main/postgresql.conf}}", p.postgres, version)
+	pgsql := fmt.Sprintf("ocf: {agent: 'heartbeat:pgsql', params: {pgctl: %s/pg_ctl, psql: %[1]s/psql, pgdata: /srv/agent}}", p.postgres)
 	for _, s := range []groupService{
 		{"nginx-agent", "ocf: {agent: 'heartbeat:nginx', params: {configfile: /etc/nginx/agent.conf}}", "nginx", page},
-		{"pg-agent", pgsql, "postgres", ready},
 		{"pg-cluster", "unit: {unit: postgresql@" + version + "-main.service}", "postgres", ready},
+		{"pg-agent", pgsql, "postgres", ready},
 	} {
 		p.exercise(s)
 		p.once("a", "futago groups stop "+s.name+" --wait; futago groups remove "+s.name)
@@ -128,4 +132,27 @@ func TestGroups_ObserveBothHosts(t *testing.T) {
 	p.once("a", runsOn("web", "a"))
 
 	p.once("a", "("+defineGroup("loose", "unit: {unit: loose.target}")+") 2>&1 | grep 'use loose.service as the unit'")
+}
+
+func TestGroups_LastHost(t *testing.T) {
+	p := newBootedPair(t)
+	p.form()
+	p.once("a", "futago groups set /web.yaml")
+	p.await("w", webServer+" | grep -x a")
+
+	p.await("w", "ip link set portb down")
+	p.await("a", "futago groups -o json | grep -c '\"exempt\": true' | grep -x 2")
+	p.undisturbed("an outage of the last manager", func() {
+		p.once("a", "systemctl stop futago; sleep 6; systemctl start futago")
+		p.await("a", runsOn("web", "a"))
+	})
+
+	p.once("a", "systemctl stop futago")
+	p.await("w", "ip link set porta down; ip link set portb up")
+	p.once("b", "systemctl stop futago; futago seize --yes; systemctl start futago")
+	p.await("b", "futago groups | grep 'host a may still run it'")
+	p.once("b", "sleep 15; futago alerts | grep group-down; ! pgrep nginx")
+	p.once("a", "pgrep nginx; systemctl stop futago-groups")
+	p.once("b", "futago groups release web --confirm-off a")
+	p.await("w", webServer+" | grep -x b")
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,16 +22,17 @@ const service = "futago.service"
 
 type recoverCmd struct {
 	registerFlags
-	Token   string        `arg:"" optional:"" help:"Token from futago token join on the surviving manager; needed only if this host has lost its certificate." placeholder:"fgj1.…"`
-	Config  string        `help:"Configuration file; written when it does not exist and this host joins." default:"${config}" type:"path"`
-	Cluster string        `help:"Address of this host for the other members, if it has changed." placeholder:"HOST:7701"`
-	Address string        `help:"Address of this host for clients of the API, if it has changed." placeholder:"HOST:7700"`
-	Peer    string        `help:"Address of the other manager's member link, if it has changed or is unknown here." placeholder:"HOST:7701"`
-	Witness string        `help:"Replace a lost register with a witness invitation or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
-	Lost    bool          `help:"Confirm that unreachable members are permanently lost, and continue without them."`
-	DryRun  bool          `help:"Show the diagnosis and the plan without changing anything."`
-	Yes     bool          `help:"Do not ask for confirmation."`
-	Wait    time.Duration `help:"How long to wait for automatic recovery." default:"10m"`
+	Token      string        `arg:"" optional:"" help:"Token from futago token join on the surviving manager; needed only if this host has lost its certificate." placeholder:"fgj1.…"`
+	Config     string        `help:"Configuration file; written when it does not exist and this host joins." default:"${config}" type:"path"`
+	Cluster    string        `help:"Address of this host for the other members, if it has changed." placeholder:"HOST:7701"`
+	Address    string        `help:"Address of this host for clients of the API, if it has changed." placeholder:"HOST:7700"`
+	Peer       string        `help:"Address of the other manager's member link, if it has changed or is unknown here." placeholder:"HOST:7701"`
+	Witness    string        `help:"Replace a lost register with a witness invitation or a directory on a share." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
+	Lost       bool          `help:"Confirm that unreachable members are permanently lost, and continue without them."`
+	ConfirmOff string        `help:"Confirm that the other host is powered off, so that its failover groups start here. If it is not, they run on both hosts." enum:",a,b" default:"" placeholder:"HOST"`
+	DryRun     bool          `help:"Show the diagnosis and the plan without changing anything."`
+	Yes        bool          `help:"Do not ask for confirmation."`
+	Wait       time.Duration `help:"How long to wait for automatic recovery." default:"10m"`
 }
 
 // Help says where.
@@ -47,16 +49,20 @@ func (*recoverCmd) Help() string {
 
 // Run mends this host.
 func (c *recoverCmd) Run(e *env) error {
+	if c.ConfirmOff != "" && !c.Lost {
+		return futago.Errorf(futago.CodeInvalid, "--confirm-off needs --lost")
+	}
 	cfg, err := c.configuration(e)
 	if err != nil {
 		return err
 	}
 	o := repair.Options{
 		Config: cfg, ConfigFile: c.Config, Token: c.Token, Peer: c.Peer, Lost: c.Lost, DryRun: c.DryRun, Limit: c.Wait,
-		Addresses: cluster.Addresses{Cluster: c.Cluster, API: c.Address},
-		Show:      func(p recovery.Plan) { c.show(e, p) },
-		Step:      func(s recovery.Step) { fmt.Fprintf(e.err, "… %s\n", s.Text) },
-		Confirm:   func(p recovery.Plan, cluster string) error { return c.confirm(e, p, cluster) },
+		ConfirmOff: futago.MemberID(c.ConfirmOff),
+		Addresses:  cluster.Addresses{Cluster: c.Cluster, API: c.Address},
+		Show:       func(p recovery.Plan) { c.show(e, p) },
+		Step:       func(s recovery.Step) { fmt.Fprintf(e.err, "… %s\n", s.Text) },
+		Confirm:    func(p recovery.Plan, cluster string) error { return c.confirm(e, p, cluster) },
 	}
 	if o.Addresses.API == "" && c.Cluster != "" {
 		o.Addresses = (&placement{Cluster: c.Cluster}).addresses(cfg)
@@ -123,6 +129,10 @@ func (c *recoverCmd) show(e *env, p recovery.Plan) {
 func (c *recoverCmd) confirm(e *env, p recovery.Plan, name string) error {
 	if p.Vouch {
 		fmt.Fprintln(e.err, "\nYou confirm that the unreachable members are permanently lost and are not running anywhere.")
+	}
+	seizes := slices.ContainsFunc(p.Steps, func(s recovery.Step) bool { return s.Do == recovery.Seize })
+	if seizes && c.ConfirmOff == "" {
+		fmt.Fprintln(e.err, groupsWait)
 	}
 	if c.Yes {
 		return nil

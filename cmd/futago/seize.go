@@ -8,15 +8,19 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/repair"
 )
 
 type seizeCmd struct {
 	registerFlags
-	Follow  bool   `help:"Accept the record that the other manager has seized."`
-	Witness string `help:"Replace the register with an invitation, a directory on a share, fence: or isolation:." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
-	Yes     bool   `help:"Do not ask for confirmation."`
+	Follow     bool   `help:"Accept the record that the other manager has seized."`
+	ConfirmOff string `help:"Confirm that the other host is powered off, so that its failover groups start here. If it is not, they run on both hosts." enum:",a,b" default:"" placeholder:"HOST"`
+	Witness    string `help:"Replace the register with an invitation, a directory on a share, fence: or isolation:." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
+	Yes        bool   `help:"Do not ask for confirmation."`
 }
+
+const groupsWait = "Failover groups that the other host may still run will wait until it reports. If it is powered off, add --confirm-off HOST."
 
 // Help says when.
 func (*seizeCmd) Help() string {
@@ -26,6 +30,9 @@ func (*seizeCmd) Help() string {
 
 // Run works on the data directory of a stopped manager.
 func (c *seizeCmd) Run(e *env) error {
+	if c.ConfirmOff != "" && c.Follow {
+		return futago.Errorf(futago.CodeInvalid, "--confirm-off cannot be combined with --follow")
+	}
 	d, err := cluster.Open(e.global.Dir)
 	if err != nil {
 		return err
@@ -33,6 +40,9 @@ func (c *seizeCmd) Run(e *env) error {
 	defer d.Close()
 	n := d.Node()
 	fmt.Fprintf(e.err, c.warning(), n.Member, n.ClusterName, n.Member.Peer())
+	if !c.Follow && c.ConfirmOff == "" {
+		fmt.Fprintln(e.err, groupsWait)
+	}
 	if !c.Yes {
 		fmt.Fprint(e.err, "\nName of the cluster, to continue: ")
 		if line, _ := bufio.NewReader(os.Stdin).ReadString('\n'); strings.TrimSpace(line) != n.ClusterName {
@@ -50,7 +60,7 @@ func (c *seizeCmd) Run(e *env) error {
 	if c.Follow {
 		return repair.Follow(d, another)
 	}
-	rec, err := repair.Seize(e.ctx, d, another)
+	rec, err := repair.SeizeFrom(e.ctx, private.Key{}, d, another, futago.MemberID(c.ConfirmOff))
 	if err == nil {
 		fmt.Fprintf(e.out, "The record is now: %s.\nStart this manager. If the other one still has its data, run futago seize --follow there "+
 			"before you start it;\notherwise rejoin it (futago token join --member %s).\n", rec, n.Member.Peer())

@@ -4254,11 +4254,13 @@ components:
           type: string
         stray_fact:
           $ref: "#/components/schemas/Fact"
+          description: The fact of stray.
         stray_runs:
           description: That part is running, and not only enabled.
           type: boolean
         survey:
           $ref: "#/components/schemas/GroupSurvey"
+          description: What the host has observed of the resources.
         unfit:
           description: Why it must not be started on this host.
           type: string
@@ -4607,6 +4609,7 @@ components:
     GroupSurvey:
       properties:
         answers:
+          description: One for each resource that has answered.
           items:
             $ref: "#/components/schemas/ResourceAnswer"
           type:
@@ -9809,6 +9812,7 @@ components:
           description: running, stopped, unfit (it cannot run here) or unknown. It is empty while the group runs here.
           type: string
         resource:
+          description: The name of the resource.
           type: string
         warning:
           $ref: "#/components/schemas/Fact"

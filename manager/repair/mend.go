@@ -31,6 +31,9 @@ type Options struct {
 	Register, Password string
 	// Lost is the operator's word that what does not answer is lost for good.
 	Lost bool
+	// ConfirmOff is the other host, if the operator confirms that it is powered off. Its failover
+	// groups then start here after a forced takeover.
+	ConfirmOff futago.MemberID
 
 	// DryRun ends after the first plan.
 	DryRun bool

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"math/rand/v2"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/host/dial"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/thirdvote"
@@ -19,8 +21,25 @@ import (
 // Seize makes the stopped manager of d the only holder of the third vote's record, by
 // an operator's word; see [raftfsm.Seize]. Another register, as registers.Decode reads
 // it, takes the place of the present one unless it is "".
+// Failover groups then wait until the other host reports or is confirmed off.
 func Seize(ctx context.Context, d *cluster.Dir, another string) (rec register.Record, err error) {
+	return SeizeFrom(ctx, private.Key{}, d, another, "")
+}
+
+// checkOff refuses the confirmation that a host is off, unless that is the other manager's.
+func checkOff(own, off futago.MemberID) error {
+	if off != "" && off != own.Peer() {
+		return futago.Errorf(futago.CodeInvalid, "--confirm-off: %s is not the other manager's host", off).WithAction("name host %s", own.Peer())
+	}
+	return nil
+}
+
+// SeizeFrom is [Seize]. off is the host that the operator confirms to be powered off, or "".
+func SeizeFrom(ctx context.Context, _ private.Key, d *cluster.Dir, another string, off futago.MemberID) (rec register.Record, err error) {
 	n := d.Node()
+	if err := checkOff(n.Member, off); err != nil {
+		return rec, err
+	}
 	old, err := d.Keys().Open(n.Invitation)
 	if err != nil {
 		return rec, err
@@ -44,7 +63,13 @@ func Seize(ctx context.Context, d *cluster.Dir, another string) (rec register.Re
 		return rec, err
 	}
 	defer reg.Close()
-	rec, err = raftfsm.Seize(ctx, d, reg)
+	err = takeover.WarnGroups(d.Path(), false)
+	if err == nil {
+		rec, err = raftfsm.Seize(ctx, d, reg)
+	}
+	if err == nil && off != "" {
+		_ = takeover.WarnGroups(d.Path(), true) // otherwise the groups wait, and say how to confirm it
+	}
 	if err == nil {
 		_ = takeover.Note(d.Path(), rec.Term) // the takeover stands, even if futago why cannot name it
 	}
@@ -63,6 +88,9 @@ func Follow(d *cluster.Dir, another string) error {
 		}
 	}
 	if err := raftfsm.Follow(d); err != nil {
+		return err
+	}
+	if err := takeover.ForgetGroups(d.Path()); err != nil { // the other manager's takeover replaces it
 		return err
 	}
 	return isolation.Forget(d.Path(isolation.FileName))

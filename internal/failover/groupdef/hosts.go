@@ -23,4 +23,15 @@ const (
 	BothManagers
 	// OneManager is that of a cluster on one host.
 	OneManager
+	// LastManager means that the witness or share names only the leader, so that the other manager
+	// cannot lead before it has this log. It is used from cluster version 6, which records takeovers.
+	LastManager
 )
+
+// Takeover is a forced takeover by a manager whose log may be incomplete.
+type Takeover struct {
+	// ID is random, or empty for no takeover.
+	ID string `json:"id"`
+	// Off means that the operator has confirmed the other host to be powered off.
+	Off bool `json:"off,omitempty"`
+}

@@ -41,6 +41,9 @@ type Options struct {
 	Host func() futago.HostStatus
 	// Quorum returns what this leader depends on. It is optional.
 	Quorum func() groupdef.Quorum
+	// Takeover is this manager's forced takeover, if any. ForgetTakeover is called once it is not needed.
+	Takeover       groupdef.Takeover
+	ForgetTakeover func() error
 	// MovesPerHour limits how often those checks move a group.
 	MovesPerHour int
 	// NotLeader returns the error for a report that outlasts the term.
@@ -166,10 +169,12 @@ func (c *Coordinator) load(ctx context.Context, replica *task.Replica) error {
 	}
 	version := replica.Machine.Version(private.Key{})
 	masker := c.open(list)
+	takeover := c.pendingTakeover(hosts, version >= clusterversion.V6)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.masker = masker
 	c.world.AllowPromises(private.Key{}, version >= clusterversion.V5)
+	c.world.SetTakeover(private.Key{}, takeover)
 	c.world.Groups, c.world.States, c.world.Hosts = list, states, hosts
 	close(c.changed)
 	c.changed = make(chan struct{})

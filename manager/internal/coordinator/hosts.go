@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -41,6 +42,9 @@ func (c *Coordinator) readHosts(ctx context.Context, replica *task.Replica, last
 	quorum := groupdef.AnyTwo
 	if c.opts.Quorum != nil {
 		quorum = c.opts.Quorum()
+	}
+	if quorum == groupdef.LastManager && replica.Machine.Version(private.Key{}) < clusterversion.V6 {
+		quorum = groupdef.AnyTwo
 	}
 	last.update(c.env.Member, status, work, time.Now())
 	c.mu.Lock()
@@ -77,4 +81,19 @@ func (h *hostConditions) update(own futago.MemberID, status futago.HostStatus, w
 		}
 	}
 	*h = hostConditions{at: now, of: next}
+}
+
+// pendingTakeover returns this manager's takeover until the log has it. One that the log cannot
+// record is dropped, so that the operator's confirmation is not applied long afterwards.
+func (c *Coordinator) pendingTakeover(hosts []futago.GroupHostState, recordable bool) groupdef.Takeover {
+	t := c.opts.Takeover
+	logged := slices.ContainsFunc(hosts, func(h futago.GroupHostState) bool { return h.Takeover == t.ID })
+	if t.ID == "" || recordable && !logged {
+		return t
+	}
+	c.opts.Takeover = groupdef.Takeover{}
+	if err := c.opts.ForgetTakeover(); err != nil {
+		c.env.Log.Warn("cannot remove the record of the forced takeover", "err", err)
+	}
+	return groupdef.Takeover{}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 func TestSilentHostCannotTakeOver(t *testing.T) {
@@ -24,6 +25,9 @@ func TestSilentHostCannotTakeOver(t *testing.T) {
 		time.Sleep(time.Minute)
 		check("b never reported", true)
 		check("the group runs only on a", false, "a")
+		c.quorum = groupdef.OneManager
+		check("the cluster has only host a", false)
+		c.quorum = groupdef.AnyTwo
 		c.world.Hear(futago.GroupReport{Host: "b"}, time.Now())
 		time.Sleep(silenceGrace)
 		check("b restarts", false)

@@ -1,0 +1,87 @@
+package groups
+
+import (
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/private"
+)
+
+// SetTakeover gives the forced takeover that this manager has made, if any. Its log may then lack
+// grants, holds and exemptions of the other host. It must be called before the first orders.
+func (w *World) SetTakeover(_ private.Key, t groupdef.Takeover) { w.takeover = t }
+
+// takeoverIsNew reports whether the log does not know of this manager's takeover yet.
+func (w *World) takeoverIsNew() bool {
+	return w.takeover.ID != "" && w.takeover.ID != w.host(w.Leader.Peer()).Takeover
+}
+
+// unconfirmed reports whether a host may run groups under orders that this log lacks.
+func (w *World) unconfirmed(h futago.MemberID) bool {
+	if h == w.Leader.Peer() && w.takeoverIsNew() {
+		return !w.takeover.Off
+	}
+	return w.host(h).Unconfirmed
+}
+
+// mayCollide reports whether a host must not start a group, because the other is unconfirmed.
+// A group that it still runs under its grant has never been anywhere else.
+func (w *World) mayCollide(g *futago.Group, s *futago.GroupState, h futago.MemberID) bool {
+	on := w.on(h, g.Name)
+	continues := s.Host == h && on.Grant == s.Grant && live(on) && on.Phase != futago.GroupStopping
+	return w.unconfirmed(h.Peer()) && observes(g, s, h.Peer()) && !continues
+}
+
+// unconfirmedFor returns the host whose confirmation a wanted group waits for, or "".
+func (p *planner) unconfirmedFor(g *futago.Group, s *futago.GroupState) futago.MemberID {
+	for _, h := range g.HostList() {
+		if s.Wanted && p.mayCollide(g, s, h) {
+			return h.Peer()
+		}
+	}
+	return ""
+}
+
+// recordTakeover logs this manager's takeover, so that the wait outlasts its leadership.
+func (p *planner) recordTakeover() {
+	if !p.takeoverIsNew() {
+		return
+	}
+	h := p.host(p.Leader.Peer())
+	h.Takeover = p.takeover.ID
+	h.Unconfirmed = !p.takeover.Off && len(p.Groups) > 0
+	switch {
+	case h.Unconfirmed:
+		p.recordHost(h, groupfact.HostUnconfirmed.New())
+	case p.takeover.Off:
+		p.endExemptions(h.Host)
+		p.recordHost(h, groupfact.HostConfirmedOff.New(""))
+	default:
+		p.recordHost(h, nil)
+	}
+}
+
+// endExemptions withdraws the exemptions of a host that is off, without its acknowledgement.
+func (p *planner) endExemptions(h futago.MemberID) {
+	for _, s := range p.States {
+		if s.Host == h && mayBeExempt(&s) {
+			s.Exempt, s.ExemptionEnds = false, false
+			p.record(s)
+		}
+	}
+}
+
+// confirm ends the wait for a host that is off, or follows this log's orders.
+func (p *planner) confirm(h futago.GroupHostState) {
+	ungranted := func(on futago.GroupOnHost) bool {
+		s := p.state(on.Group)
+		return live(on) && (s == nil || s.Host != h.Host || s.Grant != on.Grant)
+	}
+	follows := p.well(h.Host, p.now) && p.current(h.Host) && !slices.ContainsFunc(p.heard[h.Host].Groups, ungranted)
+	if h.Unconfirmed && (follows || p.off(h.Host)) {
+		h.Unconfirmed = false
+		p.recordHost(h, groupfact.HostAccounted.New())
+	}
+}

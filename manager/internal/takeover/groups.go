@@ -1,0 +1,45 @@
+package takeover
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/internal/failover/groupdef"
+)
+
+const groupsFile = "takeover-groups.json"
+
+// WarnGroups records a takeover for the failover groups. It must precede the takeover, because
+// the next leader would otherwise start what the other host may still run.
+func WarnGroups(dir string, otherHostOff bool) error {
+	text, err := json.Marshal(groupdef.Takeover{ID: rand.Text(), Off: otherHostOff})
+	if err != nil {
+		return err
+	}
+	return atomicfile.Write(filepath.Join(dir, groupsFile), text, 0o644) // the manager may run as another user
+}
+
+// ForGroups returns that record, or the zero value. An unreadable one counts as an unconfirmed takeover.
+func ForGroups(dir string) (t groupdef.Takeover) {
+	text, err := os.ReadFile(filepath.Join(dir, groupsFile))
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return t
+	case err != nil || json.Unmarshal(text, &t) != nil:
+		return groupdef.Takeover{ID: rand.Text()}
+	}
+	return t
+}
+
+// ForgetGroups removes that record.
+func ForgetGroups(dir string) error {
+	if err := os.Remove(filepath.Join(dir, groupsFile)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
