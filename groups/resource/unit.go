@@ -168,11 +168,12 @@ func (u *unit) Stop(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := u.systemctl(ctx, only(f.All(), busy), "stop"); err != nil {
+	u.stopTriggers(ctx, f)
+	if err := u.systemctl(ctx, only(f.Services(), busy), "stop"); err != nil {
 		// During a shutdown, systemd may refuse the job because it stops the units itself.
 		after, lerr := u.look(ctx)
 		stays := func(part unitgraph.Unit) bool { return part["ActiveState"] == "active" && part["Job"] == "" }
-		if lerr != nil || slices.ContainsFunc(after.All(), stays) {
+		if lerr != nil || slices.ContainsFunc(after.Services(), stays) {
 			return err
 		}
 	}
@@ -180,6 +181,12 @@ func (u *unit) Stop(ctx context.Context) error {
 	crashed := only(f.Services(), func(part unitgraph.Unit) bool { return part["ActiveState"] == "failed" && part["ControlGroup"] != "" })
 	_ = u.systemctl(ctx, crashed, "kill", "--signal=SIGKILL") // gone reports what remains
 	return u.gone(ctx)
+}
+
+// stopTriggers queues the stop of the triggers, after which systemd lets them start nothing.
+// It must not wait: a shutdown stops sockets and timers only after this service.
+func (u *unit) stopTriggers(ctx context.Context, f unitgraph.Family) {
+	_ = u.systemctl(ctx, only(f.Triggers, busy), "stop", "--no-block") // gone reports one that stays
 }
 
 // Force implements [Resource].
@@ -192,8 +199,9 @@ func (u *unit) Force(ctx context.Context) error {
 		f = unitgraph.Family{Main: unitgraph.Unit{"Id": u.name}}
 	}
 	// A unit that systemd would start again has to be told to stop, too.
+	u.stopTriggers(ctx, f)
 	kerr := u.systemctl(ctx, f.Services(), "kill", "--signal=SIGKILL")
-	serr := u.systemctl(ctx, f.All(), "stop")
+	serr := u.systemctl(ctx, f.Services(), "stop")
 	if err := u.gone(ctx); err != nil {
 		return errors.Join(err, kerr, serr)
 	}
@@ -217,7 +225,8 @@ func (u *unit) gone(ctx context.Context) error {
 
 // remains returns an error that names the first unit of which something is left.
 func remains(f unitgraph.Family) error {
-	for _, part := range f.All() {
+	armed := only(f.Triggers, func(trigger unitgraph.Unit) bool { return trigger["Job"] == "" })
+	for _, part := range slices.Concat(armed, f.Services()) {
 		left, err := leftOf(part)
 		if err != nil {
 			return err

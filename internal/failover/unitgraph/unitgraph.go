@@ -151,7 +151,7 @@ func follow(ctx context.Context, show Show, seen map[string]bool, names []string
 // Services returns Main and the members.
 func (f Family) Services() []Unit { return append([]Unit{f.Main}, f.Members...) }
 
-// All returns every unit in the order of a stop.
+// All returns the triggers, Main and the members.
 func (f Family) All() []Unit { return slices.Concat(f.Triggers, f.Services()) }
 
 // Started returns the members that a start of Main starts.
