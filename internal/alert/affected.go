@@ -42,7 +42,11 @@ func (s *State) renew(a *Alert, now time.Time) bool {
 	a.Ack = nil
 	a.Renewed = true
 	s.policy.forget(a)
-	s.log(a, now, "the acknowledgement ended because the alert got worse")
+	if a.Source == FromMonitor {
+		s.log(a, now, "the acknowledgement ended because the problem was gone and has returned")
+	} else {
+		s.log(a, now, "the acknowledgement ended because the alert got worse")
+	}
 	return true
 }
 

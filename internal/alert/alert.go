@@ -127,7 +127,7 @@ type Signal struct {
 	Unit string
 	// Affects is what they select by besides. Its empty lists leave an open alert's as they are.
 	Affects Affected
-	// Renews says that the problem has spread, which ends the alert's acknowledgement and its own silence.
+	// Renews says that the problem has spread or returned, which ends the alert's acknowledgement and its own silence.
 	Renews bool
 	// Sender is the caller that has posted the alert, if any.
 	Sender string

@@ -254,6 +254,9 @@ var forever = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 func (p *policy) explanation(a *Alert, channel string) (found *cause, horizon time.Time) {
 	x := &p.dependencies
 	for _, c := range p.blockingOf(a).causes {
+		if c.everywhere && !c.inhibits(a, channel) {
+			continue
+		}
 		if c.everywhere {
 			return c, forever
 		}

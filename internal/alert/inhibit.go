@@ -6,6 +6,9 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 )
 
 // maxCauses is how many of the alerts with equal labels are asked whether a channel knows them.
@@ -92,6 +95,13 @@ func (p *policy) useAlerts(open map[Subject]*Alert, critical map[string]map[Subj
 	for _, a := range slices.SortedFunc(maps.Values(open), byID) {
 		p.fileCause(a)
 	}
+}
+
+// inhibits reports whether a cause withholds an alert from a channel. One that its query no longer confirms has
+// ended in Prometheus, so it continues to withhold what it has withheld, and hides nothing new.
+func (c *cause) inhibits(a *Alert, channel string) bool {
+	confirmed := func(source *Alert) bool { return !source.NoData && !fact.Is(source.Fact, alertfact.RecoveryAwaited) }
+	return slices.Contains(a.WithheldFrom, channel) || slices.ContainsFunc(c.parts[0], confirmed)
 }
 
 // labelCause returns the open alerts that match a dependency's Cause, and equal an alert in some labels.

@@ -82,6 +82,8 @@ type Verdict struct {
 	// Exceeded and Exact are for the alert. They are set in the changes that [State.Observe] returns.
 	Exceeded []string `json:"-"`
 	Exact    bool     `json:"-"`
+	// Returned says that the problem was gone while its alert was held, and is back.
+	Returned bool `json:"-"`
 	// Labels and Annotations are the item's, for the alert.
 	Labels      map[string]string `json:"-"`
 	Annotations map[string]string `json:"-"`

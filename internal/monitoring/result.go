@@ -135,6 +135,8 @@ type Item struct {
 	Target *alert.Target `json:"-"`
 	// Unlisted says that the item is a source of other items, which could not be listed.
 	Unlisted bool `json:"-"`
+	// Responded says that a failed scrape got a response. Only the leader's own checks set it.
+	Responded bool `json:"-"`
 	// Unmeasured says that the item only keeps its alert open.
 	Unmeasured bool `json:"-"`
 

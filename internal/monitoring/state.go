@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
@@ -23,6 +24,8 @@ type State struct {
 	failures int
 	// succeeded says that some result was up.
 	succeeded bool
+	// responded says that the target sent a response to the last check, if only an error.
+	responded bool
 }
 
 type itemState struct {
@@ -45,6 +48,7 @@ type itemState struct {
 	readOnly bool // a file system was so in the last result
 	exact    bool // see [alert.Alert.Exact]
 	listed   bool // by the current result
+	heldFor  int  // consecutive results that only kept the alert open
 }
 
 func (s *State) item(key string) *itemState {
@@ -171,6 +175,7 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 func (s *State) countFailure(p *Policy, r Result) {
 	var up float64
 	up, s.measured = p.Up(r)
+	s.responded = len(r) == 1 && r[0].responded(p)
 	if up == 1 {
 		s.failures = 0
 		s.succeeded = true
@@ -187,6 +192,20 @@ func (s *State) Up(p *Policy) *bool {
 		return nil
 	}
 	return &up
+}
+
+// Answers is [State.Up], except that a target which responds with an error answers too.
+func (s *State) Answers(p *Policy) *bool {
+	if s.responded {
+		return new(true)
+	}
+	return s.Up(p)
+}
+
+// responded reports whether a web server has sent a response.
+func (i *Item) responded(p *Policy) bool {
+	hasStatus := p.HTTP != nil && slices.ContainsFunc(i.Values, func(v Value) bool { return v.Metric == "status" })
+	return i.Responded || hasStatus
 }
 
 // unjudged returns one of the metrics that was not compared with a threshold, if any.
@@ -262,6 +281,7 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	i.writable = i.writable || (!item.ReadOnly && item.Outcome == "")
 	i.readOnly = item.ReadOnly
 	i.held = item.Unmeasured && item.Outcome == Pending
+	returned := i.countHold(p, item)
 	i.pending = item.Outcome == Pending || (item.Unmeasured && i.resend) // an alert that was resolved by hand is not held
 	if i.pending {
 		return false
@@ -280,13 +300,31 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	}
 	measured := !v.NoData && !item.Estimated && p.SNMP != nil && p.SNMP.Table == "storage"
 	exact := len(exceeded) > 0 && (measured || i.exact && !i.resend)
-	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend || i.otherRecovery(p, exceeded) || exact != i.exact
+	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend || i.otherRecovery(p, exceeded) || exact != i.exact || returned
 	i.exact = exact
 	if !v.NoData { // missing data does not refute the bad results before it
 		i.bad = 0
 	}
 	i.priority, i.noData, i.exceeded, i.streak, i.resend = v.Priority, v.NoData, exceeded, int(i.bad), false
 	return changed
+}
+
+// minAbsence is how long a held problem must have been gone for its return to be a new fault.
+// A rate may be missing for less than that while it gathers two samples.
+const minAbsence = 30 * time.Second
+
+// countHold notes a result, and reports whether it shows a problem again that a hold has kept open in its absence.
+func (i *itemState) countHold(p *Policy, item Item) (returned bool) {
+	if item.Outcome == Pending {
+		if i.held {
+			i.heldFor++
+		}
+		return false
+	}
+	wasGone := i.heldFor > 1 && time.Duration(i.heldFor)*p.Interval() >= minAbsence
+	i.heldFor = 0
+	i.last.Returned = wasGone && i.priority != alert.OK && i.last.Priority != alert.OK && !i.last.NoData
+	return i.last.Returned
 }
 
 // otherRecovery reports whether the alert now waits for other metrics to recover. A new

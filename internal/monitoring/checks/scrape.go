@@ -66,7 +66,7 @@ func (s scraper) check(ctx context.Context) monitoring.Result {
 	}
 	if err != nil {
 		found.Series = nil
-		return monitoring.Result{{Outcome: monitoring.Failed, Message: err.Error(), Samples: found}}
+		return monitoring.Result{{Outcome: monitoring.Failed, Message: err.Error(), Samples: found, Responded: res.Status != 0}}
 	}
 	item = item.With("samples", float64(found.Kept))
 	if found.Kept == 0 {

@@ -65,7 +65,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	if checked {
 		in.at, in.awaited, in.inquiry = at, time.Now(), inquiry{}
 	}
-	wasUp := in.state.Up(in.policy)
+	wasUp := in.state.Answers(in.policy)
 	changes := in.state.Observe(in.policy, r)
 	targetOf := in.targetsOf(r, changes)
 	for _, v := range changes {
@@ -73,7 +73,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		e.signals = append(e.signals, alert.Signal{
 			Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(),
 			Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels, Annotations: v.Annotations,
-			Answered: in.answers(), Target: targetOf[v.Key],
+			Renews: v.Returned, Answered: in.answers(), Target: targetOf[v.Key],
 		})
 		e.notify()
 	}
@@ -114,16 +114,16 @@ func (e *Engine) recordUp(in *instance, node futago.FacilityID, at time.Time, r 
 	}
 }
 
-// answers reports whether the check has no confirmed failure, whatever its thresholds say. The caller holds mu.
+// answers reports whether the check gets a response or has no confirmed failure, whatever its thresholds say. The caller holds mu.
 func (in *instance) answers() bool {
-	up := in.state.Up(in.policy)
+	up := in.state.Answers(in.policy)
 	return up != nil && *up
 }
 
 // tellAnswer reports that a check with an open alert has lost or regained its answer, which need
 // not change the alert's priority. The caller holds mu.
 func (e *Engine) tellAnswer(in *instance, wasUp *bool) {
-	up := in.state.Up(in.policy)
+	up := in.state.Answers(in.policy)
 	if up == nil || wasUp != nil && *wasUp == *up {
 		return
 	}

@@ -270,3 +270,49 @@ func TestSimDroppedSamplesHideNoFault(t *testing.T) {
 		s.expect(page, "Deep", "no-data n1:critical")
 	})
 }
+
+// A problem that is gone while its alert is held, and then returns, is a new fault.
+func TestSimReturnDuringAHoldEndsTheAcknowledgement(t *testing.T) {
+	play(t, func(s *site) {
+		s.serve("n1", "raid_failed 1\nfan_failed 1\n")
+		s.start("n1")
+		s.rule("Raid", "raid_failed > 0", "")
+		s.rule("Fan", "fan_failed > 0", "")
+		s.expect(page, "Raid", "n1:critical")
+		s.Operate(alert.Operation{Action: alert.ActionAck, IDs: []uint64{s.open("Raid", "n1").ID, s.open("Fan", "n1").ID}})
+		s.failover()
+		s.serve("n1", "raid_failed 0\nfan_failed 1\n")
+		s.Outage(10 * time.Second)
+		time.Sleep(time.Minute)
+		before := len(s.notices("Raid"))
+		s.serve("n1", "raid_failed 1\nfan_failed 1\n")
+		time.Sleep(page)
+		if s.open("Raid", "n1").Ack != nil || len(s.notices("Raid")) == before {
+			s.Errorf("the second failure was not sent: %+v", s.open("Raid", "n1"))
+		}
+		if s.open("Fan", "n1").Ack == nil {
+			s.Error("a lasting fault has lost its acknowledgement")
+		}
+	})
+}
+
+// A cause whose exporter has died keeps withholding what it has withheld, and inhibits no new fault.
+func TestSimHeldCauseInhibitsNothingNew(t *testing.T) {
+	play(t, func(s *site) {
+		s.serve("n1", "raid_failed 1")
+		s.serve("n2", "hot 0")
+		s.serve("n3", "hot 0")
+		s.start("n1", "n2", "n3")
+		s.Set(alert.Dependencies, `{"name":"d","cause":{"alertname":"Raid"},"labels":{"alertname":"Hot"},"equal":["k"],"inhibit":true,"wait":"0s"}`)
+		s.rule("Raid", "raid_failed > 0", "")
+		s.rule("Hot", "hot > 0", "")
+		s.expect(page, "Raid", "n1:critical")
+		s.serve("n2", "hot 1")
+		s.expect(page, "Hot", "")
+		s.serve("n1", "")
+		s.expect(page, "Raid", "n1:critical n1:no-data")
+		s.failover()
+		s.serve("n3", "hot 1")
+		s.expect(page, "Hot", "n3:critical")
+	})
+}

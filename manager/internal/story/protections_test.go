@@ -137,6 +137,15 @@ var protections = map[string]func(*story){
 		c.withholds(c.ops, "$-3 on $-3", 100*time.Second)
 		c.why("$-3", "dependency", 0)
 	},
+	"parent-with-an-error-page": func(c *story) {
+		c.pinged("$-2", "")
+		c.set(alert.Dependencies, behind)
+		c.finds("$", "http", down.With("status", 500))
+		c.set(monitoring.Monitors, `{"name":"$","on":"$","every":"5s","http":{"url":"http://192.0.2.1/"}}`)
+		c.pause(2 * beat)
+		c.finds("$-2", "ping", down)
+		c.pages(c.ops, other, alert.Critical, time.Minute+nextCheck)
+	},
 	"dead-parent": func(c *story) {
 		c.pinged("$", "")
 		c.pinged("$-2", "")
