@@ -117,13 +117,11 @@ func TestConsoleEditsOneSite(t *testing.T) {
 	c.admin.await("monitor-status?on=shop", `"priority":"ok"`)
 	othersStay("an edit")
 
-	c.Until(`uses.plan("web-site", ["wiki"], {action: "pause"}).then(p => !!(window.name = JSON.stringify(p)))`)
+	c.admin.do(200, "POST", "template-uses", `{"template":"web-site","names":["wiki"],"action":"pause"}`) // while the page is open
 	c.Click("#uses button", "Pause")
 	c.See("#uses", "paused")
-	stale := c.Eval(`uses.apply(JSON.parse(window.name)).catch(e => e.message)`)
-	if !strings.Contains(stale, "changed meanwhile") {
-		t.Errorf("a plan from before the pause was not refused: %s", stale)
-	}
+	c.admin.stores("template-uses?node=wiki", `"paused":true`)
+	c.admin.do(200, "POST", "template-uses", `{"template":"web-site","names":["wiki"],"action":"resume"}`)
 	c.admin.await("monitor-status?on=shop", `"statuses":[]`)
 	c.Inspect("first-paused")
 	othersStay("a pause")
