@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -123,11 +124,26 @@ type GroupExec struct {
 
 // groupOCF is a resource that an OCF resource agent manages.
 type groupOCF struct {
-	// Agent is PROVIDER:NAME, such as heartbeat:pgsql.
+	// Agent is PROVIDER:NAME or ocf:PROVIDER:NAME, such as heartbeat:pgsql.
 	Agent  string            `json:"agent"`
 	Params map[string]string `json:"params,omitempty"`
 	// Interval is the time between two monitor actions: 1s to 1h, default 10s.
 	Interval Duration `json:"interval,omitempty"`
+	// Timeout limits a monitor action: 1s to 1h, by default what the agent advises.
+	Timeout Duration `json:"timeout,omitzero" since:"6"`
+}
+
+// MinVersion returns the cluster version that knows the agent's spelling and parameters.
+func (o groupOCF) MinVersion() uint32 {
+	for _, name := range []string{"OCF_CHECK_LEVEL", "trace_ra", "trace_file", "trace_dir"} {
+		if o.Params[name] != "" {
+			return 6
+		}
+	}
+	if strings.Count(o.Agent, ":") > 1 {
+		return 6
+	}
+	return 5
 }
 
 // groupDRBD is a mirror: a DRBD resource that is primary where the group runs.

@@ -163,7 +163,11 @@ func (g *Group) checkMirror(i int) error {
 const maxOCFParams = 100
 
 func (o *groupOCF) validate() error {
-	provider, name, _ := strings.Cut(o.Agent, ":")
+	agent := o.Agent
+	if strings.Count(agent, ":") > 1 {
+		agent = strings.TrimPrefix(agent, "ocf:")
+	}
+	provider, name, _ := strings.Cut(agent, ":")
 	if !validName(provider) || !validName(name) {
 		return Errorf(CodeInvalid, "ocf.agent: %q is not a valid name", o.Agent).WithAction("write it like heartbeat:pgsql")
 	}
@@ -175,7 +179,11 @@ func (o *groupOCF) validate() error {
 			return err
 		}
 	}
-	return cmp.Or(within("ocf.params", len(o.Params), maxOCFParams), span("ocf.interval", o.Interval, time.Second, time.Hour))
+	return cmp.Or(
+		within("ocf.params", len(o.Params), maxOCFParams),
+		span("ocf.interval", o.Interval, time.Second, time.Hour),
+		span("ocf.timeout", o.Timeout, time.Second, time.Hour),
+	)
 }
 
 func (f GroupFinal) validate() error {

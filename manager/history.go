@@ -39,6 +39,11 @@ func (s service) WhatIf(ctx context.Context) (futago.Forecast, error) {
 	}
 	if heard, err := s.m.groupReports(ctx); err == nil {
 		o.Fates = heard.Fates // without a leader there are none
+		for _, on := range heard.On {
+			if on.Linked {
+				o.Linked = append(o.Linked, on.Group)
+			}
+		}
 	}
 	st := s.m.status(ctx)
 	return forecast.Of(&st, o), nil

@@ -30,6 +30,8 @@ type Options struct {
 	Switches []futago.Switch
 	// Fates are those of the failover groups on a host, should that be lost.
 	Fates map[futago.MemberID][]futago.GroupFate
+	// Linked are the groups whose lease the other host could renew if no manager led.
+	Linked []string
 }
 
 // InStep is how many entries a member may be behind and still count as one that
@@ -159,7 +161,7 @@ func (o Options) next(from []world, depth int) (list []futago.Outcome) {
 }
 
 // groups tells which failover groups do not stay where they are. A host runs them as long as
-// it is answered by whoever leads.
+// it is answered by whoever leads, or by the other host.
 func (o Options) groups(out *futago.Outcome, w world) (list []futago.GroupFate) {
 	all := func(change func(h futago.MemberID, f *futago.GroupFate)) []futago.GroupFate {
 		for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {
@@ -172,7 +174,9 @@ func (o Options) groups(out *futago.Outcome, w world) (list []futago.GroupFate) 
 	}
 	switch {
 	case out.Service == futago.ServiceStops:
-		return all(func(_ futago.MemberID, f *futago.GroupFate) { f.To, f.Why = "", "there is no leader" })
+		stopping := all(func(_ futago.MemberID, f *futago.GroupFate) { f.To, f.Why = "", "there is no leader" })
+		hostsStayInContact := out.Fault.Part != futago.PartHost && out.Fault.Part != futago.PartLink
+		return slices.DeleteFunc(stopping, func(f futago.GroupFate) bool { return hostsStayInContact && slices.Contains(o.Linked, f.Group) })
 	case w.fence && !w.alone && out.Leader != "" && out.Fault.Part != futago.PartProcess && out.Fault.Part != futago.PartThirdVote:
 		return o.Fates[out.Leader.Peer()]
 	case out.Fault.Part == futago.PartHost:

@@ -343,6 +343,7 @@ func TestOf_Groups(t *testing.T) {
 	o.Fates = map[futago.MemberID][]futago.GroupFate{
 		"a": {{Group: "files", To: "b"}, {Group: "local", Why: "no other can run it"}}, "b": {{Group: "web", To: "a"}},
 	}
+	o.Linked = []string{"files", "web"}
 	fates := func(kind string, change func(*futago.ClusterStatus), f futago.Fault) string {
 		st := healthy(kind)
 		change(st)
@@ -365,6 +366,10 @@ func TestOf_Groups(t *testing.T) {
 		"link, isolation": {
 			"files to b, and runs on a as well; web to a, and runs on b as well",
 			fates(futago.ThirdVoteIsolation, as, link),
+		},
+		"the third vote is away, and disk a": {
+			"local stops: there is no leader",
+			fates("register", func(st *futago.ClusterStatus) { st.ThirdVote.Reachable = false }, fault(futago.PartDisk, "a")),
 		},
 		"the third vote is away, and host a": {
 			"files stops: there is no leader; local stops: there is no leader; web stops: there is no leader",

@@ -5,6 +5,7 @@ package groupdef
 import (
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
 )
@@ -25,10 +26,14 @@ func started(r futago.GroupResource) futago.GroupResource {
 	}
 	if r.OCF != nil {
 		r.OCF = new(*r.OCF)
-		r.OCF.Interval = 0
+		r.OCF.Agent = agentName(r.OCF.Agent)
+		r.OCF.Interval, r.OCF.Timeout = 0, 0
 	}
 	return r
 }
+
+// agentName returns the same for both spellings of an OCF agent.
+func agentName(agent string) string { return strings.TrimPrefix(agent, "ocf:") }
 
 // sameService reports whether both are one virtual service, whose table is updated in place.
 func sameService(a, b futago.GroupResource) bool {

@@ -33,15 +33,29 @@ const ReasonPrefix = "ocf-exit-reason:"
 
 func root() string { return cmp.Or(os.Getenv("OCF_ROOT"), "/usr/lib/ocf") }
 
+// Name returns an agent's name as PROVIDER:NAME, without the class that Pacemaker writes before it.
+func Name(agent string) string {
+	if strings.Count(agent, ":") > 1 {
+		return strings.TrimPrefix(agent, "ocf:")
+	}
+	return agent
+}
+
+// CheckLevel is the parameter that asks for a more thorough monitor action. It is a variable of its own.
+const CheckLevel = "OCF_CHECK_LEVEL"
+
+// commonParams are the parameters that every agent takes, although its metadata does not list them.
+var commonParams = []string{CheckLevel, "trace_ra", "trace_file", "trace_dir"}
+
 // Path returns the program of an agent with a valid name, such as heartbeat:pgsql.
 func Path(agent string) string {
-	provider, name, _ := strings.Cut(agent, ":")
+	provider, name, _ := strings.Cut(Name(agent), ":")
 	return filepath.Join(root(), "resource.d", provider, name)
 }
 
 // Environment returns the variables for one instance of an agent.
 func Environment(agent, instance string, params map[string]string) []string {
-	provider, name, _ := strings.Cut(agent, ":")
+	provider, name, _ := strings.Cut(Name(agent), ":")
 	env := []string{
 		"OCF_ROOT=" + root(), "OCF_RA_VERSION_MAJOR=1", "OCF_RA_VERSION_MINOR=1", "OCF_EXIT_REASON_PREFIX=" + ReasonPrefix,
 		"OCF_RESOURCE_PROVIDER=" + provider, "OCF_RESOURCE_TYPE=" + name, "OCF_RESOURCE_INSTANCE=" + instance,

@@ -85,7 +85,7 @@ func (m *Metadata) checkParams(agent string, params map[string]string) error {
 		names = append(names, p.Name)
 	}
 	for _, name := range slices.Sorted(maps.Keys(params)) {
-		if !slices.Contains(names, name) {
+		if !slices.Contains(names, name) && !slices.Contains(commonParams, name) {
 			return futago.Errorf(futago.CodeInvalid, "ocf.params: %s has no parameter %q", agent, name).WithAction("use one of %v", names)
 		}
 	}

@@ -25,7 +25,7 @@ var replicationParams = map[string][]string{
 
 // checkStandalone refuses a configuration that cannot work without Pacemaker.
 func (m *Metadata) checkStandalone(agent string, params map[string]string) error {
-	provider, name, _ := strings.Cut(agent, ":")
+	provider, name, _ := strings.Cut(Name(agent), ":")
 	replication, standalone := replicationParams[name]
 	promotable := slices.ContainsFunc(m.Actions, func(a action) bool { return a.Name == "promote" })
 	switch {
