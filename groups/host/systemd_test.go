@@ -66,12 +66,53 @@ systemctl stop futago-groups
 // it. A unit that is enabled is left alone, and one that does not stop is killed. The service's
 // unit is the one that is installed, but for its program.
 func TestServe_Systemd(t *testing.T) {
+	g := files(0, futago.GroupResource{Name: "demo", Unit: &futago.GroupUnit{Unit: "demo"}},
+		futago.GroupResource{Name: "web", Exec: &futago.GroupExec{Start: "echo $$ >/site/web; exec sleep 600", Async: true}})
+	orders := func(revision string, all ...futago.GroupOrder) string { return ordersFile(t, revision, all...) }
+	unitAlone := func(name string) futago.GroupOrder {
+		return run(1, futago.Group{Name: name, Revision: 1, Resources: []futago.GroupResource{
+			{Name: name, Unit: &futago.GroupUnit{Unit: name + ".service"}, StopTimeout: futago.Duration(time.Second)},
+		}})
+	}
+	elsewhere := unitAlone("own")
+	elsewhere.Run = false
+	root, console, err := boots(t, map[string]string{
+		"site/orders": orders("1", run(1, g)), "session.sh": session,
+		"site/orders.elsewhere": orders("1a", elsewhere), "site/orders.own": orders("2", unitAlone("own")), "site/orders.deaf": orders("3", unitAlone("deaf")), "site/orders.none": orders("4"),
+		"etc/systemd/system/demo.service": "[Service]\nExecStart=sleep 600\n[Install]\nWantedBy=default.target\n",
+		"etc/systemd/system/own.service":  "[Service]\nExecStart=sleep 600\n[Install]\nWantedBy=default.target\n",
+		"etc/systemd/system/deaf.service": "[Service]\nExecStart=bash -c 'trap \"\" TERM; while :; do sleep 1; done'\nTimeoutStopSec=infinity\n",
+	})
+	out, rerr := os.ReadFile(filepath.Join(root, "session.out"))
+	for _, want := range []string{"group+files+web", "runs after a kill", "runs after a restart", "restarted though enabled", "stopped with the service", "what runs without its group is found", "what is enabled is refused, and runs on", "what does not stop is killed"} {
+		if !strings.Contains(string(out), want) {
+			t.Errorf("no %q", want)
+		}
+	}
+	if t.Failed() {
+		trace, _ := os.ReadFile(filepath.Join(root, "site/trace"))
+		t.Logf("%v, %v\n%s\n%s\n%s", err, rerr, out, trace, console)
+	}
+}
+
+func ordersFile(t *testing.T, revision string, all ...futago.GroupOrder) string {
+	t.Helper()
+	b, err := json.Marshal(futago.GroupOrders{Revision: revision, Lease: futago.Duration(3 * time.Second), Groups: all})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(b)
+}
+
+// boots runs a container with systemd, the service and some more files, until it powers off.
+// At its start it runs session.sh.
+func boots(t *testing.T, own map[string]string) (root string, console []byte, err error) {
 	tier.Lab(t)
 	nspawn, err := exec.LookPath("systemd-nspawn")
 	if err != nil || os.Geteuid() != 0 {
 		t.Skip("only root may start containers, with systemd-nspawn; integration/deps.sh installs it")
 	}
-	root := t.TempDir()
+	root = t.TempDir()
 	write := func(name, text string) {
 		t.Helper()
 		path := filepath.Join(root, name)
@@ -96,31 +137,10 @@ func TestServe_Systemd(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := files(0, futago.GroupResource{Name: "demo", Unit: &futago.GroupUnit{Unit: "demo"}},
-		futago.GroupResource{Name: "web", Exec: &futago.GroupExec{Start: "echo $$ >/site/web; exec sleep 600", Async: true}})
-	orders := func(revision string, all ...futago.GroupOrder) string {
-		t.Helper()
-		b, err := json.Marshal(futago.GroupOrders{Revision: revision, Lease: futago.Duration(3 * time.Second), Groups: all})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(b)
-	}
-	unitAlone := func(name string) futago.GroupOrder {
-		return run(1, futago.Group{Name: name, Revision: 1, Resources: []futago.GroupResource{
-			{Name: name, Unit: &futago.GroupUnit{Unit: name + ".service"}, StopTimeout: futago.Duration(time.Second)},
-		}})
-	}
-	elsewhere := unitAlone("own")
-	elsewhere.Run = false
 	for name, text := range map[string]string{
 		"etc/passwd": "root:x:0:0:root:/root:/bin/bash\n", "etc/group": "root:x:0:\n", "etc/os-release": "ID=debian\n", "etc/machine-id": "",
-		"etc/futago/futago.toml": "", "host.test": string(program), "site/orders": orders("1", run(1, g)), "session.sh": session,
-		"site/orders.elsewhere": orders("1a", elsewhere), "site/orders.own": orders("2", unitAlone("own")), "site/orders.deaf": orders("3", unitAlone("deaf")), "site/orders.none": orders("4"),
+		"etc/futago/futago.toml": "", "host.test": string(program),
 		"etc/systemd/system/" + Unit:        strings.Join(lines, ""),
-		"etc/systemd/system/demo.service":   "[Service]\nExecStart=sleep 600\n[Install]\nWantedBy=default.target\n",
-		"etc/systemd/system/own.service":    "[Service]\nExecStart=sleep 600\n[Install]\nWantedBy=default.target\n",
-		"etc/systemd/system/deaf.service":   "[Service]\nExecStart=bash -c 'trap \"\" TERM; while :; do sleep 1; done'\nTimeoutStopSec=infinity\n",
 		"etc/systemd/system/default.target": "[Unit]\nRequires=basic.target\nWants=session.service\nAfter=basic.target\n",
 		"etc/systemd/system/session.service": `[Service]
 Type=oneshot
@@ -130,6 +150,9 @@ StandardOutput=file:/session.out
 StandardError=inherit
 `,
 	} {
+		write(name, text)
+	}
+	for name, text := range own {
 		write(name, text)
 	}
 	err = os.Mkdir(filepath.Join(root, "usr"), 0o755)
@@ -150,17 +173,8 @@ StandardError=inherit
 	}
 	cmd := exec.CommandContext(ctx, nspawn, args...)
 	cmd.Env = append(os.Environ(), "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1") // whatever this machine has
-	console, err := cmd.CombinedOutput()
-	out, rerr := os.ReadFile(filepath.Join(root, "session.out"))
-	for _, want := range []string{"group+files+web", "runs after a kill", "runs after a restart", "restarted though enabled", "stopped with the service", "what runs without its group is found", "what is enabled is refused, and runs on", "what does not stop is killed"} {
-		if !strings.Contains(string(out), want) {
-			t.Errorf("no %q", want)
-		}
-	}
-	if t.Failed() {
-		trace, _ := os.ReadFile(filepath.Join(root, "site/trace"))
-		t.Logf("%v, %v\n%s\n%s\n%s", err, rerr, out, trace, console)
-	}
+	console, err = cmd.CombinedOutput()
+	return root, console, err
 }
 
 const systemdDir = "/run/systemd/system"

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/groups/internal/observe"
 	"github.com/futago/futago/internal/failover/ocf"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/yamljson"
 )
@@ -116,6 +117,35 @@ func TestOCF_DebianAgents(t *testing.T) {
 		"Stateful":                        "promote",
 	} {
 		wantError(t, define(text).Start(t.Context()), futago.CodeInvalid, want)
+	}
+}
+
+func TestOCF_PacemakerOptions(t *testing.T) {
+	root := t.TempDir()
+	t.Setenv("OCF_ROOT", root)
+	must(t, os.MkdirAll(filepath.Dir(ocf.Path("own:Deep")), 0o755))
+	must(t, os.WriteFile(ocf.Path("own:Deep"), []byte(`#!/bin/sh
+[ "$1" = meta-data ] && exec echo '<resource-agent/>'
+echo "$1 level=$OCF_CHECK_LEVEL trace=$OCF_RESKEY_trace_ra timeout=$OCF_RESKEY_CRM_meta_timeout" >>"$OCF_ROOT/calls"
+case $1 in start) touch "$OCF_ROOT/runs" ;; stop) rm "$OCF_ROOT/runs" ;; *) [ -e "$OCF_ROOT/runs" ] || exit 7 ;; esac
+`), 0o755))
+	def, err := yamljson.ReadOne[futago.GroupResource]([]byte(`ocf: {agent: "ocf:own:Deep", timeout: 50m, params: {OCF_CHECK_LEVEL: 20, trace_ra: 1}}`))
+	must(t, err)
+	g := futago.Group{Name: "g", Resources: []futago.GroupResource{{Name: "r", OCF: def.OCF}}}
+	must(t, g.Validate())
+	if clusterversion.Needed(g) != clusterversion.V6 {
+		t.Error("an earlier release would be given these options")
+	}
+	r := open(t, def, nil)
+	must(t, r.Start(t.Context()))
+	wantCondition(t, r, observe.Running)
+	must(t, r.Stop(t.Context()))
+	calls, err := os.ReadFile(filepath.Join(root, "calls"))
+	must(t, err)
+	for _, want := range []string{"start level= trace=1", "monitor level=20 trace=1 timeout=3000000"} {
+		if !strings.Contains(string(calls), want) {
+			t.Errorf("no %q in:\n%s", want, calls)
+		}
 	}
 }
 

@@ -34,7 +34,8 @@ type agent struct {
 	params map[string]string
 	family family
 
-	interval atomic.Int64
+	interval, timeout atomic.Int64
+
 	metadata atomic.Pointer[ocf.Metadata]
 	// refused means that Start has not called the agent, and rejected that the agent could not use its configuration.
 	refused, rejected atomic.Bool
@@ -54,6 +55,7 @@ func newAgent(e Env, def *futago.GroupResource) Resource {
 // Adjust implements [observe.Adjustable].
 func (a *agent) Adjust(def futago.GroupResource) {
 	a.interval.Store(int64(cmp.Or(def.OCF.Interval.D(), defaultAgentInterval)))
+	a.timeout.Store(int64(def.OCF.Timeout))
 }
 
 // check returns the agent's metadata, which is empty after an error.
@@ -90,6 +92,10 @@ func (a *agent) act(ctx context.Context, action string, interval time.Duration) 
 	meta := []string{
 		fmt.Sprintf("OCF_RESKEY_CRM_meta_timeout=%d", limit.Milliseconds()),
 		fmt.Sprintf("OCF_RESKEY_CRM_meta_interval=%d", interval.Milliseconds()),
+	}
+	level := a.params[ocf.CheckLevel]
+	if level != "" && interval > 0 { // a probe only finds out whether it runs
+		meta = append(meta, ocf.CheckLevel+"="+level)
 	}
 	cmd := &exec.Cmd{
 		Path: ocf.Path(a.name), Args: []string{ocf.Path(a.name), action}, Dir: "/", SysProcAttr: &syscall.SysProcAttr{Setsid: true},
@@ -128,7 +134,7 @@ func (a *agent) reason(output string) string {
 
 func (a *agent) monitor(ctx context.Context, interval time.Duration) observe.Result {
 	m, _ := a.check(ctx) // the action reports a missing agent
-	ctx, cancel := context.WithTimeout(ctx, m.Timeout("monitor"))
+	ctx, cancel := context.WithTimeout(ctx, cmp.Or(time.Duration(a.timeout.Load()), m.Timeout("monitor")))
 	defer cancel()
 	code, err := a.act(ctx, "monitor", interval)
 	switch {
@@ -181,7 +187,9 @@ func (a *agent) Start(ctx context.Context) error {
 		return err
 	}
 	_ = os.MkdirAll(agentStateDir, 0o755) // an agent that needs it says so
+	sessions := loginScopes(ctx)
 	code, err := a.act(ctx, "start", 0)
+	outlastSessions(ctx, &a.env, sessions)
 	a.rejected.Store(unusable(code))
 	a.failed.Store(err != nil)
 	return err

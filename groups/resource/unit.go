@@ -20,6 +20,7 @@ import (
 type unit struct {
 	name    string
 	restart bool // see [Env.Restart]
+	env     Env
 	commands
 
 	state   sync.Mutex // guards what follows
@@ -37,7 +38,7 @@ func newUnit(e Env, def *futago.GroupResource) Resource {
 	if !strings.Contains(name, ".") {
 		name += ".service"
 	}
-	return &unit{name: name, restart: e.Restart, ran: map[string]bool{}}
+	return &unit{name: name, restart: e.Restart, env: e, ran: map[string]bool{}}
 }
 
 func (u *unit) errNoSystemd() error {
@@ -77,7 +78,12 @@ func (u *unit) look(ctx context.Context) (unitgraph.Family, error) {
 // Find implements [Resource].
 func (u *unit) Find(ctx context.Context) bool {
 	found := u.Observe(ctx).Condition
-	return found == observe.Running || found == observe.Changing
+	runs := found == observe.Running || found == observe.Changing
+	if runs { // an earlier release has not ordered it
+		f, _ := u.look(ctx) // after an error it has no unit to order
+		u.outlast(ctx, f)
+	}
+	return runs
 }
 
 // Stray says that this host runs a unit by itself, or will from its next start on; "" when it
@@ -120,6 +126,7 @@ func (u *unit) Start(ctx context.Context) error {
 			WithAction("run on both hosts: systemctl disable %s", enabler)
 	}
 	u.refused.Store(false)
+	u.outlast(ctx, f)
 	failed := only(f.All(), func(part unitgraph.Unit) bool { return part["ActiveState"] == "failed" })
 	_ = u.systemctl(ctx, failed, "reset-failed") // lifts the start limit; the start reports what remains
 	// The service may rely on an enabled socket, which an earlier stop has stopped.
@@ -169,7 +176,7 @@ func (u *unit) Stop(ctx context.Context) error {
 		return err
 	}
 	u.stopTriggers(ctx, f)
-	if err := u.systemctl(ctx, only(f.Services(), busy), "stop"); err != nil {
+	if err := u.stopUnits(ctx, only(f.Services(), busy)); err != nil {
 		// During a shutdown, systemd may refuse the job because it stops the units itself.
 		after, lerr := u.look(ctx)
 		stays := func(part unitgraph.Unit) bool { return part["ActiveState"] == "active" && part["Job"] == "" }
@@ -201,7 +208,7 @@ func (u *unit) Force(ctx context.Context) error {
 	// A unit that systemd would start again has to be told to stop, too.
 	u.stopTriggers(ctx, f)
 	kerr := u.systemctl(ctx, f.Services(), "kill", "--signal=SIGKILL")
-	serr := u.systemctl(ctx, f.Services(), "stop")
+	serr := u.stopUnits(ctx, f.Services())
 	if err := u.gone(ctx); err != nil {
 		return errors.Join(err, kerr, serr)
 	}

@@ -26,14 +26,14 @@ func started(r futago.GroupResource) futago.GroupResource {
 	}
 	if r.OCF != nil {
 		r.OCF = new(*r.OCF)
-		r.OCF.Agent = agentName(r.OCF.Agent)
+		r.OCF.Agent = withoutClass(r.OCF.Agent)
 		r.OCF.Interval, r.OCF.Timeout = 0, 0
 	}
 	return r
 }
 
-// agentName returns the same for both spellings of an OCF agent.
-func agentName(agent string) string { return strings.TrimPrefix(agent, "ocf:") }
+// withoutClass returns the same for both spellings of an OCF agent.
+func withoutClass(agent string) string { return strings.TrimPrefix(agent, "ocf:") }
 
 // sameService reports whether both are one virtual service, whose table is updated in place.
 func sameService(a, b futago.GroupResource) bool {

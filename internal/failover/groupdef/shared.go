@@ -27,7 +27,7 @@ func sameThing(a, b futago.GroupResource) bool {
 	case a.Address != nil && b.Address != nil:
 		return a.Address.Address.Addr() == b.Address.Address.Addr()
 	case a.OCF != nil && b.OCF != nil:
-		return agentName(a.OCF.Agent) == agentName(b.OCF.Agent) && len(a.OCF.Params) > 0 && maps.Equal(a.OCF.Params, b.OCF.Params)
+		return withoutClass(a.OCF.Agent) == withoutClass(b.OCF.Agent) && len(a.OCF.Params) > 0 && maps.Equal(a.OCF.Params, b.OCF.Params)
 	}
 	b.Name = a.Name
 	return a.Exec == nil && Same(a, b) // a script is told its group

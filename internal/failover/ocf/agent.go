@@ -61,7 +61,9 @@ func Environment(agent, instance string, params map[string]string) []string {
 		"OCF_RESOURCE_PROVIDER=" + provider, "OCF_RESOURCE_TYPE=" + name, "OCF_RESOURCE_INSTANCE=" + instance,
 	}
 	for key, value := range params {
-		env = append(env, "OCF_RESKEY_"+key+"="+value)
+		if key != CheckLevel { // agents would apply it to every action
+			env = append(env, "OCF_RESKEY_"+key+"="+value)
+		}
 	}
 	return env
 }
