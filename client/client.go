@@ -24,6 +24,7 @@ import (
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/version"
 )
 
 // Config says where the API is and who asks.
@@ -234,6 +235,7 @@ func (c *Client) request(ctx context.Context, method, base, path string, body co
 	if len(body.data) > 0 {
 		req.Header.Set("Content-Type", body.kind)
 	}
+	req.Header.Set("User-Agent", "futago/"+version.Number)
 	req.Header.Set("Futago-Forward", strconv.FormatBool(ctx.Value(forwardKey{}) != nil))
 	if key != "" {
 		req.Header.Set("Idempotency-Key", key)

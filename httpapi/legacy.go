@@ -3,7 +3,9 @@ package httpapi
 import (
 	"context"
 	"errors"
+	"net/http"
 	"reflect"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -26,6 +28,12 @@ var released = map[resource.Kind]collection{
 	kinds.JobQueues: queueCollection(), kinds.JobUnits: unitCollection(), kinds.Triggers: triggerCollection(),
 	kinds.Groups: groupCollection(), kinds.Calendars: calendarCollection(),
 	kinds.IntakeSettings: intakeCollection(), kinds.Registration: registrationCollection(),
+}
+
+// earlierCLI reports whether a request comes from the client of 0.5.0 or before, which has Go's standard
+// User-Agent and always chooses about forwarding.
+func earlierCLI(r *http.Request) bool {
+	return strings.HasPrefix(r.UserAgent(), "Go-http-client/") && r.Header.Get(forwardHeader) != ""
 }
 
 // anyKey is the key of kinds that answer 404, not 422, for a name that none can have.

@@ -50,6 +50,7 @@ func withRequest(a *API, op *huma.Operation, f handler) handler {
 		request := resource.RequestOf(ctx)
 		c := callerOf(ctx)
 		request.MayWrite, request.Limited = c.mayWrite, c.custom != nil && c.custom.Role.Limited()
+		request.ListsAllUses = earlierCLI(r)
 		if conditional(r) && singleObject(op.Path) {
 			request.Precondition = a.precondition
 		} else if changesPart(op.Path) { // an outdated replica could find nothing to change

@@ -12,6 +12,8 @@ type Request struct {
 	DryRun, Force bool
 	// Merged says that the client sent a patch.
 	Merged bool
+	// ListsAllUses says that the client removes a node's values from a monitor by leaving them out.
+	ListsAllUses bool
 	// Limited says that the client has a limited role.
 	Limited bool
 	// Assumed are targets that count as existing.

@@ -186,6 +186,11 @@ func (f *Files) withScope(scopes []futago.Scope, template string) []futago.Scope
 	return scopes
 }
 
+// Leaves reports whether the files take a node out of the scope of a template that it owns.
+func (f *Files) Leaves(node futago.FacilityID) bool {
+	return slices.ContainsFunc(f.Stored.inUse, func(p *planner) bool { return p.owns(node) && f.unlisted(p.Name, node) })
+}
+
 // Unnamed returns the nodes of the files that keep a template which the files do not name.
 func (f *Files) Unnamed() (nodes []futago.FacilityID) {
 	for _, id := range f.inFile.sorted() {
@@ -258,6 +263,10 @@ func (f *Files) Revise(m *monitoring.Monitor, resumed []futago.FacilityID) {
 		i := slices.IndexFunc(m.Uses, func(u monitoring.NodeUse) bool { return u.Node == stored.Node })
 		if i < 0 {
 			use := monitoring.NodeUse{Node: stored.Node}
+			if m.On == p.shared() && f.unlisted(p.Name, use.Node) { // it leaves the scope, with its values and its pause
+				m.Uses = append(m.Uses, use)
+				continue
+			}
 			belongsToNode := p.owns(use.Node) && !f.inStoredForm(p.Name, use.Node)
 			if belongsToNode || !f.Prune && !clearsAll {
 				use.Values = stored.Values

@@ -42,6 +42,9 @@ func (p *Plan) addRepository(ctx context.Context) error {
 	if err := p.addFacilityChanges(x, first); err != nil {
 		return err
 	}
+	if err := p.addLeavers(changed); err != nil {
+		return err
+	}
 	if p.prune {
 		if err := p.pruneFacilities(x.Repository(), wanted); err != nil {
 			return err

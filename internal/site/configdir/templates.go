@@ -234,6 +234,15 @@ func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago
 	return changed, nil
 }
 
+// addLeavers writes the changed nodes that leave a template's scope again once they have left it.
+// Until then the manager keeps the template's variables.
+func (p *Plan) addLeavers(changed futago.Repository) error {
+	leavers := slices.DeleteFunc(slices.Clone(changed.Nodes), func(n futago.Node) bool { return !p.templates.Leaves(n.ID) })
+	steps, err := p.facilityWrites(futago.Repository{Nodes: leavers})
+	p.facilityRemovals = append(p.facilityRemovals, steps...)
+	return err
+}
+
 // previewOwners validates the nodes' templates by the manager's own rules. It notes the differences, and returns the nodes that have any.
 func (p *Plan) previewOwners(then templates.Site, nodes []futago.Node) ([]futago.Node, error) {
 	e := then.Index.Edit()

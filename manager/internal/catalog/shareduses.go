@@ -28,7 +28,8 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 		return nil, err
 	}
 	survey := templates.NewSurvey(s.all, s.Site)
-	whole := c.IfMatch != "" || resource.RequestOf(ctx).Merged
+	request := resource.RequestOf(ctx)
+	whole := c.IfMatch != "" || request.Merged || request.ListsAllUses
 	c.Set = slices.Clone(c.Set)
 	for i := range list {
 		notes = append(notes, survey.Revise(&list[i], whole)...)
