@@ -4154,6 +4154,13 @@ components:
             type: string
           description: The agent's parameters. Passwords are sealed.
           type: object
+        timeout:
+          description: "The limit of a monitor action: 1s to 1h. Default: what the agent advises."
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
       required:
         - agent
       type: object
