@@ -226,9 +226,8 @@ func TestHeldAlertSaysWhyAndUntilWhen(t *testing.T) {
 	if fact.Text(said) != want {
 		t.Errorf("got %q", fact.Text(said))
 	}
-	s.evaluate(s.result(true))
-	confirmed := s.state.Refresh()
-	if len(confirmed) != 1 || confirmed[0].Message != "it is broken" {
+	confirmed := s.state.Observe(s.policy, s.result(true)) // after two evaluations without it, that is a change
+	if len(confirmed) != 1 || confirmed[0].Message != "it is broken" || !confirmed[0].Returned {
 		t.Errorf("once it is confirmed: got %+v", confirmed)
 	}
 }
