@@ -137,8 +137,8 @@ func (p *planner) warnOfFixedTarget(member *Member, m *monitoring.Monitor, node 
 	}
 	_, ownHost := m.UseOf(node).Values[hostPath(m)]
 	text := fact.Text(inputfact.FixedTarget.New(m.Name, m.On))
-	if !ownHost && !slices.Contains(p.Plan.Warnings, text) {
-		p.Plan.Warnings = append(p.Plan.Warnings, text)
+	if !ownHost && !slices.Contains(p.Warnings, text) {
+		p.Warnings = append(p.Warnings, text)
 	}
 }
 
