@@ -93,7 +93,8 @@ func TestMetricHistory(t *testing.T) {
 	s.awaitReply(at, "/monitor-status?monitor=own", `"at":`)
 	s.measure(at, "n1", "queue", 101)
 	s.measure(at, "n2", "queue", 1)
-	s.monitorAlerts(at, false, "own")
+	s.monitorAlerts(at, false, "own", "total") // a new leader raises alerts at once, and ends none in its first two minutes
+	s.awaitReply(at, "/alerts?name=total", "cannot end before")
 	s.awaitQuery(at, `sum(count_over_time(customtrap_value[1h]))`, "4")
 
 	s.rest(at, 200, "PUT", policyPath, `{"name":"default","metrics":{"max_series":1}}`)
