@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"net/http"
+	"strconv"
 
 	"github.com/futago/futago/internal/private"
 )
@@ -13,6 +14,11 @@ type revisionKey struct{}
 // as the last read in that context returned it. It is not for concurrent use.
 func WithRevision(ctx context.Context, _ private.Key) context.Context {
 	return context.WithValue(ctx, revisionKey{}, new(string))
+}
+
+// WithMatch returns a context in which a change succeeds only if its object has this revision.
+func WithMatch(ctx context.Context, _ private.Key, revision string) context.Context {
+	return context.WithValue(ctx, revisionKey{}, new(strconv.Quote(revision)))
 }
 
 type absenceKey struct{}

@@ -70,6 +70,7 @@ func (a *API) repositoryOperations(api huma.API) {
 		}
 		return a.edit(ctx, who, edit)
 	})
+	a.nodeAdditionOperation(api)
 	type removals struct {
 		Body []futago.FacilityID `minItems:"1" maxItems:"10000"`
 	}

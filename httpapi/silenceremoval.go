@@ -29,11 +29,11 @@ func (a *API) silenceRemovalOperation(api huma.API) {
 
 func removeSilences(ctx context.Context, w write, names []string) error {
 	return w.amendVerified(ctx, w.revisionOfAll(alert.Silences, names), func(ctx context.Context) error {
-		var found []string
+		var found []resource.Target
 		for _, name := range names {
 			_, err := w.to.objects().GetObject(ctx, alert.Silences, name) // a limited role reads only those that it may remove
 			if err == nil {
-				found = append(found, name)
+				found = append(found, resource.Target{Class: alert.Silences.Class, Name: name})
 			} else if futago.CodeOf(err) != futago.CodeNotFound {
 				return err
 			}
@@ -42,7 +42,7 @@ func removeSilences(ctx context.Context, w write, names []string) error {
 		request := resource.RequestOf(ctx)
 		request.RemovedToo = nil // of an earlier attempt
 		if len(found) > 0 {
-			c.Remove, request.RemovedToo = found[0], found[1:]
+			c.Remove, request.RemovedToo = found[0].Name, found[1:]
 		}
 		_, err := w.apply(ctx, alert.Silences, c)
 		return err

@@ -9,36 +9,71 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
 )
 
-// removeUser removes a user, and reports or revokes the API tokens that the user created.
+// removeUser removes a user, and reports the API tokens that the user created, or revokes them in the same entry.
 func removeUser(ctx context.Context, w write) error {
 	revoke, _ := strconv.ParseBool(optionOf(ctx)) // false without the option
-	if err := w.to.DeleteUser(ctx, w.who, w.name); err != nil {
+	request := resource.RequestOf(ctx)
+	var own []futago.Token
+	readOwn := func(ctx context.Context) (resource.Object, error) {
+		all, err := w.to.Tokens(ctx)
+		own = tokensOf(w.name, all)
+		return resource.Object{Revision: fmt.Sprint(tokenTargets(own))}, err
+	}
+	remove := func(ctx context.Context) error {
+		if revoke {
+			request.RemovedToo = tokenTargets(own)
+		}
+		return w.to.DeleteUser(ctx, w.who, w.name)
+	}
+	var err error
+	if w.o.Services.Objects != nil {
+		err = w.amend(ctx, readOwn, remove)
+	} else {
+		own, err = removeUserInSteps(ctx, w, revoke)
+	}
+	if err != nil {
 		return err
 	}
-	tokens, err := w.to.Tokens(ctx)
-	if err != nil {
-		return futago.Errorf(futago.CodeUnknown, "the user was removed, but the API tokens could not be read").Wrap(err)
-	}
-	request := resource.RequestOf(ctx)
-	request.Precondition = nil // it was the user's
-	for _, t := range tokensOf(w.name, tokens) {
+	for _, t := range own {
 		outcome := "stays valid until futago token remove " + t.ID
-		switch {
-		case revoke && request.DryRun:
+		if revoke && request.DryRun {
 			outcome = "would be revoked"
-		case revoke:
+		} else if revoke {
 			outcome = "is revoked"
-			part, sum := w.who, sha256.Sum256(append(w.who.Proposal[:], t.ID...))
-			copy(part.Proposal[:], sum[:])
-			if err := w.to.DeleteToken(ctx, part, t.ID); err != nil {
-				return futago.Errorf(futago.CodeUnknown, "the user was removed, but API token %s may still be valid", t.ID).Wrap(err)
-			}
 		}
 		request.Notes = append(request.Notes, fmt.Sprintf("the user's API token %q with the role %s %s", t.Name, t.Role, outcome))
 	}
 	return nil
+}
+
+func tokenTargets(tokens []futago.Token) (list []resource.Target) {
+	for _, t := range tokens {
+		list = append(list, resource.Target{Class: kinds.Tokens.Class, Name: t.ID})
+	}
+	return list
+}
+
+// removeUserInSteps is for another program's Backend, which changes one object at a time. It returns the user's tokens.
+func removeUserInSteps(ctx context.Context, w write, revoke bool) ([]futago.Token, error) {
+	all, err := w.to.Tokens(ctx)
+	if err == nil {
+		err = w.to.DeleteUser(ctx, w.who, w.name)
+	}
+	own := tokensOf(w.name, all)
+	if err != nil || !revoke {
+		return own, err
+	}
+	for _, t := range own {
+		part, sum := w.who, sha256.Sum256(append(w.who.Proposal[:], t.ID...))
+		copy(part.Proposal[:], sum[:])
+		if err := w.to.DeleteToken(ctx, part, t.ID); err != nil {
+			return nil, futago.Errorf(futago.CodeUnknown, "the user was removed, but API token %s may still be valid", t.ID).Wrap(err)
+		}
+	}
+	return own, nil
 }
 
 // tokensOf returns the tokens that a user has created, also by way of such a token. A token

@@ -31,11 +31,11 @@ func catchUp(ctx context.Context, m *Manager, ses *session, leader futago.Member
 		return false
 	}
 	defer res.Body.Close()
-	applied, err := strconv.ParseUint(res.Header.Get(appliedHeader), 10, 64)
-	if err != nil {
+	if res.StatusCode == http.StatusNotFound { // it has no route for forwarded requests
 		return true
 	}
-	if res.StatusCode != http.StatusOK {
+	applied, err := strconv.ParseUint(res.Header.Get(appliedHeader), 10, 64)
+	if err != nil || res.StatusCode != http.StatusOK {
 		return false
 	}
 	ses.await(ctx, applied)

@@ -30,10 +30,16 @@ func awaitCurrent(ctx context.Context, m *Manager) error {
 		}
 		leader, known := ses.raft.Leader()
 		follows := known && leader != ses.raft.Member()
-		if ses.raft.Acting() || !known && resource.RequestOf(ctx).DryRun || follows && catchUp(ctx, m, ses, leader) {
+		acts, dryRun := ses.raft.Acting(), resource.RequestOf(ctx).DryRun
+		switch {
+		case dryRun && (acts || !known):
+			return nil
+		case acts && ses.raft.VerifyRead(ctx) == nil: // a deposed leader may not know it yet
+			return nil
+		case follows && catchUp(ctx, m, ses, leader):
 			return nil
 		}
-		if follows {
+		if follows || acts {
 			sleep(ctx, changePause)
 		}
 	}

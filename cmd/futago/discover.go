@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/text/human"
 )
 
 type discoverCmd struct {
@@ -212,7 +213,7 @@ func proposalSummary(t *tabwriter.Writer, p *discovery.ScanProposal, verb string
 		row(t, "Note: "+printable(note))
 	}
 	if len(p.Silent) > 0 {
-		row(t, "Note: These nodes did not answer, and stay: "+discovery.Few(p.Silent))
+		row(t, "Note: These nodes did not answer, and stay: "+human.Few(p.Silent))
 	}
 	added := 0
 	for _, n := range p.Nodes {
@@ -254,7 +255,7 @@ func (*discoverListCmd) Run(e *env) error {
 		}
 		row(t, "SCAN", zoned("STARTED"), "BY", "STATE", "PROBED", "ANSWERED", "RANGES")
 		for _, s := range all {
-			row(t, s.ID, s.Created.Local().Format(time.DateTime), printable(cmp.Or(s.By, "discovery "+s.Discovery)), s.State, fmt.Sprint(s.Probed, "/", s.Total), s.Found, printable(discovery.Few(s.Settings.Ranges)))
+			row(t, s.ID, s.Created.Local().Format(time.DateTime), printable(cmp.Or(s.By, "discovery "+s.Discovery)), s.State, fmt.Sprint(s.Probed, "/", s.Total), s.Found, printable(human.Few(s.Settings.Ranges)))
 		}
 	})
 }

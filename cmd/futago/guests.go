@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/guest/qemu"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/unixscript"
 	"github.com/futago/futago/internal/site/kinds"
 )
@@ -196,22 +197,21 @@ func (c *probeLoadCmd) Run(e *env) error {
 	}
 	path := probePath(c.Guest, p.Name)
 	return call(e, func(cl *client.Client, out *guest.ProbeStatus) error {
-		previous, err := storedProbe(e, cl, c.Guest, p.Name)
-		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
-			return err
-		}
-		if err := cl.Do(e.ctx, http.MethodPut, path+"?hypervisor="+url.QueryEscape(c.Hypervisor), newKey(), p, nil); err != nil {
+		previous, err := c.store(e, cl, p)
+		if err != nil {
 			return err
 		}
 		if *out, err = c.await(e, cl, &p); err != nil || out.State != guest.Failed {
 			return err
 		}
+		stillOurs := client.WithMatch(e.ctx, private.Key{}, p.Revision())
 		if previous != nil {
-			err = cl.Do(e.ctx, http.MethodPut, path, newKey(), previous, nil)
+			err = cl.Do(stillOurs, http.MethodPut, path, newKey(), previous, nil)
 		} else {
-			err = cl.Do(e.ctx, http.MethodDelete, path, newKey(), nil, nil)
+			err = cl.Do(stillOurs, http.MethodDelete, path, newKey(), nil, nil)
 		}
-		if err != nil {
+		replaced := e.written.Status == http.StatusPreconditionFailed
+		if err != nil && !replaced {
 			return futago.Errorf(futago.CodeUnknown, "probe %s failed to load (%s), and is still defined", p.Name, printable(out.Error)).Wrap(err)
 		}
 		return futago.Errorf(futago.CodeConflict, "probe %s was not loaded: %s", p.Name, printable(out.Error))
@@ -225,6 +225,26 @@ func (c *probeLoadCmd) Run(e *env) error {
 			row(t, fmt.Sprintf("Probe %s is loaded in guest %s.", s.Name, c.Guest))
 		}
 	})
+}
+
+// store sets the probe, and returns the one that it has replaced, or nil.
+func (c *probeLoadCmd) store(e *env, cl *client.Client, p guest.Probe) (*guest.Probe, error) {
+	path := probePath(c.Guest, p.Name) + "?hypervisor=" + url.QueryEscape(c.Hypervisor)
+	for {
+		previous, err := storedProbe(e, cl, c.Guest, p.Name)
+		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+			return nil, err
+		}
+		asRead := client.WithAbsence(e.ctx, private.Key{})
+		if previous != nil {
+			asRead = client.WithMatch(e.ctx, private.Key{}, previous.Revision())
+		}
+		e.written.Status = 0
+		err = cl.Do(asRead, http.MethodPut, path, newKey(), p, nil)
+		if err == nil || e.written.Status != http.StatusPreconditionFailed {
+			return previous, err
+		}
+	}
 }
 
 // await gives a host a few reports to mention a guest that was not defined before.

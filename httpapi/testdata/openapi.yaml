@@ -2746,7 +2746,6 @@ components:
             - "null"
       type: object
     DiscoveryScanSettings:
-      additionalProperties: false
       properties:
         credentials:
           description: "SNMP credentials to try, in order. Default: the community public."
@@ -8313,6 +8312,20 @@ components:
         - id
         - platform
       type: object
+    NodeAddition:
+      additionalProperties: false
+      properties:
+        expects_agent:
+          description: Its agent is about to be installed, so give no warning about that.
+          type: boolean
+        node:
+          $ref: "#/components/schemas/NodeView"
+        silence:
+          $ref: "#/components/schemas/AlertSilence"
+          description: A silence to set with it, as for the time of the installation.
+      required:
+        - node
+      type: object
     NodeView:
       additionalProperties: false
       properties:
@@ -10497,6 +10510,81 @@ components:
             - "null"
       required:
         - resumed
+      type: object
+    ScanRequest:
+      additionalProperties: false
+      properties:
+        community:
+          description: An SNMP community to try first. It is stored as a new credential, which accepted nodes name.
+          format: password
+          maxLength: 255
+          type: string
+        credentials:
+          description: "SNMP credentials to try, in order. Default: the community public."
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        exclude:
+          description: Ranges that get no probe.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        no_dns:
+          description: Do not look up the names of hosts.
+          type: boolean
+        no_tcp:
+          description: Probe no TCP port.
+          type: boolean
+        ports:
+          description: "TCP ports. Default: 22, 80, 443, 445, 3306, 3389, 5432, 5985."
+          items:
+            format: int32
+            minimum: 0
+            type: integer
+          type:
+            - array
+            - "null"
+        ranges:
+          description: Each a network, an address or FIRST-LAST. With @RELAY, that relay probes it.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        rate:
+          description: Addresses a second, up to 200. Default 50.
+          format: int64
+          type: integer
+        roots:
+          description: The devices nearest to the managers or relays, by node ID or address.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        scope:
+          description: A scope for new nodes. Accepting creates it if necessary.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        snmp_port:
+          description: "Default: that of each credential, or 161."
+          format: int32
+          minimum: 0
+          type: integer
+        via:
+          description: "The relay of ranges that name none. Default: the leader."
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+      required:
+        - ranges
       type: object
     Schedule:
       additionalProperties: false
@@ -23311,6 +23399,18 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
+        - description: Change only the probe with this revision, as the guest status shows it.
+          in: header
+          name: If-Match
+          schema:
+            description: Change only the probe with this revision, as the guest status shows it.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
+            type: string
         - in: path
           name: probe
           required: true
@@ -23381,6 +23481,18 @@ paths:
             maxLength: 64
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Change only the probe with this revision, as the guest status shows it.
+          in: header
+          name: If-Match
+          schema:
+            description: Change only the probe with this revision, as the guest status shows it.
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            description: With *, create but never replace.
             type: string
         - in: path
           name: probe
@@ -28982,6 +29094,96 @@ paths:
         - repository
       x-futago-permission: nodes:write
       x-futago-role: operator
+  /api/v1/repository/additions:
+    post:
+      description: "Creates the node, those of its scopes that do not exist, and the silence: all or none. If the node exists, the response is 412. Requires the role operator."
+      operationId: add-node
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/NodeAddition"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Imported"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Add a node with its scopes
+      tags:
+        - repository
+      x-futago-permission: nodes:write
+      x-futago-role: operator
   /api/v1/repository/removals:
     post:
       description: Removes all of them or none. Requires the role operator.
@@ -31759,7 +31961,7 @@ paths:
         - repository
       x-futago-role: viewer
     post:
-      description: Returns at once, and changes no configuration. Requires the role operator.
+      description: Returns at once. Only a community changes the configuration. Requires the role operator.
       operationId: start-scan
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -31778,7 +31980,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: "#/components/schemas/DiscoveryScanSettings"
+              $ref: "#/components/schemas/ScanRequest"
         required: true
       responses:
         "200":

@@ -3,6 +3,8 @@ package resource
 import (
 	"context"
 	"encoding/json"
+
+	"github.com/futago/futago"
 )
 
 // Request is how a client asked for a change, and collects what the change has to report.
@@ -18,8 +20,10 @@ type Request struct {
 	Limited bool
 	// Assumed are targets that count as existing.
 	Assumed []Target
-	// RemovedToo names further objects that a removal takes with it. Nothing can refer to their kind.
-	RemovedToo []string
+	// RemovedToo names further objects that a removal takes with it. Nothing can refer to their kinds.
+	RemovedToo []Target
+	// ExpectedAgents are nodes whose agents are about to be installed, so their absence is no warning.
+	ExpectedAgents []futago.FacilityID
 	// Along are objects to set in the same entry as a change of the repository. Its edit may replace them.
 	Along []Objects
 	// MayWrite refuses a kind whose objects the client may not change by force.

@@ -3,17 +3,23 @@ package machine
 import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/raftfsm/command"
 )
 
 // define applies several changes of configuration atomically. A savepoint undoes the
 // database, but not the machine's memory, so a part that changes memory must be the last.
+// The exception is the removal of tokens, from cluster version 6.
 func (t *transaction) define(e *Entry, meta *command.Meta, d entry.Define, res *Result) (refused *futago.Error, err error) {
+	tokensBefore := len(t.tokens)
 	err = t.tx.Savepoint(private.Key{}, func() (keep bool, err error) {
 		refused, err = t.defineParts(e, meta, d, res)
 		return refused == nil && !d.DryRun, err
 	})
+	if refused != nil {
+		t.tokens = t.tokens[:tokensBefore]
+	}
 	return refused, err
 }
 
@@ -34,7 +40,11 @@ func (t *transaction) defineParts(e *Entry, meta *command.Meta, d entry.Define, 
 		case *command.PutJobUnit, *command.PutTrigger, *command.PutGroup:
 			allowed = true
 		case *command.DeleteJobUnit, *command.DeleteTrigger, *command.DeleteGroup, *command.PutUser, *command.DeleteUser, *command.PutRegistration:
-		case *command.PutJobQueue, *command.DeleteJobQueue, *command.PutToken, *command.DeleteToken, *command.PutIntakeSettings, *command.ChangeRepository:
+		case *command.DeleteToken:
+			if t.m.version < clusterversion.V6 {
+				allowed, last = full && i == len(d.Parts)-1, p
+			}
+		case *command.PutJobQueue, *command.DeleteJobQueue, *command.PutToken, *command.PutIntakeSettings, *command.ChangeRepository:
 			allowed, last = full && i == len(d.Parts)-1, p
 		default:
 			allowed = false

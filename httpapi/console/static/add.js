@@ -68,7 +68,7 @@
     page.form = buildForm({ fields: siteFields });
     let suggested = "";
     const explain = (e) => {
-      throw e.message.includes("contains a credential") ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
+      throw e.fact?.code === "variable-is-secret" ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
     };
     function read() {
       const { name, ...values } = page.form.read(true), url = siteAddress(values.url);
@@ -99,7 +99,6 @@
       { key: "templates", type: "list", label: t("What to monitor"), choices, details: Object.fromEntries(all.map((x) => [x.name, t(x.description ?? "")])) },
       ...access ? [declared(access)] : [], declared("description", { advanced: true }), declared("credentials"), declared("via"),
     ] }, { templates: chosen.filter((x) => names.includes(x)), scopes: query.has("scope") ? query.getAll("scope") : undefined, ...access && { [access]: {} } });
-    let created;
     page.show([page.form.element], t("Save"), async () => {
       const { templates = [], ...node } = { ...page.form.read(), platform };
       const needsAgent = all.some((x) => templates.includes(x.name) && x.down === "agent-connection");
@@ -113,15 +112,12 @@
         page.checkName("scopes", id);
         if (await page.find("scopes", id)) continue;
         if (!await ui.confirm(t("Create the scope {}?", id))) return page.report();
-        await page.create("scopes", "id", { id });
       }
       node.templates = Object.fromEntries(templates.map((name) => [name, {}]));
-      await (created === node.id ? call("PUT", page.pathOf("nodes", node.id), node) : page.create("nodes", "id", node));
-      created = node.id; // a second attempt completes the first
-      if (needsAgent) {
-        page.warnings.splice(0, Infinity, ...page.warnings.filter((w) => !w.includes("has no agent"))); // the next page installs it
-        await enrolment.silence(node.id);
-      }
+      const add = (silence) => call("POST", "repository/additions", { node, expects_agent: needsAgent, silence });
+      await (needsAgent ? enrolment.withSilence(node.id, add) : add()).catch((e) => {
+        throw e.status === 412 ? page.fieldError("id", "{} exists already. Choose another name.", node.id) : e;
+      });
       await page.done(t("Saved {}.", node.id), needsAgent || platform === "windows" ? `/add/agent?node=${encodeURIComponent(node.id)}` : nodePage(node.id));
     });
   }
@@ -141,7 +137,7 @@
       const reached = rewritten.filter((u) => u.reach > 1).map((u) => t("{}: {} nodes", u.id, u.reach));
       if (reached.length && !await ui.confirm(t("Change the monitors of all these nodes?"), reached)) return page.report();
       const planned = await uses.send(v.template, v.on, intent, call).catch((e) => {
-        throw e.message.includes("pass --replace") ? page.fieldError("replace", "It has this template with other settings. Tick this to rewrite its monitors.") : e;
+        throw e.fact?.code === "template-differs" ? page.fieldError("replace", "It has this template with other settings. Tick this to rewrite its monitors.") : e;
       });
       const [first, second] = planned.uses;
       await page.done(planned.uses.some((u) => u.paused) ? t("Saved. Paused checks stay paused.") : `${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.added ?? 0)}`,
@@ -156,15 +152,7 @@
     const settings = data.fields.filter((f) => !["name", "every", "description", "disabled", "calendar", "ranges"].includes(f.key));
     page.form = buildForm({ fields: [declared("ranges"), community, ...settings] });
     page.show([page.form.element], t("Scan"), async () => {
-      const { community, ...scan } = page.form.read(), name = `snmp-${Date.now().toString(36)}`;
-      if (community) {
-        await page.create("credentials", "name", { name, description: scan.ranges[0], snmp: { community } });
-        scan.credentials = [name, ...scan.credentials ?? []];
-      }
-      const { reply } = await call("POST", "scans", scan).catch(async (e) => {
-        if (community && e.status < 500) await call("DELETE", page.pathOf("credentials", name));
-        throw e;
-      });
+      const { reply } = await call("POST", "scans", page.form.read());
       location.assign(`/add/subnet?scan=${reply.id}`);
     });
   }

@@ -48,7 +48,7 @@ const ui = (() => {
     const reply = r.headers.get("Content-Type")?.includes("json") && r.status !== 204 ? await r.json() : null;
     if (r.ok) return { reply, etag: r.headers.get("ETag"), warning: r.headers.get("Futago-Warning") };
     const message = [reply?.detail ?? `HTTP ${r.status}`, reply?.action].filter(Boolean).join("; ");
-    throw Object.assign(new Error(message), { status: r.status, errors: reply?.errors });
+    throw Object.assign(new Error(message), { status: r.status, errors: reply?.errors, fact: reply?.fact });
   }
 
   // temporarily sends a silence that apply does not prune. A cluster below version 6 refuses the field.

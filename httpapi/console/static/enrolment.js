@@ -4,10 +4,14 @@ const enrolment = (() => {
   const { h } = ui, page = formPage, { call, get, link } = page;
   const silenceOf = (id) => `install-${id.slice(-56)}`, now = () => +new Date(document.body.dataset.now) + performance.now();
 
-  // silence withholds the alert about a missing agent for as long as its token is valid.
-  const silence = (id) => ui.temporarily({
+  // withSilence calls add with a silence that withholds the alert about a missing agent for as long as its token is valid.
+  const withSilence = (id, add) => ui.temporarily({
     name: silenceOf(id), on: [id], alerts: ["agent-connection"], until: new Date(now() + 36e5), comment: t("Its agent is being installed."),
-  }, (s) => call("PUT", page.pathOf("silences", s.name), s)).catch((e) => page.warnings.push(t("The missing agent will be notified until it is installed."), e.message));
+  }, add).catch((e) => {
+    if (e.status !== 403) throw e;
+    page.warnings.push(t("The missing agent will be notified until it is installed."), e.message);
+    return add();
+  });
 
   // A reload shows the same token.
   async function token(id) {
@@ -70,5 +74,5 @@ const enrolment = (() => {
     });
   }
 
-  return { silence, show };
+  return { withSilence, show };
 })();

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 
@@ -34,6 +35,7 @@ func guestRoutes(r routes) {
 
 	type loadInput struct {
 		rest.Named
+		ProbeCondition
 		Probe      string `path:"probe" maxLength:"64"`
 		Hypervisor string `query:"hypervisor" maxLength:"64" doc:"Also set the guest's hypervisor."`
 		Body       guest.Probe
@@ -45,7 +47,7 @@ func guestRoutes(r routes) {
 		if in.Body.Name != in.Probe {
 			return futago.Errorf(futago.CodeInvalid, "body.name: %q differs from %q in the path", in.Body.Name, in.Probe).WithAction("send the same name in both")
 		}
-		return editGuest(ctx, r, in.Name, true, func(g *guest.Guest) {
+		return editGuest(ctx, r, in.Name, true, in.check(in.Probe), func(g *guest.Guest) {
 			if in.Hypervisor != "" {
 				g.Hypervisor = futago.FacilityID(in.Hypervisor)
 			}
@@ -59,20 +61,42 @@ func guestRoutes(r routes) {
 
 	type unloadInput struct {
 		rest.Named
+		ProbeCondition
 		Probe string `path:"probe" maxLength:"64"`
 	}
 	rest.Do(r, huma.Operation{
 		OperationID: "unload-probe", Method: http.MethodDelete, Path: path, Tags: tags, Summary: "Remove one probe of a guest",
 		Description: "Succeeds if the guest has no such probe.",
 	}, rest.Only(kinds.Guests.Write), func(ctx context.Context, _ subject.Groups, in *unloadInput) error {
-		return editGuest(ctx, r, in.Name, false, func(g *guest.Guest) {
+		return editGuest(ctx, r, in.Name, false, in.check(in.Probe), func(g *guest.Guest) {
 			g.Probes = slices.DeleteFunc(g.Probes, func(p guest.Probe) bool { return p.Name == in.Probe })
 		})
 	})
 }
 
+// ProbeCondition has the preconditions of a change of one probe.
+type ProbeCondition struct {
+	IfMatch     string `header:"If-Match" doc:"Change only the probe with this revision, as the guest status shows it."`
+	IfNoneMatch string `header:"If-None-Match" doc:"With *, create but never replace."`
+}
+
+// check returns the test of a guest's stored probe.
+func (c ProbeCondition) check(probe string) func(*guest.Guest) error {
+	return func(g *guest.Guest) error {
+		revision := ""
+		i := slices.IndexFunc(g.Probes, func(p guest.Probe) bool { return p.Name == probe })
+		if i >= 0 {
+			revision = g.Probes[i].Revision()
+		}
+		if !(resource.Change{IfMatch: c.IfMatch, IfNoneMatch: c.IfNoneMatch}).Allows(revision) {
+			return fmt.Errorf("probe %s: %w", probe, resource.ErrPrecondition)
+		}
+		return nil
+	}
+}
+
 // editGuest changes a guest, and starts again if another change came first.
-func editGuest(ctx context.Context, r routes, name string, create bool, edit func(*guest.Guest)) error {
+func editGuest(ctx context.Context, r routes, name string, create bool, check func(*guest.Guest) error, edit func(*guest.Guest)) error {
 	who := r.Actor(ctx)
 	for {
 		g := guest.Guest{Name: name}
@@ -82,6 +106,9 @@ func editGuest(ctx context.Context, r routes, name string, create bool, edit fun
 			err = json.Unmarshal(old.Value, &g)
 		} else if create && futago.CodeOf(err) == futago.CodeNotFound {
 			c.IfNoneMatch, err = "*", nil
+		}
+		if err == nil {
+			err = check(&g)
 		}
 		if err != nil {
 			return err

@@ -37,6 +37,10 @@ type (
 		ID   uint64 `path:"id"`
 		Body *discovery.ScanSelection
 	}
+	scanRequest struct {
+		discovery.ScanSettings
+		Community resource.Secret `json:"community,omitempty" maxLength:"255" doc:"An SNMP community to try first. It is stored as a new credential, which accepted nodes name."`
+	}
 	stopScanInput struct {
 		ID uint64 `path:"id"`
 	}
@@ -56,7 +60,7 @@ func scanRoutes(r routes) {
 			p, _, err := scanProposal(ctx, r.Caller(ctx), in)
 			return p, err
 		})
-	rest.Handle(r, operation("start-scan", http.MethodPost, "", "Start a scan", "Returns at once, and changes no configuration."), rest.Only(futago.RoleOperator), scanChanges{r}.startScan)
+	rest.Handle(r, operation("start-scan", http.MethodPost, "", "Start a scan", "Returns at once. Only a community changes the configuration."), rest.Only(futago.RoleOperator), scanChanges{r}.startScan)
 	rest.Handle(r, operation("stop-scan", http.MethodPost, "/{id}/stop", "Stop a scan", "Its findings so far stay."), rest.Only(futago.RoleOperator), scanChanges{r}.stopScan)
 	rest.Handle(r, operation("accept-scan", http.MethodPost, "/{id}/accept", "Accept what a scan proposes", "Stores all or nothing, up to 500 dependencies and 500 monitors, and returns it. "+
 		"A larger proposal is stored in parts, and a repeated request stores what is still missing."),
@@ -83,13 +87,18 @@ func getScan(ctx context.Context, monitors subject.Monitors, in *scanInput) (dis
 // scanChanges has the handlers that start, stop and accept scans.
 type scanChanges struct{ rest.Server }
 
-func (h scanChanges) startScan(ctx context.Context, monitors subject.Monitors, in *rest.Body[discovery.ScanSettings]) (discovery.Scan, error) {
+func (h scanChanges) startScan(ctx context.Context, monitors subject.Monitors, in *rest.Body[scanRequest]) (discovery.Scan, error) {
 	who := h.Actor(ctx)
 	x, err := h.Caller(ctx).Site.Repository(ctx)
 	if err != nil {
 		return discovery.Scan{}, err
 	}
-	s := discovery.Scan{By: who.Name, Request: who.Proposal.String(), Settings: in.Body}
+	s := discovery.Scan{By: who.Name, Request: who.Proposal.String(), Settings: in.Body.ScanSettings}
+	if in.Body.Community != "" {
+		if err := h.storeCommunity(ctx, monitors, &s, x, in.Body.Community); err != nil {
+			return s, err
+		}
+	}
 	err = monitors.WriteScans(ctx, who, func(r record.Reader, batch *record.Batch) error {
 		if err := s.Settings.Check(ctx, r, x); err != nil {
 			return err
@@ -97,6 +106,32 @@ func (h scanChanges) startScan(ctx context.Context, monitors subject.Monitors, i
 		return s.Enqueue(ctx, r, batch, h.Now())
 	})
 	return s, err
+}
+
+// storeCommunity stores a community as the first credential of a scan, unless the scan would be refused.
+// Scans are not configuration, so the two cannot share an entry.
+func (h scanChanges) storeCommunity(ctx context.Context, monitors subject.Monitors, s *discovery.Scan, x *repository.Index, community resource.Secret) error {
+	r, err := monitors.ScanRecords()
+	if err != nil {
+		return err
+	}
+	name := "snmp-" + s.Request[:8] // a repeated request finds the same one
+	trial := *s
+	s.Settings.Credentials = slices.Insert(s.Settings.Credentials, 0, name)
+	err = cmp.Or(trial.Settings.Check(ctx, r, x), s.Settings.Validate())
+	if err == nil {
+		err = trial.Enqueue(ctx, r, &record.Batch{}, h.Now())
+	}
+	if err != nil {
+		return err
+	}
+	credential := monitoring.Credential{Name: name, Description: s.Settings.Ranges[0], SNMP: &monitoring.SNMPCredential{Community: community}}
+	doc, err := json.Marshal(credential)
+	if err != nil {
+		return err
+	}
+	_, err = h.Caller(ctx).Objects.ChangeObjects(ctx, h.Actor(ctx), monitoring.Credentials, resource.Change{Set: []json.RawMessage{doc}})
+	return err
 }
 
 func (h scanChanges) stopScan(ctx context.Context, monitors subject.Monitors, in *stopScanInput) (discovery.Scan, error) {

@@ -90,6 +90,27 @@ var (
 		Japanese:       "次のノードには、ファイルに記述のないテンプレートがそのまま残ります: {nodes}",
 		JapaneseAdvice: "外すには futago monitor drop を実行するか、残すものをノードの templates に記述して --prune を指定してください",
 	})
+	TemplatesUnreadable = fact.Declare(fact.Kind{
+		Code:           "templates-unreadable",
+		English:        "your role cannot read monitors and templates, so the templates of nodes are neither exported nor compared",
+		Advice:         "use a role that reads both",
+		Japanese:       "このロールでは監視とテンプレートを参照できないため、ノードのテンプレートはエクスポートも比較もされません",
+		JapaneseAdvice: "両方を参照できるロールを使ってください",
+	})
+	VariableIsSecret = fact.Declare(fact.Kind{
+		Code: "variable-is-secret", Params: "variable",
+		English:        "{variable}: contains a credential, which a node's variable would show in clear",
+		Advice:         "use an http monitor, which encrypts it",
+		Japanese:       "{variable}: 認証情報を含んでおり、ノードの変数では平文で表示されてしまいます",
+		JapaneseAdvice: "値を暗号化する http 監視を使ってください",
+	})
+	TemplateDiffers = fact.Declare(fact.Kind{
+		Code: "template-differs", Params: "on template",
+		English:        "{on} is already monitored as {template}, with other settings",
+		Advice:         "pass --replace to rewrite its monitors",
+		Japanese:       "{on} はすでに別の設定で {template} として監視されています",
+		JapaneseAdvice: "監視を書き換えるには --replace を指定してください",
+	})
 	UsesKept = fact.Declare(fact.Kind{
 		Code: "uses-kept", Params: "monitor nodes",
 		English:        "monitor {monitor} keeps the own values and pauses of {nodes}",

@@ -51,7 +51,8 @@ func (s *ScanSettings) TCPPorts() []uint16 {
 	return []uint16{22, 80, 443, 445, 3306, 3389, 5432, 5985}
 }
 
-func (s *ScanSettings) validate() error {
+// Validate refuses settings that are invalid in themselves.
+func (s *ScanSettings) Validate() error {
 	switch {
 	case s.Rate < 0 || s.Rate > maxRate:
 		return invalidf("rate: must be between 1 and %d addresses a second", maxRate)
@@ -87,7 +88,7 @@ func (s *ScanSettings) SNMPCredentials(ctx context.Context, r record.Reader) (li
 
 // Check refuses settings that are invalid, or name what does not exist.
 func (s *ScanSettings) Check(ctx context.Context, r record.Reader, x *repository.Index) error {
-	if err := s.validate(); err != nil {
+	if err := s.Validate(); err != nil {
 		return err
 	}
 	for _, ref := range s.relays() {
@@ -134,7 +135,7 @@ var Discoveries = resource.Declare(resource.Declaration[Discovery]{
 		if d.Every.D() < time.Minute {
 			return invalidf("every: must be at least 1m")
 		}
-		return d.validate()
+		return d.Validate()
 	},
 	References: func(d *Discovery) []resource.Ref {
 		return slices.Concat(d.relays(), monitoring.CredentialRefs(d.Credentials), []resource.Ref{

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -16,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // ScanSelection narrows a proposal.
@@ -111,19 +111,6 @@ func Propose(site Site, scan *Scan, hosts []sweep.FoundHost, selection ScanSelec
 // note adds a host to a remark that continues "These hosts".
 func (p *proposer) note(remark, host string) { p.notes[remark] = append(p.notes[remark], host) }
 
-// Few lists the first names, and counts the others.
-func Few[S ~string](names []S) string {
-	const shown = 8
-	var list []string
-	for _, name := range names[:min(len(names), shown)] {
-		list = append(list, string(name))
-	}
-	if len(names) > shown {
-		list = append(list, fmt.Sprintf("and %d more", len(names)-shown))
-	}
-	return strings.Join(list, ", ")
-}
-
 func (p *proposer) summarise() {
 	for _, c := range p.devices {
 		if row := p.rows[c.node.ID]; row != nil && (row.New || len(row.Changes)+len(row.Templates)+len(row.Parents) > 0) {
@@ -133,13 +120,13 @@ func (p *proposer) summarise() {
 		}
 	}
 	for _, remark := range slices.Sorted(maps.Keys(p.notes)) {
-		p.out.Notes = append(p.out.Notes, "These hosts "+remark+": "+Few(p.notes[remark]))
+		p.out.Notes = append(p.out.Notes, "These hosts "+remark+": "+human.Few(p.notes[remark]))
 	}
 	answered := func(credential string) bool {
 		return p.scan.Probed == 0 || slices.ContainsFunc(p.devices, func(c *candidate) bool { return c.has("snmp") && c.Credential == credential })
 	}
 	if unused := slices.DeleteFunc(slices.Clone(p.scan.Settings.Credentials), answered); len(unused) > 0 {
-		p.out.Notes = append(p.out.Notes, "No host answered SNMP with credential "+Few(unused))
+		p.out.Notes = append(p.out.Notes, "No host answered SNMP with credential "+human.Few(unused))
 	} else if len(p.scan.Settings.Credentials) == 0 && (!answered("") || slices.ContainsFunc(p.devices, func(c *candidate) bool { return !c.known && !c.has("snmp") })) {
 		p.out.Notes = append(p.out.Notes, "SNMP was tried only with the community public; name others with --credential")
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // The subjects that show whether a node is down.
@@ -116,7 +117,7 @@ func (p *proposer) apply(t *templates.Template, nodes []futago.FacilityID) bool 
 	p.Monitors, p.writes.Monitors = slices.Concat(p.Monitors, plan.Monitors), append(p.writes.Monitors, plan.Monitors...)
 	p.Dependencies, p.writes.Dependencies = slices.Concat(p.Dependencies, plan.Dependencies), append(p.writes.Dependencies, plan.Dependencies...)
 	if len(plan.Warnings) > 0 {
-		p.out.Notes = append(p.out.Notes, "Template "+t.Name+": "+Few(plan.Warnings))
+		p.out.Notes = append(p.out.Notes, "Template "+t.Name+": "+human.Few(plan.Warnings))
 	}
 	for _, id := range nodes {
 		p.rows[id].Templates = append(p.rows[id].Templates, t.Name)

@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -20,6 +19,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/credential"
+	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/repository"
 )
 
@@ -36,6 +36,8 @@ type Site struct {
 	Agents       []futago.AgentStatus
 	Monitors     []monitoring.Monitor
 	Dependencies []alert.Dependency
+	// ExpectedAgents are nodes whose agents are about to be installed.
+	ExpectedAgents []futago.FacilityID
 }
 
 // Request asks to monitor nodes, enrolled agents or scopes with a template.
@@ -370,7 +372,7 @@ func (p *planner) hasAgent(node futago.FacilityID) bool {
 			}
 		}
 	}
-	return p.served[node]
+	return p.served[node] || slices.Contains(p.ExpectedAgents, node)
 }
 
 func (p *planner) warnOfAgent(n futago.Node) {
@@ -385,18 +387,14 @@ func (p *planner) warnf(format string, args ...any) {
 
 // warnOf names the first few of the managed nodes that have a problem.
 func (p *planner) warnOf(ids []futago.FacilityID, problem string, has func(futago.Node) bool) {
-	const named = 5
-	var list []string
+	var list []futago.FacilityID
 	for _, id := range ids {
 		if n, _ := p.Index.Node(id); !n.Unmanaged && has(n) {
-			list = append(list, string(id))
+			list = append(list, id)
 		}
 	}
-	if len(list) > named {
-		list = append(list[:named], fmt.Sprintf("and %d more", len(list)-named))
-	}
 	if len(list) > 0 {
-		p.warnf("these nodes %s: %s", problem, strings.Join(list, ", "))
+		p.warnf("these nodes %s: %s", problem, human.Few(list))
 	}
 }
 
@@ -460,7 +458,7 @@ func checkVariable(name, value string) error {
 		return invalidf("url: must be an http:// or https:// URL without credentials")
 	}
 	if len(credential.In("url", "", value)) > 0 {
-		return invalidf("%s: contains a credential, which a node's variable would show in clear", name).WithAction("use an http monitor, which encrypts it")
+		return inputfact.VariableIsSecret.Error(futago.CodeInvalid, name)
 	}
 	return nil
 }
@@ -516,7 +514,7 @@ func (p *planner) install(u Use, whole bool) error {
 				resource.EachSecret(old, func(field, _ string) { p.warnf("monitor %s loses its secret %s", m.Name, field) })
 			}
 		case whole && p.own && (old == nil || !reflect.DeepEqual(*old, m)):
-			return futago.Errorf(futago.CodeConflict, "%s is already monitored as %s, with other settings", u.On, p.Name).WithAction("pass --replace to rewrite its monitors")
+			return inputfact.TemplateDiffers.Error(futago.CodeConflict, u.On, p.Name)
 		case old == nil:
 			continue
 		default:

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // A template's monitor on a scope is shared: it holds the values and pauses of the scope's nodes.
@@ -76,19 +77,6 @@ func sortUses(uses []monitoring.NodeUse) {
 	slices.SortStableFunc(uses, func(a, b monitoring.NodeUse) int { return strings.Compare(string(a.Node), string(b.Node)) })
 }
 
-// Few names the first few of some nodes.
-func Few(nodes []futago.FacilityID) string {
-	const named = 5
-	var names []string
-	for _, id := range nodes[:min(len(nodes), named)] {
-		names = append(names, string(id))
-	}
-	if len(nodes) > named {
-		names = append(names, "…")
-	}
-	return strings.Join(names, ", ")
-}
-
 // withoutEmptyUses returns the uses that record something, or nil.
 func withoutEmptyUses(uses []monitoring.NodeUse) (kept []monitoring.NodeUse) {
 	for _, u := range uses {
@@ -125,7 +113,7 @@ func (s Survey) Revise(next *monitoring.Monitor, whole bool) (list []string) {
 		list = append(list, fact.Text(inputfact.FixedTarget.New(next.Name, next.On)))
 	}
 	if len(kept) > 0 {
-		list = append(list, fact.Text(inputfact.UsesKept.New(next.Name, Few(kept))))
+		list = append(list, fact.Text(inputfact.UsesKept.New(next.Name, human.Few(kept))))
 	}
 	return list
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/yamljson"
 )
@@ -33,6 +34,9 @@ func fetchTemplates(ctx context.Context, c *client.Client) (all []templates.Avai
 		err = c.Get(ctx, templates.AvailablePath, nil, &all)
 	}
 	code := futago.CodeOf(err)
+	if code == futago.CodeForbidden {
+		warn(ctx, fact.Text(inputfact.TemplatesUnreadable.New()))
+	}
 	if code == futago.CodeNotFound || code == futago.CodeForbidden {
 		return templates.All(nil), nil, nil
 	}
@@ -204,7 +208,7 @@ func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago
 	t := &p.templates
 	unnamed := t.Unnamed()
 	if len(unnamed) > 0 {
-		warn(ctx, fact.Text(inputfact.TemplatesUnnamed.New(templates.Few(unnamed))))
+		warn(ctx, fact.Text(inputfact.TemplatesUnnamed.New(human.Few(unnamed))))
 	}
 	then := templates.Site{Index: t.Index.Updated(private.Key{}, changeOf(t.Index, changed), 0, time.Time{}), Monitors: t.monitors}
 	wishes := t.Wishes(templates.NewSurvey(t.Available, then))

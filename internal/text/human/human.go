@@ -46,3 +46,16 @@ func Nearest[T ~string](word string, names []T) (nearest T) {
 	}
 	return nearest
 }
+
+// Few lists the first eight names, and counts the others.
+func Few[S ~string](names []S) string {
+	const shown = 8
+	var list []string
+	for _, name := range names[:min(len(names), shown)] {
+		list = append(list, string(name))
+	}
+	if len(names) > shown {
+		list = append(list, fmt.Sprintf("and %d more", len(names)-shown))
+	}
+	return strings.Join(list, ", ")
+}

@@ -96,8 +96,8 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		catalog.Now = e.Now()
 		p.batch, out, err = catalog.Plan(ctx, k, c)
 		p.notes, p.removal = append(kept, out.Notes...), c.Remove != ""
-		for _, name := range request.RemovedToo {
-			p.batch.Writes = append(p.batch.Writes, record.Doc{Class: k.Describe().Class, Name: name})
+		for _, t := range request.RemovedToo {
+			p.batch.Writes = append(p.batch.Writes, record.Doc{Class: t.Class, Name: t.Name})
 		}
 		if err == nil && !p.removal {
 			err = cmp.Or(checkRelayedMonitors(p.batch.Writes, request.MayWrite), e.checkCredentialUsers(ctx, p.batch.Writes))

@@ -137,12 +137,13 @@ func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 	}
 	// Adding nodes and scopes leaves every reference valid, and they have their own revision.
 	onlyAdds := p.repository != nil && len(p.repository.Change.Remove) == 0 && len(b.Writes) == 0
+	fitsOneEntry := version >= clusterversion.V6 || tokenRemovals(parts) < 2
 	switch records := command.Of(entry.WriteRecords(b)); {
 	case err != nil || p.dryRun || len(parts)+len(b.Writes) == 0:
 		return err
 	case len(parts) == 0:
 		return e.Propose(ctx, e.ID, records)
-	case max(version, need) >= clusterversion.V3 && !onlyAdds:
+	case max(version, need) >= clusterversion.V3 && !onlyAdds && fitsOneEntry:
 		return e.define(ctx, e.ID, parts, &b)
 	case len(b.Writes) > 0 && endsWithDocument:
 		return e.proposeEach(ctx, try, append(parts, records))
@@ -153,6 +154,16 @@ func (e Editor) commit(ctx context.Context, p plan, try byte) error {
 	default:
 		return e.proposeEach(ctx, try, parts)
 	}
+}
+
+// tokenRemovals counts the parts that remove a token. Below cluster version 6, an entry takes one.
+func tokenRemovals(parts []command.Proposal) (n int) {
+	for _, p := range parts {
+		if p.EntryType() == command.TypeDeleteToken {
+			n++
+		}
+	}
+	return n
 }
 
 // notDefinition reports what cluster version 2 cannot combine in one entry.

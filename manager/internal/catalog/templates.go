@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
 )
@@ -74,6 +75,7 @@ func (e Editor) addPlanInputs(ctx context.Context, s *templates.Site, needsAgent
 	if s.Dependencies, err = alert.Dependencies.All(ctx, e.Replica.Records()); err != nil {
 		return err
 	}
+	s.ExpectedAgents = resource.RequestOf(ctx).ExpectedAgents
 	if needsAgents && e.Agents != nil {
 		s.Agents, err = e.Agents(ctx)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -121,7 +122,7 @@ func (s session) reportNew(ctx context.Context, scan, previous *discovery.Scan) 
 	if len(names) > 0 {
 		in.Signals = []alert.Signal{{
 			Subject: alert.Subject{Source: alert.FromSystem, Name: alertFound, Key: scan.Discovery}, Priority: alert.Info,
-			Message: fmt.Sprintf("new hosts: %s; see futago discover show %s", discovery.Few(names), scan.Discovery),
+			Message: fmt.Sprintf("new hosts: %s; see futago discover show %s", human.Few(names), scan.Discovery),
 		}}
 	}
 	return s.Alerts.Submit(ctx, in)

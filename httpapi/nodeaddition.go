@@ -1,0 +1,77 @@
+package httpapi
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/repository"
+)
+
+// nodeAddition is a new node with what it needs.
+type nodeAddition struct {
+	Node         NodeView       `json:"node"`
+	ExpectsAgent bool           `json:"expects_agent,omitempty" doc:"Its agent is about to be installed, so give no warning about that."`
+	Silence      *alert.Silence `json:"silence,omitempty" doc:"A silence to set with it, as for the time of the installation."`
+}
+
+func (a *API) nodeAdditionOperation(api huma.API) {
+	op := huma.Operation{
+		OperationID: "add-node", Method: http.MethodPost, Path: repositoryPath + "/additions", Tags: []string{"repository"},
+		Summary:     "Add a node with its scopes",
+		Description: "Creates the node, those of its scopes that do not exist, and the silence: all or none. If the node exists, the response is 412.",
+	}
+	errorsOf(&op, http.StatusPreconditionFailed)
+	change(a, api, op, rest.Writes("nodes"), func(ctx context.Context, who Actor, in *rest.Body[nodeAddition]) (*body[Imported], error) {
+		if a.o.Services.Objects == nil {
+			return nil, rest.ErrUnsupported
+		}
+		request := resource.RequestOf(ctx)
+		if in.Body.ExpectsAgent {
+			request.ExpectedAgents = []futago.FacilityID{in.Body.Node.ID}
+		}
+		if in.Body.Silence != nil {
+			doc, err := json.Marshal(in.Body.Silence)
+			if err != nil {
+				return nil, err
+			}
+			request.Along = []resource.Objects{{Kind: alert.Silences, Set: []json.RawMessage{doc}}}
+		}
+		return a.edit(ctx, who, func(e *repository.Edit) error {
+			x, err := a.o.Backend.Repository(ctx)
+			if err != nil {
+				return err
+			}
+			return addNode(e, x, in.Body.Node)
+		})
+	})
+}
+
+// addNode adds a node that the repository x lacks, and its missing scopes.
+func addNode(e *repository.Edit, x *repository.Index, n NodeView) error {
+	_, exists := x.Node(n.ID)
+	if exists {
+		return fmt.Errorf("node %s: %w", n.ID, resource.ErrPrecondition)
+	}
+	err := e.PutNode(n.Node)
+	if err != nil || n.Scopes == nil {
+		return err
+	}
+	for _, id := range *n.Scopes {
+		_, exists := x.Scope(id)
+		if exists {
+			continue
+		}
+		if err := e.PutScope(futago.Scope{ID: id}); err != nil {
+			return err
+		}
+	}
+	return e.Join(n.ID, *n.Scopes)
+}

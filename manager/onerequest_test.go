@@ -1,0 +1,87 @@
+package manager_test
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago/internal/failover/guest"
+	"github.com/futago/futago/internal/resource/warning"
+)
+
+// TestOneRequest covers the writes that span several objects and that TestEveryWriteIsSafe leaves out.
+func TestOneRequest(t *testing.T) {
+	admin := newAdmin(t)
+	admin.checkNodeAddition()
+	admin.checkProbeConditions()
+	admin.checkScanWithCommunity()
+	admin.checkUserWithTokens()
+}
+
+func (r remote) checkNodeAddition() {
+	addition := func(until string) string {
+		return `{"expects_agent":true,"node":{"id":"db1","platform":"linux","scopes":["DB"],"templates":{"linux-host":{}}},
+			"silence":{"name":"install","on":["db1"]` + until + `}}`
+	}
+	r.do(422, "POST", "repository/additions", addition(`,"until":"2099-01-01T00:00:00Z","calendar":"absent"`))
+	r.do(404, "GET", "nodes/db1", "")
+	r.do(404, "GET", "scopes/DB", "")
+
+	valid := addition(`,"until":"2099-01-01T00:00:00Z"`)
+	_, h := r.do(200, "POST", "repository/additions", valid)
+	if notes := h.Values(warning.Header); notes != nil {
+		r.s.t.Errorf("warnings for a node whose agent is expected: %q", notes)
+	}
+	r.stores("nodes/db1", `"DB"`, `"linux-host"`)
+	r.stores("silences/install", `"db1"`)
+	r.do(412, "POST", "repository/additions", valid)
+}
+
+func (r remote) checkProbeConditions() {
+	const path, first, second = "guests/db1/probes/p", `{"name":"p","memory":{}}`, `{"name":"p","process":{"names":["nginx"]}}`
+	var p guest.Probe
+	r.s.must(json.Unmarshal([]byte(first), &p))
+	revision := strconv.Quote(p.Revision())
+	r.do(204, "PUT", path, first, "If-None-Match", "*")
+	r.do(412, "PUT", path, second, "If-None-Match", "*")
+	r.do(204, "PUT", path, second, "If-Match", revision)
+	r.do(412, "DELETE", path, "", "If-Match", revision)
+	r.stores("guests/db1", `"nginx"`)
+}
+
+func (r remote) checkScanWithCommunity() {
+	r.do(422, "POST", "scans", `{"ranges":["nonsense"],"community":"s3cret"}`)
+	const scan = `{"ranges":["127.0.0.1"],"no_tcp":true,"no_dns":true,"snmp_port":1,"community":"s3cret"}`
+	for range 2 {
+		r.do(200, "POST", "scans", scan, "Idempotency-Key", strings.Repeat("7", 32))
+	}
+	credentials, _ := r.do(200, "GET", "credentials", "")
+	scans, _ := r.do(200, "GET", "scans", "")
+	all := credentials + scans
+	if strings.Count(credentials, `"snmp-`) != 1 || strings.Count(scans, `"snmp-`) != 1 || strings.Contains(all, "s3cret") {
+		r.s.t.Errorf("want one scan with one masked credential: %s", all)
+	}
+}
+
+func (r remote) checkUserWithTokens() {
+	r.do(201, "POST", "users", `{"name":"ann","role":"admin","password":"a long password"}`)
+	ann := remote{r.s, r.at, "Basic " + base64.StdEncoding.EncodeToString([]byte("ann:a long password"))}
+	var tokens []remote
+	for _, name := range []string{"one", "two", "three"} {
+		var created struct{ Token string }
+		reply, _ := ann.do(201, "POST", "tokens", `{"name":"`+name+`","role":"viewer"}`)
+		r.s.must(json.Unmarshal([]byte(reply), &created))
+		tokens = append(tokens, remote{r.s, r.at, "Bearer " + created.Token})
+	}
+	r.do(409, "DELETE", "users/ann?revoke_tokens=true", "") // the last admin
+	for _, token := range tokens {
+		token.do(200, "GET", "whoami", "")
+	}
+	r.do(201, "POST", "users", `{"name":"joe","role":"admin","password":"a long password"}`)
+	r.do(204, "DELETE", "users/ann?revoke_tokens=true", "")
+	for _, token := range tokens {
+		token.do(401, "GET", "whoami", "")
+	}
+}
