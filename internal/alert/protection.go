@@ -8,6 +8,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
@@ -15,7 +17,7 @@ import (
 
 // Protection is a rule that delays an alert's messages, or its end.
 type Protection struct {
-	Rule  string    `json:"rule" enum:"silence,calendar,dependency,dependency-wait,dependency-recovery,acknowledgement,flapping,group-wait,route-limit,outbox,sender"`
+	Rule  string    `json:"rule" enum:"silence,calendar,dependency,dependency-wait,dependency-recovery,acknowledgement,flapping,group-wait,route-limit,outbox,sender,missing-samples"`
 	Name  string    `json:"name,omitempty" doc:"The silence, calendar or route."`
 	Until time.Time `json:"until,omitzero" doc:"Absent if no time ends it."`
 }
@@ -33,6 +35,7 @@ var protectionWords = map[string]struct{ rule, end string }{
 	"route-limit":         {"the limit of route", ""},
 	"outbox":              {"a full outbox", "the channel accepts messages"},
 	"sender":              {"a silent sender", "it posts again"},
+	"missing-samples":     {"the wait after missing samples", ""},
 }
 
 // Describe names the rule and when it ends.
@@ -146,6 +149,10 @@ func (a *Alert) ownProtections() (list []Protection) {
 	}
 	if a.Sender != "" && a.NoData {
 		list = append(list, Protection{Rule: "sender"})
+	}
+	if a.Open() && fact.Is(a.Fact, alertfact.RecoveryAwaited) {
+		until, _ := time.Parse(alertfact.UntilLayout, fact.Arg(a.Fact, "until")) // the judge has formatted it
+		list = append(list, Protection{"missing-samples", "", until})
 	}
 	return list
 }

@@ -135,10 +135,12 @@ type Item struct {
 	Target *alert.Target `json:"-"`
 	// Unlisted says that the item is a source of other items, which could not be listed.
 	Unlisted bool `json:"-"`
-	// Responded says that a failed scrape got a response. Only the leader's own checks set it.
-	Responded bool `json:"-"`
+	// Responded says that a failed scrape got a response. An older relay omits it.
+	Responded bool `json:"responded,omitempty"`
 	// Unmeasured says that the item only keeps its alert open.
 	Unmeasured bool `json:"-"`
+	// Gone says of such an item that its problem is known to have ended.
+	Gone bool `json:"-"`
 
 	// said is the fact of Message, if the leader has found the problem itself.
 	said *futago.Fact

@@ -49,6 +49,7 @@ type itemState struct {
 	exact    bool // see [alert.Alert.Exact]
 	listed   bool // by the current result
 	heldFor  int  // consecutive results that only kept the alert open
+	gone     bool // one of them knew that the problem had ended
 }
 
 func (s *State) item(key string) *itemState {
@@ -309,7 +310,7 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	return changed
 }
 
-// minAbsence is how long a held problem must have been gone for its return to be a new fault.
+// minAbsence is how long a held problem must have been missing after a gap for its return to be a new fault.
 // A rate may be missing for less than that while it gathers two samples.
 const minAbsence = 30 * time.Second
 
@@ -318,11 +319,13 @@ func (i *itemState) countHold(p *Policy, item Item) (returned bool) {
 	if item.Outcome == Pending {
 		if i.held {
 			i.heldFor++
+			i.gone = i.gone || item.Gone
 		}
 		return false
 	}
-	wasGone := i.heldFor > 1 && time.Duration(i.heldFor)*p.Interval() >= minAbsence
-	i.heldFor = 0
+	longMissing := i.heldFor > 1 && time.Duration(i.heldFor)*p.Interval() >= minAbsence
+	wasGone := i.gone || longMissing
+	i.heldFor, i.gone = 0, false
 	i.last.Returned = wasGone && i.priority != alert.OK && i.last.Priority != alert.OK && !i.last.NoData
 	return i.last.Returned
 }

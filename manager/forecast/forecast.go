@@ -161,7 +161,7 @@ func (o Options) next(from []world, depth int) (list []futago.Outcome) {
 }
 
 // groups tells which failover groups do not stay where they are. A host runs them as long as
-// it is answered by whoever leads, or by the other host.
+// the leader answers it, or the other host.
 func (o Options) groups(out *futago.Outcome, w world) (list []futago.GroupFate) {
 	all := func(change func(h futago.MemberID, f *futago.GroupFate)) []futago.GroupFate {
 		for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {

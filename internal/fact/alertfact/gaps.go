@@ -45,3 +45,6 @@ var (
 		Japanese: "クエリが読むサンプルを保存できなかったため、その時刻が範囲を外れるまでデータなしになります。futago series top を確認してください",
 	})
 )
+
+// UntilLayout is the format of the argument until.
+const UntilLayout = "2006-01-02 15:04:05 MST"

@@ -52,7 +52,9 @@ type Gap struct {
 	Period futago.Period
 	// Reported says that the scrape still writes its reports, such as up.
 	Reported bool
-	Why      *futago.Fact
+	// Negligible says that at most one sample is missing. A problem that the query does not show is then gone, although its alert is held.
+	Negligible bool
+	Why        *futago.Fact
 }
 
 // ResumedAt returns the gap of a source that has resumed at a time.

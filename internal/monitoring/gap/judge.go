@@ -160,7 +160,7 @@ func holding(a Alert, g *Gap) monitoring.Item {
 	} else if a.NoData {
 		problem = nil
 	}
-	item := monitoring.Item{Key: a.Key, Outcome: monitoring.Pending, Unmeasured: true}
+	item := monitoring.Item{Key: a.Key, Outcome: monitoring.Pending, Unmeasured: true, Gone: g.Negligible}
 	return item.Saying(alertfact.RecoveryAwaited.New(problem, g.Why, stamp(g.Period.Until)))
 }
 
@@ -211,4 +211,4 @@ func placeholder(i monitoring.Item) bool {
 	return i.Key == "" && (matchesNothing || i.Empty)
 }
 
-func stamp(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 MST") }
+func stamp(t time.Time) string { return t.UTC().Format(alertfact.UntilLayout) }

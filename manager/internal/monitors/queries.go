@@ -41,7 +41,10 @@ func (e *Engine) feeds() (list []queries.Feed) {
 		if in.policy.Scrape == nil && !computes {
 			continue
 		}
-		f := queries.Feed{Policy: in.policy, Node: in.node, Began: in.sampling.began, Delivered: in.sampling.last, Measured: in.at, Resting: e.outsideCalendar(c, in, now)}
+		f := queries.Feed{
+			Policy: in.policy, Node: in.node, Began: in.sampling.began, Delivered: in.sampling.last, Measured: in.at,
+			Resting: e.outsideCalendar(c, in, now), HasSeries: len(in.sources) > 0,
+		}
 		for _, s := range in.sources {
 			if !computes {
 				f.Targets = append(f.Targets, queries.Target{Node: s.Node, Labels: s.Target})

@@ -4,6 +4,7 @@ package outages
 
 import (
 	"context"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -20,6 +21,8 @@ const (
 	sequence = "outages"
 	// tickInterval is well below the shortest outage.
 	tickInterval = time.Second
+	// startMargin is how long after a term's first entry its tasks may start.
+	startMargin = 30 * time.Second
 )
 
 // Watch belongs to one leadership term. Its methods are safe for concurrent use.
@@ -93,6 +96,28 @@ func (w *Watch) List(ctx context.Context, replica *task.Replica) (outage.List, e
 	// This is an outage only until the term's first entry, which records it.
 	leaderless := futago.Period{From: time.Unix(0, applied.LogTime).UTC(), Until: w.env.Now().Add(-time.Since(w.began)).UTC()}
 	return list.Including(leaderless).Including(pauses...), err
+}
+
+// Missed returns the length of the outage that ended when the leader last resumed. It is zero after a
+// change of leader that left no outage, and the longest duration if that is not recorded.
+func (w *Watch) Missed(ctx context.Context) time.Duration {
+	const unknown = time.Duration(math.MaxInt64)
+	if w == nil {
+		return unknown
+	}
+	replica, err := w.env.Replica()
+	if err != nil || replica.Machine.Version(private.Key{}) < clusterversion.V5 {
+		return unknown
+	}
+	list, err := w.List(ctx, replica)
+	if err != nil {
+		return unknown
+	}
+	resumed := w.env.Now().Add(-time.Since(w.Resumed()))
+	if len(list) == 0 || resumed.Sub(list[len(list)-1].Until) > startMargin {
+		return 0
+	}
+	return resumed.Sub(list[len(list)-1].From)
 }
 
 // Record stores each pause until ctx is done. Job deadlines read the record in apply, so it needs cluster version 6.

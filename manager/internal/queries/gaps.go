@@ -35,8 +35,11 @@ func (q *query) judge(ctx context.Context, r monitoring.Result) (monitoring.Resu
 	} else {
 		q.troubled = nil
 	}
-	gaps = append(gaps, gap.ResumedAt(gap.Source{}, q.o.Outages.Resumed(), alertfact.LeaderResumed.New()))
-	r, removed := gap.Judge(judged, gaps, r, time.Now())
+	resumed := gap.ResumedAt(gap.Source{}, q.o.Outages.Resumed(), alertfact.LeaderResumed.New())
+	if len(judged.Open) > 0 && time.Now().Before(resumed.Period.Until) {
+		resumed.Negligible = negligible(q.o.Outages.Missed(ctx), q.Policy.Interval())
+	}
+	r, removed := gap.Judge(judged, append(gaps, resumed), r, time.Now())
 	for _, key := range removed {
 		q.Remove(key, alertfact.TargetRemoved.New())
 	}

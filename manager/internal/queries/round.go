@@ -19,6 +19,8 @@ const (
 	scrapeRound = 30 * time.Second
 	ruleRound   = scrapeRound + 10*time.Second
 	roundPoll   = 250 * time.Millisecond
+	// senderInterval stands for the unknown interval of a sender's samples.
+	senderInterval = 15 * time.Second
 )
 
 // Feed is a monitor on one node whose series a query may read.
@@ -31,6 +33,8 @@ type Feed struct {
 	Measured time.Time
 	// Resting says that its calendar does not operate.
 	Resting bool
+	// HasSeries says that it has stored series, also under an earlier leader.
+	HasSeries bool
 	// Targets are those that a scrape has stored series for.
 	Targets []Target
 }
@@ -48,8 +52,11 @@ func (f *Feed) source() gap.Source {
 	return gap.Source{Monitor: f.Policy.Name, Node: f.Node}
 }
 
-// awaited reports whether the feed has yet to deliver its first result, or one that it missed in a pause.
-func (f *Feed) awaited(resumed, date time.Time) bool {
+// awaited reports whether the feed has yet to deliver its first result, or one that it missed in an outage of some length.
+func (f *Feed) awaited(resumed, date time.Time, missed time.Duration) bool {
+	if f.HasSeries && negligible(missed, f.Policy.Interval()) {
+		return false
+	}
 	limit := ruleRound
 	if f.Policy.Scrape != nil {
 		limit = scrapeRound
@@ -59,6 +66,9 @@ func (f *Feed) awaited(resumed, date time.Time) bool {
 	}
 	return f.Measured.IsZero() || date.Sub(f.Measured) > max(time.Since(resumed), f.Policy.Interval())
 }
+
+// negligible reports whether an outage can have cost at most one sample of an interval, as a switchover does.
+func negligible(missed, interval time.Duration) bool { return missed <= min(interval, scrapeRound) }
 
 // round is what the waiting queries share, so that each of them need not visit every feed.
 type round struct {
@@ -70,13 +80,14 @@ type round struct {
 }
 
 // AwaitRound waits for a round of scrapes, and then for the recording rules that a query reads. Call it
-// before a monitor's first evaluation, and its first after a pause. It returns at once if nothing is new.
+// before a monitor's first evaluation, and its first after a pause. It returns at once if nothing is new or was missed.
 func (r *Runner) AwaitRound(ctx context.Context, p *monitoring.Policy) {
 	start := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, ruleRound)
 	defer cancel()
 	rules := r.steps(step{monitor: p.Name, query: p.PromQL})[1:]
-	for ctx.Err() == nil && r.awaits(rules, start) {
+	missed := r.o.Outages.Missed(ctx)
+	for ctx.Err() == nil && r.awaits(rules, start, missed) {
 		task.Sleep(ctx, roundPoll)
 	}
 	if r.o.History != nil {
@@ -84,18 +95,19 @@ func (r *Runner) AwaitRound(ctx context.Context, p *monitoring.Policy) {
 	}
 }
 
-func (r *Runner) awaits(rules []step, since time.Time) bool {
+func (r *Runner) awaits(rules []step, since time.Time, missed time.Duration) bool {
 	s := &r.round
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.checked.After(since) || time.Since(s.checked) >= roundPoll {
 		resumed, date := r.o.Outages.Resumed(), r.o.Env.Now()
 		s.checked = time.Now()
-		s.scraping = r.o.Senders != nil && time.Since(resumed) < scrapeRound && r.o.Senders.CatchingUp()
+		hasBacklog := !negligible(missed, senderInterval) && time.Since(resumed) < scrapeRound
+		s.scraping = r.o.Senders != nil && hasBacklog && r.o.Senders.CatchingUp()
 		s.computing = map[string]bool{}
 		for _, f := range r.o.Feeds() {
 			switch {
-			case !f.awaited(resumed, date):
+			case !f.awaited(resumed, date, missed):
 			case f.Policy.Scrape != nil:
 				s.scraping = true
 			default:

@@ -43,7 +43,13 @@ func play(t *testing.T, story func(*site)) {
 	}
 }
 
-func (s *site) scrape(_ context.Context, _ *monitoring.Check, n *futago.Node) monitoring.Result {
+// hanging is a node whose exporter never answers.
+const hanging = "hanging"
+
+func (s *site) scrape(ctx context.Context, _ *monitoring.Check, n *futago.Node) monitoring.Result {
+	if n.ID == hanging {
+		<-ctx.Done()
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var p exposition.Packer
@@ -292,6 +298,33 @@ func TestSimReturnDuringAHoldEndsTheAcknowledgement(t *testing.T) {
 		}
 		if s.open("Fan", "n1").Ack == nil {
 			s.Error("a lasting fault has lost its acknowledgement")
+		}
+	})
+}
+
+// A switchover loses no samples, so the queries continue at once, although a round of scrapes takes long.
+func TestSimSwitchoverHidesNoShortFault(t *testing.T) {
+	tasktest.Run(t, func(sim *tasktest.Sim) {
+		s := &site{Sim: sim, ops: sim.RouteAll(), pages: map[futago.FacilityID]func() string{}}
+		s.OnCheck(s.scrape)
+		s.serve("n1", "raid_failed 1\nfan_failed 0\n")
+		s.serve(hanging, "")
+		s.start("n1", hanging)
+		s.Set(monitoring.Monitors, `{"name":"scrape-hanging","on":"hanging","every":"1m","timeout":"50s","scrape":{"job":"node","url":"http://hanging:9100/metrics"}}`)
+		s.rule("Raid", "raid_failed > 0", "")
+		s.rule("Fan", "fan_failed > 0", "")
+		s.expect(2*time.Minute, "Raid", "n1:critical")
+		s.Operate(alert.Operation{Action: alert.ActionAck, IDs: []uint64{s.open("Raid", "n1").ID}})
+		time.Sleep(time.Second)
+
+		s.serve("n1", "raid_failed 0\nfan_failed 1\n")
+		s.Transfer()
+		time.Sleep(14 * time.Second)
+		s.serve("n1", "raid_failed 1\nfan_failed 0\n")
+		s.expect(time.Minute, "Fan", "n1:critical n1:ok")
+		s.expect(0, "Raid", "n1:critical n1:critical")
+		if s.open("Raid", "n1").Ack != nil {
+			s.Error("the second failure is still acknowledged")
 		}
 	})
 }

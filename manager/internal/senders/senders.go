@@ -49,6 +49,8 @@ type steadySender struct {
 	Since time.Time `json:"since,omitzero"`
 	// Silent says that its alert was raised. If that is closed, an operator has retired the sender.
 	Silent bool `json:"silent,omitempty"`
+	// Quiet is how long it has been late, without the outages. The next leader continues from it.
+	Quiet time.Duration `json:"quiet,omitzero" since:"6"`
 }
 
 const steadySenders record.Class[steadySender] = "steady sender"
@@ -73,6 +75,9 @@ type Watch struct {
 	steady   map[string]steadySender // nil until it is read
 	starting map[string]time.Time    // the Since of the others
 	refused  map[string]time.Time    // when the expired token of a sender was first refused
+	// carried has the Quiet of each steady sender when the leader resumed, at carriedAt.
+	carried   map[string]time.Duration
+	carriedAt time.Time
 }
 
 // New creates the watch of a term.
@@ -115,7 +120,7 @@ func (w *Watch) Standing(name string) peer.Standing {
 func (w *Watch) standing(name string) peer.Standing {
 	c := w.contacts[name]
 	stored, steady := w.steady[name]
-	quiet := time.Since(w.quietSince(c))
+	quiet := time.Since(w.quietSince(name))
 	switch {
 	case w.refused[name].After(c.accepted):
 		return peer.Standing{Outcome: peer.CredentialRefused}
@@ -144,7 +149,7 @@ func (w *Watch) Gaps() (gaps []gap.Gap) {
 		case time.Since(c.resumed) < catchUp:
 			gaps = append(gaps, gap.ResumedAt(source, c.resumed, alertfact.SourceResumed.New()))
 		default:
-			late := futago.Period{From: time.Now(), Until: w.quietSince(c).Add(silentAfter + time.Second)}
+			late := futago.Period{From: time.Now(), Until: w.quietSince(name).Add(silentAfter + time.Second)}
 			gaps = append(gaps, gap.Gap{Source: source, Kind: gap.Resumed, Period: late, Why: alertfact.SourceLate.New(name)})
 		}
 	}
@@ -164,13 +169,14 @@ func (w *Watch) CatchingUp() bool {
 	return w.steady == nil
 }
 
-// quietSince returns since when a sender has sent no samples although it could have.
-func (w *Watch) quietSince(c contact) time.Time {
-	resumed := w.outages.Resumed()
-	if c.last.After(resumed) {
-		return c.last
+// quietSince returns since when a sender has sent no samples although it could have, as if there had
+// been no outage. After each outage it has minLate to send again.
+func (w *Watch) quietSince(name string) time.Time {
+	last, resumed := w.contacts[name].last, w.outages.Resumed()
+	if last.After(resumed) {
+		return last
 	}
-	return resumed
+	return resumed.Add(-min(w.carried[name], silentAfter-minLate))
 }
 
 // Run works until ctx is done.
@@ -229,6 +235,13 @@ func (w *Watch) load(ctx context.Context, r *task.Replica) error {
 			w.starting[s.Name] = s.Since
 		}
 	}
+	resumed := w.outages.Resumed()
+	if !resumed.Equal(w.carriedAt) {
+		w.carried, w.carriedAt = map[string]time.Duration{}, resumed
+		for name, s := range w.steady {
+			w.carried[name] = s.Quiet
+		}
+	}
 	return nil
 }
 
@@ -242,14 +255,14 @@ func (w *Watch) review(ctx context.Context, r *task.Replica) (err error) {
 			return err
 		}
 	}
-	b, err := w.changes(alerts)
+	b, err := w.changes(alerts, r.Machine.Version(private.Key{}))
 	if err != nil {
 		return err
 	}
 	return alerts.Commit(ctx, b.Writes...)
 }
 
-func (w *Watch) changes(alerts *task.Alerts) (b record.Batch, err error) {
+func (w *Watch) changes(alerts *task.Alerts, version clusterversion.Version) (b record.Batch, err error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for name, s := range w.steady {
@@ -266,17 +279,28 @@ func (w *Watch) changes(alerts *task.Alerts) (b record.Batch, err error) {
 		case !s.Silent && w.standing(name).Outcome == peer.Silent:
 			alerts.Send(problem)
 			err = errors.Join(err, steadySenders.Put(&b, name, steadySender{Name: name, Silent: true}))
+		case !s.Silent && version >= clusterversion.V6 && w.lateFor(name) != s.Quiet:
+			err = errors.Join(err, steadySenders.Put(&b, name, steadySender{Name: name, Quiet: w.lateFor(name)}))
 		}
 	}
 	err = errors.Join(err, w.qualify(&b))
 	return b, err
 }
 
+// lateFor returns how long a steady sender has been quiet, in steps of minLate. It is zero within twice its usual pause.
+func (w *Watch) lateFor(name string) time.Duration {
+	quiet := time.Since(w.quietSince(name))
+	if quiet <= 2*max(minLate, w.contacts[name].pause) {
+		return 0
+	}
+	return quiet.Truncate(minLate)
+}
+
 // qualify follows the senders that are not steady yet. Their records let a run of samples continue under the next leader.
 func (w *Watch) qualify(b *record.Batch) (err error) {
 	for name, since := range w.starting {
 		c := w.contacts[name]
-		interrupted := time.Since(w.quietSince(c)) > steadyPause
+		interrupted := time.Since(w.quietSince(name)) > steadyPause
 		switch {
 		case len(b.Writes) >= alert.MaxSignals:
 		case interrupted:

@@ -139,6 +139,30 @@ func TestSimFailoversHideNoSender(t *testing.T) {
 	})
 }
 
+// Each term is shorter than the silence that raises the alert.
+func TestSimRestartsAddUpASendersSilence(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		p := newPrometheus(s, time.Hour)
+		s.Set(monitoring.Monitors, `{"name":"raid","on":"n1","every":"30s","allow_empty":true,"promql":{"query":"raid_failed > 0"}}`)
+		p.send(6*time.Minute, 0)
+		restart := func() {
+			s.Outage(20 * time.Second)
+			s.Leader()
+		}
+		for range 3 {
+			restart()
+			time.Sleep(20 * time.Second)
+			p.send(30*time.Second, 0)
+		}
+		p.expect("sender-silent", "")
+		for range 3 {
+			restart()
+			time.Sleep(80 * time.Second)
+		}
+		p.expect("sender-silent", "critical")
+	})
+}
+
 func TestSimRefusedSenderHoldsOnlyItsSeries(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		p := newPrometheus(s, 20*time.Second)

@@ -187,7 +187,7 @@ func (p *pagerDuty) serve(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusAccepted)
 }
 
-// incident says that, after a time, the one incident has a last action, and has paged anew or not.
+// incident says that, after a time, the one incident has a last action, and has paged again or not.
 func (c *story) incident(p *pagerDuty, after time.Duration, action string, paged bool) {
 	c.pause(after + c.slack())
 	c.then(func() {
