@@ -21,6 +21,11 @@ func (r reporter) Send(ctx context.Context, path string, in, out any) error {
 	return r.up.SendNoting(ctx, private.Key{}, path, in, out, r.note)
 }
 
+// Put is [uplink.Uplink.Put].
+func (r reporter) Put(ctx context.Context, path string, data []byte, again func(error)) error {
+	return r.up.Put(ctx, path, data, again)
+}
+
 // note looks for the refusal of a manager that does not know this agent, as after a re-election.
 func (r reporter) note(err error) {
 	if fact.Is(fact.InError(err), finding.PollFirst) {

@@ -173,6 +173,7 @@ func (a *API) runOperations(api huma.API) {
 		return &body[futago.Run]{r}, err
 	})
 	a.outputOperation(api)
+	a.runLogOperation(api)
 	change(a, api, huma.Operation{
 		OperationID: "stop-runs", Method: http.MethodPost, Path: runsPath + "/{name}/stop", Tags: tags, Summary: "Stop a run, or a batch of them",
 		Description: "Runs that have not started are cancelled. Running ones are stopped by their agents, which report the result. It is not an error if nothing is left to stop.",

@@ -49,7 +49,7 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 		KeepRuns: m.cfg.Runs.Keep.D(), ResealStarts: m.resealStarts,
 		Monitors: monitors.Options{Memory: m.room.setMonitors},
 		Balancer: balancer.Options{Lease: timers.Groups(), Directors: m.directorAddresses},
-		Remote:   remote.Options{Deliver: m.deliver, File: m.remoteFile},
+		Remote:   remote.Options{Deliver: m.deliver, File: m.remoteFile, Logs: m.logs},
 		Backups: backups.Runner{
 			Cluster: m.node.ClusterName, DataDir: m.dir.Path(),
 			Backup: func(ctx context.Context, passphrase string, to io.Writer) error {

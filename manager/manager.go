@@ -31,6 +31,7 @@ import (
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/clock"
+	"github.com/futago/futago/manager/internal/logs"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/serve"
 	"github.com/futago/futago/manager/internal/task"
@@ -94,6 +95,7 @@ type Manager struct {
 	room    headroom
 
 	transfers *transfer.Store // nil on the third vote
+	logs      *logs.Store     // likewise
 
 	api   *apiServer   // nil on the third vote
 	diary *diary.Diary // nil when none can be kept
@@ -189,6 +191,9 @@ func New(ctx context.Context, o Options) (_ *Manager, err error) {
 	if err := m.openTransfers(); err != nil {
 		return nil, err
 	}
+	if m.logs, err = openLogs(m); err != nil {
+		return nil, err
+	}
 	if m.api, err = m.listenAPI(ctx); err != nil {
 		return nil, err
 	}
@@ -250,6 +255,7 @@ func (m *Manager) Run(ctx context.Context) error {
 		inner.Go(func() { stampLeadership(membership, m) })
 		inner.Go(func() { m.tellAgents(membership) })
 		inner.Go(func() { m.transfers.Run(membership) })
+		inner.Go(func() { m.logs.Run(membership) })
 		inner.Go(func() { alerting.WatchQuorum(membership, m.taskEnv(), m.courier(), m.dir.Path(alerting.AlarmFile)) })
 		inner.Go(func() { m.fence.Run(ctx) })
 		g.Go(func() error { return m.api.run(ctx) })

@@ -88,6 +88,13 @@ func TestSSH_Runs(t *testing.T) {
 		s.ends(at, name, ended, want+"|up\n|")
 	}
 
+	for _, variables := range []string{"", `{name: V, type: secret, value: 'p w'}`} { // detached, and not
+		s.stopsAllProcesses(at, variables)
+	}
+	long := s.remoteRun(at, httpapi.NewRuns{Command: "echo first >&2; sleep 1; seq 500000"})
+	s.ends(at, long, ended, "\n500000\n|first\n")
+	s.awaitLog(at.Peer(), long, "first\n1\n2\n")
+
 	s.must(s.putNode(at, futago.Node{ID: "db1", Platform: futago.PlatformLinux}))
 	c, content := s.carrier(at), bytes.Repeat([]byte("\x00\xff\n"), 2<<20)
 	session := c.start(at, content)
@@ -116,6 +123,41 @@ func TestSSH_Runs(t *testing.T) {
 		script, _ := os.ReadFile(dir + "/starts")
 		if _, err := os.Stat(string(script)); err == nil || bytes.Count(script, []byte("futago-")) != 1 {
 			return fmt.Errorf("%s: %w", script, err)
+		}
+		return nil
+	})
+}
+
+// stopsAllProcesses stops a job that has children in another process group, in another session, and deaf to SIGTERM.
+func (s *site) stopsAllProcesses(at futago.MemberID, variables string) {
+	s.t.Helper()
+	file := s.t.TempDir() + "/pids"
+	child := "sh -c 'echo $$ >>" + file + "; exec sleep 600'"
+	command := fmt.Sprintf("timeout 1h %s & setsid %[1]s & (trap '' TERM; %[1]s) & until [ $(wc -l <%s) = 3 ]; do sleep .1; done 2>/dev/null; echo up; wait", child, file)
+	if variables != "" {
+		command = ": {{V}}; " + command
+	}
+	name := s.remoteJob(at, variables, fmt.Sprintf("run: {command: %q, grace: 2s}", command))
+	s.prints(at, name, 0, "up\n")
+	s.rest(at, 204, "POST", "/runs/"+name+"/stop", "{}")
+	s.ends(at, name, futago.RunStateEnded, "it was stopped")
+	pids, err := os.ReadFile(file)
+	s.must(err)
+	for pid := range bytes.FieldsSeq(pids) {
+		line, _ := os.ReadFile("/proc/" + string(pid) + "/cmdline")
+		if len(line) > 0 {
+			s.t.Errorf("process %s still runs %q", pid, line)
+		}
+	}
+}
+
+func (s *site) awaitLog(at futago.MemberID, run, start string) {
+	s.t.Helper()
+	s.became(at, run, futago.RunStateEnded)
+	s.eventually("the whole log of "+run, func() error {
+		log, _ := s.rest(at, 200, "GET", "/runs/"+run+"/log", "")
+		if !strings.HasPrefix(log, start) {
+			return fmt.Errorf("it begins with %.200q", log)
 		}
 		return nil
 	})

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/leader"
+	"github.com/futago/futago/manager/internal/logs"
 	"github.com/futago/futago/manager/internal/serve"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -32,6 +33,7 @@ func newServices(m *Manager) *serve.Services {
 		CA:        m.dir.Keys().CACertPEM,
 
 		AwaitLeader: func(ctx context.Context) error { return awaitCurrent(ctx, m) },
+		Logs:        func() *logs.Store { return m.logs },
 		AgentSkew:   func(id string) time.Duration { return m.agents.Skew(private.Key{}, id) },
 		Term: func() *leader.Term {
 			l := m.leadership.Load()

@@ -54,6 +54,8 @@ type Runs struct {
 	dropped  atomic.Uint64
 	refused  atomic.Uint64
 	finished finished
+	// sendingLog is held while a log is packed and sent.
+	sendingLog sync.Mutex
 
 	mu     sync.Mutex // guards what follows
 	all    map[string]*run
@@ -299,6 +301,10 @@ func (r *Runs) carry(x *run, out func(context.Context) (futago.RunResult, error)
 			if err := r.finished.add(x.name); err != nil { // removing the record may free the space
 				x.log.Warn("cannot save the run as finished", "err", err)
 			}
+		}
+		x.sendLog(r.ctx, &res)
+		if r.ctx.Err() != nil { // the next agent sends it
+			return
 		}
 		x.insist("a run's record cannot be removed", x.rec.Forget)
 	}

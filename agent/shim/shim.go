@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/agent/journal"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/agent/task"
+	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/run/unixscript"
 )
@@ -48,6 +49,7 @@ type holder struct {
 	stdout   *stream
 	stderr   *stream
 	file     *wholeFile // nil when none was ordered
+	log      *runlog.Recorder
 	copies   sync.WaitGroup
 }
 
@@ -74,7 +76,7 @@ func Hold(dir string, notice io.WriteCloser, managers func() (task.Managers, err
 	}
 	secrets, patterns := runoutput.Take(&run.Run)
 	restoreBytes(&run.Run)
-	h := &holder{run: run}
+	h := &holder{run: run, log: runlog.NewRecorder(run.Dir(), nil)}
 	h.stdout, h.stderr = h.newStream(futago.Stdout, secrets, patterns), h.newStream(futago.Stderr, secrets, nil)
 	res := futago.RunResult{End: futago.RunNotStarted}
 	if err != nil { // the claim may be lost with the next power cut
@@ -86,6 +88,7 @@ func Hold(dir string, notice io.WriteCloser, managers func() (task.Managers, err
 	}
 	res.Run, res.Facility, res.Request = run.Start.Run, run.Start.Facility, run.Start.Request
 	res.Captured, res.Detail = h.stdout.captured, string(runoutput.NewMasker(secrets).Next([]byte(res.Detail), true))
+	h.log.Close()
 	h.report(res, notice)
 	// Whoever was left behind may go on writing: a closed pipe would kill it.
 	h.copies.Wait()

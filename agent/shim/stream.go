@@ -5,6 +5,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/output"
+	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/run/wincmd"
 )
@@ -17,6 +18,9 @@ type stream struct {
 	search   *runoutput.Search
 	kept     *output.Stream
 	captured map[string]string // set by End
+	name     string
+	log      *runlog.Recorder // shared with the other stream
+	size     uint64
 }
 
 func (h *holder) newStream(name string, secrets []string, patterns map[string]string) *stream {
@@ -26,7 +30,7 @@ func (h *holder) newStream(name string, secrets []string, patterns map[string]st
 	}
 	return &stream{
 		decoder: decoder, masker: runoutput.NewMasker(secrets), search: runoutput.NewSearch(patterns),
-		kept: output.NewStream(h.run.Dir(), name, h.run.Run.KeepOutput, h.run.KeepFiles),
+		kept: output.NewStream(h.run.Dir(), name, h.run.Run.KeepOutput, h.run.KeepFiles), name: name, log: h.log,
 	}
 }
 
@@ -41,6 +45,8 @@ func (s *stream) Write(p []byte) (int, error) {
 func (s *stream) pass(masked []byte) {
 	_, _ = s.kept.Write(masked) // never fails
 	s.search.Add(masked)
+	s.log.Add(s.name, s.size, masked)
+	s.size += uint64(len(masked))
 }
 
 // End returns the output so far. Later output is discarded.
@@ -49,5 +55,6 @@ func (s *stream) End() futago.Output {
 	defer s.mu.Unlock()
 	s.pass(s.masker.Next(s.decoder.Next(nil, true), true))
 	s.captured = s.search.End()
+	s.log = nil
 	return s.kept.End()
 }

@@ -92,6 +92,9 @@ func (a *audience) listen(name, prefix string) {
 func (a *audience) attend(runs []futago.SessionRun, prefix func(futago.SessionRun) string) (quiet bool) {
 	quiet = true
 	for _, r := range runs {
+		if r.State == futago.JobEnded && a.live[r.Run] == nil {
+			a.replay(r.Run, prefix(r))
+		}
 		a.listen(r.Run, prefix(r))
 		quiet = quiet && a.live[r.Run] != nil
 	}

@@ -13,12 +13,13 @@ type sessionLogCmd struct {
 	Session string            `arg:"" help:"ID of the session, or of a unit for its newest one."`
 	Job     futago.JobID      `arg:"" optional:"" help:"One of its jobs, or a net; default is all."`
 	Node    futago.FacilityID `aliases:"on" help:"Only on this node. Also --on."`
-	Follow  bool              `short:"f" help:"Follow the output until the jobs end."`
+	Follow  bool              `short:"f" xor:"raw" help:"Follow the output until the jobs end."`
+	Raw     bool              `xor:"raw" help:"Write both streams to standard output unchanged, as for a file."`
 }
 
 // Help shows examples.
 func (*sessionLogCmd) Help() string {
-	return examples("futago jobs log k3f9x2m7 dump", "futago jobs log -f nightly")
+	return examples("futago jobs log k3f9x2m7 dump", "futago jobs log -f nightly", "futago jobs log --raw nightly dump >dump.log")
 }
 
 // Run prints the output of each run, to where the node wrote it. When there may be several,
@@ -56,11 +57,18 @@ func (c *sessionLogCmd) Run(e *env) error {
 		if err != nil {
 			return err
 		}
-		a.finish(&run, c.prefix(top, r))
 		if run.Result == nil {
 			a.paper.note("%s: %s%s", logName(r), outcome(run), map[bool]string{false: "; -f follows its output"}[run.State.Over()])
 			said = true
 			continue
+		}
+		if c.Raw {
+			err = copyLog(e, cl, run.Name)
+		} else {
+			err = writeLog(e, cl, &run, e.runPen(a.paper, run.Name, c.prefix(top, r)))
+		}
+		if err != nil {
+			return err
 		}
 		said = said || run.Result.Stdout.Size+run.Result.Stderr.Size > 0
 	}

@@ -75,6 +75,9 @@ func (c *maintenanceOnCmd) Run(e *env) error {
 	if c.DryRun {
 		return listInterruptions(e, &c.whose)
 	}
+	if err := confirmInterruptions(e, &c.whose); err != nil {
+		return err
+	}
 	leader := futago.MemberID("")
 	var groups []string
 	return call(e, func(cl *client.Client, out *futago.Maintenance) error {

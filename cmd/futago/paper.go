@@ -47,6 +47,8 @@ type pen struct {
 	open   map[string]bool   // the last line that was written has no end
 
 	charset func() string // of the node; may be nil
+	// stored says that the output comes from a stored log, whose gaps were not kept.
+	stored bool
 }
 
 func (p *paper) pen(prefix string) *pen {
@@ -63,6 +65,9 @@ func (p *pen) write(part futago.OutputPart) {
 		why := "of earlier output were not kept"
 		if began {
 			why = "are omitted: the output was too fast"
+		}
+		if began && p.stored {
+			why = "of output were not kept"
 		}
 		fmt.Fprintf(p.paper.err, "%s[%s %s]\n", p.prefix, size(gap), why)
 	}

@@ -125,7 +125,8 @@ func outcome(r futago.Run) string {
 
 type runsShowCmd struct {
 	Name   string `arg:"" help:"Name of the run, or of its batch, from futago runs."`
-	Follow bool   `short:"f" help:"Follow its output until it ends."`
+	Follow bool   `short:"f" xor:"log" help:"Follow its output until it ends."`
+	Log    bool   `xor:"log" help:"Write only its whole log to standard output, unchanged."`
 }
 
 // Run shows all that is known of one run, or what runs there are in a batch.
@@ -134,6 +135,13 @@ func (c *runsShowCmd) Run(e *env) error {
 	switch {
 	case c.Follow:
 		return c.follow(e, batch, node)
+	case c.Log:
+		cl, err := e.client()
+		if err != nil {
+			return err
+		}
+		defer cl.Close()
+		return copyLog(e, cl, c.Name)
 	case node == "":
 		return (&runsListCmd{Batch: batch, Limit: futago.MaxPage}).Run(e)
 	}

@@ -157,6 +157,9 @@ func (s *switchCmd) Run(e *env) error {
 	if s.DryRun {
 		return listInterruptions(e, nil)
 	}
+	if err := confirmInterruptions(e, nil); err != nil {
+		return err
+	}
 	return call(e, func(c *client.Client, out *struct{}) error {
 		if st, err := c.Status(e.ctx); err == nil { // otherwise the switchover reports the cause
 			warnOfSkew(e, &st)

@@ -2,8 +2,10 @@ package console
 
 import (
 	"context"
+	"net/url"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/text/charset"
 )
 
@@ -24,6 +26,14 @@ func (c *console) shownRun(ctx context.Context, name string) (shownRun, error) {
 	}
 	n, _ := x.Node(run.Facility)
 	return shownRun{run, charset.OfNode(n.Variables)}, nil
+}
+
+// LogURL is where the run's whole log is, or "" if its result has all of it.
+func (r shownRun) LogURL() string {
+	if !runlog.Needed(r.Result) {
+		return ""
+	}
+	return "/api/v1/runs/" + url.PathEscape(r.Name) + "/log"
 }
 
 // Charset is that of the output, or "" for UTF-8.

@@ -1133,6 +1133,7 @@ components:
             - route-limit
             - outbox
             - sender
+            - missing-samples
           type: string
         until:
           description: Absent if no time ends it.
@@ -10126,6 +10127,10 @@ components:
       properties:
         days:
           description: "How long to keep runs, with their output. Default: runs.keep of the leader's host."
+          format: int64
+          type: integer
+        log_mib:
+          description: Disk space on each manager for the compressed logs of runs. Above it the oldest are deleted. Default 1024.
           format: int64
           type: integer
         max_mib:
@@ -31730,6 +31735,69 @@ paths:
         "503":
           $ref: "#/components/responses/Problem"
       summary: One run with its output
+      tags:
+        - runs
+      x-futago-permission: runs:read
+      x-futago-role: viewer
+  /api/v1/runs/{name}/log:
+    get:
+      description: "Both streams in the order in which they were read: up to 16 MiB, and beyond that the start and the end. text has the bytes as written, and a line in brackets for whatever is missing. In ndjson, each line has a part with its stream, offset and base64 data. A first line with missing says why only the end of each stream follows. Requires the role viewer."
+      operationId: get-run-log
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 200
+            type: string
+        - explode: false
+          in: query
+          name: format
+          schema:
+            default: text
+            enum:
+              - text
+              - ndjson
+            type: string
+        - description: Only this stream.
+          explode: false
+          in: query
+          name: stream
+          schema:
+            description: Only this stream.
+            enum:
+              - stdout
+              - stderr
+            type: string
+      responses:
+        "200":
+          content:
+            application/x-ndjson:
+              schema:
+                type: string
+            text/plain:
+              schema:
+                type: string
+          description: The log
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get the whole log of a run that has ended
       tags:
         - runs
       x-futago-permission: runs:read

@@ -2,6 +2,7 @@ package agentapi
 
 import (
 	"context"
+	"io"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
@@ -57,4 +58,13 @@ func (v limited) ReportFiles(context.Context, futago.Agent, consumed.Report) (co
 
 func (v limited) ClaimLog(context.Context, futago.Agent, monitoring.LogClaim) (monitoring.LogProgress, error) {
 	return monitoring.LogProgress{}, v.Closed("ClaimLog")
+}
+
+// RunLog needs no limit, because the run has passed those of the Backend.
+func (v limited) RunLog(ctx context.Context, run *futago.Run) (io.ReadCloser, *futago.Fact) {
+	return v.next.RunLog(ctx, run)
+}
+
+func (v limited) PutRunLog(context.Context, futago.Agent, string, int64, io.Reader) error {
+	return v.Closed("PutRunLog")
 }

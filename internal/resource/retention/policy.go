@@ -26,6 +26,8 @@ const (
 	maxDays  = 36_500
 	maxMiB   = 1 << 30
 	maxRules = 32
+
+	defaultLogMiB = 1024
 )
 
 // Day is the unit of all ages.
@@ -71,7 +73,11 @@ type RunLimits struct {
 	Days        int64 `json:"days,omitzero" since:"3" doc:"How long to keep runs, with their output. Default: runs.keep of the leader's host."`
 	SessionDays int64 `json:"session_days,omitzero" since:"3" doc:"How long to keep job sessions, with each job's times and results. Default: as long as runs."`
 	MaxMiB      int64 `json:"max_mib,omitempty" doc:"0 means no limit."`
+	LogMiB      int64 `json:"log_mib,omitzero" since:"6" doc:"Disk space on each manager for the compressed logs of runs. Above it the oldest are deleted. Default 1024."`
 }
+
+// LogBytes returns the quota of the runs' logs.
+func (l RunLimits) LogBytes() int64 { return cmp.Or(l.LogMiB, defaultLogMiB) << 20 }
 
 // Ages returns how long runs and job sessions are kept, given the host's runs.keep.
 func (l RunLimits) Ages(keep time.Duration) (runs, sessions time.Duration) {
@@ -142,6 +148,7 @@ func (p *HistoryPolicy) validate() error {
 		{"runs.days", p.Runs.Days, maxDays},
 		{"runs.session_days", p.Runs.SessionDays, maxDays},
 		{"runs.max_mib", p.Runs.MaxMiB, maxMiB},
+		{"runs.log_mib", p.Runs.LogMiB, maxMiB},
 		{"metrics.days", p.Metrics.Days, maxDays},
 		{"metrics.summary_days", p.Metrics.SummaryDays, maxDays},
 		{"metrics.max_mib", p.Metrics.MaxMiB, maxMiB},

@@ -5,6 +5,7 @@ package subject
 import (
 	"context"
 	"encoding/json"
+	"io"
 	"net/http"
 	"time"
 
@@ -202,6 +203,10 @@ type Agents interface {
 	CallWinRM(ctx context.Context, a Actor, call winrm.Call) (winrm.CallResult, error)
 	// AttachedRuns names the runs over SSH that a change of leader would interrupt.
 	AttachedRuns(ctx context.Context) ([]string, error)
+	// RunLog returns the packed log of a run that the caller has read, or why there is none.
+	RunLog(ctx context.Context, run *futago.Run) (io.ReadCloser, *futago.Fact)
+	// PutRunLog is for agents.
+	PutRunLog(ctx context.Context, a futago.Agent, run string, size int64, packed io.Reader) error
 
 	// Agents call these, to continue where a node's previous host stopped.
 	ClaimFiles(ctx context.Context, a futago.Agent, c consumed.Claim) (consumed.Record, error)

@@ -21,6 +21,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/text/charset"
 )
 
 const (
@@ -308,13 +309,26 @@ func (r *round) output(ctx context.Context, j *job) (text string, _ error) {
 		r.OpenOrder(&order)
 	}
 	secrets, _ := runoutput.Take(&order)
+	node, _ := r.replica.Machine.Index(private.Key{}).Node(run.Facility)
 	for i, stream := range []futago.Output{run.Result.Stdout, run.Result.Stderr} {
-		if lines := tail(runoutput.NewMasker(secrets).Next(stream.Tail, true)); lines != "" {
+		masked := runoutput.NewMasker(secrets).Next(stream.Tail, true)
+		lines := tail(decoded(masked, &node))
+		if lines != "" {
 			// The heading has only names, so it suits a message in any language.
 			text += fmt.Sprintf("%s (%s), %s:\n%s\n", runs[0].Job, run.Facility, []string{futago.Stdout, futago.Stderr}[i], lines)
 		}
 	}
 	return text, nil
+}
+
+// decoded converts output from its node's character set, if it has one.
+func decoded(output []byte, node *futago.Node) []byte {
+	setting := charset.OfNode(node.Variables)
+	if setting == "" {
+		return output
+	}
+	text, _ := charset.Decode(output, setting)
+	return []byte(text)
 }
 
 // tail returns the last lines of output as printable text.

@@ -109,16 +109,20 @@ func (h *detachingHost) reader() string {
 	return "futago_dir=" + quote(h.session.Directory) + "\n" + readScript
 }
 
-// control runs a script with the command's process ID in FUTAGO_PID. It has its own connection,
-// because wait may be replacing the other one.
+// control runs a script with the running command's process ID in FUTAGO_PID.
 func (h *detachingHost) control(ctx context.Context, script string) error {
+	const findProcess = `held && read -r FUTAGO_PID <"$futago_dir/pid" && export FUTAGO_PID || exit` + "\n"
+	return h.script(ctx, findProcess+script+"\n")
+}
+
+// script runs one that uses the functions of readScript. It has its own connection, because wait may be replacing the other one.
+func (h *detachingHost) script(ctx context.Context, script string) error {
 	client, err := dialSSH(ctx, &h.node)
 	if err != nil {
 		return err
 	}
 	defer client.Close()
-	const findProcess = `held && read -r FUTAGO_PID <"$futago_dir/pid" && export FUTAGO_PID || exit` + "\n"
-	return (&sshHost{client: client}).run(ctx, "sh", strings.NewReader(h.reader()+findProcess+script+"\n"))
+	return (&sshHost{client: client}).run(ctx, "sh", strings.NewReader(h.reader()+script))
 }
 
 func (h *detachingHost) signal(ctx context.Context, kill bool) error {
@@ -127,10 +131,7 @@ func (h *detachingHost) signal(ctx context.Context, kill bool) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, sshTimeout)
 	defer cancel()
-	if kill {
-		return h.control(ctx, "kill -s KILL -- -$FUTAGO_PID")
-	}
-	return h.control(ctx, "kill -s TERM -- -$FUTAGO_PID")
+	return h.control(ctx, familyOf(h.order.Run)+signalLine(kill))
 }
 
 func (h *detachingHost) execute(ctx context.Context, line string) error {

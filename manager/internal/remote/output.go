@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -24,12 +25,16 @@ type output struct {
 	streams   [2]stream
 	followers int
 	closed    bool
-	resumed   time.Time // zero if no earlier leader has read any output
+	resumed   time.Time        // zero if no earlier leader has read any output
+	log       *runlog.Recorder // may be nil
 }
+
+var streamNames = [2]string{futago.Stdout, futago.Stderr}
 
 type stream struct {
 	futago.Output
 	of        *output
+	name      string
 	masker    *runoutput.Masker
 	search    *runoutput.Search
 	published uint64
@@ -44,7 +49,7 @@ func newOutput(saved [2]futago.Output, secrets []string, patterns map[string]str
 	for i, sought := range []map[string]string{patterns, nil} {
 		search := runoutput.NewSearch(sought)
 		search.Add(saved[i].Tail)
-		o.streams[i] = stream{saved[i], o, runoutput.NewMasker(secrets), search, saved[i].Size, sought}
+		o.streams[i] = stream{saved[i], o, streamNames[i], runoutput.NewMasker(secrets), search, saved[i].Size, sought}
 	}
 	return o
 }
@@ -79,6 +84,7 @@ func (s *stream) add(p []byte) {
 		keep = followedBytes
 	}
 	s.search.Add(p)
+	s.of.log.Add(s.name, s.Size, p)
 	s.Size, s.Tail = s.Size+uint64(len(p)), last(append(s.Tail, p...), keep)
 }
 
@@ -132,7 +138,7 @@ func (o *output) addFollowers(n int) {
 func (o *output) after(run string, place *futago.OutputPlace) (parts []futago.OutputPart, closed bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	for i, name := range []string{futago.Stdout, futago.Stderr} {
+	for i, name := range streamNames {
 		s, at := &o.streams[i], place.Of(name)
 		first := s.Size - uint64(len(s.Tail))
 		for from := max(*at, first); from < s.published; from = *at {

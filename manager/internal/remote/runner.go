@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/jobalerts"
+	"github.com/futago/futago/manager/internal/logs"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -35,6 +36,8 @@ type Options struct {
 	Deliver func(*futago.RunOrder) error
 	// File opens a part of what a granted transfer receives.
 	File func(ctx context.Context, run, part string) (io.ReadCloser, error)
+	// Logs keeps the whole output. It may be nil.
+	Logs *logs.Store
 }
 
 // Runner belongs to one leadership term.

@@ -40,6 +40,7 @@ type sshHost struct {
 	stdout   *bufio.Reader
 	preamble string // sets the environment and the directory
 	pid      int    // of the process group
+	runName  string
 }
 
 func newSSH(n futago.Node, keys resource.Keys, s *session) (host, error) {
@@ -75,7 +76,7 @@ func (h *sshHost) open(ctx context.Context, o *futago.RunOrder) (err error) {
 	if o.Script != "" {
 		h.session.Script = "/tmp/futago-" + rand.Text()
 	}
-	h.preamble = preambleOf(o, h.session)
+	h.preamble, h.runName = preambleOf(o, h.session), o.Run
 	h.client, err = dialSSH(ctx, &h.node)
 	return err
 }
@@ -220,16 +221,11 @@ func (h *sshHost) run(ctx context.Context, line string, stdin io.Reader) error {
 func (h *sshHost) signal(ctx context.Context, kill bool) error {
 	ctx, cancel := context.WithTimeout(ctx, sshTimeout)
 	defer cancel()
-	name := "TERM"
-	switch {
-	case h.pid == 0:
+	if h.pid == 0 {
 		h.close()
 		return errors.New("the process is not known")
-	case kill:
-		name = "KILL"
 	}
-	// sshd's own signal request does not work for root.
-	return h.run(ctx, "sh", strings.NewReader(fmt.Sprintf("kill -s %s -- -%d || kill -s %[1]s %d\n", name, h.pid)))
+	return h.onFamily(ctx, signalLine(kill)) // sshd's own signal request does not work for root
 }
 
 func (h *sshHost) execute(ctx context.Context, line string) error {

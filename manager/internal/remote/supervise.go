@@ -27,6 +27,7 @@ const (
 func (w *worker) supervise(ctx context.Context) futago.RunResult {
 	var stop stopping
 	defer stop.command.Wait()
+	term := ctx
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	done := make(chan futago.RunResult, 1)
@@ -47,6 +48,9 @@ func (w *worker) supervise(ctx context.Context) futago.RunResult {
 			}
 			if !stop.asked.IsZero() {
 				note(&r, "it was stopped")
+			}
+			if err := w.endRemains(term, &stop); err != nil {
+				note(&r, "some of its processes may still run: "+err.Error())
 			}
 			return r
 		case <-tick.C:
@@ -77,7 +81,21 @@ func (w *worker) checkpoint(ctx context.Context) {
 type stopping struct {
 	asked, killed time.Time
 	failures      int
-	command       sync.WaitGroup
+	// reached says that a signal has reached the command.
+	reached bool
+	command sync.WaitGroup
+}
+
+// endRemains ends what a signalled command has left behind, after the rest of its grace.
+func (w *worker) endRemains(ctx context.Context, s *stopping) error {
+	host, hasFamily := w.host.(familyHost)
+	if !hasFamily || !s.reached {
+		return nil
+	}
+	grace := max(0, cmp.Or(w.order.Grace.D(), defaultGrace)-time.Since(s.asked))
+	ctx, cancel := context.WithTimeout(ctx, grace+2*sshTimeout)
+	defer cancel()
+	return host.endFamily(ctx, grace)
 }
 
 func (w *worker) advance(ctx context.Context, s *stopping) {
@@ -91,11 +109,11 @@ func (w *worker) advance(ctx context.Context, s *stopping) {
 		})
 	case s.asked.IsZero():
 		s.asked = time.Now()
-		_ = w.host.signal(ctx, false) // the kill follows anyway
+		s.reached = w.host.signal(ctx, false) == nil // the kill follows anyway
 	case o.StopCommand != "" && o.Grace == 0:
 	case time.Since(s.asked) < cmp.Or(o.Grace.D(), defaultGrace)+time.Duration(s.failures*s.failures)*time.Second:
 	case w.host.signal(ctx, true) == nil:
-		s.killed = time.Now()
+		s.killed, s.reached = time.Now(), true
 	default:
 		s.failures++
 	}

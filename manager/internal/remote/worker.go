@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/run/winrm"
+	"github.com/futago/futago/manager/internal/logs"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -29,13 +30,14 @@ type worker struct {
 	name    string
 	node    futago.FacilityID
 
-	session session
-	stored  bool // the session may be in the log
-	host    host
-	order   futago.RunOrder
-	secrets []string
-	out     *output
-	began   time.Time
+	session   session
+	stored    bool // the session may be in the log
+	host      host
+	order     futago.RunOrder
+	secrets   []string
+	out       *output
+	recording *logs.Recording // nil without a store
+	began     time.Time
 }
 
 // work returns only errors of the database and the log. Calling it again is safe.
@@ -62,6 +64,7 @@ func (w *worker) work(ctx context.Context) (err error) {
 	}
 	unusable = cmp.Or(unusable, w.load(&run))
 	w.detach()
+	defer w.record()()
 	w.outputs.Store(w.name, w.out)
 	defer w.outputs.Delete(w.name)
 	defer w.out.close()
@@ -169,6 +172,7 @@ func (w *worker) end(ctx context.Context, r futago.RunResult) error {
 	}
 	w.out.publish(kept)
 	w.out.close()
+	w.keepLog(ctx, &r)
 	return nil
 }
 

@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/leader"
+	"github.com/futago/futago/manager/internal/logs"
 	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
@@ -51,6 +52,8 @@ type Host struct {
 	// Packages and CA are what new agents download.
 	Packages fleet.Files
 	CA       func() []byte
+	// Logs returns the store of the runs' logs. The simulation has none.
+	Logs func() *logs.Store
 	// AgentList returns the agents as the leader knows them.
 	AgentList func(context.Context) ([]futago.AgentStatus, error)
 	// AgentSkew returns how far the clock of an agent is ahead.

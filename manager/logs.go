@@ -1,0 +1,30 @@
+package manager
+
+import (
+	"github.com/futago/futago/internal/failover/single"
+	"github.com/futago/futago/manager/internal/logs"
+	"github.com/futago/futago/manager/internal/remote"
+)
+
+// openLogs opens the store of the runs' logs, and serves it to the other manager.
+func openLogs(m *Manager) (*logs.Store, error) {
+	peer := m.link.Client(m.node.Member.Peer())
+	store, err := logs.Open(logs.Options{
+		Env: m.taskEnv(), Dir: m.dir.Path("logs"), Peer: peer, Room: m.roomFor, Agentless: remote.Agent,
+		Alone: func() bool {
+			ses, err := m.session()
+			return err == nil && m.alone(ses)
+		},
+		Single: func() bool {
+			_, address := m.registerPlace()
+			return address == single.Address
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	m.onClose("logs", func() error { peer.CloseIdleConnections(); return nil })
+	m.link.Handle("GET "+logs.PeerPath, store.ServeGet)
+	m.link.Handle("PUT "+logs.PeerPath, store.ServePut)
+	return store, nil
+}
