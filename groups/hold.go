@@ -29,10 +29,10 @@ func hold(s *futago.GroupState, by string) (*futago.Fact, error) {
 // release ends a hold. off is the host that the operator confirms to be powered off, or "".
 func release(s *futago.GroupState, by string, off futago.MemberID) (*futago.Fact, error) {
 	switch {
-	case !pinned(s) && (off == "" || !mayBeExempt(s)):
-		return nil, futago.Errorf(futago.CodeConflict, "group %q is not held", s.Group)
 	case off != "" && off != s.Host:
 		return nil, futago.Errorf(futago.CodeConflict, "group %q is not on host %s", s.Group, off)
+	case !pinned(s) && (off == "" || !mayBeExempt(s)):
+		return nil, futago.Errorf(futago.CodeConflict, "group %q is not held", s.Group)
 	}
 	if off != "" {
 		s.Exempt, s.ExemptionEnds = false, false

@@ -49,6 +49,18 @@ func (r recordReader) Scan(ctx context.Context, class string, within record.Rang
 	return list, err
 }
 
+// CountRecords returns the number of documents of a class. It reads them all.
+func (s *Store) CountRecords(ctx context.Context, _ private.Key, class string) (n int64, err error) {
+	err = s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
+		_, err := c.One(ctx, func(r litedb.Row) error {
+			n = r.Int(0)
+			return nil
+		}, "SELECT count(*) FROM docs WHERE class = ?", class)
+		return err
+	})
+	return n, err
+}
+
 // Remembered reports whether the proposal with this ID was applied successfully.
 func (s *Store) Remembered(ctx context.Context, _ private.Key, id [16]byte) (found bool, err error) {
 	var result struct {

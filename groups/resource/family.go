@@ -27,6 +27,8 @@ import (
 type family struct {
 	cgroup string // how their paths begin, "" for none
 	marks  []string
+	// only, if set, limits the family to the trees of these processes.
+	only map[int]bool
 }
 
 func newFamily(e *Env) family {
@@ -75,6 +77,9 @@ func (f family) groups() (dirs []string, err error) {
 // members returns the processes that have not ended. Empty control groups are removed. After
 // an error there may be more.
 func (f family) members() (pids []int, err error) {
+	if f.only != nil {
+		return f.selected()
+	}
 	if f.cgroup == "" {
 		return f.marked()
 	}
@@ -142,7 +147,7 @@ func (f family) marked() (pids []int, err error) {
 
 // signal sends a signal to all members.
 func (f family) signal(s unix.Signal) error {
-	if s == unix.SIGKILL && f.cgroup != "" {
+	if s == unix.SIGKILL && f.cgroup != "" && f.only == nil {
 		groups, err := f.groups()
 		for _, dir := range groups {
 			// Kernels before 5.14 cannot; then it goes process by process.

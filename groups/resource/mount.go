@@ -133,6 +133,13 @@ func (m *mount) target(all []mounted) string {
 	return resolved(m.def.Path)
 }
 
+// occupies reports whether the mount keeps another one from a path. An automount point mounts only when it is used.
+func (at mounted) occupies(path string) bool { return at.path == path && at.source != automount }
+
+func errOccupied(at mounted) error {
+	return futago.Errorf(futago.CodeConflict, "%s is already mounted on %s", at.source, at.path).WithAction("unmount it, and remove it from /etc/fstab")
+}
+
 // Start implements [Resource].
 func (m *mount) Start(ctx context.Context) error {
 	m.refused.Store(true)
@@ -146,8 +153,8 @@ func (m *mount) Start(ctx context.Context) error {
 		case at.path == path && m.resembles(at):
 			m.refused.Store(false)
 			return m.remember(at)
-		case at.path == path && at.source != automount: // that one mounts when somebody looks
-			return futago.Errorf(futago.CodeConflict, "%s is already mounted on %s", at.source, at.path).WithAction("unmount it, and remove it from /etc/fstab")
+		case at.occupies(path):
+			return errOccupied(at)
 		case device != "" && m.resembles(at):
 			return futago.Errorf(futago.CodeConflict, "%s is already mounted on %s", m.def.Device, at.path).
 				WithAction("unmount it there, and remove it from /etc/fstab: the group mounts it")

@@ -41,6 +41,8 @@ type agent struct {
 	refused, rejected atomic.Bool
 	// failed means that the start or the latest observation has failed.
 	failed atomic.Bool
+	// daemons are the processes without a parent in the family, as of the last time that the resource was healthy.
+	daemons atomic.Pointer[[]int]
 }
 
 func newAgent(e Env, def *futago.GroupResource) Resource {
@@ -150,22 +152,19 @@ func (a *agent) monitor(ctx context.Context, interval time.Duration) observe.Res
 
 // Observe implements [observe.Observer]. The exit of the daemon triggers the next monitor action.
 func (a *agent) Observe(ctx context.Context) observe.Result {
-	daemon := a.daemon()
+	pids, err := a.family.members()
+	daemons := daemonsOf(pids)
 	r := a.monitor(ctx, time.Duration(a.interval.Load()))
-	r.PID = daemon
+	if len(daemons) > 0 { // it only speeds up the detection
+		r.PID = daemons[0]
+	}
+	if r.Condition == observe.Running && err == nil {
+		a.daemons.Store(&daemons)
+	}
 	if ctx.Err() == nil && r.Condition != observe.Unknown {
 		a.failed.Store(r.Ended())
 	}
 	return r
-}
-
-// daemon returns the first process that the start has left running, or 0.
-func (a *agent) daemon() int {
-	pids, _ := a.family.members() // it only speeds up the detection
-	if len(pids) == 0 {
-		return 0
-	}
-	return slices.Min(pids)
 }
 
 // Refused implements [observe.Refuser].
@@ -192,24 +191,37 @@ func (a *agent) Start(ctx context.Context) error {
 	outlastSessions(ctx, &a.env, sessions)
 	a.rejected.Store(unusable(code))
 	a.failed.Store(err != nil)
+	pids, _ := a.family.members() // the next observation lists them again
+	a.daemons.Store(new(daemonsOf(pids)))
 	return err
 }
 
-// Stop implements [Resource]. After a failure it ends the remaining processes, such as the workers of
-// a dead master, which the agent no longer finds. Otherwise it spares them: they may be shared daemons such as iscsid.
+// Stop implements [Resource]. It ends the processes that the agent no longer finds: all that remain after a failure, and
+// otherwise those that have lost their daemon, such as the workers of a master that has just died. It spares the
+// daemons of a healthy resource, because they may be shared, as iscsid is.
 func (a *agent) Stop(ctx context.Context) error {
 	if a.refused.Load() {
 		return nil
 	}
-	_, err := a.act(ctx, "stop", 0)
-	if err != nil || !a.failed.Load() {
+	before, errBefore := a.family.members()
+	if _, err := a.act(ctx, "stop", 0); err != nil {
 		_, _ = a.family.members() // removes the empty control groups
 		return err
 	}
+	remains, daemons := a.family, a.daemons.Load()
+	switch {
+	case a.failed.Load():
+	case errBefore != nil:
+		return errBefore
+	case daemons == nil: // it was adopted, and not observed yet
+		remains = a.family.orphans(before, daemonsOf(before))
+	default:
+		remains = a.family.orphans(before, *daemons)
+	}
 	orderly, cancel := context.WithTimeout(ctx, killTime)
 	defer cancel()
-	_ = a.family.end(orderly, unix.SIGTERM) // what remains is killed
-	return a.family.end(ctx, unix.SIGKILL)
+	_ = remains.end(orderly, unix.SIGTERM) // what remains is killed
+	return remains.end(ctx, unix.SIGKILL)
 }
 
 // Force implements [Resource].

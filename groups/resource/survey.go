@@ -73,6 +73,10 @@ func (m *mount) Probe(_ context.Context, c observe.Context) observe.Answer {
 	if len(others) > 0 {
 		return present(groupfact.MountedHere.New(m.def.Device, "/proc/"+others[0].pid+"/root"+others[0].path))
 	}
+	occupant := slices.IndexFunc(all, func(at mounted) bool { return at.occupies(path) })
+	if occupant >= 0 {
+		return unfit(fact.Of(errOccupied(all[occupant])))
+	}
 	if c.First && strings.HasPrefix(m.node(), "/dev/") { // otherwise an earlier resource may provide it
 		if _, err := os.Stat(m.node()); errors.Is(err, fs.ErrNotExist) {
 			return unfit(groupfact.DeviceMissing.New(m.def.Device))

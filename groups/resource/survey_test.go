@@ -6,6 +6,10 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -74,6 +78,32 @@ func TestOCF_StopEndsWhatRemainsOnlyAfterAFailure(t *testing.T) {
 	}
 }
 
+// The master dies, and a move stops the resource before it is observed again.
+func TestOCF_StopEndsOrphansAndSparesDaemons(t *testing.T) {
+	ctx := patient(t, time.Minute)
+	const start = `start) sleep 60 >/dev/null 2>&1 & echo $! >shared
+		sh -c 'sleep 60 & echo $$ >master; wait' >/dev/null 2>&1 &
+		until [ -s master ]; do sleep 0.01; done;;`
+	a := fakeAgent(t, start).(*agent)
+	must(t, a.Start(ctx))
+	t.Cleanup(func() { _ = a.family.signal(syscall.SIGKILL) })
+	a.Observe(ctx)
+	pidOf := func(name string) int {
+		text, err := os.ReadFile(filepath.Join(a.env.Dir, name))
+		must(t, err)
+		pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
+		must(t, err)
+		return pid
+	}
+	must(t, syscall.Kill(pidOf("master"), syscall.SIGKILL))
+	must(t, a.Stop(ctx))
+	left, err := a.family.members()
+	must(t, err)
+	if !slices.Equal(left, []int{pidOf("shared")}) {
+		t.Errorf("processes %v are left, want only %d", left, pidOf("shared"))
+	}
+}
+
 func TestAddress_Probe(t *testing.T) {
 	for prefix, want := range map[string]futago.Presence{"127.0.0.9/8": futago.PresenceStopped, "203.0.113.9/30": futago.PresenceUnfit} {
 		r := newAddress(Env{}, &futago.GroupResource{Address: &futago.GroupAddress{Address: netip.MustParsePrefix(prefix)}})
@@ -98,6 +128,8 @@ func TestMount_ProbeFindsTheDiskAnywhere(t *testing.T) {
 	at, err := byHand.(*mount).here()
 	must(t, err)
 	wantPresence(t, newMount(Env{}, &futago.GroupResource{Mount: &futago.GroupMount{Device: at.source, Path: "/srv"}}), observe.Context{}, futago.PresenceRunning)
+	samePath := &futago.GroupResource{Mount: &futago.GroupMount{Device: "server:/export", Path: at.path}}
+	wantPresence(t, newMount(Env{}, samePath), observe.Context{}, futago.PresenceUnfit)
 	must(t, byHand.Stop(ctx))
 	wantPresence(t, define("/dev/no-such-disk"), observe.Context{First: true}, futago.PresenceUnfit)
 	wantPresence(t, define("/dev/no-such-disk"), observe.Context{}, futago.PresenceStopped)

@@ -119,7 +119,7 @@ func (f *Facts) elsewhere(other futago.MemberStatus) Plan {
 	}
 	p.Person = fmt.Sprintf("Run futago recover on the host of manager %s. If that host is lost, run futago token join --member %[1]s here, and futago recover with the token on a new one.", other.Member)
 	if !other.Reachable && slices.ContainsFunc(f.Status.Groups, func(g futago.GroupPlace) bool { return g.Host == other.Member }) {
-		p.Person += fmt.Sprintf(" Failover groups have not left host %s yet: see futago groups. If they wait for fencing, make sure that it is off, and run futago fence confirm %[1]s here.", other.Member)
+		p.Person += fmt.Sprintf(" Failover groups have not left host %s yet: see futago groups. Once you are sure that it is off, run futago fence confirm %[1]s here if they wait for fencing, and otherwise futago groups release GROUP --confirm-off %[1]s.", other.Member)
 	}
 	if f.Lost && f.Vote.Register && f.Vote.State != VoteFine {
 		return f.seize(p) // a new host needs the register to join

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/monitoring/report"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource/retention"
 )
@@ -30,20 +31,20 @@ func (w *worker) expireRecords(ctx context.Context) error {
 
 // expireNumbered deletes documents, oldest first, until a page has none that has expired.
 func expireNumbered[T any](ctx context.Context, w *worker, name retention.Name, class record.Class[T], describe func(*T) (number uint64, ended time.Time)) error {
-	last, err := class.Scan(ctx, w.replica.Records(), record.Range{Descending: true, Limit: 1})
-	if err != nil || len(last) == 0 {
+	excess, err := excessOf(ctx, w, class, describe)
+	if err != nil {
 		return err
 	}
-	newest, _ := describe(&last[0])
-	keep := uint64(cmp.Or(w.policy.Alerts.MaxCount, retention.DefaultAlertCount))
 	before := w.daysAgo(cmp.Or(w.policy.Alerts.Days, retention.DefaultDays))
 	for more := true; more && err == nil; {
+		var expired []T
 		err = w.write(ctx, sequence, func(b *record.Batch) error {
 			page, err := class.Scan(ctx, w.replica.Records(), record.Range{Limit: recordPage})
-			var expired []T
+			expired = nil // of an earlier attempt
 			deletion := retention.Deletion{History: name}
 			for i := range page {
-				if n, ended := describe(&page[i]); n+keep <= newest || ended.Before(before) {
+				n, ended := describe(&page[i])
+				if i < excess || ended.Before(before) {
 					class.Delete(b, alert.DocName(n))
 					expired = append(expired, page[i])
 					if ended.After(deletion.Through) {
@@ -62,8 +63,26 @@ func expireNumbered[T any](ctx context.Context, w *worker, name retention.Name, 
 			}
 			return cmp.Or(archive(w, string(name), first, expired), w.checkPolicy(ctx))
 		})
+		excess -= len(expired)
 	}
 	return err
+}
+
+// excessOf returns by how many documents a class exceeds the policy. Their numbers only bound that, because a restore skips some.
+func excessOf[T any](ctx context.Context, w *worker, class record.Class[T], describe func(*T) (uint64, time.Time)) (int, error) {
+	first, errFirst := class.Scan(ctx, w.replica.Records(), record.Range{Limit: 1})
+	last, errLast := class.Scan(ctx, w.replica.Records(), record.Range{Descending: true, Limit: 1})
+	if err := cmp.Or(errFirst, errLast); err != nil || len(first) == 0 || len(last) == 0 {
+		return 0, err
+	}
+	keep := cmp.Or(w.policy.Alerts.MaxCount, retention.DefaultAlertCount)
+	oldest, _ := describe(&first[0])
+	newest, _ := describe(&last[0])
+	if newest-oldest < uint64(keep) { //nolint:gosec // the policy is validated
+		return 0, nil
+	}
+	count, err := w.replica.Store.CountRecords(ctx, private.Key{}, string(class))
+	return int(count - keep), err
 }
 
 func (w *worker) expireSilences(ctx context.Context) error {

@@ -134,3 +134,20 @@ func TestSimAgeAndArchive(t *testing.T) {
 		}
 	})
 }
+
+func TestSimRestoreKeepsResolvedAlerts(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.Write("test", func(b *record.Batch) error {
+			return alert.Archive.Put(b, alert.DocName(1), alert.Alert{ID: 1, ChangedAt: time.Now()})
+		})
+		s.Write("test", func(b *record.Batch) error { // a restore skips as many IDs as the policy keeps alerts
+			const id = retention.DefaultAlertCount + 50
+			return alert.Archive.Put(b, alert.DocName(id), alert.Alert{ID: id, ChangedAt: time.Now()})
+		})
+		time.Sleep(11 * time.Minute)
+		_, kept, err := alert.Archive.Get(s.Context(), s.Records(), alert.DocName(1))
+		if err != nil || !kept {
+			s.Errorf("one of two alerts was deleted: %v", err)
+		}
+	})
+}
