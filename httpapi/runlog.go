@@ -35,6 +35,7 @@ func (a *API) agentLogRoutes(r chi.Router) {
 }
 
 type runLogInput struct {
+	Consistent
 	Name   string `path:"name" maxLength:"200"`
 	Format string `query:"format" enum:"text,ndjson" default:"text"`
 	Stream string `query:"stream" enum:"stdout,stderr" doc:"Only this stream."`
@@ -54,6 +55,9 @@ func (a *API) runLogOperation(api huma.API) {
 		v := a.view(ctx)
 		if v.services.Agents == nil {
 			return nil, rest.ErrUnsupported
+		}
+		if err := a.verify(ctx, in.Consistent); err != nil {
+			return nil, err
 		}
 		run, err := v.Run(ctx, in.Name)
 		if err != nil {

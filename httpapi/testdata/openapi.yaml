@@ -31744,6 +31744,22 @@ paths:
       description: "Both streams in the order in which they were read: up to 16 MiB, and beyond that the start and the end. text has the bytes as written, and a line in brackets for whatever is missing. In ndjson, each line has a part with its stream, offset and base64 data. A first line with missing says why only the end of each stream follows. Requires the role viewer."
       operationId: get-run-log
       parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
         - in: path
           name: name
           required: true
