@@ -80,6 +80,10 @@ type Job struct {
 	IfSkipped int  `json:"if_skipped,omitempty"`
 	IfUnmet   *int `json:"if_unmet,omitempty"`
 	IfUnknown *int `json:"if_unknown,omitempty"`
+
+	// Undoes names the job or net whose effect this clean-up reverses. A retry of a job that the
+	// clean-up has followed repeats both.
+	Undoes JobID `json:"undoes,omitzero" since:"6"`
 }
 
 // DefaultJobStart is how long a run waits for an agent to start it.

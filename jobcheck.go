@@ -94,7 +94,7 @@ func (c *jobCheck) collect(j *Job, depth int) error {
 
 // net checks a job and all within; siblings are the jobs of its own net.
 func (c *jobCheck) net(j *Job, siblings []Job) error {
-	for _, check := range [...]func(*Job) error{c.kind, c.place, c.times, c.course, c.texts} {
+	for _, check := range [...]func(*Job) error{c.kind, c.place, c.times, c.course, c.texts, c.undoes} {
 		if err := check(j); err != nil {
 			return fmt.Errorf("job %q: %w", j.ID, err)
 		}
@@ -110,6 +110,23 @@ func (c *jobCheck) net(j *Job, siblings []Job) error {
 		}
 	}
 	return nil
+}
+
+// undoes checks the job that a clean-up names.
+func (c *jobCheck) undoes(j *Job) error {
+	if j.Undoes == "" {
+		return nil
+	}
+	other := c.jobs[j.Undoes]
+	if other == nil || containsJob(other, j.ID) || containsJob(j, j.Undoes) {
+		return Errorf(CodeInvalid, "undoes names %q, which is not another job of this unit", j.Undoes)
+	}
+	return nil
+}
+
+// containsJob reports whether a job is the one with an ID, or a net around it.
+func containsJob(j *Job, id JobID) bool {
+	return j.ID == id || slices.ContainsFunc(j.Jobs, func(inner Job) bool { return containsJob(&inner, id) })
 }
 
 // kind wants exactly one thing to do, and that complete.

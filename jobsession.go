@@ -56,6 +56,8 @@ type JobWork struct {
 	Helps string `json:"helps,omitempty"`
 	// ByHand says that an operator started a session around this one.
 	ByHand bool `json:"by_hand,omitzero" since:"5"`
+	// LogNames are the variables that only name output files, and so are no inputs.
+	LogNames []string `json:"log_names,omitzero" since:"6"`
 }
 
 // JobTrigger is why a session was started.
@@ -181,6 +183,8 @@ type SessionRun struct {
 	Interrupted bool `json:"interrupted,omitempty"`
 	// From is the earlier session whose result this is. Without a Node, it stands for all of the job.
 	From string `json:"from,omitempty"`
+	// Accepted says who has counted the job as done before this session, and why. The run stands for all of the job.
+	Accepted string `json:"accepted,omitzero" since:"6"`
 }
 
 // JobVerb is what a person can do to a job of a session.
@@ -211,6 +215,10 @@ type JobOperation struct {
 	Comment string       `json:"comment,omitempty"`
 	// Fresh makes start begin a new nested session instead of resuming the one that failed.
 	Fresh bool `json:"fresh,omitzero" since:"3"`
+	// IfUnknown makes start run again only what has an unknown outcome, in the job or within it.
+	// IfFailed refuses a start unless a job of the session has failed.
+	IfUnknown bool `json:"if_unknown,omitzero" since:"6"`
+	IfFailed  bool `json:"if_failed,omitzero" since:"6"`
 }
 
 // JobWait is something that a session waits for.

@@ -141,6 +141,8 @@ type TriggerStatus struct {
 	Problem string `json:"problem,omitempty"`
 	// Warnings say where its schedule may not mean what it seems to.
 	Warnings []string `json:"warnings,omitempty"`
+	// Waiting counts the files that have arrived, and whose sessions have not started.
+	Waiting int `json:"waiting,omitempty"`
 }
 
 // PlannedStart is something that a schedule will start.

@@ -35,6 +35,9 @@ type Operation struct {
 	Nodes   []futago.FacilityID `json:"nodes,omitempty" doc:"For start: rerun only on these of its nodes."`
 	Comment string              `json:"comment,omitempty" maxLength:"1000"`
 	Fresh   bool                `json:"fresh,omitempty" doc:"For start: begin a new nested session instead of resuming the one that failed."`
+
+	IfUnknown bool `json:"if_unknown,omitempty" doc:"For start: run again only what has an unknown outcome, and refuse if nothing has."`
+	IfFailed  bool `json:"if_failed,omitempty" doc:"For start: refuse unless a job of the session has failed."`
 }
 
 // SessionID is the path of one session.
@@ -52,7 +55,7 @@ func (a *API) sessionOperations(api huma.API) {
 		OperationID: "start-session", Method: http.MethodPost, Path: sessionsPath, Tags: tags, Summary: "Start a job unit, or a part of it", DefaultStatus: http.StatusCreated,
 		Description: "The session uses the unit's definition at its start.",
 	}, rest.Operates("jobs"), func(ctx context.Context, who Actor, in *struct{ Body NewSession }) (*created, error) {
-		id, err := a.backend(ctx).StartSession(ctx, who, futago.JobStart(in.Body))
+		id, err := a.backend(ctx).StartSession(rest.WithWarnings(ctx, server{a}), who, futago.JobStart(in.Body))
 		return &created{Location: sessionsPath + "/" + id, Body: StartedSession{id}}, err
 	})
 	read(a, api, huma.Operation{
@@ -108,6 +111,7 @@ func (a *API) sessionOperations(api huma.API) {
 		o := in.Body
 		return nil, a.backend(ctx).OperateSession(ctx, who, futago.JobOperation{
 			Session: in.ID, Job: o.Job, Verb: o.Verb, Value: o.Value, Nodes: o.Nodes, Comment: o.Comment, Fresh: o.Fresh,
+			IfUnknown: o.IfUnknown, IfFailed: o.IfFailed,
 		})
 	})
 }

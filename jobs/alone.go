@@ -105,7 +105,11 @@ func (s *session) callerMustWait() *futago.Error {
 	if busy == "" {
 		return nil
 	}
-	return refuse("it is part of session %s, which must wait for %s", id, busy).WithAction("use futago session resume %s, which waits, or try again later", id)
+	refused := refuse("it is part of session %s, which must wait for %s", id, busy)
+	if s.advisesRepair() {
+		return refused.WithAction("use futago job retry %s, which waits, or try again later", id)
+	}
+	return refused.WithAction("use futago session resume %s, which waits, or try again later", id)
 }
 
 func (s *session) takesTurns() bool { return s.recovers() && (s.Unit.Alone || s.Alone) }

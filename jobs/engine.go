@@ -251,9 +251,11 @@ func (e *Engine) Operate(now time.Time, op futago.JobOperation) (Effects, *futag
 		return e.done(), futago.Errorf(futago.CodeNotFound, "session %q does not exist", op.Session)
 	}
 	refused := futago.Errorf(futago.CodeNotFound, "session %q has no job %q", op.Session, op.Job)
-	if busy := s.wouldOverlap(op); busy != nil {
-		refused = busy
-	} else if i, ok := s.index[cmp.Or(op.Job, s.jobs[0].def.ID)]; ok {
+	i, ok := s.index[cmp.Or(op.Job, s.jobs[0].def.ID)]
+	if ok {
+		refused = cmp.Or(s.unmet(i, op), s.wouldOverlap(op))
+	}
+	if refused == nil {
 		reopens := s.over() && !s.forNextTurn(i, op.Verb)
 		if refused = s.operate(i, op); refused == nil && reopens {
 			s.reopenCaller()

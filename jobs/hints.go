@@ -5,11 +5,31 @@ import (
 	"fmt"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
+
+// advisesRepair reports whether refusals name retry and accept. They are replicated state, so
+// older sessions keep the wording of their release.
+func (s *session) advisesRepair() bool { return s.ClusterVersion >= clusterversion.V6 }
+
+func (s *session) repairHint() string {
+	return fmt.Sprintf("use futago job retry %[1]s, or futago job accept %[1]s JOB", s.ID)
+}
+
+// orRepairHint returns the advice of earlier releases for their sessions, and otherwise repairHint.
+func (s *session) orRepairHint(format string, args ...any) string {
+	if s.advisesRepair() {
+		return s.repairHint()
+	}
+	return fmt.Sprintf(format, args...)
+}
 
 // insteadOf suggests an alternative to an operation that a job's state does not allow.
 func (s *session) insteadOf(i int, verb futago.JobVerb) string {
 	j := &s.jobs[i]
+	if s.advisesRepair() && j.unfinished() {
+		return s.repairHint()
+	}
 	if s.recovers() && verb == futago.JobVerbSkip && j.unfinished() {
 		return fmt.Sprintf("to continue without it, use futago session end %s %s --value 0", s.ID, j.Job)
 	}
@@ -31,6 +51,9 @@ func (s *session) releaseHint(i int) string {
 
 // insteadOfResume suggests an alternative to a resume that finds nothing to retry.
 func (s *session) insteadOfResume(i int) string {
+	if s.advisesRepair() {
+		return cmp.Or(s.releaseHint(i), s.repairHint())
+	}
 	return cmp.Or(s.releaseHint(i), s.innerFailureHint(i), s.warningHint(i),
 		"rerun a job with futago session start, or set its result with futago session end")
 }

@@ -164,6 +164,8 @@ func (s *session) proceed(i int) {
 	switch {
 	case j.Stopping:
 		out = s.stopped(i)
+	case j.accepted() != "":
+		out.reason, out.detail = futago.JobSet, j.accepted()
 	case r != nil && j.Times < r.Times && !out.unknown && !slices.Contains(r.Until, out.status):
 		if s.overrun(i) {
 			s.mark(i)

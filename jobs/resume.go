@@ -151,7 +151,7 @@ func (p *retries) check(allowance *int) *futago.Error {
 		for n := 0; retried && !j.overruled() && n < len(j.runs); n++ {
 			if r := &j.runs[n]; r.doubtful() {
 				return refuse("%s may or may not have completed%s", p.s.title(i), where(r)).
-					WithAction("check there; then futago session start %s %s, or end it with a value, and resume again", p.s.ID, j.Job)
+					WithAction("%s", p.s.orRepairHint("check there; then futago session start %s %s, or end it with a value, and resume again", p.s.ID, j.Job))
 			}
 		}
 	}

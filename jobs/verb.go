@@ -61,6 +61,9 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 	}
 	switch op.Verb {
 	case futago.JobVerbStart:
+		if op.IfUnknown {
+			return s.startUnknown(i)
+		}
 		return s.start(i, op)
 	case futago.JobVerbHold:
 		j.Held = true
@@ -150,19 +153,27 @@ func (s *session) stop(i int, how end) {
 	s.mark(i)
 }
 
-// start has a job run now, whatever it waits for.
-func (s *session) start(i int, op futago.JobOperation) *futago.Error {
-	j := &s.jobs[i]
+// mayStart refuses to start a job unless the nets around it can run.
+func (s *session) mayStart(i int) *futago.Error {
 	if s.jobs[0].HeldBy != "" {
 		return s.heldOutside()
 	}
-	for p := j.parent; p >= 0; p = s.jobs[p].parent {
+	for p := s.jobs[i].parent; p >= 0; p = s.jobs[p].parent {
 		switch net := &s.jobs[p]; {
 		case net.Held:
 			return refuse("net %s is held", net.def.ID).WithAction("release it first")
 		case !net.open() && (net.State != futago.JobEnded || net.StartedAt.IsZero()):
 			return refuse("net %s does not run now", net.def.ID).WithAction("start that")
 		}
+	}
+	return nil
+}
+
+// start has a job run now, whatever it waits for.
+func (s *session) start(i int, op futago.JobOperation) *futago.Error {
+	j := &s.jobs[i]
+	if refused := s.mayStart(i); refused != nil {
+		return refused
 	}
 	if j.State == futago.JobEnded {
 		return s.again(i, op)

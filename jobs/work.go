@@ -34,7 +34,7 @@ func (s *session) keep() {
 		slices.SortFunc(j.runs, byNode)
 		for n := range j.runs {
 			s.changedRun(i, n)
-			begun[i] = begun[i] || j.runs[n].From != ""
+			begun[i] = begun[i] || j.runs[n].From != "" || j.runs[n].Accepted != ""
 		}
 		if begun[i] && j.parent >= 0 {
 			begun[j.parent] = true
@@ -46,6 +46,14 @@ func (s *session) keep() {
 			s.jobs[l.i].Met = append(s.jobs[l.i].Met, l.n)
 		}
 	}
+}
+
+// accepted returns who has counted the job as done before the session began, or "".
+func (j *job) accepted() string {
+	if len(j.runs) != 1 {
+		return ""
+	}
+	return j.runs[0].Accepted
 }
 
 // allKept reports whether a job or net has results, and all of them are from earlier sessions.

@@ -192,7 +192,7 @@ func TestConsoleWorkOfAUnit(t *testing.T) {
 	c.Until(`fetch("/api/v1/work").then(r => r.json()).then(list => list.filter(w => w.state === "failed").length === 4)`)
 	c.admin.s.must(os.Mkdir(dir+"/out", 0o700))
 	c.inspectAll("work", "/work")
-	c.Click("[data-unit=load] button", "Run all")
+	c.Click("[data-unit=load] button", "Retry all")
 	c.Click("#confirm button", "Yes")
 	c.seeExactly(".unit-work b", "send")
 	c.Click("[data-unit=send] button", "Waive all")
@@ -203,5 +203,42 @@ func TestConsoleWorkOfAUnit(t *testing.T) {
 	sent, _ := os.ReadFile(dir + "/out/send")
 	if string(loaded) != "a\nb\n" || sent != nil {
 		t.Errorf("loaded %q and sent %q, want each part loaded once and none sent", loaded, sent)
+	}
+}
+
+func TestConsoleRepairsFromAnAlert(t *testing.T) {
+	c, dir := newConsoleSite(t), t.TempDir()
+	c.admin.await("status", newestVersion)
+	c.admin.do(200, "POST", "jobs", fmt.Sprintf(`[{"id":"load","jobs":[{"id":"a","on":"n1","run":{"command":"test -e %s/ok"}},
+		{"id":"b","on":"n1","when":{"job":"a"},"run":{"command":"echo {{session.day}} >>%[1]s/days"}}]}]`, dir))
+	fail := func(day string) {
+		c.Open(c.base + "/jobs/load")
+		c.Fill("[name=day]", day)
+		c.Click("button", "Start now")
+		c.See("h1", "failed")
+		c.Open(fmt.Sprint(c.base, "/alerts/", c.admin.awaitAlerts("name=job-failed", 1, (*alert.Alert).Open)[0].ID))
+		c.See("#owed", day)
+	}
+	done := func() {
+		c.Until(`fetch("/api/v1/work").then(r => r.json()).then(list => list.length === 0)`)
+		c.admin.awaitAlerts("name=job-failed", 0, (*alert.Alert).Open)
+	}
+	fail("2026-12-01")
+	c.Inspect("job-alert")
+	c.Click("#alert-form button", "Resolve")
+	c.See("#confirm", "gives up unfinished work (1)")
+	c.Click("#confirm button", "Yes")
+	done()
+	fail("2026-12-02")
+	c.Click("#owed summary", "Accept")
+	c.Click("#owed button", "Accept")
+	done()
+	fail("2026-12-03")
+	c.admin.s.must(os.Mkdir(dir+"/ok", 0o700))
+	c.Click("#owed button", "Retry")
+	done()
+	days, err := os.ReadFile(dir + "/days")
+	if string(days) != "2026-12-02\n2026-12-03\n" {
+		t.Errorf("got the days %q, %v", days, err)
 	}
 }

@@ -94,6 +94,11 @@ func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago
 			doubts = append(doubts, "this breaks "+l.Missing())
 		}
 	}
+	early, err := s.scheduleDoubts(ctx, list)
+	if err != nil {
+		early = append(early, "cannot check its triggers: "+err.Error())
+	}
+	doubts = append(doubts, early...)
 	// These routes have their warnings in the body.
 	request := resource.RequestOf(ctx)
 	doubts, request.Notes = append(doubts, request.Notes...), nil

@@ -10,11 +10,13 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/serve"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/triggers"
@@ -89,10 +91,18 @@ func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 	if err != nil {
 		return nil, err
 	}
+	waiting, err := ledger.Ledger{Replica: ses.replica}.Waiting(ctx)
+	if err != nil {
+		return nil, err
+	}
+	files := map[string]int{}
+	for i := range waiting {
+		files[waiting[i].Cause.By]++
+	}
 	states, err := ses.store.TriggerStates(ctx)
 	secrets := secretNamesOf(w.units)
 	for _, t := range all {
-		st := futago.TriggerStatus{Trigger: t}
+		st := futago.TriggerStatus{Trigger: t, Waiting: files[t.Name]}
 		st.Start = secrets.mask(t.Start)
 		state := serve.TriggerState(states, t.Name)
 		st.Session, st.LeftOut, st.Problem = state.Session, state.LeftOut, state.Problem
@@ -102,12 +112,49 @@ func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 		}
 		if x != nil {
 			st.Next, st.Warnings = x.Outlook(private.Key{}, state, s.m.now())
+			st.Warnings = append(st.Warnings, earlyClocks(x, w.units, s.m.now())...)
 		}
 		st.Problem = cmp.Or(st.Problem, w.ended(t, cmp.Or(st.Next, s.m.now())))
 		st.Warnings = append(w.warnings(st, s.m.now()), st.Warnings...)
 		list = append(list, st)
 	}
 	return list, err
+}
+
+// earlyClocks warns of the times of day that have passed when a trigger starts its unit, if that is among some.
+func earlyClocks(x *triggers.Trigger, units []futago.JobUnit, now time.Time) (list []string) {
+	i := slices.IndexFunc(units, func(u futago.JobUnit) bool { return u.ID == x.Start.Unit })
+	if i < 0 {
+		return nil
+	}
+	for _, f := range x.EarlyClocks(private.Key{}, &units[i], now) {
+		list = append(list, fact.Text(f))
+	}
+	return list
+}
+
+// scheduleDoubts is earlyClocks for all stored schedules.
+func (s service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (list []string, _ error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return nil, err
+	}
+	all, errTriggers := ses.store.Triggers(ctx)
+	definitions, errCalendars := ses.store.Calendars(ctx)
+	calendars, err := calendar.Compile(definitions)
+	for _, t := range all {
+		if t.Schedule == nil || !slices.ContainsFunc(units, func(u futago.JobUnit) bool { return u.ID == t.Start.Unit }) {
+			continue
+		}
+		x, invalid := triggers.New(t, calendars)
+		if invalid != nil { // futago triggers reports it
+			continue
+		}
+		for _, text := range earlyClocks(x, units, s.m.now()) {
+			list = append(list, "trigger "+t.Name+": "+text)
+		}
+	}
+	return list, cmp.Or(errTriggers, errCalendars, err)
 }
 
 func (s service) Trigger(ctx context.Context, name string) (t futago.Trigger, err error) {

@@ -107,13 +107,43 @@ func (tx *Tx) noteGap(backup time.Time) error {
 	return putDoc(tx.c, string(work.Unannounced), work.OnlyDoc, backup)
 }
 
+// BeginBegunDays notes up to which date the stored sessions have not marked their days.
+func (tx *Tx) BeginBegunDays(_ private.Key, now time.Time) error {
+	stored, err := tx.c.One(context.Background(), func(litedb.Row) error { return nil }, "SELECT 1 FROM sessions LIMIT 1")
+	if !stored || err != nil {
+		return err
+	}
+	return putDoc(tx.c, string(work.BegunFrom), work.OnlyDoc, now.UTC().AddDate(0, 0, 1).Format(time.DateOnly)) // in any time zone
+}
+
+// MarkJobDay notes that a unit has a session for a business day.
+func (tx *Tx) MarkJobDay(_ private.Key, unit futago.JobID, date string) error {
+	name := work.DayName(date, unit)
+	day, _, err := getDoc[work.Day](context.Background(), tx.c, string(work.Days), name)
+	if err != nil || day.Begun {
+		return err
+	}
+	day.Unit, day.Day, day.Begun = unit, date, true
+	return putDoc(tx.c, string(work.Days), name, day)
+}
+
 // HasJobDay reports whether a unit has had a session for a business day, also one that has expired.
-func (tx *Tx) HasJobDay(_ private.Key, unit futago.JobID, date string) (bool, error) {
+// marks says that the cluster version marks the days.
+func (tx *Tx) HasJobDay(_ private.Key, unit futago.JobID, date string, marks bool) (bool, error) {
 	ctx := context.Background()
 	day, _, err := getDoc[work.Day](ctx, tx.c, string(work.Days), work.DayName(date, unit))
-	if err != nil || len(day.Runs)+len(day.Hours) > 0 || day.Named {
+	if err != nil || len(day.Runs)+len(day.Hours) > 0 || day.Named || day.Begun {
 		return true, err
 	}
+	unmarkedUntil, _, err := getDoc[string](ctx, tx.c, string(work.BegunFrom), work.OnlyDoc)
+	if err != nil || (marks && date > unmarkedUntil) {
+		return false, err
+	}
+	return tx.searchJobDay(ctx, unit, date)
+}
+
+// searchJobDay is HasJobDay for the sessions from before cluster version 6. It is a rule of apply at version 5, so it must not change.
+func (tx *Tx) searchJobDay(ctx context.Context, unit futago.JobID, date string) (bool, error) {
 	const query = "SELECT 1 FROM sessions WHERE unit = ? AND instr(doc, ?) ORDER BY number DESC LIMIT 1"
 	return tx.c.One(ctx, func(litedb.Row) error { return nil }, query, string(unit), `"day":"`+date+`"`)
 }

@@ -8,6 +8,9 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 )
@@ -30,6 +33,9 @@ func (x *Trigger) Warnings(_ private.Key, before *Trigger, u *futago.JobUnit, no
 			}
 		}
 	}
+	for _, f := range x.EarlyClocks(private.Key{}, u, now) {
+		list = append(list, fact.Text(f))
+	}
 	if before == nil || before.schedule == nil || before.Disabled {
 		return list
 	}
@@ -43,5 +49,35 @@ func (x *Trigger) Warnings(_ private.Key, before *Trigger, u *futago.JobUnit, no
 	default:
 		list = append(list, fmt.Sprintf("it no longer runs today, because %s has passed; to make that up, use futago jobs run %s --day %s --missing", clock(next[0]), u.ID, midnight.Format(time.DateOnly)))
 	}
+	return list
+}
+
+// EarlyClocks warns of the times of day in a unit that have always passed when the schedule starts
+// it in the afternoon or evening. They most likely mean the next morning.
+func (x *Trigger) EarlyClocks(_ private.Key, u *futago.JobUnit, now time.Time) (list []*futago.Fact) {
+	home, err := zone.Load(cmp.Or(u.TimeZone, "UTC"))
+	next := x.After(now)
+	if err != nil || next.IsZero() {
+		return nil
+	}
+	year, month, day := next.In(home).Date()
+	midnight := time.Date(year, month, day, 0, 0, 0, 0, home)
+	start := cmp.Or(append(x.Plan(midnight, next, 1), next)...).In(home) // the first of that day
+	if start.Hour() < 12 {
+		return nil
+	}
+	check := func(job futago.JobID, t futago.ClockTime) {
+		at, err := t.On(start)
+		if err == nil && at.Before(start) {
+			list = append(list, jobfact.EarlyClock.New(t, job, start.Format("15:04"), fmt.Sprintf("%d:%02d", at.Hour()+24, at.Minute())))
+		}
+	}
+	batch.First(batch.Find(&u.Job, x.Start.Job), func(j *futago.Job) bool {
+		j.When.Each(func(c *futago.JobCondition) { check(j.ID, c.Time) })
+		for _, d := range j.Deadlines {
+			check(j.ID, d.Time)
+		}
+		return false
+	})
 	return list
 }

@@ -29,3 +29,24 @@ func TestWarningsOfAnEdit(t *testing.T) {
 		}
 	}
 }
+
+func TestEarlyClocks(t *testing.T) {
+	u := &futago.JobUnit{TimeZone: "Asia/Tokyo", Job: futago.Job{
+		ID: "u", Deadlines: []futago.JobDeadline{{Must: "end", Time: "05:30"}, {Must: "end", Time: "30:00"}},
+		Jobs: []futago.Job{{ID: "a", When: &futago.JobCondition{All: []futago.JobCondition{{Time: "01:00"}, {Time: "23:00"}}}}},
+	}}
+	for cron, want := range map[string]string{"0 22 * * *": "29:30 25:00", "0 2 * * *": "", "0 * * * *": "", "0 0,22 * * *": ""} {
+		schedule := &futago.Schedule{Cron: cron, TimeZone: u.TimeZone}
+		x, err := triggers.New(futago.Trigger{Name: "t", Start: futago.JobStart{Unit: "u"}, Schedule: schedule}, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got []string
+		for _, text := range x.Warnings(private.Key{}, nil, u, time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)) {
+			got = append(got, text[strings.LastIndex(text, " ")+1:])
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: got the advice %q, want %q", cron, got, want)
+		}
+	}
+}

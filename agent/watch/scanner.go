@@ -2,7 +2,9 @@ package watch
 
 import (
 	"context"
+	"maps"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -53,10 +55,14 @@ func (s *scanner) scan(ctx context.Context, now time.Time) error {
 		return predates(path, edit) || moves && s.handledBefore(path, f, inherits || mounted)
 	}
 	files, news, err := s.Look(now)
-	if err == nil && (news || inherits || edit.Former != "") {
-		err = x.note(ctx, s, files)
+	if err != nil {
+		return err
 	}
-	return err
+	x.noteUnsettled(s.Tracker, slices.Collect(maps.Keys(files)), now)
+	if news || inherits || edit.Former != "" {
+		return x.note(ctx, s, files)
+	}
+	return nil
 }
 
 // handledBefore compares a file with the record. After the first scan of a directory this host

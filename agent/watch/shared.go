@@ -18,6 +18,8 @@ const (
 	refusedPause = 2 * time.Second
 	// unsupportedPause is that while the cluster keeps no records.
 	unsupportedPause = 30 * time.Second
+	// changePause is the least time between two reports of a file that keeps changing in place.
+	changePause = 30 * time.Second
 )
 
 var errSuperseded = errors.New("another agent holds the record")
@@ -33,7 +35,9 @@ type shared struct {
 	edit  consumed.Edit
 	files map[string]consumed.File // nil until the first claim is answered
 	gone  map[string]consumed.File // recorded files that this host has seen vanish
-	dirty bool                     // the record may differ from the last scan
+	// changedAt has when a change in place was last reported, for changePause.
+	changedAt map[string]time.Time
+	dirty     bool // the record may differ from the last scan
 }
 
 // release schedules the next claim.
@@ -106,7 +110,7 @@ func (x *watcher) adopt(rec consumed.Record) error {
 	}
 	x.shared = shared{
 		held: true, dirty: true, takeovers: x.shared.takeovers, since: rec.Since, edit: rec.Edit,
-		files: map[string]consumed.File{}, gone: map[string]consumed.File{},
+		files: map[string]consumed.File{}, gone: map[string]consumed.File{}, changedAt: map[string]time.Time{},
 	}
 	maps.Copy(x.shared.files, rec.Files)
 	if rec.Epoch == 0 {
@@ -160,11 +164,12 @@ func (x *watcher) reportable() []found {
 // fileReport has its file's age computed for each attempt.
 type fileReport struct {
 	consumed.Report
-	Found *report `json:"found,omitempty"`
+	Found    *report    `json:"found,omitempty"`
+	Replaced *overtaken `json:"replaced,omitempty"`
 }
 
 func (x *watcher) reportFile(ctx context.Context, f found) error {
-	r := fileReport{Found: (*report)(&f)}
+	r := fileReport{Found: (*report)(&f), Replaced: &overtaken{x, f}}
 	r.Files = map[string]consumed.File{f.Path: f.stamp().with(f.Identity)}
 	return x.orLegacy(ctx, f, x.commit(ctx, r))
 }
@@ -192,6 +197,7 @@ func (x *watcher) commit(ctx context.Context, r fileReport) error {
 		x.tell()
 	}
 	maps.Copy(x.shared.files, r.Files)
+	maps.Copy(x.shared.files, r.Changed)
 	for _, path := range r.Gone {
 		delete(x.shared.files, path)
 		delete(x.shared.gone, path)
@@ -207,7 +213,7 @@ func (x *watcher) commit(ctx context.Context, r fileReport) error {
 func (x *watcher) share(ctx context.Context) {
 	for {
 		r := x.changes()
-		if len(r.Files)+len(r.Gone)+r.Skipped.Count == 0 {
+		if len(r.Files)+len(r.Gone)+len(r.Changed)+r.Skipped.Count == 0 {
 			return
 		}
 		if err := x.commit(ctx, fileReport{Report: r}); err != nil {
@@ -232,17 +238,25 @@ func (x *watcher) changes() (r consumed.Report) {
 		waiting[f.Path] = true
 	}
 	r.Skipped = x.state.Skipped
-	r.Files = map[string]consumed.File{}
+	r.Files, r.Changed = map[string]consumed.File{}, map[string]consumed.File{}
+	maps.DeleteFunc(s.changedAt, func(_ string, at time.Time) bool { return time.Since(at) >= changePause })
+	postponed := false
 	for path, stamp := range x.state.Known {
-		f := stamp.with(x.state.Identities[path])
-		missing := !waiting[path] && !alike(s.files[path], f, x.state.Watch.Changed)
-		if missing && len(r.Files) < consumed.MaxChanges {
+		f, recorded := stamp.with(x.state.Identities[path]), s.files[path]
+		switch {
+		case waiting[path] || len(r.Files)+len(r.Changed) == consumed.MaxChanges:
+		case !alike(recorded, f, x.state.Watch.Changed):
 			r.Files[path] = f
+		case recorded.Size == f.Size && recorded.ModTime == f.ModTime:
+		case !s.changedAt[path].IsZero():
+			postponed = true
+		default:
+			r.Changed[path], s.changedAt[path] = f, time.Now()
 		}
 	}
 	gone := s.obsolete(x.state.Known)
-	r.Gone = gone[:min(len(gone), consumed.MaxChanges-len(r.Files))]
-	s.dirty = len(r.Files)+len(r.Gone) > 0
+	r.Gone = gone[:min(len(gone), consumed.MaxChanges-len(r.Files)-len(r.Changed))]
+	s.dirty = len(r.Files)+len(r.Gone)+len(r.Changed) > 0 || postponed
 	return r
 }
 

@@ -96,6 +96,8 @@ func (d Directory) mounted(o Directory) bool { return d.Device != o.Device && d.
 type restless struct {
 	stamp Stamp
 	since time.Time
+	// open says that it has settled, but a process still has it open for writing.
+	open bool
 }
 
 // Look returns the files that have come or changed, and reports whether Known is another
@@ -143,11 +145,13 @@ func (t *Tracker) Look(now time.Time) (found map[string]Stamp, news bool, err er
 			t.Known[path], news = stamp, true
 			continue
 		}
-		r := restless{stamp, now}
+		r := restless{stamp: stamp, since: now}
 		if was, ok := before[path]; ok && was.stamp == stamp {
 			r.since = was.since
 		}
-		if now.Sub(r.since) < t.Settled {
+		settled := now.Sub(r.since) >= t.Settled
+		r.open = settled && !t.Changed && hasWriter(bytetext.Decode(path))
+		if !settled || r.open {
 			t.restless[path] = r
 			continue
 		}

@@ -26,11 +26,12 @@ type watcher struct {
 	path string        // of its state
 	news chan struct{} // there may be something to send, or nothing more to look for
 
-	mu      sync.Mutex // guards what follows
-	state   state
-	looking context.CancelFunc // nil while nobody looks
-	left    bool               // nobody wants it any more
-	shared  shared
+	mu        sync.Mutex // guards what follows
+	state     state
+	looking   context.CancelFunc // nil while nobody looks
+	left      bool               // nobody wants it any more
+	shared    shared
+	unsettled unsettled
 }
 
 // state is what the disk has of it: which files are known, and what no manager has taken.
@@ -231,6 +232,7 @@ func (x *watcher) send(w *Watches) {
 	var kept time.Time
 	for w.ctx.Err() == nil {
 		retry := x.claim(w.ctx)
+		x.reportUnsettled(w.ctx) // first, because the record is about to lose the files that they replace
 		x.share(w.ctx)
 		waiting := x.reportable()
 		if len(waiting) == 0 {
@@ -256,6 +258,10 @@ func (x *watcher) send(w *Watches) {
 		}
 		x.mu.Lock()
 		x.state.Found = x.state.Found[1:]
+		if err == nil { // the leader has taken it off its list
+			x.unsettled.forget(waiting[0].Path)
+		}
+		x.shared.dirty = true // it may have changed while it waited
 		if len(x.state.Found) == 0 || time.Since(kept) >= keepEach {
 			if err := x.keep(x.state); err != nil { // should it be sent again, the managers know its number
 				x.o.Logger.Warn("cannot save the file watch state", "path", x.path, "err", err)

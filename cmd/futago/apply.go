@@ -116,6 +116,7 @@ func (c *applyCmd) Run(e *env) error {
 	case len(plan.Changes) == 0:
 		fmt.Fprintln(e.err, "No changes.")
 	case c.DryRun:
+		plan.WarnOfWork(e.ctx)
 		for _, file := range plan.Unchecked {
 			fmt.Fprintf(e.err, "%s depends on pending changes, so it is not fully validated.\n", file)
 		}

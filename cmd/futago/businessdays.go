@@ -74,7 +74,7 @@ func awaitDays(e *env, cl *client.Client, ids []string) (worst error) {
 			return err
 		}
 		if s.Whole.Status == futago.JobAbnormal && s.Whole.Reason != futago.JobSkipped {
-			return fmt.Errorf("%w; the later days wait: continue with futago session resume %s, or cancel them with futago session stop %s", err, id, ids[i+1])
+			return fmt.Errorf("%w; the later days wait: use futago job retry %s, or cancel them with futago session stop %s", err, id, ids[i+1])
 		}
 		worst = err
 	}

@@ -25,9 +25,11 @@ type jobsCmd struct {
 	Remove   jobsRemoveCmd   `cmd:"" help:"Remove a unit. Its sessions continue."`
 	Plan     jobsPlanCmd     `cmd:"" help:"Show what a session would do."`
 	Run      jobsRunCmd      `cmd:"" help:"Start a session: of a unit, or of a part of it."`
-	Owed     jobsOwedCmd     `cmd:"" help:"List unfinished work: failed, missed, stuck or of unknown outcome."`
-	Continue jobsContinueCmd `cmd:"" help:"Run what a piece of work still owes."`
-	Waive    jobsWaiveCmd    `cmd:"" help:"Give up what a piece of work still owes, and close its alerts."`
+	Owed     jobsOwedCmd     `cmd:"" help:"List unfinished work: failed, missed, stuck, waiting or of unknown outcome."`
+	Retry    jobsRetryCmd    `cmd:"" help:"Run what has failed and what follows it, with the unit as it is now."`
+	Accept   jobsAcceptCmd   `cmd:"" help:"Count a job as done, and go on."`
+	Waive    jobsWaiveCmd    `cmd:"" help:"Give up the rest of a piece of work, and close its alerts."`
+	Continue jobsContinueCmd `cmd:"" help:"The same as retry, but with the unit as it was."`
 	Log      sessionLogCmd   `cmd:"" help:"Print or follow the output of a session's jobs."`
 	Queue    jobsQueueCmd    `cmd:"" help:"List queues, or set a queue's number of slots."`
 }
@@ -115,7 +117,7 @@ func (c *jobsSetCmd) Run(e *env) error {
 		fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
 	}
 	if len(warnings) > 0 {
-		fmt.Fprintln(e.err, "What the warnings name cannot run in the current configuration; see futago nodes, futago agents and futago references.")
+		fmt.Fprintln(e.err, "A job cannot run while its node, agent or reference is missing; see futago nodes, futago agents and futago references.")
 	}
 	return nil
 }

@@ -176,6 +176,6 @@ func plea(session string, j *futago.SessionTree, w futago.JobWait) string {
 	case w.Node == "":
 		return fmt.Sprintf("asks: %s (futago session approve %s %s, or deny)", cmp.Or(w.Detail, "may it continue?"), session, j.Job)
 	default:
-		return fmt.Sprintf("may or may not have run on %s: %s. Check there; then futago session start %s %s, or end", w.Node, w.Detail, session, j.Job)
+		return fmt.Sprintf("may or may not have run on %s: %s. Check there; then futago job accept %s %s, or futago job retry %[3]s --unknown", w.Node, w.Detail, session, j.Job)
 	}
 }

@@ -238,9 +238,6 @@ type sessionVerbCmd struct {
 	Session string       `arg:"" help:"ID of the session, from futago sessions."`
 	Job     futago.JobID `arg:"" optional:"" help:"One of its jobs; default is the session itself."`
 	Comment string       `short:"m" help:"Reason to record with the job."`
-
-	// precondition, if set, may refuse the operation.
-	precondition func(*client.Client) error
 }
 
 // Run does what the command is called.
@@ -252,11 +249,6 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 	o.Job, o.Verb, o.Comment = c.Job, futago.JobVerb(k.Selected().Name), c.Comment
 	later := ""
 	return call(e, func(cl *client.Client, _ *struct{}) error {
-		if c.precondition != nil {
-			if err := c.precondition(cl); err != nil {
-				return err
-			}
-		}
 		err := cl.Do(e.ctx, http.MethodPost, client.SessionsPath+"/"+url.PathEscape(c.Session)+"/operate", newKey(), o, nil)
 		if err == nil && (o.Verb == futago.JobVerbHold || o.Verb == futago.JobVerbSkip) {
 			s, _ := cl.Session(e.ctx, c.Session) // the operation has succeeded in any case
@@ -282,33 +274,7 @@ type sessionStartCmd struct {
 
 // Run starts the job.
 func (c *sessionStartCmd) Run(e *env, k *kong.Context) error {
-	if c.Unknown || c.IfFailed {
-		c.precondition = func(cl *client.Client) error { return c.stillNeeded(e, cl) }
-	}
-	return c.operate(e, k, httpapi.Operation{Nodes: c.Node, Fresh: c.Fresh})
-}
-
-// stillNeeded refuses a start whose reason someone has already dealt with.
-func (c *sessionStartCmd) stillNeeded(e *env, cl *client.Client) error {
-	s, err := cl.Session(e.ctx, c.Session)
-	if err != nil {
-		return err
-	}
-	undecided := func(r futago.SessionRun) bool {
-		return r.State == futago.JobRunning && r.End == futago.RunIndeterminate
-	}
-	unknown, failed := false, false
-	each(&s.Whole, "", func(j *futago.SessionTree, _ string) {
-		unknown = unknown || j.Job == c.Job && slices.ContainsFunc(j.Runs, undecided)
-		failed = failed || j.State == futago.JobEnded && j.Status == futago.JobAbnormal && len(j.Runs) > 0
-	})
-	switch {
-	case c.Unknown && !unknown:
-		return futago.Errorf(futago.CodeConflict, "job %q has no unknown outcome, so it was not started", c.Job).WithAction("see futago session %s", c.Session)
-	case c.IfFailed && !failed:
-		return futago.Errorf(futago.CodeConflict, "the session has no failed job, so nothing was started").WithAction("see futago session %s", c.Session)
-	}
-	return nil
+	return c.operate(e, k, httpapi.Operation{Nodes: c.Node, Fresh: c.Fresh, IfUnknown: c.Unknown, IfFailed: c.IfFailed})
 }
 
 type sessionStopCmd struct {

@@ -39,6 +39,9 @@ func (*triggersCmd) Run(e *env) error {
 			if l := x.LeftOut; l != nil && (problem == "" || strings.HasSuffix(problem, l.Why)) {
 				problem = fmt.Sprintf("%d skipped: %s", l.Count, l.Why)
 			}
+			if x.Waiting > 0 {
+				problem = strings.TrimSuffix(fmt.Sprintf("files waiting: %d; %s", x.Waiting, problem), "; ")
+			}
 			row(t, x.Name, what(x.Start.Unit, x.Start.Job), printable(when(&x.Trigger)), next, cmp.Or(x.Session, "-"), printable(cmp.Or(problem, strings.Join(x.Warnings, "; "))))
 		}
 	})
@@ -163,7 +166,7 @@ type triggerEnableCmd struct{ triggerArg }
 
 // Help says what becomes of the time before.
 func (*triggerEnableCmd) Help() string {
-	return "Schedules, events and files from the time when it was disabled start nothing."
+	return "Schedules and events from the time when it was disabled start nothing. Its files are owed: see futago job owed."
 }
 
 // Run enables the trigger.

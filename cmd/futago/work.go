@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"net/url"
 	"strings"
@@ -25,7 +24,7 @@ type jobsOwedCmd struct {
 
 // Help shows examples.
 func (*jobsOwedCmd) Help() string {
-	return examples("futago jobs owed", "futago jobs continue k3f9x2m7 --wait", "futago jobs waive k3f9x2m7 -m 'loaded by hand'")
+	return examples("futago job owed", "futago job retry nightly --wait", "futago job accept nightly load -m 'loaded by hand'", "futago job waive k3f9x2m7 -m 'not needed'")
 }
 
 // Run lists the unfinished work.
@@ -41,16 +40,20 @@ func (c *jobsOwedCmd) Run(e *env) error {
 			row(t, "No work is unfinished.")
 			return
 		}
-		row(t, "WORK", "UNIT", "DAY", zoned("DUE"), "INPUTS", "STATE", "SESSION", "JOBS")
-		for _, w := range list {
-			row(t, cmp.Or(w.ID, "-"), w.Unit, w.Day, w.Due.Local().Format(time.DateTime), printable(w.InputText()), w.State, w.Session, printable(fact.Text(w.Left())))
-		}
+		printWork(t, list)
 	})
+}
+
+func printWork(t *tabwriter.Writer, list []work.UnfinishedWork) {
+	row(t, "WORK", "UNIT", "DAY", zoned("DUE"), "INPUTS", "STATE", "SESSION", "JOBS")
+	for _, w := range list {
+		row(t, cmp.Or(w.ID, "-"), w.Unit, w.Day, w.Due.Local().Format(time.DateTime), printable(w.InputText()), w.State, w.Session, printable(fact.Text(w.Left())))
+	}
 }
 
 type jobsContinueCmd struct {
 	Work    string       `arg:"" optional:"" help:"ID of the work, from futago jobs owed, or of one of its sessions."`
-	Unit    futago.JobID `help:"Continue all failed and missed work of this unit, one piece at a time, and wait for it."`
+	Unit    futago.JobID `help:"Continue all failed and missed work of this unit, the oldest first, until one piece fails."`
 	Unknown bool         `help:"Also run the jobs whose outcome is unknown. Check first that they did not run."`
 	Current bool         `help:"Use the unit as it is defined now, such as after a correction."`
 	Again   bool         `help:"Run every job of the current unit, also those that are done or unknown."`
@@ -58,76 +61,22 @@ type jobsContinueCmd struct {
 	Wait    bool         `short:"w" help:"Wait for completion and show progress."`
 }
 
+// Validate is called by the parser.
+func (c *jobsContinueCmd) Validate() error { return workOrUnit(c.Work != "", c.Unit) }
+
 // Run continues the work and prints its session.
 func (c *jobsContinueCmd) Run(e *env) error {
-	cl, err := e.client()
-	if err != nil {
-		return err
+	r := workRepair{
+		op:   work.WorkOperation{Verb: work.VerbContinue, Current: c.Current, Again: c.Again, Unknown: c.Unknown, DryRun: c.DryRun},
+		wait: c.Wait,
 	}
-	defer cl.Close()
-	if c.Unit != "" {
-		return c.runUnit(e, cl)
+	if c.Unit == "" {
+		return r.run(e, c.Work)
 	}
-	return c.run(e, cl)
-}
-
-func (c *jobsContinueCmd) run(e *env, cl *client.Client) error {
-	op := work.WorkOperation{Verb: work.VerbContinue, Current: c.Current, Again: c.Again, Unknown: c.Unknown, DryRun: true}
-	out, err := operateWork(e, cl, c.Work, op)
-	if err != nil {
-		return err
+	r.each = func(list []work.UnfinishedWork) []work.UnfinishedWork {
+		return work.ToContinue(list, c.Unknown || c.Again)
 	}
-	fmt.Fprintf(e.err, "%s: %s\n", out.Unit, printable(out.Note))
-	if !c.DryRun {
-		op.DryRun = false
-		out, err = operateWork(e, cl, c.Work, op)
-	}
-	if err == nil {
-		err = e.print(out, func(t *tabwriter.Writer) {
-			if !c.DryRun {
-				row(t, out.Session)
-			}
-		})
-	}
-	if err != nil || !c.Wait || c.DryRun {
-		return err
-	}
-	return await(e, cl, out.Session)
-}
-
-// operateWork waits for the answer also after an interruption, because it names the session.
-func operateWork(e *env, cl *client.Client, id string, op work.WorkOperation) (out work.WorkOutcome, _ error) {
-	err := order(context.WithoutCancel(e.ctx), cl, work.Path+"/"+url.PathEscape(id)+"/operate", op, &out)
-	return out, err
-}
-
-type jobsWaiveCmd struct {
-	Work    []string     `arg:"" optional:"" help:"IDs of the work, from futago jobs owed, or of its sessions."`
-	Unit    futago.JobID `help:"Waive all work of this unit that has no open session."`
-	Comment string       `short:"m" help:"Reason to record."`
-}
-
-// Run waives each piece of work.
-func (c *jobsWaiveCmd) Run(e *env) error {
-	return call(e, func(cl *client.Client, list *[]work.WorkOutcome) error {
-		if err := c.selectUnit(e, cl); err != nil {
-			return err
-		}
-		for i, id := range c.Work {
-			out, err := operateWork(e, cl, id, work.WorkOperation{Verb: work.VerbWaive, Comment: c.Comment})
-			if err != nil && i > 0 {
-				return fmt.Errorf("only the work before %s was waived: %w", id, err)
-			} else if err != nil {
-				return err
-			}
-			*list = append(*list, out)
-		}
-		return nil
-	}, func(t *tabwriter.Writer, list []work.WorkOutcome) {
-		for _, out := range list {
-			row(t, strings.TrimSuffix(fmt.Sprintf("Work %s of %s is waived: %s", out.Work, out.Unit, printable(out.Note)), ": "))
-		}
-	})
+	return r.run(e, string(c.Unit))
 }
 
 type sessionResumeCmd struct {
@@ -155,7 +104,7 @@ func (c *sessionResumeCmd) Run(e *env, k *kong.Context) error {
 	// A session that is only held owes nothing yet, and an older manager has no plans. The operation itself decides then.
 	plan, err := operateWork(e, cl, c.Session, work.WorkOperation{Verb: work.VerbContinue, DryRun: true})
 	if err == nil && plan.Session != c.Session {
-		return next.run(e, cl)
+		return next.Run(e)
 	} else if err == nil {
 		fmt.Fprintf(e.err, "%s: %s\n", plan.Unit, printable(plan.Note))
 	}
@@ -189,11 +138,11 @@ func (c *jobsRunCmd) offerUnfinished(e *env, cl *client.Client) (continued bool,
 	if err != nil {
 		return false, nil //nolint:nilerr // it cannot be continued, so there is nothing to offer
 	}
-	answer, err := askLine(e, fmt.Sprintf("Work %s of %s has the same inputs, and still owes %s. Continue it instead of starting new work? [y/N] ", plan.Work, plan.Unit, work.Names(plan.Runs)))
+	answer, err := askLine(e, fmt.Sprintf("Work %s of %s has the same inputs, and still owes %s. Retry it instead of starting new work? [y/N] ", plan.Work, plan.Unit, work.Names(plan.Runs)))
 	if err != nil || !isYes(answer) {
 		return false, err
 	}
-	return true, next.run(e, cl)
+	return true, next.Run(e)
 }
 
 // announceDays says which days continue or repeat work, before any starts. At a terminal, a repeat needs a yes.

@@ -1,13 +1,15 @@
 package main
 
 import (
+	"context"
 	"errors"
-	"fmt"
 	"net/url"
-	"slices"
+	"text/tabwriter"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
 )
 
@@ -27,65 +29,27 @@ func workOrUnit(named bool, unit futago.JobID) error {
 	return nil
 }
 
-// Validate is called by the parser.
-func (c *jobsContinueCmd) Validate() error { return workOrUnit(c.Work != "", c.Unit) }
-
-// Validate is called by the parser.
-func (c *jobsWaiveCmd) Validate() error { return workOrUnit(len(c.Work) > 0, c.Unit) }
-
-func workOfUnit(e *env, cl *client.Client, unit futago.JobID) (list []work.UnfinishedWork, _ error) {
-	err := cl.Get(e.ctx, work.Path, url.Values{"unit": {string(unit)}}, &list)
-	return list, err
+// workOfUnit returns the unfinished work of a unit that a function selects. It fails if there is none.
+func workOfUnit(e *env, cl *client.Client, unit string, selects func([]work.UnfinishedWork) []work.UnfinishedWork) (list []work.UnfinishedWork, _ error) {
+	if err := cl.Get(e.ctx, work.Path, url.Values{"unit": {unit}}, &list); err != nil {
+		return nil, err
+	}
+	list = selects(work.Repairable(list))
+	if len(list) == 0 {
+		return nil, futago.Errorf(futago.CodeConflict, "unit %q has no such work", unit).WithAction("see futago job owed")
+	}
+	return list, nil
 }
 
-func errNoWork(unit futago.JobID) error {
-	return futago.Errorf(futago.CodeConflict, "unit %q has no such work", unit).WithAction("see futago jobs owed")
-}
-
-// runUnit continues each piece of a unit's work in turn, also after one has failed.
-func (c *jobsContinueCmd) runUnit(e *env, cl *client.Client) error {
-	list, err := workOfUnit(e, cl, c.Unit)
-	if err != nil {
-		return err
+// operateWork waits for the answer also after an interruption, because it names the session. If
+// the target is a unit with several pieces of work, it lists them.
+func operateWork(e *env, cl *client.Client, target string, op work.WorkOperation) (out work.WorkOutcome, _ error) {
+	err := order(context.WithoutCancel(e.ctx), cl, work.Path+"/"+url.PathEscape(target)+"/operate", op, &out)
+	var list []work.UnfinishedWork
+	if fact.Is(fact.InError(err), owed.Choose) && cl.Get(e.ctx, work.Path, url.Values{"unit": {target}}, &list) == nil {
+		t := tabwriter.NewWriter(e.err, 0, 0, 2, ' ', 0)
+		printWork(t, work.Repairable(list))
+		_ = t.Flush() // the error names them too
 	}
-	selected := work.ToContinue(list, c.Unknown || c.Again)
-	if len(selected) == 0 {
-		return errNoWork(c.Unit)
-	}
-	failed := 0
-	for _, w := range selected {
-		one := *c
-		one.Work = w.ID
-		one.Wait = true
-		err := one.run(e, cl)
-		if e.ctx.Err() != nil || len(selected) == 1 {
-			return err
-		}
-		if err != nil {
-			failed++
-			fmt.Fprintf(e.err, "Work %s: %s\n", w.ID, printable(err.Error()))
-		}
-	}
-	if failed > 0 {
-		return fmt.Errorf("%d of %d pieces of work did not succeed; see futago jobs owed %s", failed, len(selected), c.Unit)
-	}
-	return nil
-}
-
-// selectUnit lists the work that --unit stands for.
-func (c *jobsWaiveCmd) selectUnit(e *env, cl *client.Client) error {
-	if c.Unit == "" {
-		return nil
-	}
-	list, err := workOfUnit(e, cl, c.Unit)
-	for _, w := range list {
-		open := slices.ContainsFunc(w.Jobs, func(j work.JobRecord) bool { return j.Pending })
-		if w.ID != "" && !open {
-			c.Work = append(c.Work, w.ID)
-		}
-	}
-	if err == nil && len(c.Work) == 0 {
-		return errNoWork(c.Unit)
-	}
-	return err
+	return out, err
 }

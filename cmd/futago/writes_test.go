@@ -41,7 +41,7 @@ var oneWrite = map[string]string{
 	"alert unsilence": "1 2", "alert resolve": "1 2", "event show": "1 --confirm",
 	"user add": "x", "user set": "x --role viewer", "user password": "x", "user remove": "x --revoke-tokens",
 	"token create": "x", "token join": "", "token agent": "", "agent remove": "x", "agent tokens revoke": "x", "oidc end": "x",
-	"runs stop": "x", "job continue": "x", "job waive": "x --comment c",
+	"runs stop": "x", "job continue": "x", "job retry": "x", "job accept": "x j", "job waive": "x --comment c",
 	"session start": "x", "session resume": "x", "session hold": "x j", "session release": "x j", "session skip": "x j",
 	"session stop": "x", "session end": "x j --value 0", "session approve": "x j", "session deny": "x j",
 	"trigger hold": "x next", "trigger skip": "x next", "trigger release": "x next", "trigger cancel": "x next", "trigger move": "x next --to 2030-01-01T00:00:00Z", "trigger restore": "x next",

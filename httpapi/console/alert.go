@@ -28,6 +28,7 @@ type alertBody struct {
 	Row     *alertRow
 	Host    futago.Node
 	Others  []*alertRow // of the node
+	Owed    []owedRow   // the work of a job alert
 	Cause   string      // the text of its event
 	Runbook string
 	Origin  string // the page of its monitor or rule
@@ -83,6 +84,9 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		}
 	}
 	c.findOrigin(r.Context(), b)
+	if b.Owed, err = c.workOfAlert(r.Context(), &a); err != nil {
+		return err
+	}
 	if part := r.Header.Get(partHeader); part == "" || part == "timeline" {
 		b.Timeline = c.readTimeline(r, timeline.Query{Alert: id})
 		b.Timeline.On = host.ID

@@ -200,6 +200,11 @@ func (c *console) operateAlerts(w http.ResponseWriter, r *http.Request, _ Caller
 	} else if ids == nil && f.Get("all") == "" {
 		return futago.Errorf(futago.CodeInvalid, "no alert is selected")
 	}
+	if op.Action == alert.ActionResolve {
+		if err := c.askBeforeResolving(w, r, ids); err != nil {
+			return err
+		}
+	}
 	done := 0
 	for op.IDs = range slices.Chunk(ids, alert.MaxSignals) {
 		if f.Get("all") != "" || done > 0 { // the form's content identifies the change, and is audited

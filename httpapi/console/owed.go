@@ -10,6 +10,9 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
 )
 
@@ -24,7 +27,15 @@ type owedBody struct {
 
 type owedRow struct{ *work.UnfinishedWork }
 
-// HasUnknown reports whether continuing would leave out a job because it may have run.
+// Changed reports whether its file has changed in place, which a retry must be told to use.
+func (w owedRow) Changed() bool { return fact.Is(w.Obstacle, owed.Changed) }
+
+// Retriable reports whether it has a failure that a plain retry takes up.
+func (w owedRow) Retriable() bool {
+	return slices.Contains([]string{"failed", "missed", "running"}, w.State) && !fact.Is(w.Obstacle, owed.Replaced)
+}
+
+// HasUnknown reports whether a retry would leave out a job because it may have run.
 func (w owedRow) HasUnknown() bool {
 	ofJob := slices.ContainsFunc(w.Jobs, func(j work.JobRecord) bool { return j.State == work.Unknown })
 	return w.State == "unknown" || w.State == "failed" && ofJob
@@ -32,10 +43,10 @@ func (w owedRow) HasUnknown() bool {
 
 // owedUnit is a unit with several pieces of work, and those that each action on all of them takes.
 type owedUnit struct {
-	ID                futago.JobID
-	Owed, WithUnknown []work.UnfinishedWork
-	Waivable          []string
-	HasUnknown        bool
+	ID         futago.JobID
+	Owed       []work.UnfinishedWork
+	Waivable   []string
+	HasUnknown bool
 }
 
 func owedUnits(list []work.UnfinishedWork) (units []owedUnit) {
@@ -45,9 +56,9 @@ func owedUnits(list []work.UnfinishedWork) (units []owedUnit) {
 	}
 	for _, id := range slices.Sorted(maps.Keys(byUnit)) {
 		own := byUnit[id]
-		u := owedUnit{ID: id, Owed: work.ToContinue(own, false), WithUnknown: work.ToContinue(own, true)}
-		u.HasUnknown = slices.ContainsFunc(u.WithUnknown, func(w work.UnfinishedWork) bool { return owedRow{&w}.HasUnknown() })
-		for _, w := range own {
+		u := owedUnit{ID: id, Owed: work.ToRetry(own)}
+		u.HasUnknown = slices.ContainsFunc(u.Owed, func(w work.UnfinishedWork) bool { return owedRow{&w}.HasUnknown() })
+		for _, w := range work.Repairable(own) {
 			open := slices.ContainsFunc(w.Jobs, func(j work.JobRecord) bool { return j.Pending })
 			if w.ID != "" && !open {
 				u.Waivable = append(u.Waivable, w.ID)
@@ -76,7 +87,7 @@ func (c *console) owedPage(w http.ResponseWriter, r *http.Request, who Caller) (
 	return c.show(w, r, "owed", page{Title: "Unfinished work", Nav: "/work", Caller: who, Body: b})
 }
 
-// operateWork continues or waives a piece of work.
+// operateWork retries, accepts or waives a piece of work.
 func (c *console) operateWork(w http.ResponseWriter, r *http.Request, _ Caller) error {
 	if err := readForm(w, r, maxForm); err != nil {
 		return err
@@ -86,10 +97,11 @@ func (c *console) operateWork(w http.ResponseWriter, r *http.Request, _ Caller) 
 		return err
 	}
 	op, known := map[string]work.WorkOperation{
-		"continue": {Verb: work.VerbContinue},
-		"current":  {Verb: work.VerbContinue, Current: true},
-		"unknown":  {Verb: work.VerbContinue, Unknown: true},
-		"waive":    {Verb: work.VerbWaive},
+		"retry":   {Verb: work.VerbRetry},
+		"unknown": {Verb: work.VerbRetry, Unknown: true},
+		"as-is":   {Verb: work.VerbRetry, AsIs: true},
+		"accept":  {Verb: work.VerbAccept, Jobs: []futago.JobID{futago.JobID(r.PostForm.Get("job"))}},
+		"waive":   {Verb: work.VerbWaive},
 	}[r.PostForm.Get("verb")]
 	op.Comment = typed(r.PostForm.Get("comment"))
 	operator := c.o.Services.Jobs
@@ -108,4 +120,42 @@ func (c *console) operateWork(w http.ResponseWriter, r *http.Request, _ Caller) 
 	}
 	http.Redirect(w, r, next, http.StatusSeeOther)
 	return nil
+}
+
+// shownWorkOfAlert is how many pieces of work the page of an alert lists.
+const shownWorkOfAlert = 20
+
+// workOfAlert returns the unfinished work that an open job alert is about, the oldest first.
+func (c *console) workOfAlert(ctx context.Context, a *alert.Alert) (rows []owedRow, _ error) {
+	reader := c.o.Services.Jobs
+	if reader == nil || a.Unit == "" || !a.Open() || !c.reads("jobs") {
+		return nil, nil
+	}
+	list, err := reader.AlertWork(ctx, []uint64{a.ID})
+	if err == nil && len(list) == 0 && a.Session != "" {
+		list, err = reader.UnfinishedWork(ctx, futago.JobID(a.Unit))
+		list = slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return w.Session != a.Session })
+	}
+	for i := range min(len(list), shownWorkOfAlert) {
+		rows = append(rows, owedRow{&list[i]})
+	}
+	return rows, err
+}
+
+// confirmHeader marks a refusal that the form may repeat with the field "confirmed", once the reader has agreed.
+const confirmHeader = "Futago-Confirm"
+
+// askBeforeResolving refuses to resolve alerts that give work up, unless the form confirms that.
+func (c *console) askBeforeResolving(w http.ResponseWriter, r *http.Request, ids []uint64) error {
+	reader := c.o.Services.Jobs
+	if reader == nil || r.PostForm.Has("confirmed") {
+		return nil
+	}
+	list, err := reader.AlertWork(r.Context(), ids)
+	if len(list) == 0 || err != nil {
+		return err
+	}
+	w.Header().Set(confirmHeader, "required")
+	said := work.GivenUp(list)
+	return &futago.Error{Code: futago.CodeConflict, Message: fact.Text(said), Fact: said}
 }

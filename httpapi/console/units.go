@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"net/http"
@@ -12,6 +13,8 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // unitBody is a unit: what it asks, what it would do, and what it is made of.
@@ -31,6 +34,8 @@ type unitBody struct {
 	Zone      *time.Location // of the reader
 	// Refused is why a session was not started.
 	Refused *futago.Error
+	// Day is the business day to start, or "" for the present.
+	Day string
 }
 
 // question is a variable that whoever starts a session is asked for.
@@ -132,6 +137,7 @@ func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id fut
 		return b, err
 	}
 	b.Questions, b.Part, b.Defs = questionsOf(&b.JobUnit, given), futago.JobID(typed(given.Get("part"))), f.define(&b.Job, 0)
+	b.Day = typed(given.Get("day"))
 	triggers, err := c.triggersByUnit(ctx)
 	if err != nil {
 		return b, err
@@ -144,6 +150,28 @@ func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id fut
 		b.Grid, err = c.runGrid(ctx, b.Recent, b.Defs[1:])
 	}
 	return b, err
+}
+
+// startDay starts a session for a business day. It asks before it repeats work that is done.
+func (c *console) startDay(ctx context.Context, w http.ResponseWriter, r *http.Request, req batch.BusinessDays) (session string, _ error) {
+	by, err := c.actor(r)
+	if err != nil || c.o.Services.Jobs == nil {
+		return "", cmp.Or(err, errNoAction())
+	}
+	if !r.PostForm.Has("confirmed") {
+		preview := req
+		preview.DryRun = true
+		out, err := c.o.Services.Jobs.StartDays(ctx, by, preview)
+		if err != nil {
+			return "", err
+		}
+		if out.Days[0].Repeats {
+			w.Header().Set(confirmHeader, "required")
+			return "", owed.RepeatsDay.Error(futago.CodeConflict, req.Day)
+		}
+	}
+	out, err := c.o.Services.Jobs.StartDays(ctx, by, req)
+	return out.ID, err
 }
 
 // toPlan leads from a form to the page with its plan.
@@ -171,7 +199,13 @@ func (c *console) start(w http.ResponseWriter, r *http.Request, who Caller) erro
 	id := futago.JobID(chi.URLParam(r, "id"))
 	ctx, cancel := context.WithTimeout(r.Context(), changeLimit)
 	defer cancel()
-	session, err := by.StartSession(ctx, startOf(id, r.PostForm))
+	var session string
+	day := typed(r.PostForm.Get("day"))
+	if day == "" {
+		session, err = by.StartSession(ctx, startOf(id, r.PostForm))
+	} else {
+		session, err = c.startDay(ctx, w, r, batch.BusinessDays{JobStart: startOf(id, r.PostForm), Day: day})
+	}
 	if futago.CodeOf(err) == futago.CodeInvalid {
 		b, e := c.unit(ctx, r, formatterOf(w), id, r.PostForm)
 		if e != nil {

@@ -696,7 +696,7 @@ components:
             - array
             - "null"
         work:
-          description: The oldest piece of work that a job alert has been about.
+          description: The piece of work that has opened a job alert. While the alert is open, the API names the oldest that is still owed instead.
           type: string
         worst:
           description: The worst priority that the alert has left for a better one while it was open.
@@ -1475,7 +1475,7 @@ components:
             - prometheus
           type: string
         work:
-          description: The oldest piece of work that a job alert has been about.
+          description: The piece of work that has opened a job alert. While the alert is open, the API names the oldest that is still owed instead.
           type: string
       required:
         - source
@@ -3247,7 +3247,7 @@ components:
             - prometheus
           type: string
         work:
-          description: The oldest piece of work that a job alert has been about.
+          description: The piece of work that has opened a job alert. While the alert is open, the API names the oldest that is still owed instead.
           type: string
       required:
         - at
@@ -5293,6 +5293,12 @@ components:
         transfer:
           $ref: "#/components/schemas/JobTransfer"
           description: Copies files between nodes.
+        undoes:
+          description: The job or net whose effect this clean-up reverses. A retry then repeats both.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
         when:
           $ref: "#/components/schemas/JobCondition"
           description: What it waits for.
@@ -5864,6 +5870,12 @@ components:
         transfer:
           $ref: "#/components/schemas/JobTransfer"
           description: Copies files between nodes.
+        undoes:
+          description: The job or net whose effect this clean-up reverses. A retry then repeats both.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
         variables:
           description: The variables of its sessions.
           items:
@@ -8735,6 +8747,12 @@ components:
         fresh:
           description: "For start: begin a new nested session instead of resuming the one that failed."
           type: boolean
+        if_failed:
+          description: "For start: refuse unless a job of the session has failed."
+          type: boolean
+        if_unknown:
+          description: "For start: run again only what has an unknown outcome, and refuse if nothing has."
+          type: boolean
         job:
           description: The default is the session itself.
           maxLength: 64
@@ -10920,6 +10938,8 @@ components:
       type: object
     SessionRun:
       properties:
+        accepted:
+          type: string
         child:
           type: string
         detail:
@@ -12501,6 +12521,11 @@ components:
         start:
           $ref: "#/components/schemas/JobStart"
           description: What it starts.
+        waiting:
+          description: The number of files that have arrived, and whose sessions have not started.
+          format: int64
+          readOnly: true
+          type: integer
         warnings:
           description: Where its schedule may not mean what it seems to.
           items:
@@ -12827,6 +12852,24 @@ components:
         - nodes
         - state
       type: object
+    WorkUndo:
+      properties:
+        cleanup:
+          description: ID of a job or a job unit.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        undoes:
+          description: ID of a job or a job unit.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+      required:
+        - cleanup
+        - undoes
+      type: object
     WorkUnfinishedWork:
       properties:
         cause:
@@ -12892,30 +12935,75 @@ components:
         again:
           description: Run every job of the current unit, also those that are done or unknown.
           type: boolean
+        as_is:
+          description: Use the work's file although it has changed in place since it arrived.
+          type: boolean
         comment:
           maxLength: 1000
           type: string
         current:
-          description: Continue with the unit as it is defined now.
+          description: "For continue: use the unit as it is defined now, as retry and accept do."
           type: boolean
         dry_run:
           description: Only say what would happen.
           type: boolean
+        from:
+          description: Also run this job and all that follow it, whatever their results.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        jobs:
+          description: "For accept: the jobs or nets that count as done. Default: the one that has failed."
+          items:
+            description: ID of a job or a job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          maxItems: 1000
+          type:
+            - array
+            - "null"
         unknown:
           description: Also run the jobs whose outcome is unknown.
           type: boolean
         verb:
           enum:
-            - continue
+            - retry
+            - accept
             - waive
+            - continue
           type: string
       required:
         - verb
       type: object
     WorkWorkOutcome:
       properties:
+        accepted:
+          description: The jobs that now count as done.
+          items:
+            description: ID of a job or a job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
         kept:
           description: The jobs that do not run again.
+          items:
+            description: ID of a job or a job unit.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+            x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+        left:
+          description: The other failed jobs, which accept does not run.
           items:
             description: ID of a job or a job unit.
             maxLength: 64
@@ -12940,6 +13028,13 @@ components:
             - "null"
         session:
           type: string
+        undone:
+          description: The clean-ups that run again, each with the job that it has undone.
+          items:
+            $ref: "#/components/schemas/WorkUndo"
+          type:
+            - array
+            - "null"
         unit:
           description: ID of a job or a job unit.
           maxLength: 64
@@ -38432,7 +38527,7 @@ paths:
       x-futago-role: viewer
   /api/v1/work/{id}/operate:
     post:
-      description: Continuing runs only what is owed. It resumes the latest session, or starts one that keeps the results of the others. Requires the role operator.
+      description: retry runs what has failed and what follows it, with the unit as it is now. accept counts jobs as done, and goes on. waive gives the rest up. continue is a retry with the unit as it was. Requires the role operator.
       operationId: operate-work
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -38447,12 +38542,12 @@ paths:
           name: Futago-Forward
           schema:
             type: boolean
-        - description: Of the work, or of one of its sessions.
+        - description: Of the work, of one of its sessions, or of a unit with one unfinished piece.
           in: path
           name: id
           required: true
           schema:
-            description: Of the work, or of one of its sessions.
+            description: Of the work, of one of its sessions, or of a unit with one unfinished piece.
             maxLength: 64
             type: string
       requestBody:
@@ -38498,7 +38593,7 @@ paths:
           $ref: "#/components/responses/Problem"
         "507":
           $ref: "#/components/responses/Problem"
-      summary: Continue or waive a piece of work
+      summary: Retry, accept or waive a piece of work
       tags:
         - jobs
       x-futago-permission: jobs:operate

@@ -38,6 +38,8 @@ var BuiltIn = []string{
 	"host-reset",
 	"job-delayed",
 	"job-failed",
+	"job-file-changed",
+	"job-file-open",
 	"job-late",
 	"job-not-started",
 	"job-result",

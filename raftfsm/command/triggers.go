@@ -36,6 +36,10 @@ type StepTrigger struct {
 	Facts []*futago.Fact `json:"facts,omitzero" since:"4"`
 	// Missed are the records of the starts that did not take place.
 	Missed []work.Record `json:"missed,omitzero" since:"4"`
+	// Arrived is the record of File, which waits for its session.
+	Arrived *work.Record `json:"arrived,omitzero" since:"6"`
+	// Takes is the waiting arrival that this step starts or misses. The step is refused if that no longer waits.
+	Takes string `json:"takes,omitzero" since:"6"`
 }
 
 // FileMark is up to which number the reports in an agent's journal were taken.

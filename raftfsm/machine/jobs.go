@@ -3,6 +3,7 @@ package machine
 import (
 	"context"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -26,6 +27,7 @@ type world struct {
 	scope   futago.FacilityID // the last one resolved: a wide job asks again in each entry
 	members []*futago.Node
 	tx      *store.Tx
+	version clusterversion.Version
 	outages func() (outage.List, error) // reads once for each entry
 	err     error
 }
@@ -80,7 +82,7 @@ func (w *world) Owes(unit futago.JobID, day string) bool {
 
 // Lacks implements [batch.Debts].
 func (w *world) Lacks(unit futago.JobID, day string) bool {
-	has, err := w.tx.HasJobDay(private.Key{}, unit, day)
+	has, err := w.tx.HasJobDay(private.Key{}, unit, day, w.version >= clusterversion.V6)
 	w.keep(err)
 	return !has
 }
@@ -189,6 +191,7 @@ type director struct {
 // moves on for hours: everything would be due, and then nothing.
 func (t *transaction) director(p command.Proposal, entry uint64) *director {
 	t.m.world.tx = t.tx
+	t.m.world.version = t.m.version
 	t.m.world.outages = sync.OnceValues(func() (outage.List, error) { return readOutages(t.tx) })
 	d := &director{t: t, now: p.Header().At.UTC()}
 	if t.pool == nil || t.pool.Entry != entry { // the parts of a pack continue one series of ids
@@ -207,9 +210,21 @@ func (d *director) start(s futago.JobSession) (out jobs.Effects, refused *futago
 	}
 	if out, refused = d.t.m.jobs.Start(d.now, s); refused == nil {
 		s.Kept = nil // they are among the effects
-		err = d.t.tx.InsertSession(d.pool.Entry, s)
+		err = errors.Join(d.t.tx.InsertSession(d.pool.Entry, s), d.noteStart(&s))
 	}
 	return out, refused, err
+}
+
+// noteStart marks the business day of a new session, and ends the wait of its arrival.
+func (d *director) noteStart(s *futago.JobSession) error {
+	if d.t.m.version < clusterversion.V6 {
+		return nil
+	}
+	err := d.t.tx.MarkJobDay(private.Key{}, s.Unit.ID, s.Day)
+	if err != nil || s.Work == nil || s.Work.ID == s.ID {
+		return err
+	}
+	return d.t.endWait(s.Work.ID)
 }
 
 func (d *director) operate(op futago.JobOperation) (out jobs.Effects, refused *futago.Error, err error) {

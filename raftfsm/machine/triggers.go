@@ -88,6 +88,9 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 	if !there || have.Step+1 != p.State.Step {
 		return futago.Errorf(futago.CodeConflict, "trigger %q is at step %d, and step %d cannot follow it", name, have.Step, p.State.Step), nil
 	}
+	if refused, err := t.takeArrival(p.Takes); refused != nil || err != nil {
+		return refused, err
+	}
 	if p.File != nil {
 		taken, err := t.tx.FileMark(name, p.File.Journal)
 		if err != nil || taken >= p.File.Number {
@@ -101,6 +104,9 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 				return nil, err
 			}
 		}
+	}
+	if err := t.putArrival(p.Arrived); err != nil {
+		return nil, err
 	}
 	if len(have.Changes)+len(p.State.Changes) > 0 && p.Session == nil {
 		t.touch(payload.Triggers) // an operator may have changed the plan, which the trigger runner must read

@@ -34,6 +34,11 @@ func (t *transaction) raiseVersion(to clusterversion.Version, now time.Time) err
 			return err
 		}
 	}
+	if t.m.version < clusterversion.V6 && to >= clusterversion.V6 {
+		if err := t.tx.BeginBegunDays(private.Key{}, now); err != nil {
+			return err
+		}
+	}
 	t.m.version = to
 	return t.tx.PutState(clusterversion.StateName, clusterversion.Encode(to))
 }

@@ -96,8 +96,9 @@ const ui = (() => {
     form.ariaBusy = null;
   }
   // post sends a form of the manager's own, and goes on to the page that the reply names.
-  async function post(form, submitter) {
+  async function post(form, submitter, confirmed) {
     const body = new URLSearchParams(new FormData(form, submitter));
+    if (confirmed) body.set("confirmed", "yes");
     let left = false; // the reader has gone on to another page meanwhile
     addEventListener("beforeunload", () => { left = true; }, { once: true });
     const r = await fetch(form.getAttribute("action"), { method: "POST", body, headers: { "Futago-Form": "script" } })
@@ -106,7 +107,9 @@ const ui = (() => {
     if (next.pathname === "/sign-in") throw Object.assign(new Error(), { status: 401 });
     if (!r.ok) {
       const reply = new DOMParser().parseFromString(await r.text(), "text/html");
-      throw new Error(reply.querySelector("main .note.bad:not([hidden])")?.textContent ?? `HTTP ${r.status}`);
+      const refusal = reply.querySelector("main .note.bad:not([hidden])")?.textContent ?? `HTTP ${r.status}`;
+      if (!r.headers.has("Futago-Confirm")) throw new Error(refusal);
+      return await confirm(t("Do it anyway?"), [refusal]) && post(form, submitter, true);
     }
     if (left) return;
     if (next.pathname + next.search !== location.pathname + location.search) return location.assign(next);

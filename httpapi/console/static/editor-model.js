@@ -30,6 +30,7 @@ const jobModel = (() => {
   function rename(unit, job, id) {
     for (const j of all(unit)) {
       for (const c of leaves(j.when)) if (c.job === job.id && (!c.unit || c.unit === unit.id)) c.job = id;
+      if (j.undoes === job.id) j.undoes = id;
       j.decided_by &&= j.decided_by.map((other) => other === job.id ? id : other);
     }
     for (const v of unit.variables ?? []) if (v.job === job.id) v.job = id;

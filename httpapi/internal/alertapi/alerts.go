@@ -43,12 +43,12 @@ func alertRoutes(r routes) {
 		OperationID: "test-channel", Method: http.MethodPost, Path: "/api/v1/channels/{name}/test", Tags: tags, Summary: "Send a test message",
 		Description: "Every request sends one. A failed delivery is a 409 with the cause.",
 	}, rest.Operates("channels"), func(ctx context.Context, alerts subject.Alerts, in *rest.Named) error {
-		return alerts.TestChannel(withWarningHeaders(ctx, r), in.Name, nil)
+		return alerts.TestChannel(rest.WithWarnings(ctx, r), in.Name, nil)
 	})
 	rest.Do(r, huma.Operation{
 		OperationID: "operate-alerts", Method: http.MethodPost, Path: path + "/operations", Tags: tags, Summary: "Acknowledge, comment on, silence or resolve alerts",
 		Description: "Alerts that have resolved meanwhile are skipped.",
 	}, rest.Operates("alerts"), func(ctx context.Context, alerts subject.Alerts, in *rest.Body[alert.Operation]) error {
-		return alerts.OperateAlerts(ctx, r.Actor(ctx), in.Body)
+		return alerts.OperateAlerts(rest.WithWarnings(ctx, r), r.Actor(ctx), in.Body)
 	})
 }

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/subject"
 )
 
@@ -34,11 +33,6 @@ func channelTestRoutes(r routes) {
 			return err
 		}
 		r.Audit(ctx).Detail = string(masked[0].Value)
-		return alerts.TestChannel(withWarningHeaders(ctx, r), masked[0].Name, in.Body)
+		return alerts.TestChannel(rest.WithWarnings(ctx, r), masked[0].Name, in.Body)
 	})
-}
-
-// withWarningHeaders adds the warnings of a delivery to the response.
-func withWarningHeaders(ctx context.Context, server rest.Server) context.Context {
-	return warning.WithReceiver(ctx, func(text string) { server.Warn(ctx, text) })
 }

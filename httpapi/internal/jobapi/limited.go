@@ -51,7 +51,18 @@ func (v limited) UnfinishedWork(ctx context.Context, unit futago.JobID) ([]work.
 	if !v.Reads("jobs") {
 		return nil, nil
 	}
-	list, err := v.next.UnfinishedWork(ctx, unit)
+	return v.visible(v.next.UnfinishedWork(ctx, unit))
+}
+
+func (v limited) AlertWork(ctx context.Context, alerts []uint64) ([]work.UnfinishedWork, error) {
+	if !v.Reads("jobs") {
+		return nil, nil
+	}
+	return v.visible(v.next.AlertWork(ctx, alerts))
+}
+
+// visible leaves out the work of other units, and hides the inputs that the role may not read.
+func (v limited) visible(list []work.UnfinishedWork, err error) ([]work.UnfinishedWork, error) {
 	list = slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return !v.Role.HasUnit(w.Unit) })
 	for i := range list {
 		w := &list[i]

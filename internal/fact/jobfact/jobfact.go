@@ -68,7 +68,9 @@ var (
 	InTime        = declare("in-time", "job", "{job} ended in time", "{job} は期限内に終了しました")
 	NotInTime     = declare("not-in-time", "job", "{job} did not succeed by its deadline", "{job} は期限までに成功しませんでした")
 	Stalled       = declare("stalled", "unit day", "unit {unit} has not begun its run of {day} after an hour", "ユニット {unit} の {day} の実行が 1 時間経っても始まっていません")
-	NotStalled    = declare("not-stalled", "unit", "the sessions of {unit} have begun or were ended", "{unit} のセッションは開始されたか、終了されました")
+	Overrun       = declare("overrun", "unit day", "the session of unit {unit} for {day} is still open, although the next one was due", "ユニット {unit} の {day} のセッションは、次の実行予定を過ぎても終了していません")
+	EarlyClock    = declare("early-clock", "time job start next", "the time {time} of {job} lies before the start at {start}, so it has always passed; for the next day, write {next}", "{job} の時刻 {time} は開始時刻 {start} より前のため、常に過ぎています。翌日を指すには {next} と記述してください")
+	NotStalled    = declare("not-stalled", "unit", "no session of {unit} is overdue any more", "{unit} に遅れているセッションはなくなりました")
 )
 
 // The triggers that start nothing.
@@ -84,7 +86,7 @@ var (
 var (
 	Answer      = declare("answer", "session id", "answer with futago session approve {session} {id}, or futago session deny {session} {id}", "futago session approve {session} {id} または futago session deny {session} {id} で回答してください")
 	Denied      = declare("denied", "job cause", "{job} was denied {cause}", "{job} は却下されました（{cause}）")
-	Decide      = declare("decide", "session id", "check there; then rerun it with futago session start {session} {id} --unknown, or accept it with futago session end {session} {id} --value 0", "確認してから、futago session start {session} {id} --unknown で再実行するか、futago session end {session} {id} --value 0 で完了にしてください")
+	Decide      = declare("decide", "session id", "check there; then rerun it with futago job retry {session} --unknown, or accept it with futago job accept {session} {id}", "確認してから、futago job retry {session} --unknown で再実行するか、futago job accept {session} {id} で完了にしてください")
 	HostLost    = declare("host-lost", "job nodes run", "{job} was running on {nodes}, whose agent is no longer connected; if the host is lost, use futago runs stop --force {run}", "{job} を実行中の {nodes} のエージェントが接続していません。ホストが失われた場合は futago runs stop --force {run} を実行してください")
 	HostAwaited = declare("host-awaited", "job nodes session id", "{job} cannot start on {nodes}, whose agent is not connected; to give up, use futago session stop {session} {id}", "{nodes} のエージェントが接続していないため {job} を開始できません。中止するには futago session stop {session} {id} を実行してください")
 	AwaitsUnit  = declare("awaits-unit", "job day unit", "{job} for business day {day} still waits for unit {unit}; see futago sessions {unit}", "業務日 {day} の {job} がユニット {unit} を待ち続けています。futago sessions {unit} で確認してください")

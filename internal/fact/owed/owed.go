@@ -20,8 +20,8 @@ var (
 	NotRun     = declare("not-run", "jobs", "did not run: {jobs}", "未実行: {jobs}")
 	Unknown    = declare("unknown", "jobs", "may or may not have run: {jobs}", "実行されたか不明: {jobs}")
 	Warnings   = declare("warnings", "jobs", "ended with a warning: {jobs}", "警告で終了: {jobs}")
-	Continue   = declare("continue", "work", "continue with futago jobs continue {work}", "futago jobs continue {work} で続行できます")
-	Decide     = declare("decide", "work", "check the result, then use futago jobs waive {work}, or repeat it with futago jobs continue {work} --again", "結果を確認し、futago jobs waive {work} で免除するか、futago jobs continue {work} --again で再実行してください")
+	Continue   = declare("continue", "work", "retry it with futago job retry {work}", "futago job retry {work} で再試行できます")
+	Decide     = declare("decide", "work", "check the result, then use futago job waive {work}, or repeat it with futago job retry {work} --again", "結果を確認し、futago job waive {work} で免除するか、futago job retry {work} --again で再実行してください")
 	Complete   = declare("complete", "unit", "every job of {unit} has succeeded", "{unit} のすべてのジョブが成功しました")
 	Missed     = declare("missed", "unit due cause", "unit {unit} did not start for {due}[: {cause}]", "ユニット {unit} は {due} に開始されませんでした[: {cause}]")
 	TooLate    = declare("too-late", "", "it could not be started in time", "時間内に開始できませんでした")
@@ -56,57 +56,53 @@ var (
 	OtherRun   = declare("other-run", "work run", "this is new work, although the day already has work {work} ({run})", "この日には作業 {work} ({run}) が既にありますが、新しい作業として実行します")
 	Held       = declare("held", "jobs", "held, as the plan held or skipped them for this run: {jobs}", "この実行の計画で保留またはスキップされたため保留します: {jobs}")
 	Planned    = declare("planned-skip", "jobs", "skipped, as planned for this run: {jobs}", "この実行の計画どおりスキップします: {jobs}")
-	Nested     = declare("nested", "parent", "it is part of work {parent}; if that has jobs left, use futago jobs continue {parent} afterwards", "これは作業 {parent} の一部です。残りのジョブがあれば、後で futago jobs continue {parent} を実行してください")
+	Nested     = declare("nested", "parent", "it is part of work {parent}; if that has jobs left, use futago job retry {parent} afterwards", "これは作業 {parent} の一部です。残りのジョブがあれば、後で futago job retry {parent} を実行してください")
 )
 
 // The refusals.
 var (
-	NotFound = advise("not-found", "work", "there is no work or session {work}", "see futago jobs owed",
-		"作業またはセッション {work} はありません", "futago jobs owed を参照してください")
+	NotFound = advise("not-found", "work", "there is no work or session {work}", "see futago job owed",
+		"作業またはセッション {work} はありません", "futago job owed を参照してください")
 	StillOpen = advise("still-open", "session", "session {session} is still open for the same work", "wait for that session, or stop it",
 		"同じ作業のセッション {session} がまだ終了していません", "そのセッションの終了を待つか、停止してください")
-	Undecided = advise("undecided", "jobs unit work", "{jobs} of {unit} may or may not have run", "check there; then start or end the job in its session, or use futago jobs waive {work}, or run it with futago jobs continue {work} --unknown",
-		"{unit} の {jobs} が実行されたかは不明です", "確認してから、セッション内でジョブを開始または終了するか、futago jobs waive {work} で免除するか、futago jobs continue {work} --unknown で実行してください")
-	UndecidedOpen = advise("undecided-open", "jobs unit session", "{jobs} of {unit} may or may not have run", "check there; then use futago session start {session} JOB --unknown, or futago session end {session} JOB --value 0",
-		"{unit} の {jobs} が実行されたかは不明です", "確認してから、futago session start {session} JOB --unknown または futago session end {session} JOB --value 0 を実行してください")
+	Undecided = advise("undecided", "jobs unit work", "{jobs} of {unit} may or may not have run", "check there; if it has done its work, use futago job accept {work}, and otherwise futago job retry {work} --unknown",
+		"{unit} の {jobs} が実行されたかは不明です", "確認してから、処理が完了していれば futago job accept {work}、そうでなければ futago job retry {work} --unknown を実行してください")
 	Ambiguous = advise("ambiguous", "day work run due", "{day} already has work {work} ({run}), but its run is now {due}",
-		"select the earlier run with its --time and --set, or use futago jobs continue {work}; for new work beside it, give the new values explicitly",
+		"select the earlier run with its --time and --set, or use futago job retry {work}; for new work beside it, give the new values explicitly",
 		"{day} には作業 {work} ({run}) が既にありますが、現在の実行は {due} です",
-		"以前の実行を --time と --set で選択するか、futago jobs continue {work} を使ってください。別の新しい作業にするには、新しい値を明示してください")
-	NothingLeft = advise("nothing-left", "work session", "work {work} has nothing left to run[: its last job ended in session {session}]", "to repeat all of it, use futago jobs continue {work} --again",
-		"作業 {work} に実行するジョブは残っていません[。最後のジョブはセッション {session} で終了しました]", "すべて再実行するには futago jobs continue {work} --again を使ってください")
-	Finished = advise("finished", "work", "work {work} is not unfinished", "see futago jobs owed",
-		"作業 {work} は未完了ではありません", "futago jobs owed を参照してください")
+		"以前の実行を --time と --set で選択するか、futago job retry {work} を使ってください。別の新しい作業にするには、新しい値を明示してください")
+	NothingLeft = advise("nothing-left", "work session", "work {work} has nothing left to run[: its last job ended in session {session}]", "to repeat all of it, use futago job retry {work} --again",
+		"作業 {work} に実行するジョブは残っていません[。最後のジョブはセッション {session} で終了しました]", "すべて再実行するには futago job retry {work} --again を使ってください")
+	Finished = advise("finished", "work", "work {work} is not unfinished", "see futago job owed",
+		"作業 {work} は未完了ではありません", "futago job owed を参照してください")
 	Overtaken = advise("overtaken", "job by session work", "{job} has succeeded in session {by}, and session {session} would run it again",
-		"once that session has ended, futago jobs continue {work} runs only what is owed; within it, skip or end the job",
+		"once that session has ended, futago job retry {work} runs only what is owed; within it, skip or end the job",
 		"{job} はセッション {by} で成功済みですが、セッション {session} は再実行してしまいます",
-		"そのセッションの終了後、futago jobs continue {work} は未完了分だけを実行します。セッション内ではジョブをスキップまたは終了してください")
+		"そのセッションの終了後、futago job retry {work} は未完了分だけを実行します。セッション内ではジョブをスキップまたは終了してください")
 )
 
 // What several pieces of work with one alert have in common, and how to go on safely.
 var (
 	Several     = declare("several", "count day", "{count} pieces of work since business day {day} have this problem", "業務日 {day} 以降の {count} 件の作業に同じ問題があります")
-	ContinueAll = declare("continue-all", "unit", "continue them with futago jobs continue --unit {unit}", "futago jobs continue --unit {unit} でまとめて続行できます")
-	DecideAll   = declare("decide-all", "unit", "check each with futago jobs owed {unit}, or give all up with futago jobs waive --unit {unit}", "futago jobs owed {unit} で個別に確認するか、futago jobs waive --unit {unit} でまとめて免除してください")
-	Verify      = declare("verify", "work", "check the result; if it has run, use futago jobs waive {work}, and otherwise futago jobs continue {work} --unknown", "結果を確認し、実行済みなら futago jobs waive {work}、未実行なら futago jobs continue {work} --unknown を実行してください")
-	Accept      = declare("accept", "session job", "to accept the warning and go on, use futago session end {session} {job} --value 0", "警告を容認して続行するには futago session end {session} {job} --value 0 を実行してください")
-	Undone      = declare("undone", "cleanup preparation session", "caution: {cleanup} runs after the failure and may undo {preparation}; to repeat {preparation} first, use futago session start {session} {preparation} --if-failed instead of continuing", "注意: {cleanup} は失敗後に実行され、{preparation} を元に戻す可能性があります。{preparation} からやり直すには、続行せずに futago session start {session} {preparation} --if-failed を実行してください")
+	ContinueAll = declare("continue-all", "unit", "retry them with futago job retry {unit} --all", "futago job retry {unit} --all でまとめて再試行できます")
+	DecideAll   = declare("decide-all", "unit", "list them with futago job owed {unit}, and retry, accept or waive each", "futago job owed {unit} で一覧を確認し、それぞれ再試行、完了扱い、または免除してください")
+	Verify      = declare("verify", "work", "check the result; if all of it has run, use futago job waive {work}, and otherwise futago job retry {work} --unknown", "結果を確認し、すべて実行済みなら futago job waive {work}、そうでなければ futago job retry {work} --unknown を実行してください")
 	OnNodes     = declare("on-nodes", "nodes", "owed on {nodes}", "未完了のノード: {nodes}")
 	Superseded  = declare("superseded", "unit session", "superseded by session {session} of {unit}, which succeeded; the earlier work was not repeated", "{unit} のセッション {session} の成功により置き換えられました。以前の作業は再実行されていません")
-	LostFiles   = declare("lost-files", "trigger work", "files that reached trigger {trigger} between a backup and its restore may or may not have been processed; check them, start what is missing with futago jobs run, and then use futago jobs waive {work}", "バックアップから復元までの間にトリガー {trigger} に届いたファイルが処理されたかは不明です。確認して不足分を futago jobs run で実行し、futago jobs waive {work} を実行してください")
+	LostFiles   = declare("lost-files", "trigger work", "files that reached trigger {trigger} between a backup and its restore may or may not have been processed; check them, start what is missing with futago job run, and then use futago job waive {work}", "バックアップから復元までの間にトリガー {trigger} に届いたファイルが処理されたかは不明です。確認して不足分を futago job run で実行し、futago job waive {work} を実行してください")
 	FilesWait   = declare("files-wait", "node cause", "this file and any later ones wait on {node}[: {cause}]", "このファイルと後続のファイルが {node} で待機しています[: {cause}]")
 	NotKnown    = declare("not-known", "", "it is no longer known whether this day's run took place", "この日の実行が行われたかどうかは記録に残っていません")
 	LeftUnknown = declare("left-out-unknown", "", "left out: it is no longer known whether this day's run took place; to run it anyway, omit --missing", "この日の実行が行われたかは記録に残っていないため除外します。実行するには --missing を外してください")
 	ReportGap   = declare("report-gap", "from until", "sessions[ from {from}] until {until} are not known", "[{from} から ]{until} までのセッションは記録に残っていません")
 
-	Doubted = advise("doubted", "work", "work {work} may have been continued between a backup and its restore", "check the result; then use futago jobs waive {work}, or futago jobs continue {work} --unknown",
-		"作業 {work} はバックアップから復元までの間に続行された可能性があります", "結果を確認してから、futago jobs waive {work} または futago jobs continue {work} --unknown を実行してください")
+	Doubted = advise("doubted", "work", "work {work} may have been continued between a backup and its restore", "check the result; if all of it has run, use futago job waive {work}, and otherwise futago job retry {work} --unknown",
+		"作業 {work} はバックアップから復元までの間に続行された可能性があります", "結果を確認し、すべて実行済みなら futago job waive {work}、そうでなければ futago job retry {work} --unknown を実行してください")
 	Renamed = advise("renamed", "added gone work", "{added} may be a new name for {gone}, which has already run for work {work}",
-		"to leave it out, use futago jobs run with --day and --skip; to run it, use futago jobs continue {work} --current --unknown",
+		"if so, name it in futago job accept {work} JOB; to run it, use futago job retry {work} --unknown",
 		"{added} は作業 {work} で実行済みの {gone} の新しい名前である可能性があります",
-		"除外するには futago jobs run に --day と --skip を指定し、実行するには futago jobs continue {work} --current --unknown を実行してください")
-	Outdated = advise("outdated", "work session", "work {work} was superseded by session {session}", "to make up its day anyway, use futago jobs run with --day and --missing",
-		"作業 {work} はセッション {session} により置き換えられました", "その日の分を実行するには futago jobs run に --day と --missing を指定してください")
+		"その場合は futago job accept {work} JOB で指定してください。実行するには futago job retry {work} --unknown を使ってください")
+	Outdated = advise("outdated", "work session", "work {work} was superseded by session {session}", "to make up its day anyway, use futago job run with --day and --missing",
+		"作業 {work} はセッション {session} により置き換えられました", "その日の分を実行するには futago job run に --day と --missing を指定してください")
 	Alone = advise("alone", "trigger session", "trigger {trigger} runs alone, and its session {session} is still open", "wait for that session, or stop it",
 		"トリガー {trigger} は多重起動できませんが、セッション {session} がまだ終了していません", "そのセッションの終了を待つか、停止してください")
 )

@@ -2,6 +2,7 @@ package batch
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/futago/futago/internal/replica/record"
 )
@@ -17,6 +18,14 @@ type Ignored struct {
 	Files []string `json:"files"`
 	// More says that there are others.
 	More bool `json:"more,omitempty"`
+}
+
+// String lists the files.
+func (i *Ignored) String() string {
+	if i.More {
+		return strings.Join(i.Files, ", ") + ", …"
+	}
+	return strings.Join(i.Files, ", ")
 }
 
 // Add reports whether a file has changed the list.

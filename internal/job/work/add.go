@@ -53,7 +53,7 @@ func (r *Record) addOwn(a *attempt) {
 	r.Jobs = append(r.Jobs, added...)
 	if a.Number == r.LatestNumber {
 		r.noteFound(&a.Start.Unit, a.byID)
-		r.noteUndo(a)
+		r.noteRanAfter(a)
 	}
 }
 
@@ -118,6 +118,7 @@ func (a *attempt) replace(j *job, old *JobRecord, seen JobRecord) {
 		*old = JobRecord{Job: seen.Job, At: seen.At, Result: Result{State: Waived, Why: NotNeeded, Session: seen.Session}}
 	case seen.Pending && (old.State == Owed || old.State == Unknown): // its failure stands until it ends
 		old.State, old.Pending, old.Session = seen.State, true, seen.Session
+		old.begun = seen.begun
 		if another {
 			old.At = seen.At
 		}

@@ -1,84 +1,70 @@
 package work
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
-// Undo is a job that runs after a failure, and the predecessor of the failed job whose effect it may reverse.
-type Undo struct {
-	Cleanup     futago.JobID `json:"cleanup"`
-	Preparation futago.JobID `json:"preparation"`
-}
-
-// noteUndo looks for such a pair in the record's latest session.
-func (r *Record) noteUndo(a *attempt) {
-	r.Undo = Undo{}
-	if a.Start.ClusterVersion < clusterversion.V5 {
+// noteRanAfter lists the jobs that have followed a failure in the record's latest session.
+func (r *Record) noteRanAfter(a *attempt) {
+	r.RanAfter = nil
+	var failed []futago.JobID
+	for _, j := range a.jobs {
+		if j.inner == nil && j.hadTurn() && j.Status == futago.JobAbnormal {
+			failed = append(failed, j.Job)
+		}
+	}
+	if failed == nil || a.Start.ClusterVersion < clusterversion.V6 {
 		return
 	}
-	for _, cleanup := range a.jobs {
-		cleanup.def.When.Each(func(c *futago.JobCondition) {
-			failed := a.byID[c.Job]
-			afterFailure := slices.Contains(c.Ended, futago.JobAny) || slices.Contains(c.Ended, futago.JobAbnormal)
-			runs := !cleanup.ended() || cleanup.hadTurn()
-			if failed == nil || c.Unit != "" || !afterFailure || !runs {
-				return
-			}
-			unfinished := failed.Status == futago.JobAbnormal || (failed.Reason == futago.JobUnmet && a.blockerOf(failed) != "")
-			first := a.firstBefore(failed)
-			if unfinished && first.Status == futago.JobNormal {
-				r.Undo = Undo{cleanup.Job, first.Job}
-			}
-		})
-	}
-}
-
-// firstBefore returns the first job of the chain that leads to one.
-func (a *attempt) firstBefore(j *job) *job {
-	for range a.jobs { // which bounds a cycle
-		var previous *job
-		j.def.When.Each(func(c *futago.JobCondition) {
-			if c.Unit == "" {
-				previous = cmp.Or(previous, a.byID[c.Job])
-			}
-		})
-		if previous == nil {
-			break
+	later := followers(&a.Start.Unit, failed)
+	for _, j := range a.jobs {
+		declared := j.around(func(k *job) bool { return k.def.Undoes != "" }) != nil
+		if later[j.Job] && j.inner == nil && batch.Succeeded(&j.SessionJob) && !declared {
+			r.RanAfter = append(r.RanAfter, j.Job)
 		}
-		j = previous
 	}
-	return j
 }
 
-// Caution warns of the record's [Undo]. It returns nil if there is none.
+// Caution names the jobs that ran after the failure, which a retry does not repeat. It returns nil if there are none.
 func (r *Record) Caution() *futago.Fact {
-	if r.Undo.Cleanup == "" {
+	standing := slices.DeleteFunc(slices.Clone(r.RanAfter), func(id futago.JobID) bool {
+		j := r.Job(id)
+		return j == nil || j.State != Done
+	})
+	if len(standing) == 0 {
 		return nil
 	}
-	return owed.Undone.New(r.Undo.Cleanup, r.Undo.Preparation, r.Latest)
+	return owed.RanAfter.New(Names(standing))
 }
 
 // LostFiles reports whether the record stands for whatever files arrived between a backup and its restore.
-func (r *Record) LostFiles() bool { return r.Start == Unknown && r.Cause.Kind == "file" }
+func (r *Record) LostFiles() bool {
+	return r.Start == Unknown && r.Cause.Kind == "file" && !r.IsArrival()
+}
 
 // Rest names the work, the jobs that are left, and the command that deals with them. count is
 // how many pieces of work share its alert, and since the oldest business day among them.
 func (r *Record) Rest(count int, since string) *futago.Fact {
 	w := r.Listed(false)
-	blocked := slices.IndexFunc(r.Jobs, func(j JobRecord) bool { return j.State == Owed && j.Blocker != "" })
+	unknown, warned := r.jobsWhere(func(j JobRecord) bool { return j.State == Unknown }), r.Warned()
 	next, all := owed.Continue.New(r.ID), owed.DecideAll
 	switch {
-	case w.State == "unknown":
+	case r.First == "" && fact.Is(r.Obstacle, owed.Replaced):
+		next = owed.Deliver.New(r.ID)
+	case w.State == "unknown" && r.First == "":
 		next = owed.Verify.New(r.ID)
-	case w.State == "warning" && blocked >= 0:
-		next = owed.Accept.New(r.Latest, r.Jobs[blocked].Blocker)
+	case w.State == "unknown":
+		next = owed.Check.New(r.ID, Arguments(unknown))
+	case w.State == "warning" && warned != nil:
+		next = owed.Warned.New(r.ID, Arguments(warned), warned[0])
 	case w.State == "warning":
 		next = owed.Decide.New(r.ID)
 	default:
@@ -90,14 +76,75 @@ func (r *Record) Rest(count int, since string) *futago.Fact {
 	return fact.All(r.Subject(), w.Left(), r.Caution(), next)
 }
 
-// ToContinue selects what continuing all of a unit's work runs, in its order. Where only the latest
-// run counts, that is the latest piece with each set of inputs.
-func ToContinue(list []UnfinishedWork, unknown bool) (selected []UnfinishedWork) {
+// Arguments joins the first jobs for a command line.
+func Arguments(jobs []futago.JobID) string {
+	var words []string
+	for _, id := range jobs[:min(len(jobs), maxNamed)] {
+		words = append(words, string(id))
+	}
+	return strings.Join(words, " ")
+}
+
+// Warned returns the jobs that have ended with a warning.
+func (r *Record) Warned() []futago.JobID {
+	return r.jobsWhere(func(j JobRecord) bool { return j.State == Done && j.Status == futago.JobWarning })
+}
+
+// jobsWhere returns the jobs that match, without nets.
+func (r *Record) jobsWhere(matches func(JobRecord) bool) (list []futago.JobID) {
+	for _, j := range r.Jobs {
+		if !j.Net && matches(j) {
+			list = append(list, j.Job)
+		}
+	}
+	return list
+}
+
+// GivenUp names work that an operation gives up, or some jobs of it. It returns nil for none.
+func GivenUp(list []UnfinishedWork, jobs ...futago.JobID) *futago.Fact {
+	if len(list) == 0 {
+		return nil
+	}
+	const most = 10
+	var pieces []*futago.Fact
+	for _, w := range list[:min(len(list), most)] {
+		pieces = append(pieces, owed.Piece.New(w.ID, w.Unit, w.Day))
+	}
+	more := ""
+	if len(list) > most {
+		more = fmt.Sprint(len(list) - most)
+	}
+	if jobs != nil {
+		return owed.GivesUpJobs.New(Names(jobs), len(list), pieces, more)
+	}
+	return owed.GivesUp.New(len(list), pieces, more)
+}
+
+// Repairable leaves out the files that only wait for their turn, which naming their unit does not select.
+func Repairable(list []UnfinishedWork) []UnfinishedWork {
+	return slices.DeleteFunc(slices.Clone(list), func(w UnfinishedWork) bool { return w.State == "waiting" })
+}
+
+// ToRetry selects what retrying all of a unit's work takes, in its order. That includes work which
+// a retry refuses, so that later work does not overtake it. Where only the latest run counts, it
+// is the latest piece with each set of inputs.
+func ToRetry(list []UnfinishedWork) []UnfinishedWork {
+	return latestOfEach(list, "failed", "missed", "unknown", "running", "stuck")
+}
+
+// ToContinue is [ToRetry] for only the work that can run.
+func ToContinue(list []UnfinishedWork, unknown bool) []UnfinishedWork {
+	if unknown {
+		return latestOfEach(list, "failed", "missed", "unknown")
+	}
+	return latestOfEach(list, "failed", "missed")
+}
+
+func latestOfEach(list []UnfinishedWork, states ...string) (selected []UnfinishedWork) {
 	covered := map[string]bool{}
 	for _, w := range slices.Backward(list) {
 		inputs := fmt.Sprintf("%q", w.Inputs)
-		ready := w.State == "failed" || w.State == "missed" || (unknown && w.State == "unknown")
-		if ready && (w.EveryRun || !covered[inputs]) {
+		if slices.Contains(states, w.State) && (w.EveryRun || !covered[inputs]) {
 			selected = append(selected, w)
 			covered[inputs] = true
 		}

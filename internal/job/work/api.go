@@ -74,18 +74,24 @@ func (r *Record) shownInputs() map[string]string {
 
 // The verbs of a [WorkOperation].
 const (
+	VerbRetry  = "retry"
+	VerbAccept = "accept"
+	VerbWaive  = "waive"
+	// VerbContinue is a retry with the unit as it was, unless Current is set.
 	VerbContinue = "continue"
-	VerbWaive    = "waive"
 )
 
-// WorkOperation continues or waives a piece of work.
+// WorkOperation repairs or waives a piece of work.
 type WorkOperation struct { //nolint:revive // the name of its schema
-	Verb    string `json:"verb" enum:"continue,waive"`
-	Current bool   `json:"current,omitempty" doc:"Continue with the unit as it is defined now."`
-	Again   bool   `json:"again,omitempty" doc:"Run every job of the current unit, also those that are done or unknown."`
-	Unknown bool   `json:"unknown,omitempty" doc:"Also run the jobs whose outcome is unknown."`
-	DryRun  bool   `json:"dry_run,omitempty" doc:"Only say what would happen."`
-	Comment string `json:"comment,omitempty" maxLength:"1000"`
+	Verb    string         `json:"verb" enum:"retry,accept,waive,continue"`
+	Jobs    []futago.JobID `json:"jobs,omitempty" maxItems:"1000" doc:"For accept: the jobs or nets that count as done. Default: the one that has failed."`
+	From    futago.JobID   `json:"from,omitempty" doc:"Also run this job and all that follow it, whatever their results."`
+	Again   bool           `json:"again,omitempty" doc:"Run every job of the current unit, also those that are done or unknown."`
+	Unknown bool           `json:"unknown,omitempty" doc:"Also run the jobs whose outcome is unknown."`
+	AsIs    bool           `json:"as_is,omitempty" doc:"Use the work's file although it has changed in place since it arrived."`
+	Current bool           `json:"current,omitempty" doc:"For continue: use the unit as it is defined now, as retry and accept do."`
+	DryRun  bool           `json:"dry_run,omitempty" doc:"Only say what would happen."`
+	Comment string         `json:"comment,omitempty" maxLength:"1000"`
 }
 
 // WorkOutcome answers a [WorkOperation].
@@ -130,6 +136,14 @@ func (w UnfinishedWork) InputText() string {
 	}
 	return Names(parts)
 }
+
+// JobsLeft returns the jobs that are owed or unknown, or have ended with a warning, without nets.
+func (w UnfinishedWork) JobsLeft() []futago.JobID {
+	return (&Record{Jobs: w.Jobs}).jobsWhere(JobRecord.left)
+}
+
+// Troubles is [Record.Troubles].
+func (w UnfinishedWork) Troubles() []futago.JobID { return (&Record{Jobs: w.Jobs}).Troubles() }
 
 // Left says which jobs are left, and how.
 func (w UnfinishedWork) Left() *futago.Fact {

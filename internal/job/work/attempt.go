@@ -196,6 +196,9 @@ func (a *attempt) observe(j *job) (seen JobRecord, _ bool) {
 	switch {
 	case j.kept():
 		return seen, false
+	case len(j.runs) == 1 && j.runs[0].Accepted != "": // also if its turn does not come
+		seen.Result = Result{State: Waived, Why: ResultSet, By: j.runs[0].Accepted, Value: j.runs[0].Value, Session: a.Start.ID}
+		seen.At = a.Start.StartedAt
 	case j.outer == nil && j.Reason == futago.JobSkipped && rank(j.Status) > 0:
 		a.observeEnd(j, &seen)
 	case closed && j.StartedAt.IsZero():
@@ -210,6 +213,7 @@ func (a *attempt) observe(j *job) (seen JobRecord, _ bool) {
 		}
 	case !j.ended():
 		seen.Pending = true
+		seen.begun = !j.StartedAt.IsZero()
 		if slices.ContainsFunc(j.runs, func(r futago.SessionRun) bool {
 			return r.State == futago.JobRunning && r.End == futago.RunIndeterminate
 		}) {

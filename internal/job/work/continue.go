@@ -16,6 +16,10 @@ type Plan struct {
 	Kept []futago.JobID `json:"kept,omitempty" doc:"The jobs that do not run again."`
 	// Unknown are the jobs that may or may not have run. Nothing continues while there are any.
 	Unknown []futago.JobID `json:"unknown,omitempty"`
+
+	Accepted []futago.JobID `json:"accepted,omitempty" doc:"The jobs that now count as done."`
+	Left     []futago.JobID `json:"left,omitempty" doc:"The other failed jobs, which accept does not run."`
+	Undone   []Undo         `json:"undone,omitempty" doc:"The clean-ups that run again, each with the job that it has undone."`
 }
 
 // Members returns the nodes of a node or scope.
@@ -26,15 +30,18 @@ type Members func(futago.FacilityID) []*futago.Node
 func (r *Record) Continue(s *futago.JobSession, members Members) Plan {
 	r.Repeat(s)
 	s.Work.Continues = true
-	c := continuation{session: s, byID: r.index(), members: members}
+	undone := r.Undone(&s.Unit)
+	redone := r.withRedone(&s.Unit, undone)
+	c := continuation{Plan: Plan{Undone: undone}, session: s, byID: redone.index(), accepted: r.accepted, members: members}
 	c.add(batch.Find(&s.Unit.Job, s.Job))
+	c.dropBlocked()
 	return c.Plan
 }
 
 // Repeat makes a prepared session an attempt at the record that runs every job. One for a part
 // of the unit is given the values that the jobs outside it have found.
 func (r *Record) Repeat(s *futago.JobSession) {
-	s.Work = &futago.JobWork{ID: r.ID, Uses: s.Work.Uses, Parent: r.Parent, MakeUp: s.Work.MakeUp, ByHand: s.Work.ByHand}
+	s.Work = &futago.JobWork{ID: r.ID, Uses: s.Work.Uses, LogNames: s.Work.LogNames, Parent: r.Parent, MakeUp: s.Work.MakeUp, ByHand: s.Work.ByHand}
 	top, given := batch.Find(&s.Unit.Job, s.Job), map[string]string{}
 	for _, v := range s.Unit.Variables {
 		source := r.Job(v.Job)
@@ -54,9 +61,10 @@ func (r *Record) Repeat(s *futago.JobSession) {
 
 type continuation struct {
 	Plan
-	session *futago.JobSession
-	byID    map[futago.JobID]*JobRecord
-	members Members
+	session  *futago.JobSession
+	byID     map[futago.JobID]*JobRecord
+	accepted acceptance
+	members  Members
 }
 
 // add plans a job, and all within it.
@@ -64,11 +72,11 @@ func (c *continuation) add(def *futago.Job) {
 	j := c.byID[def.ID]
 	switch {
 	case def.Jobs != nil && !def.Skip:
-		runs, kept := len(c.Runs), len(c.Kept)
+		runs, kept := len(c.Runs), len(c.session.Kept)
 		for i := range def.Jobs {
 			c.add(&def.Jobs[i])
 		}
-		if len(c.Runs) == runs && len(c.Kept) > kept {
+		if len(c.Runs) == runs && len(c.session.Kept) > kept {
 			c.keep(futago.SessionRun{Job: def.ID}) // so that it does not repeat
 		}
 	case def.Jobs != nil:
@@ -77,6 +85,11 @@ func (c *continuation) add(def *futago.Job) {
 			inner.Skip = true
 			c.add(&inner)
 		}
+	case c.accepted.jobs[def.ID]:
+		c.accept(def, j)
+	case j != nil && c.accepted.leaves(j):
+		c.Left = append(c.Left, def.ID)
+		c.keep(keptRun(def.ID, "", Result{Status: futago.JobAbnormal, Value: cmp.Or(j.Value, -1), Session: j.Session}, nil))
 	case j != nil && c.stands(def, j):
 		c.Kept = append(c.Kept, def.ID)
 		c.keep(keptRun(def.ID, "", j.Result, j.Output))
@@ -108,7 +121,7 @@ func (r Result) settled() bool {
 }
 
 func (c *continuation) owe(def *futago.Job, j *JobRecord) {
-	if j == nil || (j.State == Owed && !behindWarning(j, c.byID)) {
+	if j == nil || (j.State == Owed && (!behindWarning(j, c.byID) || c.accepted.jobs[j.Blocker])) {
 		c.Runs = append(c.Runs, def.ID)
 	}
 	if def.Start != nil && j != nil && j.Nested != "" { // its session continues the nested work

@@ -29,6 +29,8 @@ const (
 	LastSessions record.Class[futago.SessionHead] = "last job session"
 	// KnownFrom has the time from which the rows are complete. Without it, they always were.
 	KnownFrom record.Class[time.Time] = "job days known"
+	// BegunFrom has the last date whose sessions may lack [Day.Begun]. Without it, none do.
+	BegunFrom record.Class[string] = "job days begun"
 	// Restores has the periods between a backup and its restore, by [RestoreName]. The first leader sets Until.
 	Restores record.Class[futago.Period] = "restored period"
 	// Unannounced has the time of a restored backup, until the channels have been told.
@@ -50,6 +52,8 @@ type Day struct {
 	More bool     `json:"more,omitempty"`
 	// Named says that a start by hand was given this date.
 	Named bool `json:"named,omitempty"`
+	// Begun says that a session was started for this business day, which may still be stored.
+	Begun bool `json:"begun,omitzero" since:"6"`
 	// Hours count the sessions that started on this date in UTC.
 	Hours []Tally `json:"hours,omitempty"`
 }

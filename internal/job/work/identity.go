@@ -25,6 +25,44 @@ const DayInput = "session.day"
 
 var builtInInput = regexp.MustCompile(`\{\{\s*(trigger\.[\w.-]+|session\.day)\s*(?:\|[^{}]*)?\}\}`)
 
+var anyVariable = regexp.MustCompile(`\{\{\s*([\w.-]+)\s*(?:\|[^{}]*)?\}\}`)
+
+// withoutLogName returns a job without its output file. A name for a log is no input.
+func withoutLogName(j *futago.Job) *futago.Job {
+	if j.Run == nil || j.Run.OutputFile == "" {
+		return j
+	}
+	plain, run := *j, *j.Run
+	run.OutputFile = ""
+	plain.Run = &run
+	return &plain
+}
+
+// LogNames returns the variables of a unit that only its output files refer to.
+func LogNames(u *futago.JobUnit) (names []string) {
+	inLog, elsewhere := map[string]bool{}, map[string]bool{}
+	note := func(text string, in map[string]bool) string {
+		for _, m := range anyVariable.FindAllStringSubmatch(text, -1) {
+			in[m[1]] = true
+		}
+		return text
+	}
+	batch.First(&u.Job, func(j *futago.Job) bool {
+		if j.Run != nil {
+			note(j.Run.OutputFile, inLog)
+		}
+		j.When.Each(func(w *futago.JobCondition) { elsewhere[w.Variable] = true })
+		withoutLogName(j).MapTexts(func(text string, _ bool) string { return note(text, elsewhere) })
+		return false
+	})
+	for _, v := range u.Variables {
+		if inLog[v.Name] && !elsewhere[v.Name] {
+			names = append(names, v.Name)
+		}
+	}
+	return names
+}
+
 // Uses returns the trigger values and the business day that a unit's jobs refer to, sorted.
 func Uses(u *futago.JobUnit) []string {
 	used := map[string]bool{}
@@ -34,7 +72,7 @@ func Uses(u *futago.JobUnit) []string {
 				used[w.Variable] = true
 			}
 		})
-		j.MapTexts(func(text string, _ bool) string {
+		withoutLogName(j).MapTexts(func(text string, _ bool) string {
 			for _, m := range builtInInput.FindAllStringSubmatch(text, -1) {
 				used[m[1]] = true
 			}
@@ -75,7 +113,13 @@ func derive(id futago.JobID, origin string, due int64, values map[string]string)
 
 // Inputs returns what a session works on: the variables that differ from their defaults, and the
 // trigger values and business day that its unit uses. Secrets are credentials, not inputs.
-func Inputs(s *futago.JobSession) map[string]string { return inputs(s, s.Work.Uses) }
+func Inputs(s *futago.JobSession) map[string]string {
+	values := inputs(s, s.Work.Uses)
+	for _, name := range s.Work.LogNames {
+		delete(values, name)
+	}
+	return values
+}
 
 func inputs(s *futago.JobSession, uses []string) map[string]string {
 	values := map[string]string{}

@@ -26,7 +26,7 @@ const (
 	Waivers record.Class[Waiver] = "work waiver"
 )
 
-// MaxUnfinished bounds the unfinished records of a unit. Beyond it, the oldest is waived.
+// MaxUnfinished bounds the unfinished records of a unit. Beyond it, the oldest is waived, unless it is an arrival.
 const MaxUnfinished = 5000
 
 // MaxMissed is how many of the due times that a schedule misses at once get a record: the latest.
@@ -102,6 +102,9 @@ type JobRecord struct {
 	Output map[string]string `json:"output,omitempty"`
 	// Nested is the unit that it started, while it follows that work because it failed.
 	Nested futago.JobID `json:"nested,omitempty"`
+
+	// begun says that the open session has started the job.
+	begun bool
 }
 
 // NodeResult is the nodes on which a job has the same result.
@@ -158,13 +161,15 @@ type Record struct {
 	// Troubled is set from a failure or missed start until nothing is left.
 	Troubled bool    `json:"troubled,omitempty"`
 	Waiver   *Waiver `json:"waiver,omitempty"`
-	// Undo is set if continuing may lack a preparation.
-	Undo Undo `json:"undo,omitzero" since:"5"`
+	// RanAfter are the jobs that have run after a failure in the latest session, and name no job that they undo.
+	RanAfter []futago.JobID `json:"ran_after,omitzero" since:"6"`
 
 	Alerts Alerts `json:"alerts,omitzero"`
 
 	// owesUnknown is set by [Record.OweUnknown], for one request.
 	owesUnknown bool
+	// accepted is set by [Record.Accept], for one request.
+	accepted acceptance
 }
 
 // Alerts is what has been notified of a record. Only the task that raises the alerts uses it.
@@ -199,7 +204,7 @@ type Alerts struct {
 // New returns the empty record of a session's work.
 func New(s *futago.JobSession) *Record {
 	r := &Record{
-		JobWork: futago.JobWork{ID: s.Work.ID, Uses: s.Work.Uses, Parent: s.Work.Parent},
+		JobWork: futago.JobWork{ID: s.Work.ID, Uses: s.Work.Uses, LogNames: s.Work.LogNames, Parent: s.Work.Parent},
 		Unit:    s.Unit.ID, Revision: s.Unit.Revision, Cause: s.Trigger, Given: s.Given, Inputs: Inputs(s),
 		Day: s.Day, Due: s.Due(), Since: s.StartedAt,
 	}

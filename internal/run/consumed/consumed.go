@@ -27,6 +27,15 @@ const (
 	// MaxChanges is the number of files in a report.
 	MaxChanges     = 200
 	MaxReportBytes = 2 << 20
+	// MaxUnsettled is the number of paths in [Unsettled].
+	MaxUnsettled = 1000
+)
+
+const (
+	// WriterGrace is how long a file may wait for its writer without a warning.
+	WriterGrace = 10 * time.Minute
+	// UnsettledRepeat is how often an agent repeats [Unsettled] while it has any, for a new leader.
+	UnsettledRepeat = 10 * time.Second
 )
 
 // Key identifies the record of a watch. It stays the same through any edit but that of the directory.
@@ -43,6 +52,15 @@ type File struct {
 	ModTime int64 `json:"mod_time"`
 	// Identity has the inode with its birth time, and the time of its last change.
 	Identity string `json:"identity,omitempty"`
+}
+
+// Entry is a file as the leader stores it.
+type Entry struct {
+	File
+	// Arrival is the work that the file's trigger has recorded for it, if any.
+	Arrival string `json:"arrival,omitzero" since:"6"`
+	// Changed says that the file has changed in place since.
+	Changed bool `json:"changed,omitzero" since:"6"`
 }
 
 // Claim asks for the record of a watch. Repeating it changes nothing.
@@ -106,6 +124,21 @@ type Report struct {
 	Gone  []string          `json:"gone,omitempty"`
 	// Skipped are files on a new host that are older than the record.
 	Skipped Skipped `json:"skipped,omitzero"`
+	// Replaced says that the path of Found already holds a later arrival.
+	Replaced bool `json:"replaced,omitempty"`
+	// Changed are recorded files that have changed in place, in a watch that ignores changes.
+	Changed map[string]File `json:"changed,omitempty"`
+	// Unsettled replaces what the leader knows of the files that are on their way. It is not replicated.
+	Unsettled *Unsettled `json:"unsettled,omitempty"`
+}
+
+// Unsettled is the files that an agent sees, and has yet to report.
+type Unsettled struct {
+	Paths []string `json:"paths,omitempty"`
+	// Open is one that has waited for its writer for [WriterGrace].
+	Open string `json:"open,omitempty"`
+	// Closed says that the previous report had such a file, and this one has none.
+	Closed bool `json:"closed,omitempty"`
 }
 
 // Skipped counts files, and names one of them.
@@ -118,7 +151,13 @@ const maxPath, maxName = 16 << 10, 512
 
 // Check refuses a report that is over the limits.
 func (r *Report) Check() error {
-	valid := r.Journal != "" && len(r.Journal) <= maxName && len(r.Files)+len(r.Gone) <= MaxChanges
+	valid := r.Journal != "" && len(r.Journal) <= maxName && len(r.Files)+len(r.Gone)+len(r.Changed) <= MaxChanges
+	if r.Unsettled != nil {
+		valid = valid && len(r.Unsettled.Paths) <= MaxUnsettled
+	}
+	for _, f := range r.Changed {
+		valid = valid && len(f.Identity) <= maxName
+	}
 	for path, f := range r.Files {
 		valid = valid && path != "" && len(path) <= maxPath && len(f.Identity) <= maxName
 	}

@@ -4,13 +4,15 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -31,16 +33,32 @@ func idleChannel(ctx context.Context, c resource.Catalog, channel *notify.Channe
 	return "no alert reaches it until a route names it (futago route set)"
 }
 
-// ignoredFiles tells the operator who enables a trigger which files it has missed.
+// ignoredFiles tells the operator who enables a trigger which files have arrived meanwhile.
 func ignoredFiles(ctx context.Context, c resource.Catalog, t *futago.Trigger) string {
-	ignored, found, _ := batch.IgnoredFiles.Get(ctx, c.Reader, t.Name) // a warning must not fail the change
-	if t.Disabled || !found {
+	if t.Disabled || t.File == nil {
 		return ""
 	}
-	if ignored.More {
-		ignored.Files = append(ignored.Files, "…")
+	// A warning must not fail the change, so errors count as no files.
+	stored, _, _ := Triggers.Records().Get(ctx, c.Reader, t.Name)
+	if !stored.Disabled {
+		return ""
 	}
-	return "these files arrived while it was disabled, and start nothing unless you move them away and back: " + strings.Join(ignored.Files, ", ")
+	var files batch.Ignored
+	waiting, _ := work.Waiting.Scan(ctx, c.Reader, record.Range{})
+	for i := range waiting {
+		a := work.ArrivalOf(waiting[i].Cause)
+		if a.Trigger == t.Name {
+			files.Add(fmt.Sprintf("%s:%.200s", a.Node, a.Path))
+		}
+	}
+	if files.Files != nil {
+		return fact.Text(owed.ArrivedMeanwhile.New(t.Start.Unit, files.String()))
+	}
+	unrecorded, found, _ := batch.IgnoredFiles.Get(ctx, c.Reader, t.Name) // below cluster version 6
+	if !found {
+		return ""
+	}
+	return "these files arrived while it was disabled, and start nothing unless you move them away and back: " + unrecorded.String()
 }
 
 // idleMonitor warns of a monitor that looks healthy and can raise nothing.

@@ -169,6 +169,8 @@ type Jobs interface {
 	SessionUnit(ctx context.Context, id string) (futago.JobUnit, error)
 
 	UnfinishedWork(ctx context.Context, unit futago.JobID) ([]work.UnfinishedWork, error)
+	// AlertWork lists the unfinished work that keeps some alerts open, the oldest first.
+	AlertWork(ctx context.Context, alerts []uint64) ([]work.UnfinishedWork, error)
 	// WorkUnits returns the unit of a piece of work, "" if there is none, and the definition in its latest session, if any.
 	WorkUnits(ctx context.Context, id string) (futago.JobID, *futago.JobUnit, error)
 	OperateWork(ctx context.Context, a Actor, id string, op work.WorkOperation) (work.WorkOutcome, error)

@@ -105,6 +105,11 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		if err == nil && !p.removal {
 			p.batch.Writes, err = e.withoutUnchanged(ctx, k, p.batch.Writes)
 		}
+		if err == nil {
+			var notes []string
+			notes, err = e.effectsOnWork(ctx, p.batch.Writes)
+			p.notes = append(notes, p.notes...)
+		}
 		return p, err
 	})
 	return out, err

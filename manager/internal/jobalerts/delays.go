@@ -2,6 +2,7 @@ package jobalerts
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +16,7 @@ import (
 )
 
 const (
-	// jobDelayed has the key SESSION/JOB for a forecast, and UNIT for sessions that have not begun.
+	// jobDelayed has the key SESSION/JOB for a forecast, and UNIT for work that has not begun or is overdue.
 	jobDelayed = "job-delayed"
 	turnGrace  = time.Hour
 	// A forecast uses pastRuns sessions that did not fail, among the unit's last pastSearched.
@@ -25,7 +26,7 @@ const (
 	maxNewForecasts = 50
 )
 
-// delays reports the jobs that will miss a deadline, and the sessions that have not begun for long.
+// delays reports the jobs that will miss a deadline, and the work that has not begun or ended for long.
 func (r *round) delays(ctx context.Context) error {
 	open, err := r.openSessions(ctx)
 	if err != nil {
@@ -53,6 +54,9 @@ func (r *round) delays(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+	}
+	if err := errors.Join(r.overruns(ctx, open, stalled), r.stalledFiles(ctx, stalled)); err != nil {
+		return err
 	}
 	return r.closeDelays(ctx, stalled)
 }

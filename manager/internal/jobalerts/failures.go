@@ -22,10 +22,11 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/text/charset"
+	"github.com/futago/futago/manager/internal/ledger"
 )
 
 const (
-	jobFailed = "job-failed"
+	jobFailed = ledger.JobFailed
 	lastLines = 10
 	// maxOutput is what each stream of the named jobs contributes to an alert's detail.
 	maxOutput = alert.MaxDetail/maxNamed/2 - 200
@@ -50,11 +51,7 @@ func subject(x *work.Record, name, key string) alert.Subject {
 	return s
 }
 
-func failedSubject(x *work.Record) alert.Subject {
-	s := subject(x, jobFailed, string(cmp.Or(x.Alerts.Inner, x.Unit)))
-	s.Work = cmp.Or(x.Alerts.Owner, s.Work)
-	return s
-}
+func failedSubject(x *work.Record) alert.Subject { return ledger.FailedSubject(x) }
 
 // share decides, before a record's first alert, whether it can have alerts of its own.
 func (r *round) share(x *work.Record) {

@@ -70,6 +70,9 @@ type jobWatch struct {
 	swept      time.Time
 	usual      map[string]batch.Durations // by open session; empty if it has no forecast
 
+	stalledFiles map[futago.JobID]*futago.Fact // by unit, as of filesRead
+	filesRead    time.Time
+
 	triggers  *task.View[[]watchedTrigger]
 	misses    map[string]miss      // as stored
 	unwatched map[string]time.Time // see checkWatch

@@ -2,7 +2,6 @@ package jobalerts_test
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -63,7 +62,7 @@ func TestSimRepeatedFailureIsOneAlert(t *testing.T) {
 		for range 5 {
 			runDue(s, "u", "a n1")
 		}
-		a := wantSaid(s, "job-failed", "6 pieces of work", "futago jobs continue --unit u")
+		a := wantSaid(s, "job-failed", "6 pieces of work", "futago job retry u --all")
 		if a.Work != first.Work || a.Ack == nil || a.Count != 6 || len(work.ToContinue(listed(s, "u"), false)) != 1 {
 			s.Errorf("got %+v, want the first alert, acknowledged, and only the latest work to continue", a)
 		}
@@ -240,16 +239,16 @@ func TestSimAdviceFitsTheFailure(t *testing.T) {
 			"{id: u, jobs: [{id: a, ends: {normal: '0', warning: '3'}"+onN1+", {id: b, when: {job: a}"+onN1+"]}",
 			"{id: two, jobs: [{id: a, on: linux, run: {command: x}, deadlines: [{must: end, running: 2s, else: stop}]}]}")
 		id := runUnit(s, "shop", "dump n1")
-		wantSaid(s, "job-failed", "futago session start "+id+" stop")
-		out, err := s.Services().Jobs.OperateWork(s.Context(), tasktest.Actor(), id, work.WorkOperation{DryRun: true})
-		if err != nil || !strings.HasPrefix(out.Note, "caution: start") {
-			s.Errorf("got %q and %v, want a caution first", out.Note, err)
+		wantSaid(s, "job-failed", "ran after the failure: start; retry it with futago job retry "+id)
+		out, err := s.Services().Jobs.OperateWork(s.Context(), tasktest.Actor(), id, work.WorkOperation{Verb: work.VerbRetry, DryRun: true})
+		if err != nil || !strings.HasSuffix(out.Note, "runs dump; keeps stop, start; ran after the failure: start") {
+			s.Errorf("got %q and %v, want the plan and the later job", out.Note, err)
 		}
 		operate(s, id, "stop", futago.JobVerbStart)
 		wantRuns(s, id, "stop n1, dump n1, start n1")
 
 		id = runUnit(s, "u", "a n1")
-		wantSaid(s, "job-failed", "futago session end "+id+" a --value 0")
+		wantSaid(s, "job-failed", "futago job accept "+id+" a;")
 		_, err = checked(s, futago.JobOperation{Session: id, Job: "a", Verb: futago.JobVerbEnd, Value: new(0)})
 		s.Must(err)
 		wantRuns(s, id, "b n1")
@@ -282,25 +281,6 @@ func TestSimPollThatIsAlwaysLate(t *testing.T) {
 		}
 		runDue(s, "u")
 		wantNotices(s, ops, "job-late", "critical removed critical removed")
-	})
-}
-
-func TestSimWaitingFileIsListed(t *testing.T) {
-	tasktest.Run(t, func(s *tasktest.Sim) {
-		problemSite(s, plainUnit)
-		setTrigger(s, "{name: in, start: {unit: u}, file: {on: n1, path: /in/*}, alone: true}")
-		offer := func(n uint64) error {
-			return s.Leader().Triggers.FileFound(s.Context(), futago.FileFound{Trigger: "in", Facility: "n1", Journal: "j", Number: n, Path: fmt.Sprint("/in/", n)})
-		}
-		s.Must(offer(1))
-		if futago.CodeOf(offer(2)) != futago.CodeUnavailable || listed(s, "u")[0].InputText() != "trigger.path=/in/2" {
-			s.Errorf("got %+v, want the second file", listed(s, "u"))
-		}
-		play(s, openSession(s, "u"))
-		s.Must(offer(2))
-		if len(listed(s, "u")) > 0 {
-			s.Errorf("got %+v, want nothing", listed(s, "u"))
-		}
 	})
 }
 

@@ -151,26 +151,26 @@ func (n *nights) firstJob(id string) {
 		return
 	}
 	n.end(runs[1], futago.RunIndeterminate)
-	words := n.advice("job-waiting", alert.Critical, "session start")
-	_, err := checked(n.Sim, futago.JobOperation{Session: words[0], Job: futago.JobID(words[1]), Verb: futago.JobVerbStart})
+	_, err := paste(n.Sim, "retry "+strings.Join(n.advice("job-waiting", alert.Critical, "job retry"), " "))
 	n.Must(err)
 }
 
 // nestedFailure fails the nested unit, and pastes the advice: once, and again when all is done.
 func (n *nights) nestedFailure(id string) {
 	n.play(id, "y n2")
-	piece := n.advice("job-failed", alert.Critical, "jobs continue")[0]
+	piece := n.advice("job-failed", alert.Critical, "job retry")[0]
 	var backup []byte
 	if n.Rand.IntN(2) == 0 {
 		time.Sleep(2 * time.Second)
 		backup = n.Backup()
 	}
-	continueWork(n.Sim, piece)
+	_, err := paste(n.Sim, "retry "+piece)
+	n.Must(err)
 	n.play(id)
 	if backup != nil {
 		n.Restore(backup, time.Minute)
 	}
-	if _, err := tryContinue(n.Sim, piece, work.WorkOperation{}); err == nil {
+	if _, err := paste(n.Sim, "retry "+piece); err == nil {
 		n.Fatal("the advice continues work that is done")
 	}
 	if backup != nil {

@@ -255,7 +255,13 @@ func compareAlerts(s *tasktest.Sim, pieces []*piece, runs int) error {
 	}
 	open := slices.Concat(openAlerts(s, "job-not-started"), openAlerts(s, "job-failed"))
 	held := map[uint64]bool{}
-	for _, e := range unfinished(s, "") {
+	owed := unfinished(s, "")
+	// An alert that several pieces share names one that is still owed.
+	owner, startOwner := map[string]string{}, map[string]string{}
+	for _, e := range owed {
+		owner[e.ID], startOwner[e.ID] = e.Alerts.Owner, e.Alerts.StartOwner
+	}
+	for _, e := range owed {
 		outer := []string{}
 		if e.Unit == "u" {
 			outer = []string{e.ID}
@@ -263,9 +269,9 @@ func compareAlerts(s *tasktest.Sim, pieces []*piece, runs int) error {
 		listed = append(listed, outer...)
 		for _, a := range open {
 			switch {
-			case a.Name == "job-failed" && e.Alerts.Priority != "" && a.Work == cmp.Or(e.Alerts.Owner, e.ID):
+			case a.Name == "job-failed" && e.Alerts.Priority != "" && cmp.Or(owner[a.Work], a.Work) == cmp.Or(e.Alerts.Owner, e.ID):
 				alerted, held[a.ID] = append(alerted, outer...), true
-			case a.Name == "job-not-started" && e.Alerts.NotStarted != "" && a.Work == cmp.Or(e.Alerts.StartOwner, e.ID):
+			case a.Name == "job-not-started" && e.Alerts.NotStarted != "" && cmp.Or(startOwner[a.Work], a.Work) == cmp.Or(e.Alerts.StartOwner, e.ID):
 				notStarted, held[a.ID] = append(notStarted, outer...), true
 			}
 		}

@@ -201,7 +201,7 @@ func (r *round) save(ctx context.Context, x *work.Record) error {
 	if len(r.active) <= work.MaxUnfinished {
 		return nil
 	}
-	others := r.where(func(o *work.Record) bool { return o.Unit == x.Unit && o != x })
+	others := r.where(func(o *work.Record) bool { return o.Unit == x.Unit && o != x && !o.IsArrival() })
 	if len(others) < work.MaxUnfinished {
 		return nil
 	}
@@ -224,6 +224,9 @@ func (r *round) storeRecords() (err error) {
 		other.Delete(&r.batch, id)
 		if x.Start != "" {
 			work.Missed.Delete(&r.batch, id)
+		}
+		if x.Start != "" && x.IsArrival() { // it may have been waived while it waited
+			work.Waiting.Delete(&r.batch, id)
 		}
 	}
 	return err
@@ -332,11 +335,8 @@ func (r *round) takeClosing(ctx context.Context, c *alert.Closing) (err error) {
 
 // holds reports whether a record keeps an alert open.
 func holds(x *work.Record, s alert.Subject) bool {
-	switch s.Name {
-	case jobFailed:
-		return x.Alerts.Priority != "" && failedSubject(x) == s
-	case jobNotStarted:
-		return x.Alerts.NotStarted != "" && startSubject(x) == s
+	if ledger.IsOfWork(s) {
+		return ledger.Holds(x, s)
 	}
 	for job := range x.Alerts.Results {
 		if resultSubject(x, job) == s {

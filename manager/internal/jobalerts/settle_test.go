@@ -158,7 +158,7 @@ func TestSimMissedStartsAreResolvedTogether(t *testing.T) {
 		time.Sleep(time.Second)
 		s.Syslog("order 1", "order 2", "order 3", "order 4")
 		wantNotices(s, ops, "job-not-started", "critical")
-		open := wantSaid(s, "job-not-started", "has not ended", "trigger.message=order", "did not run: a", "3 pieces", "futago jobs continue --unit u")
+		open := wantSaid(s, "job-not-started", "has not ended", "trigger.message=order", "did not run: a", "3 pieces", "futago job retry u --all")
 		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{open.ID}})
 		wantNotices(s, ops, "job-not-started", "critical removed")
 		if len(unfinished(s, "u")) > 0 {
@@ -245,7 +245,7 @@ func TestSimStopDecidesNoUnknownOutcome(t *testing.T) {
 		s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunIndeterminate}}))
 		wantNotices(s, ops, "job-waiting", "critical")
 		_, err := tryContinue(s, id, work.WorkOperation{})
-		if err == nil || !strings.Contains(err.Error(), "session start "+id) || strings.Contains(err.Error(), "waive") {
+		if err == nil || !strings.Contains(err.Error(), "job retry "+id+" --unknown") || strings.Contains(err.Error(), "waive") {
 			s.Errorf("got %v, want advice that works while the session is open", err)
 		}
 		operate(s, id, "u", futago.JobVerbStop)

@@ -1,22 +1,19 @@
 package jobalerts
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/manager/internal/ledger"
 )
 
 // sameOutage is the time within which missed starts of several business days are one piece of news.
 const sameOutage = 30 * time.Second
 
-// startSubject returns the subject of a missed start's alert. Its key is the trigger.
-func startSubject(x *work.Record) alert.Subject {
-	return alert.Subject{Source: alert.FromSystem, Name: jobNotStarted, Key: x.Cause.By, Work: cmp.Or(x.Alerts.StartOwner, x.ID)}
-}
+func startSubject(x *work.Record) alert.Subject { return ledger.StartSubject(x) }
 
 // followStart keeps a missed start in a job-not-started alert exactly while its work is unfinished.
 func (r *round) followStart(x *work.Record) {

@@ -20,13 +20,14 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/triggers"
 )
 
 const (
-	jobNotStarted = "job-not-started"
+	jobNotStarted = ledger.JobNotStarted
 	// missPause is the least time between two notifications of a trigger that keeps missing starts.
 	missPause = time.Hour
 	// watchGrace lets a host with a file trigger restart, or get its agent.

@@ -165,6 +165,10 @@ func playStep(s *tasktest.Sim, ids map[string]string, step string) {
 		id = arrive(s, futago.JobStart{Unit: futago.JobID(w[1])})
 	case "current":
 		id, err = tryContinue(s, ids[w[1]], work.WorkOperation{Current: true})
+	case "retry", "accept":
+		var out work.WorkOutcome
+		out, err = paste(s, verb+" "+strings.Join(w[1:], " "))
+		id = out.Session
 	case "waive":
 		waive(s, ids[w[1]])
 	case "open":
@@ -235,7 +239,7 @@ func TestSimAnotherDayEndsTheAcknowledgement(t *testing.T) {
 			s.Fatalf("got %+v, want one alert that is no longer acknowledged", list)
 		}
 		n := ops.Await("job-failed", alert.Critical)
-		if n.Runbook != "Call the bank" || !strings.Contains(n.Message, "business day 2027-01-03") || !strings.Contains(n.Message, "futago jobs continue "+n.Work) {
+		if n.Runbook != "Call the bank" || !strings.Contains(n.Message, "business day 2027-01-03") || !strings.Contains(n.Message, "futago job retry "+n.Work) {
 			s.Errorf("got %+v, want the runbook, the day and the command", n)
 		}
 		s.Operate(alert.Operation{Action: alert.ActionResolve, IDs: []uint64{first.ID}})
@@ -270,7 +274,7 @@ func TestSimJobAlertsAreJapaneseThroughout(t *testing.T) {
 			for _, n := range ops.Notices(name) {
 				text := japanese.Language.Text(n.Fact)
 				comments += strings.Count(text, comment)
-				rest := strings.NewReplacer("futago session show", "", "futago jobs continue", "", id, "", comment, "", "test", "").Replace(text)
+				rest := strings.NewReplacer("futago session show", "", "futago job retry", "", id, "", comment, "", "test", "").Replace(text)
 				if english.MatchString(rest) || !strings.Contains(text, "futago session show "+id) || strings.Contains(n.Message, comment) != strings.Contains(text, comment) {
 					s.Errorf("%q became %q", n.Message, text)
 				}

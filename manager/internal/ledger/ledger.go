@@ -43,6 +43,14 @@ func ignoreNotFound(err error) error {
 
 // Identify returns the work of a new session, or of one from before cluster version 4.
 func (l Ledger) Identify(ctx context.Context, s *futago.JobSession) (*futago.JobWork, error) {
+	w, err := l.identify(ctx, s)
+	if w != nil && l.Machine.Version(private.Key{}) >= clusterversion.V6 {
+		w.LogNames = work.LogNames(&s.Unit)
+	}
+	return w, err
+}
+
+func (l Ledger) identify(ctx context.Context, s *futago.JobSession) (*futago.JobWork, error) {
 	uses := work.Uses(&s.Unit)
 	if !slices.Contains(uses, work.DayInput) {
 		usesDay, err := l.usesDay(ctx, s.Unit.ID, map[futago.JobID]bool{})
@@ -85,11 +93,15 @@ func (l Ledger) usesDay(ctx context.Context, id futago.JobID, seen map[futago.Jo
 
 // Stored returns a record as it is stored, or nil.
 func (l Ledger) Stored(ctx context.Context, id string) (*work.Record, error) {
-	for _, class := range []record.Class[work.Record]{work.Missed, work.Active, work.Closed} { // the order in which it moves
+	for _, class := range []record.Class[work.Record]{work.Waiting, work.Missed, work.Active, work.Closed} { // the order in which it moves
 		r, found, err := class.Get(ctx, l.Records(), id)
 		switch {
 		case err != nil:
 			return nil, err
+		case found && class == work.Waiting:
+			err := l.OweAll(ctx, &r)
+			r.Exact = true // no later success stands for a file that has yet to have its turn
+			return &r, err
 		case found && class == work.Missed:
 			return &r, l.OweAll(ctx, &r)
 		case found:

@@ -2,9 +2,12 @@ package ledger
 
 import (
 	"context"
+	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
 )
 
 // legacyRecordOf returns the record of a listed session from before cluster version 4. Work that
@@ -32,4 +35,24 @@ func (l Ledger) legacyRecordOf(ctx context.Context, h *futago.SessionHead) (*wor
 		}
 	}
 	return r, err
+}
+
+// waitingFiles has a row for the next file of each trigger and node, which its agent keeps below
+// cluster version 6. It is no work yet, so it has no ID.
+func (l Ledger) waitingFiles(ctx context.Context) (list []work.UnfinishedWork, _ error) {
+	backlogs, err := work.Backlogs.Scan(ctx, l.Records(), record.Range{})
+	for _, b := range backlogs {
+		t, err := l.Store.Trigger(ctx, b.Trigger)
+		if ignoreNotFound(err) != nil {
+			return nil, err
+		}
+		if t.File != nil && !t.Disabled {
+			list = append(list, work.UnfinishedWork{
+				Unit: t.Start.Unit, Day: b.Since.Format(time.DateOnly), Due: b.Since, State: "waiting", Jobs: []work.JobRecord{},
+				Cause: futago.JobTrigger{Kind: "file", By: t.Name}, Inputs: map[string]string{"trigger.path": b.Path},
+				Obstacle: owed.FilesWait.New(b.Facility, b.Why),
+			})
+		}
+	}
+	return list, err
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/owed"
@@ -24,7 +23,7 @@ func (e *Entry) doubted(restores []futago.Period) bool {
 	return slices.ContainsFunc(restores, before) && e.Troubled && len(e.Open) == 0 && len(e.Runnable()) > 0
 }
 
-// List returns the work of a unit, or of all for "", that is unfinished, is stuck or waits at an agent. The oldest comes first.
+// List returns the work of a unit, or of all for "", that is unfinished, is stuck or waits for its trigger. The oldest comes first.
 func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.UnfinishedWork, _ error) {
 	entries, err := l.Unfinished(ctx, unit)
 	if err != nil {
@@ -34,22 +33,41 @@ func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.Unfini
 	if err != nil {
 		return nil, err
 	}
+	triggers, err := l.Store.Triggers(ctx)
+	if err != nil {
+		return nil, err
+	}
 	for _, e := range entries {
 		w := e.Listed(len(e.Open) > 0)
+		file, err := l.fileState(ctx, triggers, e.ID, work.ArrivalOf(e.Cause))
+		if err != nil {
+			return nil, err
+		}
 		switch {
+		case file == FileReplaced:
+			w.Obstacle = owed.Replaced.New()
+		case file == FileChanged:
+			w.Obstacle = owed.Changed.New()
 		case e.LostFiles():
 			w.Obstacle = owed.LostFiles.New(e.Cause.By, e.ID)
 		case e.doubted(restores):
 			w.State = "unknown"
 			w.Obstacle = owed.Doubted.New(e.ID)
 		}
+		if w.Obstacle == nil && e.IsArrival() && e.First == "" {
+			w.Obstacle = e.Obstacle
+		}
 		list = append(list, w)
 	}
 	if list, err = l.withStuck(ctx, list); err != nil {
 		return nil, err
 	}
+	arrivals, err := l.waitingArrivals(ctx, triggers, unit)
+	if err != nil {
+		return nil, err
+	}
 	files, err := l.waitingFiles(ctx)
-	list = slices.DeleteFunc(append(list, files...), func(w work.UnfinishedWork) bool { return unit != "" && w.Unit != unit })
+	list = slices.DeleteFunc(slices.Concat(list, arrivals, files), func(w work.UnfinishedWork) bool { return unit != "" && w.Unit != unit })
 	slices.SortStableFunc(list, func(a, b work.UnfinishedWork) int { return a.Due.Compare(b.Due) })
 	return list, err
 }
@@ -74,25 +92,6 @@ func (l Ledger) withStuck(ctx context.Context, list []work.UnfinishedWork) ([]wo
 		if list[i].State != "unknown" {
 			list[i].State = "stuck"
 			list[i].Obstacle = stall.Why
-		}
-	}
-	return list, err
-}
-
-// waitingFiles has a row for the next file of each trigger and node. It is no work yet, so it has no ID.
-func (l Ledger) waitingFiles(ctx context.Context) (list []work.UnfinishedWork, _ error) {
-	backlogs, err := work.Backlogs.Scan(ctx, l.Records(), record.Range{})
-	for _, b := range backlogs {
-		t, err := l.Store.Trigger(ctx, b.Trigger)
-		if ignoreNotFound(err) != nil {
-			return nil, err
-		}
-		if t.File != nil && !t.Disabled {
-			list = append(list, work.UnfinishedWork{
-				Unit: t.Start.Unit, Day: b.Since.Format(time.DateOnly), Due: b.Since, State: "waiting", Jobs: []work.JobRecord{},
-				Cause: futago.JobTrigger{Kind: "file", By: t.Name}, Inputs: map[string]string{"trigger.path": b.Path},
-				Obstacle: owed.FilesWait.New(b.Facility, b.Why),
-			})
 		}
 	}
 	return list, err

@@ -52,7 +52,7 @@ func (p *makeUp) nestedOrOwn(ctx context.Context, replica *task.Replica, day tim
 		return none, futago.Errorf(futago.CodeInvalid, "unit %s has several runs on %s", p.unit.ID, date).WithAction("choose one with %s", p.choices(runs))
 	case due.Format(time.DateOnly) != date:
 		return none, futago.Errorf(futago.CodeInvalid, "the run of %s was due on another day in the time zone of unit %s", by, p.unit.ID).
-			WithAction("resume that session, or start its job with --fresh")
+			WithAction("use futago job retry with that session")
 	}
 	m, err := p.startAt("manual", due)
 	for _, v := range p.unit.Variables {
@@ -124,7 +124,7 @@ func (p *makeUp) refuseCallers(ctx context.Context, replica *task.Replica, day t
 				return stillOpen(&sessions[i])
 			}
 			return futago.Errorf(futago.CodeConflict, "unit %s runs as part of %s, which has not started it for %s", p.unit.ID, u.ID, day.Format(time.DateOnly)).
-				WithAction("resume %s if it has failed, or use futago jobs run %[1]s %s --day %s; for an additional run, choose a --time at which it is not due",
+				WithAction("retry %s if it has failed, or use futago jobs run %[1]s %s --day %s; for an additional run, choose a --time at which it is not due",
 					u.ID, c.job, day.Format(time.DateOnly))
 		}
 	}

@@ -17,66 +17,113 @@ import (
 )
 
 // Operate returns the proposal of an operation on a session. It refuses one that would repeat
-// what another session has done for the same work, except that resuming a whole session that is
-// outdated continues the work. A start is deliberate, so only its effect on other sessions counts.
-func (s *Scheduler) Operate(ctx context.Context, r Request, op futago.JobOperation) (command.Proposal, error) {
-	l, p := ledger.Ledger{Replica: r.Replica}, &command.OperateSession{Operation: op}
-	if !slices.Contains([]futago.JobVerb{batch.Resume, futago.JobVerbStart, futago.JobVerbEnd}, op.Verb) {
-		return p, nil
+// what another session has done for the same work, or would run with another file. Resuming a whole
+// session that is outdated is a [Scheduler.Repair]. A start is deliberate, so only its effect on other sessions counts.
+func (s *Scheduler) Operate(ctx context.Context, r Request, op futago.JobOperation) (_ command.Proposal, err error) {
+	if (op.IfUnknown || op.IfFailed) && op.Verb != futago.JobVerbStart {
+		return nil, futago.Errorf(futago.CodeInvalid, "if_unknown and if_failed are only for start")
 	}
+	l := ledger.Ledger{Replica: r.Replica}
 	session, err := l.Session(ctx, op.Session)
 	if session == nil || err != nil {
-		return p, err // apply refuses a session that does not exist
+		return &command.OperateSession{Operation: op}, err // apply refuses a session that does not exist
+	}
+	switch op.Verb {
+	case futago.JobVerbApprove, futago.JobVerbDeny:
+		op.Job, err = approvalOf(session, op.Job)
+	case batch.Resume:
+		return s.resume(ctx, r, session, op)
+	case futago.JobVerbStart, futago.JobVerbEnd:
+		op, err = withOldPreconditions(r.Replica, session, op)
+		if err == nil && session.Start.ClusterVersion >= clusterversion.V3 {
+			err = s.refuseOverruling(ctx, r, session, op)
+		}
+	default:
+	}
+	return &command.OperateSession{Operation: op}, err
+}
+
+// approvalOf returns the job that an answer is for: the named one, or else the only one that asks.
+func approvalOf(s *batch.Session, named futago.JobID) (futago.JobID, error) {
+	if named != "" {
+		return named, nil
+	}
+	var asking []futago.JobID
+	for _, r := range s.Runs {
+		def := batch.Find(&s.Start.Unit.Job, r.Job)
+		if r.State == futago.JobRunning && def != nil && def.Approval != nil {
+			asking = append(asking, r.Job)
+		}
+	}
+	if len(asking) > 1 {
+		return "", owed.WhichApproval.Error(futago.CodeConflict, s.Start.ID, work.Names(asking))
+	}
+	return cmp.Or(asking...), nil
+}
+
+func (s *Scheduler) resume(ctx context.Context, r Request, session *batch.Session, op futago.JobOperation) (command.Proposal, error) {
+	if session.Start.ClusterVersion < clusterversion.V3 {
+		return nil, futago.Errorf(futago.CodeConflict, "session %s began before cluster version 3, so it cannot be resumed", op.Session).
+			WithAction("use futago job retry %s", op.Session)
+	}
+	l := ledger.Ledger{Replica: r.Replica}
+	e, err := l.Of(ctx, session)
+	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(refuseReplanned(ctx, l, session, s.env.Now()), refuseResume(ctx, l, e, session), refuseOtherFile(ctx, r, e.Record, false)); err != nil {
+		return nil, err
 	}
 	whole := cmp.Or(session.Start.Job, session.Start.Unit.ID)
-	id := cmp.Or(op.Job, whole)
-	switch {
-	case session.Start.ClusterVersion >= clusterversion.V3:
-	case op.Verb == batch.Resume:
-		return nil, futago.Errorf(futago.CodeConflict, "session %s began before cluster version 3, so it cannot be resumed", op.Session).
-			WithAction("use futago jobs continue %s", op.Session)
-	default:
-		return p, nil
+	outdated, err := isOutdated(ctx, l, e, session)
+	if outdated && cmp.Or(op.Job, whole) == whole && session.Job(whole).State == futago.JobEnded {
+		_, next, err := s.Repair(ctx, r, op.Session, work.WorkOperation{Verb: work.VerbContinue, Comment: op.Comment})
+		return next, err
 	}
+	return &command.OperateSession{Operation: op}, err
+}
+
+// refuseOverruling checks the start or end of a job.
+func (s *Scheduler) refuseOverruling(ctx context.Context, r Request, session *batch.Session, op futago.JobOperation) (err error) {
+	l, whole := ledger.Ledger{Replica: r.Replica}, cmp.Or(session.Start.Job, session.Start.Unit.ID)
+	id := cmp.Or(op.Job, whole)
 	closes := op.Verb == futago.JobVerbEnd && id == whole
+	ended := session.Job(id).State == futago.JobEnded
+	repeats := op.Verb == futago.JobVerbStart && (ended || undecided(session) != nil)
 	if !closes || session.Start.Trigger.Run != "" {
 		err = refuseReplanned(ctx, l, session, s.env.Now())
 	}
+	if err == nil && (repeats || (ended && !closes)) {
+		err = refuseOtherFile(ctx, r, work.New(&session.Start), false)
+	}
 	switch {
-	case err != nil:
-	case op.Verb == batch.Resume:
-		var outdated bool
-		if err := refuseResume(ctx, l, session); err != nil {
-			return nil, err
-		}
-		outdated, err = isOutdated(ctx, l, session)
-		if outdated && id == whole && session.Job(whole).State == futago.JobEnded {
-			_, next, err := s.Continue(ctx, r, op.Session, work.WorkOperation{Comment: op.Comment})
-			return next, err
-		}
-	case session.Job(id).State != futago.JobEnded:
+	case err != nil || !ended:
 	case closes:
 		err = refuseAround(ctx, l, session)
-	case op.Verb == futago.JobVerbEnd: // it retries nothing, and only runs the jobs that had no turn
-		err = refuseGoingOn(ctx, l, asSettled(session, func(j *futago.SessionJob) bool { return j.Job == id || !j.StartedAt.IsZero() }))
+	case op.Verb == futago.JobVerbEnd:
+		err = refuseEnd(ctx, l, session, id)
 	default:
 		err = refuseAround(ctx, l, session)
 		if err == nil && !op.Fresh && session.Child(id) != "" {
 			err = refuseWithin(ctx, l, asSettled(session, func(j *futago.SessionJob) bool { return j.Job != id }))
 		}
 	}
-	return p, err
+	return err
+}
+
+// refuseEnd checks a new result of a job. That retries nothing, and only runs the jobs that had no turn.
+func refuseEnd(ctx context.Context, l ledger.Ledger, s *batch.Session, id futago.JobID) error {
+	return refuseGoingOn(ctx, l, asSettled(s, func(j *futago.SessionJob) bool { return j.Job == id || !j.StartedAt.IsZero() }))
 }
 
 // isOutdated reports whether a session no longer knows what is done and owed: another has done
-// some of its jobs, or owes them again. The error is that of [refuseGoingOn].
-func isOutdated(ctx context.Context, l ledger.Ledger, s *batch.Session) (bool, error) {
+// some of its jobs, or they are owed again. The error is that of [refuseGoingOn].
+func isOutdated(ctx context.Context, l ledger.Ledger, e *ledger.Entry, s *batch.Session) (bool, error) {
 	err := refuseGoingOn(ctx, l, s)
 	if err != nil || !keepsResults(l.Replica) {
 		return isOvertaken(err), err
 	}
-	e, err := l.Of(ctx, s)
-	return err == nil && isUndone(e.Record, s), err
+	return isUndone(e.Record, s) || e.Undone(&s.Start.Unit) != nil, nil
 }
 
 // isUndone reports whether a later attempt at a session's work owes something that the session has done.

@@ -46,7 +46,7 @@ func tookThePlace(h *futago.SessionHead) error {
 	case h.Whole.State != futago.JobEnded:
 		return refused.WithAction("follow it with futago session %s", h.ID)
 	case h.Whole.Status == futago.JobAbnormal:
-		return refused.WithAction("to retry what has failed, use futago session resume %s", h.ID)
+		return refused.WithAction("to retry what has failed, use futago job retry %s", h.ID)
 	}
 	return refused.WithAction("to run it again, use futago jobs run %s --day %s", h.Unit, h.Day)
 }

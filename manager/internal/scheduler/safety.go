@@ -30,6 +30,32 @@ func refuseUnsafe(ctx context.Context, l ledger.Ledger, e *ledger.Entry, op work
 	return refuseOverlap(ctx, l, e)
 }
 
+// refuseOtherFile refuses to run work, also nested work, while the path of its arrival holds anything
+// else. asIs allows a file that has changed in place.
+func refuseOtherFile(ctx context.Context, r Request, of *work.Record, asIs bool) error {
+	l := ledger.Ledger{Replica: r.Replica}
+	for of.Parent != "" {
+		outer, err := l.Find(ctx, of.Parent)
+		if outer == nil || err != nil {
+			return err
+		}
+		of = outer.Record
+	}
+	arrival := work.ArrivalOf(of.Cause)
+	state, err := l.FileState(ctx, of.ID, arrival)
+	switch {
+	case err != nil || !of.IsArrival():
+		return err
+	case state == ledger.FileReplaced:
+		return owed.FileReplaced.Error(futago.CodeConflict, of.ID)
+	case r.Unsettled != nil && r.Unsettled(arrival):
+		return owed.FileUnsettled.Error(futago.CodeConflict, of.ID)
+	case state == ledger.FileChanged && !asIs:
+		return owed.FileChanged.Error(futago.CodeConflict, of.ID)
+	}
+	return nil
+}
+
 // refuseRenamed refuses a plan that may repeat a job under its new name.
 func refuseRenamed(e *ledger.Entry, js *futago.JobSession, plan work.Plan) error {
 	added, gone := e.Renamed(js, plan)
@@ -71,19 +97,15 @@ func refuseOverlap(ctx context.Context, l ledger.Ledger, e *ledger.Entry) error 
 }
 
 // refuseResume is [refuseUnsafe] for a session. One that takes turns waits by itself.
-func refuseResume(ctx context.Context, l ledger.Ledger, s *batch.Session) error {
-	e, err := l.Of(ctx, s)
-	if err != nil {
-		return err
-	}
-	err = refuseUnsafe(ctx, l, e, work.WorkOperation{})
+func refuseResume(ctx context.Context, l ledger.Ledger, e *ledger.Entry, s *batch.Session) error {
+	err := refuseUnsafe(ctx, l, e, work.WorkOperation{})
 	if err != nil && s.Start.Alone && fact.Is(fact.Of(err), owed.Alone) {
 		return nil
 	}
 	return err
 }
 
-// cautions warns of the preparations that some work, or that around it, may have undone.
+// cautions names the jobs that have run after the failure of some work, or of that around it.
 func cautions(ctx context.Context, l ledger.Ledger, r *work.Record) (list []*futago.Fact, err error) {
 	for r != nil && err == nil {
 		list = append(list, r.Caution())

@@ -26,6 +26,8 @@ type Request struct {
 	// ID is that of its first proposal. A repeated request names the same sessions.
 	ID   command.ID
 	User string
+	// Unsettled, if set, reports whether another file is on its way to the path of an arrival.
+	Unsettled func(work.Arrival) bool
 }
 
 // StartByHand prepares a session for the present, or one for each requested day. Each waits for
@@ -81,10 +83,22 @@ func (s *Scheduler) prepareDay(ctx context.Context, r Request, start *Manual, kn
 	} else {
 		runs, err = attach(ctx, known, &js, start, day)
 	}
+	if runs && err == nil && known.req.Day != "" {
+		err = refuseOtherFileOfDay(ctx, r, &js)
+	}
 	if !runs || err != nil {
 		return nil, err
 	}
 	return storable(r.Replica, &js), nil
+}
+
+// refuseOtherFileOfDay is [refuseOtherFile] for a session with --day that is an attempt at stored work.
+func refuseOtherFileOfDay(ctx context.Context, r Request, js *futago.JobSession) error {
+	of, err := ledger.Ledger{Replica: r.Replica}.Stored(ctx, js.Work.ID)
+	if of == nil || err != nil {
+		return err
+	}
+	return refuseOtherFile(ctx, r, of, false)
 }
 
 // sameInputs returns the unit's unfinished work that has a session's inputs, the oldest first.
@@ -100,6 +114,13 @@ func noteSameInputs(ctx context.Context, l ledger.Ledger, js *futago.JobSession,
 	list, err := sameInputs(ctx, l, js)
 	var exact []string
 	for _, e := range list {
+		file, err := l.FileState(ctx, e.ID, work.ArrivalOf(e.Cause))
+		if err != nil {
+			return err
+		}
+		if file == ledger.FileReplaced { // the start works on the later file
+			continue
+		}
 		if e.Exact && (e.Day == js.Day || e.OfFile() || work.Dated(e.Inputs)) && e.Start == "" {
 			exact = append(exact, e.ID)
 		}
@@ -144,7 +165,7 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 		return false, err
 	}
 	next := *js
-	plan := e.Continue(&next, members(l.Replica))
+	plan, refusal := continueIn(e, &next, l.Replica)
 	top := batch.Find(&js.Unit.Job, js.Job)
 	unfinished := e.Troubled && slices.ContainsFunc(e.Runnable(), func(j work.JobRecord) bool { return !j.Net && batch.Find(top, j.Job) != nil })
 	job, by := e.Within(func(id futago.JobID) bool { return runsJob(js, id) }).Progress()
@@ -159,8 +180,8 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 		return false, owed.Doubted.Error(futago.CodeConflict, e.ID)
 	case req.Missing || (unfinished && !req.Again && keepsResults(l.Replica)):
 		*js, day.Continues = next, e.ID
-		notes = append(notes, e.Caution(), continues(e.Record, plan))
-		err = cmp.Or(refuseUnknown(e, plan), refuseRenamed(e, js, plan), refuseOverlap(ctx, l, e))
+		notes = append(notes, continues(e.Record, plan), redoes(plan), e.Caution())
+		err = cmp.Or(refusal, refuseOverlap(ctx, l, e))
 	default:
 		e.Repeat(js)
 		day.Repeats = job != ""

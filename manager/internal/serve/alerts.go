@@ -5,9 +5,13 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -29,7 +33,15 @@ func (s Alerts) Alerts(ctx context.Context, q alert.Query) (alert.Page, error) {
 	if err != nil {
 		return alert.Page{}, err
 	}
-	return replica.Archive.List(ctx, replica.Records(), nodes, q, evidenceFor(ctx, s.Host, q))
+	page, err := replica.Archive.List(ctx, replica.Records(), nodes, q, evidenceFor(ctx, s.Host, q))
+	if err != nil {
+		return page, err
+	}
+	listed := make([]*alert.Alert, len(page.Alerts))
+	for i := range page.Alerts {
+		listed[i] = &page.Alerts[i]
+	}
+	return page, ledger.Ledger{Replica: replica}.NameOwedWork(ctx, listed...)
 }
 
 func (s Alerts) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
@@ -47,6 +59,9 @@ func (s Alerts) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 	}
 	a.Protections, err = alert.Protections(ctx, replica.Records(), nodes, &a, s.Env.Now())
 	a.Labels = a.AllLabels(nodes)
+	if err == nil {
+		err = ledger.Ledger{Replica: replica}.NameOwedWork(ctx, &a)
+	}
 	return a, err
 }
 
@@ -74,7 +89,10 @@ func (s Alerts) requestOfAlerts(ctx context.Context, a subject.Actor, req alert.
 	if err != nil || len(targets) == 0 {
 		return err
 	}
+	var givenUp []work.UnfinishedWork
 	switch req.Action {
+	case alert.ActionResolve:
+		givenUp, err = Jobs{s.Host}.AlertWork(ctx, req.IDs)
 	case alert.ActionSilence:
 		err = silenceAlerts(ctx, s, a, &req, targets)
 	case alert.ActionUnsilence:
@@ -88,6 +106,9 @@ func (s Alerts) requestOfAlerts(ctx context.Context, a subject.Actor, req alert.
 	err = s.WriteRecords(ctx, a, "alert requests", func(b *record.Batch) error { return alert.Requests.Put(b, req.DocName(), req) })
 	if err != nil {
 		return err
+	}
+	if len(givenUp) > 0 {
+		warning.Add(ctx, fact.Text(work.GivenUp(givenUp)))
 	}
 	if l := s.Term(); l != nil {
 		l.Alerts.Wake()

@@ -9,10 +9,12 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/raftfsm/command"
@@ -32,6 +34,10 @@ func (s Jobs) StartDays(ctx context.Context, a subject.Actor, req batch.Business
 	if err == nil && len(proposals) > 1 {
 		err = s.RequireVersion(ctx, clusterversion.V3)
 	}
+	var warnings []*futago.Fact
+	if err == nil && len(proposals) > 0 {
+		warnings, err = scheduler.Warnings(ctx, r.Replica, &proposals[0].Session)
+	}
 	for i := 0; err == nil && i < len(proposals); i++ {
 		a.Proposal = proposals[i].ID
 		err = s.Propose(ctx, proposals[i], a)
@@ -41,6 +47,9 @@ func (s Jobs) StartDays(ctx context.Context, a subject.Actor, req batch.Business
 	}
 	if err != nil {
 		return batch.StartedDays{}, err
+	}
+	for _, w := range warnings {
+		warning.Add(ctx, fact.Text(w))
 	}
 	return out, nil
 }

@@ -2,9 +2,11 @@ package serve
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
@@ -89,8 +91,14 @@ func (s Jobs) WorkUnits(ctx context.Context, id string) (current futago.JobID, l
 		return "", nil, err
 	}
 	l := ledger.Ledger{Replica: replica}
-	e, err := l.Find(ctx, id)
-	if e == nil || err != nil {
+	e, err := scheduler.Target(ctx, l, id)
+	switch futago.CodeOf(err) {
+	case "":
+	case futago.CodeNotFound:
+		return "", nil, nil
+	case futago.CodeConflict: // it names a unit without exactly one piece of work
+		return futago.JobID(id), nil, nil
+	default:
 		return "", nil, err
 	}
 	session, err := l.Session(ctx, e.Latest)
@@ -100,7 +108,36 @@ func (s Jobs) WorkUnits(ctx context.Context, id string) (current futago.JobID, l
 	return e.Unit, latest, err
 }
 
-// OperateWork continues or waives a piece of work.
+// AlertWork lists the unfinished work that keeps some alerts open, which resolving them gives up.
+func (s Jobs) AlertWork(ctx context.Context, ids []uint64) (list []work.UnfinishedWork, _ error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	var subjects []alert.Subject
+	for _, id := range ids {
+		a, found, err := alert.Live.Get(ctx, replica.Records(), alert.DocName(id))
+		if err != nil {
+			return nil, err
+		}
+		if found && a.Open() {
+			subjects = append(subjects, a.Subject)
+		}
+	}
+	l := ledger.Ledger{Replica: replica}
+	records, err := l.OfAlerts(ctx, subjects...)
+	if len(records) == 0 || err != nil {
+		return nil, err
+	}
+	held := map[string]bool{}
+	for i := range records {
+		held[records[i].ID] = true
+	}
+	list, err = l.List(ctx, "")
+	return slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return !held[w.ID] }), err
+}
+
+// OperateWork retries, accepts or waives a piece of work.
 func (s Jobs) OperateWork(ctx context.Context, a subject.Actor, id string, op work.WorkOperation) (out work.WorkOutcome, _ error) {
 	r, err := s.request(a)
 	switch {
@@ -115,7 +152,7 @@ func (s Jobs) OperateWork(ctx context.Context, a subject.Actor, id string, op wo
 		})
 		return out, err
 	}
-	out, p, err := s.Scheduler.Continue(ctx, r, id, op)
+	out, p, err := s.Scheduler.Repair(ctx, r, id, op)
 	if err == nil && !op.DryRun {
 		err = s.Propose(ctx, p, a)
 	}
@@ -127,5 +164,10 @@ func (s Jobs) request(a subject.Actor) (scheduler.Request, error) {
 	if err != nil {
 		return scheduler.Request{}, err
 	}
-	return scheduler.Request{Replica: replica, ID: a.Proposal, User: a.Name}, nil
+	r := scheduler.Request{Replica: replica, ID: a.Proposal, User: a.Name}
+	term := s.Term()
+	if term != nil {
+		r.Unsettled = term.Triggers.Unsettled
+	}
+	return r, nil
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
@@ -24,39 +25,50 @@ func (r *Runner) ready(ctx context.Context) error {
 	return r.load(ctx, r.replica)
 }
 
-// takeFile handles a file that an agent reported, and commits its entry in the node's record, if any,
-// together with the session. The agent retries on CodeUnavailable. The caller holds mu.
-func (r *Runner) takeFile(ctx context.Context, f futago.FileFound, entry *record.Doc) error {
+// foundFile is an agent's report of an arrival.
+type foundFile struct {
+	futago.FileFound
+	// name is that of its entry in the node's record, or "" if the node has none.
+	name  string
+	entry consumed.Entry
+	// replaced says that the agent has already seen a later arrival at its path.
+	replaced bool
+}
+
+// mark returns what keeps the file from being taken again.
+func (f *foundFile) mark() (*command.FileMark, error) {
+	mark := &command.FileMark{Journal: f.Journal, Number: f.Number}
+	if f.name == "" {
+		return mark, nil
+	}
+	var b record.Batch
+	if err := consumedFiles.Put(&b, f.name, f.entry); err != nil {
+		return nil, err
+	}
+	mark.Consumed = &b.Writes[0]
+	return mark, nil
+}
+
+// takeFile commits a file that an agent has reported, together with its entry in the node's
+// record. The agent retries on CodeUnavailable. The caller holds mu.
+func (r *Runner) takeFile(ctx context.Context, in foundFile) error {
+	f := &in.FileFound
 	// The agent is authorised for its node, but the trigger may not cover that node.
 	if !slices.ContainsFunc((*r.watches.Load())[f.Facility], func(w futago.FileWatch) bool { return w.Trigger == f.Trigger }) {
 		return futago.Errorf(futago.CodeNotFound, "no trigger %q watches files on node %s", f.Trigger, f.Facility)
 	}
-	if r.disabled[f.Trigger] != nil {
-		err := r.noteIgnored(ctx, &f)
-		if err != nil || entry == nil {
-			return err
-		}
-		return r.writeProgress(ctx, record.Batch{Writes: []record.Doc{*entry}})
-	}
-	a := r.active[f.Trigger]
 	handled, err := r.replica.Store.FileMark(ctx, f.Trigger, f.Journal)
 	if err != nil || handled >= f.Number {
 		return err
 	}
-	now, err := r.now(ctx, a)
-	if err != nil {
-		return err
+	if r.recordsArrivals() {
+		err = r.recordArrival(ctx, in)
+	} else {
+		err = r.takeUnrecorded(ctx, in)
 	}
-	step, err := a.OnFile(a.state, f.Age.D(), a.FileValues(&f), now)
-	if err := cmp.Or(r.noteBacklog(ctx, &f, err), err); err != nil {
-		return err
-	}
-	err = r.commit(ctx, a, step, &command.FileMark{Journal: f.Journal, Number: f.Number, Consumed: entry})
-	r.invalidateOn(err)
 	if futago.CodeOf(err) == futago.CodeConflict {
 		err = futago.Errorf(futago.CodeUnavailable, "the trigger was changed meanwhile").WithAction("repeat this").Wrap(err)
 	}
-	a.next = a.Next(a.state)
 	return err
 }
 

@@ -1,10 +1,13 @@
 package triggerrunner
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 // FileFound handles a file from an agent before 0.5.0. Such an agent keeps no record, so the one
@@ -23,5 +26,33 @@ func (r *Runner) FileFound(ctx context.Context, f futago.FileFound) error {
 			return err
 		}
 	}
-	return r.takeFile(ctx, f, nil)
+	return r.takeFile(ctx, foundFile{FileFound: f})
+}
+
+// takeUnrecorded handles a file below cluster version 6. Its agent keeps it until its session may start.
+func (r *Runner) takeUnrecorded(ctx context.Context, f foundFile) error {
+	mark, err := f.mark()
+	if err != nil {
+		return err
+	}
+	if r.disabled[f.Trigger] != nil {
+		err := r.noteIgnored(ctx, &f.FileFound)
+		if err != nil || mark.Consumed == nil {
+			return err
+		}
+		return r.writeProgress(ctx, record.Batch{Writes: []record.Doc{*mark.Consumed}})
+	}
+	a := r.active[f.Trigger]
+	now, err := r.now(ctx, a)
+	if err != nil {
+		return err
+	}
+	step, err := a.OnFile(a.state, f.Age.D(), a.FileValues(&f.FileFound), now)
+	if err := cmp.Or(r.noteBacklog(ctx, &f.FileFound, err), err); err != nil {
+		return err
+	}
+	err = r.commit(ctx, a, step, &command.StepTrigger{File: mark})
+	r.invalidateOn(err)
+	a.next = a.Next(a.state)
+	return err
 }

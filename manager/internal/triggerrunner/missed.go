@@ -1,6 +1,7 @@
 package triggerrunner
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/futago/futago"
@@ -38,6 +39,7 @@ func (r *Runner) reportMisses(ctx context.Context, e *command.StepTrigger, a *ac
 		if err != nil {
 			return err
 		}
+		record.ID = cmp.Or(e.Takes, record.ID)
 		e.Missed = append(e.Missed, *record)
 	}
 	return nil

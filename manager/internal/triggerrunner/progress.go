@@ -12,14 +12,15 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/triggers"
 )
 
 const (
 	// holders has the holder of each record, by the key of its watch.
 	holders record.Class[consumed.Holder] = "file watch"
-	// consumedFiles has the records' files, by that key followed by the path.
-	consumedFiles record.Class[consumed.File] = "consumed file"
+	// consumedFiles has the records' files.
+	consumedFiles = ledger.ConsumedFiles
 )
 
 // ClaimFiles makes an agent the holder of a record, and returns it. Below cluster version 5 there is none.
@@ -82,27 +83,37 @@ func (r *Runner) ReportFiles(ctx context.Context, agent string, in consumed.Repo
 	}
 	key := consumed.Key(in.Watch)
 	holder, recorded, err := holders.Get(ctx, r.replica.Records(), key)
-	switch {
-	case err != nil, holder.Supersedes(in.Journal), !recorded && in.Found == nil:
+	if err != nil || holder.Supersedes(in.Journal) {
 		return holder, err
-	case !recorded:
-		return holder, r.takeFile(ctx, *in.Found, nil)
+	}
+	if in.Unsettled != nil {
+		return holder, r.noteUnsettled(ctx, in.Watch, in.Unsettled)
+	}
+	if in.Found != nil {
+		f := foundFile{FileFound: *in.Found, replaced: in.Replaced}
+		if recorded {
+			f.name, f.entry.File = key+f.Path, in.Files[f.Path]
+		}
+		return holder, r.takeFile(ctx, f)
+	}
+	if !recorded {
+		return holder, nil
 	}
 	var b record.Batch
 	for path, f := range in.Files {
-		if err := consumedFiles.Put(&b, key+path, f); err != nil {
+		if err := consumedFiles.Put(&b, key+path, consumed.Entry{File: f}); err != nil {
 			return holder, err
 		}
 	}
-	if in.Found != nil {
-		return holder, r.takeFile(ctx, *in.Found, &b.Writes[0])
+	if err := r.noteChanged(ctx, &in, &b); err != nil {
+		return holder, err
 	}
 	for _, path := range in.Gone {
 		consumedFiles.Delete(&b, key+path)
 	}
 	if in.Skipped.Count > 0 {
 		skipped := finding.FilesSkipped.New(in.Watch.Trigger, in.Watch.Facility, agent, in.Skipped.Count, in.Skipped.Example)
-		b.Events = []record.Event{{Topic: triggers.Topic, Severity: futago.SeverityWarning, Message: fact.Text(skipped)}}
+		b.Events = append(b.Events, record.Event{Topic: triggers.Topic, Severity: futago.SeverityWarning, Message: fact.Text(skipped)})
 	}
 	return holder, r.writeProgress(ctx, b)
 }

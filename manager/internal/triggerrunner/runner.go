@@ -3,6 +3,7 @@
 package triggerrunner
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -48,6 +49,10 @@ type Runner struct {
 	skips             map[string]*skips // by trigger
 	lagReported       time.Time
 	progressPruned    bool // since the watches last changed
+	arrivals
+
+	unsettled unsettledFiles
+	wake      chan struct{} // an arrival waits
 
 	watches atomic.Pointer[watches] // nil until the triggers are loaded
 	backlog atomic.Uint64
@@ -67,7 +72,7 @@ func New(env task.Env, jobs *scheduler.Scheduler, notify func(...futago.Facility
 	stored := watchTriggers()
 	return &Runner{
 		env: env, scheduler: jobs, notify: notify, stored: stored, sources: task.From(stored, task.Nodes),
-		skips: map[string]*skips{}, mu: task.NewMutex(),
+		skips: map[string]*skips{}, mu: task.NewMutex(), wake: make(chan struct{}, 1),
 	}
 }
 
@@ -89,6 +94,7 @@ func (r *Runner) follow(ctx context.Context, replica *task.Replica) error {
 		}
 		select {
 		case <-sub.C:
+		case <-r.wake:
 		case <-wait.C:
 		case <-replica.Closed:
 			return nil
@@ -120,6 +126,13 @@ func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time
 		if !a.next.IsZero() && (next.IsZero() || a.next.Before(next)) {
 			next = a.next
 		}
+	}
+	turn, err := r.takeTurns(ctx)
+	if err != nil {
+		return next, err
+	}
+	if !turn.IsZero() && (next.IsZero() || turn.Before(next)) {
+		next = turn
 	}
 	more, err := r.scanEvents(ctx)
 	if err != nil {
@@ -173,6 +186,9 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 	if r.replica != replica {
 		before, r.scanned = nil, replica.Machine.Applied().NextEvent-1
 	}
+	if err := r.loadArrivals(ctx, replica); err != nil {
+		return err
+	}
 	all, stateOf, places := map[string]*activeTrigger{}, map[string]futago.TriggerState{}, origins{}
 	for _, s := range states {
 		stateOf[s.Trigger] = s
@@ -182,6 +198,7 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 		state, known := stateOf[t.Name]
 		if t.Disabled && t.File != nil {
 			r.disabled[t.Name] = t.File
+			r.paused[t.Name] = &activeTrigger{Trigger: &triggers.Trigger{Trigger: t.Trigger}, state: state}
 		}
 		if t.Disabled || !known {
 			continue
@@ -281,10 +298,12 @@ func (r *Runner) now(ctx context.Context, a *activeTrigger) (now triggers.Now, e
 	return now, err
 }
 
-// commit proposes a state transition and the session it starts. The caller holds mu.
-func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Step, file *command.FileMark) error {
+// commit proposes a state transition and the session it starts. e is nil, or the entry with its
+// file or arrival. The caller holds mu.
+func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Step, e *command.StepTrigger) error {
 	id := task.NewID()
-	e := &command.StepTrigger{State: step.State, File: file}
+	e = cmp.Or(e, &command.StepTrigger{})
+	e.State = step.State
 	e.State.Step = a.state.Step + 1
 	cause := futago.JobTrigger{Kind: a.Kind(), By: a.Name, Values: step.Start, Due: step.Due}
 	propose := func(id command.ID) error {
@@ -307,6 +326,9 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Ste
 		}
 		switch futago.CodeOf(err) {
 		case "":
+			if e.Takes != "" {
+				js.Work.ID = e.Takes
+			}
 			e.Session, e.State.Session = &js, js.ID
 		case futago.CodeInvalid, futago.CodeNotFound:
 			fail(err)

@@ -59,6 +59,17 @@ func (s *Sim) Leader() (term *Term) {
 	return term
 }
 
+// Acting returns the term of a connected manager that acts as the leader, or nil. Any goroutine may call it.
+func (s *Sim) Acting() *Term {
+	for _, id := range []futago.MemberID{A, B} {
+		p := s.members[id].process.Load()
+		if p != nil && !p.cut.Load() && p.term.Load() != nil {
+			return p.term.Load()
+		}
+	}
+	return nil
+}
+
 // Standby returns the replica of the manager that does not lead. It must be running.
 func (s *Sim) Standby() *task.Replica {
 	return s.members[s.Leader().Env.Member.Peer()].process.Load().replica

@@ -1,0 +1,315 @@
+package jobalerts_test
+
+import (
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// fileNights is a site that loads files, and the test's own account of it. A file is known by its size.
+type fileNights struct {
+	*inbox
+	unit, trigger string
+	names         int  // counts the renames
+	alone         bool // of the unit
+	broken        bool // the unit's command
+	calm          bool // no further job fails
+
+	arrivals []int
+	workOf   map[int]string
+	loads    map[int]int
+	posts    map[int]int
+	locked   map[int]bool // the preparation is in force
+	// altered are the arrivals whose file has changed in place, or was replaced during their session.
+	altered map[int]bool
+	inPlace map[string]int // the arrival at each name
+	// told is all that the operator has read about giving work up.
+	told string
+}
+
+const fileLimit = "limit: {sessions: 2, within: 12s}"
+
+func (n *fileNights) definition() string {
+	load := "load"
+	if n.broken {
+		load = "misspelt"
+	}
+	return fmt.Sprintf("{id: %s, alone: %t, jobs: [{id: lock%s, {id: load, when: {job: lock}, on: n1, run: {command: '%s {{trigger.path}} {{trigger.size}}'}}, "+
+		"{id: post, when: {job: load}%[3]s, {id: unlock, undoes: lock, when: {job: load, ended: any}%[3]s]}", n.unit, n.alone, onN1, load)
+}
+
+// runJobs plays the agent for all open sessions.
+func (n *fileNights) runJobs() {
+	for busy := true; busy; {
+		busy = false
+		for _, h := range n.sessions(futago.SessionQuery{Open: true}) {
+			for _, r := range sessionRuns(n.Sim, h.ID) {
+				if r.State == futago.JobRunning && r.End == "" {
+					n.runJob(&h, r)
+					busy = true
+				}
+			}
+		}
+	}
+}
+
+func (n *fileNights) runJob(h *futago.SessionHead, r futago.SessionRun) {
+	size, err := strconv.Atoi(h.Trigger.Values["size"])
+	n.Must(err)
+	n.workOf[size] = h.Work
+	result := futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunExited}
+	run, err := n.Replica().Store.Run(n.Context(), r.Run)
+	n.Must(err)
+	fault := n.Rand.IntN(10)
+	switch {
+	case r.Job == "lock" || r.Job == "unlock":
+		n.locked[size] = r.Job == "lock"
+	case strings.HasPrefix(run.Batch.Order.Command, "misspelt"), !n.calm && fault < 2:
+		result.ExitCode = 3
+	case r.Job == "post":
+		n.posts[size]++
+	case !n.calm && fault == 2: // the host fails before the load
+		result.End = futago.RunIndeterminate
+	default:
+		n.load(h, size)
+		if !n.calm && fault == 3 { // or after it
+			result.End = futago.RunIndeterminate
+		}
+	}
+	beginRun(n.Sim, r)
+	n.Must(n.Propose(&command.EndRun{Result: result}))
+}
+
+// load reads the file at the session's path, which must be its own unless a warning says otherwise.
+func (n *fileNights) load(h *futago.SessionHead, size int) {
+	info, err := os.Stat(h.Trigger.Values["path"])
+	n.Must(err)
+	if !n.locked[size] {
+		n.Fatalf("session %s loads without its preparation", h.ID)
+	}
+	if int(info.Size()) != size && !n.altered[size] {
+		n.Fatalf("session %s of file %d loads file %d", h.ID, size, info.Size())
+	}
+	n.loads[size]++
+}
+
+// arrive notes the file that has just taken a name.
+func (n *fileNights) arrive(name string, open []futago.SessionHead) {
+	for _, h := range open {
+		size, _ := strconv.Atoi(h.Trigger.Values["size"])
+		if h.Trigger.Values["file"] == name && size != n.size {
+			n.altered[size] = true
+		}
+	}
+	n.arrivals, n.inPlace[name] = append(n.arrivals, n.size), n.size
+}
+
+func (n *fileNights) step() {
+	name := []string{"orders.csv", "orders.csv", fmt.Sprint(n.size, ".csv")}[n.Rand.IntN(3)]
+	choice := n.Rand.IntN(14)
+	n.Note("step %d with %s", choice, name)
+	switch choice {
+	case 0:
+		finish := n.upload(name)
+		time.Sleep(n.Within(3 * time.Second))
+		finish()
+		n.arrive(name, n.sessions(futago.SessionQuery{Open: true}))
+	case 1:
+		if n.inPlace["orders.csv"] != 0 {
+			n.overwrite("orders.csv")
+			n.altered[n.inPlace["orders.csv"]] = true
+		}
+	case 2:
+		n.broken = true
+		setUnit(n.Sim, n.definition())
+	case 3:
+		n.rename(n.unit)
+	case 4:
+		n.rename(fmt.Sprint("u", n.names))
+	case 5:
+		n.setTrigger(n.trigger, n.unit, "disabled: true")
+		n.deliver(fmt.Sprint(n.size, ".csv"))
+		n.arrive("", nil)
+		n.setTrigger(n.trigger, n.unit, fileLimit)
+	case 6:
+		n.Disturb()
+		time.Sleep(n.Within(2 * time.Second))
+		n.Heal()
+		n.poll()
+	case 7:
+		for _, a := range openAlerts(n.Sim, "job-failed") {
+			n.told += resolve(n.Sim, a)
+		}
+	case 8:
+		n.obey()
+	default:
+		n.deliver(name)
+		n.arrive(name, n.sessions(futago.SessionQuery{Open: true}))
+	}
+	n.runJobs()
+}
+
+// rename gives the trigger another name, and the unit this one, as apply --prune does.
+func (n *fileNights) rename(unit string) {
+	formerUnit, formerTrigger := n.unit, n.trigger
+	n.names++
+	n.unit, n.trigger = unit, fmt.Sprint("in", n.names)
+	setUnit(n.Sim, n.definition())
+	n.setTrigger(n.trigger, n.unit, fileLimit)
+	n.told += change(n.Sim, kinds.Triggers, resource.Change{Remove: formerTrigger})
+	n.poll()
+	n.runJobs()
+	if formerUnit != n.unit {
+		n.told += change(n.Sim, kinds.JobUnits, resource.Change{Remove: formerUnit})
+	}
+}
+
+var advised = regexp.MustCompile(`futago (job (?:retry|accept|waive|owed)|session stop) ([^;,]*?)(?: afterwards|[;,]|$)`)
+
+// obey corrects the unit, and follows the advice of each alert. It reports whether there was any.
+func (n *fileNights) obey() (advice bool) {
+	if n.broken {
+		n.broken = false
+		setUnit(n.Sim, n.definition())
+	}
+	for _, a := range openAlerts(n.Sim, "job-*") {
+		if a.Name != "job-file-changed" {
+			advice = true
+			n.follow(a.Message, 0)
+		}
+	}
+	return advice
+}
+
+// follow pastes the command of a message, and then that of its refusal.
+func (n *fileNights) follow(message string, depth int) {
+	commands := advised.FindAllStringSubmatch(message, -1)
+	if len(commands) == 0 || depth > 3 {
+		return // the caller sees whether the alert stays
+	}
+	verb, words := commands[0][1], strings.Fields(commands[0][2])
+	switch {
+	case verb == "session stop":
+		operate(n.Sim, words[0], "", futago.JobVerbStop)
+	case verb == "job owed" || slices.Contains(words, "--all"):
+		for _, w := range work.ToRetry(listed(n.Sim, futago.JobID(words[0]))) {
+			n.pasteAll("retry "+w.ID, depth)
+		}
+	case len(commands) == 2 && strings.Contains(message, "--unknown"): // the operator checks what has run
+		line := "retry " + words[0] + " --unknown"
+		if n.hasLoaded(words[0]) {
+			line = "accept " + words[0] + " load"
+		}
+		n.pasteAll(line, depth)
+	default:
+		n.pasteAll(strings.TrimPrefix(verb, "job ")+" "+strings.Join(words, " "), depth)
+	}
+}
+
+func (n *fileNights) hasLoaded(name string) bool {
+	for _, h := range n.sessions(futago.SessionQuery{}) {
+		size, _ := strconv.Atoi(h.Trigger.Values["size"])
+		if h.ID == name || h.Work == name {
+			return n.loads[size] > 0
+		}
+	}
+	return false
+}
+
+func (n *fileNights) pasteAll(line string, depth int) {
+	out, err := paste(n.Sim, line)
+	n.Note("%s: %s, %v", line, out.Note, err)
+	refusal := fact.InError(err)
+	switch {
+	case err == nil && strings.HasPrefix(line, "waive"):
+		n.told += out.Work
+	case err == nil:
+		n.runJobs()
+	case fact.Is(refusal, owed.FileChanged) && n.isOwn(out.Work):
+		n.pasteAll(line+" --as-is", depth+1)
+	case fact.Is(refusal, owed.NothingLeft): // the alert was read before another command ended it
+	default:
+		n.follow(err.Error(), depth+1)
+	}
+}
+
+// isOwn reports whether the last arrival at a path is that of some work.
+func (n *fileNights) isOwn(id string) bool {
+	n.noteWork()
+	return n.workOf[n.inPlace["orders.csv"]] == id
+}
+
+// noteWork reads which work each arrival has become.
+func (n *fileNights) noteWork() (waived []string) {
+	for _, class := range []record.Class[work.Record]{work.Waiting, work.Missed, work.Active, work.Closed} {
+		list, err := class.Scan(n.Context(), n.Records(), record.Range{})
+		n.Must(err)
+		for _, x := range list {
+			size, _ := strconv.Atoi(x.Cause.Values["size"])
+			n.workOf[size] = x.ID
+			if x.Waiver != nil {
+				waived = append(waived, x.ID)
+			}
+		}
+	}
+	return waived
+}
+
+// finish obeys until nothing is left, and judges each arrival.
+func (n *fileNights) finish() {
+	n.calm = true
+	for round := 0; n.obey() || len(listed(n.Sim, "")) > 0; round++ {
+		if round == 40 {
+			n.Fatalf("the advice leaves %+v and %+v", listed(n.Sim, ""), openAlerts(n.Sim, "job-*"))
+		}
+		n.runJobs()
+	}
+	waived := n.noteWork()
+	for _, id := range waived {
+		if !strings.Contains(n.told, id) {
+			n.Errorf("work %s was given up, but only this was said: %s", id, n.told)
+		}
+	}
+	warned := slices.ContainsFunc(n.ops.Notices("job-file-changed"), func(a alert.Notice) bool { return a.Priority == alert.Warning })
+	for _, size := range n.arrivals {
+		once := n.loads[size] == 1 && n.posts[size] == 1
+		repeated := n.loads[size] > 1 || n.posts[size] > 1
+		if repeated || (!once && !slices.Contains(waived, n.workOf[size])) || (n.altered[size] && !warned) {
+			n.Errorf("file %d of work %q has %d loads and %d posts; altered: %t, warned: %t", size, n.workOf[size], n.loads[size], n.posts[size], n.altered[size], warned)
+		}
+	}
+}
+
+// Files are replaced and grow, units are edited, units and triggers are renamed, and the operator
+// obeys each piece of advice. Each arrival is loaded once or reported, a load has its preparation,
+// and nothing is given up without being named.
+func TestSimRandomNightsWithFiles(t *testing.T) {
+	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
+		n := &fileNights{
+			unit: "u", trigger: "in", alone: s.Rand.IntN(2) == 0, workOf: map[int]string{}, loads: map[int]int{}, posts: map[int]int{},
+			locked: map[int]bool{}, altered: map[int]bool{}, inPlace: map[string]int{},
+		}
+		n.inbox = newInbox(s, n.definition(), fileLimit)
+		defer n.stop()
+		for range 14 {
+			n.step()
+		}
+		n.finish()
+	})
+}

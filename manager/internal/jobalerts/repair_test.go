@@ -1,0 +1,362 @@
+package jobalerts_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+// paste runs the words that follow "futago job".
+func paste(s *tasktest.Sim, line string) (work.WorkOutcome, error) {
+	words := strings.Fields(line)
+	op := work.WorkOperation{Verb: words[0], Comment: "pasted"}
+	for i := 2; i < len(words); i++ {
+		switch words[i] {
+		case "--unknown":
+			op.Unknown = true
+		case "--again":
+			op.Again = true
+		case "--as-is":
+			op.AsIs = true
+		case "--from":
+			i++
+			op.From = futago.JobID(words[i])
+		default:
+			op.Jobs = append(op.Jobs, futago.JobID(words[i]))
+		}
+	}
+	return s.Services().Jobs.OperateWork(s.Context(), tasktest.Actor(), words[1], op)
+}
+
+func mustPaste(s *tasktest.Sim, line string) work.WorkOutcome {
+	s.Helper()
+	out, err := paste(s, line)
+	s.Must(err)
+	return out
+}
+
+func wantRefusal(s *tasktest.Sim, line string, kind *fact.Kind) {
+	s.Helper()
+	_, err := paste(s, line)
+	if !fact.Is(fact.InError(err), kind) {
+		s.Fatalf("%s: got %v, want %s", line, err, kind.Code)
+	}
+}
+
+// endRun ends the one run of a session that is in progress.
+func endRun(s *tasktest.Sim, id string, how futago.RunEnd, between ...func()) {
+	runs := sessionRuns(s, id)
+	r := runs[slices.IndexFunc(runs, func(r futago.SessionRun) bool { return r.State == futago.JobRunning })]
+	beginRun(s, r)
+	for _, f := range between {
+		f()
+	}
+	s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: how}}))
+}
+
+// warningsOf returns what a request warns of.
+func warningsOf(s *tasktest.Sim, request func(context.Context) error) string {
+	s.Helper()
+	var r resource.Request
+	ctx := warning.WithReceiver(resource.WithRequest(s.Context(), &r), func(text string) { r.Notes = append(r.Notes, text) })
+	s.Must(request(ctx))
+	return strings.Join(r.Notes, "\n")
+}
+
+func change(s *tasktest.Sim, k resource.Kind, c resource.Change) (warnings string) {
+	s.Helper()
+	return warningsOf(s, func(ctx context.Context) error {
+		_, err := s.Editor().Change(ctx, k, func(context.Context) (resource.Change, error) { return c, nil })
+		return err
+	})
+}
+
+func resolve(s *tasktest.Sim, a alert.Alert) (warnings string) {
+	return warningsOf(s, func(ctx context.Context) error {
+		return s.Services().Alerts.OperateAlerts(ctx, tasktest.Actor(), alert.Operation{Action: alert.ActionResolve, IDs: []uint64{a.ID}})
+	})
+}
+
+func wantText(s *tasktest.Sim, got string, parts ...string) {
+	s.Helper()
+	if slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(got, part) }) {
+		s.Fatalf("got %q, want %q in it", got, parts)
+	}
+}
+
+// The steps are those of TestSimAttemptsAtWork, with "edit UNIT" and the commands retry and accept.
+// Each script runs once as it is, and once with an edit before each repair, which needs a new session.
+func TestSimRetryAndAccept(t *testing.T) {
+	units := map[string]string{
+		"u":   "jobs: [{id: a, ends: {normal: '0', warning: '4'}" + onN1 + ", {id: b, when: {job: a}" + onN1 + ", {id: c, when: {job: b}" + onN1 + "]}",
+		"two": "jobs: [{id: a" + onN1 + ", {id: b" + onN1 + ", {id: x, when: {job: a}" + onN1 + ", {id: y, when: {job: b}" + onN1 + "]}",
+		"odd": "jobs: [{id: a, ends: {normal: '7'}" + onN1 + ", {id: b, when: {job: a, values: '7'}" + onN1 + "]}",
+		"m":   "jobs: [{id: bill" + onN1 + ", {id: load, when: {job: bill}" + onN1 + ", {id: mail, when: {job: load, ended: any}" + onN1 + "]}",
+		"shop": "jobs: [{id: stop" + onN1 + ", {id: dump, when: {job: stop}" + onN1 + ", {id: check, when: {job: dump}" + onN1 +
+			", {id: start, undoes: stop, when: {job: check, ended: any}" + onN1 + ", {id: copy, when: {all: [{job: check}, {job: start}]}" + onN1 + "]}",
+		"p":  "jobs: [{id: s, start: {unit: u}}, {id: z, when: {job: s}" + onN1 + "]}",
+		"ps": "jobs: [{id: s, start: {unit: shop}}]}",
+	}
+	for name, script := range map[string]string{
+		"retry":                 "run u ! b; retry u ! b > b; retry u > b c; open 0; retry u > ERROR no unfinished work",
+		"twice":                 "S=run u ! b; retry $S > b c; retry $S > ERROR nothing left",
+		"from":                  "run u ! c; retry u --from b > b c; open 0",
+		"again":                 "run u ! c; retry u --again > a b c; open 0",
+		"a warning":             "run u ! a-warns; retry u > ERROR futago job accept; accept u > b c; open 0",
+		"a repeated warning":    "run u ! a-warns; retry u --from a > a b c; open 0",
+		"accept":                "run u ! b; accept u b > c; open 0",
+		"accept the last":       "run u ! c; accept u >; open 0",
+		"accept and fail":       "run u ! a; accept u ! c > b c; retry u > c; open 0",
+		"accept what is done":   "run u ! b; accept u a > ERROR not owed; accept u q > ERROR has no job",
+		"accept before a turn":  "run u ! a; accept u b >; open 1 still owed: a; retry u > a c; open 0",
+		"accept two":            "run u ! a; accept u a b > c; open 0",
+		"accept one of two":     "run two ! a b; accept two > ERROR a, b; accept two a > x; open 1 still owed: b; retry two > b y; open 0",
+		"accept with its value": "run odd; accept odd > b; open 0",
+		"several pieces":        "A=run u day ! b; run u ! c; retry u > ERROR 2 unfinished pieces; retry $A > b c; retry u > c; open 0",
+		"a later job":           "run m ! load; open 1 ran after the failure: mail; retry m > load; open 0",
+		"a clean-up":            "run shop ! check; retry shop ! check > stop check start; retry shop > stop check start copy; open 0",
+		"its preparation":       "run shop ! stop; retry shop > stop dump check start copy; open 0",
+		"after a clean-up":      "run shop ! copy; retry shop > copy; open 0",
+		"a failed clean-up":     "run shop ! start; retry shop > start copy; open 0",
+		"accept and clean up":   "run shop ! dump; accept shop > stop check start copy; open 0",
+		"accept before it":      "run shop ! check; accept shop > copy; open 0",
+		"resume and clean up":   "S=run shop ! check; resume S > stop check start copy; open 0",
+		"a day and a clean-up":  "run shop day ! check; run shop day > stop check start copy; open 0",
+		"nested":                "run p ! b; retry p > b c z; open 0",
+		"a nested clean-up":     "run ps ! check; retry ps > stop check start copy; open 0",
+	} {
+		for _, edits := range []bool{false, true} {
+			t.Run(fmt.Sprint(name, " ", edits), func(t *testing.T) {
+				tasktest.Run(t, func(s *tasktest.Sim) {
+					s.AddNodes("n1")
+					set := func() {
+						for id, jobs := range units {
+							setUnit(s, "{id: "+id+", "+jobs)
+						}
+					}
+					set()
+					ids := map[string]string{}
+					for step := range strings.SplitSeq(script, "; ") {
+						if edits && (strings.HasPrefix(step, "retry") || strings.HasPrefix(step, "accept")) {
+							set()
+						}
+						playStep(s, ids, os.Expand(step, func(name string) string { return ids[name] }))
+					}
+				})
+			})
+		}
+	}
+}
+
+func TestSimRetryUsesTheUnitAsItIsNow(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const inner = "{id: k, jobs: [{id: a, on: n1, run: {command: %s}}]}"
+		problemSite(s, fmt.Sprintf(inner, "old"), "{id: u, jobs: [{id: s, start: {unit: k}}]}")
+		first := runUnit(s, "u", "a n1")
+		setUnit(s, fmt.Sprintf(inner, "new"))
+		out, err := s.Services().Jobs.OperateWork(s.Context(), tasktest.Actor(), first, work.WorkOperation{Verb: work.VerbContinue, DryRun: true})
+		s.Must(err)
+		wantText(s, out.Note, "uses it as it was")
+		out = mustPaste(s, "retry u")
+		time.Sleep(time.Second)
+		run, err := s.Replica().Store.Run(s.Context(), sessionRuns(s, sessionRuns(s, out.Session)[0].Child)[0].Run)
+		s.Must(err)
+		wantText(s, out.Note+" "+run.Batch.Order.Command, "as it is now new")
+		setUnit(s, fmt.Sprintf(inner, "newer"))
+		wantRefusal(s, "retry k", owed.OpenWithFormerUnit)
+	})
+}
+
+func TestSimAcceptInNestedWork(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		problemSite(s, "{id: k, jobs: [{id: a"+onN1+", {id: b, when: {job: a}"+onN1+"]}", "{id: u, jobs: [{id: s, start: {unit: k}}, {id: z, when: {job: s}"+onN1+"]}")
+		id := runUnit(s, "u", "a n1")
+		mustPaste(s, "accept u")
+		wantRuns(s, id, "b n1, z n1")
+	})
+}
+
+func TestSimAdviceAcceptsAStoppedJob(t *testing.T) {
+	for _, stopped := range []futago.JobID{"a", "u"} {
+		t.Run(string(stopped), func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				ops := problemSite(s, "{id: u, jobs: [{id: a"+onN1+", {id: b, when: {job: a}"+onN1+"]}")
+				id := startSession(s, "u")
+				endRun(s, id, futago.RunExited, func() { operate(s, id, stopped, futago.JobVerbStop) })
+				wantSaid(s, "job-failed", "futago job accept "+id+" a,")
+				wantRefusal(s, "retry u", owed.Undecided)
+				wantRuns(s, mustPaste(s, "accept "+id+" a").Session, "b n1")
+				wantNotices(s, ops, "job-failed", "critical removed")
+			})
+		})
+	}
+}
+
+func TestSimUnknownOutcomeInAnOpenSession(t *testing.T) {
+	lose := func(s *tasktest.Sim) (session string) {
+		setUnit(s, "{id: u, jobs: [{id: a, on: web1, run: {command: x}}, {id: b, when: {job: a}, on: web1, run: {command: x}}]}")
+		id := startSession(s, "u")
+		endRun(s, id, futago.RunIndeterminate)
+		wantRefusal(s, "retry u", owed.Undecided)
+		return id
+	}
+	rerun := func(s *tasktest.Sim) {
+		id := lose(s)
+		mustPaste(s, "continue "+id+" --unknown")
+		_, err := checked(s, futago.JobOperation{Session: id, Job: "a", Verb: futago.JobVerbStart, IfUnknown: true})
+		if futago.CodeOf(err) != futago.CodeConflict {
+			s.Errorf("a second start gives %v", err)
+		}
+		wantRefusal(s, "accept u a", owed.NoneOpen)
+		wantRefusal(s, "accept "+id+" a", owed.StillOpen)
+		wantRuns(s, id, "a web1, b web1")
+	}
+	t.Run("version 5", func(t *testing.T) { tasktest.RunStoredFrom(t, replicatest.StoredV5, rerun) })
+	t.Run("version 6", func(t *testing.T) {
+		tasktest.Run(t, func(s *tasktest.Sim) {
+			s.AddNodes("web1")
+			rerun(s)
+			id := lose(s)
+			mustPaste(s, "accept u")
+			wantRuns(s, id, "b web1")
+		})
+	})
+}
+
+// Both operators have seen the failure, and apply refuses the second.
+func TestSimPreconditionIsPartOfTheEntry(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		problemSite(s, plainUnit)
+		id := runUnit(s, "u", "a n1")
+		op := futago.JobOperation{Session: id, Job: "a", Verb: futago.JobVerbStart, IfFailed: true}
+		s.Must(s.Propose(&command.OperateSession{Operation: op}))
+		wantRuns(s, id, "a n1")
+		if futago.CodeOf(s.Propose(&command.OperateSession{Operation: op})) != futago.CodeConflict {
+			s.Error("the job runs again")
+		}
+	})
+}
+
+func TestSimWhatIsGivenUpIsNamed(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		problemSite(s, datedUnit)
+		var ids []string
+		for _, daysAgo := range []int{3, 2, 1} {
+			play(s, startForDay(s, daysAgo), "a n1")
+			ids = append(ids, listed(s, "u")[len(ids)].ID)
+		}
+		time.Sleep(2 * time.Second)
+		mustPaste(s, "waive "+ids[0])
+		a := wantSaid(s, "job-failed", "2 pieces")
+		if a.Work != ids[1] {
+			s.Errorf("the alert names %s, want the oldest of %q that is owed", a.Work, ids)
+		}
+		renamed := `{"id":"u","jobs":[{"id":"b","on":"n1","run":{"command":"x"}}]}`
+		wantText(s, change(s, kinds.JobUnits, resource.Change{Set: []json.RawMessage{[]byte(renamed)}, DryRun: true}), "gives up a in", ids[1], ids[2])
+		wantText(s, change(s, kinds.JobUnits, resource.Change{Remove: "u", DryRun: true}), "gives up unfinished work (2)", ids[1], ids[2], "--missing")
+		wantText(s, resolve(s, a), "gives up unfinished work (2)", ids[1], ids[2])
+	})
+}
+
+func TestSimRunByHandWarns(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		problemSite(s, datedUnit)
+		run := func() string {
+			return warningsOf(s, func(ctx context.Context) error {
+				_, err := s.Services().Jobs.StartDays(ctx, tasktest.Actor(), batch.BusinessDays{JobStart: futago.JobStart{Unit: "u"}})
+				return err
+			})
+		}
+		setTrigger(s, "{name: t, start: {unit: u}, schedule: {cron: '30 * * * *', time_zone: UTC}}")
+		if got := run(); got != "" {
+			s.Errorf("an hourly unit that owes nothing gives %q", got)
+		}
+		setSchedule(s, 23)
+		play(s, startForDay(s, 1), "a n1")
+		wantText(s, run(), "business day 2027-01-03 is still owed", "trigger t will run business day 2027-01-04 again at 2027-01-04 23:00")
+	})
+}
+
+func TestSimApprovalNeedsNoJob(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		problemSite(s, "{id: u, jobs: [{id: a, approval: {question: A}}, {id: b, approval: {question: B}}, {id: c, when: {job: b}"+onN1+"]}")
+		id := startSession(s, "u")
+		approve := futago.JobOperation{Session: id, Verb: futago.JobVerbApprove}
+		_, err := checked(s, approve)
+		wantText(s, fmt.Sprint(err), "wait for approval: a, b")
+		operate(s, id, "a", futago.JobVerbApprove)
+		_, err = checked(s, approve)
+		s.Must(err)
+		wantRuns(s, id, "c n1")
+	})
+}
+
+func TestSimLogNameIsNoInput(t *testing.T) {
+	for name, value := range map[string]string{"day": "session.day", "variable": "DAY"} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				ops := problemSite(s, "{id: u, variables: [{name: DAY, ask: Day}], jobs: [{id: a, on: n1, run: {command: x, output_file: '/poll-{{"+value+"}}.log'}}]}")
+				given := map[string]string{"day": "none", "variable": "'{{trigger.date}}'"}[name]
+				setTrigger(s, "{name: t, start: {unit: u, variables: {DAY: "+given+"}}, schedule: {cron: '* * * * *', time_zone: UTC}}")
+				for _, failing := range []string{"a n1", "", "a n1"} {
+					time.Sleep(time.Minute)
+					play(s, openSession(s, "u"), failing)
+				}
+				wantNotices(s, ops, "job-failed", "critical ok critical")
+			})
+		})
+	}
+}
+
+func TestSimOverrunIsOneWarning(t *testing.T) {
+	for name, c := range map[string]struct{ job, want string }{
+		"hangs":       {"{id: a, start_within: 5m" + onN1, "warning removed"},
+		"is held":     {"{id: a, hold: true" + onN1, "warning removed"},
+		"has its own": {"{id: a, approval: {question: A}}", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				ops := problemSite(s, "{id: u, jobs: ["+c.job+"]}")
+				s.SetAgents(connected{})
+				setTrigger(s, "{name: t, start: {unit: u}, schedule: {cron: '1 */2 * * *', time_zone: UTC}}")
+				var ids []string
+				for range 3 {
+					time.Sleep(70 * time.Second)
+					ids = append(ids, openSession(s, "u"))
+					if name == "hangs" {
+						beginRun(s, sessionRuns(s, ids[len(ids)-1])[0])
+					}
+					s.Outage(90 * time.Minute)
+					if len(ids) == 1 { // past an hour, but not past its next due time
+						wantNotices(s, ops, "job-delayed", "")
+					}
+					s.Outage(time.Until(tasktest.Epoch.Add(time.Duration(len(ids)) * 2 * time.Hour)))
+				}
+				for _, id := range ids {
+					_, err := checked(s, futago.JobOperation{Session: id, Verb: futago.JobVerbEnd, Value: new(0)})
+					s.Must(err)
+				}
+				time.Sleep(5 * time.Second)
+				wantNotices(s, ops, "job-delayed", c.want)
+			})
+		})
+	}
+}

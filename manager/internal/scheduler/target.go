@@ -1,0 +1,69 @@
+package scheduler
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/ledger"
+)
+
+// maxChoices is how many pieces of work a refusal lists.
+const maxChoices = 10
+
+// Target returns the work that an operation means: by its ID, by one of its sessions, or by a unit
+// that has exactly one unfinished piece.
+func Target(ctx context.Context, l ledger.Ledger, name string) (*ledger.Entry, error) {
+	e, err := l.Find(ctx, name)
+	if e != nil || err != nil {
+		return e, err
+	}
+	_, err = l.Store.JobUnit(ctx, futago.JobID(name))
+	if futago.CodeOf(err) == futago.CodeNotFound {
+		return nil, owed.NotFound.Error(futago.CodeNotFound, name)
+	}
+	list, err := l.List(ctx, futago.JobID(name))
+	if err != nil {
+		return nil, err
+	}
+	list = work.Repairable(list)
+	if len(list) > 1 {
+		var pieces []*futago.Fact
+		for _, w := range list[:min(len(list), maxChoices)] {
+			pieces = append(pieces, owed.Piece.New(w.ID, w.Unit, w.Day))
+		}
+		return nil, owed.Choose.Error(futago.CodeConflict, name, len(list), pieces)
+	}
+	if len(list) == 1 {
+		e, err = l.Load(ctx, list[0].Unit, list[0].Day, list[0].ID)
+	}
+	if e == nil && err == nil {
+		err = owed.NoneOpen.Error(futago.CodeConflict, name)
+	}
+	return e, err
+}
+
+// WaiverSequence orders the operators' waivers.
+const WaiverSequence = "work waivers"
+
+// Waive adds the waiver of a [Target] to a batch of [WaiverSequence].
+func (s *Scheduler) Waive(ctx context.Context, r Request, target, comment string, b *record.Batch) (out work.WorkOutcome, _ error) {
+	e, err := Target(ctx, ledger.Ledger{Replica: r.Replica}, target)
+	if err != nil {
+		return out, err
+	}
+	out.Work, out.Unit = e.ID, e.Unit
+	if !e.Unfinished() {
+		if err := refuseOpen(e, ""); err != nil {
+			return out, err
+		}
+		return out, owed.Finished.Error(futago.CodeConflict, e.ID)
+	}
+	said := fact.All(owed.Failed.New(e.Unit), e.Subject(), e.Listed(false).Left(), owed.Waived.New(r.User, comment))
+	b.Events = append(b.Events, record.Event{Topic: "work", Severity: futago.SeverityNotice, Message: fact.Text(said)})
+	out.Note = fact.Text(fact.All(e.Subject(), e.Listed(false).Left()))
+	return out, work.Waivers.Put(b, e.ID, work.Waiver{Work: e.ID, Why: work.ByOperator, By: r.User, Comment: comment, At: s.env.Now().UTC()})
+}

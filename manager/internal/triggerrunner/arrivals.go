@@ -1,0 +1,258 @@
+package triggerrunner
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/manager/internal/ledger"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/triggers"
+)
+
+const (
+	// turnInterval is how often the waiting arrivals are offered to their triggers, besides after each session's end.
+	turnInterval = time.Second
+	// turnPause bounds that for commits in quick succession.
+	turnPause = 20 * time.Millisecond
+	// maxTurns is how many arrivals of one trigger start or are missed before other triggers have their turn.
+	maxTurns = 50
+	// countInterval is how often the unfinished work of the units is counted.
+	countInterval = time.Minute
+)
+
+// arrivals is the files whose sessions have not started. An operator may have started or waived any of them.
+type arrivals struct {
+	queues map[string][]work.Record  // by trigger, the oldest first
+	paused map[string]*activeTrigger // the disabled file triggers, which only record
+	// inherited is until when the queues of an earlier leader wait for the agents to report their unsettled files.
+	inherited time.Time
+	offered   time.Time
+
+	unfinished map[futago.JobID]int // as of counted
+	counted    time.Time
+}
+
+func (r *Runner) recordsArrivals() bool {
+	return r.replica.Machine.Version(private.Key{}) >= clusterversion.V6
+}
+
+// loadArrivals reads the queues. The caller holds mu, and has yet to set r.replica.
+func (r *Runner) loadArrivals(ctx context.Context, replica *task.Replica) error {
+	waiting, err := ledger.Ledger{Replica: replica}.Waiting(ctx)
+	r.queues, r.paused = map[string][]work.Record{}, map[string]*activeTrigger{}
+	for _, x := range waiting {
+		r.queues[x.Cause.By] = append(r.queues[x.Cause.By], x)
+	}
+	if r.replica != replica && len(waiting) > 0 {
+		r.inherited = time.Now().Add(consumed.UnsettledRepeat + 2*turnInterval)
+	}
+	return err
+}
+
+// recordArrival stores a file as a piece of work, and starts its session if it is its turn.
+func (r *Runner) recordArrival(ctx context.Context, f foundFile) (err error) {
+	a := r.active[f.Trigger]
+	if a == nil {
+		a = r.paused[f.Trigger]
+	}
+	if err := r.refuseFull(ctx, a); err != nil {
+		return err
+	}
+	values := a.FileValues(&f.FileFound)
+	miss := work.Miss{Cause: futago.JobTrigger{Kind: "file", By: a.Name, Values: values}}
+	switch {
+	case f.replaced:
+		miss.Obstacle = owed.Replaced.New()
+	case !a.Disabled && a.TooLate(private.Key{}, f.Age.D()):
+		miss.Obstacle = owed.TooLate.New()
+	}
+	start := futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(values)}
+	x, err := r.scheduler.Missed(ctx, r.replica, start, miss, work.Owed)
+	if err != nil {
+		return err
+	}
+	if err := cmp.Or(r.noteBacklog(ctx, &f.FileFound, nil), r.warnOfOpenSession(ctx, a, &f)); err != nil {
+		return err
+	}
+	f.entry.Arrival = x.ID
+	mark, err := f.mark()
+	if err != nil {
+		return err
+	}
+	defer func() { r.invalidateOn(err) }()
+	if err := r.commit(ctx, a, triggers.Step{State: a.state}, &command.StepTrigger{File: mark, Arrived: x}); err != nil {
+		return err
+	}
+	if !f.replaced {
+		r.unsettled.remove(work.ArrivalOf(x.Cause))
+	}
+	r.queues[a.Name] = append(r.queues[a.Name], *x)
+	select {
+	case r.wake <- struct{}{}:
+	default:
+	}
+	return r.offer(ctx, a.Name)
+}
+
+// refuseFull has the agent keep a file while too many of its trigger wait.
+func (r *Runner) refuseFull(ctx context.Context, a *activeTrigger) error {
+	if len(r.queues[a.Name]) < work.MaxWaiting {
+		return nil
+	}
+	waiting, err := ledger.Ledger{Replica: r.replica}.Waiting(ctx) // operators may have taken some
+	if err != nil {
+		return err
+	}
+	r.queues[a.Name] = slices.DeleteFunc(waiting, func(x work.Record) bool { return x.Cause.By != a.Name })
+	if len(r.queues[a.Name]) < work.MaxWaiting {
+		return nil
+	}
+	return futago.Errorf(futago.CodeUnavailable, "%d files already wait for trigger %s", work.MaxWaiting, a.Name).WithAction("the file waits")
+}
+
+// takeTurns offers the waiting arrivals to their triggers. It returns when to do that again; zero for never.
+func (r *Runner) takeTurns(ctx context.Context) (next time.Time, _ error) {
+	if !r.anyWaits() {
+		return next, nil
+	}
+	if time.Since(r.offered) < turnPause {
+		return r.env.Now().Add(turnPause), nil
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.queues)) {
+		if err := r.offer(ctx, name); err != nil {
+			return next, err
+		}
+	}
+	r.offered = time.Now()
+	return r.env.Now().Add(turnInterval), nil
+}
+
+// anyWaits reports whether a trigger that is not disabled has a queue.
+func (r *Runner) anyWaits() bool {
+	for name, queue := range r.queues {
+		if len(queue) > 0 && r.paused[name] == nil {
+			return true
+		}
+	}
+	return false
+}
+
+// verdict is what became of an arrival that was offered to its trigger.
+type verdict int
+
+const (
+	taken  verdict = iota // it no longer waits
+	passed                // it waits for its file, and lets later ones go first
+	closed                // the trigger may start no session now
+)
+
+// offer takes the arrivals of one trigger in order, as far as that may start sessions.
+func (r *Runner) offer(ctx context.Context, trigger string) error {
+	if r.paused[trigger] != nil || time.Now().Before(r.inherited) {
+		return nil
+	}
+	for i, turns := 0, 0; i < len(r.queues[trigger]) && turns < maxTurns; {
+		v, err := r.takeTurn(ctx, r.active[trigger], r.queues[trigger][i])
+		switch {
+		case err != nil || v == closed:
+			return err
+		case v == passed:
+			i++
+		default:
+			r.queues[trigger] = slices.Delete(r.queues[trigger], i, i+1)
+			turns++
+		}
+	}
+	return nil
+}
+
+// takeTurn starts the session of an arrival, or makes it a missed start. a is nil if its trigger is gone.
+func (r *Runner) takeTurn(ctx context.Context, a *activeTrigger, x work.Record) (verdict, error) {
+	waiting, errWaiting := r.replica.Records().Get(ctx, string(work.Waiting), x.ID)
+	waiver, errWaiver := r.replica.Records().Get(ctx, string(work.Waivers), x.ID)
+	if err := cmp.Or(errWaiting, errWaiver); err != nil || waiting == nil || waiver != nil {
+		return taken, err
+	}
+	missed, err := r.judge(ctx, a, &x)
+	switch {
+	case err != nil:
+		return closed, err
+	case missed:
+		var b record.Batch
+		work.Waiting.Delete(&b, x.ID)
+		if err := work.Missed.Put(&b, x.ID, x); err != nil {
+			return closed, err
+		}
+		return taken, r.writeProgress(ctx, b)
+	case r.Unsettled(work.ArrivalOf(x.Cause)):
+		return passed, nil
+	}
+	now, err := r.now(ctx, a)
+	step, free := a.Turn(private.Key{}, a.state, x.Cause.Values, now)
+	if free && err == nil {
+		free, err = r.unitIsFree(ctx, a)
+	}
+	if !free || err != nil {
+		return closed, err
+	}
+	return taken, r.commit(ctx, a, step, &command.StepTrigger{Takes: x.ID})
+}
+
+// judge reports whether an arrival cannot start by itself any more, and notes why in its record.
+func (r *Runner) judge(ctx context.Context, a *activeTrigger, x *work.Record) (missed bool, _ error) {
+	file, errFile := ledger.Ledger{Replica: r.replica}.FileState(ctx, x.ID, work.ArrivalOf(x.Cause))
+	restores, errRestores := work.Restores.Scan(ctx, r.replica.Records(), record.Range{})
+	switch {
+	case x.Obstacle != nil:
+	case slices.ContainsFunc(restores, func(p futago.Period) bool { return !x.Since.After(p.From) }): // the lost cluster may have run it
+		x.Start = work.Unknown
+	case file == ledger.FileReplaced:
+		x.Obstacle = owed.Replaced.New()
+	case a == nil || a.File == nil:
+		x.Obstacle = owed.WasRemoved.New(x.Cause.By)
+	case x.Since.Before(a.state.Seen): // which is when the trigger was last enabled
+		x.Obstacle = owed.WasDisabled.New(a.Name)
+	default:
+		return false, cmp.Or(errFile, errRestores)
+	}
+	return true, cmp.Or(errFile, errRestores)
+}
+
+// unitIsFree reports whether a trigger's unit can take another session. One that would only wait
+// for its turn is not started, because its file may be replaced meanwhile.
+func (r *Runner) unitIsFree(ctx context.Context, a *activeTrigger) (bool, error) {
+	if err := r.countUnfinished(ctx); err != nil || r.unfinished[a.Start.Unit] >= work.MaxUnfinished {
+		return false, err
+	}
+	u, err := r.replica.Store.JobUnit(ctx, a.Start.Unit)
+	if err != nil || !u.Alone {
+		return true, err
+	}
+	open, err := r.replica.Store.Sessions(ctx, futago.SessionQuery{Unit: u.ID, Open: true, Limit: 1})
+	return len(open.Sessions) == 0, err
+}
+
+// countUnfinished counts the unfinished work by unit if that is due. No limit waives an arrival,
+// so a unit that has too much starts no further ones.
+func (r *Runner) countUnfinished(ctx context.Context) error {
+	if time.Since(r.counted) < countInterval {
+		return nil
+	}
+	r.counted, r.unfinished = time.Now(), map[futago.JobID]int{}
+	active, err := work.Active.Scan(ctx, r.replica.Records(), record.Range{})
+	for i := range active {
+		r.unfinished[active[i].Unit]++
+	}
+	return err
+}
