@@ -51,6 +51,8 @@ type GroupState struct {
 	// Mirror records which copies of its drbd resource are current.
 	Mirror MirrorRecord `json:"mirror,omitzero" since:"5"`
 
+	Adopts bool `json:"adopts,omitzero" since:"6" doc:"The log has lost a part of its history, so a host that still runs the group under a lost grant keeps it."`
+
 	// Event is why it was started on Host: the first start, or a failover.
 	Event GroupEvent `json:"event,omitempty"`
 	// Since is when the state became so, Why the reason in a sentence, and By the user or the member
@@ -209,6 +211,25 @@ type MirrorRecord struct {
 	Accept MemberID `json:"accept,omitempty"`
 	// Force lets the accepted copy be promoted although DRBD does not call it UpToDate.
 	Force bool `json:"force,omitempty"`
+
+	Accepted bool      `json:"accepted,omitzero" since:"6" doc:"An operator has accepted the loss of the outdated copy."`
+	Doubted  time.Time `json:"doubted,omitzero" since:"6" doc:"From when the log lacks the mirror's history. It is set until the copies are in sync, or a loss is accepted."`
+	Reverted MemberID  `json:"reverted,omitzero" since:"6" doc:"The host that has gone back in time. It is set until the outdated copy is emptied for a full copy."`
+}
+
+// MirrorNote is what a host stores about its copy of a mirror, independently of the log.
+type MirrorNote struct {
+	Stamp     uint64    `json:"stamp" doc:"Starts at 1, and rises every few seconds while the copy is written to."`
+	At        time.Time `json:"at,omitzero" doc:"A time shortly before the copy's latest stamped write."`
+	PeerStamp uint64    `json:"peer_stamp,omitempty" doc:"The highest stamp that the other host has reported."`
+	Alone     bool      `json:"alone,omitempty" doc:"The copy may have acknowledged writes that the other one lacks."`
+}
+
+// MirrorPeer is what the leader passes on of the other host's copy.
+type MirrorPeer struct {
+	Note MirrorNote `json:"note"`
+	// Disk is empty unless that host is in contact, and its resource is up.
+	Disk string `json:"disk,omitempty"`
 }
 
 // MirrorCopy is one host's view of a group's mirror.
@@ -233,6 +254,13 @@ type MirrorCopy struct {
 	Request string `json:"request,omitempty"`
 	// Problem says why the mirror cannot be used safely on this host.
 	Problem *Fact `json:"problem,omitzero"`
+
+	Note        MirrorNote `json:"note,omitzero" doc:"What the host has stored about its copy."`
+	NoteProblem *Fact      `json:"note_problem,omitzero" doc:"Why the note cannot be stored."`
+	WentBack    bool       `json:"went_back,omitempty" doc:"The other host has seen a higher stamp than this one has."`
+	Emptied     bool       `json:"emptied,omitempty" doc:"The host has emptied its copy for a full copy, as the record demands."`
+	Stalled     Duration   `json:"stalled,omitempty" doc:"For how long the disk has had requests and completed none."`
+	DiffersKiB  uint64     `json:"differs_kib,omitempty" doc:"How much a verification has found to differ between the copies."`
 }
 
 // ResourceOnHost is a resource on its host.
@@ -317,6 +345,8 @@ type GroupOrder struct {
 	// Mirror is that of the [GroupState]. MirrorHeld tells both hosts to leave DRBD as it is.
 	Mirror     MirrorRecord `json:"mirror,omitzero"`
 	MirrorHeld bool         `json:"mirror_held,omitempty"`
+	// MirrorPeer is nil if the leader does not use the hosts' notes. It does not affect Revision.
+	MirrorPeer *MirrorPeer `json:"mirror_peer,omitempty"`
 }
 
 // GroupStatus is a group with what is known of it now.

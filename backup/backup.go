@@ -61,6 +61,8 @@ type Manifest struct {
 	Addresses   []string `json:"addresses"`
 	// Keys is whether the cluster's keys are in it.
 	Keys bool `json:"keys"`
+	// Decisions lists what a restore will leave to an operator. Backups from before 0.6.0 have none.
+	Decisions []string `json:"decisions,omitempty"`
 }
 
 // Event is one end of the history.

@@ -8,7 +8,27 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/private"
 )
+
+// UseMirrorNotes says whether the log can record what follows from the hosts' notes about their
+// copies. That needs cluster version 6.
+func (w *World) UseMirrorNotes(_ private.Key, used bool) { w.mirrorNotes = used }
+
+// mirrorPeer returns what a host is told of the other copy, or nil.
+func (w *World) mirrorPeer(g *futago.Group, s *futago.GroupState, h futago.MemberID) *futago.MirrorPeer {
+	if !w.mirrorNotes || !observes(g, s, h.Peer()) {
+		return nil
+	}
+	c := w.on(h.Peer(), g.Name).Mirror
+	switch {
+	case c.Resource != mirror.Of(g):
+		return &futago.MirrorPeer{}
+	case !w.well(h.Peer(), w.heard[h].At):
+		return &futago.MirrorPeer{Note: c.Note}
+	}
+	return &futago.MirrorPeer{Note: c.Note, Disk: c.Disk}
+}
 
 // copyOn returns a host's view of a group's mirror. A silent host has none.
 func (p *planner) copyOn(g *futago.Group, h futago.MemberID) futago.MirrorCopy {
@@ -40,6 +60,10 @@ func (p *planner) recordMirror(g *futago.Group, s futago.GroupState) {
 		}
 		var news *futago.Fact
 		switch {
+		case next.Reverted != "" && was.Reverted == "":
+			news = groupfact.MirrorReverted.New(next.Reverted)
+		case next.Reverted != was.Reverted:
+			news = groupfact.MirrorEmptied.New(next.Outdated)
 		case next.Lost:
 			news = mirror.Obstacle(next, next.Outdated.Peer(), futago.MirrorCopy{})
 		case next.Outdated == was.Outdated:
@@ -87,12 +111,22 @@ func (p *planner) lostCopy(g *futago.Group, s *futago.GroupState) *futago.Fact {
 	writesLocally := c.Role == mirror.Primary && c.Disk == mirror.UpToDate
 	unreadable := c.Disk == "" && (c.Problem == nil || p.on(s.Host, g.Name).Phase == futago.GroupRunning)
 	if s.Mirror.Outdated != s.Host && !s.Mirror.Lost && (writesLocally || unreadable) {
-		return nil
+		return p.stalledAlone(g, s.Host)
 	}
 	if c.Disk == mirror.Diskless {
 		return groupfact.MirrorDisk.New(s.Host, c.Disk)
 	}
 	return mirror.Obstacle(s.Mirror, s.Host, c)
+}
+
+// stalledAlone returns the fault of a disk that has hung for long while the other copy is current and
+// completes its writes. A hung standby blocks the primary too, but not the primary's disk.
+func (p *planner) stalledAlone(g *futago.Group, h futago.MemberID) *futago.Fact {
+	own, other := p.copyOn(g, h), p.copyOn(g, h.Peer())
+	if own.Stalled.D() < mirror.StallFailover || !mirror.InSync(own) || !mirror.InSync(other) || other.Stalled > 0 {
+		return nil
+	}
+	return groupfact.MirrorStalled.New(h)
 }
 
 // comparisonTime covers two of DRBD's attempts to connect, at its default interval.
@@ -165,5 +199,7 @@ func (p *planner) decideLoss(g *futago.Group, s futago.GroupState) {
 		return
 	}
 	accepted := futago.MirrorRecord{Resource: mirror.Of(g), Outdated: h.Peer(), Since: p.now.UTC(), Force: true}
+	accepted.Accepted = p.mirrorNotes
+	accepted.Reverted = s.Mirror.Reverted
 	p.stepMirror(s, accepted, groupfact.MirrorLossAccepted.New(h, h.Peer()))
 }

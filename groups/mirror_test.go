@@ -14,7 +14,10 @@ import (
 
 var mirrorSeeds = flag.Uint64("mirrorseeds", 1000, "seeds of the simulation of a mirror")
 
-const writeLost = "an acknowledged write is lost"
+const (
+	writeLost     = "an acknowledged write is lost"
+	copyDestroyed = "a copy that has served alone is overwritten without accept-loss"
+)
 
 func mirrorResources() (list []futago.GroupResource) {
 	if err := json.Unmarshal([]byte(`[{"name": "mirror", "drbd": {"resource": "data"}}]`), &list); err != nil {
@@ -50,6 +53,7 @@ func (m *mirrorSim) accept(h futago.MemberID) {
 	}
 	m.take(Step{Group: &next}, 0)
 	m.accepted++
+	m.givenUp = h.Peer()
 }
 
 func runMirror(seed uint64, without string) (m *mirrorSim, violation string) {
@@ -62,6 +66,10 @@ func runMirror(seed uint64, without string) (m *mirrorSim, violation string) {
 	switch {
 	case m.lost:
 		return m, writeLost
+	case m.destroyed:
+		return m, copyDestroyed
+	case m.fullCopies > 0:
+		return m, "a host that has only rebooted gets a full copy"
 	case !healed:
 		return m, "the mirror does not recover after the faults"
 	}
@@ -180,7 +188,7 @@ func TestMirror_ReplacingTheOnlyCurrentDiskEndsNoMark(t *testing.T) {
 	m.linkCut = m.now.After(time.Minute)
 	m.pass(30 * time.Second)
 	m.powerOff(current.pairHost, 0)
-	current.data, current.storedDisk = 0, mirror.Inconsistent
+	current.data, current.shared, current.storedDisk = 0, 0, mirror.Inconsistent
 	m.pass(5 * time.Minute)
 	if m.lost || !mirror.InSync(m.read(current)) {
 		t.Fatalf("state %+v, want two equal copies and no service", m.log.States[0])

@@ -21,15 +21,27 @@ type mirrorSim struct {
 	requests     int
 	lost         bool
 	accepted     int // losses
+	// destroyed means that a split brain was resolved against a copy that no operator had given up.
+	destroyed  bool
+	givenUp    futago.MemberID
+	fullCopies int
 }
 
 // drbdNode is DRBD and its keeper on one host.
 type drbdNode struct {
 	*pairHost
 	peer *drbdNode
-	// On the disk are the number of writes, and DRBD's states when it last wrote its metadata.
-	data                   int
-	storedDisk, storedPeer string
+	hostDisks
+
+	// standAlone means that DRBD does not try to connect, and discards that it loses a split brain.
+	standAlone, discards bool
+	// skipped is how many writes the current resynchronisation does not copy.
+	skipped int
+	emptied bool
+	stalled futago.Duration
+	// stamped is the data of the last stamp, and nextStamp the earliest time for another.
+	stamped   int
+	nextStamp control.Instant
 
 	booted         int
 	primary        bool
@@ -40,11 +52,21 @@ type drbdNode struct {
 	request string
 }
 
+// hostDisks is what a snapshot of a host has.
+type hostDisks struct {
+	// data is the number of writes, and shared how many both copies had when they were last in sync.
+	// DRBD's bitmap has the others.
+	data, shared int
+	// DRBD's states when it last wrote its metadata.
+	storedDisk, storedPeer string
+	note                   futago.MirrorNote
+}
+
 func newMirrorSim(seed uint64, without string) *mirrorSim {
 	m := &mirrorSim{pairSim: newPairSim(seed, without)}
 	m.log.Groups[0].Resources = mirrorResources()
 	for i, h := range m.pair {
-		m.nodes[i] = &drbdNode{pairHost: h, storedDisk: mirror.UpToDate}
+		m.nodes[i] = &drbdNode{pairHost: h, hostDisks: hostDisks{storedDisk: mirror.UpToDate, note: mirror.FirstNote}}
 	}
 	m.nodes[0].peer, m.nodes[1].peer = m.nodes[1], m.nodes[0]
 	m.hostTick = func(h *machine) {
@@ -70,6 +92,7 @@ func newMirrorSim(seed uint64, without string) *mirrorSim {
 // attach follows drbd_adm_attach.
 func (n *drbdNode) attach() {
 	n.disk, n.peerDisk = n.storedDisk, mirror.Unknown
+	n.standAlone = true
 	if n.storedPeer == mirror.Outdated || n.storedPeer == mirror.Inconsistent {
 		n.peerDisk = mirror.Outdated
 	} else if n.disk == mirror.UpToDate {
@@ -89,14 +112,31 @@ func (m *mirrorSim) disconnect() {
 	}
 }
 
-// connect lets the copy with more writes win, as DRBD's generation identifiers do.
+// ahead reports whether a complete copy has writes of its own.
+func (n *drbdNode) ahead() bool { return n.data > n.shared && n.disk != mirror.Inconsistent }
+
+// connect lets the copy with more writes win, as DRBD's generation identifiers do. It copies only
+// what the winner's bitmap has, unless the other disk is empty.
 func (m *mirrorSim) connect() {
 	source := m.nodes[0]
 	if source.disk == mirror.Inconsistent || source.peer.disk != mirror.Inconsistent && source.peer.data > source.data {
 		source = source.peer
 	}
+	splitBrain := source.ahead() && source.peer.ahead()
+	if splitBrain && source.discards == source.peer.discards {
+		source.standAlone, source.peer.standAlone = true, true
+		return
+	}
+	if splitBrain && source.discards {
+		source = source.peer
+	}
 	target := source.peer
-	if target.data != source.data || target.disk == mirror.Inconsistent {
+	m.destroyed = m.destroyed || splitBrain && m.givenUp != target.id
+	target.skipped = 0
+	if target.data > 0 {
+		target.skipped = max(0, source.shared-target.data)
+	}
+	if target.data != source.data || target.disk == mirror.Inconsistent || splitBrain {
 		target.disk = mirror.Inconsistent
 	} else {
 		target.disk = mirror.UpToDate
@@ -121,7 +161,7 @@ func (m *mirrorSim) tickDRBD() {
 			m.disconnect()
 			n.attach()
 		}
-		ready = ready && n.attached()
+		ready = ready && n.attached() && !n.standAlone
 	}
 	bothPrimary := m.nodes[0].primary && m.nodes[1].primary
 	if ready && !m.connected && !bothPrimary {
@@ -129,7 +169,7 @@ func (m *mirrorSim) tickDRBD() {
 	}
 	for _, n := range m.nodes {
 		if m.connected && n.disk == mirror.Inconsistent && n.peer.disk == mirror.UpToDate && m.now >= m.synced {
-			n.disk, n.data = mirror.UpToDate, n.peer.data
+			n.disk, n.data = mirror.UpToDate, n.peer.data-n.skipped
 		}
 	}
 	for _, n := range m.nodes {
@@ -142,6 +182,11 @@ func (m *mirrorSim) tickDRBD() {
 	}
 	for _, n := range m.nodes {
 		m.write(n)
+	}
+	for _, n := range m.nodes {
+		if m.connected && n.disk == mirror.UpToDate && n.peer.disk == mirror.UpToDate {
+			n.shared = n.data
+		}
 	}
 }
 
@@ -171,6 +216,10 @@ func (m *mirrorSim) read(n *drbdNode) futago.MirrorCopy {
 	c := futago.MirrorCopy{
 		Resource: "data", Grant: n.order.Grant, Version: n.order.Mirror.Version, Request: n.request,
 		Role: mirror.Secondary, Disk: n.disk, PeerDisk: n.peerDisk, Suspended: n.suspended(),
+		Note: n.note, WentBack: mirror.WentBack(n.note, n.order.MirrorPeer), Emptied: n.emptied, Stalled: n.stalled,
+	}
+	if m.without == "served alone" {
+		c.Note.Alone = false
 	}
 	if n.primary {
 		c.Role = mirror.Primary
@@ -206,6 +255,7 @@ func (m *mirrorSim) keep(n *drbdNode) {
 			verdict = mirror.Marked
 		}
 		if verdict == mirror.Marked {
+			n.note.Alone = true
 			n.peerDisk = mirror.Outdated
 		}
 		if verdict != mirror.Wait {
@@ -214,6 +264,8 @@ func (m *mirrorSim) keep(n *drbdNode) {
 	}
 	switch {
 	case promotes && n.peerDisk != mirror.Unknown && (!m.connected || !n.peer.primary):
+		n.note.Alone = n.note.Alone || n.peerDisk != mirror.UpToDate
+		n.discards = false
 		n.primary = true
 		n.disk = mirror.UpToDate
 	case starting, n.suspended(): // neither a start nor a stop can finish
@@ -221,7 +273,35 @@ func (m *mirrorSim) keep(n *drbdNode) {
 	case !live(n.on):
 		n.primary = false
 	}
+	m.note(n)
+	m.repair(n)
 	n.on.Mirror = m.read(n)
+}
+
+func (m *mirrorSim) note(n *drbdNode) {
+	c := m.read(n)
+	n.note = mirror.Noted(n.note, c, n.order.MirrorPeer)
+	if n.data != n.stamped && m.now >= n.nextStamp && !c.WentBack && m.without != "stamps" {
+		n.note.Stamp++
+		n.stamped, n.nextStamp = n.data, m.now.After(mirror.StampInterval)
+	}
+	n.emptied = n.emptied && n.disk == mirror.Inconsistent && !m.connected
+}
+
+func (m *mirrorSim) repair(n *drbdNode) {
+	record, peer, c := n.order.Mirror, n.order.MirrorPeer, m.read(n)
+	switch {
+	case peer == nil || !n.attached():
+	case mirror.MustEmpty(record, n.id, c, peer):
+		m.disconnect()
+		n.hostDisks = hostDisks{storedDisk: mirror.Inconsistent, note: mirror.Emptied(n.note, peer)}
+		n.attach()
+		n.emptied = true
+		m.fullCopies++
+	case n.standAlone && mirror.MayConnect(record, c, peer):
+		n.standAlone = false
+		n.discards = mirror.Discards(record, n.id, c, peer)
+	}
 }
 
 func (m *mirrorSim) disturb() {

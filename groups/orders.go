@@ -36,6 +36,7 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 		if mirror.Of(g) != "" {
 			x.Mirror = s.Mirror
 			x.MirrorHeld = s.Held
+			x.MirrorPeer = w.mirrorPeer(g, s, h)
 			content = strconv.AppendBool(binary.BigEndian.AppendUint64(content, s.Mirror.Version), s.Held)
 		}
 		if len(s.Paused) > 0 {

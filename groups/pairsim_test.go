@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/private"
 )
 
 // pairSim has the leaders of sim, and one group whose hosts promise, hold and retry.
@@ -29,6 +30,8 @@ type pairSim struct {
 	wentBack bool
 	// surveys has the hosts observe the group's resource.
 	surveys bool
+	// reportsHolds has them report that they follow a hold.
+	reportsHolds bool
 	// alone is the manager that the register names, if it names only one, and takeover says that it was forced to.
 	alone    futago.MemberID
 	takeover groupdef.Takeover
@@ -74,6 +77,7 @@ func newPairSim(seed uint64, without string) *pairSim {
 		w := d.world
 		w.promises, w.conditions, w.movesPerHour = true, m.conditions, 6
 		w.takeover = m.takeover
+		w.mirrorNotes = true
 		switch without {
 		case "acknowledged end of exemption":
 			w.States[0].ExemptionEnds = false
@@ -150,7 +154,11 @@ func (m *pairSim) reportGroup(h *pairHost) {
 			d.world.quorum = groupdef.LastManager
 		}
 		d.world.takeover = m.takeover
+		d.world.mirrorNotes = true
 		d.look = m.now
+		if d.world.Adopts(private.Key{}, h.id) {
+			return
+		}
 		orders := d.world.Orders(h.id)
 		m.send(func() {
 			if h.boots == boots && m.awake(h) && h.tenure.Answered(sent, orders) {
@@ -167,6 +175,9 @@ func (m *pairSim) ordered(h *pairHost, o futago.GroupOrder, sent control.Instant
 	}
 	h.order = o
 	h.on.Exempt = o.Exempt
+	if m.reportsHolds {
+		h.on.Held = o.Held
+	}
 	received := m.now
 	if h.old || m.without == "no renewal after a lapse" {
 		received = 0

@@ -99,6 +99,7 @@ func (p *planner) run() {
 	for i := range p.Groups {
 		g := &p.Groups[i]
 		if s := p.state(g.Name); s != nil {
+			p.recordAdoption(g, *s)
 			p.recordMirror(g, *s)
 			p.recordExemption(g, *s)
 			p.decide(g, *s)
@@ -240,6 +241,7 @@ func (p *planner) grant(g *futago.Group, s futago.GroupState, h futago.MemberID,
 	s.Host, s.Leaving, s.To, s.Within = h, false, "", futago.Duration(g.Within())
 	s.Lease = g.Lease
 	s.Exempt = p.irreplaceable(g, h)
+	s.Adopts = false
 	s.Grant++
 	if s.Event == "" {
 		s.Event = futago.GroupStart
@@ -286,7 +288,7 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 		}
 		how = groupfact.LeaseRanOut.New(from)
 	}
-	s.Exempt, s.ExemptionEnds = false, false
+	s.Exempt, s.ExemptionEnds, s.Adopts = false, false, false
 	s.Lapsed = p.lapsed(&s, !fact.Is(how, groupfact.LeaseRanOut))
 	h, why, _ := p.choose(g, &s, "")
 	for _, x := range g.HostList() {

@@ -43,6 +43,8 @@ type World struct {
 	movesPerHour int
 	promises     bool
 
+	mirrorNotes bool // see UseMirrorNotes
+
 	takeover groupdef.Takeover // see SetTakeover
 
 	// See SetFenceVote.

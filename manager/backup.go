@@ -82,7 +82,7 @@ func (m *Manager) manifest(ses *session, im store.Image) backup.Manifest {
 		ClusterName: m.node.ClusterName, ClusterID: m.node.ClusterID, ThirdVote: string(m.node.ThirdVote),
 		Version: version.String(), MadeBy: m.node.Member, MadeAt: m.now().UTC(),
 		Entry: im.Applied.Index, Term: im.Applied.Term, Hash: hex.EncodeToString(im.Applied.Hash[:]), DatabaseBytes: im.Bytes,
-		Directories: []string{m.node.Directory}, Users: []backup.User{},
+		Directories: []string{m.node.Directory}, Users: []backup.User{}, Decisions: im.Decisions,
 	}
 	members := m.dir.Node().Members
 	for _, id := range m.ids() {

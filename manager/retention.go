@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/enddates"
 	"github.com/futago/futago/manager/internal/expiry"
+	"github.com/futago/futago/manager/internal/takeover"
 )
 
 // purgeWait is how long a purge waits for stopped managers to elect a leader.
@@ -98,6 +99,8 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	for _, end := range ends {
 		finding.Advise(st, end)
 	}
+	decisions, _ := takeover.Decisions(ctx, s.replica) // as above
+	finding.Advise(st, decisions...)
 	backups.Report(ctx, s.replica.Records(), st)
 	if st.ClusterVersion >= clusterversion.V2 {
 		if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {

@@ -2,8 +2,6 @@ package store
 
 import (
 	"context"
-	"errors"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
@@ -71,27 +69,6 @@ func (tx *Tx) DeleteGroup(name string) (bool, error) {
 	}
 	_, err = deleteDoc(tx.c, classGroupState, name)
 	return true, err
-}
-
-// disownGroups is for a copy of the past: another host may have run a group since, and the
-// managers that gave it the right are gone. What was to be done with a host has been done.
-//
-//nolint:contextcheck // a transaction is short and is not cut off half way
-func (s *Store) disownGroups(ctx context.Context, tx *Tx, a Applied) error {
-	states, err := s.GroupStates(ctx)
-	for _, g := range states {
-		g = futago.GroupState{
-			Group: g.Group, Step: g.Step + 1, Grant: g.Grant, Awaits: true, Since: time.Unix(0, a.LogTime).UTC(),
-			Why: "the managers were restored from a backup; start it when it runs nowhere",
-		}
-		err = errors.Join(err, tx.PutGroupState(g))
-	}
-	hosts, err2 := s.GroupHosts(ctx)
-	for _, h := range hosts {
-		h.Step, h.Final = h.Step+1, futago.FinalNone
-		err = errors.Join(err, tx.PutGroupHost(h))
-	}
-	return errors.Join(err, err2)
 }
 
 // Group returns one failover group.

@@ -99,14 +99,6 @@ func (tx *Tx) BeginJobDays(_ private.Key, now time.Time) error {
 	return putDoc(tx.c, string(work.KnownFrom), work.OnlyDoc, time.Unix(0, from).UTC())
 }
 
-// noteGap stores that nothing is known after a backup.
-func (tx *Tx) noteGap(backup time.Time) error {
-	if err := putDoc(tx.c, string(work.Restores), work.RestoreName(backup), futago.Period{From: backup}); err != nil {
-		return err
-	}
-	return putDoc(tx.c, string(work.Unannounced), work.OnlyDoc, backup)
-}
-
 // BeginBegunDays notes up to which date the stored sessions have not marked their days.
 func (tx *Tx) BeginBegunDays(_ private.Key, now time.Time) error {
 	stored, err := tx.c.One(context.Background(), func(litedb.Row) error { return nil }, "SELECT 1 FROM sessions LIMIT 1")

@@ -1,10 +1,8 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
 
@@ -194,84 +192,28 @@ func (s *Store) SessionOpen(ctx context.Context, id string) (open bool, err erro
 func (s *Store) EachOpenSession(ctx context.Context, f func(Session)) error {
 	return s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
 		return snapshot(ctx, c, func(ctx context.Context, c *litedb.Conn) error {
-			var open []string
-			err := c.Query(ctx, func(r litedb.Row) error { open = append(open, r.Text(0)); return nil },
-				"SELECT id FROM sessions WHERE ended = ? ORDER BY number", int64(stillOpen))
-			for _, id := range open {
-				if err != nil {
-					return err
-				}
-				var v Session
-				if v, _, err = getSession(ctx, c, id); err == nil {
-					f(v)
-				}
-			}
-			return err
+			return eachOpenSession(ctx, c, func(v Session) error {
+				f(v)
+				return nil
+			})
 		})
 	})
 }
 
-// disown is for a copy of the past: what was under way may have run since. So runs that are
-// open end as indeterminate, and open sessions take no step until somebody releases them.
-// Triggers begin anew. Groups wait for a person, and nothing is done with their hosts.
-//
-//nolint:contextcheck // a transaction is short and is not cut off half way
-func (s *Store) disown(ctx context.Context, a Applied, note func(device string)) error {
-	const why = "the managers were restored from a backup taken while it was in progress"
-	var jobs []futago.SessionJob
-	var runs []futago.SessionRun
-	err := s.EachOpenSession(ctx, func(v Session) {
-		for _, j := range v.Jobs {
-			if j.Job == cmp.Or(v.Start.Job, v.Start.Unit.ID) {
-				j.Held = true
-				jobs = append(jobs, j)
-			}
+func eachOpenSession(ctx context.Context, c *litedb.Conn, f func(Session) error) error {
+	var open []string
+	err := c.Query(ctx, func(r litedb.Row) error { open = append(open, r.Text(0)); return nil },
+		"SELECT id FROM sessions WHERE ended = ? ORDER BY number", int64(stillOpen))
+	for _, id := range open {
+		if err != nil {
+			return err
 		}
-		for _, r := range v.Runs {
-			if r.State == futago.JobRunning && r.End == "" && (r.Node != "" || r.Start != nil && r.Child == "") {
-				r.End, r.Detail = futago.RunIndeterminate, why
-				runs = append(runs, r)
-			}
+		var v Session
+		if v, _, err = getSession(ctx, c, id); err == nil {
+			err = f(v)
 		}
-	})
-	if err != nil {
-		return err
 	}
-	tx, err := s.Begin(ctx)
-	if err != nil {
-		return err
-	}
-	defer tx.Rollback()
-	for _, j := range jobs {
-		err = errors.Join(err, tx.PutSessionJob(j))
-	}
-	for _, r := range runs {
-		err = errors.Join(err, tx.PutSessionRun(r))
-	}
-	names, err2 := tx.runNames("WHERE " + openRun + " ORDER BY r.number")
-	for _, name := range names {
-		r, _, err3 := tx.Run(name)
-		r.State, r.EndedAt = futago.RunStateIndeterminate, time.Unix(0, a.LogTime).UTC()
-		r.Result = &futago.RunResult{Run: name, Facility: r.Facility, Request: r.Request, End: futago.RunIndeterminate, Detail: why}
-		err = errors.Join(err, err3, tx.PutRun(&r))
-	}
-	triggers, err4 := s.TriggerStates(ctx)
-	notes, err5 := s.notesRestores(ctx)
-	if notes {
-		err = errors.Join(err, tx.noteGap(time.Unix(0, a.LogTime).UTC()))
-	}
-	for _, x := range triggers {
-		if notes {
-			err = errors.Join(err, tx.noteRestored(x, time.Unix(0, a.LogTime).UTC()))
-		}
-		x.Seen, x.Done, x.Event = time.Time{}, nil, a.NextEvent-1
-		err = errors.Join(err, tx.PutTriggerState(x))
-	}
-	err = errors.Join(err, s.disownGroups(ctx, tx, a), tx.disownFenceDevices(note))
-	if err = errors.Join(err, err2, err4, err5); err != nil {
-		return err
-	}
-	return tx.Commit(a)
+	return err
 }
 
 // ranCommand rules out most sessions for markIdle, without a statement for each.

@@ -20,6 +20,8 @@ type Image struct {
 	// Oldest and Newest are the ends of the history; zero when there is none.
 	Oldest, Newest Moment
 	Users          []futago.User
+	// Decisions lists what a restore will leave to an operator.
+	Decisions []string
 }
 
 // Moment is an event and when it arrived.
@@ -86,6 +88,9 @@ func describe(ctx context.Context, c *litedb.Conn) (m Image, pages int64, err er
 			return m, 0, err
 		}
 	}
+	if m.Decisions, err = restoreDecisions(ctx, c); err != nil {
+		return m, 0, err
+	}
 	m.Users, err = listDocs[futago.User](ctx, c, classUser)
 	return m, int64(n), err
 }
@@ -108,7 +113,7 @@ func AdoptNoting(ctx context.Context, _ private.Key, o Options, note func(device
 		return a, err
 	}
 	if a, err = s.Applied(ctx); err == nil {
-		err = errors.Join(setMeta(s.gen.writer, "cluster_id", id), s.disown(ctx, a, note))
+		err = errors.Join(setMeta(s.gen.writer, "cluster_id", id), s.loseSinceBackup(ctx, a, note))
 	}
 	// Closing copies the WAL back and removes it.
 	if err = errors.Join(err, s.Close()); err != nil {

@@ -49,7 +49,7 @@ func (c *groupsAcceptLossCmd) Run(e *env) error {
 		if keep, err = c.survivor(g); err != nil {
 			return err
 		}
-		fmt.Fprintln(e.err, describeLoss(g, keep))
+		fmt.Fprintln(e.err, mirror.DescribeLoss(g, keep, time.Local))
 		if !c.Yes {
 			return futago.Errorf(futago.CodeInvalid, "nothing was changed").WithAction("to accept this loss, add --yes")
 		}
@@ -63,6 +63,10 @@ func (c *groupsAcceptLossCmd) Run(e *env) error {
 func (c *groupsAcceptLossCmd) survivor(g *futago.GroupStatus) (futago.MemberID, error) {
 	if mirror.Of(&g.Group) == "" {
 		return "", futago.Errorf(futago.CodeInvalid, "group %q has no mirror", g.Name)
+	}
+	if fact.Is(g.ProblemFact, groupfact.HostsUnknown) {
+		return "", futago.Errorf(futago.CodeConflict, "the copies cannot be compared without a leader").
+			WithAction("start the other host; if it is lost for good, run futago recover --lost here first")
 	}
 	var candidates []futago.MemberID
 	var reasons []*futago.Fact
@@ -83,18 +87,10 @@ func (c *groupsAcceptLossCmd) survivor(g *futago.GroupStatus) (futago.MemberID, 
 		return "", futago.Errorf(futago.CodeConflict, "%s", fact.Text(groupfact.MirrorLossRefused.New(fact.All(reasons...))))
 	case len(candidates) == 1:
 		return candidates[0], nil
-	case g.State.Mirror.Lost:
+	case g.State.Mirror.Lost && g.State.Mirror.Reverted == "":
 		return g.State.Mirror.Outdated, nil
 	}
-	return "", futago.Errorf(futago.CodeInvalid, "both hosts have a complete copy").WithAction("repair the replication link, which loses nothing, or choose a copy with --host")
-}
-
-func describeLoss(g *futago.GroupStatus, keep futago.MemberID) string {
-	loss := fmt.Sprintf("No missing write is recorded for the copy on host %s, but DRBD cannot confirm that it is current.", keep)
-	if g.State.Mirror.Outdated == keep || g.State.Mirror.Lost {
-		loss = fmt.Sprintf("The copy on host %s lacks everything that was written since %s.", keep, fact.Text(mirror.Since(g.State.Mirror, time.Local)))
-	}
-	return fmt.Sprintf("%s\nOnce the loss is accepted, it overwrites the copy on host %s as soon as they connect.", loss, keep.Peer())
+	return "", futago.Errorf(futago.CodeInvalid, "both hosts have a complete copy").WithAction("if the replication link is down, repair it, which loses nothing; otherwise choose a copy with --host")
 }
 
 func (c *groupsAcceptLossCmd) accept(e *env, cl *client.Client, g *futago.GroupStatus, keep futago.MemberID) error {
@@ -105,7 +101,7 @@ func (c *groupsAcceptLossCmd) accept(e *env, cl *client.Client, g *futago.GroupS
 		record := g.State.Mirror
 		switch {
 		case err != nil:
-		case record.Outdated == keep.Peer() && record.Version > before.Mirror.Version:
+		case record.Outdated == keep.Peer() && record.Accept == "" && record.Version > before.Mirror.Version && !record.Since.Equal(before.Mirror.Since):
 			return nil
 		case g.State.Step > before.Step && fact.Is(g.State.WhyFact, groupfact.MirrorLossRefused):
 			return futago.Errorf(futago.CodeConflict, "%s", g.State.Why)

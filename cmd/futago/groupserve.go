@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/groups/host"
 	"github.com/futago/futago/groups/report"
+	"github.com/futago/futago/internal/failover/drbd"
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/grouplink"
 	"github.com/futago/futago/internal/failover/reset"
@@ -63,6 +64,7 @@ func (c *groupsServeCmd) Run(e *env) error {
 	}
 	defer dir.Close()
 	o.Host = dir.Node().Member
+	o.MirrorDir = drbd.NoteDir(cfg.DataDir)
 	w := newWay(dir, cfg)
 	defer func() { w.Close() }() // its client may be replaced
 	w.Logger = o.Logger

@@ -15,7 +15,7 @@ type groupsTemplateCmd struct {
 	Name      string `help:"Name of the group." placeholder:"NAME"`
 	Address   string `help:"Floating address in CIDR notation, such as 192.0.2.20/24." placeholder:"ADDRESS/N"`
 	Directory string `help:"Directory to serve." placeholder:"PATH"`
-	Device    string `help:"Shared disk that holds the directory; omit it if both hosts already mount it. For drbd, each host's own empty disk." placeholder:"DEVICE"`
+	Device    string `help:"Shared disk that holds the directory; omit it if both hosts already mount it. For drbd, each host's own empty disk: one path, or two in the order of --hosts, separated by a comma." placeholder:"DEVICE"`
 	Share     string `help:"Name of the share." placeholder:"NAME"`
 	User      string `help:"Account on both hosts that monitors the share." placeholder:"USER"`
 	Network   string `help:"Clients allowed to mount it by NFS; the default is the address's network." placeholder:"ADDRESS/N"`
@@ -28,7 +28,7 @@ type groupsTemplateCmd struct {
 // Help shows an example.
 func (*groupsTemplateCmd) Help() string {
 	return examples(
-		"futago groups template drbd --mirror data --device /dev/sdb --hosts alpha=10.0.0.1,beta=10.0.0.2 >/etc/drbd.d/data.res",
+		"futago groups template drbd --mirror data --device /dev/disk/by-id/FIRST,/dev/disk/by-id/SECOND --hosts alpha=10.0.0.1,beta=10.0.0.2 >/etc/drbd.d/data.res",
 		"futago groups template samba --address 192.0.2.20/24 --mirror data --directory /srv/files >files.yaml",
 		"futago groups template samba --address 192.0.2.20/24 --device /dev/sdb1 --directory /srv/files >files.yaml",
 	) + "\n\nNo manager is needed. Omitted options get sample values to edit. See futago help fileserver."

@@ -3,6 +3,7 @@ package main
 import (
 	"bufio"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -119,8 +120,19 @@ func (c *recoverCmd) show(e *env, p recovery.Plan) {
 	if p.Loss != "" {
 		fmt.Fprintf(e.out, "Data loss: %s.\n", p.Loss)
 	}
+	showDecisions(e.out, p.Decisions)
 	if p.Person != "" {
 		fmt.Fprintln(e.out, printable(p.Person))
+	}
+}
+
+// showDecisions prints what a lost part of the history leaves to the operator.
+func showDecisions(w io.Writer, decisions []string) {
+	if len(decisions) > 0 {
+		fmt.Fprintln(w, "Afterwards:")
+	}
+	for _, d := range decisions {
+		fmt.Fprintf(w, "  - %s\n", printable(d))
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
+	losthistory "github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager"
 )
 
@@ -79,6 +80,7 @@ func (c *restoreCmd) Run(e *env) error {
 		return e.print(m, func(t *tabwriter.Writer) {
 			showBackup(t, m)
 			row(t, "Dry run", "it can be restored into "+cfg.DataDir+"; nothing was changed")
+			showDecisions(t, restoreDecisions(m))
 		})
 	}
 	o.Confirm = func() error { return c.confirm(e, m) }
@@ -105,6 +107,14 @@ Next:
 		fmt.Fprintf(e.out, "  futago status%s         the objects whose secrets are lost: set them again, channels first, and enrol the agents again\n", dir)
 	}
 	return nil
+}
+
+// restoreDecisions lists what a restore leaves to the operator. An old backup does not say what it holds.
+func restoreDecisions(m backup.Manifest) []string {
+	if m.Decisions == nil {
+		return losthistory.Decisions(nil, true)
+	}
+	return m.Decisions
 }
 
 // configuration writes none in a dry run.
@@ -134,6 +144,7 @@ func (c *restoreCmd) passphrase(e *env, r *backup.Reader) (string, error) {
 func (c *restoreCmd) confirm(e *env, m backup.Manifest) error {
 	t := tabwriter.NewWriter(e.err, 0, 8, 2, ' ', 0)
 	showBackup(t, m)
+	showDecisions(t, restoreDecisions(m))
 	if err := t.Flush(); err != nil || c.Yes {
 		return err
 	}

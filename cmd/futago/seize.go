@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/internal/private"
+	losthistory "github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager/repair"
 )
 
@@ -17,6 +18,7 @@ type seizeCmd struct {
 	Follow     bool   `help:"Accept the record that the other manager has seized."`
 	ConfirmOff string `help:"Confirm that the other host is powered off, so that its failover groups start here. If it is not, they run on both hosts." enum:",a,b" default:"" placeholder:"HOST"`
 	Witness    string `help:"Replace the register with an invitation, a directory on a share, fence: or isolation:." placeholder:"fgw1.…|smb://USER@HOST/SHARE/DIR"`
+	NoLoss     bool   `help:"Confirm that this manager led last and lacks nothing, as when only the witness is lost. Jobs and mirrors then continue undisturbed."`
 	Yes        bool   `help:"Do not ask for confirmation."`
 }
 
@@ -33,6 +35,9 @@ func (c *seizeCmd) Run(e *env) error {
 	if c.ConfirmOff != "" && c.Follow {
 		return futago.Errorf(futago.CodeInvalid, "--confirm-off cannot be combined with --follow")
 	}
+	if c.NoLoss && c.Follow {
+		return futago.Errorf(futago.CodeInvalid, "--no-loss cannot be combined with --follow")
+	}
 	d, err := cluster.Open(e.global.Dir)
 	if err != nil {
 		return err
@@ -40,6 +45,9 @@ func (c *seizeCmd) Run(e *env) error {
 	defer d.Close()
 	n := d.Node()
 	fmt.Fprintf(e.err, c.warning(), n.Member, n.ClusterName, n.Member.Peer())
+	if !c.Follow && !c.NoLoss {
+		showDecisions(e.err, losthistory.Decisions(nil, false))
+	}
 	if !c.Follow && c.ConfirmOff == "" {
 		fmt.Fprintln(e.err, groupsWait)
 	}
@@ -60,7 +68,7 @@ func (c *seizeCmd) Run(e *env) error {
 	if c.Follow {
 		return repair.Follow(d, another)
 	}
-	rec, err := repair.SeizeFrom(e.ctx, private.Key{}, d, another, futago.MemberID(c.ConfirmOff))
+	rec, err := repair.SeizeFrom(e.ctx, private.Key{}, d, another, futago.MemberID(c.ConfirmOff), c.NoLoss)
 	if err == nil {
 		fmt.Fprintf(e.out, "The record is now: %s.\nStart this manager. If the other one still has its data, run futago seize --follow there "+
 			"before you start it;\notherwise rejoin it (futago token join --member %s).\n", rec, n.Member.Peer())

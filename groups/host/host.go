@@ -37,6 +37,8 @@ type Options struct {
 	// Dir holds the journal. It should be in memory (/run): it means nothing after the host's
 	// next start, and must not wait for a sick disk.
 	Dir string
+	// MirrorDir holds the notes about this host's copies of mirrors. It must be on a disk.
+	MirrorDir string
 	// Cgroup is how the paths of control groups for scripts begin; "" for none.
 	Cgroup string
 	Leader Leader

@@ -68,7 +68,11 @@ func (h *Host) renewLeases(o *futago.GroupOrders, sent control.Instant, live []s
 	}
 	for name, order := range orders {
 		l := h.leases[name]
+		until := l.Until
 		l.Ordered(order, o.Lease.D(), sent, h.now())
+		if !order.Run && h.mirrorHangs(name) { // no stop can finish, so it gets only stop_within
+			l.Until = until
+		}
 		h.leases[name] = l
 	}
 }

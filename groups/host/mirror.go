@@ -1,8 +1,11 @@
 package host
 
 import (
+	"cmp"
 	"context"
+	"reflect"
 	"sync/atomic"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/resource"
@@ -28,7 +31,7 @@ func (k *mirrorKeeper) attach(r resource.Resource) {
 func (k *mirrorKeeper) ordered(was, now *futago.GroupOrder) {
 	keeper := k.Load()
 	changed := was.Mirror.Version != now.Mirror.Version || was.Grant != now.Grant || was.Run != now.Run
-	if keeper != nil && changed {
+	if keeper != nil && (changed || !reflect.DeepEqual(was.MirrorPeer, now.MirrorPeer)) {
 		keeper.Wake()
 	}
 }
@@ -50,7 +53,8 @@ func (g *group) keepMirror(ctx context.Context) {
 		return
 	}
 	keeper := drbd.NewKeeper(drbd.Options{
-		Resource: name, Host: g.h.o.Host, Dir: g.h.o.Dir, Orders: g.mirrorOrders, Logger: g.h.log.With("group", g.name),
+		Resource: name, Host: g.h.o.Host, Dir: g.h.o.Dir, NoteDir: cmp.Or(g.h.o.MirrorDir, g.h.o.Dir),
+		Orders: g.mirrorOrders, Logger: g.h.log.With("group", g.name),
 		Changed: func() {
 			g.h.changed()
 			g.poke()
@@ -69,7 +73,36 @@ func (g *group) mirrorOrders() drbd.Orders {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	o := &g.order
-	return drbd.Orders{Grant: o.Grant, Record: o.Mirror, MayRun: o.Run && permitted, MayRepair: current && !o.MirrorHeld}
+	return drbd.Orders{Grant: o.Grant, Record: o.Mirror, Peer: o.MirrorPeer, MayRun: o.Run && permitted, MayRepair: current && !o.MirrorHeld}
+}
+
+// mirrorHangs reports whether the disk of a group's mirror has hung for so long that the group would move.
+// The caller holds mu.
+func (h *Host) mirrorHangs(group string) bool {
+	g := h.groups[group]
+	return g != nil && g.mirror.Load().Copy().Stalled.D() >= mirror.StallFailover
+}
+
+// withdrawTime limits how long a shutdown waits for DRBD.
+const withdrawTime = 15 * time.Second
+
+// withdrawMirrors disconnects this host's secondaries in order, if it is shutting down. The keepers
+// must have ended, because they would bring them up again.
+func (h *Host) withdrawMirrors(ctx context.Context) {
+	h.mu.Lock()
+	halting := h.final.halting
+	h.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, withdrawTime)
+	defer cancel()
+	for _, g := range h.all() {
+		keeper := g.mirror.Load()
+		if !halting || keeper == nil {
+			continue
+		}
+		if err := drbd.Withdraw(ctx, keeper.Resource); err != nil {
+			h.log.Warn("cannot take the mirror down before the shutdown", "group", g.name, "err", err)
+		}
+	}
 }
 
 // awaitMirror stops the monitors while DRBD holds I/O. A restart would hang too, and reset the host.

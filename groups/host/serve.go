@@ -68,7 +68,9 @@ func Serve(ctx context.Context, o Options, n notify.Notifier) error {
 		}
 	}
 	stop()
-	return errors.Join(<-end, h.Close())
+	err = <-end
+	h.withdrawMirrors(context.WithoutCancel(ctx))
+	return errors.Join(err, h.Close())
 }
 
 // ends reports whether systemd stops the service for good, or the host.

@@ -11,6 +11,13 @@ import (
 	"github.com/futago/futago/internal/failover/mirror"
 )
 
+const (
+	mirrorDevices = "/dev/drbd"
+	// mirrorCheck is the advice for a file system that cannot be mounted. Only a primary's device can be opened.
+	mirrorCheck = "see dmesg on that host; to check the file system, stop the group, and on a host with a current copy run: " +
+		"drbdadm primary RESOURCE; fsck %s; drbdadm secondary RESOURCE"
+)
+
 // mirrored is the primary role of a DRBD resource. The host's keeper does everything else.
 type mirrored struct {
 	name   string

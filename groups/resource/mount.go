@@ -182,6 +182,9 @@ func (m *mount) Start(ctx context.Context) error {
 		return m.rememberMounted()
 	}
 	e := futago.Errorf(futago.CodeUnavailable, "%s cannot be mounted", m.def.Device).Wrap(err)
+	if strings.HasPrefix(m.node(), mirrorDevices) {
+		return e.WithAction(mirrorCheck, m.node())
+	}
 	if device != "" {
 		return e.WithAction("see dmesg on that host; while no host has it mounted, check it with: fsck %s", m.node())
 	}

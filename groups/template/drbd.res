@@ -1,5 +1,5 @@
 # Save this as /etc/drbd.d/{{.Mirror}}.res on both hosts.
-# These commands create the mirror, and ERASE {{.Device}} on both hosts.
+# These commands create the mirror, and ERASE each host's disk below.
 # On both hosts:
 #   modprobe drbd && drbdadm create-md {{.Mirror}} && drbdadm up {{.Mirror}}
 # Then on one host:
@@ -8,7 +8,6 @@
 # Leave drbd.service disabled: Futago brings the resource up.
 resource {{.Mirror}} {
   device {{.Mounted}};
-  disk {{.Device}};
   meta-disk internal;
   net {
     protocol C;
@@ -17,6 +16,10 @@ resource {{.Mirror}} {
     ping-timeout 20;
     ping-int 4;
     connect-int 4;
+    # A standby whose disk hangs is disconnected after 7 timeouts.
+    ko-count 7;
+    # For drbdadm verify {{.Mirror}}.
+    verify-alg sha256;
   }
   disk {
     fencing resource-and-stonith;
@@ -30,6 +33,7 @@ resource {{.Mirror}} {
   }
 {{- range .Hosts}}
   on {{.Name}} {
+    disk "{{.Disk}}";
     address {{if .Address.Addr.Is6}}ipv6 {{end}}{{.Address}};
   }
 {{- end}}

@@ -37,26 +37,30 @@ func (v Values) checkMirror() error {
 }
 
 type mirrorHost struct {
-	Name    string
-	Address netip.AddrPort
+	Name, Disk string
+	Address    netip.AddrPort
 }
 
 // WriteMirror returns the DRBD configuration that mirrors Device between two hosts, each given as NAME=ADDRESS.
+// Device is one path for both, or two in the hosts' order with a comma between them.
 func WriteMirror(_ private.Key, v Values, hosts []string) ([]byte, error) {
 	v = v.Settled()
 	v.Mirror = cmp.Or(v.Mirror, v.Name)
-	if err := v.check(); err != nil {
-		return nil, err
-	}
-	if !path.IsAbs(v.Device) || strings.HasPrefix(v.Device, "/dev/drbd") { // a sample value could get a disk erased
-		return nil, futago.Errorf(futago.CodeInvalid, "name each host's empty disk with --device, such as /dev/sdb")
+	disks := strings.Split(v.Device, ",")
+	for _, v.Device = range disks {
+		if err := v.check(); err != nil {
+			return nil, err
+		}
+		if len(disks) > 2 || !path.IsAbs(v.Device) || strings.HasPrefix(v.Device, "/dev/drbd") { // a sample value could get a disk erased
+			return nil, futago.Errorf(futago.CodeInvalid, "name each host's empty disk with --device, such as /dev/disk/by-id/FIRST,/dev/disk/by-id/SECOND")
+		}
 	}
 	var pair []mirrorHost
-	for _, host := range hosts {
+	for i, host := range hosts {
 		name, text, _ := strings.Cut(host, "=")
 		address, err := netip.ParseAddr(text)
 		if err == nil && plain.MatchString(name) {
-			pair = append(pair, mirrorHost{name, netip.AddrPortFrom(address, uint16(firstMirrorPort+v.Minor))}) //nolint:gosec // checked above
+			pair = append(pair, mirrorHost{name, disks[i%len(disks)], netip.AddrPortFrom(address, uint16(firstMirrorPort+v.Minor))}) //nolint:gosec // checked above
 		}
 	}
 	if len(hosts) != 2 || len(pair) != 2 || pair[0].Name == pair[1].Name || pair[0].Address == pair[1].Address {

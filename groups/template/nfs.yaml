@@ -14,7 +14,7 @@ resources:
 {{- if .Mirror}}
   after: [mirror]
 {{- end}}
-  mount: {device: {{.Device}}, path: {{.Directory}}}
+  mount: {device: '{{.Device}}', path: {{.Directory}}}
 {{- end}}
 - name: prepare
 {{- if .Device}}
@@ -89,3 +89,10 @@ monitors:
   interval: 5s
   retries: 1
   restarts: 1
+{{- if .Device}}
+# A hung, read-only or full file system only raises an alert, because the other host would get the same one.
+- name: writable
+  disk: {directory: {{.Directory}}/.nfsd, min_free: 1048576}
+  timeout: 35s
+  moves: 0
+{{- end}}

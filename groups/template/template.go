@@ -71,6 +71,9 @@ func (v Values) Settled() Values {
 // plain are texts that mean themselves in YAML, a shell, smb.conf and exports alike.
 var plain = lazy.MustCompile(`^[A-Za-z0-9/][A-Za-z0-9._/=-]*$`)
 
+// devicePath also has the characters of names below /dev/disk, which templates quote.
+var devicePath = lazy.MustCompile(`^[A-Za-z0-9/][A-Za-z0-9._/=:+@-]*$`)
+
 // Write returns a definition of the kind. It fails with CodeInvalid when a value would
 // have to be quoted.
 func Write(k Kind, v Values) ([]byte, error) {
@@ -92,13 +95,20 @@ func Write(k Kind, v Values) ([]byte, error) {
 }
 
 func (v Values) check() error {
-	for _, text := range []string{v.Name, v.Directory, v.Share, v.User, v.Device, v.Mirror} {
+	for _, text := range []string{v.Name, v.Directory, v.Share, v.User, v.Mirror} {
 		if text != "" && !plain.MatchString(text) {
-			return futago.Errorf(futago.CodeInvalid, "%q cannot be used in a template", text).
-				WithAction("use only letters, digits and . _ - /, then edit the output")
+			return unusable(text)
 		}
 	}
+	if v.Device != "" && !devicePath.MatchString(v.Device) {
+		return unusable(v.Device)
+	}
 	return v.checkMirror()
+}
+
+func unusable(text string) error {
+	return futago.Errorf(futago.CodeInvalid, "%q cannot be used in a template", text).
+		WithAction("use only letters, digits and . _ - /, then edit the output")
 }
 
 // NetBIOS is the name of the server in Samba's accounts, which has at most 15 characters.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups/template"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/yamljson"
 )
@@ -35,6 +36,7 @@ func TestWrite(t *testing.T) {
 		for name, v := range map[string]template.Values{
 			"examples": {},
 			"device":   {Name: "plant-1.files", Device: "/dev/disk/by-uuid/1-2", Directory: "/srv/a/", Share: "plans", User: "root"},
+			"by path":  {Device: "/dev/disk/by-path/ip-192.0.2.9:3260-iscsi-iqn.2027-01.example:files-lun-1"},
 			"IPv6":     {Address: netip.MustParsePrefix("fd77::100/64")},
 		} {
 			g := read(t, k, v)
@@ -51,6 +53,33 @@ func TestWrite(t *testing.T) {
 			if mounts := slices.ContainsFunc(g.Resources, func(r futago.GroupResource) bool { return r.Mount != nil }); mounts != (v.Device != "") {
 				t.Errorf("%s, %s: a disk is mounted: %t", k, name, mounts)
 			}
+			onlyAlerts := func(m futago.GroupMonitor) bool {
+				return m.Disk != nil && m.Disk.MinFree > 0 && m.Restarts == 0 && m.Moves != nil && *m.Moves == 0
+			}
+			if v.Device != "" && !slices.ContainsFunc(g.Monitors, onlyAlerts) {
+				t.Errorf("%s, %s: want a monitor of the disk that only alerts", k, name)
+			}
+		}
+	}
+}
+
+func TestWriteMirror_DiskOfEachHost(t *testing.T) {
+	const first, second = "/dev/disk/by-path/pci-0000:00:10.0-scsi-0:0:1:0", "/dev/disk/by-id/wwn-0x5000"
+	write := func(device string) (string, error) {
+		text, err := template.WriteMirror(private.Key{}, template.Values{Device: device}, []string{"alpha=10.0.0.1", "beta=10.0.0.2"})
+		return strings.Join(strings.Fields(string(text)), " "), err
+	}
+	for device, beta := range map[string]string{first: first, first + "," + second: second} {
+		got, err := write(device)
+		for _, want := range []string{`on alpha { disk "` + first + `";`, `on beta { disk "` + beta + `";`, "verify-alg", "ko-count"} {
+			if err != nil || !strings.Contains(got, want) {
+				t.Errorf("got %q and %v, want %q", got, err, want)
+			}
+		}
+	}
+	for _, device := range []string{"", first + ",", first + ",sdb", "/a,/b,/c", `/a";`} {
+		if _, err := write(device); futago.CodeOf(err) != futago.CodeInvalid {
+			t.Errorf("%q: got %v, want a refusal", device, err)
 		}
 	}
 }

@@ -4395,6 +4395,9 @@ components:
       type: object
     GroupState:
       properties:
+        adopts:
+          description: The log has lost a part of its history, so a host that still runs the group under a lost grant keeps it.
+          type: boolean
         awaits:
           description: It has stopped by itself, and waits for an operator.
           type: boolean
@@ -6479,6 +6482,11 @@ components:
         connection:
           description: The connection state, such as Connected.
           type: string
+        differs_kib:
+          description: How much a verification has found to differ between the copies.
+          format: int64
+          minimum: 0
+          type: integer
         disk:
           description: The state of this copy, such as UpToDate.
           type: string
@@ -6486,11 +6494,20 @@ components:
           description: When this host saw the copies stop being in sync.
           format: date-time
           type: string
+        emptied:
+          description: The host has emptied its copy for a full copy, as the record demands.
+          type: boolean
         grant:
           description: The group's grant when the host read this state.
           format: int64
           minimum: 0
           type: integer
+        note:
+          $ref: "#/components/schemas/MirrorNote"
+          description: What the host has stored about its copy.
+        note_problem:
+          $ref: "#/components/schemas/Fact"
+          description: Why the note cannot be stored.
         peer_disk:
           description: The state of the other copy, as this host sees it.
           type: string
@@ -6513,6 +6530,13 @@ components:
         role:
           description: DRBD's role, such as Primary.
           type: string
+        stalled:
+          description: For how long the disk has had requests and completed none.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
         suspended:
           description: DRBD holds I/O until the other copy is marked outdated.
           type: boolean
@@ -6521,10 +6545,35 @@ components:
           format: int64
           minimum: 0
           type: integer
+        went_back:
+          description: The other host has seen a higher stamp than this one has.
+          type: boolean
       required:
         - resource
         - grant
         - version
+      type: object
+    MirrorNote:
+      properties:
+        alone:
+          description: The copy may have acknowledged writes that the other one lacks.
+          type: boolean
+        at:
+          description: A time shortly before the copy's latest stamped write.
+          format: date-time
+          type: string
+        peer_stamp:
+          description: The highest stamp that the other host has reported.
+          format: int64
+          minimum: 0
+          type: integer
+        stamp:
+          description: Starts at 1, and rises every few seconds while the copy is written to.
+          format: int64
+          minimum: 0
+          type: integer
+      required:
+        - stamp
       type: object
     MirrorRecord:
       properties:
@@ -6534,6 +6583,13 @@ components:
             - a
             - b
             - w
+          type: string
+        accepted:
+          description: An operator has accepted the loss of the outdated copy.
+          type: boolean
+        doubted:
+          description: From when the log lacks the mirror's history. It is set until the copies are in sync, or a loss is accepted.
+          format: date-time
           type: string
         force:
           description: The accepted copy may be promoted although DRBD does not call it UpToDate.
@@ -6553,6 +6609,13 @@ components:
           type: string
         resource:
           description: The DRBD resource.
+          type: string
+        reverted:
+          description: The host that has gone back in time. It is set until the outdated copy is emptied for a full copy.
+          enum:
+            - a
+            - b
+            - w
           type: string
         since:
           description: From when it may lack them.

@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 // since the backup, so that two restores of one backup differ too.
 const skippedIDs = 100_000
 
-// announceRestore tells each channel that people read of a restore, whatever its routes select.
+// announceRestore tells each channel that people read of a restore or a forced takeover, whatever its routes select.
 func (s *State) announceRestore(now time.Time) {
 	if len(s.restores) == 0 {
 		return
@@ -20,6 +21,7 @@ func (s *State) announceRestore(now time.Time) {
 	backup := s.restores[0]
 	s.restores = nil
 	work.Unannounced.Delete(&s.batch, work.OnlyDoc)
+	s.abandonJobMessages(now)
 	s.counters.Alerts += skippedIDs + uint64(max(0, now.Sub(backup)/time.Second))
 	s.inform(now, System("restored", "", Info, alertfact.ClusterRestored.New(backup.UTC().Format(time.RFC3339))))
 	a := s.live[s.counters.Alerts]
@@ -32,6 +34,19 @@ func (s *State) announceRestore(now time.Time) {
 					s.queue(now, []due{{alert: a, route: route, channel: channel, reason: string(Info)}}, false)
 				}
 			}
+		}
+	}
+}
+
+// abandonJobMessages gives up the queued messages of job channels, because the lost history may have started their jobs.
+func (s *State) abandonJobMessages(now time.Time) {
+	for _, channel := range slices.Sorted(maps.Keys(s.outbox)) {
+		if !s.traits[channel].Job {
+			continue
+		}
+		for _, d := range slices.Clone(s.outbox[channel].list) {
+			d.Error = "a lost part of the history may have started its job"
+			s.abandon(now, d)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager/forecast"
 )
 
@@ -178,6 +179,7 @@ func (f *Facts) seize(p Plan) Plan {
 		p.Loss = nothing + ": this manager leads, and has everything"
 		return p
 	}
+	p.Decisions = lost.Decisions(f.Site, false)
 	p.Loss = fmt.Sprintf("all that manager %s acknowledged after entry %d", f.Member.Peer(), member(f.Status, f.Member).Applied)
 	if !f.Newest.IsZero() {
 		p.Loss += fmt.Sprintf("; the newest event here is from %s", f.Newest.UTC().Format(time.RFC3339))

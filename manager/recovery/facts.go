@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/lost"
 )
 
 // Facts are what could be found out on one host.
@@ -41,6 +42,8 @@ type Facts struct {
 	Status *futago.ClusterStatus
 	// Newest is when the newest event that this manager knows was recorded.
 	Newest time.Time
+	// Site is what a takeover would leave to an operator; nil if that is not known.
+	Site *lost.Inventory
 
 	Other Other
 	Vote  Vote

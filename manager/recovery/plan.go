@@ -10,6 +10,8 @@ type Plan struct {
 	Steps []Step `json:"steps,omitempty"`
 	// Loss says what is lost by them.
 	Loss string `json:"loss,omitempty"`
+	// Decisions lists what that loss will leave to an operator.
+	Decisions []string `json:"decisions,omitempty"`
 	// Vouch: something is, and the operator has to vouch for what nobody can check.
 	Vouch bool `json:"vouch,omitempty"`
 	// Person is what somebody has to do, here or elsewhere.

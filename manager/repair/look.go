@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -20,6 +21,7 @@ import (
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
+	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager"
 	"github.com/futago/futago/manager/recovery"
 	"github.com/futago/futago/raftfsm"
@@ -35,6 +37,7 @@ type host struct {
 	other  futago.MemberID // who can take it back
 	was    cluster.Addresses
 	moved  bool // the operator's addresses have been recorded
+	led    bool // this manager led when it was last checked, and so lacks nothing
 	halted *applyfault.PanicError
 }
 
@@ -62,6 +65,7 @@ func (h *host) look(ctx context.Context) (f recovery.Facts, err error) {
 		return f, nil
 	}
 	h.askManager(ctx, &f)
+	h.led = f.Status != nil && f.Status.Leader == f.Member
 	if f.Directory == recovery.DirectoryMember {
 		h.lookAtVote(ctx, &f)
 	}
@@ -217,6 +221,27 @@ func (h *host) askManager(ctx context.Context, f *recovery.Facts) {
 			f.Newest = p.Events[0].At
 		}
 	}
+	if f.Lost && st.Leader == "" {
+		f.Site = inventory(ctx, c)
+	}
+}
+
+// inventory reads what a takeover would leave to an operator, or returns nil.
+func inventory(ctx context.Context, c *client.Client) *lost.Inventory {
+	groups, groupsErr := c.Groups(ctx)
+	sessions, sessionsErr := c.Sessions(ctx, futago.SessionQuery{Open: true, Limit: futago.MaxPage})
+	var triggers []futago.TriggerStatus
+	triggersErr := c.Get(ctx, client.TriggersPath, nil, &triggers)
+	if cmp.Or(groupsErr, sessionsErr, triggersErr) != nil {
+		return nil
+	}
+	site := &lost.Inventory{OpenSessions: len(sessions.Sessions), Triggers: len(triggers)}
+	for _, g := range groups {
+		if !g.BuiltIn {
+			site.Groups = append(site.Groups, g.Group)
+		}
+	}
+	return site
 }
 
 func (h *host) client() (*client.Client, error) {

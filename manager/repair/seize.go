@@ -2,11 +2,14 @@ package repair
 
 import (
 	"context"
+	crand "crypto/rand"
 	"errors"
 	"math/rand/v2"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/host/dial"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/takeover"
@@ -21,9 +24,10 @@ import (
 // Seize makes the stopped manager of d the only holder of the third vote's record, by
 // an operator's word; see [raftfsm.Seize]. Another register, as registers.Decode reads
 // it, takes the place of the present one unless it is "".
-// Failover groups then wait until the other host reports or is confirmed off.
+// The next leader then treats a part of the history as lost, and failover groups wait until the
+// other host reports or is confirmed off.
 func Seize(ctx context.Context, d *cluster.Dir, another string) (rec register.Record, err error) {
-	return SeizeFrom(ctx, private.Key{}, d, another, "")
+	return SeizeFrom(ctx, private.Key{}, d, another, "", false)
 }
 
 // checkOff refuses the confirmation that a host is off, unless that is the other manager's.
@@ -35,7 +39,8 @@ func checkOff(own, off futago.MemberID) error {
 }
 
 // SeizeFrom is [Seize]. off is the host that the operator confirms to be powered off, or "".
-func SeizeFrom(ctx context.Context, _ private.Key, d *cluster.Dir, another string, off futago.MemberID) (rec register.Record, err error) {
+// complete says that this manager lacks no acknowledged entry.
+func SeizeFrom(ctx context.Context, _ private.Key, d *cluster.Dir, another string, off futago.MemberID, complete bool) (rec register.Record, err error) {
 	n := d.Node()
 	if err := checkOff(n.Member, off); err != nil {
 		return rec, err
@@ -63,12 +68,18 @@ func SeizeFrom(ctx context.Context, _ private.Key, d *cluster.Dir, another strin
 		return rec, err
 	}
 	defer reg.Close()
-	err = takeover.WarnGroups(d.Path(), false)
+	earlier := takeover.ForGroups(d.Path()) // which no leader has recorded yet
+	t := groupdef.Takeover{ID: crand.Text(), At: time.Now().UTC(), Complete: complete && !takeover.LosesHistory(earlier)}
+	err = takeover.Announce(d.Path(), t)
 	if err == nil {
 		rec, err = raftfsm.Seize(ctx, d, reg)
 	}
-	if err == nil && off != "" {
-		_ = takeover.WarnGroups(d.Path(), true) // otherwise the groups wait, and say how to confirm it
+	switch code := futago.CodeOf(err); {
+	case err == nil && off != "":
+		t.Off = true
+		_ = takeover.Announce(d.Path(), t) // otherwise the groups wait, and say how to confirm it
+	case code == futago.CodeConflict, code == futago.CodeInvalid: // refused, so nothing is lost
+		err = errors.Join(err, takeover.Announce(d.Path(), earlier))
 	}
 	if err == nil {
 		_ = takeover.Note(d.Path(), rec.Term) // the takeover stands, even if futago why cannot name it

@@ -49,7 +49,7 @@ func (h *host) do(ctx context.Context, a recovery.Action) error {
 		return h.onDirectory(func(d *cluster.Dir) error {
 			another, err := h.register()
 			if err == nil {
-				_, err = SeizeFrom(ctx, private.Key{}, d, another, h.o.ConfirmOff)
+				_, err = SeizeFrom(ctx, private.Key{}, d, another, h.o.ConfirmOff, h.led)
 			}
 			return err
 		})

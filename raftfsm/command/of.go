@@ -37,6 +37,8 @@ func internalForm(t Type) (form, bool) {
 		return formFor[entry.Expire](), true
 	case entry.WriteSamples{}.Type():
 		return formFor[entry.WriteSamples](), true
+	case entry.LoseHistory{}.Type():
+		return formFor[entry.LoseHistory](), true
 	}
 	return form{}, false
 }

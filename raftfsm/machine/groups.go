@@ -132,6 +132,7 @@ func (t *transaction) stepGroup(p *command.StepGroup, term uint64) (refused *fut
 		return decidedBefore(p.Term, term), nil
 	case p.Term == 0 && (s.Host != have.Host || s.Grant != have.Grant):
 		return futago.Errorf(futago.CodeInvalid, "group %q: only the leader gives hosts the right to run it, and takes it", name), nil
+	case have.Adopts && !s.Adopts && s.Grant >= have.Grant: // the host has a grant that this log has lost
 	case s.Grant < have.Grant || s.Grant > have.Grant+1, s.Host != have.Host && s.Host != "" && s.Grant == have.Grant:
 		return futago.Errorf(futago.CodeInvalid, "group %q: right %d for host %q cannot follow right %d for host %q", name, s.Grant, s.Host, have.Grant, have.Host), nil
 	case have.Leaving && !s.Leaving && s.Host != "" && s.Grant == have.Grant:

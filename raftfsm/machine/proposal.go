@@ -83,6 +83,8 @@ func (t *transaction) perform(e *Entry, p command.Proposal, res *Result) (refuse
 		return t.expire(p.Content())
 	case entry.Of[entry.WriteSamples]:
 		return t.writeSamples(meta, p.Content())
+	case entry.Of[entry.LoseHistory]:
+		return nil, t.loseHistory(p.Content())
 	case *command.PutIntakeSettings:
 		return t.putSettings(p)
 	case *command.PutUser:

@@ -111,6 +111,9 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 	if len(have.Changes)+len(p.State.Changes) > 0 && p.Session == nil {
 		t.touch(payload.Triggers) // an operator may have changed the plan, which the trigger runner must read
 	}
+	if err := t.withholdRepeat(p, have); err != nil {
+		return nil, err
+	}
 	reports, facts := p.Reports, make([]*futago.Fact, len(p.Reports))
 	copy(facts, p.Facts)
 	missed := p.Missed

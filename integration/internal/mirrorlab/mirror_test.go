@@ -29,6 +29,13 @@ func TestMirror(t *testing.T) {
 		run  func()
 	}{
 		{"move", s.move},
+		{"revert", s.standbyIsReverted},
+		{"takeover", s.takeoverWithStaleCopy},
+		{"takeover-accept", s.takeoverByPoweredOffStandby},
+		{"hung-standby", s.standbyDiskHangs},
+		{"hung-active", s.activeDiskHangs},
+		{"read-only", s.fileSystemIsReadOnly},
+		{"verify", s.blocksDiffer},
 		{"link", s.linkFails},
 		{"disk-active", s.activeDiskFails},
 		{"disk-active", s.activeDiskFails},
@@ -264,7 +271,7 @@ func (s *fileServer) partition() {
 
 func (s *fileServer) unsafeConfiguration() {
 	s.at(s.in(s.standby), "sed -i 's/protocol C/protocol A/' /etc/drbd.d/data.res")
-	s.await(s.cli(s.active), show, "/etc/drbd.d/data.res:14: change `protocol A;` to `protocol C;`")
+	s.await(s.cli(s.active), show, "/etc/drbd.d/data.res:13: change `protocol A;` to `protocol C;`")
 	s.await(s.cli(s.active), "! futago groups move files --wait", "protocol A")
 	s.at(s.in(s.standby), "sed -i 's/protocol A/protocol C/' /etc/drbd.d/data.res; sync; drbdadm disconnect data")
 	s.await(s.in(s.standby), "drbdadm cstate data", "Connected")

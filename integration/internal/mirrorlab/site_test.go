@@ -103,18 +103,50 @@ func newSite(t *testing.T) *site {
 		cp --sparse=always "$2" a.root
 		printf 'write %s init\ncd /usr/bin\nwrite %s futago\n' "$3" "$4" | debugfs -w -f - a.root
 		cp --sparse=always a.root b.root
-		truncate -s 128M a.disk b.disk`, s.dir, s.path(buildDir+"/mirrorlab.ext4"), s.path("testdata/init"), binary)
+		truncate -s 128M a.disk b.disk
+		for g in a b; do mkfs.ext4 -q $g.notes 8M; done`, s.dir, s.path(buildDir+"/mirrorlab.ext4"), s.path("testdata/init"), binary)
 	s.boot(a)
 	s.boot(b)
 	for g, other := range map[*guest]*guest{a: b, b: a} {
-		identity := s.shell(`tar -C "$1" -cz node.json pki | base64 -w0`, cluster.Path(g.id))
 		s.await(s.in(g), "true")
-		s.at(s.in(g), fmt.Sprintf(`useradd --uid 2000 futago; useradd --uid 2001 anna; mkdir -m 700 /etc/futago /var/lib/futago
-			base64 -d <<<%s | tar -C /var/lib/futago -xz
-			printf '[timing]\nprofile = "vm"\n[controller]\npeers = ["192.0.2.%d:7704"]\n' >/etc/futago/futago.toml
-			touch /etc/futago/enabled`, identity, other.number))
+		s.at(s.in(g), "useradd --uid 2000 futago; useradd --uid 2001 anna; mkdir -m 700 /etc/futago /var/lib/futago")
+		s.shareIdentity(g)
+		s.at(s.in(g), fmt.Sprintf(`printf '[timing]\nprofile = "vm"\n[controller]\npeers = ["192.0.2.%d:7704"]\n' >/etc/futago/futago.toml
+			touch /etc/futago/enabled`, other.number))
 	}
 	return s
+}
+
+// shareIdentity gives a guest its manager's keys, which a real host has in the same directory.
+func (s *site) shareIdentity(g *guest) {
+	identity := s.shell(`tar -C "$1" -cz pki node.json | base64 -w0`, s.cluster.Path(g.id))
+	s.await(s.in(g), fmt.Sprintf("base64 -d <<<%s | tar -C /var/lib/futago -xz; sync", identity))
+}
+
+// snapshot copies all that changes on a host, while its guest and its manager are paused.
+func (s *site) snapshot(g *guest) {
+	s.must(g.process.Freeze())
+	thaw, err := s.cluster.Freeze(g.id, rig.Both)
+	s.must(err)
+	s.shell(`cd "$1"; mkdir snapshot; cp -a $2.disk $2.notes "$3" snapshot`, s.dir, g.id, s.cluster.Path(g.id))
+	s.must(thaw())
+	s.must(g.process.Thaw())
+}
+
+// revert puts the snapshot back on a host that is off.
+func (s *site) revert(g *guest) {
+	s.shell(`cd "$1"; rm -r "$2"; mv snapshot/* .; rmdir snapshot`, s.dir, s.cluster.Path(g.id))
+}
+
+// isolate cuts all networks of a guest and of its manager.
+func (s *site) isolate(g *guest) {
+	s.must(s.cluster.Lab.Isolate(g.id))
+	s.shell("for net in lan sync; do ip link set $net-$1 nomaster; done", g.id)
+}
+
+func (s *site) reconnect(g *guest) {
+	s.must(s.cluster.Lab.Rejoin(g.id))
+	s.shell("for net in lan sync; do ip link set $net-$1 master $net; done", g.id)
 }
 
 func (s *site) powerOn(g *guest) {
@@ -123,24 +155,26 @@ func (s *site) powerOn(g *guest) {
 	s.cluster.Start(g.id)
 }
 
-// boot disables address randomisation and precise timers, which are slow to emulate.
+// boot disables address randomisation and precise timers, which are slow to emulate. The guest gets
+// the priority that futago-groups would have on a real host, or other work could cost it its lease.
 func (s *site) boot(g *guest) {
 	_, err := s.cli(g)("ip route replace 192.0.2.0/24 via " + s.outside.Addr().String())
 	s.must(err)
 	args := []string{
-		"-accel", "tcg", "-cpu", "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes,+pclmulqdq,+rdrand", "-m", "1024",
+		"-n", "-10", "qemu-system-x86_64", "-accel", "tcg", "-cpu", "qemu64,+ssse3,+sse4.1,+sse4.2,+popcnt,+aes,+pclmulqdq,+rdrand", "-m", "1024",
 		"-nodefaults", "-display", "none", "-serial", "stdio", "-kernel", s.path(buildDir + "/kernel/boot/vmlinuz-*"),
 		"-append", fmt.Sprint("root=/dev/nvme0n1 rootwait rw init=/init console=ttyS0 quiet norandmaps highres=off init_on_alloc=0 no_timer_check ",
 			"thash_entries=512 cryptomgr.notests tsc=reliable mitigations=off NAME=", g.name, " NUMBER=", g.number),
 		"-drive", "format=raw,cache=unsafe,if=none,id=root,file=" + s.dir + "/" + g.id + ".root", "-device", "nvme,drive=root,serial=root",
 		"-drive", "format=raw,cache=unsafe,if=virtio,file=" + s.dir + "/" + g.id + ".disk",
+		"-drive", "format=raw,cache=unsafe,if=virtio,file=" + s.dir + "/" + g.id + ".notes",
 	}
 	for i, network := range []string{"lan", "sync"} {
 		args = append(args,
 			"-netdev", fmt.Sprintf("tap,id=%s,ifname=%[1]s-%s,script=no,downscript=no", network, g.id),
 			"-device", fmt.Sprintf("virtio-net-pci,netdev=%s,romfile=,mac=52:54:00:00:0%d:%d", network, i, g.number))
 	}
-	g.process = s.start(g.name, "qemu-system-x86_64", args...)
+	g.process = s.start(g.name, "nice", args...)
 	s.consoles = append(s.consoles, g.process)
 }
 

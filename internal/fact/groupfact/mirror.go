@@ -14,6 +14,11 @@ var (
 		English:  "both copies of the mirror are in sync",
 		Japanese: "ミラーの両方のコピーは同期しています",
 	})
+	MirrorEmptied = fact.Declare(fact.Kind{
+		Code: "mirror-emptied", Params: "host",
+		English:  "host {host} receives a full copy",
+		Japanese: "ホスト {host} に全体をコピーします",
+	})
 	MirrorLossOrdered = fact.Declare(fact.Kind{
 		Code: "mirror-loss-ordered", Params: "by host",
 		English:  "{by} accepts the loss of what the copy on host {host} lacks",
@@ -47,6 +52,16 @@ var (
 		Code: "mirror-lost", Params: "since",
 		English:  "the only current copy is gone, with all that was written since {since}",
 		Japanese: "唯一の最新コピーが失われました。{since} 以降に書き込まれたデータはありません",
+	})
+	MirrorReverted = fact.Declare(fact.Kind{
+		Code: "mirror-reverted", Params: "host",
+		English:  "host {host} has gone back in time or was replaced, so its copy is outdated",
+		Japanese: "ホスト {host} は過去の状態に戻されたか交換されたため、そのコピーは古いものです",
+	})
+	MirrorStalled = fact.Declare(fact.Kind{
+		Code: "mirror-stalled", Params: "host",
+		English:  "the mirror's disk on host {host} completes no I/O",
+		Japanese: "ホスト {host} のミラー用ディスクが I/O を完了しません",
 	})
 	MirrorUndated = fact.Declare(fact.Kind{
 		Code:     "mirror-undated",
@@ -130,6 +145,21 @@ var (
 		Code:     "mirror-disconnected",
 		English:  "DRBD is not connected",
 		Japanese: "DRBD は接続されていません",
+	})
+	MirrorProtected = fact.Declare(fact.Kind{
+		Code: "mirror-protected", Params: "group host other",
+		English:  "the copy on host {host} has served alone, so it is overwritten only after futago groups accept-loss {group} --host {other}",
+		Japanese: "ホスト {host} のコピーは単独で使用されたため、futago groups accept-loss {group} --host {other} を実行するまで上書きされません",
+	})
+	MirrorDiffers = fact.Declare(fact.Kind{
+		Code: "mirror-differs", Params: "amount resource",
+		English:  "{amount} KiB differ between the copies; to overwrite them on the standby, run drbdadm disconnect {resource} there while the group runs",
+		Japanese: "コピー間で {amount} KiB が一致しません。待機系を上書きするには、グループの稼働中に待機系で drbdadm disconnect {resource} を実行してください",
+	})
+	MirrorUnnoted = fact.Declare(fact.Kind{
+		Code: "mirror-unnoted", Params: "host cause",
+		English:  "host {host} cannot store the note that protects its copy: {cause}",
+		Japanese: "ホスト {host} はコピーを保護するための記録を保存できません: {cause}",
 	})
 	MirrorDegraded = fact.Declare(fact.Kind{
 		Code: "mirror-degraded", Params: "group cause",

@@ -25,7 +25,7 @@ var (
 	Complete   = declare("complete", "unit", "every job of {unit} has succeeded", "{unit} のすべてのジョブが成功しました")
 	Missed     = declare("missed", "unit due cause", "unit {unit} did not start for {due}[: {cause}]", "ユニット {unit} は {due} に開始されませんでした[: {cause}]")
 	TooLate    = declare("too-late", "", "it could not be started in time", "時間内に開始できませんでした")
-	Restored   = declare("restored", "unit due", "unit {unit} may or may not have run for {due}, between a backup and its restore", "ユニット {unit} が {due} に実行されたかは不明です (バックアップから復元までの間)")
+	Restored   = declare("restored", "unit due", "unit {unit} may or may not have run for {due}, in a lost part of the history", "ユニット {unit} が {due} に実行されたかは不明です (履歴が失われた期間)")
 	Unproven   = declare("unproven", "unit", "not all the failed work of {unit} has succeeded", "{unit} の失敗した作業には成功していないものがあります")
 	NotDecided = declare("not-decided", "", "the job was stopped before anyone decided", "判断される前にジョブが停止されました")
 	// Unrecorded is the report of a trigger that has missed starts which nobody can make up.
@@ -89,14 +89,14 @@ var (
 	Verify      = declare("verify", "work", "check the result; if all of it has run, use futago job waive {work}, and otherwise futago job retry {work} --unknown", "結果を確認し、すべて実行済みなら futago job waive {work}、そうでなければ futago job retry {work} --unknown を実行してください")
 	OnNodes     = declare("on-nodes", "nodes", "owed on {nodes}", "未完了のノード: {nodes}")
 	Superseded  = declare("superseded", "unit session", "superseded by session {session} of {unit}, which succeeded; the earlier work was not repeated", "{unit} のセッション {session} の成功により置き換えられました。以前の作業は再実行されていません")
-	LostFiles   = declare("lost-files", "trigger work", "files that reached trigger {trigger} between a backup and its restore may or may not have been processed; check them, start what is missing with futago job run, and then use futago job waive {work}", "バックアップから復元までの間にトリガー {trigger} に届いたファイルが処理されたかは不明です。確認して不足分を futago job run で実行し、futago job waive {work} を実行してください")
+	LostFiles   = declare("lost-files", "trigger work", "files that reached trigger {trigger} in a lost part of the history may or may not have been processed; check them, start what is missing with futago job run, and then use futago job waive {work}", "履歴が失われた期間にトリガー {trigger} に届いたファイルが処理されたかは不明です。確認して不足分を futago job run で実行し、futago job waive {work} を実行してください")
 	FilesWait   = declare("files-wait", "node cause", "this file and any later ones wait on {node}[: {cause}]", "このファイルと後続のファイルが {node} で待機しています[: {cause}]")
 	NotKnown    = declare("not-known", "", "it is no longer known whether this day's run took place", "この日の実行が行われたかどうかは記録に残っていません")
 	LeftUnknown = declare("left-out-unknown", "", "left out: it is no longer known whether this day's run took place; to run it anyway, omit --missing", "この日の実行が行われたかは記録に残っていないため除外します。実行するには --missing を外してください")
 	ReportGap   = declare("report-gap", "from until", "sessions[ from {from}] until {until} are not known", "[{from} から ]{until} までのセッションは記録に残っていません")
 
-	Doubted = advise("doubted", "work", "work {work} may have been continued between a backup and its restore", "check the result; if all of it has run, use futago job waive {work}, and otherwise futago job retry {work} --unknown",
-		"作業 {work} はバックアップから復元までの間に続行された可能性があります", "結果を確認し、すべて実行済みなら futago job waive {work}、そうでなければ futago job retry {work} --unknown を実行してください")
+	Doubted = advise("doubted", "work", "work {work} may have been continued in a lost part of the history", "check the result; if all of it has run, use futago job waive {work}, and otherwise futago job retry {work} --unknown",
+		"作業 {work} は履歴が失われた期間に続行された可能性があります", "結果を確認し、すべて実行済みなら futago job waive {work}、そうでなければ futago job retry {work} --unknown を実行してください")
 	Renamed = advise("renamed", "added gone work", "{added} may be a new name for {gone}, which has already run for work {work}",
 		"if so, name it in futago job accept {work} JOB; to run it, use futago job retry {work} --unknown",
 		"{added} は作業 {work} で実行済みの {gone} の新しい名前である可能性があります",

@@ -44,7 +44,7 @@ resource data {
 
 const events = `exists resource name:data role:Primary suspended:user,fencing write-ordering:flush
 exists connection name:data peer-node-id:0 conn-name:peer connection:Connected role:Secondary congested:no
-exists device name:data volume:0 minor:3 disk:UpToDate size:1000 read:944
+exists device name:data volume:0 minor:3 disk:UpToDate size:1000 read:944 written:50 al-writes:6 lower-pending:2
 exists peer-device name:data peer-node-id:0 conn-name:peer volume:0 replication:SyncSource peer-disk:Inconsistent out-of-sync:255
 exists device name:other volume:0 minor:4 disk:Diskless
 exists -
@@ -86,13 +86,18 @@ func TestCheckKernel(t *testing.T) {
 }
 
 func TestParseState(t *testing.T) {
-	want := State{Minor: "3", MirrorCopy: futago.MirrorCopy{
+	want := State{Minor: "3", Written: 50, Completed: 1000, Pending: 2, MirrorCopy: futago.MirrorCopy{
 		Resource: "data", Role: "Primary", Disk: "UpToDate", PeerDisk: "Inconsistent",
 		Connection: "Connected", Replication: "SyncSource", Percent: 74, Suspended: true,
 	}}
 	got := parseState("data", events)
 	if got != want {
 		t.Errorf("got %+v, want %+v", got, want)
+	}
+	verified := strings.Replace(events, "SyncSource peer-disk:Inconsistent", "Established peer-disk:UpToDate", 1)
+	got = parseState("data", verified)
+	if got.DiffersKiB != 255 {
+		t.Errorf("got %+v, want 255 KiB that differ", got)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"log/slog"
 	"net"
+	"path/filepath"
 	"reflect"
 	"sync"
 	"time"
@@ -26,6 +27,8 @@ const (
 type Orders struct {
 	Grant  uint64
 	Record futago.MirrorRecord
+	// Peer is nil if the leader does not use the hosts' notes.
+	Peer *futago.MirrorPeer
 	// MayRun means that this host has a lease for the group.
 	MayRun bool
 	// MayRepair means that the orders are current, and the group is not held.
@@ -37,8 +40,10 @@ type Options struct {
 	Resource string
 	Host     futago.MemberID
 	// Dir has the socket of the fence-peer handler.
-	Dir    string
-	Orders func() Orders
+	Dir string
+	// NoteDir has the note about this copy, and must survive a reboot.
+	NoteDir string
+	Orders  func() Orders
 	// Changed is called when [Keeper.Copy] has changed.
 	Changed func()
 	Logger  *slog.Logger
@@ -48,7 +53,8 @@ type Options struct {
 // It reports DRBD's state, answers the fence-peer handler, and keeps the resource up and connected.
 type Keeper struct {
 	Options
-	wake     signal
+	wake     signal // for a reading
+	repairs  signal
 	handlers chan net.Conn
 	logged   *quiet.Log
 
@@ -56,6 +62,14 @@ type Keeper struct {
 	request  string     // for a mark, or ""
 	waiting  []net.Conn // the handlers that await it
 	attended time.Time  // when I/O last ran, or had a handler
+	stall    stallMeter
+	withheld bool // the copy has to stay disconnected
+
+	// noting is held from a reading until the note follows it, so that an older reading never undoes a newer one.
+	noting  sync.Mutex // guards the fields below
+	file    noteFile
+	stamper stamper
+	emptied bool
 
 	mu      sync.Mutex // guards the fields below
 	last    futago.MirrorCopy
@@ -65,7 +79,10 @@ type Keeper struct {
 
 // NewKeeper creates a keeper, which does nothing until it runs.
 func NewKeeper(o Options) *Keeper {
-	return &Keeper{Options: o, wake: make(signal, 1), handlers: make(chan net.Conn, maxHandlers), logged: quiet.New(time.Now), attended: time.Now()}
+	return &Keeper{
+		Options: o, wake: make(signal, 1), repairs: make(signal, 1), handlers: make(chan net.Conn, maxHandlers),
+		logged: quiet.New(time.Now), attended: time.Now(), file: noteFile{path: filepath.Join(o.NoteDir, o.Resource+".json")},
+	}
 }
 
 // Wake tells the keeper that the orders have changed.
@@ -85,6 +102,9 @@ func (k *Keeper) Copy() futago.MirrorCopy {
 func (k *Keeper) Run(ctx context.Context) {
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
+	k.noting.Lock()
+	k.file.load()
+	k.noting.Unlock()
 	helpers.Go(func() { followEvents(ctx, k.Resource, k.wake) })
 	helpers.Go(func() { k.listen(ctx) })
 	helpers.Go(func() { k.maintain(ctx) }) // apart, because its commands wait for a promotion's handler
@@ -112,12 +132,15 @@ func (k *Keeper) update(ctx context.Context) {
 	if !checked {
 		return
 	}
+	k.noting.Lock()
 	s, err := Read(ctx, k.Resource)
 	if err != nil {
 		problem = fact.Output(err.Error())
 	}
 	k.serveRequest(ctx, orders, s)
-	c := s.MirrorCopy
+	c := k.note(ctx, s, orders.Peer)
+	k.noting.Unlock()
+	c.Stalled = k.stall.observe(s, time.Now())
 	c.Grant = orders.Grant
 	c.Version = orders.Record.Version
 	c.Request = k.request
@@ -129,16 +152,25 @@ func (k *Keeper) update(ctx context.Context) {
 	default:
 		c.Diverged = last.Diverged
 	}
-	if reflect.DeepEqual(c, last) {
-		return
-	}
 	k.mu.Lock()
 	k.last = c
 	k.mu.Unlock()
-	k.Changed()
+	if k.awaitedRepair(orders, c) {
+		k.repairs.send()
+	}
+	if !reflect.DeepEqual(c, last) {
+		k.Changed()
+	}
 }
 
-// serveRequest lets DRBD continue alone once the log has marked the other copy.
+// awaitedRepair reports whether a repair that had to wait for the leader has just become possible.
+func (k *Keeper) awaitedRepair(o Orders, c futago.MirrorCopy) bool {
+	was := k.withheld
+	k.withheld = reconnects(c) && !mirror.MayConnect(o.Record, c, o.Peer) && !mirror.MustEmpty(o.Record, k.Host, c, o.Peer)
+	return was && !k.withheld
+}
+
+// serveRequest lets DRBD continue alone once the log has marked the other copy. The caller holds noting.
 func (k *Keeper) serveRequest(ctx context.Context, orders Orders, s State) {
 	if !s.Suspended || k.request != "" {
 		k.attended = time.Now()
@@ -156,6 +188,9 @@ func (k *Keeper) serveRequest(ctx context.Context, orders Orders, s State) {
 		return
 	}
 	k.Logger.Info("answering DRBD's request to continue alone", "marked", verdict == mirror.Marked)
+	if verdict == mirror.Marked {
+		k.noteAlone(ctx)
+	}
 	if verdict == mirror.Marked && len(k.waiting) == 0 && s.Suspended {
 		if _, err := run(ctx, "drbdsetup", "resume-io", s.Minor); err != nil {
 			k.Logger.Error("cannot resume the mirror's I/O", "err", err)
@@ -167,26 +202,42 @@ func (k *Keeper) serveRequest(ctx context.Context, orders Orders, s State) {
 // Promotion waits until this host may promote its copy, and returns the arguments of drbdsetup for that.
 func (k *Keeper) Promotion(ctx context.Context) ([]string, error) {
 	for {
-		orders, c := k.Orders(), k.Copy()
-		why := mirror.Obstacle(orders.Record, k.Host, c)
+		orders := k.Orders()
+		why := mirror.Obstacle(orders.Record, k.Host, k.Copy())
 		if why == nil {
-			s, err := Read(ctx, k.Resource)
-			why = mirror.Obstacle(orders.Record, k.Host, s.MirrorCopy)
-			switch {
-			case err != nil:
-				return nil, err
-			case why != nil:
-			case mirror.MustForce(orders.Record, s.MirrorCopy):
-				return []string{"primary", s.Minor, "--force"}, nil
-			default:
-				return []string{"primary", s.Minor}, nil
+			args, obstacle, err := k.preparePromotion(ctx, orders)
+			if obstacle == nil {
+				return args, err
 			}
+			why = obstacle
 		}
 		sleep(ctx, readPause, nil)
 		if ctx.Err() != nil {
 			return nil, futago.Errorf(futago.CodeConflict, "%s", fact.Text(why))
 		}
 	}
+}
+
+// preparePromotion decides from a new reading, and notes a promotion without the other copy.
+func (k *Keeper) preparePromotion(ctx context.Context, orders Orders) (args []string, obstacle *futago.Fact, _ error) {
+	k.noting.Lock()
+	defer k.noting.Unlock()
+	s, err := Read(ctx, k.Resource)
+	if err != nil {
+		return nil, nil, err
+	}
+	obstacle = mirror.Obstacle(orders.Record, k.Host, k.note(ctx, s, orders.Peer))
+	if obstacle != nil {
+		return nil, obstacle, nil
+	}
+	if s.PeerDisk != mirror.UpToDate {
+		k.noteAlone(ctx)
+	}
+	args = []string{"primary", s.Minor}
+	if mirror.MustForce(orders.Record, s.MirrorCopy) {
+		args = append(args, "--force")
+	}
+	return args, nil, nil
 }
 
 // User is a group's resource that needs the keeper of its mirror.

@@ -50,6 +50,9 @@ type State struct {
 	futago.MirrorCopy
 	// Minor is the number of its device.
 	Minor string
+	// Written and Completed grow when the backing device completes a write, and any request.
+	// Pending counts the requests that it has not completed.
+	Written, Completed, Pending uint64
 }
 
 // Read returns the current state of a resource.
@@ -91,8 +94,17 @@ func parseState(resource, events string) State {
 	case s.Connection == mirror.Connected:
 		s.Connection = "Connecting"
 	}
-	size, _ := strconv.ParseUint(values["device size"], 10, 56) // without a disk there is none
-	missing, _ := strconv.ParseUint(values["peer-device out-of-sync"], 10, 56)
+	number := func(key string) uint64 {
+		n, _ := strconv.ParseUint(values[key], 10, 56) // without a disk there is none
+		return n
+	}
+	s.Written = number("device written")
+	s.Completed = s.Written + number("device read") + number("device al-writes") + number("device bm-writes")
+	s.Pending = number("device lower-pending")
+	size, missing := number("device size"), number("peer-device out-of-sync")
+	if mirror.InSync(s.MirrorCopy) && !mirror.Resynchronises(s.MirrorCopy) {
+		s.DiffersKiB = missing
+	}
 	if mirror.Resynchronises(s.MirrorCopy) && missing < size {
 		s.Percent = int((size - missing) * 100 / size) //nolint:gosec // at most 100
 	}

@@ -48,7 +48,9 @@ func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now co
 	if o.Run && o.Grant != l.Grant {
 		*l = Lease{Grant: o.Grant}
 	}
-	lapsed := !l.Exempt && now >= l.Until.After(l.Within)
+	// A log that has lost a hold revokes it, or lacks the group. No other host has it then, so it stops in order.
+	lostHold := l.Held && (o.Revoked || o.Group.Name == "")
+	lapsed := !l.Exempt && !lostHold && now >= l.Until.After(l.Within)
 	l.Run = o.Run
 	l.Exempt = o.Run && o.Exempt
 	l.Held = o.Run && o.Held

@@ -34,4 +34,7 @@ type Takeover struct {
 	ID string `json:"id"`
 	// Off means that the operator has confirmed the other host to be powered off.
 	Off bool `json:"off,omitempty"`
+	// At is when it was forced. Complete means that the log lacks nothing all the same.
+	At       time.Time `json:"at,omitzero"`
+	Complete bool      `json:"complete,omitempty"`
 }

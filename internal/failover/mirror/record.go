@@ -27,6 +27,14 @@ const (
 	StandAlone = "StandAlone"
 )
 
+// How long a disk may complete nothing.
+const (
+	// StallLimit makes it a fault.
+	StallLimit = 20 * time.Second
+	// StallFailover moves the group. By then, DRBD's ko-count has disconnected a standby that is to blame.
+	StallFailover = 45 * time.Second
+)
+
 // AcceptLoss is the operation that makes an outdated copy the current one.
 const AcceptLoss futago.GroupVerb = "accept-loss"
 
@@ -55,21 +63,27 @@ func Next(s *futago.GroupState, h futago.MemberID, c futago.MirrorCopy, now time
 	r := s.Mirror
 	writes := s.Host == h && (c.Role == Primary || !s.Leaving && c.Problem == nil)
 	switch {
-	case c.Version != r.Version, c.Grant != s.Grant, r.Lost:
+	case c.Version != r.Version, c.Grant != s.Grant:
+	case c.WentBack && r.Reverted == "":
+		r = afterRevert(r, h, now)
+	case r.Lost:
+	case r.Outdated == h && r.Reverted != "" && c.Emptied:
+		r.Reverted = ""
 	case r.Outdated == h:
 		r.Lost = r.Written && c.Connection == Connected && c.PeerDisk == Inconsistent
+	case r.Resource == "" && writes && continues(r, h, c):
+		r = marked(r, h.Peer(), c, now)
+		r.Resource = c.Resource
 	case r.Resource == "":
 		r = begun(r, h, c, now)
 	case r.Force:
 		r.Force = c.Disk != UpToDate
-	case InSync(c):
-		r.Outdated = ""
-		r.Since = time.Time{}
-		r.Written = false
+	case InSync(c) && r.Reverted == "":
+		r = futago.MirrorRecord{Resource: r.Resource, Version: r.Version, Request: r.Request}
 	case writes && c.Disk == UpToDate:
 		r = marked(r, h.Peer(), c, now)
 		r.Request = cmp.Or(c.Request, r.Request)
-	case writes && c.Role == Primary && c.PeerDisk == UpToDate:
+	case writes && c.Role == Primary && c.PeerDisk == UpToDate && r.Reverted == "":
 		r = marked(r, h, c, now)
 	case c.Disk == Inconsistent:
 		r.Lost = r.Written
@@ -77,11 +91,16 @@ func Next(s *futago.GroupState, h futago.MemberID, c futago.MirrorCopy, now time
 	return r
 }
 
+// continues reports whether a copy has kept serving alone while the log lost its history.
+func continues(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) bool {
+	return !r.Doubted.IsZero() && r.Reverted != h && c.Role == Primary && servedAlone(c)
+}
+
 // begun returns the first record, once DRBD has compared the copies. While they are
 // disconnected, both can call themselves UpToDate, and each can call the other outdated.
 func begun(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now time.Time) futago.MirrorRecord {
 	compared := c.Connection == Connected && c.PeerDisk != Unknown && c.PeerDisk != Diskless
-	if !compared || c.Disk != UpToDate {
+	if !compared || c.Disk != UpToDate || r.Reverted != "" {
 		return r
 	}
 	if c.PeerDisk != UpToDate {
@@ -95,7 +114,7 @@ func begun(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now ti
 // alone. Otherwise it returns r.
 func Recall(r futago.MirrorRecord, h futago.MemberID, own, other futago.MirrorCopy, now time.Time) futago.MirrorRecord {
 	fresh := own.Version == r.Version && other.Version == r.Version
-	ahead := servedAlone(own) && Complete(other) && other.PeerDisk == Unknown
+	ahead := servedAlone(own) && !reverted(r, h, own) && Complete(other) && other.PeerDisk == Unknown
 	if r.Resource != "" || !fresh || !ahead {
 		return r
 	}
@@ -122,6 +141,8 @@ func marked(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now t
 		r.Since = c.Diverged
 	case r.Resource != "": // a first record cannot know how old the copy is
 		r.Since = now.UTC()
+	default:
+		r.Since = r.Doubted
 	}
 	return r
 }
@@ -137,6 +158,8 @@ func Since(r futago.MirrorRecord, zone *time.Location) *futago.Fact {
 // Obstacle says why a host must not promote its copy, or returns nil.
 func Obstacle(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) *futago.Fact {
 	switch {
+	case reverted(r, h, c):
+		return groupfact.MirrorReverted.New(h)
 	case r.Outdated == h:
 		return groupfact.MirrorOutdated.New(h, Since(r, time.UTC))
 	case r.Lost:
@@ -145,6 +168,8 @@ func Obstacle(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) *fu
 		return groupfact.MirrorUnusable.New(h, c.Problem)
 	case c.Disk == "":
 		return groupfact.MirrorUnread.New(h)
+	case c.Stalled.D() >= StallLimit:
+		return groupfact.MirrorStalled.New(h)
 	case MustForce(r, c):
 		return nil
 	case c.Disk == Consistent, c.Disk == UpToDate && r.Resource != c.Resource:
@@ -188,12 +213,15 @@ func Judge(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, mayRun
 // LossRefused says why an operator cannot make a host's copy the current one, or returns nil.
 func LossRefused(r futago.MirrorRecord, h futago.MemberID, own, other futago.MirrorCopy) *futago.Fact {
 	otherCurrent := other.Disk == UpToDate && r.Resource != "" || own.PeerDisk == UpToDate
+	otherCurrent = otherCurrent && r.Outdated != h.Peer() && !r.Lost && !reverted(r, h.Peer(), other)
+	contested := Contested(r, h.Peer(), other) || Contested(r, h, own) && own.Note.Alone
 	switch {
-	case Obstacle(r, h, own) == nil:
+	case Obstacle(r, h, own) == nil && !contested:
 		return groupfact.MirrorCurrent.New(h)
-	case otherCurrent && r.Outdated != h.Peer() && !r.Lost:
+	case otherCurrent && !contested:
 		return groupfact.MirrorCurrent.New(h.Peer())
-	case own.Problem != nil || !Complete(own):
+	case own.Problem != nil || !Complete(own) || own.Stalled.D() >= StallLimit:
+		own.WentBack = false // which an operator may accept
 		return Obstacle(futago.MirrorRecord{}, h, own)
 	}
 	return nil

@@ -24,7 +24,15 @@ func Copies(g *futago.GroupStatus) (list []Copy) {
 		return nil
 	}
 	for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {
-		list = append(list, describe(g.State.Mirror, h, On(g, h)))
+		list = append(list, describe(g.Name, g.State.Mirror, h, On(g, h)))
+	}
+	differs := max(On(g, futago.MemberA).DiffersKiB, On(g, futago.MemberB).DiffersKiB)
+	if differs > 0 {
+		standby := &list[1]
+		if g.State.Host == futago.MemberB {
+			standby = &list[0]
+		}
+		standby.Faults = append(standby.Faults, groupfact.MirrorDiffers.New(differs, Of(&g.Group)))
 	}
 	return list
 }
@@ -39,7 +47,7 @@ func On(g *futago.GroupStatus, h futago.MemberID) futago.MirrorCopy {
 	return futago.MirrorCopy{}
 }
 
-func describe(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) Copy {
+func describe(group string, r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) Copy {
 	d := Copy{Host: h, State: "current"}
 	if c.Disk != "" {
 		d.DRBD = c.Role + ", " + c.Disk + ", " + c.Connection
@@ -49,7 +57,7 @@ func describe(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) Cop
 		d.State = "unknown"
 		d.Faults = append(d.Faults, obstacle)
 	}
-	if r.Outdated == h || r.Lost || c.Disk == Outdated || c.Disk == Inconsistent {
+	if r.Outdated == h || r.Lost || reverted(r, h, c) || c.Disk == Outdated || c.Disk == Inconsistent {
 		d.State = "outdated"
 	}
 	switch {
@@ -57,12 +65,20 @@ func describe(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) Cop
 		d.Faults = append(d.Faults, c.Problem)
 	case r.Outdated == h && c.Disk == Diskless:
 		d.Faults = append(d.Faults, groupfact.MirrorDisk.New(h, c.Disk))
+	case r.Outdated == h && c.Stalled.D() >= StallLimit:
+		d.Faults = append(d.Faults, groupfact.MirrorStalled.New(h))
 	case c.Suspended:
 		d.Faults = append(d.Faults, groupfact.MirrorSuspended.New())
 	case c.Disk == Inconsistent && Resynchronises(c):
 		d.Faults = append(d.Faults, groupfact.MirrorResync.New(c.Percent))
 	case c.Disk != "" && c.Connection != Connected:
 		d.Faults = append(d.Faults, groupfact.MirrorDisconnected.New())
+	}
+	if Contested(r, h, c) && c.Note.Alone {
+		d.Faults = append(d.Faults, groupfact.MirrorProtected.New(group, h, h.Peer()))
+	}
+	if c.NoteProblem != nil {
+		d.Faults = append(d.Faults, groupfact.MirrorUnnoted.New(h, c.NoteProblem))
 	}
 	return d
 }

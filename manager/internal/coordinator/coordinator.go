@@ -174,6 +174,7 @@ func (c *Coordinator) load(ctx context.Context, replica *task.Replica) error {
 	defer c.mu.Unlock()
 	c.masker = masker
 	c.world.AllowPromises(private.Key{}, version >= clusterversion.V5)
+	c.world.UseMirrorNotes(private.Key{}, version >= clusterversion.V6)
 	c.world.SetTakeover(private.Key{}, takeover)
 	c.world.Groups, c.world.States, c.world.Hosts = list, states, hosts
 	close(c.changed)
@@ -250,10 +251,13 @@ func (c *Coordinator) Report(ctx context.Context, replica *task.Replica, r futag
 	case <-c.opts.TermEnded:
 		return o, c.opts.NotLeader()
 	default:
-		o = c.world.Orders(r.Host)
-		o.Pools = c.opts.Balancer.Pools()
-		return o, nil
 	}
+	if c.world.Adopts(private.Key{}, r.Host) {
+		return o, futago.Errorf(futago.CodeUnavailable, "the leader has yet to record the groups that host %s runs", r.Host)
+	}
+	o = c.world.Orders(r.Host)
+	o.Pools = c.opts.Balancer.Pools()
+	return o, nil
 }
 
 // awaitOrders waits until the host has new orders or pools, or the poll times out.
@@ -263,8 +267,9 @@ func (c *Coordinator) awaitOrders(ctx context.Context, r futago.GroupReport, new
 	for {
 		c.mu.Lock()
 		changed, other := c.changed, c.world.Orders(r.Host).Revision != r.Seen
+		adopts := c.world.Adopts(private.Key{}, r.Host)
 		c.mu.Unlock()
-		if other {
+		if other && !adopts {
 			return
 		}
 		select {

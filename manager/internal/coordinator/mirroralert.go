@@ -36,7 +36,8 @@ func (w *watch) mirror(g *futago.GroupStatus, now time.Time) {
 	lasted := now.Sub(health.since).Abs()
 	switch {
 	case fault != nil:
-		if g.State.Mirror.Outdated != "" || lasted >= mirrorGrace {
+		certain := g.State.Mirror.Outdated != "" || fact.Find(fault, groupfact.MirrorStalled, groupfact.MirrorDiffers) != nil
+		if certain || lasted >= mirrorGrace {
 			w.alerts.Update(s)
 		}
 	case !w.alerts.IsOpen(s.Subject):
@@ -72,5 +73,6 @@ func mirrorFault(g *futago.GroupStatus) *futago.Fact {
 
 // aboutMirror reports whether group-mirror covers the reason why a standby is unfit.
 func aboutMirror(unfit *futago.Fact) bool {
-	return fact.Find(unfit, groupfact.MirrorOutdated, groupfact.MirrorLost, groupfact.MirrorUnread, groupfact.MirrorUnusable, groupfact.MirrorDisk, groupfact.MirrorUnproven) != nil
+	return fact.Find(unfit, groupfact.MirrorOutdated, groupfact.MirrorLost, groupfact.MirrorUnread, groupfact.MirrorUnusable,
+		groupfact.MirrorDisk, groupfact.MirrorUnproven, groupfact.MirrorReverted, groupfact.MirrorStalled) != nil
 }

@@ -38,6 +38,7 @@ import (
 	"github.com/futago/futago/manager/internal/scans"
 	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/senders"
+	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/triggerrunner"
 )
@@ -132,6 +133,17 @@ func New(ctx context.Context, h Host) *Term {
 
 // Start runs each task in a goroutine that spawn creates.
 func (t *Term) Start(spawn func(func())) {
+	if !takeover.LosesHistory(t.host.Groups.Takeover) {
+		t.startTasks(spawn)
+		return
+	}
+	spawn(func() {
+		takeover.Record(t.ctx, t.host.Env, t.host.Groups.Takeover)
+		t.startTasks(spawn)
+	})
+}
+
+func (t *Term) startTasks(spawn func(func())) {
 	for _, run := range t.tasks() {
 		spawn(func() { t.host.Env.Lead(t.ctx, run) })
 	}
@@ -180,6 +192,7 @@ func (t *Term) tasks() []func(context.Context) {
 		h.Backups.Run,
 		env.Unless(safemode.Retention, t.Enforcer().Run),
 		expiry.SizeWarnings{Env: env, Alerts: t.Alerts, KeepRuns: h.KeepRuns}.Run,
+		takeover.Watch{Env: env}.Run,
 		env.StoreClock,
 	)
 }

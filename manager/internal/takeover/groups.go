@@ -14,10 +14,10 @@ import (
 
 const groupsFile = "takeover-groups.json"
 
-// WarnGroups records a takeover for the failover groups. It must precede the takeover, because
-// the next leader would otherwise start what the other host may still run.
-func WarnGroups(dir string, otherHostOff bool) error {
-	text, err := json.Marshal(groupdef.Takeover{ID: rand.Text(), Off: otherHostOff})
+// Announce records a takeover for the next leader. It must precede the takeover, because that leader
+// would otherwise start what the other host may still run, or has already done.
+func Announce(dir string, t groupdef.Takeover) error {
+	text, err := json.Marshal(t)
 	if err != nil {
 		return err
 	}

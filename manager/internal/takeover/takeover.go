@@ -1,5 +1,6 @@
 // Package takeover passes the fact of a forced takeover from the command that forces it to
-// the manager that leads next, which records it as the cause.
+// the manager that leads next, which records it as the cause, and as a lost part of the history.
+// It also lists the decisions that such a loss leaves to an operator.
 package takeover
 
 import (

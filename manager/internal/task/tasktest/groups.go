@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/manager/internal/coordinator"
 	"github.com/futago/futago/manager/internal/fencing"
 	"github.com/futago/futago/raftfsm"
@@ -21,7 +22,17 @@ func (s *Sim) ReportGroups(r futago.GroupReport) (futago.GroupOrders, error) {
 }
 
 func (p *process) groupOptions() coordinator.Options {
+	var takeover groupdef.Takeover
+	pending := p.sim.takeover.Load()
+	if pending != nil && p.id == A {
+		takeover = *pending
+	}
 	return coordinator.Options{
+		Takeover: takeover,
+		ForgetTakeover: func() error {
+			p.sim.takeover.Store(nil)
+			return nil
+		},
 		Term: raftfsm.Reign{Term: p.sim.base.Term + p.raft.CurrentTerm(), Elected: time.Now()}, Lease: GroupLease, PollTimeout: time.Second,
 		Paths:     func() []futago.PathStatus { return []futago.PathStatus{{Up: p.reaches(p.id.Peer()) != nil}} },
 		NotLeader: func() error { return futago.Errorf(futago.CodeUnavailable, "manager %s is not the leader", p.id) },

@@ -25,6 +25,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
@@ -66,6 +67,8 @@ type Sim struct {
 	agents  atomic.Pointer[monitoring.Agents]
 	logs    logBuffer
 	log     *slog.Logger
+
+	takeover atomic.Pointer[groupdef.Takeover] // of manager a, until the log has it
 
 	tasks     context.Context // ends before the replicas are compared
 	stopTasks context.CancelFunc

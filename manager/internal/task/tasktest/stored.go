@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/store"
 )
@@ -48,6 +49,20 @@ func (s *Sim) Backup() []byte {
 	data, err := os.ReadFile(path)
 	s.Must(err)
 	return data
+}
+
+// Seize loses the leader, and after a time forces a takeover by a manager that has only an old copy
+// of the database. The other members rejoin it.
+func (s *Sim) Seize(old []byte, after time.Duration, t groupdef.Takeover) {
+	s.Helper()
+	s.Note("force a takeover")
+	for _, m := range s.members {
+		m.stop()
+	}
+	time.Sleep(after)
+	t.At = time.Now().UTC()
+	s.takeover.Store(&t)
+	s.found(func(path string) error { return os.WriteFile(path, old, 0o600) })
 }
 
 // Restore loses all members, and after a time founds a new cluster on a backup.

@@ -1,0 +1,74 @@
+package groups
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/lost"
+)
+
+// heldThroughLoss holds a group, perhaps after a move, and continues from a log that knows of neither.
+// It returns the host that held it.
+func heldThroughLoss(seed uint64, gap lost.Gap, v clusterversion.Version) (*unattended, *pairHost) {
+	m := &unattended{pairSim: newPairSim(seed, "")}
+	m.quiet, m.reportsHolds = true, true
+	m.runFor(30 * time.Second)
+	old := slices.Clone(m.log.States)
+	for range m.rnd.IntN(3) {
+		m.operate(futago.GroupVerbMove)
+		m.runFor(30 * time.Second)
+	}
+	m.operate(verbHold)
+	m.runFor(5 * time.Second)
+	holder, leader := m.host(m.log.States[0].Host), m.rnd.IntN(2)
+	m.outage = m.now.After(time.Minute)
+	m.runFor(time.Minute - time.Second)
+	m.pair[1-leader].cut = m.upTo(600)
+	old[0] = groupdef.AfterLostHistory(&m.log.Groups[0], old[0], gap, v)
+	m.log.States = old
+	m.applied++
+	m.takeover = groupdef.Takeover{ID: gap.Takeover}
+	*m.managers[1-leader] = deputy{}
+	m.elect(leader)
+	return m, holder
+}
+
+func TestLostHistory_RunningGroupIsAdopted(t *testing.T) {
+	for seed := range *pairSeeds {
+		gap := lost.Gap{Takeover: []string{"", "1"}[seed%2]}
+		m, holder := heldThroughLoss(seed, gap, clusterversion.V6)
+		m.stopsHealthy = func() { m.require(false, stoppedUnasked) }
+		boots := holder.boots
+		m.runFor(2 * time.Minute)
+		s := m.log.States[0]
+		if m.violation != "" || holder.boots != boots || s.Host != holder.id || !s.Held || !s.Wanted || s.Adopts || !m.serves() {
+			t.Fatalf("seed %d: %s; state %+v, want it held on %s without a restart", seed, m.violation, s, holder.id)
+		}
+	}
+}
+
+// A cluster below version 6 cannot record the adoption.
+func TestLostHistory_HeldGroupStopsInOrderWithoutAdoption(t *testing.T) {
+	for seed := range *pairSeeds / 5 {
+		m, holder := heldThroughLoss(seed, lost.Gap{}, clusterversion.V5)
+		boots := holder.boots
+		m.runFor(2 * time.Minute)
+		if m.violation != "" || holder.boots != boots || live(holder.on) {
+			t.Fatalf("seed %d: %s; got %d resets and %+v, want an orderly stop", seed, m.violation, holder.boots-boots, holder.on)
+		}
+	}
+}
+
+func TestLostHistory_RestoreStartsNothing(t *testing.T) {
+	m, holder := heldThroughLoss(1, lost.Gap{}, clusterversion.V6)
+	m.powerOff(holder, 0)
+	m.runFor(2 * time.Minute)
+	s := m.log.States[0]
+	if m.serves() || s.Wanted || s.Adopts {
+		t.Errorf("state %+v, want it to wait for an operator", s)
+	}
+}

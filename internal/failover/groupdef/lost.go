@@ -1,0 +1,31 @@
+package groupdef
+
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/lost"
+)
+
+// AfterLostHistory returns a group's state once the log lacks a part of its history. A host that
+// still runs it keeps it. Otherwise a takeover continues from the state that it has, and a restore,
+// whose hosts may be others, leaves the start to an operator.
+func AfterLostHistory(g *futago.Group, s futago.GroupState, gap lost.Gap, v clusterversion.Version) futago.GroupState {
+	record := s.Mirror
+	if gap.Restored() {
+		s = futago.GroupState{
+			Group: s.Group, Step: s.Step, Grant: s.Grant, Awaits: true, Since: gap.From,
+			Why: "the managers were restored from a backup; start it when it runs nowhere",
+		}
+	}
+	s.Step++
+	if v < clusterversion.V6 { // only a restore gets here, and it has dropped the record
+		return s
+	}
+	s.Adopts = true
+	if mirror.Of(g) != "" {
+		s.Mirror = mirror.AfterLostHistory(record, gap.From)
+		s.Mirror.Version = s.Step
+	}
+	return s
+}

@@ -1,0 +1,24 @@
+package entry
+
+import (
+	"time"
+
+	"github.com/futago/futago/internal/replica/clusterversion"
+)
+
+// TypeLoseHistory is the entry type of LoseHistory.
+const TypeLoseHistory = 45
+
+// LoseHistory says that a forced takeover has left acknowledged entries behind; see package lost.
+// Repeating it has no further effect.
+type LoseHistory struct {
+	// Takeover identifies it, and At is when the operator forced it.
+	Takeover string    `json:"takeover"`
+	At       time.Time `json:"at"`
+}
+
+// Type implements [Payload].
+func (LoseHistory) Type() Number { return TypeLoseHistory }
+
+// MinVersion implements [Payload].
+func (LoseHistory) MinVersion() clusterversion.Version { return clusterversion.V6 }

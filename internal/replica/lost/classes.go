@@ -1,0 +1,91 @@
+package lost
+
+// Effect is what a gap does to a class of replicated state.
+type Effect int
+
+// The effects.
+const (
+	// Undone state is what people have set. Their later changes are undone, and the plan says so.
+	Undone Effect = iota + 1
+	// Incomplete state is a record of the past, which lacks the gap.
+	Incomplete
+	// Continues is state that its task takes up at once. At worst, a message or an export is
+	// repeated or missed.
+	Continues
+	// Unknown state describes something outside the log that may have changed. The store has a step for it.
+	Unknown
+	// Guarded state would be unknown too, but another class's step or its peer keeps it from doing harm.
+	Guarded
+)
+
+// Declaration says what some classes of documents, or tables, do in a gap.
+type Declaration struct {
+	Effect Effect
+	// Why explains the choice.
+	Why     string
+	Classes []string
+}
+
+// Classes declares every class of replicated state. A test fails for one that is missing.
+var Classes = []Declaration{
+	{Unknown, "A host may run it under a lost grant or hold, and either copy of its mirror may have served alone.", []string{"group state"}},
+	{Unknown, "Its final action may have been done.", []string{"group host"}},
+	{Unknown, "It may have continued, so it is held.", []string{"sessions"}},
+	{Unknown, "It may have run, so it ends as indeterminate.", []string{"runs"}},
+	{Unknown, "What was due may have been started, so it becomes unknown work.", []string{"trigger state"}},
+	{Unknown, "Unfinished work from before the gap may have been continued.", []string{"restored period"}},
+	{Unknown, "Alert IDs may be taken, and a queued message may have started its job. People may get one twice.", []string{"outbox"}},
+	{Unknown, "After a restore it may control a host of the old cluster.", []string{"fence device"}},
+	{Unknown, "It records the gap.", []string{"lost history"}},
+
+	{Guarded, "They follow their session or run.", []string{
+		"session_jobs", "session_runs", "run_batches", "job of session", "run of session", "remote run",
+	}},
+	{Guarded, "The restored period makes the work unknown, so it continues only when an operator says so.", []string{
+		"active work", "missed work", "waiting arrival", "job day", "unfinished day", "last job session", "job days known", "job days begun",
+	}},
+	{Guarded, "The agent's own record has the files of the gap, and the trigger gets unknown work for them.", []string{
+		"file mark", "file watch", "consumed file", "waiting files", "ignored files",
+	}},
+	{Guarded, "The steps of triggers and of the outbox write them.", []string{"restored schedule", "unannounced restore"}},
+
+	{Undone, "Credentials stay valid, so a revocation has to be repeated.", []string{
+		"user", "token", "agent", "agent token", "enrolment token", "sso session", "directory member", "replaced token", "role",
+	}},
+	{Undone, "Configuration.", []string{
+		"settings", "node", "scope", "node or scope", "calendar", "tzdata", "credential", "directory", "oidc provider", "certificate", "endpoint",
+		"retention policy", "backup schedule", "monitor", "monitor template", "discovery", "dashboard", "display", "job queue", "job unit", "job",
+		"trigger", "group", "channel", "route", "silence", "dependency", "mib", "device profile", "event rule", "guest", "destination",
+	}},
+	{Undone, "Operators' requests.", []string{"maintenance", "drain", "safe mode", "work waiver", "event note", "alert request", "alert closing"}},
+
+	{Incomplete, "Events. futago replay imports those of the gap.", []string{
+		"events", "event_blocks", "event_spans", "zones", "unpaired", "rule", "replay",
+	}},
+	{Incomplete, "Samples.", []string{
+		"series", "sample_batches", "sample_blocks", "sample_chunks", "sample progress", "deleted series", "released series", "lost samples",
+	}},
+	{Incomplete, "Other histories.", []string{
+		"switches", "switch", "milestones", "outages", "history horizon", "resolved alert", "sent message", "closed work", "deleted session",
+		"audit change", "audit attempt", "audit head", "token use", "availability day", "availability progress", "late check results", "report journal",
+		"discovery scan", "discovery findings",
+	}},
+
+	{Continues, "The log's own bookkeeping.", []string{"docs", "applied", "state", "meta", "proposals", "sequence", "spool_marks", "confirmed time"}},
+	{Continues, "Alerts follow the next results.", []string{
+		"alert", "alert counters", "alert failures", "alert recovery", "route usage", "monitor waits", "event rule starts", "event rule tally",
+		"rejected accounts", "next end dates", "steady sender", "discovery notice", "backup state", "retention initialised",
+		"monitor ports", "monitor strangers",
+	}},
+	{Continues, "Alerts of jobs follow the sessions and the work.", []string{
+		"stuck session", "job blockage", "missed deadline", "missed trigger start", "job session notifications", "job unit failures", "job result session",
+		"withdrawn repair",
+	}},
+	{Continues, "Positions in the logs of nodes: the lines of the gap are read again, or are missing.", []string{
+		"monitor cursor", "monitor bookmark", "monitor receipt", "log reader", "log position", "guest cursor",
+	}},
+	{Continues, "Calls of the gap are missing. The gap is an outage, which extends their grace.", []string{"monitor calls", "call uptime"}},
+	{Continues, "Positions in this history, which went back with it. A destination keeps what it got in the gap.", []string{
+		"destination cursor", "sample cursor", "event rule cursor", "report cursor", "built-in alert cursor", "job session cursor",
+	}},
+}

@@ -1,0 +1,92 @@
+// Package lost is the one step that follows every procedure after which the log may lack acknowledged
+// entries: a part of the history is gone, from some time on. Disks, agents and other systems keep what
+// happened in that part, so it is unknown, and nothing destructive or unrepeatable may follow from it.
+//
+// [Classes] says what each class of replicated state does then. The store carries that out: for a
+// restore before the new cluster starts, and for a forced takeover as a log entry.
+package lost
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/record"
+)
+
+// Gap is the part of the history that is gone.
+type Gap struct {
+	// Takeover identifies the forced takeover, and is empty for a restore.
+	Takeover string    `json:"takeover,omitempty"`
+	From     time.Time `json:"from"`
+	// Until is the time of the takeover.
+	Until time.Time `json:"until,omitzero"`
+	// Decided means that nothing waits for an operator because of it any more.
+	Decided bool `json:"decided,omitempty"`
+}
+
+// Restored reports whether the history continues in a new cluster, from a backup.
+func (g Gap) Restored() bool { return g.Takeover == "" }
+
+// Gaps has one document, Latest.
+const (
+	Gaps   record.Class[Gap] = "lost history"
+	Latest                   = "latest"
+)
+
+// Inventory is what a site has that a gap leaves to an operator.
+type Inventory struct {
+	Groups       []futago.Group
+	OpenSessions int
+	Triggers     int
+}
+
+// Decisions lists what will need an operator after a restore or a forced takeover. With a nil
+// inventory, it lists what any site may have.
+func Decisions(site *Inventory, restore bool) (list []string) {
+	groups, mirrors, sessions := "Failover groups", "A group with a mirror", "Open job sessions"
+	if site != nil {
+		groups, mirrors, sessions = site.subjects()
+	}
+	add := func(subject, text string) {
+		if subject != "" {
+			list = append(list, subject+": "+text)
+		}
+	}
+	if restore {
+		add(groups, "each is adopted if one host still runs it, and otherwise stays stopped until futago groups start.")
+	} else {
+		add(groups, "each is adopted if one host still runs it, and otherwise waits until the other host reports or is confirmed off.")
+	}
+	add(mirrors, "the other copy may be newer, so it starts only after both copies are compared, or after futago groups accept-loss.")
+	add(sessions, "held, with their runs indeterminate. Check each, then run futago session release or stop.")
+	if site == nil || site.Triggers > 0 {
+		add("Triggers", "what was due in the lost time is unknown, and is not started. See futago job owed.")
+	}
+	add("Users, tokens and agents", "they stay valid, and later revocations are undone. Repeat those, and other changes of configuration.")
+	return list
+}
+
+// subjects names what the site has of each kind, or returns "" for none.
+func (site *Inventory) subjects() (groups, mirrors, sessions string) {
+	var all, mirrored []string
+	for _, g := range site.Groups {
+		all = append(all, g.Name)
+		for _, r := range g.Resources {
+			if r.DRBD != nil {
+				mirrored = append(mirrored, g.Name)
+			}
+		}
+	}
+	if all != nil {
+		groups = "Failover groups (" + strings.Join(all, ", ") + ")"
+	}
+	if mirrored != nil {
+		mirrors = "Each group with a mirror (" + strings.Join(mirrored, ", ") + ")"
+	}
+	if site.OpenSessions > 0 {
+		sessions = fmt.Sprintf("Open job sessions (%d)", site.OpenSessions)
+	}
+	return groups, mirrors, sessions
+}

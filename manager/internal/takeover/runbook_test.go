@@ -1,0 +1,205 @@
+package takeover_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+)
+
+// procedures are those of the runbook and the recovery reference. Each begins with the group on host b.
+var procedures = map[string]func(*site){
+	"restart a host": func(w *site) {
+		w.undisturbed(0, func(h *host) { w.boot(h) })
+	},
+	"revert a manager": func(w *site) {
+		snapshots := map[*host]disks{w.a: w.a.snapshot(), w.b: w.b.snapshot()}
+		w.pass(10*time.Second, 20*time.Second)
+		w.undisturbed(1, func(h *host) {
+			h.disks = snapshots[h]
+			w.boot(h)
+		})
+	},
+	"replace a host": func(w *site) {
+		w.undisturbed(1, func(h *host) {
+			h.disks = newDisks()
+			h.empty = true
+			w.boot(h)
+		})
+	},
+	"seize without a loss": func(w *site) {
+		w.untilAJobRuns()
+		w.Seize(w.Backup(), time.Second, groupdef.Takeover{ID: "1", Complete: true})
+		w.pass(10*time.Second, 20*time.Second)
+		w.wantNoDecision()
+	},
+	"permanent loss, and the host returns": func(w *site) {
+		w.takeOver()
+		w.boot(w.b)
+	},
+	"permanent loss, with accept-loss": func(w *site) {
+		w.takeOver()
+		w.acceptLoss(w.a)
+		w.boot(w.b)
+	},
+	"restore": func(w *site) {
+		backup := w.backUpAndContinue()
+		w.powerOff(w.a)
+		w.powerOff(w.b)
+		w.Restore(backup, time.Minute)
+		w.boot(w.a)
+		w.boot(w.b)
+		w.pass(10*time.Second, 20*time.Second)
+		if w.serves() {
+			w.Error("the group has started by itself")
+		}
+		w.wantDecisions(finding.LostSessions, finding.LostWork)
+		w.operate(futago.GroupVerbStart, "")
+	},
+	"restore beside a held group": func(w *site) {
+		backup := w.backUpAndContinue()
+		w.operate("hold", "")
+		w.pass(4*time.Second, 5*time.Second)
+		starts := w.starts
+		w.Restore(backup, time.Minute)
+		w.pass(10*time.Second, 20*time.Second)
+		if w.starts != starts || !w.serves() || !w.state().Held {
+			w.Errorf("state %+v, want the group held and running, without a restart", w.state())
+		}
+		w.operate("release", "")
+	},
+}
+
+// undisturbed powers either host off with its manager, and brings it back. That loses nothing.
+func (w *site) undisturbed(fullCopies int, bringBack func(*host)) {
+	h := []*host{w.a, w.b}[w.Rand.IntN(2)]
+	w.powerOff(h)
+	w.Kill(h.id)
+	w.pass(time.Second, 40*time.Second)
+	bringBack(h)
+	w.Start(h.id)
+	w.until("a healthy mirror", w.healthy)
+	w.wantNoDecision()
+	if w.fullCopies != fullCopies && w.without == "" {
+		w.Errorf("%d full copies, want %d", w.fullCopies, fullCopies)
+	}
+}
+
+func (w *site) untilAJobRuns() {
+	w.until("a job with a successor", func() bool {
+		return slices.ContainsFunc(w.started, func(r futago.Run) bool { return r.Batch.Order.Command == "x" })
+	})
+}
+
+// backUpAndContinue returns the database as it was during a job session, and lets more sessions run.
+func (w *site) backUpAndContinue() []byte {
+	w.untilAJobRuns()
+	backup := w.Backup()
+	w.pass(65*time.Second, 75*time.Second)
+	return backup
+}
+
+// takeOver cuts host a off, lets host b continue alone and powers that off. Then it runs
+// futago recover --lost --confirm-off b on host a.
+func (w *site) takeOver() {
+	w.untilAJobRuns()
+	old := w.Backup()
+	w.a.cut = true
+	w.disconnect()
+	w.pass(65*time.Second, 75*time.Second)
+	w.powerOff(w.b)
+	w.Seize(old, 20*time.Second, groupdef.Takeover{ID: "1", Off: true, Complete: w.without == commonStep})
+	w.a.cut = false
+	for _, e := range w.spooled {
+		w.deliver(e)
+	}
+	w.pass(35*time.Second, 40*time.Second)
+	if w.without == "" {
+		w.wantDecisions(finding.LostMirror, finding.LostSessions, finding.LostWork)
+		w.ops.Await("restored", alert.Info)
+	}
+}
+
+func (w *site) wantDecisions(kinds ...*fact.Kind) {
+	w.Helper()
+	got := fact.All(w.decisions()...)
+	for _, kind := range kinds {
+		if fact.Find(got, kind) == nil {
+			w.Errorf("the status has %q, want %s", fact.Text(got), kind.Code)
+		}
+	}
+}
+
+func (w *site) wantNoDecision() {
+	w.Helper()
+	if w.decisions() != nil || len(w.ops.Notices("restored")) > 0 {
+		w.Errorf("the status has %q, want no lost history", fact.Text(fact.All(w.decisions()...)))
+	}
+}
+
+// follow plays a procedure, follows the advice, and uses the other copy. Everything must then work.
+func (w *site) follow(procedure string) {
+	procedures[procedure](w)
+	w.until("a healthy mirror", func() bool { return w.healthy() && !w.state().Releasing })
+	if len(w.violations) > 0 {
+		return
+	}
+	w.decide()
+	standby, checks, jobs := w.a, w.checks.Load(), len(w.ran)
+	if standby.grant != 0 {
+		standby = w.b
+	}
+	w.operate(futago.GroupVerbMove, "")
+	w.until("the move", func() bool { return standby.grant != 0 })
+	w.untilAJobRuns()
+	w.until("checks and jobs", func() bool { return w.checks.Load() > checks && len(w.ran) > jobs })
+	w.until("the end of all decisions and lasting alerts", func() bool {
+		lasting := func(a alert.Alert) bool {
+			return a.Open() && (a.Name == "group-down" || a.Name == "group-mirror" || strings.HasPrefix(a.Name, "job-") && a.Priority == alert.Critical)
+		}
+		return w.healthy() && w.decisions() == nil && !slices.ContainsFunc(w.Alerts(alert.Query{}), lasting)
+	})
+}
+
+func TestSimRunbook(t *testing.T) {
+	for name := range procedures {
+		t.Run(name, func(t *testing.T) {
+			tasktest.Seeds(t, 1, func(s *tasktest.Sim) {
+				w := newSite(s, "")
+				w.follow(name)
+				for violation := range w.violations {
+					s.Errorf("%s\n%+v\n%v", violation, w.state(), w.ran)
+				}
+			})
+		})
+	}
+}
+
+func TestSimRunbookNeedsItsRules(t *testing.T) {
+	for rule, c := range map[string]struct {
+		procedure string
+		want      []string
+	}{
+		stamps:     {"revert a manager", []string{fileLost}},
+		commonStep: {"permanent loss, and the host returns", []string{fileLost, ranTwice}},
+	} {
+		t.Run(rule, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				w := newSite(s, rule)
+				w.follow(c.procedure)
+				for _, violation := range c.want {
+					if !w.violations[violation] {
+						s.Errorf("got %v, want that %s", w.violations, violation)
+					}
+				}
+			})
+		})
+	}
+}
