@@ -55,9 +55,12 @@ install: $(BIN)/futago ## start: on this host or into DESTDIR, below PREFIX (/us
 uninstall: ## build: leaves data, configuration and users
 	packaging/install.sh uninstall
 
-.PHONY: dist box test-appliance
-dist: ## build: build/dist: deb and rpm for amd64 and arm64, the Windows agent, checksums
+.PHONY: dist container box test-appliance
+dist: ## build: build/dist: deb and rpm for amd64 and arm64, the Windows agent, the Ansible collection, the provider, container images, checksums
 	packaging/dist.sh
+
+container: optimised agent ## build: build/futago-container.tar, an image for Podman and Docker; see docs/container.md
+	SERVED_DIR=$(BIN) packaging/container.sh $(BIN)/futago $(shell $(GO) env GOARCH) build/futago-container.tar
 
 bin/nfpm:
 	env -u GOOS -u GOARCH GOBIN=$(CURDIR)/bin $(COMPILE) $(GO) install github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.45.0
@@ -157,6 +160,10 @@ vet:
 
 lint: $(LINT) ## start: go build, go vet and golangci-lint on files added since the first release
 	$(COMPILE) integration/lint.sh $(LINT) $(PKGS)
+
+.PHONY: lint-packaging
+lint-packaging: deps $(LINT) ## check: the same and the tests for the provider and the image's builder; flake8 and mypy for the Ansible collection
+	$(COMPILE) packaging/lint.sh $(LINT)
 
 $(LINT):
 	GOBIN=$(CURDIR)/$(BIN) CGO_ENABLED=0 $(COMPILE) $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@$(LINT_VERSION)

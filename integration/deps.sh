@@ -17,6 +17,7 @@ declare -A need=(
 	[mmdebstrap]=mmdebstrap [rpm]=rpm [groff]=groff-base [vagrant]=vagrant
 	[fence_ipmilan]=fence-agents [ipmitool]=ipmitool [ipmi_sim]=openipmi
 	[ansible-playbook]=ansible-core [wixl]=wixl [msibuild]=msitools [wine]=wine [x86_64-w64-mingw32-ld]=binutils-mingw-w64-x86-64
+	[podman]=podman [crun]=crun [flake8]=flake8 [mypy]=mypy
 	[gcc]=gcc [clang]=clang [libvirtd]=libvirt-daemon [virsh]=libvirt-clients
 )
 missing=()
@@ -109,4 +110,10 @@ fi
 if [ -z "${FUTAGO_TEST_PWSH:-}" ] && [ ! -x build/pwsh/bin/pwsh ]; then
 	micromamba create -q -y -p "$PWD/build/pwsh" -c conda-forge powershell >/dev/null ||
 		echo "$0: no PowerShell; install micromamba or set FUTAGO_TEST_PWSH, or its tests will skip" >&2
+fi
+
+# Nor has it OpenTofu.
+if [ ! -x build/tofu/bin/tofu ]; then
+	micromamba create -q -y -p "$PWD/build/tofu" -c conda-forge opentofu >/dev/null ||
+		echo "$0: no OpenTofu; install micromamba, or its tests will skip" >&2
 fi

@@ -11,7 +11,7 @@ mkdir -p $work
 git ls-tree -r --name-only $release | grep '\.go$' | sort >$work/old
 git ls-files --cached --others --exclude-standard '*.go' ':!*/testdata/*' | sort | comm -23 - $work/old >$work/new
 if [ $# -eq 0 ]; then
-	mapfile -t packages < <(sed 's|^|./|; s|/[^/]*$||' $work/new | sort -u)
+	mapfile -t packages < <(grep -Ev '^packaging/(container|terraform)/' $work/new | sed 's|^|./|; s|/[^/]*$||' | sort -u) # see packaging/lint.sh
 	[ ${#packages[@]} -gt 0 ] || exit 0
 	set -- "${packages[@]}"
 fi

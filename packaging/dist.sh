@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Builds the packages, the Windows agent, futago-guest, their third-party notices and checksums, on Linux:
+# Builds the packages, the Windows agent, futago-guest, the tools for automation, their third-party notices and checksums, on Linux:
 #   packaging/dist.sh [DIR]
 # DIR defaults to build/dist. TARGETS selects from "amd64 arm64 windows", and PACKAGES from
 # "futago futago-agent futago-guest". FUTAGO_BIN, FUTAGO_AGENT_BIN and FUTAGO_GUEST_BIN replace the
 # builds for this host's architecture. SERVED selects the agents inside the package futago; the default is TARGETS.
+# EXTRAS selects from "collection provider container".
 set -euo pipefail
 umask 022
 cd "$(dirname "$0")/.."
@@ -105,8 +106,21 @@ for target in $targets; do
 		done
 	done
 done
+for extra in ${EXTRAS-collection provider container}; do
+	if [ "$extra" = collection ] && command -v ansible-galaxy >/dev/null; then
+		packaging/automation.sh collection "$work/out"
+	elif [ "$extra" = collection ]; then
+		echo "$0: the Ansible collection is left out; install ansible-core" >&2
+	fi
+	for target in ${targets/windows/}; do
+		case $extra in
+		provider) packaging/automation.sh provider "$work/out" linux "$target" ;;
+		container) SERVED_DIR=$served packaging/container.sh "$(binary futago "$target")" "$target" "$work/out/futago-container_${PACKAGE_VERSION}_$target.tar" ;;
+		esac
+	done
+done
 (cd "$work/out" && sha256sum -- futago* >SHA256SUMS)
 mkdir -p "$out"
-rm -f "$out"/futago[-_]*.{deb,rpm,exe,msi,txt} "$out"/futago-guest_*_linux_*
+rm -f "$out"/futago[-_]*.{deb,rpm,exe,msi,txt,tar,tar.gz} "$out"/futago-guest_*_linux_*
 mv "$work"/out/* "$out"
 ls -1sh "$out"

@@ -33,7 +33,7 @@ const buildPackages = `
 	tar -x -f build/debian.tar -C "$ROOT"
 	CGO_ENABLED=0 go build -o "$ROOT/agent" ./cmd/futago-agent
 	CGO_ENABLED=0 go build -o "$ROOT/guest" ./cmd/futago-guest
-	FUTAGO_AGENT_BIN=$ROOT/agent FUTAGO_GUEST_BIN=$ROOT/guest packaging/dist.sh "$ROOT/dist"
+	EXTRAS= FUTAGO_AGENT_BIN=$ROOT/agent FUTAGO_GUEST_BIN=$ROOT/guest packaging/dist.sh "$ROOT/dist"
 	git archive 5137cdf | tar -x -C "$ROOT/old"
 	# The upgrade test builds from this path, so Go's build cache applies.
 	old=${XDG_CACHE_HOME:-$HOME/.cache}/futago-5137cdf

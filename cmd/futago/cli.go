@@ -47,6 +47,7 @@ type cli struct {
 	Init       initCmd       `cmd:"" help:"Create the first manager of a new cluster."`
 	Join       joinCmd       `cmd:"" help:"Join this host to a cluster, with a token from a manager."`
 	Controller controllerCmd `cmd:"" help:"Run this host: trap receivers, floating addresses, and the manager process."`
+	Container  containerCmd  `cmd:"" help:"The entry point of the container image."`
 	Manager    managerCmd    `cmd:"" hidden:"" help:"The manager process; started by the controller."`
 	Witness    witnessCmd    `cmd:"" help:"Run or manage a witness: the third vote of many clusters."`
 	Agent      agentNoun     `cmd:"" help:"Run this host's agent, or manage the cluster's agents."`

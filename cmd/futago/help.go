@@ -17,7 +17,7 @@ import (
 
 // helpGroups arranges the top-level commands by task.
 var helpGroups = [][2]string{
-	{"Set up", "demo setup init join controller witness agent"},
+	{"Set up", "demo setup init join controller container witness agent"},
 	{"Configure", "node scope repository settings edit export apply import"},
 	{"Monitor", "monitor template event rule probe guest"},
 	{"Metrics", "query series report dashboard display destination"},

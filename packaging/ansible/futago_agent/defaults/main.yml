@@ -1,4 +1,4 @@
-# The output of "futago token agent".
+# The output of "futago token agent". If it is empty, futago_agent_cli creates one for each host that needs it.
 futago_agent_token: ""
 # The manager to download from, as HOST:PORT. By default, the first in the token that answers.
 futago_agent_manager: ""

@@ -1,6 +1,6 @@
 - name: Check the token
   ansible.builtin.assert:
-    that: futago_agent_token is match('fga1[.]')
+    that: futago_agent_token | length == 0 or futago_agent_token is match('fga1[.]')
     fail_msg: Set futago_agent_token to the output of "futago token agent".
     quiet: true
 
@@ -17,6 +17,10 @@
   ansible.builtin.copy: {content: "{{ futago_agent_config }}", dest: /etc/futago/agent.toml, mode: "0644"}
   register: futago_agent_configured
   when: futago_agent_config | length > 0
+
+- name: Get a token
+  ansible.builtin.import_tasks: token.yml
+  when: futago_agent_token | length == 0
 
 - name: Download the agent
   ansible.builtin.import_tasks: download.yml
@@ -37,21 +41,21 @@
 
 # An agent before 0.6.0 has no dry run, and so reports no change.
 - name: Check whether the host would be enrolled
-  ansible.builtin.command: {cmd: "{{ futago_agent_program }} agent enrol - --dry-run --output=json", stdin: "{{ futago_agent_token }}"}
+  ansible.builtin.command: {cmd: "{{ futago_agent_program }} agent enrol - --dry-run --output=json", stdin: "{{ futago_agent_secret }}"}
   register: futago_agent_enrolment
   changed_when: futago_agent_enrolment.rc == 0 and (futago_agent_enrolment.stdout | from_json).effect != 'unchanged'
   failed_when: false
   no_log: true
   check_mode: false
-  when: ansible_check_mode
+  when: ansible_check_mode and futago_agent_secret | length > 0
 
 - name: Enrol the host
-  ansible.builtin.command: {cmd: "{{ futago_agent_program }} agent enrol -", stdin: "{{ futago_agent_token }}"}
+  ansible.builtin.command: {cmd: "{{ futago_agent_program }} agent enrol -", stdin: "{{ futago_agent_secret }}"}
   register: futago_agent_enrolled
   changed_when: "'This host is agent' in futago_agent_enrolled.stdout"
   failed_when: false
   no_log: true
-  when: "'version 0.1.0' not in futago_agent_status.stdout"
+  when: futago_agent_secret | length > 0 and 'version 0.1.0' not in futago_agent_status.stdout
 
 - name: Report a failed enrolment
   ansible.builtin.fail: {msg: "{{ futago_agent_enrolled.stderr }}"}

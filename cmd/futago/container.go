@@ -1,0 +1,234 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/account"
+	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/config"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/text/textfile"
+)
+
+const (
+	passwordVariable = "FUTAGO_ADMIN_PASSWORD" //nolint:gosec // a name
+	witnessData      = "/var/lib/futago-witness"
+	witnessListen    = ":7702"
+)
+
+type containerCmd struct {
+	Manager containerManagerCmd `cmd:"" default:"withargs" help:"Run a single host, and create it at the first start."`
+	Witness containerWitnessCmd `cmd:"" help:"Run a witness."`
+	Health  containerHealthCmd  `cmd:"" help:"Exit with 0 if this container's manager leads, or its witness listens."`
+}
+
+// prepareContainer sends the log to standard output, and creates the directories in the volume to which some paths link.
+func prepareContainer(paths ...string) error {
+	for _, path := range paths {
+		target, err := os.Readlink(path)
+		if err != nil {
+			return futago.Errorf(futago.CodeInvalid, "this command runs only in Futago's container image").WithAction("use futago setup on a host").Wrap(err)
+		}
+		err = cmp.Or(os.MkdirAll(target, 0o700), unix.Access(target, unix.W_OK))
+		if err != nil {
+			return futago.Errorf(futago.CodeInvalid, "user %d cannot write to the volume", os.Getuid()).
+				WithAction("use a named volume, give the directory to that user, or run the container as its owner with --user").Wrap(err)
+		}
+	}
+	return unix.Dup2(int(os.Stdout.Fd()), int(os.Stderr.Fd()))
+}
+
+type containerManagerCmd struct {
+	Name              string `env:"FUTAGO_NAME" help:"Name of the cluster, at the first start."`
+	Host              string `env:"FUTAGO_HOST" placeholder:"HOST[:PORT]" help:"Where browsers and agents reach the container. Default: as before, or localhost:7700."`
+	Admin             string `env:"FUTAGO_ADMIN" default:"admin" help:"Name of the first admin."`
+	AdminPasswordFile string `env:"FUTAGO_ADMIN_PASSWORD_FILE" placeholder:"FILE" help:"File with that admin's password, instead of the variable FUTAGO_ADMIN_PASSWORD."`
+}
+
+// Help shows an example.
+func (*containerManagerCmd) Help() string {
+	return examples("podman run -d -v futago:/data -p 7700:7700 -e FUTAGO_NAME=plant1 -e FUTAGO_ADMIN_PASSWORD futago")
+}
+
+// Run serves until a signal ends it.
+func (c *containerManagerCmd) Run(e *env) error {
+	password, errPassword := c.password()
+	if err := prepareContainer("/etc/futago", config.Default().DataDir); err != nil {
+		return err
+	}
+	if !cluster.Exists(config.Default().DataDir) {
+		if errPassword != nil {
+			return errPassword
+		}
+		if err := c.create(e, password); err != nil {
+			return err
+		}
+	}
+	ctx, cancel := context.WithCancel(e.ctx)
+	var completing sync.WaitGroup
+	defer completing.Wait()
+	defer cancel()
+	completing.Go(func() {
+		beside := &env{ctx: ctx, out: e.out, err: e.err, global: e.global}
+		err := errors.Join(c.addFirstAdmin(beside, password, errPassword), c.publish(beside))
+		if err != nil && ctx.Err() == nil {
+			e.global.logger().Error("the container's settings are not applied", "err", err)
+		}
+	})
+	return (&controllerCmd{Config: defaultConfig}).Run(e)
+}
+
+// password returns the first admin's, and hides it from the processes that this one starts.
+func (c *containerManagerCmd) password() (string, error) {
+	password := os.Getenv(passwordVariable)
+	if err := os.Unsetenv(passwordVariable); err != nil {
+		return "", err
+	}
+	if c.AdminPasswordFile != "" {
+		text, err := readFile(c.AdminPasswordFile)
+		if err != nil {
+			return "", err
+		}
+		line, _, _ := strings.Cut(textfile.TrimBOM(text), "\n")
+		password = strings.TrimSuffix(line, "\r")
+	}
+	if password == "" {
+		return "", futago.Errorf(futago.CodeInvalid, "the first start needs a password").WithAction("set %s or %[1]s_FILE", passwordVariable)
+	}
+	return password, nil
+}
+
+// address returns the API's published address.
+func (c *containerManagerCmd) address() string {
+	if _, _, err := net.SplitHostPort(c.Host); err == nil {
+		return c.Host
+	}
+	return net.JoinHostPort(cmp.Or(strings.Trim(c.Host, "[]"), "localhost"), "7700")
+}
+
+// create makes a single host. Its member link has a loopback address, so the container's own may change.
+func (c *containerManagerCmd) create(e *env, password string) error {
+	if c.Name == "" {
+		return futago.Errorf(futago.CodeInvalid, "the first start needs the cluster's name").WithAction("set FUTAGO_NAME")
+	}
+	_, err := account.HashPassword(e.ctx, password)
+	if err := cmp.Or(checkName(c.Admin), err); err != nil {
+		return err
+	}
+	if _, err := os.Stat(defaultConfig); err != nil { // otherwise it is the user's own
+		if err := saveConfig(defaultConfig, containerConfig()); err != nil {
+			return err
+		}
+	}
+	at := placement{Config: defaultConfig, Cluster: "127.0.0.1:7701", Address: c.address()}
+	quiet := &env{ctx: e.ctx, out: io.Discard, err: e.err, global: e.global}
+	return (&initCmd{placement: at, Name: c.Name, Single: true}).Run(quiet)
+}
+
+// containerConfig needs no privileges, and checks no network, because there is no other host to fail over to.
+func containerConfig() config.Config {
+	cfg := config.Default()
+	cfg.Syslog.UDP, cfg.Syslog.TCP, cfg.SNMPTrap.UDP = ":5514", ":5514", ":1162"
+	cfg.Controller.User = ""
+	cfg.Timing.Profile = "vm"
+	cfg.Health.Outside.Interval, cfg.Health.Interface.Interval = 0, 0
+	return cfg
+}
+
+// addFirstAdmin creates the admin unless there is a user, so it never resets a password.
+func (c *containerManagerCmd) addFirstAdmin(e *env, password string, errPassword error) error {
+	key := newKey()
+	return retry(e.ctx, startTimeout, func() error {
+		cl, err := e.client()
+		if err != nil {
+			return err
+		}
+		defer cl.Close()
+		var users []httpapi.UserView
+		err = cl.Get(e.ctx, "/api/v1/users", map[string][]string{"consistency": {"strong"}}, &users)
+		if err != nil || len(users) > 0 {
+			return err
+		}
+		if errPassword != nil {
+			return errPassword
+		}
+		return cl.Do(e.ctx, http.MethodPost, "/api/v1/users", key, userRequest{c.Admin, "admin", password}, nil)
+	})
+}
+
+// publish gives the manager a changed address, and prints that of the console.
+func (c *containerManagerCmd) publish(e *env) error {
+	d, err := cluster.OpenShared(config.Default().DataDir)
+	if err != nil {
+		return err
+	}
+	published := d.Node().Members[d.Node().Member].API
+	if err := d.Close(); err != nil {
+		return err
+	}
+	if c.Host != "" && published != c.address() {
+		published = c.address()
+		err = (&recoverCmd{Config: defaultConfig, Address: published, Yes: true, Wait: startTimeout}).Run(e)
+	}
+	if err == nil {
+		fmt.Fprintf(e.out, "The console is at https://%s/\n", published)
+	}
+	return err
+}
+
+type containerWitnessCmd struct{}
+
+// Help shows an example.
+func (*containerWitnessCmd) Help() string {
+	return examples(
+		"podman run -d --name witness -v witness:/data -p 7702:7702 futago container witness",
+		"podman exec witness futago witness invite --cluster plant1 --url https://nas.example:7702")
+}
+
+// Run serves until a signal ends it.
+func (*containerWitnessCmd) Run(e *env) error {
+	if err := prepareContainer(witnessData); err != nil {
+		return err
+	}
+	return (&witnessRunCmd{witnessDir: witnessDir{witnessData}, Listen: witnessListen}).Run(e)
+}
+
+type containerHealthCmd struct{}
+
+// Run checks the manager if the volume has one, and otherwise the witness.
+func (*containerHealthCmd) Run(e *env) error {
+	ctx, cancel := context.WithTimeout(e.ctx, 5*time.Second)
+	defer cancel()
+	if !cluster.Exists(config.Default().DataDir) {
+		conn, err := new(net.Dialer).DialContext(ctx, "tcp", "127.0.0.1"+witnessListen)
+		if err != nil {
+			return errUnhealthy(err)
+		}
+		return conn.Close()
+	}
+	cl, err := e.client()
+	if err != nil {
+		return errUnhealthy(err)
+	}
+	defer cl.Close()
+	if err := cl.Get(ctx, "/readyz", nil, nil); err != nil {
+		return errUnhealthy(err)
+	}
+	return nil
+}
+
+// errUnhealthy has no code, because Docker reserves exit codes above 1.
+func errUnhealthy(cause error) error { return errors.New("unhealthy: " + cause.Error()) }

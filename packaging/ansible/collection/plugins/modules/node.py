@@ -1,0 +1,108 @@
+#!/usr/bin/python
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: node
+short_description: Set or remove a node, with its scopes and templates
+description:
+  - Changes only the options that are given, so several tasks and the agent can each set their part of a node.
+options:
+  id:
+    description: The node's ID.
+    type: str
+    required: true
+  platform:
+    description: The default for a new node is C(other).
+    type: str
+    choices: [linux, windows, network, other]
+  addresses:
+    description: Replaces its IP addresses.
+    type: list
+    elements: str
+  host_names:
+    description: Replaces its host names.
+    type: list
+    elements: str
+  description:
+    description: A line about it.
+    type: str
+  variables:
+    description: Variables to set. A null value removes one.
+    type: dict
+  scopes:
+    description: Replaces its scopes. Missing ones are created.
+    type: list
+    elements: str
+  templates:
+    description: Templates to apply, each with the node's own values or C({}). The value C(false) drops a template.
+    type: dict
+  fields:
+    description: Further fields, such as C(snmp) or C(ssh). They are never logged.
+    type: dict
+  state:
+    description: Whether it exists.
+    type: str
+    choices: [present, absent]
+    default: present
+extends_documentation_fragment: [futago.futago.api]
+"""
+
+EXAMPLES = r"""
+- name: Monitor the shop
+  futago.futago.node:
+    id: shop
+    scopes: [WEB]
+    templates:
+      web-site: {url: "https://shop.example.com/", contains: Checkout}
+"""
+
+RETURN = r"""
+effect:
+  description: What the task did to the object, or would do.
+  returned: success
+  type: str
+  choices: [created, changed, unchanged, removed]
+"""
+
+from typing import List, cast
+
+from ..module_utils.api import Object, path_of
+from ..module_utils.module import STATE, Module, Spec
+
+FIELDS: Spec = {
+    "platform": {"type": "str", "choices": ["linux", "windows", "network", "other"]},
+    "addresses": {"type": "list", "elements": "str"},
+    "host_names": {"type": "list", "elements": "str"},
+    "description": {"type": "str"},
+    "variables": {"type": "dict"},
+    "scopes": {"type": "list", "elements": "str"},
+    "templates": {"type": "dict"},
+}
+OPTIONS: Spec = {"id": {"type": "str", "required": True}, "fields": {"type": "dict", "no_log": True}, **FIELDS, **STATE}
+
+
+def patch_of(params: Object) -> Object:
+    patch = {name: params[name] for name in FIELDS if params[name] is not None}
+    variables, templates = cast(Object, patch.get("variables", {})), cast(Object, patch.get("templates", {}))
+    for name, value in variables.items():
+        if isinstance(value, (bool, int, float)):  # a variable is text
+            variables[name] = str(value).lower()
+    for name, values in templates.items():
+        templates[name] = None if values is False else values or {}
+    return {**cast(Object, params["fields"] or {}), **patch}
+
+
+def ensure(m: Module) -> Object:
+    path = path_of("nodes", cast(str, m.params["id"]))
+    if m.params["state"] == "absent":
+        return {"effect": m.remove(path)}
+    patch = patch_of(m.params)
+    for scope in list(cast(List[str], patch.get("scopes", []))):
+        created = m.write("PATCH", path_of("scopes", scope) + "?create=true", {}) == "created"
+        if created and m.check_mode:  # a dry run cannot join it
+            cast(List[str], patch["scopes"]).remove(scope)
+    return {"effect": m.write("PATCH", path + "?create=true", patch)}
+
+
+if __name__ == "__main__":
+    Module(OPTIONS).run(ensure)

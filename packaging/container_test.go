@@ -1,0 +1,72 @@
+package packaging
+
+import (
+	"os/exec"
+	"testing"
+
+	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/integration/rig"
+)
+
+// podmanPrelude runs containers in the network of the lab's host, with a store of their own.
+const podmanPrelude = `
+	[ ! -e /sys/fs/cgroup/unified ] || mount -t cgroup2 none /sys/fs/cgroup # crun refuses the hybrid layout
+	store=$(realpath "$STORE")
+	podman() { command podman --root "$store/root" --runroot "$store/run" --tmpdir "$store/tmp" --storage-driver vfs --cgroup-manager cgroupfs --events-backend none "$@"; }
+	trap 'podman rm --all --force --time 20' EXIT
+	run() { podman run --cgroups disabled --ulimit nofile=4096:4096 --ulimit nproc=4096:4096 --network host --log-driver k8s-file "$@"; }
+	image=$(podman load -q -i image.tar | cut -d' ' -f3)
+	whoami() { curl -fsS --noproxy '*' --cacert ca.crt -u "admin:$1" "https://$ADDRESS:7700/api/v1/whoami"; }
+`
+
+const firstContainer = `
+	says 'needs a password' run --rm -v data:/data -e FUTAGO_NAME=plant1 $image
+	mkdir foreign && says 'cannot write to the volume' run --rm -v "$PWD/foreign:/data" $image
+	printf '\xef\xbb\xbfa long password\r\n' >secret && chmod 644 secret
+	run -d --name m -v data:/data -v "$PWD/secret:/run/secrets/pw:ro" -e FUTAGO_NAME=plant1 -e FUTAGO_HOST=$ADDRESS -e FUTAGO_ADMIN_PASSWORD_FILE=/run/secrets/pw $image
+	await podman healthcheck run m
+	podman cp m:/data/manager/pki/ca.crt ca.crt
+	await whoami 'a long password'
+	test "$(ps -o uid= -p "$(podman inspect -f '{{.State.Pid}}' m)")" -eq 65532
+	podman exec m futago monitor add web-site self --url "https://$ADDRESS:7700/healthz" --set insecure=true
+	await says 'self +- +ok' podman exec m futago monitor status web-page
+	logger -n 127.0.0.1 -P 5514 -d 'before the move'
+	await says 'before the move' podman exec m futago events
+	says 'No open alert' podman exec m futago alerts
+	test -z "$(podman logs m 2>&1 >/dev/null)"
+	says "console is at https://$ADDRESS:7700/" podman logs m
+	podman stop -t 30 m
+	test "$(podman inspect -f '{{.State.ExitCode}}' m)" = 0
+`
+
+const movedContainer = `
+	run -d --name m -v data:/data -e FUTAGO_HOST=$ADDRESS -e FUTAGO_ADMIN_PASSWORD='another password' $image
+	await whoami 'a long password'
+	not whoami 'another password'
+	await says "console is at https://$ADDRESS:7700/" podman logs m
+	says 'before the move' podman exec m futago events
+
+	run -d --name w -v witness:/data $image container witness
+	await podman healthcheck run w
+	invitation=$(podman exec w futago witness invite --cluster other --url "https://$ADDRESS:7702")
+	"$MANAGER" init --config other.toml --dir "$PWD/other" --name other --cluster "$ADDRESS:7801" --witness "$invitation"
+`
+
+// TestContainer runs a single host, moves its volume to another address, and runs a witness.
+func TestContainer(t *testing.T) {
+	needContainers(t)
+	if _, err := exec.LookPath("podman"); err != nil {
+		t.Skipf("%v; integration/deps.sh installs it", err)
+	}
+	l, binary, store := lab.New(t, lab.Config{Hosts: []string{"first", "second"}}), rig.Binary(t), t.TempDir()
+	shell(t, `packaging/container.sh "$PROGRAM" "$(go env GOARCH)" "$DIR/image.tar"`, "PROGRAM="+binary, "DIR="+l.Dir())
+	for _, step := range [][2]string{{"first", firstContainer}, {"second", movedContainer}} {
+		out, err := l.Host(step[0]).Run(t.Context(), lab.Proc{
+			Path: "unshare", Args: []string{"--mount", "bash", "-euo", "pipefail", "-c", prelude + podmanPrelude + step[1]},
+			Env: []string{"MANAGER=" + binary, "STORE=" + store, "ADDRESS=" + l.Addr(step[0]).String()},
+		})
+		if err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+	}
+}
