@@ -32,8 +32,8 @@ const firstContainer = `
 	await says 'self +- +ok' podman exec m futago monitor status web-page
 	logger -n 127.0.0.1 -P 5514 -d 'before the move'
 	await says 'before the move' podman exec m futago events
-	says 'No open alert' podman exec m futago alerts
-	test -z "$(podman logs m 2>&1 >/dev/null)"
+	says 'No alerts' podman exec m futago alerts
+	test -z "$(set +x; podman logs m 2>&1 >/dev/null)"
 	says "console is at https://$ADDRESS:7700/" podman logs m
 	podman stop -t 30 m
 	test "$(podman inspect -f '{{.State.ExitCode}}' m)" = 0

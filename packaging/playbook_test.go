@@ -69,9 +69,9 @@ end
 	says 'disk full' ansible -i hosts.yml b -m futago.futago.job -a unit=bad </dev/null
 
 	: an upgrade restarts the standby first
-	m status | grep -E 'Leader +b' || m switch
+	says 'Leader +a' m status || m switch
 	site new.deb
-	grep -A1 'Restart the services' play.out | grep -o 'changed: .[ab]' | tr -d '\n' | grep -x 'changed: .achanged: .b'
+	grep -A1 'Restart the services' play.out | grep -o 'changed: .[ab]' | tr -d '\n' | grep -x 'changed: .bchanged: .a'
 	m status --check
 	says '2 current' m agent upgrade WEB --dry-run
 	site new.deb; unchanged

@@ -49,6 +49,8 @@ func (f *Facts) cluster() Plan {
 		return f.behind()
 	case st.Leader == "":
 		return f.unlessPasses(f.stopped(other))
+	case finding.First(st, finding.SingleHost) != nil && !f.Register:
+		return Plan{Pattern: Healthy, Found: "Nothing is wrong: this cluster has one host, and its manager leads."}
 	case !takesPart(other) && planned:
 		return Plan{Pattern: Announced, Found: sentence(work.String()), Person: "No action is needed until the maintenance ends."}
 	case f.reported(finding.ManagersApart) != "" && !f.Lost && !f.Register:

@@ -18,13 +18,17 @@
       register: futago_status
       when: futago_manager_data.stat.exists
 
+    - name: Note whether it leads
+      ansible.builtin.set_fact:
+        futago_leads: "{{ futago_status.data is defined and futago_status.data.leader == futago_status.data.member }}"
+
     - name: Order the managers for an upgrade
-      ansible.builtin.group_by: {key: "futago_{{ 'leader' if futago_status.data.leader == futago_status.data.member else 'standby' }}"}
+      ansible.builtin.add_host: {name: "{{ item }}", groups: futago_restart_order}
+      loop: "{{ ansible_play_batch | map('extract', hostvars) | sort(attribute='futago_leads') | map(attribute='inventory_hostname') | list }}"
       changed_when: false
-      when: futago_manager_data.stat.exists
 
 - name: Upgrade the standby, and then the leader
-  hosts: futago_standby:futago_leader:&futago_managers
+  hosts: futago_restart_order
   become: true
   gather_facts: false
   any_errors_fatal: true

@@ -23,7 +23,7 @@
   when: futago_agent_token | length == 0
 
 - name: Download the agent
-  ansible.builtin.import_tasks: download.yml
+  ansible.builtin.include_tasks: download.yml
   when: futago_agent_host.stdout_lines | length == 1 and not ansible_check_mode
 
 # An agent of version 0.1.0 would enrol a second time.
