@@ -20,7 +20,7 @@
 
     - name: Note whether it leads
       ansible.builtin.set_fact:
-        futago_leads: "{{ futago_status.data is defined and futago_status.data.leader == futago_status.data.member }}"
+        futago_leads: "{{ futago_status.data is defined and futago_status.data.leader == futago_status.data.reported_by }}"
 
     - name: Order the managers for an upgrade
       ansible.builtin.add_host: {name: "{{ item }}", groups: futago_restart_order}

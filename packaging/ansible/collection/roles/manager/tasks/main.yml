@@ -23,3 +23,17 @@
 - name: Wait until the cluster is redundant
   ansible.builtin.import_tasks: await.yml
   when: not ansible_check_mode
+
+- name: Complete a setup that ended before it had added the admin
+  when: futago_manager_data.stat.exists and inventory_hostname == futago_manager_founder and futago_admin_password | string | length > 0
+  block:
+    - name: List the users
+      futago.futago.info: {api: [], path: users}
+      register: futago_manager_users
+
+    - name: Add the first admin
+      futago.futago.object:
+        api: []
+        kind: users
+        definition: {name: "{{ futago_admin }}", role: admin, password: "{{ futago_admin_password | string }}"}
+      when: not futago_manager_users.data

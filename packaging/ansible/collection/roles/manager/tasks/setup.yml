@@ -48,7 +48,7 @@
       register: futago_manager_other
 
     - name: Get a token
-      ansible.builtin.command: futago token join --member {{ 'b' if futago_manager_other.data.member == 'a' else 'a' }} --output=json
+      ansible.builtin.command: futago token join --member {{ 'b' if futago_manager_other.data.reported_by == 'a' else 'a' }} --output=json
       delegate_to: "{{ futago_manager_founder }}"
       register: futago_manager_token
       failed_when: false

@@ -20,7 +20,7 @@
 
     - name: Transfer the leadership
       ansible.builtin.command: futago switch
-      when: futago_manager_hosts | length > 1 and futago_manager_before.data.leader == futago_manager_before.data.member
+      when: futago_manager_hosts | length > 1 and futago_manager_before.data.leader == futago_manager_before.data.reported_by
 
     # Failover groups keep running during a restart.
     - name: Restart the services
