@@ -76,7 +76,7 @@ var owners = map[string][]string{
 	"github.com/microsoft/go-mssqldb":                {module + "/probes/sql"},
 	"github.com/prometheus/prometheus/promql":        {module + "/internal/metric/timeseries"},
 	"github.com/prometheus/prometheus/tsdb/chunkenc": {module + "/internal/metric/timeseries"},
-	"go.yaml.in/yaml/v3":                             {module + "/yamljson", module + "/internal/site/importer/prometheus", module + "/internal/site/importer/alertmanager", module + "/internal/monitoring/targets"},
+	"go.yaml.in/yaml/v3":                             {module + "/yamljson", module + "/internal/site/importer/prometheus", module + "/internal/site/importer/alertmanager", module + "/internal/monitoring/targets", module + "/packaging/internal/providerspec"},
 }
 
 // exceptions within a denied prefix.
