@@ -99,12 +99,17 @@ func (c *groupsAcceptLossCmd) accept(e *env, cl *client.Client, g *futago.GroupS
 	for began := time.Now(); err == nil; time.Sleep(groupLook) {
 		*g, err = c.status(e, cl)
 		record := g.State.Mirror
+		decided := record.Accept == "" && record.Version > before.Mirror.Version
+		newMark := record.Outdated == keep.Peer() && !record.Since.Equal(before.Mirror.Since)
+		inSync := record.Outdated == "" && record.Resource != ""
 		switch {
 		case err != nil:
-		case record.Outdated == keep.Peer() && record.Accept == "" && record.Version > before.Mirror.Version && !record.Since.Equal(before.Mirror.Since):
+		case decided && newMark:
 			return nil
 		case g.State.Step > before.Step && fact.Is(g.State.WhyFact, groupfact.MirrorLossRefused):
 			return futago.Errorf(futago.CodeConflict, "%s", g.State.Why)
+		case decided && inSync: // connected copies end the new mark at once
+			return nil
 		case time.Since(began) > groupPatience:
 			return futago.Errorf(futago.CodeUnknown, "the leader has not confirmed the request").WithAction("see futago groups why %s", c.Name)
 		}

@@ -47,11 +47,12 @@ func WriteMirror(_ private.Key, v Values, hosts []string) ([]byte, error) {
 	v = v.Settled()
 	v.Mirror = cmp.Or(v.Mirror, v.Name)
 	disks := strings.Split(v.Device, ",")
-	for _, v.Device = range disks {
+	for _, disk := range disks {
+		v.Device = disk
 		if err := v.check(); err != nil {
 			return nil, err
 		}
-		if len(disks) > 2 || !path.IsAbs(v.Device) || strings.HasPrefix(v.Device, "/dev/drbd") { // a sample value could get a disk erased
+		if len(disks) > 2 || !path.IsAbs(disk) || strings.HasPrefix(disk, "/dev/drbd") { // a sample value could get a disk erased
 			return nil, futago.Errorf(futago.CodeInvalid, "name each host's empty disk with --device, such as /dev/disk/by-id/FIRST,/dev/disk/by-id/SECOND")
 		}
 	}

@@ -203,7 +203,7 @@ func (s *fileServer) lastCopyReturns() {
 
 // acceptLoss ends in a split brain, which the returning host must resolve against itself.
 func (s *fileServer) acceptLoss() {
-	replicated := s.client.files()
+	replicated := s.client.files()[s.kept:]
 	s.loseCurrentCopy()
 	s.kept = len(s.client.files())
 	s.swap()

@@ -91,7 +91,8 @@ func writeNote(path string, n futago.MirrorNote) error {
 	if err == nil {
 		err = atomicfile.Write(path, text, 0o600)
 	}
-	if cause, ok := errors.AsType[*fs.PathError](err); ok { // a temporary name would change the alert with each attempt
+	cause, hasPath := errors.AsType[*fs.PathError](err)
+	if hasPath { // a temporary name would change the alert with each attempt
 		return fmt.Errorf("%s: %w", path, cause.Err)
 	}
 	return err
