@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/private"
 )
 
 // chronicle tells how a session goes on, a line for each thing that happens.
@@ -40,7 +41,7 @@ func (c *chronicle) add(at time.Time, job futago.JobID, what, text string) {
 func await(e *env, cl *client.Client, id string) error {
 	c := &chronicle{env: e, client: cl, id: id, told: map[string]bool{}, seen: map[string]time.Time{}}
 	for pause := runPause; ; pause = min(pause*5/4, runPauseMax) {
-		s, err := cl.Session(e.ctx, id)
+		s, err := currentSession(e, cl, id)
 		if e.ctx.Err() != nil {
 			fmt.Fprintf(e.err, "\nSession %[1]s continues in the background. See futago session %[1]s, or end it with futago session stop %[1]s\n", id)
 			return e.ctx.Err()
@@ -64,6 +65,17 @@ func await(e *env, cl *client.Client, id string) error {
 		case <-time.After(pause):
 		}
 	}
+}
+
+// currentSession reads a session, and confirms its end or absence with the leader:
+// a standby may lack the start or the retry that was just accepted.
+func currentSession(e *env, cl *client.Client, id string) (futago.SessionDetail, error) {
+	s, err := cl.Session(e.ctx, id)
+	ended := err == nil && s.Whole.State == futago.JobEnded
+	if ended || futago.CodeOf(err) == futago.CodeNotFound {
+		return cl.Session(client.WithStrongReads(e.ctx, private.Key{}), id)
+	}
+	return s, err
 }
 
 // firstFailure names the first job that failed on a node, with the last line of its output.

@@ -120,17 +120,21 @@ const orderPatience = 15 * time.Second
 // order repeats the same request while its outcome is in doubt, for an operator who
 // repeats the command would have it done twice.
 func order(ctx context.Context, cl *client.Client, path string, in, out any) error {
-	key, doubt := newKey(), false
+	key := newKey()
+	var doubt error
 	for end := time.Now().Add(orderPatience); ; time.Sleep(runPauseMax) {
 		err := cl.Do(ctx, http.MethodPost, path, key, in, out)
 		code := futago.CodeOf(err)
-		doubt = doubt || code == futago.CodeUnknown || code == futago.CodeUnavailable && !undelivered(err)
+		if code == futago.CodeUnknown || code == futago.CodeUnavailable && !undelivered(err) {
+			doubt = err
+		}
 		switch {
-		case code != futago.CodeUnknown && code != futago.CodeUnavailable || !doubt:
+		case code != futago.CodeUnknown && code != futago.CodeUnavailable || doubt == nil:
 			return err
 		case time.Now().After(end):
+			// The last error may say that nothing was changed, which holds only for the last attempt.
 			return futago.Errorf(futago.CodeUnknown, "it is unknown whether the command was accepted").
-				WithAction("see futago runs and futago sessions before you repeat it").Wrap(err)
+				WithAction("see futago runs and futago sessions before you repeat it").Wrap(doubt)
 		}
 	}
 }

@@ -41,6 +41,8 @@ func (s *stage) OperateSession(_ context.Context, _ httpapi.Actor, op futago.Job
 	return nil
 }
 
+func (s *stage) VerifyRead(context.Context) error { return nil }
+
 func newStage(t *testing.T) *stage {
 	s := &stage{past: newPast()}
 	at := s.status.Now
@@ -128,6 +130,33 @@ k3f9
 03:01:00  shop  failed after 1m0s
 futago: session k3f9 ended: failed
 `, "jobs", "run", "shop", "--wait", "--dir", serve(t, newStage(t)))
+}
+
+// laggingStandby has a session's failed attempt until a strong read makes it catch up.
+type laggingStandby struct {
+	*stage
+	current atomic.Bool
+}
+
+func (s *laggingStandby) VerifyRead(context.Context) error {
+	s.current.Store(true)
+	return nil
+}
+
+func (s *laggingStandby) Session(context.Context, string) (futago.SessionDetail, error) {
+	session := s.acts[len(s.acts)-1]
+	if s.current.Load() {
+		session.Whole.Status = futago.JobNormal
+	}
+	return session, nil
+}
+
+func TestJobsRun_WaitIgnoresAnOutdatedEnd(t *testing.T) {
+	var out strings.Builder
+	dir := serve(t, &laggingStandby{stage: newStage(t)})
+	if code := run(t.Context(), []string{"jobs", "run", "shop", "--wait", "--dir", dir}, &out, &out); code != 0 {
+		t.Errorf("exit code %d:\n%s", code, &out)
+	}
 }
 
 func TestJobsRun_Missing(t *testing.T) {

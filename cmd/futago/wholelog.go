@@ -3,16 +3,19 @@ package main
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/url"
+	"strconv"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/run/runlog"
 )
 
-func logPath(run, format string) string {
-	return "/api/v1/runs/" + url.PathEscape(run) + "/log?format=" + format
+func logPath(run string) string {
+	return "/api/v1/runs/" + url.PathEscape(run) + "/log?format=ndjson"
 }
 
 // writeLog prints the output of a run that has a result: its whole log if there is one, and otherwise the ends in the result.
@@ -46,35 +49,67 @@ func (a *audience) replay(name, prefix string) {
 }
 
 func readLog(e *env, cl *client.Client, run string, to *pen) error {
-	body, err := cl.Download(e.ctx, logPath(run, "ndjson"), nil)
-	if err != nil {
-		return err
-	}
-	defer body.Close()
-	for lines := json.NewDecoder(body); to.paper.torn() == nil; {
-		var line runlog.Line
-		err := lines.Decode(&line)
-		switch {
-		case errors.Is(err, io.EOF):
-			return nil
-		case err != nil:
-			return err
-		case line.Part != nil:
+	return eachLogLine(e, cl, run, func(line runlog.Line) bool {
+		if line.Part != nil {
 			to.write(*line.Part)
-		default:
+		} else {
 			to.paper.note("%s[%s]", to.prefix, printable(line.Missing))
 		}
-	}
-	return nil
+		return to.paper.torn() == nil
+	})
 }
 
-// copyLog writes a run's log to standard output as the node wrote it.
-func copyLog(e *env, cl *client.Client, run string) error {
-	body, err := cl.Download(e.ctx, logPath(run, "text"), nil)
+// eachLogLine passes the lines of a run's log to a function, until that returns false.
+func eachLogLine(e *env, cl *client.Client, run string, use func(runlog.Line) bool) error {
+	body, err := cl.Download(e.ctx, logPath(run), nil)
 	if err != nil {
 		return err
 	}
 	defer body.Close()
-	_, err = io.Copy(e.out, body)
-	return err
+	for lines := json.NewDecoder(body); ; {
+		var line runlog.Line
+		err := lines.Decode(&line)
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil || !use(line) {
+			return err
+		}
+	}
+}
+
+// copyLog writes a run's log to standard output as the node wrote it. It writes what
+// there is of an incomplete log, and then fails, so that no script takes that for the whole.
+func copyLog(e *env, cl *client.Client, run string) error {
+	var place futago.OutputPlace
+	var lost uint64
+	var errWrite error
+	why := "only its start and its end were kept"
+	err := eachLogLine(e, cl, run, func(line runlog.Line) bool {
+		if line.Part == nil {
+			why = line.Missing
+			return true
+		}
+		lost += place.Pass(line.Part)
+		_, errWrite = e.out.Write(line.Part.Data)
+		return errWrite == nil
+	})
+	if err = errors.Join(err, errWrite); err != nil || lost == 0 {
+		return err
+	}
+	return futago.Errorf(futago.CodeConflict, "the log of %s lacks %d bytes: %s", run, lost, why)
+}
+
+// noteEarlierRun names the run that a job's run has replaced, if that is still stored.
+func noteEarlierRun(e *env, cl *client.Client, to *paper, r futago.SessionRun) {
+	batch, node, _ := strings.Cut(r.Run, ":")
+	cut := strings.LastIndexByte(batch, '~') + 1
+	attempt, err := strconv.Atoi(batch[cut:])
+	if err != nil || attempt < 2 {
+		return
+	}
+	earlier := fmt.Sprintf("%s%d:%s", batch[:cut], attempt-1, node)
+	if _, err := cl.Run(e.ctx, earlier); err == nil {
+		to.note("%s ran before; see futago runs show --log %s", logName(r), earlier)
+	}
 }
