@@ -46,13 +46,22 @@ const movedContainer = `
 	await says "console is at https://$ADDRESS:7700/" podman logs m
 	says 'before the move' podman exec m futago events
 
+	podman cp secret m:/tmp/passphrase
+	podman exec m futago backup /tmp/plant1.tar.gz --passphrase-file /tmp/passphrase
+	podman cp m:/tmp/plant1.tar.gz . && chmod 644 plant1.tar.gz
+	podman rm --force --time 30 m
+	run --rm -v restored:/data -v "$PWD/plant1.tar.gz:/backup:ro" -v "$PWD/secret:/passphrase:ro" $image container restore /backup --passphrase-file /passphrase --yes
+	run -d --name m -v restored:/data -e FUTAGO_HOST=$ADDRESS $image
+	await whoami 'a long password'
+	says 'before the move' podman exec m futago events
+
 	run -d --name w -v witness:/data $image container witness
 	await podman healthcheck run w
 	invitation=$(podman exec w futago witness invite --cluster other --url "https://$ADDRESS:7702")
 	"$MANAGER" init --config other.toml --dir "$PWD/other" --name other --cluster "$ADDRESS:7801" --witness "$invitation"
 `
 
-// TestContainer runs a single host, moves its volume to another address, and runs a witness.
+// TestContainer runs a single host, moves its volume to another address, restores its backup, and runs a witness.
 func TestContainer(t *testing.T) {
 	needContainers(t)
 	if _, err := exec.LookPath("podman"); err != nil {

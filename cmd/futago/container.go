@@ -32,6 +32,7 @@ const (
 type containerCmd struct {
 	Manager containerManagerCmd `cmd:"" default:"withargs" help:"Run a single host, and create it at the first start."`
 	Witness containerWitnessCmd `cmd:"" help:"Run a witness."`
+	Restore containerRestoreCmd `cmd:"" help:"Restore a backup into an empty volume."`
 	Health  containerHealthCmd  `cmd:"" help:"Exit with 0 if this container's manager leads, or its witness listens."`
 }
 
@@ -119,7 +120,7 @@ func (c *containerManagerCmd) address() string {
 	return net.JoinHostPort(cmp.Or(strings.Trim(c.Host, "[]"), "localhost"), "7700")
 }
 
-// create makes a single host. Its member link has a loopback address, so the container's own may change.
+// create makes a single host.
 func (c *containerManagerCmd) create(e *env, password string) error {
 	if c.Name == "" {
 		return futago.Errorf(futago.CodeInvalid, "the first start needs the cluster's name").WithAction("set FUTAGO_NAME")
@@ -128,14 +129,26 @@ func (c *containerManagerCmd) create(e *env, password string) error {
 	if err := cmp.Or(checkName(c.Admin), err); err != nil {
 		return err
 	}
-	if _, err := os.Stat(defaultConfig); err != nil { // otherwise it is the user's own
-		if err := saveConfig(defaultConfig, containerConfig()); err != nil {
-			return err
-		}
+	at, err := placeInContainer(c.address())
+	if err != nil {
+		return err
 	}
-	at := placement{Config: defaultConfig, Cluster: "127.0.0.1:7701", Address: c.address()}
-	quiet := &env{ctx: e.ctx, out: io.Discard, err: e.err, global: e.global}
-	return (&initCmd{placement: at, Name: c.Name, Single: true}).Run(quiet)
+	return (&initCmd{placement: at, Name: c.Name, Single: true}).Run(withoutOutput(e))
+}
+
+// placeInContainer writes the configuration, unless the user has provided one.
+// The member link has a loopback address, so the container's own may change.
+func placeInContainer(address string) (placement, error) {
+	at := placement{Config: defaultConfig, Cluster: "127.0.0.1:7701", Address: address}
+	if _, err := os.Stat(defaultConfig); err == nil {
+		return at, nil
+	}
+	return at, saveConfig(defaultConfig, containerConfig())
+}
+
+// withoutOutput is for a command whose next steps apply only to a real host.
+func withoutOutput(e *env) *env {
+	return &env{ctx: e.ctx, out: io.Discard, err: e.err, global: e.global}
 }
 
 // containerConfig needs no privileges, and checks no network, because there is no other host to fail over to.
@@ -186,6 +199,34 @@ func (c *containerManagerCmd) publish(e *env) error {
 	if err == nil {
 		fmt.Fprintf(e.out, "The console is at https://%s/\n", published)
 	}
+	return err
+}
+
+type containerRestoreCmd struct {
+	File string `arg:"" help:"Backup file from futago backup." type:"existingfile" placeholder:"FILE"`
+	passphraseFlag
+	Yes bool `help:"Do not ask for confirmation."`
+}
+
+// Help shows an example.
+func (*containerRestoreCmd) Help() string {
+	return examples("podman run --rm -it -v futago:/data -v ./plant1.tar.gz:/backup:ro futago container restore /backup")
+}
+
+// Run fills the volume. The next start gives it the address in FUTAGO_HOST.
+func (c *containerRestoreCmd) Run(e *env) error {
+	if err := prepareContainer("/etc/futago", config.Default().DataDir); err != nil {
+		return err
+	}
+	at, err := placeInContainer("localhost:7700")
+	if err != nil {
+		return err
+	}
+	restore := restoreCmd{File: c.File, placement: at, passphraseFlag: c.passphraseFlag, Yes: c.Yes}
+	if err := restore.Run(withoutOutput(e)); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(e.out, "The volume is restored. Start the container on it, and then run futago status in it.")
 	return err
 }
 

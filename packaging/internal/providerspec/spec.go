@@ -53,6 +53,8 @@ var (
 	shared = map[resource.Kind][]string{kinds.Nodes: {"scopes", "templates"}, kinds.Scopes: {"nodes"}}
 	// credentialCarriers are the maps in which Futago finds secrets by name.
 	credentialCarriers = []string{"env", "headers"}
+	// variableValues are the fields, by schema, that are secret if their job variable has that type.
+	variableValues = map[string]string{"JobVariable": "value", "JobStart": "variables"}
 )
 
 // document is the part of an OpenAPI document that describes request bodies.
@@ -195,7 +197,8 @@ func (d *document) properties(s *schema, within []string) (list []Field, recurs 
 			f = Field{Type: "document", Description: strings.TrimSpace(f.Description + " YAML or JSON, which is compared by meaning.")}
 		}
 		f.Name, f.Key, f.Required = key, key, slices.Contains(s.Required, key)
-		f.Sensitive = f.Sensitive || slices.Contains(credentialCarriers, key)
+		holdsVariable := len(within) > 0 && variableValues[within[len(within)-1]] == key
+		f.Sensitive = f.Sensitive || holdsVariable || slices.Contains(credentialCarriers, key)
 		list, recurs = append(list, f), recurs || again
 	}
 	return list, recurs, nil
