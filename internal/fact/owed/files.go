@@ -14,15 +14,15 @@ var (
 var (
 	FileReplaced = advise("file-replaced", "work", "the file of work {work} has been replaced by a later one", "deliver the earlier file again if it is needed, and use futago job waive {work}",
 		"作業 {work} のファイルは後のファイルに置き換えられました", "以前のファイルが必要なら再度配置し、futago job waive {work} を実行してください")
-	FileChanged = advise("file-changed", "work", "the file of work {work} has changed since it arrived", "if it was completed or corrected, add --as-is to futago job retry or accept; if it is another file, replace it with a copy of itself, and use futago job waive {work}",
-		"作業 {work} のファイルは到着後に変更されました", "追記や修正であれば futago job retry または accept に --as-is を付けてください。別のファイルであれば、そのコピーで置き換えてから futago job waive {work} を実行してください")
+	FileChanged = advise("file-changed", "work", "the file of work {work} has changed since it arrived", "if it was completed or corrected, repeat this command with --as-is; if it is another file, replace it with a copy of itself, and use futago job waive {work}",
+		"作業 {work} のファイルは到着後に変更されました", "追記や修正であれば --as-is を付けてもう一度実行してください。別のファイルであれば、そのコピーで置き換えてから futago job waive {work} を実行してください")
 	FileUnsettled = advise("file-unsettled", "work", "a file is being written at the path of work {work}", "wait until it has arrived",
 		"作業 {work} のパスにファイルが書き込まれています", "到着するまで待ってください")
 )
 
 // The warnings of a file trigger.
 var (
-	ChangedInPlace   = declare("changed-in-place", "path node trigger", "{path} on {node} has changed in place, which starts no session; to load it as it is now, replace it with a copy of itself; to start a session after each change, give trigger {trigger} changed: true", "{node} の {path} が上書きされましたが、セッションは開始されません。現在の内容を取り込むには、そのコピーで置き換えてください。変更のたびにセッションを開始するには、トリガー {trigger} に changed: true を設定してください")
+	ChangedInPlace   = declare("changed-in-place", "path node trigger", "{path} on {node} has changed in place, which starts no session; if its session has failed, futago job retry --as-is loads it; if that succeeded before the change, replace the file with a copy of itself; then resolve this alert; to start a session after each change, give trigger {trigger} changed: true", "{node} の {path} が上書きされましたが、セッションは開始されません。そのセッションが失敗していた場合は futago job retry --as-is で取り込めます。変更前に成功していた場合は、ファイルをそのコピーで置き換えてください。その後、このアラートを解決してください。変更のたびにセッションを開始するには、トリガー {trigger} に changed: true を設定してください")
 	ReplacedInUse    = declare("replaced-in-use", "path node session", "{path} on {node} was replaced while session {session} was open; check which file that session has read", "セッション {session} の実行中に {node} の {path} が置き換えられました。どちらのファイルが読まれたかを確認してください")
 	StillWritten     = declare("still-written", "path node time", "{path} on {node} has been open for writing for over {time}, so its session has not started", "{node} の {path} が {time} 以上書き込み用に開かれたままのため、セッションが開始されていません")
 	WriterGone       = declare("writer-gone", "node", "no file on {node} waits for its writer any more", "{node} に書き込みの終了を待っているファイルはなくなりました")

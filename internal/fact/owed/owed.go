@@ -63,8 +63,8 @@ var (
 var (
 	NotFound = advise("not-found", "work", "there is no work or session {work}", "see futago job owed",
 		"作業またはセッション {work} はありません", "futago job owed を参照してください")
-	StillOpen = advise("still-open", "session", "session {session} is still open for the same work", "wait for that session, or stop it",
-		"同じ作業のセッション {session} がまだ終了していません", "そのセッションの終了を待つか、停止してください")
+	StillOpen = advise("still-open", "session", "session {session} is still open for the same work", "wait for that session, or stop it with futago session stop {session}",
+		"同じ作業のセッション {session} がまだ終了していません", "そのセッションの終了を待つか、futago session stop {session} で停止してください")
 	Undecided = advise("undecided", "jobs unit work", "{jobs} of {unit} may or may not have run", "check there; if it has done its work, use futago job accept {work}, and otherwise futago job retry {work} --unknown",
 		"{unit} の {jobs} が実行されたかは不明です", "確認してから、処理が完了していれば futago job accept {work}、そうでなければ futago job retry {work} --unknown を実行してください")
 	Ambiguous = advise("ambiguous", "day work run due", "{day} already has work {work} ({run}), but its run is now {due}",
@@ -103,6 +103,6 @@ var (
 		"その場合は futago job accept {work} JOB で指定してください。実行するには futago job retry {work} --unknown を使ってください")
 	Outdated = advise("outdated", "work session", "work {work} was superseded by session {session}", "to make up its day anyway, use futago job run with --day and --missing",
 		"作業 {work} はセッション {session} により置き換えられました", "その日の分を実行するには futago job run に --day と --missing を指定してください")
-	Alone = advise("alone", "trigger session", "trigger {trigger} runs alone, and its session {session} is still open", "wait for that session, or stop it",
-		"トリガー {trigger} は多重起動できませんが、セッション {session} がまだ終了していません", "そのセッションの終了を待つか、停止してください")
+	Alone = advise("alone", "trigger session", "trigger {trigger} runs alone, and its session {session} is still open", "wait for that session, or stop it with futago session stop {session}",
+		"トリガー {trigger} は多重起動できませんが、セッション {session} がまだ終了していません", "そのセッションの終了を待つか、futago session stop {session} で停止してください")
 )

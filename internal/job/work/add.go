@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
@@ -98,10 +99,12 @@ func (r *Record) noteSession(a *attempt) {
 
 // noteFailure ends a waiver that precedes a failure.
 func (r *Record) noteFailure(j *JobRecord) {
-	if r.Waiver != nil && j.Failed() && !j.Pending && j.At.After(r.Waiver.At) {
+	if r.Waiver != nil && j.failedAfter(r.Waiver.At) {
 		r.Waiver = nil
 	}
 }
+
+func (j *JobRecord) failedAfter(t time.Time) bool { return j.Failed() && !j.Pending && j.At.After(t) }
 
 // replace enters a result of one of the record's own sessions.
 func (a *attempt) replace(j *job, old *JobRecord, seen JobRecord) {

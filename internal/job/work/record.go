@@ -364,7 +364,9 @@ func (r *Record) MadeUpBy(session string) string {
 
 // Waive gives up what is left. A later failure of one of its own sessions makes it owed again.
 func (r *Record) Waive(w Waiver) {
-	if r.Unfinished() {
+	// The leader may enter that failure before an operator's waiver.
+	overtaken := w.Why == ByOperator && slices.ContainsFunc(r.Jobs, func(j JobRecord) bool { return j.failedAfter(w.At) })
+	if r.Unfinished() && !overtaken {
 		r.Waiver = &w
 	}
 }

@@ -218,7 +218,7 @@ func TestSimReplacedFileIsNotRetried(t *testing.T) {
 		b.setTrigger("renamed", "u", "")
 		change(b.Sim, kinds.Triggers, resource.Change{Remove: "in"})
 		b.poll()
-		wantRefusal(b.Sim, "retry u", owed.FileChanged)
+		wantRefusal(b.Sim, "retry u", owed.FileReplaced)
 		mustPaste(b.Sim, "waive u")
 		wantNotices(b.Sim, b.ops, "job-failed", "critical removed")
 		wantNotices(b.Sim, b.ops, "job-file-changed", "")

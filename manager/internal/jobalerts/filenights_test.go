@@ -113,7 +113,7 @@ func (n *fileNights) load(h *futago.SessionHead, size int) {
 func (n *fileNights) arrive(name string, open []futago.SessionHead) {
 	for _, h := range open {
 		size, _ := strconv.Atoi(h.Trigger.Values["size"])
-		if h.Trigger.Values["file"] == name && size != n.size {
+		if h.Trigger.Values["file"] == name && size != n.size && string(h.Unit) == n.unit {
 			n.altered[size] = true
 		}
 	}
@@ -271,20 +271,25 @@ func (n *fileNights) noteWork() (waived []string) {
 	return waived
 }
 
+var endOfLongList = regexp.MustCompile(`, and (\d+) more`)
+
 // finish obeys until nothing is left, and judges each arrival.
 func (n *fileNights) finish() {
 	n.calm = true
-	for round := 0; n.obey() || len(listed(n.Sim, "")) > 0; round++ {
+	for round := 0; n.obey() || len(listed(n.Sim, ""))+len(n.sessions(futago.SessionQuery{Open: true})) > 0; round++ {
 		if round == 40 {
 			n.Fatalf("the advice leaves %+v and %+v", listed(n.Sim, ""), openAlerts(n.Sim, "job-*"))
 		}
 		n.runJobs()
 	}
 	waived := n.noteWork()
-	for _, id := range waived {
-		if !strings.Contains(n.told, id) {
-			n.Errorf("work %s was given up, but only this was said: %s", id, n.told)
-		}
+	unnamed, counted := slices.DeleteFunc(slices.Clone(waived), func(id string) bool { return strings.Contains(n.told, id) }), 0
+	for _, end := range endOfLongList.FindAllStringSubmatch(n.told, -1) {
+		more, _ := strconv.Atoi(end[1])
+		counted += more
+	}
+	if len(unnamed) > counted {
+		n.Errorf("%q were given up, but only this was said: %s", unnamed, n.told)
 	}
 	warned := slices.ContainsFunc(n.ops.Notices("job-file-changed"), func(a alert.Notice) bool { return a.Priority == alert.Warning })
 	for _, size := range n.arrivals {

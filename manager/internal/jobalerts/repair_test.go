@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
@@ -306,6 +307,26 @@ func TestSimApprovalNeedsNoJob(t *testing.T) {
 		_, err = checked(s, approve)
 		s.Must(err)
 		wantRuns(s, id, "c n1")
+	})
+}
+
+// The leader may read a waiver after a failure that has followed it.
+func TestSimFailureOvertakesWaiver(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		problemSite(s, "{id: u, jobs: [{id: a"+onN1+"]}")
+		id, before := startSession(s, "u"), time.Now().UTC()
+		play(s, id, "a n1")
+		piece := openAlerts(s, "job-failed")[0].Work
+		s.Write("a late waiver", func(b *record.Batch) error {
+			return work.Waivers.Put(b, piece, work.Waiver{Work: piece, Why: work.ByOperator, At: before})
+		})
+		for _, want := range []int{1, 0} {
+			alerts := openAlerts(s, "job-failed")
+			if len(alerts) != want || len(listed(s, "")) != want {
+				s.Fatalf("got %+v and %+v, want %d of each", alerts, listed(s, ""), want)
+			}
+			_, _ = paste(s, "waive "+piece)
+		}
 	})
 }
 

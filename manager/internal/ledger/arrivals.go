@@ -24,7 +24,7 @@ type FileState int
 const (
 	FileSame     FileState = iota // or no file, or nothing is known
 	FileChanged                   // the same arrival, with another size or time
-	FileReplaced                  // another arrival
+	FileReplaced                  // another arrival, or a file that may be one
 )
 
 // FileState compares the file of a piece of work with what the watches have last seen at its path.
@@ -75,8 +75,6 @@ func (l Ledger) seenBy(ctx context.Context, t *futago.Trigger, id string, a work
 		return FileChanged, true, err
 	case seen.Arrival == id, alike && !anotherOfItsTrigger:
 		return FileSame, true, err
-	case seen.Arrival == "": // no trigger has taken it as an arrival
-		return FileChanged, true, err
 	}
 	return FileReplaced, true, err
 }

@@ -65,5 +65,10 @@ func (s *Scheduler) Waive(ctx context.Context, r Request, target, comment string
 	said := fact.All(owed.Failed.New(e.Unit), e.Subject(), e.Listed(false).Left(), owed.Waived.New(r.User, comment))
 	b.Events = append(b.Events, record.Event{Topic: "work", Severity: futago.SeverityNotice, Message: fact.Text(said)})
 	out.Note = fact.Text(fact.All(e.Subject(), e.Listed(false).Left()))
-	return out, work.Waivers.Put(b, e.ID, work.Waiver{Work: e.ID, Why: work.ByOperator, By: r.User, Comment: comment, At: s.env.Now().UTC()})
+	at := s.env.Now().UTC()
+	last := e.Last().At
+	if last.After(at) { // the clock has been set back
+		at = last
+	}
+	return out, work.Waivers.Put(b, e.ID, work.Waiver{Work: e.ID, Why: work.ByOperator, By: r.User, Comment: comment, At: at})
 }

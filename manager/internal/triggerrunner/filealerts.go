@@ -163,7 +163,8 @@ func (r *Runner) warnOfOpenSession(ctx context.Context, a *activeTrigger, f *fou
 	path := jobs.Foreign(f.Path)
 	i := slices.IndexFunc(open, func(h futago.SessionHead) bool {
 		earlier := work.ArrivalOf(h.Trigger)
-		return earlier.Trigger == a.Name && earlier.Node == f.Facility && earlier.Path == path
+		renamed := r.active[earlier.Trigger] == nil
+		return (earlier.Trigger == a.Name || renamed) && earlier.Node == f.Facility && earlier.Path == path
 	})
 	if i < 0 || err != nil {
 		return err
