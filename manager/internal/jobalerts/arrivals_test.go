@@ -301,6 +301,20 @@ func TestSimWaitingFilesOutliveTheirTrigger(t *testing.T) {
 	})
 }
 
+func TestSimRenameDuringAnUploadWarns(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		finish := b.upload("a.csv")
+		b.setTrigger("in", "u", "disabled: true")
+		b.setTrigger("in", "u", "")
+		wantNotices(b.Sim, b.ops, "job-file-changed", "")
+		b.setTrigger("renamed", "u", "")
+		change(b.Sim, kinds.Triggers, resource.Change{Remove: "in"})
+		b.poll()
+		wantSaid(b.Sim, "job-file-changed", "trigger in was removed", "a.csv")
+		finish()
+	})
+}
+
 func TestSimReplacedFileNeverStarts(t *testing.T) {
 	t.Run("while it waits", func(t *testing.T) {
 		runInbox(t, "", "alone: true", func(b *inbox) {

@@ -152,6 +152,37 @@ func (r *Runner) noteChanged(ctx context.Context, in *consumed.Report, b *record
 	return r.warnOfChange(ctx, a, said)
 }
 
+// warnOfLeftFiles names the files that were on their way to the triggers that have been removed.
+func (r *Runner) warnOfLeftFiles(ctx context.Context, before map[string]*activeTrigger, states []futago.TriggerState) error {
+	for _, name := range slices.Sorted(maps.Keys(before)) {
+		if before[name].File == nil || slices.ContainsFunc(states, func(s futago.TriggerState) bool { return s.Trigger == name }) {
+			continue
+		}
+		said := r.unsettled.describe(name)
+		if said == nil {
+			continue
+		}
+		if err := r.warnOfChange(ctx, before[name], said); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describe names the files of a removed trigger. It returns nil if there are none.
+func (u *unsettledFiles) describe(trigger string) *futago.Fact {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	var said []*futago.Fact
+	for _, w := range slices.SortedFunc(maps.Keys(u.byWatch), func(a, b watchOf) int { return cmp.Compare(a.node, b.node) }) {
+		report := u.byWatch[w]
+		if w.trigger == trigger && len(report.paths) > 0 && time.Since(report.at) <= unsettledLife {
+			said = append(said, owed.LeftBehind.New(trigger, w.node, work.Names(slices.Sorted(maps.Keys(report.paths)))))
+		}
+	}
+	return fact.All(said...)
+}
+
 // warnOfOpenSession warns if a file has taken the place of one whose session was still open. That
 // session may have read either. A trigger with changed expects that.
 func (r *Runner) warnOfOpenSession(ctx context.Context, a *activeTrigger, f *foundFile) error {

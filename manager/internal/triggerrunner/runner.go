@@ -186,7 +186,7 @@ func (r *Runner) load(ctx context.Context, replica *task.Replica) error {
 	if r.replica != replica {
 		before, r.scanned = nil, replica.Machine.Applied().NextEvent-1
 	}
-	if err := r.loadArrivals(ctx, replica); err != nil {
+	if err := cmp.Or(r.warnOfLeftFiles(ctx, before, states), r.loadArrivals(ctx, replica)); err != nil {
 		return err
 	}
 	all, stateOf, places := map[string]*activeTrigger{}, map[string]futago.TriggerState{}, origins{}
