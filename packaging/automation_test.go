@@ -92,9 +92,12 @@ const guideSession = `
     register: asked
     failed_when: asked.msg is not search("has not ended")
   - futago.futago.silence: {name: work, state: absent}
+  - futago.futago.object:
+      kind: monitors
+      definition: {name: port, on: shop, description: "{{ 9 }}", disabled: "{{ 'true' }}", tcp: {port: "{{ 9 }}"}}
   - futago.futago.object: {kind: routes, name: absent, state: absent}
 end
-	play 'ok=5 .*changed=3 .*failed=0' more.yml
+	play 'ok=6 .*changed=4 .*failed=0' more.yml
 	not m silence show work
 `
 

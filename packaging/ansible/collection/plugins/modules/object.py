@@ -48,6 +48,7 @@ from typing import cast
 
 from ..module_utils.api import ApiError, Object, path_of
 from ..module_utils.module import STATE, Module, Spec, with_key_on
+from ..module_utils.schema import with_types
 
 OPTIONS: Spec = {
     "kind": {"type": "str", "required": True},
@@ -64,7 +65,7 @@ def ensure(m: Module) -> Object:
     definition = cast(Object, with_key_on(m.params["definition"] or {}))
     present = m.params["state"] == "present"
     if kind.startswith("settings/") and present:
-        return {"effect": m.write("PATCH", kind, definition)}
+        return {"effect": m.write("PATCH", kind, with_types(m.api, kind, definition))}
     key = "id" if kind in KINDS_WITH_ID else "name"
     name = str(m.params["name"] or definition.get(key) or "")
     if not name:
@@ -76,6 +77,7 @@ def ensure(m: Module) -> Object:
     if m.params["definition"] is None:
         raise ApiError("set definition, or state=absent")
     definition.setdefault(key, name)
+    definition = with_types(m.api, f"{kind}/{{{key}}}", definition)
     if kind == "scopes":  # its members may be set at the nodes
         return {"effect": m.write("PATCH", path + "?create=true", definition)}
     try:
