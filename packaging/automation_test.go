@@ -58,6 +58,9 @@ const guideSession = `
 	not grep s3cret tofu.out
 	is_site
 	tofu plan -detailed-exitcode
+	m monitor set - <<<'{name: by-hand, on: shop, tcp: {port: 9}}'
+	says 'monitors/by-hand' tofu destroy -auto-approve
+	m monitor remove by-hand
 	tofu destroy -auto-approve
 	not m node show shop
 

@@ -5,7 +5,7 @@ linter=$(realpath "$1")
 cd "$(dirname "$0")"
 status=0
 for module in container terraform; do
-	(cd $module && go vet ./... && env -u GOMEMLIMIT GOGC=300 "$linter" run --show-stats=false ./... && go test -vet=off ./...) || status=1
+	(cd $module && go vet ./... && env -u GOMEMLIMIT GOGC=300 "$linter" run --allow-parallel-runners --show-stats=false ./... && go test -vet=off ./...) || status=1
 done
 
 # Ansible wants a module's documentation above its imports.

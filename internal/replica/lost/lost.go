@@ -30,10 +30,10 @@ type Gap struct {
 func (g Gap) Restored() bool { return g.Takeover == "" }
 
 // Gaps has one document, Latest.
-const (
-	Gaps   record.Class[Gap] = "lost history"
-	Latest                   = "latest"
-)
+const Gaps record.Class[Gap] = "lost history"
+
+// Latest is the name of that document.
+const Latest = "latest"
 
 // Inventory is what a site has that a gap leaves to an operator.
 type Inventory struct {

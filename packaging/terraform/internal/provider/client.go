@@ -79,6 +79,8 @@ type request struct {
 	body         json.RawMessage
 	// creates refuses an object that exists.
 	creates bool
+	// reports asks for the list of the objects that change.
+	reports bool
 }
 
 type reply struct {
@@ -150,6 +152,9 @@ func (c *client) once(ctx context.Context, manager string, r request, key string
 	}
 	if r.creates {
 		req.Header.Set("If-None-Match", "*")
+	}
+	if r.reports {
+		req.Header.Set("Accept", "application/vnd.futago.report+json")
 	}
 	res, err := c.http.Do(req)
 	if err != nil {

@@ -226,9 +226,18 @@ func (o *object) Delete(ctx context.Context, req resource.DeleteRequest, resp *r
 		return
 	}
 	r := request{method: http.MethodDelete, path: fmt.Sprintf("%s?force=%t", o.pathOf(req.State.Raw), o.api.force)}
-	_, err := o.send(ctx, r, &resp.Diagnostics)
+	remove := func() error {
+		if o.kind.Resource == "node" && !o.api.force {
+			if err := o.api.refuseCascade(ctx, o.pathOf(req.State.Raw)); err != nil {
+				return err
+			}
+		}
+		_, err := o.send(ctx, r, &resp.Diagnostics)
+		return err
+	}
+	err := remove()
 	for deadline := time.Now().Add(inUsePatience); statusOf(err) == http.StatusConflict && time.Now().Before(deadline) && pause(ctx, 2*retryPause); {
-		_, err = o.send(ctx, r, &resp.Diagnostics)
+		err = remove()
 	}
 	if err != nil && statusOf(err) != http.StatusNotFound {
 		resp.Diagnostics.AddError("Cannot remove the "+o.kind.Resource, err.Error())
