@@ -116,6 +116,8 @@ type Topic struct {
 	Monitors bool `json:"monitors,omitempty"`
 	// RealServer tells the agent to fetch its load balancer plan. It is not kept in the log.
 	RealServer bool `json:"real_server,omitempty"`
+	// FileCheck is the JSON of a file to check for a run on another node. It is not kept in the log.
+	FileCheck string `json:"file_check,omitempty"`
 }
 
 // RunOrder has an agent run something once.

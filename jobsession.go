@@ -75,8 +75,8 @@ type SessionFile struct {
 	Changed string `json:"changed"`
 	// Identity tells the file from a replacement. It is empty if the agent has recorded none.
 	Identity string `json:"identity,omitempty"`
-	// Jobs are those that name the file.
-	Jobs []JobID `json:"jobs,omitempty"`
+	// Begun says that a job has run in a session around this one, and may have moved the file.
+	Begun bool `json:"begun,omitempty"`
 	// AsIs allows a file that has changed in place, or is gone.
 	AsIs bool `json:"as_is,omitempty"`
 	// EachChange says that the trigger fires for each change, so only a repair is checked.
@@ -175,6 +175,8 @@ type SessionJob struct {
 	// ElseDue is the same for the deadlines with an else.
 	ResultsDue time.Time `json:"results_due,omitzero" since:"5"`
 	ElseDue    time.Time `json:"else_due,omitzero" since:"5"`
+	// Retried, on the first job of a session with a file, lasts from an operator's retry until the next job has run.
+	Retried bool `json:"retried,omitzero" since:"6"`
 }
 
 // SessionRun is the state of one job of a session on one node.

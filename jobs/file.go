@@ -7,42 +7,79 @@ import (
 	"github.com/futago/futago/internal/run/consumed"
 )
 
-// addFileCheck has the agent check the session's file before it starts an order of a job. That
-// applies to the first run of an attempt, and to a job that names the file, until one of those
-// has succeeded: from then on the file may have been moved.
-func (s *session) addFileCheck(i int, o *futago.RunOrder) {
-	if s.Work == nil || s.Work.File == nil {
+// addFileCheck has the session's file checked before an order of a job starts. The first jobs of
+// each attempt are checked. Later ones are only kept from getting a path that holds another
+// arrival, because an earlier job may have moved or changed the file.
+func (s *session) addFileCheck(i int, node *futago.Node, o *futago.RunOrder) {
+	if !s.hasFile() || !s.jobs[i].acts() {
 		return
 	}
-	file, j := s.Work.File, &s.jobs[i]
-	repeated := j.Orders > 1
-	repair := repeated || s.Work.Continues || s.Trigger.Kind == "manual"
-	opens := repeated || !s.hasOrdered()
-	needs := slices.Contains(file.Jobs, j.def.ID) && !slices.ContainsFunc(file.Jobs, s.hasSucceeded)
-	if (!opens && !needs) || (file.EachChange && !repair) {
+	file, retried := s.Work.File, s.jobs[0].Retried
+	repair := retried || s.Work.Continues || s.Trigger.Kind == "manual"
+	first := retried || (!file.Begun && !s.hasActed())
+	getsPath := s.getsValue(i, node, file.Path)
+	if (!first && !getsPath) || (file.EachChange && !repair) {
 		return
 	}
-	// Later in a first attempt, a job may have moved the file without naming it.
-	untouched := opens && s.Trigger.Run == ""
-	exact := needs && (untouched || repair) && !file.AsIs
-	consumed.Check{SessionFile: *file, Exact: exact}.AddTo(o)
+	c := consumed.Check{SessionFile: *file}
+	if first && (getsPath || repair) && !file.AsIs {
+		c.Unchanged = true
+		c.Present = getsPath || !s.mayHaveMovedFile()
+	}
+	c.AddTo(o)
 }
 
-// hasOrdered reports whether the session itself has ordered a run or a nested session.
-func (s *session) hasOrdered() bool {
+func (s *session) hasFile() bool { return s.Work != nil && s.Work.File != nil }
+
+// acts reports whether a job is of a kind that can read or move a file. The others only wait, ask or receive.
+func (j *job) acts() bool {
+	sends := j.def.Transfer != nil && j.def.Transfer.Step == futago.JobSend
+	return sends || j.def.Run != nil || j.def.HTTP != nil || j.def.Start != nil
+}
+
+// setRetried notes whether the next jobs are the first of a retry.
+func (s *session) setRetried(retried bool) {
+	if s.hasFile() && s.jobs[0].Retried != retried {
+		s.jobs[0].Retried = retried
+		s.changed(0)
+	}
+}
+
+// getsValue reports whether a variable of a job has exactly this value.
+func (s *session) getsValue(i int, node *futago.Node, want string) (found bool) {
+	s.jobs[i].def.MapTexts(func(text string, _ bool) string {
+		for _, piece := range futago.ParseJobText(text) {
+			if piece.Variable != "" && !found {
+				value, err := s.expand(i, node, "{{"+piece.Variable+"}}")
+				found = err == nil && value == want
+			}
+		}
+		return text
+	})
+	return found
+}
+
+// mayHaveMovedFile reports whether a part of the work is done, or may be done by a session around this one.
+func (s *session) mayHaveMovedFile() bool {
 	for i := range s.jobs {
 		j := &s.jobs[i]
-		if j.def.Approval == nil && j.def.File == nil && slices.ContainsFunc(j.runs, isOwnOrder) {
+		if j.acts() && (j.overruled() || slices.ContainsFunc(j.runs, func(r run) bool { return r.succeeded() })) {
+			return true
+		}
+	}
+	return s.Work.Parent != ""
+}
+
+// hasActed reports whether a job that acts has had its turn in this session.
+func (s *session) hasActed() bool {
+	for i := range s.jobs {
+		j := &s.jobs[i]
+		if j.acts() && j.State == futago.JobEnded && slices.ContainsFunc(j.runs, isOwnOrder) {
 			return true
 		}
 	}
 	return false
 }
 
+// isOwnOrder reports whether a run is not the kept result of an earlier session.
 func isOwnOrder(r run) bool { return r.Run != "" && r.From == "" }
-
-// hasSucceeded reports whether a job has succeeded on a node, also in an earlier attempt.
-func (s *session) hasSucceeded(id futago.JobID) bool {
-	i, found := s.index[id]
-	return found && slices.ContainsFunc(s.jobs[i].runs, func(r run) bool { return r.succeeded() && r.Accepted == "" })
-}

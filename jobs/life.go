@@ -176,6 +176,9 @@ func (s *session) proceed(i int) {
 		s.mark(i)
 		return
 	}
+	if j.acts() && slices.ContainsFunc(j.runs, isOwnOrder) {
+		s.setRetried(false)
+	}
 	s.conclude(i, out)
 }
 

@@ -110,7 +110,7 @@ func (s *session) newOrder(i int, node *futago.Node) (*Order, error) {
 	if o.Run != nil {
 		o.Run.Session, o.Run.Job = s.ID, string(j.def.ID)
 		runoutput.SetPatterns(o.Run, s.patterns(j.def.ID))
-		s.addFileCheck(i, o.Run)
+		s.addFileCheck(i, node, o.Run)
 	}
 	s.e.act(Action{Order: o})
 	return o, nil

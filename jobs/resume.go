@@ -190,6 +190,7 @@ func (s *session) retry(i int) {
 	}
 	s.reset(i)
 	j.Held, j.Skip, j.Forced, j.Times = before.Held || before.WasHeld, before.Skip || before.WasSkip || derived, before.Forced, before.Times
+	s.setRetried(true)
 	switch {
 	case nested:
 		j.runs = runs

@@ -202,6 +202,7 @@ func (s *session) resolve(i int) *futago.Error {
 	for n := range j.runs {
 		if r := &j.runs[n]; r.State == futago.JobRunning && r.End == futago.RunIndeterminate {
 			found = true
+			s.setRetried(true)
 			s.finish(i, n, r.End, "", 0, "")
 			s.rewind(i, n)
 		}
@@ -244,6 +245,7 @@ func (s *session) again(i int, op futago.JobOperation) *futago.Error {
 			s.reset(k)
 		}
 	}
+	s.setRetried(true)
 	s.count()
 	return s.start(i, futago.JobOperation{})
 }

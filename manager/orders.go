@@ -64,16 +64,28 @@ func (o orders) Topics(ctx context.Context, nodes []futago.FacilityID) ([]futago
 	if err != nil {
 		return nil, err
 	}
-	return o.deliverAll(ctx, withoutLeaderJobs(topics))
+	topics = withoutLeaderJobs(topics)
+	term := o.m.leadership.Load()
+	if term != nil {
+		topics = append(topics, term.Files.Topics(nodes)...)
+	}
+	return o.deliverAll(ctx, topics)
 }
 
 func (o orders) StartRun(ctx context.Context, a futago.Agent, s futago.RunStart) (futago.RunGrant, error) {
 	s.Agent = a.ID
 	ses, err := o.m.session()
-	if err == nil {
-		err = ses.repairs.Check(ctx, o.m.taskEnv(), ses.replica, s.Run)
-	}
 	if err != nil {
+		return futago.RunGrant{}, err
+	}
+	term := o.m.leadership.Load()
+	if term != nil { // otherwise the proposal fails
+		refusal, err := term.Files.Check(ctx, ses.replica, s.Facility, s.Run)
+		if refusal != "" || err != nil {
+			return futago.RunGrant{Reason: refusal}, err
+		}
+	}
+	if err := ses.repairs.Check(ctx, o.m.taskEnv(), ses.replica, s.Run); err != nil {
 		return futago.RunGrant{}, err
 	}
 	err = o.decide(ctx, a, s.Run, &command.StartRun{Start: s}, func(r *futago.Run) (bool, *futago.Error) { return runs.Start(r, &s, o.m.now()) })

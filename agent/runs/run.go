@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/output"
 	"github.com/futago/futago/agent/process"
+	"github.com/futago/futago/internal/run/consumed"
 )
 
 // How often the agent looks after a run: one whose shim it cannot hear, or is to hear of a
@@ -32,6 +33,10 @@ func (x *run) carryOut(ctx context.Context) (futago.RunResult, error) {
 		return futago.RunResult{}, err
 	case claimed:
 		return x.await(ctx, nil)
+	}
+	check, checked := consumed.CheckOf(&x.rec.Run)
+	if checked && check.Node != x.rec.Start.Facility {
+		x.settle() // the grant waits for an agent's poll, which may be this one's
 	}
 	if no := x.ask(ctx); no != "" {
 		return x.never(ctx, no)

@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"encoding/json"
 	"errors"
 	"io/fs"
 	"os"
@@ -19,18 +20,43 @@ import (
 )
 
 // CheckFile returns why an order must not start with what the path of its arrival holds now.
+// The leader has a file on another node checked before it grants the start.
 func (w *Watches) CheckFile(_ private.Key, node futago.FacilityID, o *futago.RunOrder) error {
-	c, found := consumed.CheckOf(o, node)
-	if !found {
+	c, found := consumed.CheckOf(o)
+	if !found || c.Node != node {
 		return nil
 	}
+	return w.check(c)
+}
+
+// takeCheck begins a check for a run on another node, and reports whether it is new. The caller holds mu.
+func (w *Watches) takeCheck(t futago.Topic) bool {
+	var c consumed.Check
+	if w.checking[t.Number] || len(w.checking) >= consumed.MaxChecks || json.Unmarshal([]byte(t.FileCheck), &c) != nil {
+		return false
+	}
+	w.checking[t.Number] = true
+	go func() { // the agent's exit does not wait for it, because a share may hang
+		r := consumed.Report{Watch: futago.FileWatch{Facility: c.Node}, Verdict: &consumed.Verdict{Topic: t.Number}}
+		if err := w.check(c); err != nil {
+			r.Verdict.Refusal = err.Error()
+		}
+		_ = w.o.Managers.Send(w.ctx, consumed.ReportPath, r, &consumed.Holder{}) // the leader asks again
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		delete(w.checking, t.Number)
+	}()
+	return true
+}
+
+func (w *Watches) check(c consumed.Check) error {
 	path := bytetext.Decode(c.Path)
 	info, err := os.Stat(path)
 	switch {
-	case err != nil && !c.Exact:
-		return nil
-	case errors.Is(err, fs.ErrNotExist):
+	case errors.Is(err, fs.ErrNotExist) && c.Present:
 		return owed.FileGone.Error(futago.CodeConflict, c.Work)
+	case errors.Is(err, fs.ErrNotExist):
+		return nil
 	case err != nil:
 		return owed.FileUnreadable.Error(futago.CodeUnavailable, c.Work, fact.Of(err))
 	}
@@ -40,7 +66,7 @@ func (w *Watches) CheckFile(_ private.Key, node futago.FacilityID, o *futago.Run
 	switch {
 	case differs && replaced(c.Identity, now.identity), slices.ContainsFunc(w.watchersOf(&c), expected):
 		return owed.FileReplaced.Error(futago.CodeConflict, c.Work)
-	case differs && c.Exact:
+	case differs && c.Unchanged:
 		return owed.FileChanged.Error(futago.CodeConflict, c.Work)
 	}
 	return nil

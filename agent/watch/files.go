@@ -43,6 +43,7 @@ type Watches struct {
 	mu       sync.Mutex // guards what follows
 	all      map[string]*watcher
 	revision string
+	checking map[string]bool // by topic, see takeCheck
 }
 
 const suffix = ".json"
@@ -54,7 +55,7 @@ const formerly = "formerly"
 // New goes on with the reports that no manager has taken yet. All work ends with ctx, and
 // [Watches.Wait] waits for that.
 func New(ctx context.Context, o Options) (*Watches, error) {
-	w := &Watches{o: o, dir: filepath.Join(o.Dir, "files"), ctx: ctx, all: map[string]*watcher{}}
+	w := &Watches{o: o, dir: filepath.Join(o.Dir, "files"), ctx: ctx, all: map[string]*watcher{}, checking: map[string]bool{}}
 	if err := os.MkdirAll(w.dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -110,6 +111,9 @@ func (w *Watches) Take(o futago.AgentOrders) (news bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for _, t := range o.Topics {
+		if t.FileCheck != "" {
+			news = w.takeCheck(t) || news
+		}
 		if t.Watch == nil || t.Watch.Revision == w.revision {
 			continue
 		}

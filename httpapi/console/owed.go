@@ -30,6 +30,9 @@ type owedRow struct{ *work.UnfinishedWork }
 // Changed reports whether its file has changed in place, which a retry must be told to use.
 func (w owedRow) Changed() bool { return fact.Is(w.Obstacle, owed.Changed) }
 
+// Gone reports whether its file has left its path, which a retry may have to be told to accept.
+func (w owedRow) Gone() bool { return fact.Is(w.Obstacle, owed.Gone) }
+
 // Retriable reports whether it has a failure that a plain retry takes up.
 func (w owedRow) Retriable() bool {
 	return slices.Contains([]string{"failed", "missed", "running"}, w.State) && !fact.Is(w.Obstacle, owed.Replaced)

@@ -11021,6 +11021,8 @@ components:
         results_due:
           format: date-time
           type: string
+        retried:
+          type: boolean
         session:
           type: string
         skip:
@@ -11241,6 +11243,8 @@ components:
         results_due:
           format: date-time
           type: string
+        retried:
+          type: boolean
         runs:
           items:
             $ref: "#/components/schemas/SessionRun"

@@ -120,6 +120,8 @@ type Presence struct {
 	Capable bool
 	// Relays says that it is connected, and can run the checks of other nodes.
 	Relays bool
+	// ChecksFiles says that it is connected, and can check a file for a run on another node.
+	ChecksFiles bool
 	// Expected says that the leader is too new to miss an agent.
 	Expected bool
 	// Without an agent, Mismatch says why a connected one that resembles the node does not serve it,

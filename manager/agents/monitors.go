@@ -42,7 +42,10 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 		if slices.ContainsFunc(list, func(s *session) bool { return s.doubt() == "" }) {
 			doubt = ""
 		}
-		return monitoring.Presence{Connected: true, Doubt: doubt, Capable: list[0].monitors(), Relays: relays, Since: list[0].since, Polled: list[0].last}
+		return monitoring.Presence{
+			Connected: true, Doubt: doubt, Capable: list[0].monitors(), Relays: relays, Since: list[0].since, Polled: list[0].last,
+			ChecksFiles: slices.Contains(list[0].poll.Capabilities, capability.FileCheck),
+		}
 	}
 	return monitoring.Presence{Expected: !l.counted && !l.lost[node], Mismatch: l.mismatch(node), Unmatched: l.mismatched().idle}
 }

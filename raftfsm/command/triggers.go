@@ -38,7 +38,7 @@ type StepTrigger struct {
 	Missed []work.Record `json:"missed,omitzero" since:"4"`
 	// Arrived is the record of File, which waits for its session.
 	Arrived *work.Record `json:"arrived,omitzero" since:"6"`
-	// Takes is the waiting arrival that this step starts or misses. The step is refused if that no longer waits.
+	// Takes is the waiting arrival that this step starts, misses or replaces by Arrived. The step is refused if that no longer waits.
 	Takes string `json:"takes,omitzero" since:"6"`
 }
 
@@ -48,6 +48,8 @@ type FileMark struct {
 	Number  uint64 `json:"number"`
 	// Consumed adds the file to its node's record.
 	Consumed *record.Doc `json:"consumed,omitzero" since:"5"`
+	// History adds it to the arrivals at its path.
+	History *record.Doc `json:"history,omitzero" since:"6"`
 }
 
 // PassEvents says that triggers have dealt with all events up to one, so that nobody looks

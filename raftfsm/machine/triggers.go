@@ -99,8 +99,11 @@ func (t *transaction) stepTrigger(p *command.StepTrigger, entry uint64) (refused
 		if err := t.tx.PutFileMark(name, p.File.Journal, p.File.Number); err != nil {
 			return nil, err
 		}
-		if p.File.Consumed != nil {
-			if err := t.tx.Records(private.Key{}).Write(*p.File.Consumed); err != nil {
+		for _, doc := range []*record.Doc{p.File.Consumed, p.File.History} {
+			if doc == nil {
+				continue
+			}
+			if err := t.tx.Records(private.Key{}).Write(*doc); err != nil {
 				return nil, err
 			}
 		}

@@ -8,8 +8,8 @@ var (
 	Replaced        = declare("replaced", "", "its file has been replaced by a later one", "ファイルが後のファイルに置き換えられました")
 	Changed         = declare("changed", "", "its file has changed since it arrived", "ファイルが到着後に変更されました")
 	Gone            = declare("file-left", "movers", "its file is gone[, perhaps moved by {movers}]", "ファイルがありません[（{movers} が移動した可能性があります）]")
-	ChangeNotRead   = declare("change-not-read", "jobs work first", "it keeps {jobs} from before the file changed; to load the change too, use futago job retry {work} --as-is --from {first}", "ファイルの変更前に実行した {jobs} を保持します。変更も取り込むには futago job retry {work} --as-is --from {first} を実行してください")
-	AlsoWatched     = declare("also-watched", "trigger path", "trigger {trigger} also watches {path}, and each starts its own session for a new file; if this renames it, remove it now", "トリガー {trigger} も {path} を監視しており、新しいファイルごとに両方がセッションを開始します。名前の変更であれば、すぐに削除してください")
+	ChangeNotRead   = declare("change-not-read", "jobs work", "it keeps {jobs} from before the file changed; if such a job has read the file, repeat it with futago job retry {work} --as-is --from JOB", "ファイルの変更前に実行した {jobs} を保持します。そのジョブがファイルを読んでいれば、futago job retry {work} --as-is --from JOB で再実行してください")
+	AlsoWatched     = declare("also-watched", "trigger path", "trigger {trigger} also watches {path}; while both exist, a new file starts one session for each different unit, job or inputs", "トリガー {trigger} も {path} を監視しています。両方が存在する間、新しいファイルは異なるユニット、ジョブ、入力ごとに 1 つのセッションを開始します")
 	Deliver         = declare("deliver", "work", "if that file is still needed and has not arrived again, deliver it; then use futago job waive {work}", "そのファイルがまだ必要で再到着していなければ再度配置し、futago job waive {work} を実行してください")
 )
 
@@ -19,10 +19,11 @@ var (
 		"作業 {work} のファイルは後のファイルに置き換えられました", "そのファイルがまだ必要で再到着していなければ再度配置し、futago job waive {work} を実行してください")
 	FileChanged = advise("file-changed", "work", "the file of work {work} has changed since it arrived", "if it was completed or corrected, use futago job retry {work} --as-is; if it is another file, replace it with a copy of itself, and use futago job waive {work}",
 		"作業 {work} のファイルは到着後に変更されました", "追記や修正であれば futago job retry {work} --as-is を実行してください。別のファイルであれば、そのコピーで置き換えてから futago job waive {work} を実行してください")
-	FileGone = advise("file-gone", "work", "the file of work {work} is gone", "use futago job waive {work}, because a file that comes back is a new arrival; to run without the file, add --as-is to the retry",
-		"作業 {work} のファイルがありません", "戻されたファイルは新しい到着になるため、futago job waive {work} を実行してください。ファイルなしで実行するには、再試行に --as-is を付けてください")
-	FileOvertaken = advise("file-overtaken", "work movers", "a later file has had the path of work {work}, and {movers} may have moved it over the earlier one", "if the moved file is still the earlier one, use futago job retry {work} --as-is; otherwise deliver the earlier one again, and use futago job waive {work}",
-		"作業 {work} のパスに後のファイルが届いており、{movers} がそれを以前のファイルの上に移動した可能性があります", "移動先が以前のファイルのままであれば futago job retry {work} --as-is を実行してください。そうでなければ以前のファイルを再度配置し、futago job waive {work} を実行してください")
+	FileGone = advise("file-gone", "work", "the file of work {work} is gone", "if the jobs that are left do not need it at its path, add --as-is to the retry; otherwise use futago job waive {work}, because a file that comes back is a new arrival",
+		"作業 {work} のファイルがありません", "残りのジョブが元のパスのファイルを必要としなければ、再試行に --as-is を付けてください。必要であれば、戻されたファイルは新しい到着になるため、futago job waive {work} を実行してください")
+	FileOvertaken = advise("file-overtaken", "work", "the file of work {work} is gone, and a later file of that name may have been moved over it", "if the moved file is still the earlier one, add --as-is to the retry; otherwise deliver the earlier one again, and use futago job waive {work}",
+		"作業 {work} のファイルがなく、同じ名前の後のファイルがその上に移動された可能性があります", "移動先が以前のファイルのままであれば、再試行に --as-is を付けてください。そうでなければ以前のファイルを再度配置し、futago job waive {work} を実行してください")
+	FileUnchecked  = declare("file-unchecked", "work node", "the file of work {work} cannot be checked, because the agent of {node} does not answer", "{node} のエージェントが応答しないため、作業 {work} のファイルを確認できません")
 	FileUnreadable = declare("file-unreadable", "work cause", "the file of work {work} cannot be checked: {cause}", "作業 {work} のファイルを確認できません: {cause}")
 )
 

@@ -1,12 +1,10 @@
 package work
 
 import (
-	"slices"
-	"strings"
+	"maps"
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -41,29 +39,12 @@ func (r *Record) IsArrival() bool { return ArrivalOf(r.Cause) != Arrival{} }
 // ChangedAt formats a modification time as the value trigger.changed.
 func ChangedAt(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// Naming returns the jobs of a session that name a file: as it is, or through a variable. Only
-// these can be seen to need the file, or to move it.
-func Naming(s *futago.JobSession, path string) (jobs []futago.JobID) {
-	name := path[strings.LastIndexAny(path, `/\`)+1:]
-	holdsName := func(variable []string) bool {
-		value := s.Given[variable[1]]
-		key, ofTrigger := strings.CutPrefix(variable[1], "trigger.")
-		if ofTrigger {
-			value = s.Trigger.Values[key]
-		}
-		return strings.Contains(value, name)
+// Purpose identifies what an arrival's file is taken for: its unit, part and inputs. It leaves out
+// those that depend on when a trigger has found the file.
+func (r *Record) Purpose() string {
+	values := maps.Clone(r.Inputs)
+	for _, name := range []string{DayInput, "trigger.size", "trigger.changed"} {
+		delete(values, name)
 	}
-	batch.First(&s.Unit.Job, func(j *futago.Job) bool {
-		acts := j.Run != nil || j.Transfer != nil || j.HTTP != nil || j.Start != nil
-		names := j.Run != nil && strings.Contains(j.Run.Script, path)
-		withoutLogName(j).MapTexts(func(text string, _ bool) string {
-			names = names || strings.Contains(text, path) || slices.ContainsFunc(anyVariable.FindAllStringSubmatch(text, -1), holdsName)
-			return text
-		})
-		if acts && names {
-			jobs = append(jobs, j.ID)
-		}
-		return false
-	})
-	return jobs
+	return derive(r.Unit, string(r.Part), 0, values)
 }

@@ -18,27 +18,7 @@ func fileSession(t *testing.T, unit string) *futago.JobSession {
 		t.Fatal(err)
 	}
 	values := map[string]string{"name": "in", "node": "db1", "path": "/in/a.csv", "file": "a.csv", "size": "7", "changed": "2027-01-04T00:00:00Z"}
-	return &futago.JobSession{ID: "s", Unit: u, Trigger: futago.JobTrigger{Kind: "file", By: "in", Values: values}, Given: map[string]string{"F": "/in/a.csv", "G": "x"}}
-}
-
-func TestNaming(t *testing.T) {
-	for job, want := range map[string]bool{
-		"run: {command: 'load {{trigger.path}}'}":                    true,
-		"run: {command: 'load /work/{{ trigger.file }}'}":            true,
-		"run: {command: 'load {{F}}'}":                               true,
-		"run: {command: load /in/a.csv}":                             true,
-		"run: {script: load /in/a.csv}":                              true,
-		"start: {unit: k, variables: {F: '{{trigger.path}}'}}":       true,
-		"run: {command: 'load {{G}} {{trigger.size}}'}":              false,
-		"run: {command: load, output_file: '/log/{{trigger.file}}'}": false,
-		"approval: {question: 'Load {{trigger.file}}?'}":             false,
-		"file: {path: '{{trigger.path}}', event: deleted}":           false,
-	} {
-		got := work.Naming(fileSession(t, "{id: u, jobs: [{id: a, "+job+"}]}"), "/in/a.csv")
-		if slices.Contains(got, "a") != want {
-			t.Errorf("%s: got %q, want %t", job, got, want)
-		}
-	}
+	return &futago.JobSession{ID: "s", Unit: u, Trigger: futago.JobTrigger{Kind: "file", By: "in", Values: values}}
 }
 
 func TestArrivalOf(t *testing.T) {

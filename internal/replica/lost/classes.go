@@ -45,7 +45,7 @@ var Classes = []Declaration{
 		"active work", "missed work", "waiting arrival", "job day", "unfinished day", "last job session", "job days known", "job days begun",
 	}},
 	{Guarded, "The agent's own record has the files of the gap, and the trigger gets unknown work for them.", []string{
-		"file mark", "file watch", "consumed file", "waiting files", "ignored files",
+		"file mark", "file watch", "consumed file", "path history", "waiting files", "ignored files",
 	}},
 	{Guarded, "The steps of triggers and of the outbox write them.", []string{"restored schedule", "unannounced restore"}},
 

@@ -20,12 +20,15 @@ const RealServer = "real-server"
 // Relay covers the checks of other nodes. Only Linux agents have it, unless agent.toml forbids it.
 const Relay = "relay"
 
+// FileCheck covers the check of a trigger's file for a run on another node.
+const FileCheck = "file-check"
+
 // Own returns the capabilities of this build's agent.
 func Own() []string {
 	if runtime.GOOS == "linux" {
-		return []string{Jobs, Monitors, RealServer, Relay}
+		return []string{Jobs, Monitors, RealServer, Relay, FileCheck}
 	}
-	return []string{Jobs, Monitors}
+	return []string{Jobs, Monitors, FileCheck}
 }
 
 // Of returns the capabilities of a polling agent. The first release reports none.

@@ -10,16 +10,27 @@ import (
 // order with unknown fields. They run it unchecked.
 const checkVariable = "FUTAGO_FILE_CHECK"
 
-// Check asks the agent of a file's node not to start a run if the path holds another arrival.
+// Check is what the agent of a file's node must see before a run starts: no other arrival at the path.
 type Check struct {
 	futago.SessionFile
-	// Exact also requires the file to exist, with its recorded size and time.
-	Exact bool `json:"exact,omitempty"`
+	// Unchanged also refuses a file with another size or time, and Present a missing one.
+	Unchanged bool `json:"unchanged,omitempty"`
+	Present   bool `json:"present,omitempty"`
+}
+
+// MaxChecks bounds the checks for other nodes that an agent has at once. Further ones wait.
+const MaxChecks = 100
+
+// Verdict is the outcome of a [Check] for a run on another node.
+type Verdict struct {
+	// Topic is the number of the order.
+	Topic string `json:"topic"`
+	// Refusal says why the run must not start. It is empty if it may.
+	Refusal string `json:"refusal,omitempty"`
 }
 
 // AddTo puts the check into an order.
 func (c Check) AddTo(o *futago.RunOrder) {
-	c.Jobs = nil
 	doc, _ := json.Marshal(c) // its types cannot fail
 	if o.Env == nil {
 		o.Env = map[string]string{}
@@ -27,10 +38,11 @@ func (c Check) AddTo(o *futago.RunOrder) {
 	o.Env[checkVariable] = string(doc)
 }
 
-// CheckOf returns the check that an order has for a node. Several nodes may share an order.
-func CheckOf(o *futago.RunOrder, node futago.FacilityID) (c Check, found bool) {
-	err := json.Unmarshal([]byte(o.Env[checkVariable]), &c)
-	return c, err == nil && c.Node == node
+// CheckOf returns the check of an order.
+func CheckOf(o *futago.RunOrder) (c Check, found bool) {
+	doc, found := o.Env[checkVariable]
+	found = found && json.Unmarshal([]byte(doc), &c) == nil
+	return c, found
 }
 
 // RemoveCheck keeps the check out of a command's environment.

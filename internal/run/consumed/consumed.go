@@ -56,6 +56,12 @@ type File struct {
 	Identity string `json:"identity,omitempty"`
 }
 
+// SameInode reports whether two versions are known to be of one file.
+func (f File) SameInode(other File) bool {
+	inode, _, known := strings.Cut(f.Identity, " ")
+	return known && strings.HasPrefix(other.Identity, inode+" ")
+}
+
 // Entry is a file as the leader stores it.
 type Entry struct {
 	File
@@ -139,6 +145,8 @@ type Report struct {
 	Writer *Writer `json:"writer,omitempty"`
 	// Left are the files that a watch had not reported when it ended.
 	Left map[string]File `json:"left,omitempty"`
+	// Verdict answers the leader's order to check a file. Such a report changes no record.
+	Verdict *Verdict `json:"verdict,omitempty"`
 }
 
 // Writer names a file that has waited for its writer for [WriterGrace].
@@ -158,6 +166,9 @@ const maxPath, maxName = 16 << 10, 512
 // Check refuses a report that is over the limits.
 func (r *Report) Check() error {
 	valid := r.Journal != "" && len(r.Journal) <= maxName && len(r.Files)+len(r.Gone)+len(r.Changed)+len(r.Left) <= MaxChanges
+	if r.Verdict != nil {
+		valid = len(r.Verdict.Refusal) <= maxPath
+	}
 	for _, f := range r.Changed {
 		valid = valid && len(f.Identity) <= maxName
 	}

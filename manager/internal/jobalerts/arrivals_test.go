@@ -31,7 +31,7 @@ import (
 type connected struct{ monitoring.Agents }
 
 func (connected) Presence(futago.FacilityID) monitoring.Presence {
-	return monitoring.Presence{Connected: true, Polled: time.Now()}
+	return monitoring.Presence{Connected: true, ChecksFiles: true, Polled: time.Now()}
 }
 func (connected) News(...futago.FacilityID) {}
 func (connected) Prod(...futago.FacilityID) {}
@@ -60,7 +60,7 @@ func newInbox(s *tasktest.Sim, unit, rule string) *inbox {
 	s.Must(err)
 	b.began = info.ModTime()
 	s.SetAgents(connected{})
-	s.AddNodes("n1")
+	s.AddNodes("n1", "n2")
 	setUnit(s, unit)
 	b.start()
 	b.setTrigger("in", "u", rule)
@@ -118,6 +118,8 @@ func (b *inbox) Send(ctx context.Context, path string, in, out any) error {
 		if err == nil && path == consumed.ClaimPath {
 			claim.Now = b.began
 			*out.(*consumed.Record), err = l.Triggers.ClaimFiles(ctx, claim)
+		} else if err == nil && report.Verdict != nil {
+			l.Files.Report("n1", *report.Verdict)
 		} else if err == nil && path == consumed.ReportPath {
 			*out.(*consumed.Holder), err = l.Triggers.ReportFiles(ctx, "n1", report)
 		}

@@ -1,7 +1,6 @@
 package jobalerts_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -23,13 +22,30 @@ import (
 func (b *inbox) check(r futago.SessionRun) (refusal string) {
 	run, err := b.Replica().Store.Run(b.Context(), r.Run)
 	b.Must(err)
-	err = b.watches.CheckFile(private.Key{}, r.Node, &run.Batch.Order)
-	if err == nil {
-		return ""
+	refusal = b.askLeader(r)
+	if err := b.watches.CheckFile(private.Key{}, r.Node, &run.Batch.Order); err != nil {
+		refusal = err.Error()
 	}
-	beginRun(b.Sim, r)
-	b.Must(b.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunNotStarted, Detail: err.Error()}}))
-	return err.Error()
+	if refusal != "" {
+		b.Must(b.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunNotStarted, Detail: refusal}}))
+	}
+	return refusal
+}
+
+// askLeader repeats the request for a run's start until the leader decides. The file's agent polls meanwhile.
+func (b *inbox) askLeader(r futago.SessionRun) (refusal string) {
+	for {
+		l := b.Leader()
+		poll := time.AfterFunc(time.Millisecond, func() {
+			b.watches.Take(futago.AgentOrders{Topics: l.Files.Topics([]futago.FacilityID{"n1"})})
+		})
+		refusal, err := l.Files.Check(b.Context(), l.Replica, r.Node, r.Run)
+		poll.Stop()
+		if futago.CodeOf(err) != futago.CodeUnavailable {
+			b.Must(err)
+			return refusal
+		}
+	}
 }
 
 // nextRun returns the run that a session, or one that it has started, is waiting for.
@@ -113,6 +129,46 @@ func TestSimAgentChecksTheFile(t *testing.T) {
 	})
 }
 
+func TestSimJobOnAnotherNodeNeedsAFreshCheck(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		setUnit(b.Sim, "{id: u, jobs: [{id: load, on: n2, start_within: 35s, run: {command: 'fetch {{trigger.file}}'}}]}")
+		b.deliver("a.csv")
+		b.wantStart(openSession(b.Sim, "u"))
+		id := b.play("load n2")
+		mustPaste(b.Sim, "retry "+id)
+		b.wantStart(id)
+		b.put("a.csv")
+		b.wantStop(id, "has been replaced")
+		time.Sleep(settling)
+
+		id = openSession(b.Sim, "u")
+		b.cutOff.Store(true)
+		b.wantStop(id, "the agent of n1 does not answer")
+		mustPaste(b.Sim, "retry "+id)
+		b.overwrite("a.csv")
+		time.AfterFunc(time.Second, func() { b.cutOff.Store(false) }) // the verdicts from before the change come too
+		b.wantStop(id, "has changed")
+	})
+}
+
+func TestSimNoJobGetsThePathOfAnotherArrival(t *testing.T) {
+	runInbox(t, "", "alone: true", func(b *inbox) {
+		setUnit(b.Sim, `{id: u, jobs: [{id: load, on: n1, run: {command: 'load {{trigger.path}}'}},
+			{id: post, when: {job: load}, on: n1, repeat: {times: 2, until: [warning]}, run: {command: 'post {{trigger.file}}'}},
+			{id: delete, when: {job: post}, on: n1, run: {command: delete, env: {F: '{{trigger.path}}'}}}]}`)
+		b.deliver("a.csv")
+		id := openSession(b.Sim, "u")
+		endRun(b.Sim, id, futago.RunExited)
+		b.put("a.csv")
+		for range 2 {
+			b.wantStart(id)
+			endRun(b.Sim, id, futago.RunExited)
+			time.Sleep(time.Second)
+		}
+		b.wantStop(id, "has been replaced")
+	})
+}
+
 func TestSimFileThatComesBackIsAnotherArrival(t *testing.T) {
 	runInbox(t, "", "", func(b *inbox) {
 		b.deliver("a.csv")
@@ -128,11 +184,11 @@ func TestSimFileThatComesBackIsAnotherArrival(t *testing.T) {
 func TestSimEarlierJobMayMoveTheFile(t *testing.T) {
 	runInbox(t, "", "", func(b *inbox) {
 		const unit = "{id: u, jobs: [{id: first, on: n1, run: {command: '%s'}}, {id: load, when: {job: first}, %s}]}"
-		const direct = "on: n1, run: {command: 'load {{trigger.file}}'}"
+		const direct = "on: n1, run: {command: 'load FILE'}"
 		setUnit(b.Sim, "{id: inner, variables: [{name: F, ask: File}], jobs: [{id: load, on: n1, run: {command: 'load {{F}}'}}]}")
-		for i, load := range []string{direct, "start: {unit: inner, variables: {F: '{{trigger.path}}'}}"} {
+		for i, load := range []string{direct, "start: {unit: inner, variables: {F: 'FILE'}}"} {
 			name := fmt.Sprint(i, ".csv")
-			setUnit(b.Sim, fmt.Sprintf(unit, "mv {{trigger.path}} /work", load))
+			setUnit(b.Sim, fmt.Sprintf(unit, "move-all", strings.Replace(load, "FILE", "/work/{{trigger.file}}", 1)))
 			b.deliver(name)
 			id := openSession(b.Sim, "u")
 			b.wantStart(id)
@@ -145,7 +201,7 @@ func TestSimEarlierJobMayMoveTheFile(t *testing.T) {
 			b.wantStart(out.Session)
 			b.play()
 
-			setUnit(b.Sim, fmt.Sprintf(unit, "lock", load))
+			setUnit(b.Sim, fmt.Sprintf(unit, "lock", strings.Replace(load, "FILE", "{{trigger.path}}", 1)))
 			b.deliver(name)
 			id = b.play("load n1")
 			b.remove(name)
@@ -228,7 +284,7 @@ func TestSimChangeThatNoJobReadsStaysAWarning(t *testing.T) {
 		b.deliver("a.csv")
 		id := b.play("report n1")
 		b.overwrite("a.csv")
-		wantText(b.Sim, mustPaste(b.Sim, "retry u --as-is").Note, "--as-is --from load")
+		wantText(b.Sim, mustPaste(b.Sim, "retry u --as-is").Note, "keeps load from before", "--as-is --from JOB")
 		b.play()
 		wantNotices(b.Sim, b.ops, "job-file-changed", "warning")
 		wantRuns(b.Sim, mustPaste(b.Sim, "retry "+id+" --as-is --from load").Session, "load n1, report n1")
@@ -239,20 +295,30 @@ func TestSimChangeThatNoJobReadsStaysAWarning(t *testing.T) {
 func TestSimLaterFileMayHaveBeenMovedOverIt(t *testing.T) {
 	runInbox(t, "", "", func(b *inbox) {
 		setUnit(b.Sim, "{id: u, jobs: [{id: take, on: n1, run: {command: 'mv {{trigger.path}} /work'}}, {id: load, when: {job: take}"+onN1+"]}")
-		var nights []string
-		for range 2 {
-			b.deliver("orders.csv")
-			nights = append(nights, b.play("load n1"))
+		fail := func() string {
+			id := b.play("load n1")
 			b.remove("orders.csv")
 			time.Sleep(settling)
+			return id
 		}
-		_, err := paste(b.Sim, "retry "+nights[0])
+		b.deliver("orders.csv")
+		monday := fail()
+		b.deliver("orders.csv")
+		tuesday := fail()
+		wantRefusal(b.Sim, "retry "+monday, owed.FileOvertaken)
+		_, err := checked(b.Sim, futago.JobOperation{Session: monday, Verb: "resume"})
 		if !fact.Is(fact.InError(err), owed.FileOvertaken) {
-			b.Errorf("got %v, want a refusal of the earlier night", err)
+			b.Errorf("got %v, want the same refusal of a resume", err)
 		}
-		mustPaste(b.Sim, "retry "+nights[1])
+
+		b.setTrigger("in", "u", "disabled: true")
+		b.deliver("orders.csv")
+		mustPaste(b.Sim, "retry "+listed(b.Sim, "u")[2].ID) // its first session is by hand
+		wednesday := fail()
+		wantRefusal(b.Sim, "retry "+tuesday, owed.FileOvertaken)
+		mustPaste(b.Sim, "retry "+wednesday)
 		b.play()
-		mustPaste(b.Sim, "retry "+nights[0]+" --as-is")
+		mustPaste(b.Sim, "retry "+monday+" --as-is")
 	})
 }
 
@@ -266,12 +332,5 @@ func TestSimWaitingFilesFollowTheirTrigger(t *testing.T) {
 		if len(waiting) != 1 || len(listed(b.Sim, "u")) != 0 {
 			b.Errorf("the new unit has %+v, want the waiting file, so that the old one gives nothing up", waiting)
 		}
-	})
-}
-
-func TestSimSecondTriggerOnAPathIsAWarning(t *testing.T) {
-	runInbox(t, "", "", func(b *inbox) {
-		twin := fmt.Sprintf(`{"name":"twin","start":{"unit":"u"},"file":{"on":"n1","path":"%s/*.csv"}}`, b.dir)
-		wantText(b.Sim, change(b.Sim, kinds.Triggers, resource.Change{Set: []json.RawMessage{[]byte(twin)}}), "trigger in also watches")
 	})
 }

@@ -26,10 +26,11 @@ import (
 type fileNights struct {
 	*inbox
 	unit, trigger string
-	names         int  // counts the renames
-	alone         bool // of the unit
-	broken        bool // the unit's command
-	calm          bool // no further job fails
+	node          string // where the jobs run; the files are on n1
+	names         int    // counts the renames
+	alone         bool   // of the unit
+	broken        bool   // the unit's command
+	calm          bool   // no further job fails
 
 	arrivals []int
 	workOf   map[int]string
@@ -50,23 +51,29 @@ func (n *fileNights) definition() string {
 	if n.broken {
 		load = "misspelt"
 	}
-	return fmt.Sprintf("{id: %s, alone: %t, jobs: [{id: lock%s, {id: load, when: {job: lock}, on: n1, run: {command: '%s {{trigger.path}} {{trigger.size}}'}}, "+
+	unit := fmt.Sprintf("{id: %s, alone: %t, jobs: [{id: lock%s, {id: load, when: {job: lock}, on: n1, run: {command: '%s {{trigger.path}} {{trigger.size}}'}}, "+
 		"{id: post, when: {job: load}%[3]s, {id: unlock, undoes: lock, when: {job: load, ended: any}%[3]s]}", n.unit, n.alone, onN1, load)
+	return strings.ReplaceAll(unit, "n1", n.node)
 }
 
 // runJobs plays the agent for all open sessions.
 func (n *fileNights) runJobs() {
 	for busy := true; busy; {
-		busy = false
-		for _, h := range n.sessions(futago.SessionQuery{Open: true}) {
-			for _, r := range sessionRuns(n.Sim, h.ID) {
-				if r.State == futago.JobRunning && r.End == "" {
-					n.runJob(&h, r)
-					busy = true
-				}
+		busy = n.runOrdered()
+	}
+}
+
+// runOrdered plays the runs that are ordered now, and reports whether there were any.
+func (n *fileNights) runOrdered() (busy bool) {
+	for _, h := range n.sessions(futago.SessionQuery{Open: true}) {
+		for _, r := range sessionRuns(n.Sim, h.ID) {
+			if r.State == futago.JobRunning && r.End == "" {
+				n.runJob(&h, r)
+				busy = true
 			}
 		}
 	}
+	return busy
 }
 
 func (n *fileNights) runJob(h *futago.SessionHead, r futago.SessionRun) {
@@ -129,7 +136,7 @@ func (n *fileNights) arrive(name string, open []futago.SessionHead) {
 
 func (n *fileNights) step() {
 	name := []string{"orders.csv", "orders.csv", fmt.Sprint(n.size, ".csv")}[n.Rand.IntN(3)]
-	choice := n.Rand.IntN(19)
+	choice := n.Rand.IntN(21)
 	n.Note("step %d with %s", choice, name)
 	switch choice {
 	case 0:
@@ -187,6 +194,20 @@ func (n *fileNights) step() {
 		time.Sleep(settling)
 	case 13:
 		n.renameWithGap(name)
+	case 14: // a second trigger finds the file too
+		twin := fmt.Sprint("twin", n.size)
+		n.setTwin(twin, "unit: "+n.unit, "1s")
+		n.deliver(name)
+		n.arrive(name, n.sessions(futago.SessionQuery{Open: true}))
+		n.removeTrigger(twin)
+	case 15: // a replacement comes between two jobs
+		n.deliver(name)
+		n.arrive(name, nil)
+		n.runOrdered()
+		n.put(name)
+		n.arrive(name, nil)
+		n.runJobs()
+		time.Sleep(settling)
 	default:
 		n.deliver(name)
 		n.arrive(name, n.sessions(futago.SessionQuery{Open: true}))
@@ -365,6 +386,7 @@ func TestSimRandomNightsWithFiles(t *testing.T) {
 			unit: "u", trigger: "in", alone: s.Rand.IntN(2) == 0, workOf: map[int]string{}, loads: map[int]int{}, posts: map[int]int{},
 			locked: map[int]bool{}, altered: map[int]bool{}, overtaken: map[int]bool{}, inPlace: map[string]int{},
 		}
+		n.node = []string{"n1", "n2"}[s.Rand.IntN(2)]
 		n.inbox = newInbox(s, n.definition(), fileLimit)
 		defer n.stop()
 		for range 14 {

@@ -25,6 +25,7 @@ import (
 	"github.com/futago/futago/manager/internal/coordinator"
 	"github.com/futago/futago/manager/internal/enddates"
 	"github.com/futago/futago/manager/internal/expiry"
+	"github.com/futago/futago/manager/internal/filecheck"
 	"github.com/futago/futago/manager/internal/forwarding"
 	"github.com/futago/futago/manager/internal/guests"
 	"github.com/futago/futago/manager/internal/history"
@@ -89,6 +90,7 @@ type Term struct {
 	Remote   *remote.Runner
 	Balancer *balancer.Balancer
 	Triggers *triggerrunner.Runner
+	Files    *filecheck.Gate
 	Groups   *coordinator.Coordinator // nil on a third member
 
 	ctx  context.Context
@@ -114,7 +116,8 @@ func New(ctx context.Context, h Host) *Term {
 	t.Monitors = monitors.New(ctx, h.Env, h.Monitors)
 	t.Calls = calls.New(h.Env)
 
-	h.Remote.Keys = h.Keys
+	t.Files = filecheck.New(h.Env, h.Agents)
+	h.Remote.Keys, h.Remote.Files = h.Keys, t.Files
 	t.Remote = remote.New(h.Env, h.Remote)
 
 	h.Balancer.Alerts, h.Balancer.Agents = t.Alerts, h.Agents

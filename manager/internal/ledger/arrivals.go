@@ -47,17 +47,16 @@ func (l Ledger) FileState(ctx context.Context, r *work.Record) (FileState, error
 	return file.state, err
 }
 
-// SessionFile returns what the agent checks for a session that is an attempt at some work, or nil if that has no file.
-func (l Ledger) SessionFile(ctx context.Context, r *work.Record, js *futago.JobSession) (*futago.SessionFile, error) {
+// SessionFile is FileState with what the agent checks for an attempt at the work, or nil if that has no file.
+func (l Ledger) SessionFile(ctx context.Context, r *work.Record) (*futago.SessionFile, FileState, error) {
+	file, err := l.recordedFile(ctx, r)
 	if !r.IsArrival() || l.Machine.Version(private.Key{}) < clusterversion.V6 {
-		return nil, nil //nolint:nilnil // as documented
+		return nil, file.state, err
 	}
 	a := work.ArrivalOf(r.Cause)
-	file, err := l.recordedFile(ctx, r)
 	return &futago.SessionFile{
-		Work: r.ID, Trigger: a.Trigger, Node: a.Node, Path: a.Path, Size: a.Size, Changed: a.Changed,
-		Identity: file.identity, Jobs: work.Naming(js, a.Path),
-	}, err
+		Work: r.ID, Trigger: a.Trigger, Node: a.Node, Path: a.Path, Size: a.Size, Changed: a.Changed, Identity: file.identity,
+	}, file.state, err
 }
 
 func (l Ledger) recordedFile(ctx context.Context, r *work.Record) (recordedFile, error) {

@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/filecheck"
 	"github.com/futago/futago/manager/internal/jobalerts"
 	"github.com/futago/futago/manager/internal/logs"
 	"github.com/futago/futago/manager/internal/task"
@@ -38,6 +39,8 @@ type Options struct {
 	File func(ctx context.Context, run, part string) (io.ReadCloser, error)
 	// Logs keeps the whole output. It may be nil.
 	Logs *logs.Store
+	// Files has the file of a run's trigger checked.
+	Files *filecheck.Gate
 }
 
 // Runner belongs to one leadership term.

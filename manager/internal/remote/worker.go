@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/manager/internal/logs"
@@ -99,6 +100,7 @@ func (w *worker) load(run *futago.Run) error {
 	w.order.Run, w.order.Env = w.name, maps.Clone(w.order.Env)
 	err := w.o.Deliver(&w.order)
 	secrets, patterns := runoutput.Take(&w.order)
+	consumed.RemoveCheck(&w.order)
 	localise(&w.order, w.node)
 	w.secrets, w.out = secrets, newOutput(w.session.Output, secrets, patterns)
 	return err
@@ -121,6 +123,13 @@ func (w *worker) begin(ctx context.Context) error {
 		defer cancel()
 		return errors.Join(err, w.host.release(grace))
 	}
+	refusal, err := w.checkFile(ctx)
+	if err != nil {
+		return err
+	}
+	if refusal != "" {
+		return w.end(ctx, notStarted(errors.New(refusal)))
+	}
 	if err := w.repairs.Check(ctx, w.env, w.replica, w.name); err != nil {
 		return err
 	}
@@ -142,6 +151,17 @@ func (w *worker) begin(ctx context.Context) error {
 		w.checkpoint(ctx)
 	}
 	return w.end(ctx, w.supervise(ctx))
+}
+
+// checkFile waits for the verdict on the file of the run's trigger, if it has one.
+func (w *worker) checkFile(ctx context.Context) (refusal string, err error) {
+	for ; ctx.Err() == nil; task.Sleep(ctx, time.Second) {
+		refusal, err = w.o.Files.Check(ctx, w.replica, w.node, w.name)
+		if futago.CodeOf(err) != futago.CodeUnavailable {
+			return refusal, err
+		}
+	}
+	return "", ctx.Err()
 }
 
 // commit repeats an idempotent proposal until the log accepts or rejects it.

@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -23,90 +24,81 @@ func outermost(ctx context.Context, l ledger.Ledger, of *work.Record) (*work.Rec
 	return of, nil
 }
 
-// refuseOtherFile refuses to run work, also nested work, whose file is known to have been replaced
-// or to have changed. asIs allows the latter. The agent finds what is not known yet.
-func refuseOtherFile(ctx context.Context, r Request, of *work.Record, asIs bool) error {
-	l := ledger.Ledger{Replica: r.Replica}
+// workFile is the file of a piece of work, as far as the leader knows it. The agent finds what is not known yet.
+type workFile struct {
+	work  string // the outermost
+	state ledger.FileState
+	// overtaken says that the file is gone, and that a later one has had its path.
+	overtaken bool
+	asIs      bool
+	// check is for a new session. It is nil for work without a file.
+	check *futago.SessionFile
+}
+
+// readFile returns the file of some work, also of nested work.
+func readFile(ctx context.Context, l ledger.Ledger, of *work.Record, asIs bool) (workFile, error) {
 	of, err := outermost(ctx, l, of)
 	if err != nil {
-		return err
+		return workFile{}, err
 	}
-	state, err := l.FileState(ctx, of)
+	f := workFile{work: of.ID, asIs: asIs}
+	f.check, f.state, err = l.SessionFile(ctx, of)
+	if f.check == nil || err != nil {
+		return f, err
+	}
+	f.check.AsIs = asIs
+	if f.check.Identity == "" { // no watch has it at its path
+		f.overtaken, err = l.HasLaterFile(ctx, of)
+	}
+	return f, err
+}
+
+// refuseOther refuses to run work that could get other content than that of its arrival.
+func (f workFile) refuseOther() error {
 	switch {
-	case state == ledger.FileReplaced:
-		return owed.FileReplaced.Error(futago.CodeConflict, of.ID)
-	case state == ledger.FileChanged && !asIs:
-		return owed.FileChanged.Error(futago.CodeConflict, of.ID)
+	case f.state == ledger.FileReplaced:
+		return owed.FileReplaced.Error(futago.CodeConflict, f.work)
+	case f.asIs:
+	case f.state == ledger.FileChanged:
+		return owed.FileChanged.Error(futago.CodeConflict, f.work)
+	case f.overtaken:
+		return owed.FileOvertaken.Error(futago.CodeConflict, f.work)
 	}
-	return err
+	return nil
 }
 
-// attachFile gives a new attempt at some work the file that the agent checks, if there is one.
-func attachFile(ctx context.Context, l ledger.Ledger, of *work.Record, js *futago.JobSession, asIs bool) error {
-	of, err := outermost(ctx, l, of)
-	if err != nil {
-		return err
-	}
-	js.Work.File, err = l.SessionFile(ctx, of, js)
-	if js.Work.File != nil {
-		js.Work.File.AsIs = asIs
-	}
-	return err
+// refuseOtherFile is refuseOther for an operation within a session.
+func refuseOtherFile(ctx context.Context, l ledger.Ledger, of *work.Record) error {
+	f, err := readFile(ctx, l, of, false)
+	return cmp.Or(err, f.refuseOther())
 }
 
-// inheritFile passes a session's file on to one that it starts, unless a job may have moved it.
+// inheritFile passes a session's file on to one that it starts.
 func inheritFile(parent *store.Session, js *futago.JobSession) {
 	if parent.Start.Work == nil || parent.Start.Work.File == nil {
 		return
 	}
-	file := *parent.Start.Work.File
-	for _, r := range parent.Runs {
-		succeeded := r.Status == futago.JobNormal || r.Status == futago.JobWarning
-		if succeeded && slices.Contains(file.Jobs, r.Job) {
-			return
-		}
+	hasRun := func(r futago.SessionRun) bool {
+		return r.State == futago.JobEnded && r.Run != "" && r.From == "" && (r.Node != "" || r.Child != "")
 	}
-	file.Jobs = work.Naming(js, file.Path)
+	retried := slices.ContainsFunc(parent.Jobs, func(j futago.SessionJob) bool { return j.Retried })
+	file := *parent.Start.Work.File
+	file.Begun = !retried && (file.Begun || slices.ContainsFunc(parent.Runs, hasRun))
 	js.Work.File = &file
 }
 
-// checkFile refuses a plan that needs a file which is known to be gone. A job that the plan keeps
-// and that names the file may have moved it, or read it before it changed. The result then says so.
-func (x *repair) checkFile(ctx context.Context, plan repairPlan) (*futago.Fact, error) {
-	of, err := outermost(ctx, x.l, x.e.Record)
-	if err != nil || plan.file == nil {
-		return nil, err
-	}
-	state, err := x.l.FileState(ctx, of)
-	names := func(id futago.JobID) bool { return slices.Contains(plan.file.Jobs, id) }
-	kept := slices.DeleteFunc(slices.Clone(plan.Kept), func(id futago.JobID) bool { return !names(id) })
+// checkFile also refuses a plan that would do all of the work without its file. The fact says
+// what the jobs that a plan keeps may have done with the file.
+func (x *repair) checkFile(plan repairPlan) (note *futago.Fact, _ error) {
+	f := x.file
+	partlyDone := len(plan.Kept)+len(plan.Accepted)+len(x.e.Nested) > 0 || x.e.Parent != ""
 	switch {
-	case err != nil:
-		return nil, err
-	case state == ledger.FileChanged && len(kept) > 0:
-		return owed.ChangeNotRead.New(work.Names(kept), x.e.ID, kept[0]), nil
-	case state != ledger.FileGone:
-		return nil, nil //nolint:nilnil // there is nothing to say
-	case x.op.AsIs:
-	case len(kept) > 0:
-		err = refuseMovedOver(ctx, x.l, of, kept)
-	case slices.ContainsFunc(plan.Runs, names):
-		err = owed.FileGone.Error(futago.CodeConflict, of.ID)
+	case f.state == ledger.FileGone && !partlyDone && !f.asIs:
+		return nil, owed.FileGone.Error(futago.CodeConflict, f.work)
+	case f.state == ledger.FileGone:
+		note = owed.Gone.New(work.Names(plan.Kept))
+	case f.state == ledger.FileChanged && len(plan.Kept) > 0:
+		note = owed.ChangeNotRead.New(work.Names(plan.Kept), x.e.ID)
 	}
-	return owed.Gone.New(work.Names(kept)), err
-}
-
-// refuseMovedOver refuses work whose file some jobs may have moved, if they have since run for a
-// later file of the same path. That one may now be where the work expects its own.
-func refuseMovedOver(ctx context.Context, l ledger.Ledger, of *work.Record, movers []futago.JobID) error {
-	own := work.ArrivalOf(of.Cause)
-	sessions, err := ledger.Sessions(ctx, l.Replica, futago.SessionQuery{Unit: of.Unit, From: of.Since})
-	for _, h := range sessions {
-		other := work.ArrivalOf(h.Trigger)
-		isLaterArrival := h.Work != of.ID && h.Trigger.Kind == "file" && h.StartedAt.After(of.Since)
-		if isLaterArrival && other.Node == own.Node && other.Path == own.Path {
-			return owed.FileOvertaken.Error(futago.CodeConflict, of.ID, work.Names(movers))
-		}
-	}
-	return err
+	return note, f.refuseOther()
 }

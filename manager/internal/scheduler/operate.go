@@ -71,7 +71,7 @@ func (s *Scheduler) resume(ctx context.Context, r Request, session *batch.Sessio
 	if err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(refuseReplanned(ctx, l, session, s.env.Now()), refuseResume(ctx, l, e, session), refuseOtherFile(ctx, r, e.Record, false)); err != nil {
+	if err := cmp.Or(refuseReplanned(ctx, l, session, s.env.Now()), refuseResume(ctx, l, e, session), refuseOtherFile(ctx, l, e.Record)); err != nil {
 		return nil, err
 	}
 	whole := cmp.Or(session.Start.Job, session.Start.Unit.ID)
@@ -94,7 +94,7 @@ func (s *Scheduler) refuseOverruling(ctx context.Context, r Request, session *ba
 		err = refuseReplanned(ctx, l, session, s.env.Now())
 	}
 	if err == nil && (repeats || (ended && !closes)) {
-		err = refuseOtherFile(ctx, r, work.New(&session.Start), false)
+		err = refuseOtherFile(ctx, l, work.New(&session.Start))
 	}
 	switch {
 	case err != nil || !ended:

@@ -20,9 +20,10 @@ import (
 type repair struct {
 	*Scheduler
 	Request
-	op work.WorkOperation
-	l  ledger.Ledger
-	e  *ledger.Entry
+	op   work.WorkOperation
+	l    ledger.Ledger
+	e    *ledger.Entry
+	file workFile
 	// latest is the work's latest session, or nil. open says that it has not ended.
 	latest *batch.Session
 	open   bool
@@ -42,8 +43,7 @@ func (s *Scheduler) Repair(ctx context.Context, r Request, target string, op wor
 	out := work.WorkOutcome{Work: x.e.ID, Unit: x.e.Unit, Plan: plan.Plan}
 	var ofFile *futago.Fact
 	if err == nil && len(plan.Runs) > 0 {
-		ofFile, err = x.checkFile(ctx, plan)
-		err = cmp.Or(err, refuseOtherFile(ctx, r, x.e.Record, op.AsIs))
+		ofFile, err = x.checkFile(plan)
 	}
 	if err != nil {
 		return out, nil, err
@@ -66,8 +66,6 @@ type repairPlan struct {
 	// current says that it uses the unit as it is now, and marks how it applies the plan's holds and skips.
 	current bool
 	marks   *futago.Fact
-	// file is that of the work, or nil.
-	file *futago.SessionFile
 }
 
 func (x *repair) accepts() bool { return x.op.Verb == work.VerbAccept }
@@ -87,6 +85,9 @@ func (x *repair) load(ctx context.Context, target string) (err error) {
 		return err
 	}
 	if x.latest, err = x.l.Session(ctx, x.e.Latest); err != nil {
+		return err
+	}
+	if x.file, err = readFile(ctx, x.l, x.e.Record, x.op.AsIs); err != nil {
 		return err
 	}
 	x.open = slices.Contains(x.e.Open, x.e.Latest)
@@ -166,14 +167,11 @@ func (x *repair) decide(ctx context.Context) (plan repairPlan, _ command.Proposa
 	wantsCurrent := x.op.Current || x.op.Again || (x.changed && !x.open && (retries || x.accepts()))
 	plan.current = wantsCurrent || !has
 	js, err := x.prepareSession(ctx, &plan)
-	if err == nil {
-		err = attachFile(ctx, x.l, x.e.Record, &js, x.op.AsIs)
-	}
 	if err != nil {
 		return plan, nil, err
 	}
-	plan.file = js.Work.File
-	newFileRule := plan.file != nil && x.op.AsIs && !x.open // only the start of a session records that
+	js.Work.File = x.file.check
+	newFileRule := x.file.check != nil && x.op.AsIs && !x.open // only the start of a session records that
 	needsNew := plan.current || newFileRule || x.undone || plan.Undone != nil || x.op.From != "" || x.latest.Start.ClusterVersion < clusterversion.V3
 	if !needsNew {
 		op, err := x.inPlace(ctx, plan.Plan, resumes)

@@ -97,7 +97,9 @@ func attachFileOfDay(ctx context.Context, r Request, js *futago.JobSession) erro
 	if of == nil || err != nil {
 		return err
 	}
-	return cmp.Or(refuseOtherFile(ctx, r, of, false), attachFile(ctx, l, of, js, false))
+	file, err := readFile(ctx, l, of, false)
+	js.Work.File = file.check
+	return cmp.Or(err, file.refuseOther())
 }
 
 // sameInputs returns the unit's unfinished work that has a session's inputs, the oldest first.

@@ -46,6 +46,10 @@ func (s Agents) ReportFiles(ctx context.Context, a futago.Agent, r consumed.Repo
 	if err != nil {
 		return consumed.Holder{}, err
 	}
+	if r.Verdict != nil {
+		term.Files.Report(r.Watch.Facility, *r.Verdict)
+		return consumed.Holder{}, nil
+	}
 	return term.Triggers.ReportFiles(ctx, a.Name, r)
 }
 

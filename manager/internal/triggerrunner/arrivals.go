@@ -38,6 +38,9 @@ type arrivals struct {
 
 	unfinished map[futago.JobID]int // as of counted
 	counted    time.Time
+
+	expired     time.Time // when histories were last expired
+	expiredUpTo string    // the last key that was read then
 }
 
 func (r *Runner) recordsArrivals() bool {
@@ -76,16 +79,12 @@ func (r *Runner) recordArrival(ctx context.Context, f foundFile) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := cmp.Or(r.noteBacklog(ctx, &f.FileFound, nil), r.warnOfOpenSession(ctx, a, &f)); err != nil {
-		return err
-	}
-	f.entry.Arrival = x.ID
-	mark, err := f.mark()
-	if err != nil {
+	entry, err := r.arrivalEntry(ctx, a, &f, x)
+	if err := cmp.Or(err, r.noteBacklog(ctx, &f.FileFound, nil)); err != nil {
 		return err
 	}
 	defer func() { r.invalidateOn(err) }()
-	if err := r.commit(ctx, a, triggers.Step{State: a.state}, &command.StepTrigger{File: mark, Arrived: x}); err != nil {
+	if err := r.commit(ctx, a, triggers.Step{State: a.state}, entry); err != nil || entry.Arrived == nil {
 		return err
 	}
 	r.queues[a.Name] = append(r.queues[a.Name], *x)
@@ -157,9 +156,8 @@ func (r *Runner) offer(ctx context.Context, trigger string) error {
 // takeTurn starts the session of an arrival, or makes it a missed start. It reports false if
 // the arrival still waits. a is nil if its trigger is gone.
 func (r *Runner) takeTurn(ctx context.Context, a *activeTrigger, x work.Record) (taken bool, _ error) {
-	waiting, errWaiting := r.replica.Records().Get(ctx, string(work.Waiting), x.ID)
-	waiver, errWaiver := r.replica.Records().Get(ctx, string(work.Waivers), x.ID)
-	if err := cmp.Or(errWaiting, errWaiver); err != nil || waiting == nil || waiver != nil {
+	trigger, err := r.waitsFor(ctx, x.ID)
+	if trigger != x.Cause.By || err != nil {
 		return true, err
 	}
 	missed, err := r.judge(ctx, a, &x)
@@ -185,10 +183,20 @@ func (r *Runner) takeTurn(ctx context.Context, a *activeTrigger, x work.Record) 
 	return true, r.commit(ctx, a, step, &command.StepTrigger{Takes: x.ID})
 }
 
+// waitsFor returns the trigger that an arrival waits for, or "" once it is started, missed or waived.
+func (r *Runner) waitsFor(ctx context.Context, arrival string) (string, error) {
+	waiver, err := r.replica.Records().Get(ctx, string(work.Waivers), arrival)
+	if waiver != nil || err != nil {
+		return "", err
+	}
+	x, _, err := work.Waiting.Get(ctx, r.replica.Records(), arrival)
+	return x.Cause.By, err
+}
+
 // attach makes a new session the first attempt at a waiting arrival.
 func (r *Runner) attach(ctx context.Context, a *activeTrigger, arrival string, js *futago.JobSession) (err error) {
 	js.Work.ID = arrival
-	js.Work.File, err = ledger.Ledger{Replica: r.replica}.SessionFile(ctx, work.New(js), js)
+	js.Work.File, _, err = ledger.Ledger{Replica: r.replica}.SessionFile(ctx, work.New(js))
 	if js.Work.File != nil {
 		js.Work.File.EachChange = a.File.Changed
 	}

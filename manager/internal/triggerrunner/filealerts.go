@@ -103,7 +103,7 @@ func (r *Runner) noteChanged(ctx context.Context, in *consumed.Report, b *record
 }
 
 // takenAsIs reports whether an operator has retried a file with --as-is since its last change,
-// and with every job that names it.
+// and has kept no job from before.
 func (r *Runner) takenAsIs(ctx context.Context, file consumed.Entry) (bool, error) {
 	l := ledger.Ledger{Replica: r.replica}
 	x, err := l.Stored(ctx, file.Arrival)
@@ -119,7 +119,7 @@ func (r *Runner) takenAsIs(ctx context.Context, file consumed.Entry) (bool, erro
 	if s == nil || s.Start.Work.File == nil {
 		return false, err
 	}
-	readEarlier := func(r futago.SessionRun) bool { return r.From != "" && slices.Contains(s.Start.Work.File.Jobs, r.Job) }
+	readEarlier := func(r futago.SessionRun) bool { return r.From != "" }
 	return s.Start.Work.File.AsIs && !slices.ContainsFunc(s.Runs, readEarlier), err
 }
 
@@ -185,17 +185,17 @@ func (r *Runner) hasChangedFile(ctx context.Context, trigger string) (bool, erro
 
 // warnOfOpenSession warns if a file has taken the place of one whose session was still open. That
 // session may have read either. A trigger with changed expects that.
-func (r *Runner) warnOfOpenSession(ctx context.Context, a *activeTrigger, f *foundFile) error {
+func (r *Runner) warnOfOpenSession(ctx context.Context, a *activeTrigger, f *foundFile, x *work.Record) error {
 	if a.File.Changed {
 		return nil
 	}
 	complete := r.clock().Add(-f.Age.D() - cmp.Or(a.File.Settled, futago.DefaultFileSettled).D())
 	open, err := ledger.Sessions(ctx, r.replica, futago.SessionQuery{Unit: a.Start.Unit, From: complete})
-	path := jobs.Foreign(f.Path)
+	path, own := jobs.Foreign(f.Path), work.ArrivalOf(x.Cause)
 	i := slices.IndexFunc(open, func(h futago.SessionHead) bool {
 		earlier := work.ArrivalOf(h.Trigger)
-		renamed := r.active[earlier.Trigger] == nil
-		return (earlier.Trigger == a.Name || renamed) && earlier.Node == f.Facility && earlier.Path == path
+		isAnother := earlier.Trigger == own.Trigger || earlier.Size != own.Size || earlier.Changed != own.Changed
+		return isAnother && earlier.Node == f.Facility && earlier.Path == path
 	})
 	if i < 0 || err != nil {
 		return err

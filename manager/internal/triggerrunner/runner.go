@@ -133,6 +133,9 @@ func (r *Runner) evaluate(ctx context.Context, replica *task.Replica) (next time
 	if !turn.IsZero() && (next.IsZero() || turn.Before(next)) {
 		next = turn
 	}
+	if err := r.expireHistories(ctx); err != nil {
+		return next, err
+	}
 	more, err := r.scanEvents(ctx)
 	if err != nil {
 		return next, err
