@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -332,5 +333,36 @@ func TestSimWaitingFilesFollowTheirTrigger(t *testing.T) {
 		if len(waiting) != 1 || len(listed(b.Sim, "u")) != 0 {
 			b.Errorf("the new unit has %+v, want the waiting file, so that the old one gives nothing up", waiting)
 		}
+	})
+}
+
+// withoutFileAgent is an agent on every node but that of the files.
+type withoutFileAgent struct{ connected }
+
+func (withoutFileAgent) Presence(node futago.FacilityID) monitoring.Presence {
+	return monitoring.Presence{Connected: node != "n1"}
+}
+
+func TestSimLongWaitForTheFilesAgentIsAnAlert(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		setUnit(b.Sim, "{id: u, jobs: [{id: load, on: n2, start_within: 8h, run: {command: load}}]}")
+		b.deliver("a.csv")
+		b.stop()
+		b.SetAgents(withoutFileAgent{})
+		b.Outage(12 * time.Minute)
+		time.Sleep(10 * time.Second)
+		wantSaid(b.Sim, "job-waiting", "job load of", "the agent of n1 does not answer")
+	})
+}
+
+func TestSimFileThatIsGivenUpRaisesNoAlert(t *testing.T) {
+	runInbox(t, "", "limit: {sessions: 1, within: 1h}", func(b *inbox) {
+		b.deliver("a.csv", "b.csv")
+		b.play()
+		change(b.Sim, kinds.Triggers, resource.Change{Remove: "in"})
+		wantText(b.Sim, change(b.Sim, kinds.JobUnits, resource.Change{Remove: "u"}), "gives up", "b.csv")
+		time.Sleep(settling)
+		b.has("a", "")
+		wantNotices(b.Sim, b.ops, "job-not-started", "")
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
@@ -114,6 +115,7 @@ func (f *finder) inSession(ctx context.Context, s *session) error {
 func (f *finder) inRuns(s *session, j *job) {
 	var unknown, lost, unreached []futago.FacilityID
 	var cause, lostRun string
+	file, unchecked := s.stored.Start.Work.File, false
 	for i := range j.runs {
 		run := &j.runs[i]
 		switch {
@@ -128,8 +130,10 @@ func (f *finder) inRuns(s *session, j *job) {
 		case f.isLost(s, j, run):
 			lost = append(lost, run.Node)
 			lostRun = cmp.Or(lostRun, run.Run)
-		case f.isUnreached(j, run):
+		case f.isUnreached(j, run, run.Node):
 			unreached = append(unreached, run.Node)
+		case file != nil && f.isUnreached(j, run, file.Node):
+			unchecked = true
 		}
 	}
 	if unknown != nil {
@@ -141,19 +145,21 @@ func (f *finder) inRuns(s *session, j *job) {
 	}
 	if unreached != nil {
 		f.add(s, j, "unreached", jobfact.HostAwaited.New(s.title(j), work.Names(unreached), s.id, j.Job), unreached)
+	} else if unchecked {
+		f.add(s, j, "unreached", jobfact.Because.New(s.title(j), owed.FileUnchecked.New(file.Work, file.Node)), []futago.FacilityID{file.Node})
 	}
 }
 
-// isUnreached reports whether a run has waited for an absent agent for longer than the default
+// isUnreached reports whether a run has waited for a node's absent agent for longer than the default
 // start_within. A shorter wait ends in a failure, so a second alert for it would page twice.
-func (f *finder) isUnreached(j *job, run *futago.SessionRun) bool {
+func (f *finder) isUnreached(j *job, run *futago.SessionRun, node futago.FacilityID) bool {
 	open, found := f.replica.Machine.OpenRun(run.Run)
 	if !found || open.State != futago.RunStateOrdered || f.Connected == nil {
 		return false
 	}
 	limit := futago.DefaultJobStart.D() + lostGrace
 	overdue := j.def.StartWithin.D() > limit && f.Env.Now().Sub(j.StartedAt) > limit
-	return overdue && !f.Connected(run.Node) && !f.agentless(run.Node)
+	return overdue && !f.Connected(node) && !f.agentless(node)
 }
 
 // isLost reports whether a run has begun on a node whose agent has been gone for lostGrace, or was under an earlier leader.

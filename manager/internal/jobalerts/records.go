@@ -277,12 +277,21 @@ func (r *round) takeMissed(ctx context.Context) error {
 			work.Missed.Delete(&r.batch, x.ID)
 			continue
 		}
-		err = r.ledger().OweAll(ctx, &list[i])
-		if err == nil {
-			err = r.update(ctx, &list[i], nil, unchanged)
-		}
+		err = r.takeMiss(ctx, &list[i])
 	}
 	return err
+}
+
+// takeMiss raises no alert for a start whose unit has just been removed, because that has given it up.
+func (r *round) takeMiss(ctx context.Context, x *work.Record) error {
+	def, err := r.unit(ctx, x.Unit)
+	if err := cmp.Or(err, r.ledger().OweAll(ctx, x)); err != nil {
+		return err
+	}
+	if def == nil {
+		return r.waive(ctx, x, work.Waiver{Why: work.UnitRemoved, At: r.Env.Now().UTC()})
+	}
+	return r.update(ctx, x, nil, unchanged)
 }
 
 // takeWaivers enters the operators' waivers. Each stays until its record is stored.
