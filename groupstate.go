@@ -109,7 +109,7 @@ type GroupHostState struct {
 	WhyFact *Fact      `json:"why_fact,omitzero" since:"4"`
 
 	Takeover    string `json:"takeover,omitzero" since:"6" doc:"Identifies the latest forced takeover from this host's manager."`
-	Unconfirmed bool   `json:"unconfirmed,omitzero" since:"6" doc:"The host may still run groups from before that takeover."`
+	Unconfirmed bool   `json:"unconfirmed,omitzero" since:"6" doc:"The host may still run groups from before that takeover, or a restore."`
 }
 
 // GroupPhase is how a group or a resource is on its host.
@@ -143,6 +143,8 @@ type GroupReport struct {
 	Leaving bool `json:"leaving,omitempty"`
 	// Surveys means that the host answers [GroupOrder.Survey].
 	Surveys bool `json:"surveys,omitempty"`
+	// Stops has the latest [GroupOrder.Stopped] of each stopped group, also after a reboot.
+	Stops map[string]time.Time `json:"stops,omitempty"`
 	// Director is the state of the host's virtual services, in an internal format.
 	Director json.RawMessage `json:"director,omitempty"`
 }
@@ -338,6 +340,8 @@ type GroupOrder struct {
 	Renewable bool `json:"renewable,omitempty"`
 	// Revoked means that no host is to run the group under Grant any more.
 	Revoked bool `json:"revoked,omitempty"`
+	// Stopped is the time of the group's state if an operator has stopped it. It does not affect Revision.
+	Stopped time.Time `json:"stopped,omitzero"`
 	// Survey, unless it is 0, identifies a request to observe every resource again.
 	Survey uint64 `json:"survey,omitempty"`
 	// Unwatched are the resources whose monitors are paused, so that their exit is no failure.

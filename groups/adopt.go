@@ -2,18 +2,20 @@ package groups
 
 import (
 	"slices"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/private"
 )
 
-// Adopts reports whether a host runs a group under a grant that the log has lost, and is about to
-// record. It must get no orders until then, because they would stop the group.
+// Adopts reports whether a host knows of a grant or a stop that the log has lost, and is about to
+// record. It must get no orders until then, because they would undo that.
 func (w *World) Adopts(_ private.Key, h futago.MemberID) bool {
 	for i := range w.Groups {
-		s := w.state(w.Groups[i].Name)
-		if s != nil && w.adoptable(&w.Groups[i], s, h) {
+		g := &w.Groups[i]
+		s := w.state(g.Name)
+		if s != nil && (w.adoptable(g, s, h) || w.lostStop(g, s, h)) {
 			return true
 		}
 	}
@@ -26,18 +28,50 @@ func (w *World) adoptable(g *futago.Group, s *futago.GroupState, h futago.Member
 		return false
 	}
 	on, other := w.on(h, g.Name), h.Peer()
-	runs := live(on) && on.Phase != futago.GroupStopping && !w.heard[h].Leaving
 	lostHold := s.Host == h && !s.Leaving && on.Held && !pinned(s)
 	restored := s.Host == "" && s.Awaits
-	ofOtherHistory := s.Host == other && w.unconfirmed(h) // each history has given that number to its own host
-	sameNumber := on.Grant == s.Grant && (restored || lostHold || ofOtherHistory)
-	lostGrant := on.Grant > s.Grant || sameNumber
+	logged := s.Host == h && on.Grant == s.Grant
 	otherWaits := w.unconfirmed(h) || w.seized(h)
+	ofOtherHistory := !logged && otherWaits // each history has counted its own grants
+	sameNumber := on.Grant == s.Grant && (restored || lostHold)
+	lostGrant := on.Grant > s.Grant || sameNumber || ofOtherHistory
 	otherOrdered := s.Host == other && !s.Leaving && !otherWaits && !w.heard[other].At.IsZero()
-	return runs && lostGrant && !otherOrdered && !live(w.on(other, g.Name))
+	return w.keepsRunning(g, h) && lostGrant && !otherOrdered && !live(w.on(other, g.Name))
 }
 
-// recordAdoption logs the grant of a host that still runs a group. It ends the adoption once all
+// keepsRunning reports whether a host runs a group, and is not about to stop it.
+func (w *World) keepsRunning(g *futago.Group, h futago.MemberID) bool {
+	on := w.on(h, g.Name)
+	return live(on) && on.Phase != futago.GroupStopping && !w.heard[h].Leaving
+}
+
+// stoppedSince returns the time of a state in which an operator has stopped the group, or zero.
+func stoppedSince(s *futago.GroupState) time.Time {
+	if s.Wanted || s.Awaits {
+		return time.Time{}
+	}
+	return s.Since
+}
+
+// lostStop reports whether a host has seen a stop that is later than the log's state, and no host runs the group.
+func (w *World) lostStop(g *futago.Group, s *futago.GroupState, h futago.MemberID) bool {
+	if !s.Adopts || !s.Wanted || !slices.Contains(g.HostList(), h) {
+		return false
+	}
+	runs := func(x futago.MemberID) bool { return w.keepsRunning(g, x) }
+	return w.heard[h].Stops[g.Name].After(s.Since) && !slices.ContainsFunc(g.HostList(), runs)
+}
+
+// afterLostStop returns the state of a group that was stopped in a lost history. It awaits an operator
+// and can still be adopted, because a start may have followed that the reporting host has missed.
+func afterLostStop(s futago.GroupState) futago.GroupState {
+	s.Wanted, s.Awaits = false, true
+	s.Held, s.Releasing = false, false // a held group cannot be stopped
+	s.To, s.Leaving = "", s.Host != ""
+	return s
+}
+
+// recordAdoption logs the grant or the stop that a host reports. It ends the adoption once all
 // the group's hosts follow this log.
 func (p *planner) recordAdoption(g *futago.Group, s futago.GroupState) {
 	if !s.Adopts {
@@ -47,6 +81,10 @@ func (p *planner) recordAdoption(g *futago.Group, s futago.GroupState) {
 	for _, h := range g.HostList() {
 		if p.adoptable(g, &s, h) {
 			p.step(adopted(g, s, h, p.on(h, g.Name)), groupfact.KeepsRunning.New(h))
+			return
+		}
+		if p.lostStop(g, &s, h) {
+			p.step(afterLostStop(s), groupfact.AwaitsStart.New(groupfact.StopLost.New(h)))
 			return
 		}
 		follow = follow && p.well(h, p.now) && p.current(h)

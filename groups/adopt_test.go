@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
 )
@@ -92,20 +93,54 @@ func TestLostHistory_RestoreStartsNothing(t *testing.T) {
 	}
 }
 
-// Both histories have granted the group once more, each to its own host, and the kept one has held it.
-func TestLostHistory_OtherHistoryHasTheSameGrant(t *testing.T) {
+// Each history has granted the group to its own host, the kept one at least as often.
+func TestLostHistory_OtherHistoryHasNoHigherGrant(t *testing.T) {
 	for seed := range *pairSeeds / 5 {
 		m, holder := heldThroughLoss(seed, lost.Gap{Takeover: "1"}, clusterversion.V6)
-		if holder == m.pair[m.leader] {
-			continue
-		}
 		s := &m.log.States[0]
-		s.Host, s.Grant, s.Held = holder.id.Peer(), holder.on.Grant, true
+		s.Host, s.Grant, s.Held = holder.id.Peer(), holder.on.Grant+seed%3, true
 		boots := holder.boots
 		m.stopsHealthy = func() { m.require(false, stoppedUnasked) }
 		m.runFor(2 * time.Minute)
 		if m.violation != "" || holder.boots != boots || m.log.States[0].Host != holder.id || !m.serves() {
 			t.Fatalf("seed %d: %s; state %+v, want it on %s without a restart", seed, m.violation, m.log.States[0], holder.id)
 		}
+	}
+}
+
+func TestLostHistory_StopCountsOnlyIfItIsTheLatest(t *testing.T) {
+	for name, c := range map[string]struct {
+		stopped      time.Duration // after the log's state
+		adopts, runs bool
+		want         bool
+	}{
+		"lost":                   {time.Second, true, false, true},
+		"before the log's start": {-time.Second, true, false, false},
+		"started again":          {time.Second, true, true, false},
+		"no lost history":        {time.Second, false, false, false},
+	} {
+		m := newPairSim(1, "")
+		w := m.managers[m.leader].world
+		active, standby := m.pair[0].id, m.pair[1].id
+		w.Groups = m.log.Groups
+		w.States = []futago.GroupState{{Group: "files", Wanted: true, Host: active, Grant: 1, Since: epoch, Adopts: c.adopts}}
+		if c.runs {
+			w.Hear(futago.GroupReport{Host: active, Groups: []futago.GroupOnHost{{Group: "files", Grant: 1, Phase: futago.GroupRunning}}}, at(m.now))
+		}
+		w.Hear(futago.GroupReport{Host: standby, Stops: map[string]time.Time{"files": epoch.Add(c.stopped)}}, at(m.now))
+		steps, _ := Plan(w, at(m.now))
+		stops := slices.ContainsFunc(steps, func(s Step) bool { return s.Group != nil && !s.Group.Wanted })
+		if stops != c.want || w.Adopts(private.Key{}, standby) != c.want {
+			t.Errorf("%s: the plan stops the group: %t, want %t", name, stops, c.want)
+		}
+	}
+}
+
+func TestLostHistory_RestoreAwaitsNoHostThatNeverJoined(t *testing.T) {
+	g := &futago.Group{}
+	only := g.HostList()[:1]
+	got := groupdef.UnconfirmedAfterRestore(g, futago.GroupState{Host: only[0], Exempt: true})
+	if !slices.Equal(got, only) {
+		t.Errorf("a single host's group waits for %v", got)
 	}
 }

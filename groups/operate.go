@@ -81,10 +81,11 @@ func start(s *futago.GroupState, by string, on futago.MemberID) (why *futago.Fac
 }
 
 func stop(s *futago.GroupState, by string) (why *futago.Fact, err error) {
-	if !s.Wanted {
+	if !s.Wanted && !s.Awaits {
 		return nil, futago.Errorf(futago.CodeConflict, "group %q is already set to stop", s.Group).WithAction("see futago groups why %s", s.Group)
 	}
 	s.Wanted, s.To, s.Leaving = false, "", s.Host != ""
+	s.Awaits = false
 	return groupfact.StopOrdered.New(by), nil
 }
 

@@ -51,10 +51,11 @@ func (w *World) awaitsSeizer(g *futago.Group, s *futago.GroupState, h futago.Mem
 	return s.Adopts && w.seized(other) && observes(g, s, other) && mayRun && !w.continues(g, s, h)
 }
 
-// unconfirmedFor returns the host whose confirmation a wanted group waits for, or "".
+// unconfirmedFor returns the host whose confirmation a group's start or lost stop waits for, or "".
 func (p *planner) unconfirmedFor(g *futago.Group, s *futago.GroupState) futago.MemberID {
+	repeatsStop := s.Adopts && s.Awaits && s.Leaving
 	for _, h := range g.HostList() {
-		if s.Wanted && p.mayCollide(g, s, h) {
+		if (s.Wanted || repeatsStop) && p.mayCollide(g, s, h) {
 			return h.Peer()
 		}
 	}

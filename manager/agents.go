@@ -127,6 +127,10 @@ func (s service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, 
 		}
 	}
 	classifyNodes(s, a, p)
+	term := s.m.leadership.Load()
+	if term != nil && !p.Trial {
+		term.Survivors.Report(a.ID, p.Runs)
+	}
 	return s.m.agents.Poll(a, p, from, func(o futago.AgentOrders, err error) {
 		if err == nil {
 			if _, err = s.enrolled(a.ID); futago.CodeOf(err) == futago.CodeUnauthorized {

@@ -68,6 +68,7 @@ func (o orders) Topics(ctx context.Context, nodes []futago.FacilityID) ([]futago
 	term := o.m.leadership.Load()
 	if term != nil {
 		topics = append(topics, term.Files.Topics(nodes)...)
+		topics = append(topics, term.Survivors.Topics(nodes)...)
 	}
 	return o.deliverAll(ctx, topics)
 }

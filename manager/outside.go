@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm"
 )
 
@@ -59,20 +60,9 @@ type tokenAnswer struct {
 func AskJoinToken(ctx context.Context, d *link.Dialer, from futago.MemberID) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	c := d.Client(from)
-	defer c.CloseIdleConnections()
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://member"+peerJoinToken, http.NoBody)
+	a, err := link.Post[tokenAnswer](ctx, private.Key{}, d, from, peerJoinToken, nil)
 	if err != nil {
 		return "", err
-	}
-	res, err := c.Do(req)
-	if err != nil {
-		return "", futago.Errorf(futago.CodeUnavailable, "manager %s does not answer", from).Wrap(err)
-	}
-	defer res.Body.Close()
-	var a tokenAnswer
-	if err := json.NewDecoder(res.Body).Decode(&a); err != nil {
-		return "", futago.Errorf(futago.CodeUnavailable, "manager %s answered %s", from, res.Status).Wrap(err)
 	}
 	return a.Token, a.Error.Err()
 }

@@ -3,7 +3,6 @@ package replay
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
 	"log/slog"
 	"net/url"
@@ -18,6 +17,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/cluster"
+	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/store"
 )
 
@@ -197,7 +197,7 @@ func (h *History) part(ctx context.Context, past *store.Past, c Cluster) error {
 	if err != nil {
 		return err
 	}
-	if h.Shared, err = shared(ctx, c, list); err != nil {
+	if h.Shared, err = lost.LastShared(ctx, c, list); err != nil {
 		return err
 	}
 	h.first = max(h.Shared.NextEvent, 1)
@@ -226,29 +226,6 @@ func (h *History) part(ctx context.Context, past *store.Past, c Cluster) error {
 // lookBack is how long an event is looked at after its arrival, for copies that
 // came when the histories had parted.
 const lookBack = 2 * time.Minute
-
-// shared returns the last of the milestones that the cluster has too, the zero
-// value when it has none. A hash runs over everything before, so that all
-// up to the last one are shared.
-func shared(ctx context.Context, c Cluster, list []futago.Milestone) (last futago.Milestone, err error) {
-	lo, hi := 0, len(list) // list[:lo] is shared, list[hi:] is not
-	for lo < hi {
-		mid := (lo + hi) / 2
-		m, err := c.Milestone(ctx, list[mid].Entry)
-		switch {
-		case err != nil && futago.CodeOf(err) != futago.CodeNotFound:
-			return last, fmt.Errorf("compare the histories: %w", err)
-		case err == nil && m.Hash == list[mid].Hash:
-			last, lo = m, mid+1
-		default:
-			hi = mid
-		}
-	}
-	if last.Entry == 0 && len(list) > 1 { // retention may have deleted the cluster's older ones
-		return shared(ctx, c, list[len(list)/2:])
-	}
-	return last, nil
-}
 
 // Close removes the copy and lets go of the history.
 func (h *History) Close() error {

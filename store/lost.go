@@ -108,6 +108,19 @@ func (tx *Tx) loseGroups(l *Loss) error {
 	for _, s := range states {
 		g, _, readErr := tx.Group(private.Key{}, s.Group)
 		err = errors.Join(err, readErr, tx.PutGroupState(groupdef.AfterLostHistory(&g, s, l.Gap, l.Version)))
+		if l.Restored() && l.Version >= clusterversion.V6 { // after a takeover, the leader does this
+			err = errors.Join(err, tx.markUnconfirmed(groupdef.UnconfirmedAfterRestore(&g, s)))
+		}
+	}
+	return err
+}
+
+// markUnconfirmed has groups wait until these hosts report, or are confirmed off.
+func (tx *Tx) markUnconfirmed(hosts []futago.MemberID) (err error) {
+	for _, id := range hosts {
+		h, readErr := tx.GroupHost(id)
+		h.Host, h.Unconfirmed = id, true
+		err = errors.Join(err, readErr, tx.PutGroupHost(h))
 	}
 	return err
 }

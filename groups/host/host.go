@@ -37,7 +37,7 @@ type Options struct {
 	// Dir holds the journal. It should be in memory (/run): it means nothing after the host's
 	// next start, and must not wait for a sick disk.
 	Dir string
-	// MirrorDir holds the notes about this host's copies of mirrors. It must be on a disk.
+	// MirrorDir holds the notes about this host's copies of mirrors, and about stopped groups. It must be on a disk.
 	MirrorDir string
 	// Cgroup is how the paths of control groups for scripts begin; "" for none.
 	Cgroup string
@@ -100,6 +100,7 @@ type Host struct {
 	instance string
 	guard    guardian
 	director directorState
+	stops    stops
 	guarding bool // this process is the guard
 
 	judged  atomic.Int64  // when the tenure was last looked at
@@ -211,6 +212,8 @@ func (h *Host) Run(ctx context.Context) error {
 		h.guard.keep(&h.workers)
 	}
 	if h.o.Leader != nil {
+		h.loadStops()
+		h.workers.Go(func() { h.keepStops(ctx) })
 		h.workers.Go(func() { h.keepSync(ctx) })
 		h.talk(ctx)
 	}

@@ -92,6 +92,7 @@ func (h *Host) report() (r futago.GroupReport, held bool) {
 	}
 	slices.SortFunc(r.Groups, func(a, b futago.GroupOnHost) int { return cmp.Compare(a.Group, b.Group) })
 	r.Director = h.directorReport()
+	r.Stops = h.stops.current()
 	now := h.now()
 	h.mu.Lock()
 	defer h.mu.Unlock()

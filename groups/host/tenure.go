@@ -161,6 +161,7 @@ func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
 		h.note(slices.ContainsFunc(running, expired))
 	}
 	h.takePools(&o)
+	h.stops.ordered(o.Groups)
 	live := false
 	for i := range o.Groups {
 		h.group(o.Groups[i].Group.Name).set(&o.Groups[i])

@@ -4033,7 +4033,7 @@ components:
           description: Identifies the latest forced takeover from this host's manager.
           type: string
         unconfirmed:
-          description: The host may still run groups from before that takeover.
+          description: The host may still run groups from before that takeover, or a restore.
           type: boolean
         why:
           type: string

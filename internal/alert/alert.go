@@ -116,6 +116,8 @@ type Signal struct {
 	NoData bool
 	// Event is the ID of the event that caused the signal, if any.
 	Event uint64
+	// Onset is the earliest time at which the reported change can have happened, or zero if that is unknown.
+	Onset time.Time
 	// Expire resolves the alert after this long without another signal.
 	Expire time.Duration
 	// Exceeded and Exact are stored in the alert; see [Alert].
@@ -289,6 +291,7 @@ type Alert struct {
 	Closed  []string `json:"closed,omitempty"`
 	History []Entry  `json:"history,omitempty"`
 
+	onset    time.Time // see [Signal.Onset]; only the leader that got the signal knows it
 	reposted bool      // its sender has posted it to this leader
 	toldAt   time.Time // of its first message, if it was stored below version 3, without clocks
 }
@@ -510,6 +513,10 @@ type Notice struct {
 	ChangedAt time.Time `json:"changed_at,omitzero" since:"3"`
 	// EndedAt is set in a recovery or removal, and if the problem is already over.
 	EndedAt time.Time `json:"ended_at,omitzero" since:"3"`
+	// Onset is that of the [Signal]. It is not stored.
+	Onset time.Time `json:"-"`
+	// MayRepeat says that a lost part of the history may have started a job for the same change.
+	MayRepeat bool `json:"-"`
 	Context
 }
 

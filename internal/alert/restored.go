@@ -1,7 +1,6 @@
 package alert
 
 import (
-	"maps"
 	"slices"
 	"time"
 
@@ -21,7 +20,6 @@ func (s *State) announceRestore(now time.Time) {
 	backup := s.config.Gaps[0]
 	s.announced = backup
 	work.Unannounced.Delete(&s.batch, work.OnlyDoc)
-	s.abandonJobMessages(now)
 	s.counters.Alerts += skippedIDs + uint64(max(0, now.Sub(backup)/time.Second))
 	s.inform(now, System("restored", "", Info, alertfact.ClusterRestored.New(backup.UTC().Format(time.RFC3339))))
 	a := s.live[s.counters.Alerts]
@@ -34,19 +32,6 @@ func (s *State) announceRestore(now time.Time) {
 					s.queue(now, []due{{alert: a, route: route, channel: channel, reason: string(Info)}}, false)
 				}
 			}
-		}
-	}
-}
-
-// abandonJobMessages gives up the queued messages of job channels, because the lost history may have started their jobs.
-func (s *State) abandonJobMessages(now time.Time) {
-	for _, channel := range slices.Sorted(maps.Keys(s.outbox)) {
-		if !s.traits[channel].Job {
-			continue
-		}
-		for _, d := range slices.Clone(s.outbox[channel].list) {
-			d.Error = "a lost part of the history may have started its job"
-			s.abandon(now, d)
 		}
 	}
 }

@@ -252,6 +252,10 @@ func (s *State) signal(now time.Time, sig Signal) {
 	} else if a.NoData && !sig.NoData {
 		s.logSignal(a, now, string(sig.Priority), sig)
 	}
+	changedAgain := (worse || again || a.Quiet()) && len(a.Notified) > 0 && len(a.Pending) == 0
+	if raised || changedAgain { // until it is sent, the first change counts
+		a.onset = sig.Onset
+	}
 	if raised {
 		s.continueEscalation(a, now)
 	}
@@ -335,6 +339,7 @@ func (s *State) inform(now time.Time, sig Signal) {
 	}
 	a := s.raise(now, sig.Subject)
 	a.say(sig)
+	a.onset = sig.Onset
 	a.Priority, a.Detail, a.Unit, a.Event, a.ChangedAt = Info, sig.Detail, sig.Unit, sig.Event, now
 	s.index(a)
 	s.logSignal(a, now, string(Info), sig)

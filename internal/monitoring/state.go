@@ -235,6 +235,11 @@ func (s *State) Open() (list []Verdict) {
 	return list
 }
 
+// Settled reports whether the last result had data for every item, and left no problem unconfirmed.
+func (s *State) Settled() bool {
+	return !slices.ContainsFunc(s.items, func(i itemState) bool { return i.streak > 0 || i.pending || i.missed || i.last.NoData })
+}
+
 // Forget drops an item, whose alert the caller ends.
 func (s *State) Forget(key string) {
 	s.items = slices.DeleteFunc(s.items, func(i itemState) bool { return i.last.Key == key })

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/manager/recovery"
 	"github.com/futago/futago/store"
@@ -20,7 +21,8 @@ func (h *host) lookAtHistory(ctx context.Context, f *recovery.Facts) (err error)
 	afterSplitBrain := f.State == string(futago.CodeConflict)
 	forked := fact.Is(finding.Beside(f.Detail, f.DetailFact), finding.TwoHistories)
 	h.history = nil
-	if (afterSplitBrain || forked) && f.Other.Leads {
+	recordsLoss := f.Other.Leads && h.otherSupports >= clusterversion.V6
+	if (afterSplitBrain || forked) && recordsLoss {
 		h.history = h.readHistory(ctx)
 		f.Abandoned, err = h.presentHistory(ctx, false)
 	}

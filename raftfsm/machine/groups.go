@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -132,13 +133,14 @@ func (t *transaction) stepGroup(p *command.StepGroup, term uint64) (refused *fut
 		return decidedBefore(p.Term, term), nil
 	case p.Term == 0 && (s.Host != have.Host || s.Grant != have.Grant):
 		return futago.Errorf(futago.CodeInvalid, "group %q: only the leader gives hosts the right to run it, and takes it", name), nil
-	case have.Adopts && !s.Adopts && s.Grant >= have.Grant: // the host has a grant that this log has lost
+	case have.Adopts && !s.Adopts && (s.Host != "" || s.Grant == have.Grant): // the host has a grant that this log has lost
 	case s.Grant < have.Grant || s.Grant > have.Grant+1, s.Host != have.Host && s.Host != "" && s.Grant == have.Grant:
 		return futago.Errorf(futago.CodeInvalid, "group %q: right %d for host %q cannot follow right %d for host %q", name, s.Grant, s.Host, have.Grant, have.Host), nil
 	case have.Leaving && !s.Leaving && s.Host != "" && s.Grant == have.Grant:
 		return futago.Errorf(futago.CodeInvalid, "group %q: host %s may have stopped it", name, s.Host), nil
 	}
-	s.Awaits = !s.Wanted && (have.Awaits || have.Wanted && p.Term != 0)
+	stopConfirmed := p.Term == 0 && !s.Awaits && t.m.version >= clusterversion.V6
+	s.Awaits = !s.Wanted && !stopConfirmed && (have.Awaits || have.Wanted && p.Term != 0)
 	severity := futago.SeverityNotice
 	if len(s.Failed) > len(have.Failed) {
 		severity = futago.SeverityWarning

@@ -203,7 +203,7 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 		subject.Node = sender(o.Trap)
 	}
 	h := Hit{rule: r, at: o.At, lag: deliveryLag(o), count: o.since(r.start), clears: v.matcher == r.clear, folded: o.Count > 1, arrivals: o.Arrivals}
-	h.Signal = alert.Signal{Subject: subject.Clipped(), Priority: alert.OK, Message: v.text, Event: o.Event, Expire: r.Expire.D()}
+	h.Signal = alert.Signal{Subject: subject.Clipped(), Priority: alert.OK, Message: v.text, Event: o.Event, Onset: o.At, Expire: r.Expire.D()}
 	if v.Syslog != nil && strings.HasPrefix(v.Message, v.tag+":") {
 		h.Message = v.Message // it has kept its tag
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/lost"
 )
 
 // Job starts one job session for each alert. Its jobs see the alert as {{trigger.NAME}}.
@@ -83,6 +84,9 @@ func (j *Job) send(ctx context.Context, s *Sender, l *letter) error {
 		values, err := j.values(*l, n)
 		if err != nil {
 			return &Failure{Err: err, Permanent: true}
+		}
+		if n.MayRepeat {
+			values[lost.MayRepeat] = "true"
 		}
 		err = s.StartJob(ctx, fmt.Sprint(l.ID, "/", n.ID), futago.JobStart{Unit: j.Unit, Job: j.Job},
 			futago.JobTrigger{Kind: "event", By: "channel " + l.Channel, Values: values})

@@ -6,7 +6,7 @@ import "github.com/futago/futago/internal/fact"
 var (
 	LostSessions = fact.Declare(fact.Kind{
 		Code: "lost-history-sessions", Params: "since count",
-		English:        "the history from {since} is lost, and job sessions that may have continued in it are held ({count})",
+		English:        "the history from {since} is lost, and job sessions that may have run in it are held ({count})",
 		Advice:         "see futago sessions --open, then release or stop each",
 		Japanese:       "{since} 以降の履歴が失われたため、その間に進んだ可能性のあるジョブセッションを保留しています（{count} 件）",
 		JapaneseAdvice: "futago sessions --open で確認し、それぞれ保留解除または停止してください",

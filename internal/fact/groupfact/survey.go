@@ -112,7 +112,7 @@ var (
 	})
 )
 
-// A host that a forced takeover has left behind.
+// A host that a forced takeover or a restore has left behind.
 var (
 	HostUnconfirmed = fact.Declare(fact.Kind{
 		Code:     "host-unconfirmed",
@@ -121,8 +121,8 @@ var (
 	})
 	HostAccounted = fact.Declare(fact.Kind{
 		Code:     "host-accounted-for",
-		English:  "it runs no group from before the forced takeover",
-		Japanese: "強制引き継ぎより前のグループは実行していません",
+		English:  "it runs no group from before the forced takeover or restore or restore",
+		Japanese: "強制引き継ぎまたは復元より前のグループは実行していません",
 	})
 	HostConfirmedOff = fact.Declare(fact.Kind{
 		Code: "host-confirmed-off-by", Params: "by",
@@ -133,7 +133,7 @@ var (
 		Code: "awaits-seized-host", Params: "host group",
 		English:        "host {host} may still run it from before the forced takeover",
 		Advice:         "if it is powered off, run futago groups release {group} --confirm-off {host}",
-		Japanese:       "ホスト {host} が強制引き継ぎの前から稼働を続けている可能性があります",
+		Japanese:       "ホスト {host} が強制引き継ぎまたは復元の前から稼働を続けている可能性があります",
 		JapaneseAdvice: "電源が切れている場合は futago groups release {group} --confirm-off {host} を実行してください",
 	})
 )

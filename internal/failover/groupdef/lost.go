@@ -33,3 +33,15 @@ func AfterLostHistory(g *futago.Group, s futago.GroupState, gap lost.Gap, v clus
 	}
 	return s
 }
+
+// UnconfirmedAfterRestore returns the hosts that may run a group without a lease, given its state in a
+// backup. A hold may have followed on any of them. Only a leased grant shows that a second host existed.
+func UnconfirmedAfterRestore(g *futago.Group, s futago.GroupState) []futago.MemberID {
+	switch {
+	case s.Host == "":
+		return nil
+	case s.Exempt:
+		return []futago.MemberID{s.Host}
+	}
+	return g.HostList()
+}

@@ -34,7 +34,7 @@ var Classes = []Declaration{
 	{Unknown, "It may have run, so it ends as indeterminate.", []string{"runs"}},
 	{Unknown, "What was due may have been started, so it becomes unknown work.", []string{"trigger state"}},
 	{Unknown, "Unfinished work from before the gap may have been continued.", []string{"restored period"}},
-	{Unknown, "Alert IDs may be taken, and a queued message may have started its job. People may get one twice.", []string{"outbox"}},
+	{Unknown, "Alert IDs may be taken, and people may get a message twice. A job that it may have started is held.", []string{"outbox"}},
 	{Unknown, "After a restore it may control a host of the old cluster.", []string{"fence device"}},
 	{Unknown, "It records the gap.", []string{"lost history"}},
 

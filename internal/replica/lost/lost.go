@@ -43,6 +43,10 @@ const Gaps record.Class[Gap] = "lost history"
 // Latest is the name of that document.
 const Latest = "latest"
 
+// MayRepeat is the trigger value that marks a session which is held because the lost part may have
+// started it too. No channel can set a value of this name.
+const MayRepeat = "may-repeat"
+
 // Inventory is what a site has that a gap leaves to an operator.
 type Inventory struct {
 	Groups       []futago.Group
@@ -70,9 +74,9 @@ func Decisions(site *Inventory, restore bool) (list []string) {
 		}
 	}
 	if restore {
-		add(groups, "each is adopted if one host still runs it, and otherwise stays stopped until futago groups start.")
+		add(groups, "each is adopted if one host still runs it, and otherwise stays stopped until futago groups start. That waits until its hosts report or are confirmed off.")
 	} else {
-		add(groups, "each is adopted if one host still runs it, and otherwise starts once the other host reports or is confirmed off, even if it was stopped in the lost time.")
+		add(groups, "each is adopted if one host still runs it, and stays stopped if a host reports its stop. Otherwise it starts once the other host reports or is confirmed off.")
 	}
 	add(mirrors, "the other copy may be newer, so it starts only after both copies are compared, or after futago groups accept-loss.")
 	add(sessions, "held, with their runs indeterminate. Their later jobs may have run too. Check each, then run futago session release or stop.")
@@ -80,7 +84,7 @@ func Decisions(site *Inventory, restore bool) (list []string) {
 		add("Triggers", "what was due in the lost time is unknown, and is not started. See futago job owed.")
 	}
 	if site == nil || slices.ContainsFunc(site.Channels, func(c Channel) bool { return c.Job != nil }) {
-		add("Job channels", "a problem that began in the lost time and persists opens a new alert, which starts their job again. To prevent that, silence it.")
+		add("Job channels", "the session for a problem that may date from the lost time is held, because its job may have run. Check it, then run futago session release or stop.")
 	}
 	return append(list, revocations)
 }

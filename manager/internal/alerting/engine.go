@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -249,6 +250,11 @@ func (e *Engine) attempt(ctx context.Context, replica *task.Replica, cfg *config
 	if (d.Attempts > 0 || d.Number == 0) && replica.Raft.VerifyRead(ctx) != nil {
 		task.Sleep(ctx, sweepInterval)
 		return alert.Attempt{Channel: d.Channel}
+	}
+	if cfg.Traits[d.Channel].Job {
+		if err := takeover.MarkRepeats(ctx, replica, d.Alerts, e.now()); err != nil {
+			return alert.Attempt{Channel: d.Channel, Number: d.Number, Routine: d.Number == 0, Error: err.Error()}
+		}
 	}
 	var a alert.Attempt
 	if err := e.env.Guard.Recover("channel "+d.Channel, func() error { a = attempt(ctx, e.courier, cfg, d); return nil }); err != nil {

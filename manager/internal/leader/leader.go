@@ -93,6 +93,8 @@ type Term struct {
 	Files    *filecheck.Gate
 	Groups   *coordinator.Coordinator // nil on a third member
 
+	Survivors *takeover.Survivors
+
 	ctx  context.Context
 	host Host
 }
@@ -114,6 +116,7 @@ func New(ctx context.Context, h Host) *Term {
 	h.Monitors.Keys, h.Monitors.Agents, h.Monitors.Metrics = h.Keys, h.Agents, monitors.NewMetrics(h.Metrics)
 	h.Monitors.Alerts, h.Monitors.History = t.Alerts, t.Samples
 	t.Monitors = monitors.New(ctx, h.Env, h.Monitors)
+	t.Survivors = takeover.NewSurvivors(h.Env, h.Agents.News)
 	t.Calls = calls.New(h.Env)
 
 	t.Files = filecheck.New(h.Env, h.Agents)
@@ -198,6 +201,7 @@ func (t *Term) tasks() []func(context.Context) {
 		env.Unless(safemode.Retention, t.Enforcer().Run),
 		expiry.SizeWarnings{Env: env, Alerts: t.Alerts, KeepRuns: h.KeepRuns}.Run,
 		takeover.Watch{Env: env}.Run,
+		t.Survivors.Run,
 		env.StoreClock,
 	)
 }

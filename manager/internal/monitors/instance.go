@@ -45,6 +45,7 @@ type instance struct {
 	// Engine.mu guards these.
 	state     monitoring.State
 	at        time.Time // of the latest result
+	settled   time.Time // of the latest result that showed every problem
 	awaited   time.Time // since when the next result is awaited
 	inquiry   inquiry   // into why the agent has not sent it
 	refreshed time.Time // when the messages of its alerts were last replaced

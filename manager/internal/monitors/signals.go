@@ -62,6 +62,8 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	if in.stopped || len(e.signals)+len(e.writes) >= maxQueued {
 		return false
 	}
+	// A rate needs two results. Queries, calls and logs judge data that may arrive late.
+	showsAll := checked && !in.at.IsZero() && in.policy.PromQL == nil && in.policy.Call == nil && in.policy.Log == nil
 	if checked {
 		in.at, in.awaited, in.inquiry = at, time.Now(), inquiry{}
 	}
@@ -73,9 +75,12 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		e.signals = append(e.signals, alert.Signal{
 			Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(),
 			Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels, Annotations: v.Annotations,
-			Renews: v.Returned, Answered: in.answers(), Target: targetOf[v.Key],
+			Renews: v.Returned, Answered: in.answers(), Target: targetOf[v.Key], Onset: in.settled,
 		})
 		e.notify()
+	}
+	if showsAll && in.state.Settled() {
+		in.settled = at
 	}
 	e.tellAnswer(in, wasUp)
 	e.tellNewCause(in)

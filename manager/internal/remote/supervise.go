@@ -8,11 +8,14 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/manager/internal/takeover"
 )
 
 const (
 	tickInterval = 250 * time.Millisecond
 	defaultGrace = 10 * time.Second
+	// fateInterval is how often the job of a run that has survived a lost history is read.
+	fateInterval = 2 * time.Second
 	// killDelay is how long output is still read after a kill.
 	killDelay = 2 * time.Second
 
@@ -55,10 +58,10 @@ func (w *worker) supervise(ctx context.Context) futago.RunResult {
 			return r
 		case <-tick.C:
 		}
-		switch run, open := w.replica.Machine.OpenRun(w.name); {
-		case !open, run.Stop != nil && w.order.Task != nil, !stop.killed.IsZero() && time.Since(stop.killed) > killDelay:
+		switch follows, stops := w.orders(ctx); {
+		case !follows, stops && w.order.Task != nil, !stop.killed.IsZero() && time.Since(stop.killed) > killDelay:
 			cancel()
-		case run.Stop != nil && stop.killed.IsZero():
+		case stops && stop.killed.IsZero():
 			w.advance(ctx, &stop)
 		}
 		if w.out.due(time.Since(saved) > checkpointInterval+time.Duration(w.journal.writers.Load())*checkpointShare) {
@@ -66,6 +69,23 @@ func (w *worker) supervise(ctx context.Context) futago.RunResult {
 			saved = time.Now()
 		}
 	}
+}
+
+// orders reports whether to keep following the command, and whether to stop it. A lost history ends
+// only the run, and releasing the shell would terminate the command too.
+func (w *worker) orders(ctx context.Context) (follows, stops bool) {
+	run, open := w.replica.Machine.OpenRun(w.name)
+	if open {
+		return true, run.Stop != nil
+	}
+	if time.Since(w.fateRead) >= fateInterval {
+		fate, err := takeover.FateOf(ctx, w.replica, w.name)
+		if err != nil { // the next tick reads it again
+			return true, false
+		}
+		w.fate, w.fateRead = fate, time.Now()
+	}
+	return w.fate != takeover.Over, w.fate == takeover.MustStop
 }
 
 // checkpoint is repeated after an error, because the output stays unpublished.

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/manager/internal/logs"
+	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -39,6 +40,9 @@ type worker struct {
 	out       *output
 	recording *logs.Recording // nil without a store
 	began     time.Time
+	// fate applies once the run is not open, and was read at fateRead.
+	fate     takeover.Fate
+	fateRead time.Time
 }
 
 // work returns only errors of the database and the log. Calling it again is safe.
@@ -58,6 +62,12 @@ func (w *worker) work(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if run.State.Over() {
+		if w.fate, err = takeover.FateOf(ctx, w.replica, w.name); err != nil {
+			return err
+		}
+	}
+	mayRun := run.State == futago.RunStateGranted || w.fate != takeover.Over
 	var unusable error
 	w.host, unusable = newHost(node, w.o.Keys, &w.session)
 	if unusable == nil {
@@ -77,7 +87,7 @@ func (w *worker) work(ctx context.Context) (err error) {
 			return w.end(ctx, notStarted(unusable))
 		}
 		err = w.begin(ctx)
-	case run.State != futago.RunStateGranted || run.Agent != Agent: // only a shell is left
+	case !mayRun || run.Agent != Agent: // only a shell is left
 	case unusable != nil || run.Request != w.session.Request || w.order.Task != nil:
 		w.session.Request = run.Request
 		err = w.end(ctx, indeterminate(cmp.Or(unusable, errors.New("the leader changed, and this run cannot be resumed"))))

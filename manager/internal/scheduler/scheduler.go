@@ -13,11 +13,14 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/jobtext"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/manager/internal/ledger"
+	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
@@ -102,7 +105,8 @@ func nestedID(ctx context.Context, replica *task.Replica, run string) command.ID
 	return id
 }
 
-// StartOnce starts the session of a notification, at most once for each key.
+// StartOnce starts the session of a notification, at most once for each key. It holds one that a
+// lost part of the history may have started too.
 func (s *Scheduler) StartOnce(ctx context.Context, key string, start futago.JobStart, trigger futago.JobTrigger) error {
 	replica, err := s.env.Replica()
 	if err != nil {
@@ -114,7 +118,15 @@ func (s *Scheduler) StartOnce(ctx context.Context, key string, start futago.JobS
 	if err != nil {
 		return err
 	}
-	return s.env.Propose(ctx, replica, id, &command.StartSession{Session: js})
+	mayRepeat := trigger.Values[lost.MayRepeat] != ""
+	if mayRepeat {
+		batch.Find(&js.Unit.Job, js.Job).Hold = true
+	}
+	err = s.env.Propose(ctx, replica, id, &command.StartSession{Session: js})
+	if err != nil || !mayRepeat {
+		return err
+	}
+	return takeover.NoteUndecided(ctx, s.env, replica)
 }
 
 // checkNesting rejects a session that is its own ancestor or is nested too deeply. It returns

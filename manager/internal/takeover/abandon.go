@@ -2,7 +2,6 @@ package takeover
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -33,31 +32,20 @@ func Lacking(ctx context.Context, r *task.Replica, other Other) (*futago.Period,
 	if r.Machine.Version(private.Key{}) < clusterversion.V6 {
 		return nil, nil
 	}
-	shared, err := lastShared(ctx, r, other)
-	if err != nil {
+	shared, err := lost.LastShared(ctx, r.Store, other.Milestones)
+	switch {
+	case err != nil:
 		return nil, err
+	case len(other.Milestones) == 0:
+		shared = futago.Milestone{Entry: r.Machine.Applied().Index, At: other.Ended}
+	case shared.Entry == 0: // they have parted before the oldest
+		shared = other.Milestones[0]
 	}
 	gap, _, err := lost.Gaps.Get(ctx, r.Records(), lost.Latest)
 	if err != nil || gap.Entry > shared.Entry {
 		return nil, err
 	}
 	return &futago.Period{From: shared.At, Until: other.Ended}, nil
-}
-
-// lastShared returns the last milestone that both histories have. Without one, they have parted before the oldest.
-func lastShared(ctx context.Context, r *task.Replica, other Other) (futago.Milestone, error) {
-	oldest := futago.Milestone{Entry: r.Machine.Applied().Index, At: other.Ended}
-	for _, m := range slices.Backward(other.Milestones) {
-		own, err := r.Store.Milestone(ctx, m.Entry)
-		switch {
-		case err == nil && own.Hash == m.Hash:
-			return own, nil
-		case err != nil && futago.CodeOf(err) != futago.CodeNotFound:
-			return own, err
-		}
-		oldest = m
-	}
-	return oldest, nil
 }
 
 // Abandon logs that the other history is given up, and returns what [Lacking] did.

@@ -74,7 +74,8 @@ func heldSessions(ctx context.Context, r *task.Replica, gap lost.Gap) (held int,
 		page, err := r.Store.Sessions(ctx, q)
 		for _, s := range page.Sessions {
 			beganBefore := !s.StartedAt.After(gap.From) || !s.StartedAt.After(gap.Until)
-			if s.Whole.Held && beganBefore {
+			mayRepeat := s.Trigger.Values[lost.MayRepeat] != ""
+			if s.Whole.Held && (beganBefore || mayRepeat) {
 				held++
 			}
 		}
@@ -102,14 +103,17 @@ type Watch struct{ Env task.Env }
 func (w Watch) Run(ctx context.Context) { w.Env.Loop(ctx, "lost history", w.settle) }
 
 func (w Watch) settle(ctx context.Context, r *task.Replica) error {
-	b, beginErr := record.Begin(ctx, r.Records(), string(lost.Gaps))
 	gap, found, err := lost.Gaps.Get(ctx, r.Records(), lost.Latest)
-	if err := cmp.Or(beginErr, err); err != nil {
+	if err != nil {
 		return err
 	}
 	task.Sleep(ctx, decisionInterval)
 	if !found || gap.Decided {
 		return nil
+	}
+	b, err := record.Begin(ctx, r.Records(), string(lost.Gaps))
+	if err != nil {
+		return err
 	}
 	left, err := Decisions(ctx, r)
 	if err != nil || left != nil {
@@ -120,8 +124,24 @@ func (w Watch) settle(ctx context.Context, r *task.Replica) error {
 		return err
 	}
 	gap.Decided = true
+	return writeGap(ctx, w.Env, r, b, gap)
+}
+
+// NoteUndecided has the status search for decisions again, because one has been added. It always
+// writes, so that a concurrent [Watch] fails.
+func NoteUndecided(ctx context.Context, env task.Env, r *task.Replica) error {
+	b, beginErr := record.Begin(ctx, r.Records(), string(lost.Gaps))
+	gap, found, err := lost.Gaps.Get(ctx, r.Records(), lost.Latest)
+	if err := cmp.Or(beginErr, err); err != nil || !found {
+		return err
+	}
+	gap.Decided = false
+	return writeGap(ctx, env, r, b, gap)
+}
+
+func writeGap(ctx context.Context, env task.Env, r *task.Replica, b record.Batch, gap lost.Gap) error {
 	if err := lost.Gaps.Put(&b, lost.Latest, gap); err != nil {
 		return err
 	}
-	return w.Env.Propose(ctx, r, task.NewID(), command.Of(entry.WriteRecords(b)))
+	return env.Propose(ctx, r, task.NewID(), command.Of(entry.WriteRecords(b)))
 }

@@ -16,6 +16,7 @@ type disks struct {
 	// empty means that the copy has new metadata, and peerOutdated that it has continued alone.
 	empty, peerOutdated bool
 	note                futago.MirrorNote
+	stops               map[string]time.Time
 }
 
 func newDisks() disks {
@@ -92,9 +93,10 @@ func (w *site) report(h *host) {
 		on.Grant, on.Phase = h.grant, futago.GroupRunning
 		on.Resources = []futago.ResourceOnHost{{Name: "mirror", Phase: futago.GroupRunning}}
 	}
-	orders, err := w.ReportGroups(futago.GroupReport{Host: h.id, Instance: fmt.Sprint(h.booted), Seen: h.seen, Groups: []futago.GroupOnHost{on}})
+	orders, err := w.ReportGroups(futago.GroupReport{Host: h.id, Instance: fmt.Sprint(h.booted), Seen: h.seen, Stops: h.stops, Groups: []futago.GroupOnHost{on}})
 	if err == nil {
 		h.order, h.seen, h.answered = orders.Groups[0], orders.Revision, time.Now()
+		h.stops = map[string]time.Time{"files": h.order.Stopped}
 	}
 }
 

@@ -1,13 +1,13 @@
 package takeover
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"net/http"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -53,29 +53,15 @@ func Handler(env func() task.Env, leads func() error) http.HandlerFunc {
 	}
 }
 
-// Present calls [Lacking] or [Abandon] on the leader. It returns nil for a leader that lacks the route, and so cluster version 6.
+// Present calls [Lacking] or [Abandon] on the leader, which must support cluster version 6.
 func Present(ctx context.Context, d *link.Dialer, leader futago.MemberID, other Other, abandon bool) (*futago.Period, error) {
 	body, err := json.Marshal(request{other, abandon})
 	if err != nil {
 		return nil, err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://member"+Path, bytes.NewReader(body))
+	a, err := link.Post[answer](ctx, private.Key{}, d, leader, Path, body)
 	if err != nil {
 		return nil, err
-	}
-	c := d.Client(leader)
-	defer c.CloseIdleConnections()
-	res, err := c.Do(req)
-	if err != nil {
-		return nil, futago.Errorf(futago.CodeUnavailable, "manager %s does not answer", leader).Wrap(err)
-	}
-	defer res.Body.Close()
-	if res.StatusCode == http.StatusNotFound {
-		return nil, nil
-	}
-	var a answer
-	if err := json.NewDecoder(res.Body).Decode(&a); err != nil {
-		return nil, futago.Errorf(futago.CodeUnavailable, "manager %s answered %s", leader, res.Status).Wrap(err)
 	}
 	return a.Lacking, a.Error.Err()
 }

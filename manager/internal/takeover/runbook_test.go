@@ -2,6 +2,7 @@ package takeover_test
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -12,8 +13,11 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/manager/internal/takeover"
 	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
 )
 
 // procedures are those of the runbook and the recovery reference. Each begins with the group on host b.
@@ -73,6 +77,69 @@ var procedures = map[string]func(*site){
 			w.Error("a session is held that began after the other history")
 		}
 	},
+	"permanent loss after a stop, and the host returns": func(w *site) {
+		old := w.Backup()
+		w.a.cut = true
+		w.operate(futago.GroupVerbStop, "")
+		w.until("the stop", func() bool { return !w.serves() })
+		w.powerOff(w.b)
+		w.Seize(old, 3*time.Second, groupdef.Takeover{ID: "1"})
+		w.a.cut = false
+		w.pass(time.Second, 5*time.Second)
+		w.boot(w.b)
+		w.pass(10*time.Second, 15*time.Second)
+		if w.serves() || !w.state().Awaits {
+			w.Fatalf("state %+v, want the group to wait for an operator", w.state())
+		}
+		w.operate(futago.GroupVerbStop, "")
+		if w.state().Awaits {
+			w.Error("the group still waits after the stop is confirmed")
+		}
+		w.operate(futago.GroupVerbStart, "")
+	},
+	"two histories, and keep the stopped manager's": func(w *site) {
+		w.until("a quiet moment", w.quiet)
+		shared := w.Backup()
+		kept := w.state() // that history has moved the group, and then lost its leader
+		kept.Step++
+		kept.Grant++
+		kept.Host = w.a.id
+		w.Must(w.Propose(&command.StepGroup{State: kept, Term: w.Replica().Machine.Applied().Term}))
+		moved := w.Backup()
+		w.Seize(shared, time.Second, groupdef.Takeover{})
+		w.operate("hold", "")
+		w.pass(2*time.Second, 3*time.Second)
+		starts := w.starts
+		w.Seize(moved, 3*time.Second, groupdef.Takeover{ID: "1"})
+		w.pass(10*time.Second, 15*time.Second)
+		if w.starts != starts || w.b.grant == 0 || !w.state().Held {
+			w.Fatalf("state %+v, want the group held and running, without a restart", w.state())
+		}
+		w.operate("release", "")
+	},
+	"restore beside a silent host that holds the group": func(w *site) {
+		backup := w.Backup()
+		w.a.cut = true
+		w.disconnect()
+		w.until("host b to continue alone", func() bool { return w.b.peerOutdated })
+		w.operate("hold", "")
+		w.pass(2*time.Second, 3*time.Second)
+		w.a.cut, w.b.cut = false, true
+		w.Restore(backup, time.Second)
+		if w.without == hostWait {
+			w.confirmOff(w.b)
+		}
+		w.operate(futago.GroupVerbStart, "")
+		w.pass(2*time.Second, 3*time.Second)
+		w.operate(mirror.AcceptLoss, w.a.id) // the mirror would otherwise wait by itself
+		w.pass(20*time.Second, 25*time.Second)
+		w.powerOff(w.b)
+		w.acknowledged = maps.Clone(w.a.files)
+		w.confirmOff(w.b)
+		w.until("the start", w.serves)
+		w.b.cut = false
+		w.boot(w.b)
+	},
 	"restore": func(w *site) {
 		backup := w.backUpAndContinue()
 		w.powerOff(w.a)
@@ -126,6 +193,7 @@ func (w *site) untilAJobRuns() {
 func (w *site) backUpAndContinue() []byte {
 	w.untilAJobRuns()
 	backup := w.Backup()
+	w.breakNode()
 	w.pass(65*time.Second, 75*time.Second)
 	return backup
 }
@@ -135,6 +203,7 @@ func (w *site) backUpAndContinue() []byte {
 func (w *site) takeOver() (other takeover.Other) {
 	w.untilAJobRuns()
 	old := w.Backup()
+	w.breakNode()
 	w.a.cut = true
 	w.disconnect()
 	w.pass(65*time.Second, 75*time.Second)
@@ -209,6 +278,7 @@ func (w *site) follow(procedure string) {
 		return
 	}
 	w.decide()
+	w.broken.Store(false)
 	standby, checks, jobs := w.a, w.checks.Load(), len(w.ran)
 	files, calls, exports := w.agent.files, w.agent.calls, w.agent.exports.Load()
 	if standby.grant != 0 {
@@ -216,6 +286,9 @@ func (w *site) follow(procedure string) {
 	}
 	w.operate(futago.GroupVerbMove, "")
 	w.until("the move", func() bool { return standby.grant != 0 })
+	w.until("healthy checks", func() bool { return w.checks.Load() > checks+1 })
+	w.breakNode()
+	w.until("the repair of a new fault", func() bool { return w.ran[w.repair()] > 0 })
 	w.untilAJobRuns()
 	w.until("checks and jobs", func() bool { return w.checks.Load() > checks && len(w.ran) > jobs })
 	w.until("files, calls, log lines and exports", func() bool {
@@ -234,9 +307,15 @@ func (w *site) follow(procedure string) {
 	})
 }
 
+// variants repeat most of another procedure, so the quick tier leaves them to make test-sim.
+var variants = []string{"restart a host", "replace a host", "permanent loss, with accept-loss", "restore beside a held group"}
+
 func TestSimRunbook(t *testing.T) {
 	for name := range procedures {
 		t.Run(name, func(t *testing.T) {
+			if slices.Contains(variants, name) {
+				tier.Lab(t)
+			}
 			tasktest.Seeds(t, 1, func(s *tasktest.Sim) {
 				w := newSite(s, "")
 				w.follow(name)
@@ -254,7 +333,8 @@ func TestSimRunbookNeedsItsRules(t *testing.T) {
 		want      []string
 	}{
 		stamps:     {"revert a manager", []string{fileLost}},
-		commonStep: {"permanent loss, and the host returns", []string{fileLost, ranTwice}},
+		hostWait:   {"restore beside a silent host that holds the group", []string{onTwoHosts}},
+		commonStep: {"permanent loss, and the host returns", []string{fileLost, ranTwice, repairedTwice}},
 	} {
 		t.Run(rule, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {

@@ -13,6 +13,8 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/failover/mirror"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/monitoring"
@@ -26,19 +28,21 @@ import (
 
 // The violations.
 const (
-	fileLost   = "an acknowledged file is lost without accept-loss"
-	ranTwice   = "a job has run twice"
-	notLoaded  = "a file is neither loaded nor named"
-	onTwoHosts = "the group runs on two hosts"
+	fileLost      = "an acknowledged file is lost without accept-loss"
+	ranTwice      = "a job has run twice"
+	repairedTwice = "a job channel has started two jobs for one fault"
+	notLoaded     = "a file is neither loaded nor named"
+	onTwoHosts    = "the group runs on two hosts"
 )
 
 // The rules that a control disables.
 const (
 	stamps     = "stamps"
 	commonStep = "the common step"
+	hostWait   = "the wait for a silent host"
 )
 
-// site is a cluster with a mirrored group, a trigger of each kind, monitors, a route and a destination.
+// site is a cluster with a mirrored group, a trigger of each kind, monitors, a rule, job channels and a destination.
 // It has its own ledger of what has happened outside the log.
 type site struct {
 	*tasktest.Sim
@@ -52,6 +56,9 @@ type site struct {
 	lastEvent time.Time
 	spooled   []event // what a host that is cut off has received
 	checks    atomic.Int64
+	// broken makes the monitor ping fail, and faults counts how often that began.
+	broken atomic.Bool
+	faults int
 
 	acknowledged                map[int]bool
 	written, starts, fullCopies int
@@ -82,21 +89,32 @@ func newSite(s *tasktest.Sim, without string) *site {
 	w.agent = newAgent(s)
 	s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
 		w.checks.Add(1)
+		if w.broken.Load() {
+			return monitoring.Result{{Outcome: monitoring.Failed}}
+		}
 		return monitoring.Result{{}}
 	})
-	s.Set(monitoring.Monitors, `{"name":"ping","on":"n1","every":"10s","ping":{}}`)
+	s.Set(monitoring.Monitors, `{"name":"ping","on":"n1","every":"5s","ping":{}}`)
 	for _, p := range []command.Proposal{
 		&command.PutGroup{Group: read[futago.Group](s, "{name: files, hosts: [b, a], resources: [{name: mirror, drbd: {resource: data}}]}")},
 		&command.PutJobUnit{Unit: read[futago.JobUnit](s, "{id: load, jobs: [{id: x, on: n1, run: {command: x}}, {id: y, when: {job: x}, on: n1, run: {command: y}}]}")},
 		&command.PutJobUnit{Unit: read[futago.JobUnit](s, "{id: react, jobs: [{id: z, on: n1, run: {command: 'z {{trigger.message}}'}}]}")},
 		&command.PutJobUnit{Unit: read[futago.JobUnit](s, "{id: import, jobs: [{id: f, on: n1, run: {command: 'f {{trigger.path}}'}}]}")},
+		&command.PutJobUnit{Unit: read[futago.JobUnit](s, "{id: repair, jobs: [{id: r, on: n1, run: {command: r}}]}")},
 		&command.PutTrigger{Trigger: read[futago.Trigger](s, "{name: inbox, start: {unit: import}, file: {on: n1, path: '"+w.agent.inbox+"/*.csv', settled: 1s}}")},
 		&command.PutTrigger{Trigger: read[futago.Trigger](s, "{name: minutely, start: {unit: load}, schedule: {cron: '* * * * *', time_zone: UTC}}")},
 		&command.PutTrigger{Trigger: read[futago.Trigger](s, "{name: orders, start: {unit: react}, event: {pattern: order}, late: 1h, limit: {sessions: 100, within: 1m}}")},
 	} {
 		s.Must(s.Propose(p))
 	}
+	s.Set(eventrule.Rules, `{"name":"order","event":{"pattern":"order"},"key":"${message}"}`)
+	s.Set(notify.Channels, `{"name":"repair","job":{"unit":"repair"}}`)
+	s.Set(alert.Routes, `{"name":"repair","alerts":["ping","order"],"channels":["repair"],"group_wait":"0s"}`)
 	w.until("a healthy mirror", w.healthy)
+	if w.b.grant == 0 { // host a has reported a current copy first
+		w.operate(futago.GroupVerbMove, w.b.id)
+		w.until("the group on host b", func() bool { return w.b.grant != 0 })
+	}
 	w.pass(5*time.Second, 10*time.Second)
 	return w
 }
@@ -165,10 +183,23 @@ func (w *site) runCommands() {
 		if s.Start.Unit.ID == "import" {
 			job = s.Start.Trigger.Values["file"]
 		}
+		if s.Start.Trigger.Values["name"] == "ping" {
+			job = w.repair()
+		}
 		w.ran[job]++
 		w.require(w.ran[job] == 1, ranTwice)
+		w.require(w.ran[w.repair()] <= 1, repairedTwice)
 	}
 }
+
+// breakNode begins a fault that its repair does not end.
+func (w *site) breakNode() {
+	w.faults++
+	w.broken.Store(true)
+}
+
+// repair names the job for the latest fault.
+func (w *site) repair() string { return fmt.Sprint("repair ", w.faults) }
 
 func (w *site) pass(least, most time.Duration) {
 	for end := time.Now().Add(least + w.Within(most-least)); time.Now().Before(end); {
@@ -207,6 +238,19 @@ func (w *site) operate(verb futago.GroupVerb, h futago.MemberID) {
 		w.Must(err)
 		return w.Propose(&command.StepGroup{State: next})
 	})
+}
+
+// confirmOff is futago groups release --confirm-off.
+func (w *site) confirmOff(h *host) {
+	list, err := w.Replica().Store.GroupHosts(w.Context())
+	w.Must(err)
+	for _, s := range list {
+		if s.Host == h.id {
+			s.Step++
+			s.Unconfirmed = false
+			w.Must(w.Propose(&command.StepGroupHost{State: s}))
+		}
+	}
 }
 
 func (w *site) acceptLoss(keep *host) {

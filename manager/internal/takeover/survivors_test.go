@@ -1,0 +1,51 @@
+package takeover_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+func TestSimStopReachesSurvivors(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("n1")
+		unit := "{id: load, jobs: [{id: x, on: n1, run: {command: x}}, {id: y, when: {job: x}, on: n1, run: {command: y}}]}"
+		s.Must(s.Propose(&command.PutJobUnit{Unit: read[futago.JobUnit](s, unit)}))
+		session, err := s.Leader().Scheduler.Prepare(s.Context(), s.Replica(), task.NewID(), futago.JobStart{Unit: "load"}, futago.JobTrigger{Kind: "manual"})
+		s.Must(err)
+		s.Must(s.Propose(&command.StartSession{Session: session}))
+		page, err := s.Replica().Store.Runs(s.Context(), futago.RunQuery{})
+		s.Must(err)
+		known := page.Runs[0].Name
+		later := strings.Replace(known, "~x~", "~y~", 1) // only the lost history has ordered it
+		s.Restore(s.Backup(), time.Minute)
+
+		poll := func(runs ...string) (stops []string) {
+			s.Leader().Survivors.Report("agent", runs)
+			time.Sleep(3 * time.Second)
+			for _, topic := range s.Leader().Survivors.Topics([]futago.FacilityID{"n1"}) {
+				stops = append(stops, topic.Stop.Run)
+			}
+			return stops
+		}
+		if poll(known, later) != nil {
+			s.Error("a process is stopped unasked")
+		}
+		_, err = s.Services().Jobs.OperateSession(s.Context(), tasktest.Actor(), futago.JobOperation{Session: session.ID, Job: "load", Verb: futago.JobVerbStop})
+		s.Must(err)
+		s.Transfer()
+		got := poll(known, later, "other~x~1:n1", "by-hand:n1")
+		if !slices.Equal(got, []string{known, later}) {
+			s.Errorf("got stops for %v, want both runs of the session", got)
+		}
+		if poll() != nil {
+			s.Error("the stop orders outlast the processes")
+		}
+	})
+}
