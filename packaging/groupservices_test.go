@@ -26,9 +26,10 @@ func (s groupService) as(name, resource string) groupService {
 	return s
 }
 
-// isGone returns a script that succeeds on a host with no process of the service.
+// isGone returns a script that succeeds on a host with no process of the service. A standby keeps running
+// the monitor action of the service's OCF agent, whose script can have the same name.
 func (s groupService) isGone() string {
-	return fmt.Sprintf("! pgrep -a -x '%s'", strings.TrimSuffix(s.process+"|"+s.helpers, "|"))
+	return fmt.Sprintf("! pgrep -a -x '%s' | grep -Ev '/ocf/resource.d/.* (monitor|meta-data|validate-all)$|<defunct>'", strings.TrimSuffix(s.process+"|"+s.helpers, "|"))
 }
 
 const prepareServices = `
