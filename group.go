@@ -8,13 +8,15 @@ import (
 	"time"
 )
 
-// Group is a failover group: resources that run together on one manager's host at a time,
+// Group is a failover group: resources that run together on one of two hosts at a time,
 // and go to the other host when that one cannot run them any more.
 type Group struct {
 	// Name has 1 to 64 characters: letters, digits and . _ @ -, a letter or digit first.
 	Name        string `json:"name"`
 	Description string `json:"description,omitempty"`
-	// Hosts may run it, the preferred one first; default is a, b.
+	// Pair names the two nodes that run it. Without one, it runs on the managers' hosts.
+	Pair string `json:"pair,omitzero" since:"6"`
+	// Hosts may run it, the preferred one first; default is a, b, or the nodes of its pair.
 	Hosts []MemberID `json:"hosts,omitempty"`
 	// Manual has it wait for a person where it would start by itself: when both hosts have
 	// been down, and after a failure of its host.
@@ -45,9 +47,10 @@ const ManagersGroup = "managers"
 // DefaultStopWithin is for groups that do not say how long they take to stop.
 const DefaultStopWithin = Duration(10 * time.Second)
 
-// HostList is where the group may run, the preferred host first.
+// HostList is where the group may run, the preferred host first. It is empty if the group leaves
+// that to its pair; [GroupStatus.HostList] then knows it.
 func (g *Group) HostList() []MemberID {
-	if len(g.Hosts) == 0 {
+	if len(g.Hosts) == 0 && g.Pair == "" {
 		return []MemberID{MemberA, MemberB}
 	}
 	return slices.Clone(g.Hosts)
@@ -90,6 +93,9 @@ type GroupResource struct {
 	StartRetries int        `json:"start_retries,omitzero" since:"3"`
 	Moves        *int       `json:"moves,omitzero" since:"3"`
 	Final        GroupFinal `json:"final,omitzero" since:"3"`
+
+	// MayOverlap declares that a unit, script or agent may briefly run on both hosts.
+	MayOverlap bool `json:"may_overlap,omitzero" since:"6"`
 }
 
 // DefaultResourceTimeout is for the start and stop of resources that do not say.

@@ -35,10 +35,8 @@ func (g *Group) Validate() error {
 		return Errorf(CodeInvalid, "name: %q is reserved for the managers' built-in group", g.Name).
 			WithAction("give yours another name; the managers' floating addresses are under [floating] in futago.toml")
 	}
-	for i, h := range g.Hosts {
-		if h.Peer() == "" || slices.Contains(g.Hosts[:i], h) {
-			return Errorf(CodeInvalid, "hosts: %q is invalid or listed twice", h).WithAction("name a or b or both, the preferred one first")
-		}
+	if err := g.checkHosts(); err != nil {
+		return err
 	}
 	for i, other := range g.Apart {
 		switch {
@@ -77,6 +75,22 @@ func (g *Group) Validate() error {
 	return nil
 }
 
+func (g *Group) checkHosts() error {
+	if g.Pair != "" && !validName(g.Pair) {
+		return badName("pair", g.Pair)
+	}
+	for i, h := range g.Hosts {
+		valid, action := h.Peer() != "", "name a or b or both, the preferred one first; other hosts need a pair"
+		if g.Pair != "" {
+			valid, action = validName(string(h)), "name one or both nodes of the pair, the preferred one first"
+		}
+		if !valid || slices.Contains(g.Hosts[:i], h) {
+			return Errorf(CodeInvalid, "hosts: %q is invalid or listed twice", h).WithAction("%s", action)
+		}
+	}
+	return nil
+}
+
 func (g *Group) resource(name string) *GroupResource {
 	i := slices.IndexFunc(g.Resources, func(r GroupResource) bool { return r.Name == name })
 	if i < 0 {
@@ -100,6 +114,10 @@ func (g *Group) checkResource(i int) error {
 	}
 	if err := exactlyOne(r.Address != nil, r.Exec != nil, r.Unit != nil, r.Mount != nil, r.VM != nil, r.OCF != nil, r.DRBD != nil, r.VirtualService != nil); err != nil {
 		return err.WithAction("give it one of address, exec, unit, mount, vm, ocf, drbd and virtual_service")
+	}
+	holdsData := r.Mount != nil || r.DRBD != nil || r.VM != nil
+	if r.MayOverlap && holdsData {
+		return Errorf(CodeInvalid, "may_overlap: a mount, mirror or VM must never run on both hosts").WithAction("use it only for a unit, script or agent that holds no data")
 	}
 	var err error
 	switch {

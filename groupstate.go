@@ -51,6 +51,8 @@ type GroupState struct {
 	// Mirror records which copies of its drbd resource are current.
 	Mirror MirrorRecord `json:"mirror,omitzero" since:"5"`
 
+	Overlaps bool `json:"overlaps,omitzero" since:"6" doc:"Its host has confirmed that it runs only what may overlap, so a takeover does not wait for the stop."`
+
 	Adopts bool `json:"adopts,omitzero" since:"6" doc:"The log has lost a part of its history, so a host that still runs the group under a lost grant keeps it."`
 
 	// Event is why it was started on Host: the first start, or a failover.
@@ -108,6 +110,11 @@ type GroupHostState struct {
 	By      string     `json:"by,omitempty"`
 	WhyFact *Fact      `json:"why_fact,omitzero" since:"4"`
 
+	Pair        string       `json:"pair,omitzero" since:"6" doc:"The pair of a host that is a node."`
+	Agent       string       `json:"agent,omitzero" since:"6" doc:"The ID of the agent whose identity the node reports with. It is empty before the first report."`
+	Machine     string       `json:"machine,omitzero" since:"6" doc:"Identifies the node's hardware or VM, so that a clone is refused."`
+	Maintenance *Maintenance `json:"maintenance,omitzero" since:"6" doc:"The node's latest maintenance."`
+
 	Takeover    string `json:"takeover,omitzero" since:"6" doc:"Identifies the latest forced takeover from this host's manager."`
 	Unconfirmed bool   `json:"unconfirmed,omitzero" since:"6" doc:"The host may still run groups from before that takeover, or a restore."`
 }
@@ -138,6 +145,8 @@ type GroupReport struct {
 	Groups []GroupOnHost `json:"groups,omitempty"`
 	// Done is the step of the host's state whose final action is about to be done.
 	Done uint64 `json:"done,omitempty"`
+	// Network has a node's checks of its own network. Those of a manager's host come from its controller.
+	Network []CheckStatus `json:"network,omitempty"`
 	// Leaving: the host is about to go down, or this process for good. It stops its groups, and
 	// they are to go to another host at once.
 	Leaving bool `json:"leaving,omitempty"`
@@ -174,6 +183,7 @@ type GroupOnHost struct {
 	StrayRuns bool   `json:"stray_runs,omitempty" doc:"That part is running, and not only enabled."`
 	StrayFact *Fact  `json:"stray_fact,omitzero" doc:"The fact of stray."`
 	Exempt    bool   `json:"exempt,omitempty" doc:"The host runs the group without a lease."`
+	Overlaps  bool   `json:"overlaps,omitempty" doc:"Everything that the host runs of the group may overlap."`
 
 	Survey GroupSurvey `json:"survey,omitzero" doc:"What the host has observed of the resources."`
 	// Neither Linked nor Unlinked is set until the host has found out.
@@ -320,6 +330,18 @@ type GroupOrders struct {
 	// Pools are the scope members and drained servers of virtual services, in an internal
 	// format. They do not affect Revision.
 	Pools json.RawMessage `json:"pools,omitempty"`
+	// Peer is the other node of a pair. The managers' hosts know each other without it.
+	Peer GroupPeer `json:"peer,omitzero"`
+}
+
+// GroupPeer is the host with which a node exchanges promises.
+type GroupPeer struct {
+	Host MemberID `json:"host"`
+	// Agent is the ID in its certificate, and Issuer the Ed25519 key that has signed that.
+	Agent  string `json:"agent,omitempty"`
+	Issuer []byte `json:"issuer,omitempty"`
+	// Addresses are its IP addresses or host names.
+	Addresses []string `json:"addresses,omitempty"`
 }
 
 // GroupOrder is for one group of a host. What a host runs without an order is to be stopped.
@@ -332,10 +354,11 @@ type GroupOrder struct {
 	// Within is that of the grant: how long the host has to stop it when the tenure ends,
 	// whatever the definition has come to say.
 	Within Duration `json:"within,omitempty"`
-	// Exempt, Held and Lapsed are those of the [GroupState], for the host that is to run the group.
-	Exempt bool     `json:"exempt,omitempty"`
-	Held   bool     `json:"held,omitempty"`
-	Lapsed Duration `json:"lapsed,omitempty"`
+	// Overlaps, Exempt, Held and Lapsed are those of the [GroupState], for the host that is to run the group.
+	Overlaps bool     `json:"overlaps,omitempty"`
+	Exempt   bool     `json:"exempt,omitempty"`
+	Held     bool     `json:"held,omitempty"`
+	Lapsed   Duration `json:"lapsed,omitempty"`
 	// Renewable lets the other host renew the lease while no leader does.
 	Renewable bool `json:"renewable,omitempty"`
 	// Revoked means that no host is to run the group under Grant any more.
@@ -360,6 +383,7 @@ type GroupStatus struct {
 	// to move it.
 	BuiltIn bool       `json:"built_in,omitempty"`
 	State   GroupState `json:"state"`
+	Nodes   []MemberID `json:"nodes,omitempty" doc:"The two nodes of its pair, if it has one."`
 	// On are the reports of the hosts, none from a host that is not heard.
 	On []GroupOnHostStatus `json:"on,omitempty"`
 	// Problem says in a sentence why it does not run though it is wanted, or what is wrong.
@@ -368,6 +392,14 @@ type GroupStatus struct {
 	// Need says in a sentence what a person must do about the group; see [GroupStatus.Needs].
 	Need     string `json:"need,omitempty"`
 	NeedFact *Fact  `json:"need_fact,omitzero"`
+}
+
+// HostList is where the group may run, the preferred host first.
+func (g *GroupStatus) HostList() []MemberID {
+	if len(g.Hosts) == 0 && g.Pair != "" {
+		return slices.Clone(g.Nodes)
+	}
+	return g.Group.HostList()
 }
 
 // GroupOnHostStatus is what the leader knows of a group on one host.

@@ -6,7 +6,8 @@ import (
 )
 
 // MemberID names a voter of a Futago cluster. The set is fixed at init and
-// never changes: two managers and the third vote.
+// never changes: two managers and the third vote. As the host of a failover
+// group, it can also be the ID of a node.
 type MemberID string
 
 // The three voters. A and B are managers. W is the third vote: a manager
@@ -95,7 +96,11 @@ func (m Maintenance) Active(now time.Time) bool { return now.Before(m.Until) }
 
 // String says all of it in one sentence.
 func (m Maintenance) String() string {
-	s := fmt.Sprintf("manager %s is in maintenance by %s until %s UTC", m.Member, m.By, m.Until.UTC().Format("2006-01-02 15:04"))
+	kind := "manager"
+	if m.Member != "" && !m.Member.Valid() {
+		kind = "node"
+	}
+	s := fmt.Sprintf("%s %s is in maintenance by %s until %s UTC", kind, m.Member, m.By, m.Until.UTC().Format("2006-01-02 15:04"))
 	if m.Reason != "" {
 		s += ": " + m.Reason
 	}

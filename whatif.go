@@ -166,6 +166,14 @@ type Forecast struct {
 	Outcomes   []Outcome `json:"outcomes"`
 	ReportedBy MemberID  `json:"reported_by"`
 	Now        time.Time `json:"now"`
+
+	Nodes []NodeOutcome `json:"nodes,omitempty" doc:"One for each node of a pair that runs failover groups."`
+}
+
+// NodeOutcome is what would become of the failover groups on a pair's node if that failed.
+type NodeOutcome struct {
+	Node   MemberID    `json:"node"`
+	Groups []GroupFate `json:"groups"`
 }
 
 // Outcome returns that of one fault; ok is false when the part does not work now.

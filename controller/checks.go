@@ -82,9 +82,11 @@ func check(name string, k config.CheckConfig, look func(context.Context) error) 
 }
 
 // target is the look at an address of the configuration, which was validated.
-func (c *Controller) target(t string) func(context.Context) error {
+func (c *Controller) target(t string) func(context.Context) error { return targetProbe(t, c.newTarget) }
+
+func targetProbe(t string, newTarget func(netip.Addr) *outsideTarget) probe {
 	if ap, err := netip.ParseAddrPort(t); err == nil {
-		target := c.newTarget(ap.Addr())
+		target := newTarget(ap.Addr())
 		target.connect = tcp.Probe{Address: ap, Host: true}.Look
 		return target.check
 	}
@@ -92,7 +94,7 @@ func (c *Controller) target(t string) func(context.Context) error {
 	if err != nil {
 		return func(context.Context) error { return err }
 	}
-	return c.newTarget(a).check
+	return newTarget(a).check
 }
 
 // links are the interfaces that this host cannot do without.

@@ -27,7 +27,7 @@ func (w *World) adoptable(g *futago.Group, s *futago.GroupState, h futago.Member
 	if !s.Adopts || !slices.Contains(g.HostList(), h) {
 		return false
 	}
-	on, other := w.on(h, g.Name), h.Peer()
+	on, other := w.on(h, g.Name), w.other(h)
 	lostHold := s.Host == h && !s.Leaving && on.Held && !pinned(s)
 	restored := s.Host == "" && s.Awaits
 	logged := s.Host == h && on.Grant == s.Grant

@@ -53,7 +53,7 @@ func (p *planner) avoided(h futago.MemberID) *futago.Fact {
 // refuge says why the other host cannot take a running group, or returns nil. Of its failures,
 // only those since the reason to leave count, so that the move is tried once.
 func (p *planner) refuge(g *futago.Group, s *futago.GroupState, since time.Time) *futago.Fact {
-	to := s.Host.Peer()
+	to := p.other(s.Host)
 	if !slices.Contains(g.HostList(), to) {
 		return groupfact.NoOtherHost.New()
 	}
@@ -72,18 +72,18 @@ func (p *planner) refuge(g *futago.Group, s *futago.GroupState, since time.Time)
 
 // evacuate moves a group off a host in maintenance.
 func (p *planner) evacuate(g *futago.Group, s futago.GroupState) {
-	why := groupfact.InMaintenance.New(s.Host)
-	no := cmp.Or(p.refuge(g, &s, p.conditions[s.Host].Maintenance), p.cannotRun(g, s.Host.Peer()))
+	to, why := p.other(s.Host), groupfact.InMaintenance.New(s.Host)
+	no := cmp.Or(p.refuge(g, &s, p.conditions[s.Host].Maintenance), p.cannotRun(g, to), p.avoided(to))
 	if no != nil {
 		p.problem(g, groupfact.StaysBarred.New(why, []*futago.Fact{no}))
 		return
 	}
-	p.goes(s, s.Host.Peer(), futago.GroupStart, groupfact.LeavesHost.New(why, s.Host.Peer()))
+	p.goes(s, to, futago.GroupStart, groupfact.LeavesHost.New(why, to))
 }
 
 // unreachable moves a group off a host whose network fails, within the limits of a leadership transfer.
 func (p *planner) unreachable(g *futago.Group, s futago.GroupState) {
-	to := s.Host.Peer()
+	to := p.other(s.Host)
 	why := groupfact.NetworkFails.New(s.Host)
 	no := p.refuge(g, &s, p.conditions[s.Host].NetworkFault)
 	switch {

@@ -70,7 +70,7 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 				s.Moves++
 			}
 			s.Failed = append(slices.DeleteFunc(slices.Clone(s.Failed), same), p.failureNow(&s, why))
-			p.goes(s, s.Host.Peer(), futago.GroupFailover, groupfact.TriesOther.New(s.Host.Peer(), why))
+			p.goes(s, p.other(s.Host), futago.GroupFailover, groupfact.TriesOther.New(p.other(s.Host), why))
 			return
 		}
 		if o.Retrying {

@@ -39,7 +39,7 @@ func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberI
 		return why, fact.Is(why, groupfact.MirrorUnread)
 	}
 	if !p.well(h, p.now) {
-		return groupfact.Silent.New(h, nil), true
+		return groupfact.Silent.New(h, p.neverReported(h)), true
 	}
 	if p.heard[h].Leaving {
 		return groupfact.GoingDown.New(h), false
@@ -72,7 +72,7 @@ func (p *planner) rank(g *futago.Group, s *futago.GroupState, h futago.MemberID)
 
 // untried is choose for a group that can also stay: the other host must have no recent failure.
 func (p *planner) untried(g *futago.Group, s *futago.GroupState) (h futago.MemberID, why []*futago.Fact, await bool) {
-	other := s.Host.Peer()
+	other := p.other(s.Host)
 	failure := p.failureOn(g, s, other)
 	if failure != nil && p.excluded(g, s, other) == nil {
 		return "", []*futago.Fact{failedThere(failure)}, false

@@ -22,14 +22,18 @@ func (w *World) endsQuorum(h futago.MemberID) bool {
 // lingers reports whether such a host must wait for the other to learn of an exemption.
 func (w *World) lingers(h futago.MemberID) bool {
 	unprotected := func(s futago.GroupState) bool {
-		return s.Wanted && s.Host != "" && !w.on(h.Peer(), s.Group).Exempt
+		return s.Wanted && s.Host != "" && !w.on(w.other(h), s.Group).Exempt
 	}
-	return w.endsQuorum(h) && !w.heard[h.Peer()].Leaving && slices.ContainsFunc(w.States, unprotected)
+	return w.endsQuorum(h) && !w.heard[w.other(h)].Leaving && slices.ContainsFunc(w.States, unprotected)
 }
 
 // irreplaceable reports whether a lease could only stop a group on a host, and never let it fail over.
+// That follows from the managers' votes, so a node always needs a lease.
 func (p *planner) irreplaceable(g *futago.Group, h futago.MemberID) bool {
-	other := h.Peer()
+	if !p.pair.OfManagers() {
+		return false
+	}
+	other := p.other(h)
 	onlyHost := p.quorum == groupdef.OneManager || !slices.Contains(g.HostList(), other)
 	return p.promises && onlyHost || p.endsQuorum(other) && p.well(other, p.now) || p.lastHost(h)
 }
@@ -38,7 +42,7 @@ func (p *planner) irreplaceable(g *futago.Group, h futago.MemberID) bool {
 // Only a forced takeover can then move a group without this log, and that waits for this host.
 func (p *planner) lastHost(h futago.MemberID) bool {
 	alone := p.quorum == groupdef.LastManager && h == p.Leader
-	return alone && !p.unconfirmed(h.Peer()) && !p.now.Before(p.silentFrom(h.Peer()))
+	return alone && !p.unconfirmed(p.other(h)) && !p.now.Before(p.silentFrom(p.other(h)))
 }
 
 // stays reports whether a host reports, and is not going down.
@@ -54,7 +58,7 @@ func (p *planner) recordExemption(g *futago.Group, s futago.GroupState) {
 	case needed && !s.Exempt && p.stays(s.Host):
 		s.Exempt = true
 		s.ExemptionEnds = false
-	case s.Exempt && !needed && p.stays(s.Host.Peer()):
+	case s.Exempt && !needed && p.stays(p.other(s.Host)):
 		s.Exempt = false
 		s.ExemptionEnds = true
 	case s.ExemptionEnds && p.current(s.Host):

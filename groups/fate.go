@@ -16,6 +16,10 @@ func IfLost(w *World, h futago.MemberID, now time.Time) (list []futago.GroupFate
 	x := *w
 	x.heard = maps.Clone(w.heard)
 	delete(x.heard, h)
+	for id, heard := range x.heard {
+		heard.Since = now.Add(-futago.GroupCalm)
+		x.heard[id] = heard
+	}
 	x.missed = nil
 	x.Elected, x.Answers = now.Add(-futago.GroupCalm), nil // it is silent for long enough
 	p := newPlanner(&x, now)

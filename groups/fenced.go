@@ -12,9 +12,22 @@ import (
 // fencePoll is how often a plan looks for the result of fencing.
 const fencePoll = 200 * time.Millisecond
 
-// SetFencing says whether the host of the leader's peer has a fence device, and whether it was
-// confirmed off after it last reported to any leader.
-func (w *World) SetFencing(_ private.Key, possible, off bool) { w.canFence, w.peerOff = possible, off }
+// fenceState is whether a host has a fence device, and whether it was confirmed off after it last
+// reported to any leader.
+type fenceState struct{ possible, off bool }
+
+// SetHostFencing gives that state of a host.
+func (w *World) SetHostFencing(_ private.Key, h futago.MemberID, possible, off bool) {
+	if w.fencing == nil {
+		w.fencing = map[futago.MemberID]fenceState{}
+	}
+	w.fencing[h] = fenceState{possible, off}
+}
+
+// SetFencing gives that of the host of the leader's peer.
+func (w *World) SetFencing(k private.Key, possible, off bool) {
+	w.SetHostFencing(k, w.Leader.Peer(), possible, off)
+}
 
 // SetFenceVote says whether the third vote is "fence", and otherwise the latest time at which it
 // may have been. Hosts then get a longer lease, but count as silent after the usual one.
@@ -32,21 +45,27 @@ func (w *World) grantedLease() time.Duration {
 // longestLease is the most that any leader may have granted to a host. With a device, the
 // previous leader may have moved the third vote before this one has learned of it.
 func (w *World) longestLease(h futago.MemberID) time.Duration {
-	if w.hadFenceVote || w.canFence || w.last(h).Before(w.voteLeft.Add(2*rule.GroupLease)) {
+	if w.hadFenceVote || w.fencing[w.Leader.Peer()].possible || w.last(h).Before(w.voteLeft.Add(2*rule.GroupLease)) {
 		return max(w.Lease, rule.GroupLease)
 	}
 	return w.Lease
 }
 
-func (w *World) off(h futago.MemberID) bool { return w.peerOff && h == w.Leader.Peer() }
+func (w *World) off(h futago.MemberID) bool { return w.fencing[h].off }
 
 // mustFence reports whether time alone proves nothing about a host, because it may be paused.
 // One whose controller answers is running, and enforces its own lease.
 func (w *World) mustFence(h futago.MemberID, now time.Time) bool {
-	return w.canFence && h == w.Leader.Peer() && !w.peerOff && !w.Answers[h] && !now.Before(w.silentFrom(h))
+	return w.fencing[h].possible && !w.off(h) && !w.Answers[h] && !now.Before(w.silentFrom(h))
 }
 
 // AwaitsFence reports whether a group waits for the peer's host to be powered off.
-func (w *World) AwaitsFence(_ private.Key, now time.Time) bool {
-	return slices.ContainsFunc(w.States, func(s futago.GroupState) bool { return (s.Leaving || s.Releasing) && w.mustFence(s.Host, now) })
+func (w *World) AwaitsFence(k private.Key, now time.Time) bool {
+	return w.AwaitsFenceOf(k, w.Leader.Peer(), now)
+}
+
+// AwaitsFenceOf reports whether a group waits for a host to be powered off.
+func (w *World) AwaitsFenceOf(_ private.Key, h futago.MemberID, now time.Time) bool {
+	waits := func(s futago.GroupState) bool { return s.Host == h && (s.Leaving || s.Releasing) }
+	return w.mustFence(h, now) && slices.ContainsFunc(w.States, waits)
 }

@@ -51,7 +51,7 @@ func ObserveBeforeRelease(_ private.Key, before, after futago.GroupState) futago
 
 // checkRelease ends a hold unless the group's host could then start a second copy of a resource.
 func (p *planner) checkRelease(g *futago.Group, s futago.GroupState) {
-	other := s.Host.Peer()
+	other := p.other(s.Host)
 	if observes(g, &s, other) && p.awaitsAnswer(g, &s, other) {
 		p.problem(g, groupfact.Unobserved.New(other))
 		return
@@ -91,7 +91,7 @@ func (p *planner) releasing(g *futago.Group, s futago.GroupState) {
 		p.step(s, groupfact.Released.New())
 		return
 	}
-	if p.canFence {
+	if p.fencing[s.Host].possible {
 		p.again(p.now.Add(fencePoll))
 	}
 	if !p.now.Before(p.silentFrom(s.Host)) {

@@ -23,8 +23,9 @@ func (w *World) lostFrom(g *futago.Group, h futago.MemberID) time.Time {
 	}
 	from := w.last(h).Add(max(w.Lease, g.Lease.D()))
 	// If neither host was heard, the leader was at fault. The first to return must not win the group.
-	back := w.heard[h.Peer()].Since
-	if !w.heard[h].At.IsZero() && back.Add(w.Lease).After(from) {
+	back := w.heard[w.other(h)].Since
+	wasInReach := !w.heard[h].At.IsZero() || !w.pair.OfManagers() // a manager's host may have caused the election
+	if wasInReach && back.Add(w.Lease).After(from) {
 		return back.Add(w.Lease)
 	}
 	overdue := w.missed[h].Add(w.Lease / 3)
@@ -36,8 +37,8 @@ func (w *World) lostFrom(g *futago.Group, h futago.MemberID) time.Time {
 
 // lapsed returns [futago.GroupState.Lapsed] for the end of the current grant.
 func (w *World) lapsed(s *futago.GroupState, confirmed bool) futago.Duration {
-	other := w.on(s.Host.Peer(), s.Group)
-	otherStopped := w.off(s.Host.Peer()) || other.Grant == s.Grant && !live(other)
+	other := w.on(w.other(s.Host), s.Group)
+	otherStopped := w.off(w.other(s.Host)) || other.Grant == s.Grant && !live(other)
 	switch {
 	case !confirmed && w.promises:
 		return max(s.Lapsed, futago.Duration(w.longestRun(s)))

@@ -17,14 +17,14 @@ func (w *World) UseMirrorNotes(_ private.Key, used bool) { w.mirrorNotes = used 
 
 // mirrorPeer returns what a host is told of the other copy, or nil.
 func (w *World) mirrorPeer(g *futago.Group, s *futago.GroupState, h futago.MemberID) *futago.MirrorPeer {
-	if !w.mirrorNotes || !observes(g, s, h.Peer()) {
+	if !w.mirrorNotes || !observes(g, s, w.other(h)) {
 		return nil
 	}
-	c := w.on(h.Peer(), g.Name).Mirror
+	c := w.on(w.other(h), g.Name).Mirror
 	switch {
 	case c.Resource != mirror.Of(g):
 		return &futago.MirrorPeer{}
-	case !w.well(h.Peer(), w.heard[h].At):
+	case !w.well(w.other(h), w.heard[h].At):
 		return &futago.MirrorPeer{Note: c.Note}
 	}
 	return &futago.MirrorPeer{Note: c.Note, Disk: c.Disk}
@@ -53,8 +53,8 @@ func (p *planner) recordMirror(g *futago.Group, s futago.GroupState) {
 		return
 	}
 	for _, h := range g.HostList() {
-		next := mirror.Next(&s, h, p.copyOn(g, h), p.now)
-		next = mirror.Recall(next, h, p.copyOn(g, h), p.copyOn(g, h.Peer()), p.now)
+		next := mirror.Next(&s, h, p.other(h), p.copyOn(g, h), p.now)
+		next = mirror.Recall(next, h, p.other(h), p.copyOn(g, h), p.copyOn(g, p.other(h)), p.now)
 		if next == was {
 			continue
 		}
@@ -65,7 +65,7 @@ func (p *planner) recordMirror(g *futago.Group, s futago.GroupState) {
 		case next.Reverted != was.Reverted:
 			news = groupfact.MirrorEmptied.New(next.Outdated)
 		case next.Lost:
-			news = mirror.Obstacle(next, next.Outdated.Peer(), futago.MirrorCopy{})
+			news = mirror.Obstacle(next, p.other(next.Outdated), futago.MirrorCopy{})
 		case next.Outdated == was.Outdated:
 		case next.Outdated == "":
 			news = groupfact.MirrorInSync.New()
@@ -99,7 +99,7 @@ func (p *planner) staleCopy(g *futago.Group, s *futago.GroupState, h futago.Memb
 	}
 	c := p.copyOn(g, h)
 	why := mirror.Obstacle(s.Mirror, h, c)
-	if why != nil && mirror.LossRefused(s.Mirror, h, c, p.copyOn(g, h.Peer())) == nil {
+	if why != nil && mirror.LossRefused(s.Mirror, h, p.other(h), c, p.copyOn(g, p.other(h))) == nil {
 		return groupfact.MirrorLastCopy.New(g.Name, why)
 	}
 	return why
@@ -122,7 +122,7 @@ func (p *planner) lostCopy(g *futago.Group, s *futago.GroupState) *futago.Fact {
 // stalledAlone returns the fault of a disk that has hung for long while the other copy is current and
 // completes its writes. A hung standby blocks the primary too, but not the primary's disk.
 func (p *planner) stalledAlone(g *futago.Group, h futago.MemberID) *futago.Fact {
-	own, other := p.copyOn(g, h), p.copyOn(g, h.Peer())
+	own, other := p.copyOn(g, h), p.copyOn(g, p.other(h))
 	if own.Stalled.D() < mirror.StallFailover || !mirror.InSync(own) || !mirror.InSync(other) || other.Stalled > 0 {
 		return nil
 	}
@@ -192,14 +192,14 @@ func (p *planner) decideLoss(g *futago.Group, s futago.GroupState) {
 		return
 	}
 	h := s.Mirror.Accept
-	no := mirror.LossRefused(s.Mirror, h, p.copyOn(g, h), p.copyOn(g, h.Peer()))
+	no := mirror.LossRefused(s.Mirror, h, p.other(h), p.copyOn(g, h), p.copyOn(g, p.other(h)))
 	if no != nil {
 		s.Mirror.Accept = ""
 		p.step(s, groupfact.MirrorLossRefused.New(no))
 		return
 	}
-	accepted := futago.MirrorRecord{Resource: mirror.Of(g), Outdated: h.Peer(), Since: p.now.UTC(), Force: true}
+	accepted := futago.MirrorRecord{Resource: mirror.Of(g), Outdated: p.other(h), Since: p.now.UTC(), Force: true}
 	accepted.Accepted = p.mirrorNotes
 	accepted.Reverted = s.Mirror.Reverted
-	p.stepMirror(s, accepted, groupfact.MirrorLossAccepted.New(h, h.Peer()))
+	p.stepMirror(s, accepted, groupfact.MirrorLossAccepted.New(h, p.other(h)))
 }

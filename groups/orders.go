@@ -20,7 +20,7 @@ import (
 func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 	o := futago.GroupOrders{Lease: futago.Duration(w.grantedLease()), Linger: w.lingers(h)}
 	last := true
-	content := make([]byte, 0, 512)
+	content := w.appendPeer(make([]byte, 0, 512), h)
 	for i := range w.Groups {
 		g := &w.Groups[i]
 		s := w.state(g.Name)
@@ -52,6 +52,7 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 				x.Event = s.Event
 				x.Held = s.Held
 				x.Exempt = s.Exempt
+				x.Overlaps = s.Overlaps
 				x.Lapsed = s.Lapsed
 				x.Renewable = w.promises
 			}

@@ -102,6 +102,7 @@ func (p *planner) run() {
 			p.recordAdoption(g, *s)
 			p.recordMirror(g, *s)
 			p.recordExemption(g, *s)
+			p.recordOverlap(g, *s)
 			p.decide(g, *s)
 		}
 	}
@@ -112,7 +113,7 @@ func (p *planner) decide(g *futago.Group, s futago.GroupState) {
 	seizerUnheard := p.heard[p.Leader].At.IsZero() && p.awaitsSeizer(g, &s, p.Leader.Peer())
 	switch {
 	case unconfirmed != "":
-		p.problem(g, groupfact.AwaitsSeizedHost.New(unconfirmed, g.Name))
+		p.problem(g, p.awaitsConfirmation(g, unconfirmed))
 	case s.Wanted && seizerUnheard:
 		p.unobserved(g, &s, p.Leader)
 	case s.Held && s.Releasing:
@@ -277,7 +278,7 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 	default:
 		gone := p.goneFrom(&s)
 		if p.now.Before(gone) {
-			if p.canFence {
+			if p.fencing[from].possible {
 				p.again(p.now.Add(fencePoll))
 			}
 			if p.again(gone); silent {
@@ -290,9 +291,13 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 			return
 		}
 		how = groupfact.LeaseRanOut.New(from)
+		if s.Overlaps {
+			how = groupfact.LeaseEnded.New(from)
+		}
 	}
+	s.Overlaps = false
 	s.Exempt, s.ExemptionEnds, s.Adopts = false, false, false
-	s.Lapsed = p.lapsed(&s, !fact.Is(how, groupfact.LeaseRanOut))
+	s.Lapsed = p.lapsed(&s, !fact.Is(how, groupfact.LeaseRanOut, groupfact.LeaseEnded))
 	h, why, _ := p.choose(g, &s, "")
 	for _, x := range g.HostList() {
 		if x != from && live(p.on(x, g.Name)) && p.well(x, p.now) {
@@ -300,7 +305,7 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 		}
 	}
 	if s.Wanted && h != "" {
-		other := h.Peer()
+		other := p.other(h)
 		if observes(g, &s, other) && p.well(other, p.now) && p.awaitsAnswer(g, &s, other) {
 			p.problem(g, groupfact.Unobserved.New(other))
 			return
@@ -399,7 +404,9 @@ func (p *planner) lost(g *futago.Group, s futago.GroupState) {
 		return
 	}
 	why := p.silence(s.Host)
-	if g.Manual {
+	together := p.silentTogether(p.other(s.Host), from)
+	outOfReach := together && !p.pair.OfManagers()
+	if g.Manual && !outOfReach {
 		s.Wanted, s.Leaving, s.To = false, true, ""
 		p.step(s, groupfact.AwaitsStart.New(why))
 		return
@@ -409,7 +416,7 @@ func (p *planner) lost(g *futago.Group, s futago.GroupState) {
 		p.problem(g, groupfact.NowhereToGo.New(why, no))
 		return
 	}
-	if p.heard[h].At.Before(from.Add(-p.Lease / 2)) { // both fell silent together, so the leader may be at fault
+	if together {
 		p.problem(g, groupfact.NotReported.New(s.Host))
 		return
 	}

@@ -69,7 +69,7 @@ func need(g *futago.GroupStatus) *futago.Fact {
 func lostHost(g *futago.GroupStatus) bool {
 	problem := g.ProblemFact
 	stranded := fact.Is(problem, groupfact.NowhereToGo, groupfact.Held) && fact.Is(problem.Cause, groupfact.Silent)
-	return stranded && !g.State.Leaving || fact.Is(problem, groupfact.NotFenced, groupfact.AwaitsRelease, groupfact.AwaitsExempt, groupfact.AwaitsSeizedHost)
+	return stranded && !g.State.Leaving || fact.Is(problem, groupfact.NotFenced, groupfact.AwaitsRelease, groupfact.AwaitsExempt, groupfact.AwaitsSeizedHost, groupfact.AwaitsNode)
 }
 
 // outOfService reports whether a group is stuck on a host where it cannot serve its clients.

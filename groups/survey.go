@@ -41,10 +41,10 @@ func (p *planner) awaitsAnswer(g *futago.Group, s *futago.GroupState, h futago.M
 		p.again(p.silentFrom(h))
 		return !p.answered(g, s, h)
 	}
-	if p.off(h) || p.quorum == groupdef.OneManager || !p.heard[h.Peer()].Surveys {
+	if p.off(h) || p.quorum == groupdef.OneManager || !p.heard[p.other(h)].Surveys {
 		return false
 	}
-	return !p.settled(p.heard[h.Peer()].Since, p.Lease)
+	return !p.settled(p.heard[p.other(h)].Since, p.Lease)
 }
 
 // runsOutside says what a host in contact runs of a group outside its control, or returns nil.
@@ -124,10 +124,10 @@ func (p *planner) adopt(g *futago.Group, s futago.GroupState) bool {
 
 // otherMayRun is mayRunOn for the peer of a host that is to start a group. Only a group's own hosts observe it.
 func (p *planner) otherMayRun(g *futago.Group, s *futago.GroupState, h futago.MemberID) (why *futago.Fact, brief bool) {
-	if !observes(g, s, h.Peer()) {
+	if !observes(g, s, p.other(h)) {
 		return nil, false
 	}
-	return p.mayRunOn(g, s, h.Peer())
+	return p.mayRunOn(g, s, p.other(h))
 }
 
 // observes reports whether a host gets orders for a group.

@@ -28,7 +28,7 @@ func (w *World) unconfirmed(h futago.MemberID) bool {
 
 // seized reports whether a host is that of this manager, which has taken over by force.
 func (w *World) seized(h futago.MemberID) bool {
-	logged := w.host(h.Peer()).Takeover != ""
+	logged := w.host(w.other(h)).Takeover != ""
 	return h == w.Leader && (logged || w.takeoverIsNew())
 }
 
@@ -40,13 +40,13 @@ func (w *World) continues(g *futago.Group, s *futago.GroupState, h futago.Member
 
 // mayCollide reports whether a host must not start a group, because the other is unconfirmed.
 func (w *World) mayCollide(g *futago.Group, s *futago.GroupState, h futago.MemberID) bool {
-	return w.unconfirmed(h.Peer()) && observes(g, s, h.Peer()) && !w.continues(g, s, h)
+	return w.unconfirmed(w.other(h)) && observes(g, s, w.other(h)) && !w.continues(g, s, h)
 }
 
 // awaitsSeizer reports whether a host must not start a group, because the host that has taken over
 // has yet to report that it runs none of it. That one too may have a grant that the log has lost.
 func (w *World) awaitsSeizer(g *futago.Group, s *futago.GroupState, h futago.MemberID) bool {
-	other := h.Peer()
+	other := w.other(h)
 	mayRun := w.heard[other].At.IsZero() || live(w.on(other, g.Name))
 	return s.Adopts && w.seized(other) && observes(g, s, other) && mayRun && !w.continues(g, s, h)
 }
@@ -56,7 +56,7 @@ func (p *planner) unconfirmedFor(g *futago.Group, s *futago.GroupState) futago.M
 	repeatsStop := s.Adopts && s.Awaits && s.Leaving
 	for _, h := range g.HostList() {
 		if (s.Wanted || repeatsStop) && p.mayCollide(g, s, h) {
-			return h.Peer()
+			return p.other(h)
 		}
 	}
 	return ""
@@ -100,6 +100,10 @@ func (p *planner) confirm(h futago.GroupHostState) {
 	follows := p.well(h.Host, p.now) && p.current(h.Host) && !slices.ContainsFunc(p.heard[h.Host].Groups, ungranted)
 	if h.Unconfirmed && (follows || p.off(h.Host)) {
 		h.Unconfirmed = false
-		p.recordHost(h, groupfact.HostAccounted.New())
+		var news *futago.Fact
+		if p.pair.OfManagers() {
+			news = groupfact.HostAccounted.New()
+		}
+		p.recordHost(h, news)
 	}
 }

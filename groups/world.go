@@ -9,7 +9,7 @@ import (
 	"github.com/futago/futago/internal/failover/groupdef"
 )
 
-// World is all that a leader goes by. One is made for each time that a manager is elected.
+// World is all that a leader knows of one pair of hosts. One is made for each time that a manager is elected.
 // Times are the leader's, with a monotonic reading. It is not safe for concurrent use.
 type World struct {
 	// Leader is this manager, and Elected when it was elected, or later.
@@ -35,7 +35,9 @@ type World struct {
 	// missed is when each host was first found overdue while the other one reported.
 	missed map[futago.MemberID]time.Time
 
-	canFence, peerOff bool // see SetFencing
+	pair groupdef.Pair // see SetPair
+
+	fencing map[futago.MemberID]fenceState // see SetHostFencing
 
 	// See SetHosts, SetQuorum and AllowPromises.
 	quorum       groupdef.Quorum
@@ -44,6 +46,7 @@ type World struct {
 	promises     bool
 
 	mirrorNotes bool // see UseMirrorNotes
+	overlaps    bool // see AllowOverlaps
 
 	takeover groupdef.Takeover // see SetTakeover
 
@@ -71,7 +74,7 @@ func (w *World) Hear(r futago.GroupReport, at time.Time) {
 		return // one that was overtaken
 	}
 	since := before.Since
-	if before.At.IsZero() || at.Sub(before.At) > w.Lease {
+	if before.At.IsZero() || at.Sub(before.At) > w.longestGap() {
 		since = at
 	}
 	r.Groups = slices.Clone(r.Groups)
@@ -80,7 +83,7 @@ func (w *World) Hear(r futago.GroupReport, at time.Time) {
 	}
 	w.heard[r.Host] = Heard{r, at, since}
 	delete(w.missed, r.Host)
-	other := r.Host.Peer()
+	other := w.other(r.Host)
 	if w.missed[other].IsZero() && at.Sub(w.last(other)) > w.Lease/2 {
 		w.missed[other] = at
 	}
@@ -115,9 +118,12 @@ func (w *World) silentFrom(h futago.MemberID) time.Time {
 }
 
 // goneFrom is when a host that is not heard again is certain to have stopped a group, or to
-// have been reset. Clocks differ by less than a thousandth.
+// have been reset. Only the lease of a group that overlaps has to end. Clocks differ by less than a thousandth.
 func (w *World) goneFrom(s *futago.GroupState) time.Time {
 	d := w.longestRun(s)
+	if s.Overlaps {
+		d -= s.Within.D()
+	}
 	return w.last(s.Host).Add(d + d/1000 + clockMargin)
 }
 
@@ -163,7 +169,9 @@ func live(o futago.GroupOnHost) bool { return o.Phase != "" && o.Phase != futago
 // awaitsPerson reports whether a group that a person has to start would start by itself: its
 // host has come back without it. A right that this leader has given is a new one.
 func (w *World) awaitsPerson(g *futago.Group, s *futago.GroupState) bool {
-	return g.Manual && s.Host != "" && !s.Leaving && s.Since.Before(w.Elected) && w.absent[s.Group] == s.Grant
+	// Both nodes of a pair can reboot under one leader.
+	mayHaveRebooted := s.Since.Before(w.Elected) || !w.pair.OfManagers()
+	return g.Manual && s.Host != "" && !s.Leaving && mayHaveRebooted && w.absent[s.Group] == s.Grant
 }
 
 func (w *World) state(name string) *futago.GroupState {

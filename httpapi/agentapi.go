@@ -48,6 +48,7 @@ func (a *API) agentRoutes(r chi.Router) {
 	a.agentMonitorRoutes(r)
 	a.agentProgressRoutes(r)
 	a.agentGuestRoutes(r)
+	a.pairRoutes(r)
 	a.agentLogRoutes(r)
 	a.realServerRoutes(r)
 	r.Put("/agent/v1/files/{run}/{part}", a.leading(a.file(a.putFile)))

@@ -6,6 +6,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/monitoring"
@@ -35,6 +36,26 @@ func (a *API) agentGuestRoutes(r chi.Router) {
 	}
 	r.Post(guest.AgentPath, agentCall(a, guest.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in guest.Report) {
 		reply, err := b.GuestReport(r.Context(), who, in)
+		a.reply(w, r, reply, err)
+	}))
+}
+
+func (a *API) pairRoutes(r chi.Router) {
+	b := a.o.Services.Groups
+	if b == nil {
+		return
+	}
+	r.Post(groupdef.ReportPath, agentCall(a, groupdef.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in groupdef.NodeReport) {
+		orders, err := b.NodeReport(r.Context(), who, in)
+		if r.Context().Err() == nil { // a node cancels a held report whenever it has news
+			a.reply(w, r, &orders, err)
+		}
+	}))
+	r.Post(groupdef.EventPath, agentCall(a, groupdef.MaxEventBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in groupdef.NodeEvent) {
+		a.reply(w, r, nil, b.NodeEvent(r.Context(), who, in))
+	}))
+	r.Post(groupdef.GuestsPath, agentCall(a, guest.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in guest.Report) {
+		reply, err := b.NodeGuests(r.Context(), who, in)
 		a.reply(w, r, reply, err)
 	}))
 }

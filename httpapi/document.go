@@ -40,7 +40,7 @@ var kindsByTag = map[string]string{
 	"agents":     "settings/registration",
 	"cluster":    "fence-devices backup-schedules retention-policies endpoints",
 	"jobs":       "jobs job-queues triggers calendars tzdata-releases",
-	"groups":     "groups",
+	"groups":     "groups pairs",
 	"guests":     "guests",
 }
 
@@ -107,6 +107,7 @@ func complete(doc *huma.OpenAPI) {
 	// An event that apply creates is no member's.
 	member := doc.Components.Schemas.Map()["InternalField"].Properties["member"]
 	member.Enum = append(member.Enum, "")
+	admitNodes(doc)
 	for path, item := range doc.Paths {
 		for _, op := range []*huma.Operation{item.Post, item.Put, item.Patch, item.Delete} {
 			if op != nil && reportsEffect(op) {
@@ -131,6 +132,28 @@ func complete(doc *huma.OpenAPI) {
 		}
 		if pagedBy[item.Get.OperationID] != "" {
 			header(item.Get, "Link", "The next page (rel=next), if there is one.")
+		}
+	}
+}
+
+// hostFields are the fields that name a host of failover groups, by schema.
+var hostFields = map[string]string{
+	"Group": "hosts", "GroupStatus": "hosts nodes", "GroupState": "host to", "GroupFailure": "host", "GroupHostState": "host",
+	"GroupOnHostStatus": "host", "GroupWord": "host", "GroupPlace": "host", "GroupFate": "to", "NodeOutcome": "node",
+	"MirrorRecord": "outdated accept reverted", "Maintenance": "member", "HostFencing": "host", "LbService": "director",
+}
+
+// admitNodes lets those fields name a node of a pair, although they have the type of a member.
+func admitNodes(doc *huma.OpenAPI) {
+	ofMember := memberSchema{}.Schema(nil).Description
+	for name, fields := range hostFields {
+		for field := range strings.FieldsSeq(fields) {
+			p := doc.Components.Schemas.Map()[name].Properties[field]
+			p = cmp.Or(p.Items, p)
+			p.Enum = nil
+			if p.Description == ofMember {
+				p.Description = "The host of manager a or b, or a node of a pair."
+			}
 		}
 	}
 }

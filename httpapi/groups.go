@@ -21,7 +21,7 @@ type GroupBackend interface {
 	DeleteGroup(ctx context.Context, a Actor, name string) error
 	// OperateGroup returns once the word is taken, and not when it has been followed.
 	OperateGroup(ctx context.Context, a Actor, name string, w futago.GroupWord) error
-	// GroupHosts are both managers' hosts.
+	// GroupHosts are both managers' hosts, and then the nodes of pairs.
 	GroupHosts(ctx context.Context) ([]futago.GroupHostState, error)
 	OperateGroupHost(ctx context.Context, a Actor, h futago.MemberID, w futago.GroupHostWord) error
 }
@@ -53,7 +53,7 @@ func (a *API) groupOperations(api huma.API) {
 		return nil, a.o.Backend.OperateGroup(ctx, who, in.Name, in.Body)
 	})
 	read(a, api, huma.Operation{
-		OperationID: "list-group-hosts", Path: groupHostsPath, Tags: tags, Summary: "The hosts that may run groups", Description: "Both managers' hosts, with whether they are barred.",
+		OperationID: "list-group-hosts", Path: groupHostsPath, Tags: tags, Summary: "The hosts that may run groups", Description: "Both managers' hosts and the nodes of pairs, with whether they are barred.",
 	}, rest.Reads("groups"), func(ctx context.Context, in *struct{ Consistent }) (*body[[]futago.GroupHostState], error) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -65,7 +65,7 @@ func (a *API) groupOperations(api huma.API) {
 		OperationID: "put-group-host", Method: http.MethodPut, Path: groupHostsPath + "/{host}", Tags: tags, Summary: "Allow a host to run groups, or bar it",
 		Description: "The groups of a barred host move to the other host, if that can run them.",
 	}, rest.Operates("groups"), func(ctx context.Context, who Actor, in *struct {
-		Host string `path:"host" enum:"a,b"`
+		Host string `path:"host" maxLength:"64" doc:"a, b or a node of a pair."`
 		Body futago.GroupHostWord
 	},
 	) (*nothing, error) {

@@ -22,14 +22,14 @@ func (a *API) maintenanceOperations(api huma.API) {
 	const path = "/api/v1/maintenance/{member}"
 	tags := []string{"cluster"}
 	type putInput struct {
-		Member string `path:"member" enum:"a,b"`
+		Member string `path:"member" maxLength:"64" doc:"a, b or a node of a pair."`
 		Body   NewMaintenance
 	}
 	change(a, api, huma.Operation{
 		OperationID: "put-maintenance", Method: http.MethodPut, Path: path, Tags: tags, Summary: "Start or change a manager's maintenance",
 		Description: "That manager transfers leadership and leads only if the other one cannot; its absence is expected. " +
 			"The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. " +
-			"It is refused while the other manager is in maintenance.",
+			"It is refused while the other manager is in maintenance. For a node of a pair, it only moves the failover groups.",
 	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *putInput) (*body[futago.Maintenance], error) {
 		warn := a.noteInterruptions(ctx, futago.MemberID(in.Member))
 		m, err := a.o.Backend.PutMaintenance(ctx, who, futago.Maintenance{
@@ -42,7 +42,7 @@ func (a *API) maintenanceOperations(api huma.API) {
 		OperationID: "end-maintenance", Method: http.MethodDelete, Path: path, Tags: tags, Summary: "End a manager's maintenance",
 		Description: "Its absence is reported again. It does not take leadership back.",
 	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *struct {
-		Member string `path:"member" enum:"a,b"`
+		Member string `path:"member" maxLength:"64" doc:"a, b or a node of a pair."`
 	},
 	) (*nothing, error) {
 		return nil, a.o.Backend.EndMaintenance(ctx, who, futago.MemberID(in.Member))

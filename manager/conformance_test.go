@@ -30,6 +30,7 @@ var conformanceSamples = map[string]string{
 	"tzdata-releases":    `{"name":"iana","version":"209#a","zones":"UEsFBgAAAAAAAAAAAAAAAAAAAAAAAA=="}`,
 	"retention-policies": `{"name":"default","events":{"days":40#}}`,
 	"backup-schedules":   `{"name":"x","disabled":true,"directory":"$DIR","every":"24h","passphrase":"a long passphrase #"}`,
+	"pairs": `{"name":"x","description":"#","nodes":["base","parent"]}`,
 	"fence-devices":      `{"name":"x","host":"b","agent":"fence_absent","password":"secret#"}`,
 	"calendars":          `{"name":"x","description":"#","time_zone":"UTC","rules":[{}]}`,
 	"monitors":           `{"name":"x","on":"base","disabled":true,"every":"60s","http":{"url":"http://127.0.0.1:1/?token=secret#"}}`,
@@ -71,8 +72,8 @@ var noArrays = map[string]int{"nodes": 405, "scopes": 405, "job-queues": 405, "u
 func TestEveryKindConforms(t *testing.T) {
 	tier.Lab(t)
 	leader := newAdmin(t)
-	leader.do(200, "PUT", "nodes/base", `{"id":"base","platform":"other"}`)
-	leader.do(200, "PUT", "nodes/parent", `{"id":"parent","platform":"other"}`)
+	leader.do(200, "PUT", "nodes/base", `{"id":"base","platform":"linux","addresses":["127.0.9.1"]}`)
+	leader.do(200, "PUT", "nodes/parent", `{"id":"parent","platform":"linux","addresses":["127.0.9.2"]}`)
 	leader.do(200, "PUT", "channels/base", `{"name":"base","webhook":{"url":"http://127.0.0.1:1/"}}`)
 	leader.do(200, "PUT", "jobs/base-unit", `{"id":"base-unit","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"j","approval":{"question":"q"}}]}`)
 	leader.do(201, "POST", "users", `{"name":"x","role":"viewer","password":"a long password"}`)

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/raftfsm"
 )
 
@@ -129,11 +130,14 @@ func (s clusterService) Fencing() fence.Service { return fenceService(s) }
 
 // Status implements [fence.Service].
 func (s fenceService) Status(ctx context.Context) []fence.HostFencing {
-	return s.m.fence.view(ctx, s.m.askAll(ctx, s.m.fence.replica()))
+	return append(s.m.fence.view(ctx, s.m.askAll(ctx, s.m.fence.replica())), s.ofNodes(ctx)...)
 }
 
 // Confirm implements [fence.Service].
 func (s fenceService) Confirm(ctx context.Context, by string, host futago.MemberID) error {
+	if host.Peer() == "" {
+		return s.confirmNode(ctx, by, host)
+	}
 	if host == s.m.node.Member {
 		return futago.Errorf(futago.CodeConflict, "this is host %s, so it is not off", host).WithAction("run the command on the surviving host, and name the other one")
 	}
@@ -145,19 +149,24 @@ func (s fenceService) Drill(ctx context.Context, by, device string, force bool) 
 	if !s.m.acting() {
 		return r, s.m.notLeading()
 	}
+	for _, d := range s.m.fence.defined(ctx) {
+		if d.Name == device && groupdef.IsNode(futago.MemberID(d.Host)) {
+			return s.drillNode(ctx, by, d, force)
+		}
+	}
 	if err := service(s).mayDrill(ctx, force); err != nil {
 		return r, err
 	}
-	if err := drillInterrupts(s.m.status(ctx).Groups, s.m.node.Member); err != nil && !force {
+	if err := drillInterrupts(s.m.status(ctx).Groups, s.m.node.Member.Peer()); err != nil && !force {
 		return r, err
 	}
 	return s.m.fence.Drill(ctx, device, by)
 }
 
-// drillInterrupts names a group that a fence drill stops.
-func drillInterrupts(groups []futago.GroupPlace, leader futago.MemberID) error {
+// drillInterrupts names a group that a fence drill of a host stops.
+func drillInterrupts(groups []futago.GroupPlace, host futago.MemberID) error {
 	for _, g := range groups {
-		if g.Host == leader.Peer() {
+		if g.Host == host {
 			return futago.Errorf(futago.CodeConflict, "group %s runs on host %s, which the drill powers off", g.Group, g.Host).WithAction("move it first, or override this (--force)")
 		}
 	}

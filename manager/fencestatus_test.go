@@ -35,7 +35,7 @@ func TestFenceDrillProtectsGroups(t *testing.T) {
 		host    futago.MemberID
 		refused bool
 	}{{"a", false}, {"b", true}, {"", false}} {
-		if err := drillInterrupts([]futago.GroupPlace{{Group: "files", Host: c.host}}, "a"); (err != nil) != c.refused {
+		if err := drillInterrupts([]futago.GroupPlace{{Group: "files", Host: c.host}}, "b"); (err != nil) != c.refused {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}

@@ -95,11 +95,15 @@ func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string,
 		if err != nil {
 			return nil, err
 		}
+		pair, _, err := kinds.Pairs.Records().Get(ctx, ses.replica.Records(), g.Pair)
+		if err != nil {
+			return nil, err
+		}
 		state, err := ses.store.GroupState(ctx, name)
 		if err != nil {
 			return nil, err
 		}
-		next, err := groups.Operate(g, state, w, a.Name, s.m.now())
+		next, err := groups.Operate(pair.Resolve(g), state, w, a.Name, s.m.now())
 		if ses.machine.Version(private.Key{}) >= clusterversion.V6 {
 			next = groups.ObserveBeforeRelease(private.Key{}, state, next)
 		}
@@ -125,12 +129,12 @@ func (s service) confirmOff(ctx context.Context, a httpapi.Actor, group string, 
 	}
 	a.Proposal[0]++ // the release is a proposal of its own
 	err := s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
-		_, groupErr := ses.store.Group(ctx, group)
+		g, groupErr := ses.store.Group(ctx, group)
 		list, err := ses.groupHosts(ctx)
 		if err := cmp.Or(groupErr, err); err != nil {
 			return nil, err
 		}
-		i := slices.IndexFunc(list, func(h futago.GroupHostState) bool { return h.Host == w.Host && h.Unconfirmed })
+		i := slices.IndexFunc(list, func(h futago.GroupHostState) bool { return h.Host == w.Host && h.Pair == g.Pair && h.Unconfirmed })
 		if i < 0 {
 			return nil, errNotAwaited
 		}
@@ -154,15 +158,16 @@ func (s service) GroupHosts(ctx context.Context) ([]futago.GroupHostState, error
 	return ses.groupHosts(ctx)
 }
 
-// groupHosts are both hosts, also one that nobody has said anything about.
+// groupHosts are both managers' hosts, also one that nobody has said anything about, and then the nodes of pairs.
 func (s *session) groupHosts(ctx context.Context) ([]futago.GroupHostState, error) {
 	known, err := s.store.GroupHosts(ctx)
 	list := []futago.GroupHostState{{Host: futago.MemberA}, {Host: futago.MemberB}}
 	for _, h := range known {
-		for i := range list {
-			if list[i].Host == h.Host {
-				list[i] = h
-			}
+		slot, ofManager := h.Host.Slot()
+		if ofManager {
+			list[slot] = h
+		} else {
+			list = append(list, h)
 		}
 	}
 	return list, err
@@ -177,7 +182,7 @@ func (s service) OperateGroupHost(ctx context.Context, a httpapi.Actor, id futag
 		}
 		i := slices.IndexFunc(list, func(h futago.GroupHostState) bool { return h.Host == id })
 		if i < 0 {
-			return nil, futago.Errorf(futago.CodeInvalid, "member %q runs no groups", id).WithAction("name a or b")
+			return nil, errNoGroupHost(id)
 		}
 		h := list[i]
 		if !h.Barred && !w.Barred {
@@ -187,8 +192,10 @@ func (s service) OperateGroupHost(ctx context.Context, a httpapi.Actor, id futag
 		if w.Barred {
 			why = groupfact.BarOrdered.New(a.Name, w.Why)
 		}
-		h = futago.GroupHostState{Host: id, Step: h.Step + 1, Barred: w.Barred, Since: s.m.now().UTC(), Why: fact.Text(why), WhyFact: why, By: a.Name}
-		h.Takeover, h.Unconfirmed = list[i].Takeover, list[i].Unconfirmed
+		h.Step++
+		h.Barred, h.Final = w.Barred, futago.FinalNone
+		h.Since, h.By = s.m.now().UTC(), a.Name
+		h.Why, h.WhyFact = fact.Text(why), why
 		return &command.StepGroupHost{State: h, Reports: []string{h.Why}, Facts: []*futago.Fact{groupfact.HostReport.New(id, why)}}, nil
 	})
 }

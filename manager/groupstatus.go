@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
@@ -53,11 +55,14 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 			finding.Advise(st, groupfact.HasPaused.New(g.Name))
 		}
 	}
-	unlinked := cmp.Or(coordinator.Unlinked(list, futago.MemberA), coordinator.Unlinked(list, futago.MemberB))
-	if unlinked != nil {
-		finding.Advise(st, unlinked)
+	unlinked := coordinator.Unlinked(list)
+	for _, h := range slices.Sorted(maps.Keys(unlinked)) {
+		finding.Advise(st, unlinked[h])
 	}
 	for _, h := range hosts {
+		if h.Maintenance != nil && h.Maintenance.Active(st.Now) {
+			finding.Advise(st, groupfact.HostReport.New(h.Host, nodeMaintained(h.Maintenance)))
+		}
 		if h.Barred {
 			h.WhyFact = groupfact.OfBar(h.Why, h.WhyFact)
 			st.BarredHosts = append(st.BarredHosts, h)

@@ -64,7 +64,8 @@ func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 		Term: term, Lease: timers.Groups(), PollTimeout: timers.GroupsHold(), NotLeader: m.notLeading,
 		Paths: func() []futago.PathStatus { return m.tether.host().Host.Paths },
 		Host:  func() futago.HostStatus { return m.tether.host().Host }, MovesPerHour: m.cfg.Controller.SwitchesPerHour,
-		Fencer: m.fence.Fencer, FenceVote: m.fence.voteHistory,
+		AgentIssuer: m.agentCA.PublicKey(private.Key{}),
+		Fencer:      m.fence.Fencer, FenceVote: m.fence.voteHistory,
 		Quorum:   func() groupdef.Quorum { return quorumOf(m) },
 		Takeover: takeover.ForGroups(m.dir.Path()), ForgetTakeover: func() error { return takeover.ForgetGroups(m.dir.Path()) },
 	}

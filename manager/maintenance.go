@@ -92,12 +92,15 @@ func (s service) PutMaintenance(ctx context.Context, a httpapi.Actor, w futago.M
 		return w, futago.Errorf(futago.CodeInvalid, "maintenance until %s: that is not within the next 30 days", w.Until.Format(time.RFC3339)).
 			WithAction("give a time by which the work will be done; maintenance can be ended early")
 	}
+	w.By, w.Until = a.Name, w.Until.UTC()
+	if w.Member.Peer() == "" {
+		return w, maintainNode(ctx, s, a, w.Member, &w)
+	}
 	if !force {
 		if err := s.dispensable(ctx, w.Member); err != nil {
 			return w, err
 		}
 	}
-	w.By, w.Until = a.Name, w.Until.UTC()
 	if err := s.propose(ctx, &command.PutMaintenance{Maintenance: w}, a); err != nil {
 		return w, err
 	}
@@ -131,5 +134,8 @@ func (s service) dispensable(ctx context.Context, id futago.MemberID) error {
 
 // EndMaintenance ends a manager's maintenance before its time.
 func (s service) EndMaintenance(ctx context.Context, a httpapi.Actor, id futago.MemberID) error {
+	if id.Peer() == "" {
+		return maintainNode(ctx, s, a, id, nil)
+	}
 	return s.propose(ctx, &command.EndMaintenance{Member: id}, a)
 }

@@ -60,7 +60,7 @@ var writeBodies = map[string]string{
 var writeParameters = map[string]string{"nodes": "$NODE", "scopes": "BASE", "templates": "base", "guests": "parent", "probes": "$NEW"}
 
 // singleSamples are the kinds whose sample cannot exist under several names. All requests write the same object.
-var singleSamples = strings.Fields("fence-devices")
+var singleSamples = strings.Fields("fence-devices pairs")
 
 // writeOperation is an operation of the OpenAPI document that is not a GET.
 type writeOperation struct {
@@ -312,8 +312,8 @@ func newSafeWrites(t *testing.T) safeWrites {
 	leader := newAdmin(t)
 	w := safeWrites{T: t, managers: [2]remote{leader, {leader.s, leader.at.Peer(), leader.authorization}}}
 	w.fill = strings.NewReplacer("$DIR", t.TempDir(), "$TOMORROW", time.Now().Add(24*time.Hour).Format(time.RFC3339), `"revision":$REVISION,`, "")
-	leader.do(200, "PUT", "nodes/base", `{"id":"base","platform":"other"}`)
-	leader.do(200, "PUT", "nodes/parent", `{"id":"parent","platform":"other"}`)
+	leader.do(200, "PUT", "nodes/base", `{"id":"base","platform":"linux","addresses":["127.0.9.1"]}`)
+	leader.do(200, "PUT", "nodes/parent", `{"id":"parent","platform":"linux","addresses":["127.0.9.2"]}`)
 	leader.do(200, "PUT", "scopes/BASE", `{"id":"BASE"}`)
 	leader.do(200, "PUT", "guests/parent", `{"name":"parent","hypervisor":"base"}`)
 	leader.do(200, "PUT", "templates/base", `{"name":"base","monitors":[{"name":"base","disabled":true,"ping":{}}]}`)

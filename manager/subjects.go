@@ -45,6 +45,7 @@ func newServices(m *Manager) *serve.Services {
 		Propose: func(ctx context.Context, p command.Proposal, a subject.Actor) error {
 			return service{m}.propose(ctx, p, httpapi.Actor(a))
 		},
+		ReportHostGuests: m.reportGuests,
 		ReportGuests: func(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error) {
 			return reportAgentGuests(ctx, service{m}, a, r)
 		},

@@ -130,6 +130,7 @@ func (tx *Tx) loseFinalActions(*Loss) error {
 	for _, h := range hosts {
 		h.Step++
 		h.Final = futago.FinalNone
+		h.Unconfirmed = h.Unconfirmed || h.Agent != "" // either node of a pair may have a lost grant or hold
 		err = errors.Join(err, tx.PutGroupHost(h))
 	}
 	return err

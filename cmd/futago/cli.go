@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/cmd/internal/agentcmd"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/metric/dashboard"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
@@ -118,6 +119,7 @@ type cli struct {
 	retentionCmds
 	safeguardCmds
 	fenceCmds
+	Pair kindCmd[groupdef.Pair] `cmd:"" aliases:"pairs" set:"kind=pair" help:"Two nodes that run failover groups."`
 	accessCmds
 
 	Edit   editCmd   `cmd:"" help:"Change one object in your editor."`

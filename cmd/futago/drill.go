@@ -20,7 +20,7 @@ type drillCmd struct {
 	Kind    string `arg:"" optional:"" enum:"planned,process,freeze,fence" default:"planned" help:"Fault to inject: a switchover (planned), a killed manager (process), a frozen manager (freeze), or a power cycle of the standby's host (fence)."`
 	Back    bool   `help:"Transfer leadership back afterwards."`
 	Force   bool   `help:"Run even if redundancy is not FULL; the service may stop."`
-	Device  string `help:"fence: the device to test. Default: the standby's first."`
+	Device  string `help:"fence: the device to test, of the standby or of a pair's node. Default: the standby's first."`
 	Verbose bool   `short:"v" help:"Add the phases of the failover."`
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 const (
@@ -26,8 +27,8 @@ type fenceCmds struct {
 	Fence struct {
 		Status  fenceStatusCmd  `cmd:"" default:"1" help:"Show the last check of each fence device."`
 		Confirm fenceConfirmCmd `cmd:"" help:"Declare that the other host is powered off, when fencing has failed."`
-	} `cmd:"" help:"Powering off a manager's host that does not answer."`
-	FenceDevice kindCmd[fence.Device] `cmd:"" aliases:"fence-devices" set:"kind=fence device" help:"BMCs, hypervisors and cloud APIs that can power off a manager's host."`
+	} `cmd:"" help:"Powering off a host that does not answer."`
+	FenceDevice kindCmd[fence.Device] `cmd:"" aliases:"fence-devices" set:"kind=fence device" help:"BMCs, hypervisors and cloud APIs that can power off a host."`
 }
 
 type fenceReply struct {
@@ -72,13 +73,13 @@ func (*fenceStatusCmd) Run(e *env) error {
 }
 
 type fenceConfirmCmd struct {
-	Host string `arg:"" enum:"a,b" help:"The host that is powered off: a or b."`
+	Host string `arg:"" help:"The host that is powered off: a, b or a node of a pair."`
 	Yes  bool   `help:"Do not ask."`
 }
 
 // Help shows an example.
 func (*fenceConfirmCmd) Help() string {
-	return "Run it on the surviving host. If the other one still runs, this can cause split brain.\n\n" + examples("futago fence confirm a")
+	return "Run it on the surviving host, or for a node on the leader's. If the named one still runs, this can cause split brain.\n\n" + examples("futago fence confirm a")
 }
 
 // Run asks, and tells the manager.
@@ -93,7 +94,9 @@ func (c *fenceConfirmCmd) Run(e *env) error {
 		return cl.Do(e.ctx, http.MethodPost, fencePath+"/confirm", newKey(), map[string]string{"host": c.Host}, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
 		row(t, "Host "+c.Host+" counts as fenced; see futago status. You may power it on again.")
-		row(t, "If you have run futago recover --lost, first make sure that it can reach this host.")
+		if futago.MemberID(c.Host).Valid() {
+			row(t, "If you have run futago recover --lost, first make sure that it can reach this host.")
+		}
 	})
 }
 
@@ -108,7 +111,11 @@ func (c *drillCmd) fenceDrill(e *env) error {
 	if err != nil {
 		return err
 	}
-	if len(e.global.API) == 0 && st.ReportedBy == st.Leader.Peer() {
+	target, err := c.drilledHost(e, cl, &st)
+	if err != nil {
+		return err
+	}
+	if len(e.global.API) == 0 && st.ReportedBy == target {
 		return futago.Errorf(futago.CodeConflict, "the drill powers off the standby's host, which is this one").WithAction("run it on host %s", st.Leader)
 	}
 	var r fence.DrillResult
@@ -119,8 +126,8 @@ func (c *drillCmd) fenceDrill(e *env) error {
 	if err := cl.Do(e.ctx, http.MethodPost, fencePath+"/drill", "", order, &r); err != nil {
 		return err
 	}
-	fmt.Fprintf(e.err, "Powering host %s off and on; this takes as long as its boot …\n", st.Leader.Peer())
-	if err := awaitFenceDrill(e, cl, &st, &r); err != nil {
+	fmt.Fprintf(e.err, "Powering host %s off and on; this takes as long as its boot …\n", target)
+	if err := awaitFenceDrill(e, cl, &st, target, &r); err != nil {
 		r.Problem = err.Error()
 	}
 	err = e.print(r, func(t *tabwriter.Writer) {
@@ -135,7 +142,24 @@ func (c *drillCmd) fenceDrill(e *env) error {
 	return futago.Errorf(futago.CodeInternal, "the drill failed: %s", r.Problem).WithAction("see futago fence and futago help third-vote")
 }
 
-func awaitFenceDrill(e *env, cl *client.Client, before *futago.ClusterStatus, r *fence.DrillResult) error {
+// drilledHost returns the node that has the named device, or else the standby's host.
+func (c *drillCmd) drilledHost(e *env, cl *client.Client, st *futago.ClusterStatus) (futago.MemberID, error) {
+	var reply fenceReply
+	if c.Device != "" {
+		if err := cl.Get(e.ctx, fencePath, nil, &reply); err != nil {
+			return "", err
+		}
+	}
+	for _, h := range reply.Hosts {
+		named := slices.ContainsFunc(h.Devices, func(d fence.DeviceHealth) bool { return d.Name == c.Device })
+		if named && groupdef.IsNode(h.Host) {
+			return h.Host, nil
+		}
+	}
+	return st.Leader.Peer(), nil
+}
+
+func awaitFenceDrill(e *env, cl *client.Client, before *futago.ClusterStatus, target futago.MemberID, r *fence.DrillResult) error {
 	start, standby := time.Now(), before.Leader.Peer()
 	return retry(e.ctx, bootTimeout, func() error {
 		st, err := cl.Status(e.ctx)
@@ -159,7 +183,7 @@ func awaitFenceDrill(e *env, cl *client.Client, before *futago.ClusterStatus, r 
 		}
 		rejoined := st.Leader != "" && member(&st, standby).Role == "follower" && !st.ThirdVote.Solo
 		switch {
-		case r.Problem != "":
+		case r.Problem != "", r.Done && target != standby:
 		case r.Done && (st.Redundancy == futago.RedundancyFull || rejoined && st.Redundancy == before.Redundancy):
 			r.Steps = append(r.Steps, fmt.Sprintf("redundancy is %s again after %s", st.Redundancy, time.Since(start).Round(time.Second)))
 		default:

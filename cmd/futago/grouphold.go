@@ -22,7 +22,7 @@ func (c *groupsHoldCmd) Run(e *env) error {
 
 type groupsReleaseCmd struct {
 	groupArg
-	ConfirmOff string `help:"Confirm that the group's host is powered off. If it is not, the group runs on both hosts." enum:",a,b" default:"" placeholder:"HOST"`
+	ConfirmOff string `help:"Confirm that the group's host is powered off. If it is not, the group runs on both hosts." default:"" placeholder:"HOST"`
 }
 
 // Run waits until the group's host has acknowledged the release.

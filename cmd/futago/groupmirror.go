@@ -30,7 +30,7 @@ func showMirror(t *tabwriter.Writer, g *futago.GroupStatus) {
 
 type groupsAcceptLossCmd struct {
 	groupArg
-	Host string `help:"Host whose copy is kept: a or b. The default is the only one that has a complete copy." enum:",a,b" default:""`
+	Host string `help:"Host whose copy is kept. The default is the only one that has a complete copy." default:""`
 	Yes  bool   `help:"Accept the loss, which cannot be undone. Without it, the command only says what would be lost."`
 }
 
@@ -71,7 +71,7 @@ func (c *groupsAcceptLossCmd) survivor(g *futago.GroupStatus) (futago.MemberID, 
 	var candidates []futago.MemberID
 	var reasons []*futago.Fact
 	for _, h := range g.HostList() {
-		no := mirror.LossRefused(g.State.Mirror, h, mirror.On(g, h), mirror.On(g, h.Peer()))
+		no := mirror.LossRefused(g.State.Mirror, h, mirror.Peer(g, h), mirror.On(g, h), mirror.On(g, mirror.Peer(g, h)))
 		switch {
 		case c.Host != "" && c.Host != string(h):
 		case no == nil:
@@ -100,7 +100,7 @@ func (c *groupsAcceptLossCmd) accept(e *env, cl *client.Client, g *futago.GroupS
 		*g, err = c.status(e, cl)
 		record := g.State.Mirror
 		decided := record.Accept == "" && record.Version > before.Mirror.Version
-		newMark := record.Outdated == keep.Peer() && !record.Since.Equal(before.Mirror.Since)
+		newMark := record.Outdated == mirror.Peer(g, keep) && !record.Since.Equal(before.Mirror.Since)
 		inSync := record.Outdated == "" && record.Resource != ""
 		switch {
 		case err != nil:
@@ -127,7 +127,7 @@ const exitPeerOutdated = 4
 // Run fails only with exit code 1, because DRBD takes the usual codes 3 to 6 for answers.
 func (c *groupsFencePeerCmd) Run(e *env) error {
 	resource := os.Getenv("DRBD_RESOURCE")
-	cfg, err := loadConfig(e, c.Config)
+	cfg, err := groupsConfig(e, c.Config)
 	switch {
 	case resource == "":
 		return futago.Errorf(futago.CodeConflict, "DRBD_RESOURCE is not set").WithAction("only DRBD runs this command; see futago help fileserver")

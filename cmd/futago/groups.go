@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/yamljson"
 )
@@ -129,6 +130,10 @@ func (c *groupsShowCmd) Run(e *env) error {
 func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 	s := &g.State
 	row(t, "Group", strings.TrimSpace(g.Name+"  "+printable(g.Description)))
+	if g.Pair != "" {
+		nodes := groupdef.PairOf(&g).Hosts()
+		row(t, "Pair", fmt.Sprintf("%s (%s, %s)", g.Pair, nodes[0], nodes[1]))
+	}
 	state := string(g.Whole())
 	if s.Host != "" {
 		state += " on " + string(s.Host)
@@ -154,7 +159,11 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 		if !on.HeardAt.IsZero() {
 			report = "last report " + on.HeardAt.Local().Format(time.TimeOnly)
 		}
-		row(t, "HOST "+strings.ToUpper(string(on.Host)), on.Phase, "SINCE", report)
+		heading := "HOST " + string(on.Host)
+		if g.Pair == "" {
+			heading = strings.ToUpper(heading)
+		}
+		row(t, heading, on.Phase, "SINCE", report)
 		for _, problem := range slices.Compact([]string{on.Problem, on.Unfit, on.Stray}) {
 			if problem != "" {
 				row(t, "", "", "", printable(problem))
@@ -176,7 +185,7 @@ type groupWait struct {
 
 // onHost names a host.
 type onHost struct {
-	Host string `help:"Host of manager a or b." enum:",a,b" default:""`
+	Host string `help:"Host of manager a or b, or a node of the group's pair." default:""`
 }
 
 type groupsStartCmd struct {
@@ -281,7 +290,7 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, w
 			// The new leader records the switchover a moment after it leads.
 		case phase == futago.GroupRunning && verb != futago.GroupVerbStop:
 			if !reachedHost(w, before.Host, s.Host) {
-				return futago.Errorf(futago.CodeConflict, "group %s runs on host %s instead of %s: %s", c.Name, s.Host, s.Host.Peer(), s.Why).WithAction("see futago groups why %s", c.Name)
+				return futago.Errorf(futago.CodeConflict, "group %s runs on host %s instead of %s: %s", c.Name, s.Host, groupdef.PairOf(&g).Other(s.Host), s.Why).WithAction("see futago groups why %s", c.Name)
 			}
 			if pending := unprovenMonitors(&g); len(pending) > 0 && time.Since(started) < groupPatience {
 				break
@@ -398,12 +407,12 @@ func (c *groupsDeleteCmd) Run(e *env) error {
 
 // hostArg names the host of a manager.
 type hostArg struct {
-	Host string `arg:"" enum:"a,b" help:"Host of manager a or b."`
+	Host string `arg:"" help:"Host of manager a or b, or a node of a pair."`
 }
 
 func (c *hostArg) say(e *env, w futago.GroupHostWord, done string) error {
 	return call(e, func(cl *client.Client, _ *struct{}) error {
-		return cl.Do(e.ctx, http.MethodPut, client.GroupHostsPath+"/"+c.Host, newKey(), w, nil)
+		return cl.Do(e.ctx, http.MethodPut, client.GroupHostsPath+"/"+url.PathEscape(c.Host), newKey(), w, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) { row(t, fmt.Sprintf("Host %s %s.", c.Host, done)) })
 }
 

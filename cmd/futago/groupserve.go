@@ -31,9 +31,11 @@ import (
 
 // groupsOnHost are the commands about the groups of this host, which need no manager.
 type groupsOnHost struct {
-	Host  groupsHostCmd  `cmd:"" help:"Show what runs on this host, even if no manager answers."`
-	Serve groupsServeCmd `cmd:"" help:"Run the failover groups that the leader assigns to this host."`
-	Guard groupsGuardCmd `cmd:"" hidden:"" help:"Stop the groups if their main process fails to."`
+	Enable  groupsEnableCmd  `cmd:"" help:"Let this enrolled host run the failover groups of its pair."`
+	Disable groupsDisableCmd `cmd:"" help:"Stop this node's groups, and accept none any more."`
+	Host    groupsHostCmd    `cmd:"" help:"Show what runs on this host, even if no manager answers."`
+	Serve   groupsServeCmd   `cmd:"" help:"Run the failover groups that the leader assigns to this host."`
+	Guard   groupsGuardCmd   `cmd:"" hidden:"" help:"Stop the groups if their main process fails to."`
 }
 
 type groupsServeCmd struct {
@@ -42,22 +44,21 @@ type groupsServeCmd struct {
 
 // Help tells who starts it.
 func (*groupsServeCmd) Help() string {
-	return "It is the service futago-groups, which systemd starts on each manager's host."
+	return "It is the service futago-groups, which systemd starts on each manager's host, and on a node after futago groups enable."
 }
 
 // Run serves until a signal ends it.
 func (c *groupsServeCmd) Run(e *env) error {
-	n, err := notify.New()
-	if err != nil {
-		return err
+	memlimit.Set(memlimit.Agent)
+	runstate.Prioritize()
+	if isNode(c.Config) {
+		return c.serveNode(e)
 	}
 	cfg, err := loadConfig(e, c.Config)
 	if err != nil {
 		return err
 	}
 	o := groupOptions(e, &cfg)
-	memlimit.Set(memlimit.Agent)
-	runstate.Prioritize()
 	dir, err := cluster.OpenShared(cfg.DataDir)
 	if err != nil {
 		return err
@@ -72,6 +73,15 @@ func (c *groupsServeCmd) Run(e *env) error {
 	o.ReportFact = newGroupEvents(o.Logger, func(ctx context.Context, r control.Report) error {
 		return local.ReportFact(ctx, private.Key{}, cfg.DataDir, r)
 	}).report
+	return c.serve(e, o, &cfg, (&guestReporter{members: w.members.Load}).report)
+}
+
+// serve runs the groups of a manager's host or of a node.
+func (c *groupsServeCmd) serve(e *env, o host.Options, cfg *config.Config, guests reportGuests) error {
+	n, err := notify.New()
+	if err != nil {
+		return err
+	}
 	o.Guard = func() *exec.Cmd {
 		exe, err := os.Executable()
 		if err != nil {
@@ -79,10 +89,10 @@ func (c *groupsServeCmd) Run(e *env) error {
 		}
 		cmd := exec.Command(exe, c.guardArgs(e.global)...) //nolint:noctx // it outlives this process
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
-		cmd.Env = append(os.Environ(), guardEnvironment(&cfg))
+		cmd.Env = append(os.Environ(), guardEnvironment(cfg))
 		return cmd
 	}
-	ctx, stop := listenToGuests(e.ctx, o.Dir, w.members.Load, o.Logger)
+	ctx, stop := listenToGuests(e.ctx, o.Dir, guests, o.Logger)
 	defer stop()
 	return host.Serve(ctx, o, n)
 }
@@ -228,7 +238,7 @@ type groupsHostCmd struct {
 
 // Run reads what the service has written down.
 func (c *groupsHostCmd) Run(e *env) error {
-	cfg, err := loadConfig(e, c.Config)
+	cfg, err := groupsConfig(e, c.Config)
 	if err != nil {
 		return err
 	}

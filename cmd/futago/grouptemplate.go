@@ -13,6 +13,7 @@ type groupsTemplateCmd struct {
 	Kind string `arg:"" enum:"samba,nfs,nfs-ganesha,drbd" help:"samba, nfs (the kernel's server) or nfs-ganesha; drbd prints the configuration of a mirror."`
 
 	Name      string `help:"Name of the group." placeholder:"NAME"`
+	Pair      string `help:"Pair that runs the group; the default is the managers' hosts." placeholder:"NAME"`
 	Address   string `help:"Floating address in CIDR notation, such as 192.0.2.20/24." placeholder:"ADDRESS/N"`
 	Directory string `help:"Directory to serve." placeholder:"PATH"`
 	Device    string `help:"Shared disk that holds the directory; omit it if both hosts already mount it. For drbd, each host's own empty disk: one path, or two in the order of --hosts, separated by a comma." placeholder:"DEVICE"`
@@ -36,7 +37,7 @@ func (*groupsTemplateCmd) Help() string {
 
 // Run prints the definition.
 func (c *groupsTemplateCmd) Run(e *env) error {
-	v := template.Values{Name: c.Name, Device: c.Device, Directory: c.Directory, Share: c.Share, User: c.User, Mirror: c.Mirror, Minor: c.Minor}
+	v := template.Values{Name: c.Name, Pair: c.Pair, Device: c.Device, Directory: c.Directory, Share: c.Share, User: c.User, Mirror: c.Mirror, Minor: c.Minor}
 	for flag, p := range map[string]struct {
 		text string
 		to   *netip.Prefix

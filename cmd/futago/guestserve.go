@@ -18,16 +18,18 @@ import (
 	"github.com/futago/futago/internal/failover/guest/qemu"
 )
 
-// listenToGuests serves the guests of a manager's host until stop is called, because groups
+// reportGuests sends the leader a report of this host's guests.
+type reportGuests func(context.Context, guest.Report) (guest.Reply, error)
+
+// listenToGuests serves the guests of this host until stop is called, because groups
 // are still monitored while the service stops them. The context leads monitors to the listener.
-func listenToGuests(ctx context.Context, runDir string, members func() *link.Dialer, log *slog.Logger) (_ context.Context, stop func()) {
+func listenToGuests(ctx context.Context, runDir string, report reportGuests, log *slog.Logger) (_ context.Context, stop func()) {
 	dir := filepath.Join(runDir, qemu.Subdirectory)
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		log.Warn("cannot create the directory for guests' sockets", "err", err)
 	}
 	life, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	to := &guestReporter{members: members}
-	l := guesthost.Start(life, guesthost.Options{Hypervisor: qemu.Dir(dir), Report: to.report, Logger: log})
+	l := guesthost.Start(life, guesthost.Options{Hypervisor: qemu.Dir(dir), Report: report, Logger: log})
 	return l.Attach(ctx), func() {
 		cancel()
 		l.Wait()

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"net/http"
+	"net/url"
 	"text/tabwriter"
 	"time"
 
@@ -11,7 +13,7 @@ import (
 
 type maintenanceCmd struct {
 	Show maintenanceShowCmd `cmd:"" default:"1" help:"Show current maintenance."`
-	On   maintenanceOnCmd   `cmd:"" help:"Start or change a manager's maintenance."`
+	On   maintenanceOnCmd   `cmd:"" help:"Start or change the maintenance of a manager, or of a pair's node."`
 	Off  maintenanceOffCmd  `cmd:"" help:"End maintenance early."`
 }
 
@@ -22,6 +24,7 @@ func (*maintenanceCmd) Help() string {
 			"hostB#  futago maintenance on --for 2h --reason \"new power supply\"",
 			"hostB#  poweroff",
 			"hostB#  futago maintenance off",
+			"hostA#  futago maintenance on --node fs1",
 		)
 }
 
@@ -32,6 +35,11 @@ func (*maintenanceShowCmd) Run(e *env) error {
 	return call(e, func(c *client.Client, out *[]futago.Maintenance) error {
 		st, err := c.Status(e.ctx)
 		*out = append([]futago.Maintenance{}, st.Maintenance...)
+		if err != nil || memberOf(st, st.ReportedBy).Local.State != "running" {
+			return err
+		}
+		nodes, err := nodesInMaintenance(e, c, st.Now)
+		*out = append(*out, nodes...)
 		return err
 	}, func(t *tabwriter.Writer, list []futago.Maintenance) {
 		for _, m := range list {
@@ -46,12 +54,16 @@ func (*maintenanceShowCmd) Run(e *env) error {
 // whose is the manager that a command is about.
 type whose struct {
 	Member string `help:"Manager a or b; default is this host's." enum:",a,b" default:""`
+	Node   string `help:"A node of a pair, instead of a manager." placeholder:"ID"`
 }
 
 // manager is the one named, or else this host's own.
 func (w whose) manager(e *env, c *client.Client) (futago.MemberID, error) {
-	if w.Member != "" {
-		return futago.MemberID(w.Member), nil
+	switch node := futago.MemberID(w.Node); {
+	case node != "" && (w.Member != "" || node.Valid()):
+		return "", futago.Errorf(futago.CodeInvalid, "name either a manager with --member, or a node of a pair with --node")
+	case node != "" || w.Member != "":
+		return cmp.Or(node, futago.MemberID(w.Member)), nil
 	}
 	if len(e.global.API) > 0 {
 		return "", futago.Errorf(futago.CodeInvalid, "a remote command must name the manager").WithAction("add --member a or --member b")
@@ -86,7 +98,7 @@ func (c *maintenanceOnCmd) Run(e *env) error {
 			return err
 		}
 		body := map[string]any{"until": time.Now().Add(c.For).Truncate(time.Second), "reason": c.Reason, "force": c.Force}
-		if err := cl.Do(e.ctx, http.MethodPut, maintenancePath+string(id), newKey(), body, out); err != nil {
+		if err := cl.Do(e.ctx, http.MethodPut, maintenancePath+url.PathEscape(string(id)), newKey(), body, out); err != nil {
 			return err
 		}
 		groups = awaitEvacuation(e, cl, id)
@@ -97,7 +109,7 @@ func (c *maintenanceOnCmd) Run(e *env) error {
 		row(t, printable(m.String()))
 		if leader == m.Member {
 			row(t, "It still leads, because the other manager cannot: see futago status.")
-		} else if leader != "" {
+		} else if leader != "" && c.Node == "" {
 			row(t, "Manager "+string(leader)+" leads.")
 		}
 		for _, line := range groups {
@@ -115,8 +127,12 @@ func (c *maintenanceOffCmd) Run(e *env) error {
 		if id, err = c.manager(e, cl); err != nil {
 			return err
 		}
-		return cl.Do(e.ctx, http.MethodDelete, maintenancePath+string(id), newKey(), nil, nil)
+		return cl.Do(e.ctx, http.MethodDelete, maintenancePath+url.PathEscape(string(id)), newKey(), nil, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
-		row(t, "The maintenance of manager "+string(id)+" has ended.")
+		kind := "manager "
+		if c.Node != "" {
+			kind = "node "
+		}
+		row(t, "The maintenance of "+kind+string(id)+" has ended.")
 	})
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 const (
@@ -24,7 +25,7 @@ func awaitEvacuation(e *env, cl *client.Client, host futago.MemberID) []string {
 		if err != nil {
 			return []string{"The state of the failover groups is unknown: " + err.Error()}
 		}
-		list = slices.DeleteFunc(list, func(g futago.GroupStatus) bool { return g.BuiltIn || !g.State.Wanted })
+		list = slices.DeleteFunc(list, func(g futago.GroupStatus) bool { return g.BuiltIn || !g.State.Wanted || !groupdef.PairOf(&g).Has(host) })
 		pending := slices.ContainsFunc(list, func(g futago.GroupStatus) bool {
 			inTransit := g.Whole() == futago.GroupMoving || g.Whole() == futago.GroupStarting
 			return inTransit && g.Need == "" || g.State.Host == host && time.Since(began) < evacuationBegins
@@ -49,4 +50,16 @@ func evacuationOutcome(list []futago.GroupStatus, host futago.MemberID) (lines [
 		}
 	}
 	return lines
+}
+
+// nodesInMaintenance returns the current maintenance of the nodes of pairs.
+func nodesInMaintenance(e *env, cl *client.Client, now time.Time) (list []futago.Maintenance, _ error) {
+	var hosts []futago.GroupHostState
+	err := cl.Get(e.ctx, client.GroupHostsPath, nil, &hosts)
+	for _, h := range hosts {
+		if h.Maintenance != nil && h.Maintenance.Active(now) {
+			list = append(list, *h.Maintenance)
+		}
+	}
+	return list, err
 }

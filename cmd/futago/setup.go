@@ -27,6 +27,7 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/config"
 	floatingaddress "github.com/futago/futago/controller/address"
+	"github.com/futago/futago/internal/failover/nodehost"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/text/textfile"
@@ -186,7 +187,7 @@ func (c *setupCmd) configure(cfg *config.Config) error {
 }
 
 // saveConfig keeps a copy of a file with comments, because encoding drops them.
-func saveConfig(path string, cfg config.Config) error {
+func saveConfig[T config.Config | nodehost.Config](path string, cfg T) error {
 	text, err := toml.Marshal(cfg)
 	if err != nil {
 		return err

@@ -53,7 +53,7 @@ func showForecast(t *tabwriter.Writer, f futago.Forecast, findings []string) {
 		}
 		row(t, o.Fault, o, pause, lost(o.Lost), o.Action)
 	}
-	showFates(t, f.Outcomes)
+	showFates(t, &f)
 	if f.Action != "" || len(seconds(f.Outcomes)) == 0 {
 		return // it cannot stop twice
 	}
@@ -64,28 +64,35 @@ func showForecast(t *tabwriter.Writer, f futago.Forecast, findings []string) {
 	}
 }
 
-// showFates tells which failover groups each fault moves or stops. Those that fare alike stand
-// together.
-func showFates(t *tabwriter.Writer, outcomes []futago.Outcome) {
-	if !slices.ContainsFunc(outcomes, func(o futago.Outcome) bool { return len(o.Groups) > 0 }) {
+// showFates tells which failover groups each fault moves or stops.
+func showFates(t *tabwriter.Writer, f *futago.Forecast) {
+	if len(f.Nodes) == 0 && !slices.ContainsFunc(f.Outcomes, func(o futago.Outcome) bool { return len(o.Groups) > 0 }) {
 		return
 	}
 	fmt.Fprintln(t, "\nFailover groups that move or stop:")
 	row(t, "IF THIS FAILS NOW", "GROUP", "WHAT HAPPENS TO IT")
-	for _, o := range outcomes {
-		for i, f := range o.Groups {
-			same := func(g futago.GroupFate) bool { return g.String() == f.String() }
-			if slices.ContainsFunc(o.Groups[:i], same) {
-				continue
-			}
-			var names []string
-			for _, g := range o.Groups[i:] {
-				if same(g) {
-					names = append(names, g.Group)
-				}
-			}
-			row(t, o.Fault, strings.Join(names, ", "), printable(f.String()))
+	for _, o := range f.Outcomes {
+		showFatesAfter(t, o.Fault.String(), o.Groups)
+	}
+	for _, n := range f.Nodes {
+		showFatesAfter(t, "node "+string(n.Node), n.Groups)
+	}
+}
+
+// showFatesAfter prints one row for the groups that fare alike after a fault.
+func showFatesAfter(t *tabwriter.Writer, fault string, fates []futago.GroupFate) {
+	for i, f := range fates {
+		same := func(g futago.GroupFate) bool { return g.String() == f.String() }
+		if slices.ContainsFunc(fates[:i], same) {
+			continue
 		}
+		var names []string
+		for _, g := range fates[i:] {
+			if same(g) {
+				names = append(names, g.Group)
+			}
+		}
+		row(t, fault, strings.Join(names, ", "), printable(f.String()))
 	}
 }
 

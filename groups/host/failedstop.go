@@ -51,7 +51,7 @@ func (g *group) stopFailed(ctx context.Context, m *member, cause error) {
 }
 
 // force returns when nothing of a resource is left, or ctx ends. What cannot be killed resets the host.
-// What only its own script can stop blocks the group instead, and that script is retried.
+// What may overlap, or only its own script can stop, blocks the group instead, and its stop is retried.
 func (g *group) force(ctx context.Context, m *member) error {
 	for attempt := 0; ctx.Err() == nil; attempt++ {
 		one, cancel := context.WithTimeout(ctx, forceTime)
@@ -60,8 +60,9 @@ func (g *group) force(ctx context.Context, m *member) error {
 		if err == nil {
 			return nil
 		}
-		blocked := errors.Is(err, observe.ErrStillRuns)
 		g.mu.Lock()
+		sparesHost := m.def.Address == nil && m.mayOverlap()
+		blocked := errors.Is(err, observe.ErrStillRuns) || sparesHost
 		m.blocked = blocked
 		m.on.Problem = err.Error()
 		if blocked {

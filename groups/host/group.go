@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/groups/resource"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 // member is a resource of a group on this host. The group's mu guards all but r.
@@ -24,8 +25,13 @@ type member struct {
 	stuck  control.Instant // since when its stop by force has failed; 0 when it does not
 	// blocked means that it still runs after a forced stop.
 	blocked bool
-	seen    observation
+	// exclusive means that the latest order does not let it overlap, whatever def says.
+	exclusive bool
+	seen      observation
 }
+
+// mayOverlap reports whether the resource may briefly run on both hosts.
+func (m *member) mayOverlap() bool { return groupdef.MayOverlap(&m.def) && !m.exclusive }
 
 // group is a group on this host. Its worker alone starts and stops.
 type group struct {
@@ -93,6 +99,7 @@ func (g *group) set(o *futago.GroupOrder) {
 			within = min(within, g.within) // the leader may count by the shorter one
 		}
 		g.within = within
+		g.withdrawOverlaps()
 		if !o.Run && g.on.Phase == futago.GroupStopped {
 			g.on.Grant = o.Grant
 		}
@@ -114,6 +121,15 @@ func (g *group) set(o *futago.GroupOrder) {
 	}
 	if g.order.Run && g.on.Phase != futago.GroupRunning { // the tenure may have ended for a moment, or this process have begun
 		g.poke()
+	}
+}
+
+// withdrawOverlaps makes the end of may_overlap take effect before the host acknowledges the order,
+// even if the worker is busy or the group is held. The caller holds mu.
+func (g *group) withdrawOverlaps() {
+	for _, m := range g.members {
+		ordered := groupdef.Resource(&g.order.Group, m.def.Name)
+		m.exclusive = ordered != nil && !groupdef.MayOverlap(ordered)
 	}
 }
 
@@ -158,11 +174,11 @@ func (g *group) hopeless() (at control.Instant) {
 	return at
 }
 
-// outlastsLease reports whether the resource may run, and the kernel does not end it with the lease.
+// outlastsLease reports whether the resource may run, and must not do so on both hosts.
 // Only such a resource is a reason for a reset. The caller holds the group's mu.
 func (m *member) outlastsLease() bool {
 	_, leased := m.r.(resource.Leased)
-	return !leased && m.on.Phase != futago.GroupStopped
+	return !leased && !m.mayOverlap() && m.on.Phase != futago.GroupStopped
 }
 
 func (g *group) outlastsLease() bool {
@@ -213,6 +229,7 @@ func (g *group) status() futago.GroupOnHost {
 	on.Mirror = g.mirror.Load().Copy()
 	on.Monitors = g.monitorResults()
 	on.Exempt = g.order.Exempt
+	on.Overlaps = g.alive() && groupdef.AllMayOverlap(&g.def)
 	on.Retrying = on.Phase == futago.GroupBroken && g.willRetry()
 	g.addSurvey(&on)
 	for _, n := range g.restarts {

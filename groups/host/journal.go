@@ -39,7 +39,7 @@ type entry struct {
 	// how far it has come.
 	Resources []futago.ResourceOnHost `json:"resources"`
 	Restarts  map[string]int          `json:"restarts,omitempty"`
-	// Leased: the kernel ends all of those resources with the lease.
+	// Leased: none of those resources is a reason for a reset.
 	Leased bool `json:"leased,omitempty"`
 	// Starting means that its monitors have not passed yet.
 	Starting bool            `json:"starting,omitempty"`

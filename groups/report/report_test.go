@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/config"
 )
 
 // Reports go over one connection, however long the orders are: each new one costs a TLS
@@ -33,7 +32,7 @@ func TestClient_OneConnection(t *testing.T) {
 	member := &http.Client{Transport: &http.Transport{DialTLSContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "tcp", srv.Listener.Addr().String())
 	}}}
-	c := &Client{o: Options{Timers: config.Timers{Heartbeat: 10 * time.Second}}, to: futago.MemberA, clients: map[futago.MemberID]*http.Client{futago.MemberA: member}}
+	c := &Client{to: "a", route: memberLink{own: "a", lease: time.Minute, clients: map[futago.MemberID]*http.Client{futago.MemberA: member}}}
 	defer c.Close()
 	for range 10 {
 		if _, _, err := c.Report(t.Context(), futago.GroupReport{Host: futago.MemberA}); err != nil {

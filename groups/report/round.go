@@ -2,11 +2,11 @@ package report
 
 import (
 	"context"
-	"encoding/json"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 // refusalPause limits the rate of requests while managers refuse them.
@@ -14,12 +14,9 @@ const refusalPause = 20 * time.Millisecond
 
 // attempt is one request to one manager. Its results are valid once it has been received from round.done.
 type attempt struct {
-	to   futago.MemberID
+	to   string
 	sent control.Instant
-
-	orders   futago.GroupOrders
-	answered bool
-	err      error
+	groupdef.Reply
 }
 
 // round delivers one report. An overdue attempt stays open beside the later ones, because a slow
@@ -34,32 +31,28 @@ type round struct {
 // deliver returns the first attempt that a leader answers. ctx must end afterwards.
 func (x *round) deliver(ctx context.Context, r futago.GroupReport) (*attempt, error) {
 	for tries := 1; ctx.Err() == nil; tries++ {
-		body, err := json.Marshal(r)
-		if err != nil {
-			return nil, err
-		}
-		patience := x.o.Timers.Groups() / 6
+		patience := x.hold()
 		if x.led {
-			patience += x.o.Timers.GroupsHold()
+			patience += x.hold()
 		}
-		a := x.await(ctx, x.send(ctx, body), patience)
-		if a.err == nil {
+		a := x.await(ctx, x.send(ctx, r), patience)
+		if a.Err == nil {
 			return a, nil
 		}
 		if ctx.Err() != nil { // this says nothing about the manager
 			break
 		}
 		x.led, r.Seen = false, "" // a leader does not hold a report without Seen
-		turned := x.turn(a.err, a.answered)
+		turned := x.turn(&a.Reply)
 		if x.open == 0 && !turned {
-			return nil, a.err
+			return nil, a.Err
 		}
-		if x.open == 0 && tries >= len(x.clients) {
+		if x.open == 0 && tries >= len(x.route.Managers()) {
 			break
 		}
-		if tries >= len(x.clients) {
+		if tries >= len(x.route.Managers()) {
 			a = x.await(ctx, nil, refusalPause)
-			if a.err == nil {
+			if a.Err == nil {
 				return a, nil
 			}
 		}
@@ -67,11 +60,11 @@ func (x *round) deliver(ctx context.Context, r futago.GroupReport) (*attempt, er
 	return nil, futago.Errorf(futago.CodeUnavailable, "no manager answers as the leader").WithAction("see futago status").Wrap(ctx.Err())
 }
 
-func (x *round) send(ctx context.Context, body []byte) *attempt {
+func (x *round) send(ctx context.Context, r futago.GroupReport) *attempt {
 	a := &attempt{to: x.to, sent: control.Now()}
 	x.open++
 	go func() {
-		a.orders, a.answered, a.err = x.ask(ctx, a.to, body)
+		a.Reply = x.route.Ask(ctx, a.to, &r)
 		select {
 		case x.done <- a:
 		case <-ctx.Done():
@@ -88,11 +81,11 @@ func (x *round) await(ctx context.Context, current *attempt, timeout time.Durati
 		select {
 		case a := <-x.done:
 			x.open--
-			if a.err == nil || a == current {
+			if a.Err == nil || a == current {
 				return a
 			}
 		case <-ctx.Done():
-			return &attempt{err: ctx.Err()}
+			return &attempt{Reply: groupdef.Reply{Err: ctx.Err()}}
 		}
 	}
 }

@@ -64,7 +64,8 @@ func TestReportOutlastsASlowOrLostLeader(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			x.a.start, x.b.start = time.Now(), time.Now()
-			c := &Client{o: Options{Timers: simulatedTimers}, to: "a", led: true, clients: map[futago.MemberID]*http.Client{"a": {Transport: x.a}, "b": {Transport: x.b}}}
+			route := memberLink{own: "a", lease: simulatedTimers.Groups(), clients: map[futago.MemberID]*http.Client{"a": {Transport: x.a}, "b": {Transport: x.b}}}
+			c := &Client{route: route, to: "a", led: true}
 			o, _, err := c.Report(t.Context(), futago.GroupReport{Host: "a", Seen: "1"})
 			if took := time.Since(x.a.start); o.Revision != x.answered || took != x.took || (err == nil) != (x.answered != "") {
 				t.Errorf("%s: the request of %q was answered after %s: %v", name, o.Revision, took, err)

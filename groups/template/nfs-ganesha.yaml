@@ -2,6 +2,9 @@
 # On both of them, once:
 #   apt-get install nfs-ganesha nfs-ganesha-vfs && systemctl disable --now nfs-ganesha
 name: {{.Name}}
+{{- if .Pair}}
+pair: "{{.Pair}}"
+{{- end}}
 description: {{.Directory}} at {{.Address.Addr}} by nfs-ganesha
 resources:
 {{- if .Mirror}}

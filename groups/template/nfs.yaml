@@ -3,6 +3,9 @@
 #   apt-get install nfs-kernel-server && systemctl disable --now nfs-server nfsdcld rpc-statd
 # A host has one such server, so it runs one such group at a time.
 name: {{.Name}}
+{{- if .Pair}}
+pair: "{{.Pair}}"
+{{- end}}
 description: {{.Directory}} at {{.Address.Addr}} by NFS
 resources:
 {{- if .Mirror}}

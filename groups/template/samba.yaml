@@ -4,6 +4,9 @@
 # While the group runs, on its host, for each of them:
 #   smbpasswd -c {{.Directory}}/.samba/smb.conf -a NAME
 name: {{.Name}}
+{{- if .Pair}}
+pair: "{{.Pair}}"
+{{- end}}
 description: share {{.Share}} at {{.Address.Addr}}
 resources:
 {{- if .Mirror}}

@@ -46,6 +46,8 @@ type Values struct {
 	// Mirror is a DRBD resource that has the file system instead of Device, and Minor its device number.
 	Mirror string
 	Minor  int
+	// Pair runs the group instead of the managers' hosts.
+	Pair string
 }
 
 // Settled returns v with examples in place of what is not given.
@@ -95,7 +97,7 @@ func Write(k Kind, v Values) ([]byte, error) {
 }
 
 func (v Values) check() error {
-	for _, text := range []string{v.Name, v.Directory, v.Share, v.User, v.Mirror} {
+	for _, text := range []string{v.Name, v.Directory, v.Share, v.User, v.Mirror, v.Pair} {
 		if text != "" && !plain.MatchString(text) {
 			return unusable(text)
 		}

@@ -21,7 +21,8 @@ var settings = []setting{
 	{"Access", "certificates", "Certificates", "Further DNS names and certificates of the console and the API.", ""},
 	{"Access", "endpoints", "Endpoint", "Outside addresses and trusted proxies.", ""},
 	{"Access", "displays", "Status pages", "Status pages for customers and walls for the office, which open by a link without a sign-in.", ""},
-	{"System", "fence-devices", "Fence devices", "BMCs, hypervisors and cloud APIs that can power off a manager's host.", ""},
+	{"System", "pairs", "Pairs", "Two nodes that run failover groups.", ""},
+	{"System", "fence-devices", "Fence devices", "BMCs, hypervisors and cloud APIs that can power off a host.", ""},
 	{"System", "backup-schedules", "Backup schedules", "Regular backups to a directory of the leader's host.", ""},
 	{"System", "retention-policies", "Retention", "The age and size limits of the history.", ""},
 	{"System", "destinations", "Destinations", "External stores that receive all samples or events.", ""},
@@ -35,7 +36,7 @@ var settings = []setting{
 	{"Inventory", "discoveries", "Scheduled scans", "Scan address ranges at an interval, and report new hosts.", ""},
 	{"Jobs and failover", "triggers", "Triggers", "Start a job unit by schedule, event or file.", "/schedule"},
 	{"Jobs and failover", "calendars", "Calendars", "Business days, holidays and operating hours.", "/calendars"},
-	{"Jobs and failover", "groups", "Failover groups", "Addresses and services that run on one manager's host at a time. A new group starts when you save it.", "/groups"},
+	{"Jobs and failover", "groups", "Failover groups", "Addresses and services that run on one of two hosts at a time. A new group starts when you save it.", "/groups"},
 	{"Jobs and failover", "guests", "Guests", "Kernel probes in virtual machines.", "/guests"},
 }
 

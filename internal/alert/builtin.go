@@ -31,6 +31,7 @@ var BuiltIn = []string{
 	"group-mirror",
 	"group-monitor",
 	"group-standby",
+	"group-host",
 	"group-link",
 	"group-stop",
 	"guest-paused",

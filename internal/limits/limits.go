@@ -16,6 +16,8 @@ const (
 	// Triggers and Groups limit what apply reads to check a reference.
 	Triggers = 5000
 	Groups   = 500
+	// Pairs limits the pairs of nodes that run failover groups.
+	Pairs = 200
 	// FileBytes limits a file of definitions.
 	FileBytes = 8 << 20
 )

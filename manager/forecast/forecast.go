@@ -67,8 +67,9 @@ func Of(st *futago.ClusterStatus, o Options) futago.Forecast {
 	silent := slices.ContainsFunc(st.Members, func(m futago.MemberStatus) bool { return m.Member == peer && !m.Reachable })
 	f.PeerMayLead = f.Action != "" && silent && (now.unsure != 0 || now.holders == partOf(peer))
 	f.Outcomes = o.next([]world{now}, 2)
+	f.Nodes = o.nodes()
 	for i := range f.Outcomes {
-		f.Outcomes[i].Groups = o.groups(&f.Outcomes[i], now)
+		f.Outcomes[i].Groups = slices.Concat(o.groups(&f.Outcomes[i], now), o.unrenewed(&f.Outcomes[i], f.Nodes))
 	}
 	return f
 }

@@ -67,7 +67,7 @@ func (t *transaction) defineParts(e *Entry, meta *command.Meta, d entry.Define, 
 	if !full {
 		return nil, nil
 	}
-	if refused, err = t.checkCalendars(*d.Records); refused == nil && err == nil && last != nil {
+	if refused, err = t.checkUses(*d.Records); refused == nil && err == nil && last != nil {
 		refused, err = t.perform(e, last, res)
 	}
 	if refused != nil || err != nil {

@@ -1,11 +1,13 @@
 package machine
 
 import (
+	"errors"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/raftfsm/command"
@@ -68,11 +70,20 @@ func (t *transaction) putGroup(p *command.PutGroup, entry uint64) (refused *futa
 		// this: both are fewer than entries.
 		s = futago.GroupState{Group: x.Name, Grant: entry, Wanted: !x.Manual, Since: p.At, Why: "it was made", By: p.By}
 	}
-	if s.Host != "" && !slices.Contains(x.HostList(), s.Host) {
+	pair, err := t.tx.Pair(private.Key{}, x.Pair)
+	if err != nil {
+		return nil, err
+	}
+	hosts := new(pair.Resolve(x)).HostList()
+	if s.Host != "" && !slices.Contains(hosts, s.Host) {
 		return futago.Errorf(futago.CodeConflict, "group %q runs on host %s, which its new definition leaves out", x.Name, s.Host).
 			WithAction("move it or stop it first (futago groups move %s)", x.Name), nil
 	}
-	if !slices.Contains(x.HostList(), s.To) {
+	if x.Pair != old.Pair {
+		s.Mirror = futago.MirrorRecord{} // it describes the copies of other hosts
+	}
+	s.Overlaps = s.Overlaps && groupdef.AllMayOverlap(&x)
+	if !slices.Contains(hosts, s.To) {
 		s.To = ""
 	}
 	if s.Host == "" {
@@ -158,7 +169,9 @@ func (t *transaction) stepGroupHost(p *command.StepGroupHost, term uint64) (refu
 	switch {
 	case err != nil:
 		return nil, err
-	case h.Host.Peer() == "":
+	case h.Pair != have.Pair:
+		return futago.Errorf(futago.CodeConflict, "node %s is not in pair %q", h.Host, h.Pair), nil
+	case h.Pair == "" && h.Host.Peer() == "":
 		return futago.Errorf(futago.CodeInvalid, "member %q runs no groups", h.Host), nil
 	case have.Step+1 != h.Step:
 		return futago.Errorf(futago.CodeConflict, "host %s is at step %d, and step %d cannot follow it", h.Host, have.Step, h.Step), nil
@@ -173,7 +186,7 @@ func (t *transaction) stepGroupHost(p *command.StepGroupHost, term uint64) (refu
 	if err := t.groupReports(p.At, severity, "host "+string(h.Host), p.Reports, p.Facts); err != nil {
 		return nil, err
 	}
-	return nil, t.tx.PutGroupHost(h)
+	return nil, errors.Join(t.followIdentity(have, h), t.tx.PutGroupHost(h))
 }
 
 func decidedBefore(decided, now uint64) *futago.Error {

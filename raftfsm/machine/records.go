@@ -25,7 +25,7 @@ func (t *transaction) writeRecords(meta *command.Meta, b record.Batch) (refused 
 		return nil, err
 	}
 	if refused, err = t.checkStep(b); refused == nil && err == nil {
-		refused, err = t.checkCalendars(b)
+		refused, err = t.checkUses(b)
 	}
 	if refused != nil || err != nil {
 		return refused, err
@@ -39,6 +39,14 @@ func (t *transaction) checkStep(b record.Batch) (refused *futago.Error, err erro
 		refused = futago.Errorf(futago.CodeConflict, "another change to %s came first", b.Sequence).WithAction("repeat the change")
 	}
 	return refused, err
+}
+
+// checkUses refuses a batch that conflicts with state outside its sequence.
+func (t *transaction) checkUses(b record.Batch) (refused *futago.Error, err error) {
+	if refused, err := t.checkCalendars(b); refused != nil || err != nil {
+		return refused, err
+	}
+	return t.checkPairs(b)
 }
 
 // checkCalendars refuses to remove a calendar that a trigger uses.
@@ -58,6 +66,9 @@ func (t *transaction) checkCalendars(b record.Batch) (refused *futago.Error, err
 
 func (t *transaction) putRecords(meta *command.Meta, b record.Batch) error {
 	if err := record.Positions.Put(&b, b.Sequence, record.Position{Step: b.Step + 1, Proposal: meta.ID.String()}); err != nil {
+		return err
+	}
+	if err := t.followPairs(b); err != nil {
 		return err
 	}
 	for _, w := range b.Writes {

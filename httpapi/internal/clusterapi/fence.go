@@ -17,11 +17,11 @@ type fenceStatus struct {
 }
 
 type fenceConfirmation struct {
-	Host string `json:"host" enum:"a,b" doc:"The host that is powered off."`
+	Host string `json:"host" maxLength:"64" doc:"The host that is powered off: a, b or a node of a pair."`
 }
 
 type fenceDrillRequest struct {
-	Device string `json:"device,omitempty" maxLength:"64" doc:"A device of the standby's host. Default: the first."`
+	Device string `json:"device,omitempty" maxLength:"64" doc:"A device of the standby's host, or of a pair's node. Default: the standby's first."`
 	Force  bool   `json:"force,omitempty" doc:"Run even if redundancy is not FULL, or a group runs on that host."`
 }
 

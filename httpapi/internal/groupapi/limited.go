@@ -5,6 +5,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/site/subject"
@@ -50,4 +51,16 @@ func (v limited) RealServerReport(futago.Agent, lb.Report) error {
 
 func (v limited) GuestReport(context.Context, futago.Agent, guest.Report) (guest.Reply, error) {
 	return guest.Reply{}, v.Closed("GuestReport")
+}
+
+func (v limited) NodeReport(context.Context, futago.Agent, groupdef.NodeReport) (futago.GroupOrders, error) {
+	return futago.GroupOrders{}, v.Closed("NodeReport")
+}
+
+func (v limited) NodeEvent(context.Context, futago.Agent, groupdef.NodeEvent) error {
+	return v.Closed("NodeEvent")
+}
+
+func (v limited) NodeGuests(context.Context, futago.Agent, guest.Report) (guest.Reply, error) {
+	return guest.Reply{}, v.Closed("NodeGuests")
 }

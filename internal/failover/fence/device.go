@@ -1,4 +1,4 @@
-// Package fence declares the devices that power a manager's host off, and runs their fence agents.
+// Package fence declares the devices that power a host off, and runs their fence agents.
 package fence
 
 import (
@@ -13,6 +13,8 @@ import (
 	"unicode"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/credential"
@@ -26,11 +28,11 @@ const (
 	maxValue       = 4096
 )
 
-// Device can power off the host of one manager. The other manager uses it.
+// Device can power off a manager's host, or a node of a pair. The other manager or the leader uses it.
 type Device struct {
 	Name     string                     `json:"name"`
-	Host     string                     `json:"host" enum:"a,b" doc:"The manager whose host this device powers off."`
-	Agent    string                     `json:"agent" doc:"The fence agent, such as fence_ipmilan. It must be installed on the other manager's host."`
+	Host     string                     `json:"host" doc:"The host that this device powers off: that of manager a or b, or a node of a pair."`
+	Agent    string                     `json:"agent" doc:"The fence agent, such as fence_ipmilan. It must be installed on the other manager's host, or for a node on both."`
 	Address  string                     `json:"address,omitempty" doc:"The address of the BMC, hypervisor or power switch, without a port."`
 	User     string                     `json:"user,omitempty"`
 	Password resource.Secret            `json:"password,omitempty"`
@@ -47,15 +49,31 @@ type Device struct {
 // Devices is the declared kind.
 var Devices = resource.Declare(resource.Declaration[Device]{
 	Info: resource.Info{
-		Name: "fence-device", Plural: "fence-devices", Class: "fence device", Write: futago.RoleAdmin, Limit: 8, Since: clusterversion.V3,
-		Doc:     "A fence device lets a manager power off the other manager's host.",
+		Name: "fence-device", Plural: "fence-devices", Class: "fence device", Write: futago.RoleAdmin, Limit: 8 + 4*limits.Pairs, Since: clusterversion.V3,
+		Doc:     "A fence device lets a manager power off the other manager's host, or a node of a pair.",
 		Example: "name: bmc-a\nhost: a\nagent: fence_ipmilan\naddress: 192.0.2.21\nuser: futago\npassword: secret\nparams: {lanplus: \"1\"}",
 	},
 	Validate:    (*Device).validate,
 	ValidateAll: distinct,
-	Columns:     []string{"host", "agent", "address", "plug", "order"},
-	Row:         func(d *Device) []string { return []string{d.Host, d.Agent, d.Address, d.Plug, strconv.Itoa(d.Order)} },
+	References: func(d *Device) []resource.Ref {
+		if !d.ofNode() {
+			return nil
+		}
+		return []resource.Ref{{Field: "host", Class: resource.ClassFacility, Name: d.Host, Owner: true, Detach: resource.Remove}}
+	},
+	Columns: []string{"host", "agent", "address", "plug", "order"},
+	Row:     func(d *Device) []string { return []string{d.Host, d.Agent, d.Address, d.Plug, strconv.Itoa(d.Order)} },
 })
+
+func (d *Device) ofNode() bool { return groupdef.IsNode(futago.MemberID(d.Host)) }
+
+// MinVersion returns the cluster version that knows the device's kind of host.
+func (d Device) MinVersion() clusterversion.Version {
+	if d.ofNode() {
+		return clusterversion.V6
+	}
+	return clusterversion.V3
+}
 
 // Of returns the devices of a host in the order in which they are tried.
 func Of(all []Device, host futago.MemberID) []Device {
@@ -73,8 +91,8 @@ const powerless = "ack_manual aws_vpc_net brocade cisco_mds compute dummy evacua
 func (d *Device) validate() error {
 	kind, named := strings.CutPrefix(d.Agent, "fence_")
 	switch {
-	case futago.MemberID(d.Host).Peer() == "":
-		return errors.New("host: must be a or b")
+	case futago.MemberID(d.Host).Peer() == "" && !d.ofNode():
+		return errors.New("host: must be a, b or a node of a pair")
 	case !named || !isWord(kind):
 		return errors.New("agent: must be the name of a fence agent, such as fence_ipmilan, without a directory")
 	case slices.Contains(strings.Fields(powerless), kind):
@@ -153,14 +171,16 @@ func (d *Device) parameters() map[string]string {
 	return all
 }
 
-// distinct refuses a definition that was copied to the other host unchanged.
+// distinct refuses a definition that was copied to another host unchanged.
 func distinct(all []Device) error {
-	for _, a := range Of(all, futago.MemberA) {
-		for _, b := range Of(all, futago.MemberB) {
-			if a.Agent == b.Agent && a.Address == b.Address && a.Plug == b.Plug && maps.Equal(a.Params, b.Params) {
-				return fmt.Errorf("%s and %s would power off the same machine: correct address or plug", a.Name, b.Name)
-			}
+	seen := map[string]Device{}
+	for _, d := range slices.SortedStableFunc(slices.Values(all), func(x, y Device) int { return cmp.Compare(x.Host, y.Host) }) {
+		machine := fmt.Sprintf("%q %q %q %q", d.Agent, d.Address, d.Plug, d.Params)
+		first, found := seen[machine]
+		if found && first.Host != d.Host {
+			return fmt.Errorf("%s and %s would power off the same machine: correct address or plug", first.Name, d.Name)
 		}
+		seen[machine] = d
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/mirror"
 )
 
@@ -30,6 +31,18 @@ type Lease struct {
 	Mirrored bool `json:"mirrored,omitempty"`
 	// Promised is until when the other host starts nothing of the group.
 	Promised control.Instant `json:"promised,omitempty"`
+	// MayOverlap means that the definition lets the leader move the grant at Until. Overlaps means
+	// that the log has recorded it, so that a promise need not cover the stop.
+	MayOverlap bool `json:"may_overlap,omitempty"`
+	Overlaps   bool `json:"overlaps,omitempty"`
+}
+
+// awaited is how long after the lease the other host still waits.
+func (l *Lease) awaited(overlaps bool) time.Duration {
+	if overlaps {
+		return 0
+	}
+	return l.Within
 }
 
 // Endless reports whether the group needs no renewal.
@@ -40,7 +53,7 @@ func (l *Lease) End() control.Instant {
 	if l.Endless() {
 		return Never
 	}
-	return max(l.Until, l.Promised.Before(l.Within))
+	return max(l.Until, l.Promised.Before(l.awaited(l.Overlaps)))
 }
 
 // Ordered applies the answer to a report that was sent at sent. length is the answer's lease.
@@ -50,7 +63,7 @@ func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now co
 	}
 	// A log that has lost a hold revokes it, or lacks the group. No other host has it then, so it stops in order.
 	lostHold := l.Held && (o.Revoked || o.Group.Name == "")
-	lapsed := !l.Exempt && !lostHold && now >= l.Until.After(l.Within)
+	lapsed := !l.Exempt && !lostHold && now >= l.Until.After(l.awaited(l.MayOverlap))
 	l.Run = o.Run
 	l.Exempt = o.Run && o.Exempt
 	l.Held = o.Run && o.Held
@@ -59,6 +72,8 @@ func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now co
 	case o.Run:
 		length = max(length, o.Group.Lease.D())
 		l.Within = cmp.Or(o.Within.D(), o.Group.Within())
+		l.MayOverlap = groupdef.AllMayOverlap(&o.Group)
+		l.Overlaps = o.Overlaps
 		l.Mirrored = mirror.Of(&o.Group) != ""
 		if o.Renewable {
 			l.Renewal = length
@@ -72,7 +87,7 @@ func (l *Lease) Ordered(o *futago.GroupOrder, length time.Duration, sent, now co
 // Due returns the request for a promise once half of the lease has passed without a renewal.
 func (l *Lease) Due(group string, now control.Instant) (r Request, due bool) {
 	left := l.End().Sub(now)
-	r = Request{Group: group, Grant: l.Grant, For: l.Renewal + l.Within, Resume: left <= 0}
+	r = Request{Group: group, Grant: l.Grant, For: l.Renewal + l.awaited(l.Overlaps), Resume: left <= 0}
 	if r.Resume && l.Mirrored {
 		return r, false
 	}

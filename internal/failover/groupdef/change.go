@@ -18,6 +18,7 @@ func Same(a, b futago.GroupResource) bool {
 // started returns the part of a definition that decides what a start does.
 func started(r futago.GroupResource) futago.GroupResource {
 	r.After = nil
+	r.MayOverlap = false
 	r.StartTimeout, r.StopTimeout = 0, 0
 	r.StartRetries, r.Moves, r.Final = 0, nil, futago.FinalNone
 	if r.Exec != nil {

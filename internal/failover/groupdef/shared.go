@@ -11,7 +11,8 @@ import (
 // Shared returns a resource of a group that controls the same thing as one of another group, or "".
 func Shared(g, other *futago.Group) string {
 	for _, r := range g.Resources {
-		if slices.ContainsFunc(other.Resources, func(o futago.GroupResource) bool { return sameThing(r, o) }) {
+		onOtherHosts := g.Pair != other.Pair && r.Address == nil
+		if !onOtherHosts && slices.ContainsFunc(other.Resources, func(o futago.GroupResource) bool { return sameThing(r, o) }) {
 			return r.Name
 		}
 	}

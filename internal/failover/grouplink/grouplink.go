@@ -5,6 +5,7 @@ package grouplink
 import (
 	"bytes"
 	"context"
+	"crypto/x509"
 	"encoding/json"
 	"io"
 	"log/slog"
@@ -83,6 +84,10 @@ func (l *Link) AskPeer(ctx context.Context, requests []grant.Request) (given []g
 	l.mu.Lock()
 	client := l.client
 	l.mu.Unlock()
+	return ask(ctx, client, requests)
+}
+
+func ask(ctx context.Context, client *http.Client, requests []grant.Request) (given []grant.Request, _ error) {
 	body, err := json.Marshal(requests)
 	if err != nil {
 		return nil, err
@@ -122,10 +127,16 @@ func (l *Link) ServePeer(ctx context.Context, give func([]grant.Request) []grant
 		return err
 	}
 	defer port.Close()
+	return port.ServeHTTP(ctx, handler(give, func(chain []*x509.Certificate) bool {
+		member, err := keys.VerifyMember(node.ClusterID, chain)
+		return err == nil && member == node.Member.Peer()
+	}))
+}
+
+func handler(give func([]grant.Request) []grant.Request, isPeer func([]*x509.Certificate) bool) http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST "+path, func(w http.ResponseWriter, r *http.Request) {
-		member, err := keys.VerifyMember(node.ClusterID, r.TLS.PeerCertificates)
-		if err != nil || member != node.Member.Peer() {
+		if !isPeer(r.TLS.PeerCertificates) {
 			w.WriteHeader(http.StatusForbidden)
 			return
 		}
@@ -136,5 +147,5 @@ func (l *Link) ServePeer(ctx context.Context, give func([]grant.Request) []grant
 		}
 		_ = json.NewEncoder(w).Encode(give(requests)) // the other host asks again
 	})
-	return port.ServeHTTP(ctx, mux)
+	return mux
 }

@@ -12,7 +12,7 @@ import (
 // DescribeLoss says what an operator gives up by keeping one host's copy. Without evidence that
 // the copy is complete, it says from when writes may be missing.
 func DescribeLoss(g *futago.GroupStatus, keep futago.MemberID, zone *time.Location) string {
-	r, own, other := g.State.Mirror, On(g, keep), keep.Peer()
+	r, own, other := g.State.Mirror, On(g, keep), Peer(g, keep)
 	since := func(times ...time.Time) string {
 		var earliest time.Time
 		for _, t := range times {

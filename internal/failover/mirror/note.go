@@ -85,7 +85,7 @@ func afterRevert(r futago.MirrorRecord, h futago.MemberID, now time.Time) futago
 	r.Reverted = h
 	switch {
 	case r.Resource == "":
-	case r.Outdated == h.Peer():
+	case marksOther(r, h):
 		r.Lost = true
 		r.Accepted = false
 		r.Force = false

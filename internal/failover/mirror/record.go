@@ -59,7 +59,7 @@ func Complete(c futago.MirrorCopy) bool {
 }
 
 // Next returns the record that follows from one host's report. The caller sets its Version.
-func Next(s *futago.GroupState, h futago.MemberID, c futago.MirrorCopy, now time.Time) futago.MirrorRecord {
+func Next(s *futago.GroupState, h, peer futago.MemberID, c futago.MirrorCopy, now time.Time) futago.MirrorRecord {
 	r := s.Mirror
 	writes := s.Host == h && (c.Role == Primary || !s.Leaving && c.Problem == nil)
 	switch {
@@ -72,16 +72,16 @@ func Next(s *futago.GroupState, h futago.MemberID, c futago.MirrorCopy, now time
 	case r.Outdated == h:
 		r.Lost = r.Written && c.Connection == Connected && c.PeerDisk == Inconsistent
 	case r.Resource == "" && writes && continues(r, h, c):
-		r = marked(r, h.Peer(), c, now)
+		r = marked(r, peer, c, now)
 		r.Resource = c.Resource
 	case r.Resource == "":
-		r = begun(r, h, c, now)
+		r = begun(r, peer, c, now)
 	case r.Force:
 		r.Force = c.Disk != UpToDate
 	case InSync(c) && r.Reverted == "":
 		r = futago.MirrorRecord{Resource: r.Resource, Version: r.Version, Request: r.Request}
 	case writes && c.Disk == UpToDate:
-		r = marked(r, h.Peer(), c, now)
+		r = marked(r, peer, c, now)
 		r.Request = cmp.Or(c.Request, r.Request)
 	case writes && c.Role == Primary && c.PeerDisk == UpToDate && r.Reverted == "":
 		r = marked(r, h, c, now)
@@ -98,13 +98,13 @@ func continues(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) bo
 
 // begun returns the first record, once DRBD has compared the copies. While they are
 // disconnected, both can call themselves UpToDate, and each can call the other outdated.
-func begun(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now time.Time) futago.MirrorRecord {
+func begun(r futago.MirrorRecord, peer futago.MemberID, c futago.MirrorCopy, now time.Time) futago.MirrorRecord {
 	compared := c.Connection == Connected && c.PeerDisk != Unknown && c.PeerDisk != Diskless
 	if !compared || c.Disk != UpToDate || r.Reverted != "" {
 		return r
 	}
 	if c.PeerDisk != UpToDate {
-		r = marked(r, h.Peer(), c, now)
+		r = marked(r, peer, c, now)
 	}
 	r.Resource = c.Resource
 	return r
@@ -112,13 +112,13 @@ func begun(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now ti
 
 // Recall returns the first record of disconnected copies, if both hosts report and only h has served
 // alone. Otherwise it returns r.
-func Recall(r futago.MirrorRecord, h futago.MemberID, own, other futago.MirrorCopy, now time.Time) futago.MirrorRecord {
+func Recall(r futago.MirrorRecord, h, peer futago.MemberID, own, other futago.MirrorCopy, now time.Time) futago.MirrorRecord {
 	fresh := own.Version == r.Version && other.Version == r.Version
 	ahead := servedAlone(own) && !reverted(r, h, own) && Complete(other) && other.PeerDisk == Unknown
 	if r.Resource != "" || !fresh || !ahead {
 		return r
 	}
-	r = marked(r, h.Peer(), own, now)
+	r = marked(r, peer, own, now)
 	r.Resource = own.Resource
 	r.Written = true
 	return r
@@ -145,6 +145,11 @@ func marked(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, now t
 		r.Since = r.Doubted
 	}
 	return r
+}
+
+// marksOther reports whether the record has the copy of a host's peer as outdated.
+func marksOther(r futago.MirrorRecord, h futago.MemberID) bool {
+	return r.Outdated != "" && r.Outdated != h
 }
 
 // Since says from when an outdated copy lacks writes.
@@ -204,22 +209,22 @@ func Judge(r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy, mayRun
 		return Wait
 	case c.Connection == Connected, c.Disk != UpToDate, c.Role != Primary && !mayRun:
 		return Refused
-	case r.Outdated == h.Peer() && r.Request == c.Request:
+	case marksOther(r, h) && r.Request == c.Request:
 		return Marked
 	}
 	return Wait
 }
 
 // LossRefused says why an operator cannot make a host's copy the current one, or returns nil.
-func LossRefused(r futago.MirrorRecord, h futago.MemberID, own, other futago.MirrorCopy) *futago.Fact {
+func LossRefused(r futago.MirrorRecord, h, peer futago.MemberID, own, other futago.MirrorCopy) *futago.Fact {
 	otherCurrent := other.Disk == UpToDate && r.Resource != "" || own.PeerDisk == UpToDate
-	otherCurrent = otherCurrent && r.Outdated != h.Peer() && !r.Lost && !reverted(r, h.Peer(), other)
-	contested := Contested(r, h.Peer(), other) || Contested(r, h, own) && own.Note.Alone
+	otherCurrent = otherCurrent && r.Outdated != peer && !r.Lost && !reverted(r, peer, other)
+	contested := Contested(r, peer, other) || Contested(r, h, own) && own.Note.Alone
 	switch {
 	case Obstacle(r, h, own) == nil && !contested:
 		return groupfact.MirrorCurrent.New(h)
 	case otherCurrent && !contested:
-		return groupfact.MirrorCurrent.New(h.Peer())
+		return groupfact.MirrorCurrent.New(peer)
 	case own.Problem != nil || !Complete(own) || own.Stalled.D() >= StallLimit:
 		own.WentBack = false // which an operator may accept
 		return Obstacle(futago.MirrorRecord{}, h, own)

@@ -1,6 +1,7 @@
 package mirror
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/futago/futago"
@@ -23,13 +24,14 @@ func Copies(g *futago.GroupStatus) (list []Copy) {
 	if Of(&g.Group) == "" {
 		return nil
 	}
-	for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {
-		list = append(list, describe(g.Name, g.State.Mirror, h, On(g, h)))
+	var differs uint64
+	for _, h := range slices.Sorted(slices.Values(g.HostList())) {
+		list = append(list, describe(g, h))
+		differs = max(differs, On(g, h).DiffersKiB)
 	}
-	differs := max(On(g, futago.MemberA).DiffersKiB, On(g, futago.MemberB).DiffersKiB)
 	if differs > 0 {
-		standby := &list[1]
-		if g.State.Host == futago.MemberB {
+		standby := &list[len(list)-1]
+		if g.State.Host == standby.Host {
 			standby = &list[0]
 		}
 		standby.Faults = append(standby.Faults, groupfact.MirrorDiffers.New(differs, Of(&g.Group)))
@@ -47,7 +49,18 @@ func On(g *futago.GroupStatus, h futago.MemberID) futago.MirrorCopy {
 	return futago.MirrorCopy{}
 }
 
-func describe(group string, r futago.MirrorRecord, h futago.MemberID, c futago.MirrorCopy) Copy {
+// Peer returns the host that has the other copy.
+func Peer(g *futago.GroupStatus, h futago.MemberID) futago.MemberID {
+	for _, other := range g.HostList() {
+		if other != h {
+			return other
+		}
+	}
+	return ""
+}
+
+func describe(g *futago.GroupStatus, h futago.MemberID) Copy {
+	r, c := g.State.Mirror, On(g, h)
 	d := Copy{Host: h, State: "current"}
 	if c.Disk != "" {
 		d.DRBD = c.Role + ", " + c.Disk + ", " + c.Connection
@@ -75,7 +88,7 @@ func describe(group string, r futago.MirrorRecord, h futago.MemberID, c futago.M
 		d.Faults = append(d.Faults, groupfact.MirrorDisconnected.New())
 	}
 	if Contested(r, h, c) && c.Note.Alone {
-		d.Faults = append(d.Faults, groupfact.MirrorProtected.New(group, h, h.Peer()))
+		d.Faults = append(d.Faults, groupfact.MirrorProtected.New(g.Name, h, Peer(g, h)))
 	}
 	if c.NoteProblem != nil {
 		d.Faults = append(d.Faults, groupfact.MirrorUnnoted.New(h, c.NoteProblem))

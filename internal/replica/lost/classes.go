@@ -29,7 +29,7 @@ type Declaration struct {
 // Classes declares every class of replicated state. A test fails for one that is missing.
 var Classes = []Declaration{
 	{Unknown, "A host may run it under a lost grant or hold, and either copy of its mirror may have served alone.", []string{"group state"}},
-	{Unknown, "Its final action may have been done.", []string{"group host"}},
+	{Unknown, "Its final action may have been done, and a node may follow orders that are lost.", []string{"group host"}},
 	{Unknown, "It may have continued, so it is held.", []string{"sessions"}},
 	{Unknown, "It may have run, so it ends as indeterminate.", []string{"runs"}},
 	{Unknown, "What was due may have been started, so it becomes unknown work.", []string{"trigger state"}},
@@ -55,7 +55,7 @@ var Classes = []Declaration{
 	{Undone, "Configuration.", []string{
 		"settings", "node", "scope", "node or scope", "calendar", "tzdata", "credential", "directory", "oidc provider", "certificate", "endpoint",
 		"retention policy", "backup schedule", "monitor", "monitor template", "discovery", "dashboard", "display", "job queue", "job unit", "job",
-		"trigger", "group", "channel", "route", "silence", "dependency", "mib", "device profile", "event rule", "guest", "destination",
+		"trigger", "group", "pair", "channel", "route", "silence", "dependency", "mib", "device profile", "event rule", "guest", "destination",
 	}},
 	{Undone, "Operators' requests.", []string{"maintenance", "drain", "safe mode", "work waiver", "event note", "alert request", "alert closing"}},
 

@@ -82,6 +82,7 @@ func TestExamples(t *testing.T) {
 	examples(t, kinds.Guests)
 	examples(t, retention.BackupSchedules)
 	examples(t, fence.Devices)
+	examples(t, kinds.Pairs)
 	examples(t, device.Profiles)
 	examples(t, templates.Templates)
 	examples(t, monitoring.Credentials)

@@ -18,7 +18,10 @@ import (
 	"github.com/futago/futago/internal/resource"
 )
 
-const groupStates record.Class[futago.GroupState] = "group state"
+const (
+	storedGroups record.Class[futago.Group]      = "group"
+	groupStates  record.Class[futago.GroupState] = "group state"
+)
 
 // Groups declares failover groups. Jobs name their virtual services as GROUP or GROUP/RESOURCE.
 var Groups = resource.Declare(resource.Declaration[futago.Group]{
@@ -34,6 +37,7 @@ var Groups = resource.Declare(resource.Declaration[futago.Group]{
 	},
 	References: func(g *futago.Group) []resource.Ref {
 		refs := resource.Members(resource.Ref{Field: "apart", Class: "group", Code: futago.CodeConflict}, &g.Apart)
+		refs = append(refs, resource.Ref{Field: "pair", Class: groupdef.PairClass, Name: g.Pair, Create: "futago pair set"})
 		for _, r := range g.Resources {
 			if v := r.VirtualService; v != nil {
 				refs = append(refs, resource.Ref{Field: "resource " + r.Name + ": scope", Class: resource.ClassFacility, Name: string(v.Scope), Optional: true})
@@ -47,7 +51,10 @@ var Groups = resource.Declare(resource.Declaration[futago.Group]{
 		return refs
 	},
 	Check: func(ctx context.Context, r record.Reader, old, next *futago.Group) error {
-		return cmp.Or(checkGroup(ctx, r, old, next), checkAgents(ctx, old, next), checkUnits(ctx, old, next), checkMirror(ctx, r, next), checkMark(ctx, r, old, next))
+		return cmp.Or(
+			checkGroupHosts(ctx, r, next), checkGroup(ctx, r, old, next), checkAgents(ctx, old, next), checkUnits(ctx, old, next),
+			checkMirror(ctx, r, next), checkMark(ctx, r, old, next),
+		)
 	},
 	Disrupts: groupDisruption,
 	Idle:     sharedResource,
@@ -55,7 +62,7 @@ var Groups = resource.Declare(resource.Declaration[futago.Group]{
 
 // sharedResource warns of a resource that two groups could run on both hosts at once.
 func sharedResource(ctx context.Context, c resource.Catalog, g *futago.Group) string {
-	all, _ := record.Class[futago.Group]("group").Scan(ctx, c.Reader, record.Range{}) // the change itself reports that
+	all, _ := storedGroups.Scan(ctx, c.Reader, record.Range{}) // the change itself reports that
 	for i := range all {
 		name := groupdef.Shared(g, &all[i])
 		if name != "" && all[i].Name != g.Name {
@@ -86,9 +93,10 @@ func groupDisruption(ctx context.Context, r record.Reader, old, next *futago.Gro
 	return text
 }
 
-// checkAgents compares new and changed OCF resources with the agents on this host.
+// checkAgents compares new and changed OCF resources with the agents on this host. The nodes of a pair
+// have their own, and report what they lack.
 func checkAgents(ctx context.Context, old, next *futago.Group) error {
-	if next == nil {
+	if next == nil || next.Pair != "" {
 		return nil
 	}
 	for _, r := range next.Resources {
@@ -106,7 +114,7 @@ func checkAgents(ctx context.Context, old, next *futago.Group) error {
 // checkUnits refuses a new unit whose stop would leave its services running. If this host cannot
 // tell, the groups' hosts report it as a finding.
 func checkUnits(ctx context.Context, old, next *futago.Group) error {
-	if next == nil || !unitgraph.Booted() {
+	if next == nil || next.Pair != "" || !unitgraph.Booted() {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, unitsTimeout)
@@ -132,9 +140,9 @@ func checkMirror(ctx context.Context, r record.Reader, next *futago.Group) error
 	if next == nil || mirror.Of(next) == "" {
 		return nil
 	}
-	all, err := record.Class[futago.Group]("group").Scan(ctx, r, record.Range{})
+	all, err := storedGroups.Scan(ctx, r, record.Range{})
 	for i := range all {
-		if all[i].Name != next.Name && mirror.Of(&all[i]) == mirror.Of(next) {
+		if all[i].Name != next.Name && all[i].Pair == next.Pair && mirror.Of(&all[i]) == mirror.Of(next) {
 			return futago.Errorf(futago.CodeConflict, "group %q already uses DRBD resource %s", all[i].Name, mirror.Of(next))
 		}
 	}
@@ -143,7 +151,10 @@ func checkMirror(ctx context.Context, r record.Reader, next *futago.Group) error
 
 // checkMark refuses an edit that would delete the record of an outdated copy.
 func checkMark(ctx context.Context, r record.Reader, old, next *futago.Group) error {
-	if old == nil || next == nil || mirror.Of(old) == mirror.Of(next) {
+	if old == nil || next == nil {
+		return nil
+	}
+	if old.Pair == next.Pair && mirror.Of(old) == mirror.Of(next) {
 		return nil
 	}
 	s, _, err := groupStates.Get(ctx, r, old.Name)
@@ -162,9 +173,9 @@ func checkGroup(ctx context.Context, r record.Reader, old, next *futago.Group) e
 	switch s, _, err := groupStates.Get(ctx, r, old.Name); {
 	case err != nil || s.Host == "":
 		return err
-	case next == nil:
+	case next == nil, next.Pair != old.Pair:
 		return futago.Errorf(futago.CodeConflict, "group %q runs on host %s", old.Name, s.Host).WithAction("stop it first (futago groups stop %s)", old.Name)
-	case !slices.Contains(next.HostList(), s.Host):
+	case len(next.Hosts) > 0 && !slices.Contains(next.Hosts, s.Host):
 		return futago.Errorf(futago.CodeConflict, "it runs on host %s, which its new definition leaves out", s.Host).
 			WithAction("move it or stop it first (futago groups move %s)", old.Name)
 	}

@@ -38,6 +38,7 @@ var All = []resource.Kind{
 	tzdata.Releases,
 	retention.Policies,
 	retention.BackupSchedules,
+	Pairs,
 	fence.Devices,
 	Calendars,
 	monitoring.Monitors,

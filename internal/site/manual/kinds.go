@@ -7,7 +7,7 @@ var kindPages = map[string]string{
 	"nodes": "repository", "scopes": "repository", "discoveries": "discovery", "credentials": "discovery", "profiles": "devices",
 	"monitors": "monitors", "templates": "templates", "rules": "rules", "destinations": "destinations",
 	"routes": "alerts", "silences": "alerts", "dependencies": "alerts", "channels": "channels",
-	"triggers": "triggers", "calendars": "calendars", "groups": "groups", "guests": "guests", "fence-devices": "third-vote",
+	"triggers": "triggers", "calendars": "calendars", "groups": "groups", "pairs": "groups", "guests": "guests", "fence-devices": "third-vote",
 	"displays": "console", "users": "access", "roles": "access", "directories": "access", "certificates": "access",
 	"backup-schedules": "backup", "retention-policies": "backup", "endpoints": "networks",
 }

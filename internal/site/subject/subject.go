@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/job/batch"
@@ -194,6 +195,11 @@ type Groups interface {
 	RealServerPlan(a futago.Agent) (lb.Plan, error)
 	RealServerReport(a futago.Agent, r lb.Report) error
 	GuestReport(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error)
+
+	// futago-groups calls these on a pair's node, with its agent's identity.
+	NodeReport(ctx context.Context, a futago.Agent, r groupdef.NodeReport) (futago.GroupOrders, error)
+	NodeEvent(ctx context.Context, a futago.Agent, e groupdef.NodeEvent) error
+	NodeGuests(ctx context.Context, a futago.Agent, r guest.Report) (guest.Reply, error)
 }
 
 // Agents serves the installation of agents, and nodes without one.

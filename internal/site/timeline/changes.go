@@ -59,7 +59,7 @@ func KindOf(c access.Change) (k resource.Kind, name string) {
 // them concerns only the nodes that it names.
 var aside = []resource.Kind{
 	kinds.Users, kinds.Tokens, access.Roles, access.Directories, access.Certificates, access.Endpoints, sso.Providers,
-	retention.Policies, retention.BackupSchedules, fence.Devices, destination.Destinations,
+	retention.Policies, retention.BackupSchedules, fence.Devices, kinds.Pairs, destination.Destinations,
 	templates.Templates, discovery.Discoveries, dashboard.Dashboards, display.Displays,
 }
 

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"maps"
 	"net/netip"
+	"strings"
 	"sync"
 	"time"
 
@@ -51,8 +52,8 @@ type Balancer struct {
 	hosts  map[futago.MemberID]heard
 
 	pools     lb.Pools
-	poolsJSON json.RawMessage
-	newPools  chan struct{} // closed and replaced when pools change
+	poolsJSON map[string]json.RawMessage // by pair, as far as they were asked for
+	newPools  chan struct{}              // closed and replaced when pools change
 	exits     map[lb.Target]int64
 
 	roles       map[futago.FacilityID][]lb.Role // nil until they are known
@@ -189,7 +190,7 @@ func (b *Balancer) publish() {
 			}
 		}
 		if len(p.Members)+len(p.Drained)+len(p.Exits) > 0 {
-			p.Revision = digest(p)
+			p.Revision = digest(p) + v.pair.Name
 			pools.Services[v.name] = p
 		}
 	}
@@ -199,18 +200,31 @@ func (b *Balancer) publish() {
 	}
 	changed := pools.Revision != b.pools.Revision
 	b.pools = pools
-	b.poolsJSON, _ = json.Marshal(pools) // as in digest
+	b.poolsJSON = map[string]json.RawMessage{}
 	if changed {
 		close(b.newPools)
 		b.newPools = make(chan struct{})
 	}
 }
 
-// Pools returns the pools for a host's orders.
-func (b *Balancer) Pools() json.RawMessage {
+// Pools returns the pools for the orders of a pair's hosts.
+func (b *Balancer) Pools(pair string) json.RawMessage {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.poolsJSON
+	if b.config == nil || b.poolsJSON[pair] != nil {
+		return b.poolsJSON[pair]
+	}
+	own := lb.Pools{Revision: b.pools.Revision, Services: maps.Clone(b.pools.Services)}
+	for _, v := range b.config.services {
+		if v.pair.Name != pair {
+			delete(own.Services, v.name)
+		}
+	}
+	if own.Revision != "" && pair != "" { // a node that changes its pair needs other pools
+		own.Revision += "/" + pair
+	}
+	b.poolsJSON[pair], _ = json.Marshal(own) // as in digest
+	return b.poolsJSON[pair]
 }
 
 // Hear records a host's report. The channel is closed once the host's pools are out of date.
@@ -229,7 +243,8 @@ func (b *Balancer) Hear(r futago.GroupReport) <-chan struct{} {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.hosts[r.Host] = h
-	if h.Seen == b.pools.Revision {
+	seen, _, _ := strings.Cut(h.Seen, "/")
+	if seen == b.pools.Revision {
 		return b.newPools
 	}
 	outdated := make(chan struct{})

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
@@ -37,7 +38,7 @@ func parse[T any](t *testing.T, text string) T {
 func configWith(t *testing.T, n2 string, drained ...drain) *config {
 	t.Helper()
 	index := repository.Of(parse[futago.Repository](t, fmt.Sprintf(nodes, n2)))
-	return resolve([]futago.Group{parse[futago.Group](t, group)}, []futago.GroupState{{Group: "web", Host: "a", Wanted: true}}, drained, index)
+	return resolve(&groupdef.Site{Groups: []futago.Group{parse[futago.Group](t, group)}, States: []futago.GroupState{{Group: "web", Host: "a", Wanted: true}}}, drained, index)
 }
 
 // agents serve the node that they are named after.

@@ -8,7 +8,9 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
@@ -27,8 +29,9 @@ type service struct {
 	name     string
 	def      futago.GroupVirtualService // with defaults
 	state    futago.GroupState
-	floating []netip.Addr // of its group
-	servers  []server     // without the fallback
+	pair     groupdef.Pair // its directors
+	floating []netip.Addr  // of its group
+	servers  []server      // without the fallback
 	warnings []string
 }
 
@@ -40,6 +43,11 @@ type server struct {
 }
 
 func (v *service) stopped() bool { return v.state.Host == "" && !v.state.Wanted }
+
+// directs reports whether a node is one of the service's directors. managers are the addresses of the managers' hosts.
+func (v *service) directs(n futago.Node, managers []netip.Addr) bool {
+	return slices.Contains(v.pair.Nodes, n.ID) || v.pair.OfManagers() && overlap(n.Addresses, managers)
+}
 
 func (v *service) server(at netip.AddrPort) *server {
 	if i := slices.IndexFunc(v.servers, func(s server) bool { return s.address == at }); i >= 0 {
@@ -74,11 +82,7 @@ func (c *config) selected(pattern string) ([]*service, error) {
 }
 
 func load(ctx context.Context, replica *task.Replica) (*config, error) {
-	groups, err := replica.Store.Groups(ctx)
-	if err != nil {
-		return nil, err
-	}
-	states, err := replica.Store.GroupStates(ctx)
+	site, err := replica.Store.GroupSite(ctx, private.Key{})
 	if err != nil {
 		return nil, err
 	}
@@ -90,12 +94,12 @@ func load(ctx context.Context, replica *task.Replica) (*config, error) {
 	if err != nil {
 		return nil, err
 	}
-	return resolve(groups, states, drained, nodes), nil
+	return resolve(site, drained, nodes), nil
 }
 
-func resolve(groups []futago.Group, states []futago.GroupState, drained []drain, nodes *repository.Index) *config {
+func resolve(site *groupdef.Site, drained []drain, nodes *repository.Index) *config {
 	c, room := &config{nodes: nodes}, lb.MaxServers
-	for _, g := range groups {
+	for _, g := range site.Groups {
 		var floating []netip.Addr
 		for _, r := range g.Resources {
 			if r.Address != nil {
@@ -107,9 +111,7 @@ func resolve(groups []futago.Group, states []futago.GroupState, drained []drain,
 				continue
 			}
 			v := &service{name: lb.Name(g.Name, r.Name), def: r.VirtualService.Defaults(), floating: floating}
-			if i := slices.IndexFunc(states, func(s futago.GroupState) bool { return s.Group == g.Name }); i >= 0 {
-				v.state = states[i]
-			}
+			v.state, v.pair = site.State(g.Name), site.Pair(g.Pair)
 			for _, s := range v.def.RealServers {
 				v.servers = append(v.servers, server{address: lb.AddressOf(s), node: c.nodeAt(s.Address)})
 			}

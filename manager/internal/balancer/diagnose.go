@@ -132,12 +132,13 @@ func (d *diagnosis) inspection(v *service, s lb.Server) (list []lb.Finding) {
 		return append(list, lb.Findf(lb.Warning, "its host was not inspected: %s", why))
 	}
 	node, known := d.config.nodes.Node(s.Node)
-	onDirector := overlap(node.Addresses, d.o.Directors()) || slices.Contains(d.o.Directors(), s.Address.Addr())
+	onManager := v.pair.OfManagers() && slices.Contains(d.o.Directors(), s.Address.Addr())
+	onDirector := onManager || v.directs(node, d.o.Directors())
 	if v.def.Setup && onDirector {
 		if v.def.Forwarding == futago.ForwardDR && !v.def.Address.IsUnspecified() {
 			return nil // futago-groups sets it up, and reports a failure
 		}
-		list = append(list, lb.Findf(lb.Failed, "setup skips a manager's host, unless the service has an address and forwarding: dr"))
+		list = append(list, lb.Findf(lb.Failed, "setup skips a director, unless the service has an address and forwarding: dr"))
 	}
 	switch {
 	case !known:

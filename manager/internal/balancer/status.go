@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -76,7 +75,7 @@ func (b *Balancer) status(v *service) lb.Service {
 			st.Warnings = append(st.Warnings, fmt.Sprintf("the agent cannot set up %s: %s", s.Node, e))
 		}
 	}
-	for _, host := range []futago.MemberID{futago.MemberA, futago.MemberB} {
+	for _, host := range v.pair.Hosts() {
 		if b.hosts[host].Setup != "" && v.def.Setup {
 			st.Warnings = append(st.Warnings, fmt.Sprintf("host %s cannot be a real server: %s", host, b.hosts[host].Setup))
 		}

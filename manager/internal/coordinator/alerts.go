@@ -47,7 +47,7 @@ func (a Alerts) serve(ctx context.Context, replica *task.Replica) error {
 	if !replica.AwaitRecords(ctx) {
 		return nil
 	}
-	alerts, errAlerts := replica.Alerts(ctx, a.Sink, append(slices.Clone(lastingAlerts), groupLink)...)
+	alerts, errAlerts := replica.Alerts(ctx, a.Sink, append(slices.Clone(lastingAlerts), groupLink, groupHost)...)
 	events, errEvents := replica.Reports(ctx, task.GroupReports)
 	if err := errors.Join(errAlerts, errEvents); err != nil {
 		return err
@@ -76,6 +76,7 @@ func (a Alerts) serve(ctx context.Context, replica *task.Replica) error {
 				return err
 			}
 			w.update(list, a.Env.Now())
+			w.nodes(a.Coordinator.nodeHealth())
 		}
 		if err := events.Read(ctx, nil, w.event); err != nil {
 			return err
@@ -90,7 +91,8 @@ type watch struct {
 	ready   map[string]readyReport   // of the open group-standby alerts
 	mirrors map[string]mirrorHealth
 
-	unlinked [2]int // readings in a row, for each host
+	unlinked map[futago.MemberID]int  // readings in a row
+	faulty   map[futago.MemberID]bool // the nodes with a fault at the previous reading
 }
 
 type healthyReport struct {

@@ -4,15 +4,14 @@ package coordinator
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/groups"
+	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/manager/internal/balancer"
@@ -24,6 +23,9 @@ import (
 
 // overduePause is how soon the coordinator plans again if the plan asks for a time that has come.
 const overduePause = 50 * time.Millisecond
+
+// failurePause is the time before a pair is planned again after a failed commit.
+const failurePause = 250 * time.Millisecond
 
 // Options configure a [Coordinator].
 type Options struct {
@@ -54,135 +56,149 @@ type Options struct {
 	Fencer *fencing.Fencer
 	// FenceVote returns the arguments of [groups.World.SetFenceVote].
 	FenceVote func() (active bool, left time.Time)
+	// Served returns the nodes that an agent serves, and AgentIssuer is the key of the agents' CA.
+	Served      func(futago.Agent) (current, former []futago.FacilityID, err error)
+	AgentIssuer []byte
 }
 
 // Coordinator serves one leadership term, so no in-memory state carries over to the next.
 type Coordinator struct {
 	env      task.Env
 	opts     Options
-	reported chan struct{} // signals a new report
-	loaded   chan struct{} // closed once world holds the committed state
+	reported chan struct{} // signals a pair that is due
+	loaded   chan struct{} // closed once the pairs hold the committed state
+	devices  *task.View[[]fence.Device]
 
-	mu      sync.Mutex        // guards the fields below
-	masker  *runoutput.Masker // of the groups' credentials
-	world   groups.World
-	quorum  groupdef.Quorum
-	changed chan struct{} // closed and replaced when world is reloaded
+	mu        sync.Mutex // guards the fields below, and those of each pair and node
+	managers  pair
+	pairs     []*pair // of nodes, by name
+	nodes     map[futago.MemberID]*node
+	fenceable map[futago.MemberID]bool // the hosts with a fence device
+	quorum    groupdef.Quorum
+	changed   chan struct{} // closed and replaced when the pairs are reloaded
+	renewal   *renewal      // the next one, if a report waits for it
+}
+
+// pair is two hosts with their groups. Each pair is planned by itself.
+type pair struct {
+	groupdef.Pair
+	world      groups.World
+	masker     *runoutput.Masker // of the groups' credentials
+	conditions hostConditions
+	// due is when it is planned next. The zero value means at once.
+	due time.Time
+	// retry is the earliest time for that after a failed commit.
+	retry time.Time
 }
 
 // New creates a coordinator.
 func New(env task.Env, o Options) *Coordinator {
 	return &Coordinator{
 		env: env, opts: o, reported: make(chan struct{}, 1), loaded: make(chan struct{}), changed: make(chan struct{}),
-		world: groups.World{Leader: env.Member, Elected: o.Term.Elected, Lease: o.Lease},
+		devices:  task.WatchAll(fence.Devices.Records()),
+		managers: pair{world: groups.World{Leader: env.Member, Elected: o.Term.Elected, Lease: o.Lease}},
 	}
 }
+
+// all returns every pair, that of the managers first. The caller holds mu, or is follow.
+func (c *Coordinator) all() []*pair { return append([]*pair{&c.managers}, c.pairs...) }
 
 // Run proposes state transitions until ctx is done.
 func (c *Coordinator) Run(ctx context.Context) { c.env.Loop(ctx, "group coordinator", c.follow) }
 
 // follow plans after each change, report and deadline.
 func (c *Coordinator) follow(ctx context.Context, replica *task.Replica) error {
-	defer c.opts.Fencer.GroupsWait(false)
-	var hosts hostConditions
-	for {
+	var fencers sync.WaitGroup
+	defer fencers.Wait()
+	defer c.stopFencers()
+	var last stamp
+	for ctx.Err() == nil {
 		changed := replica.Machine.GroupsChanged() // before reading, so that no change is missed
-		if err := c.load(ctx, replica); err != nil {
+		if err := c.load(ctx, replica, &last, &fencers); err != nil {
 			return err
 		}
-		if err := c.readHosts(ctx, replica, &hosts); err != nil {
+		if err := c.observeManagers(ctx, replica); err != nil {
 			return err
 		}
-		now := time.Now()
-		reachable := c.reachableHosts(now)
-		canFence := c.opts.Fencer.Refresh(ctx)
-		vote, left := c.opts.FenceVote()
-		c.mu.Lock()
-		c.world.Answers = reachable
-		c.world.SetFenceVote(private.Key{}, vote, left)
-		c.world.SetFencing(private.Key{}, canFence, c.opts.Fencer.Off())
-		steps, next := groups.Plan(&c.world, now)
-		if len(steps) == 0 {
-			c.opts.Fencer.GroupsWait(c.world.AwaitsFence(private.Key{}, now))
-		}
-		c.mu.Unlock()
-		if len(steps) > 0 {
+		plans, next := c.planDue(time.Now())
+		for p, steps := range plans {
 			if err := c.commit(ctx, replica, steps); err != nil {
-				return err
+				c.postpone(p, err)
 			}
-			continue
 		}
-		wait := time.NewTimer(task.MaxWait)
-		switch {
-		case next.After(now):
-			wait.Reset(min(next.Sub(now), task.MaxWait))
-		case !next.IsZero(): // a deadline that has passed without a step must not make this spin
-			wait.Reset(overduePause)
+		if len(plans) > 0 {
+			last = stamp{} // a commit may return before its change is announced
+			continue
 		}
 		select {
 		case <-changed:
 		case <-c.reported:
-		case <-wait.C:
+		case <-time.After(time.Until(next)):
 		case <-replica.Closed:
 			return nil
 		case <-ctx.Done():
-			return nil
 		}
-		wait.Stop()
 	}
+	return nil
 }
 
-// reachableHosts returns which hosts the controllers can reach. It returns nil unless a host
-// is about to be reported as silent.
-func (c *Coordinator) reachableHosts(now time.Time) map[futago.MemberID]bool {
-	c.mu.Lock()
-	misses := c.world.Misses(now)
-	c.mu.Unlock()
-	if !misses {
-		return nil
-	}
-	own := c.env.Member
-	all := map[futago.MemberID]bool{own: true}
-	if paths := c.opts.Paths(); len(paths) > 0 {
-		all[own.Peer()] = slices.ContainsFunc(paths, func(p futago.PathStatus) bool { return p.Up })
-	}
-	return all
-}
-
-// load reads the committed groups and their states.
-func (c *Coordinator) load(ctx context.Context, replica *task.Replica) error {
-	list, err := replica.Store.Groups(ctx)
-	if err != nil {
-		return err
-	}
-	states, err := replica.Store.GroupStates(ctx)
-	if err != nil {
-		return err
-	}
-	hosts, err := replica.Store.GroupHosts(ctx)
-	if err != nil {
-		return err
-	}
-	// The pools must be at least as new as the orders, or a service could start with a drained server.
-	if err := c.opts.Balancer.Refresh(ctx, replica); err != nil {
-		return err
-	}
-	version := replica.Machine.Version(private.Key{})
-	masker := c.open(list)
-	takeover := c.pendingTakeover(hosts, version >= clusterversion.V6)
+// postpone delays a pair whose step has failed, so that it holds up no other.
+func (c *Coordinator) postpone(p *pair, err error) {
+	c.env.Log.Warn("cannot commit a group state transition", "pair", p.Name, "err", err)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.masker = masker
-	c.world.AllowPromises(private.Key{}, version >= clusterversion.V5)
-	c.world.UseMirrorNotes(private.Key{}, version >= clusterversion.V6)
-	c.world.SetTakeover(private.Key{}, takeover)
-	c.world.Groups, c.world.States, c.world.Hosts = list, states, hosts
-	close(c.changed)
-	c.changed = make(chan struct{})
-	select {
-	case <-c.loaded:
+	p.retry = time.Now().Add(failurePause)
+}
+
+// planDue returns the steps of the pairs that are due, and when the next one is.
+func (c *Coordinator) planDue(now time.Time) (plans map[*pair][]groups.Step, next time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	plans, next = map[*pair][]groups.Step{}, now.Add(task.MaxWait)
+	for _, p := range c.all() {
+		if p.retry.After(p.due) {
+			p.due = p.retry
+		}
+		if !p.due.After(now) {
+			steps := c.plan(p, now)
+			if len(steps) > 0 {
+				plans[p] = steps
+			}
+		}
+		if p.due.Before(next) {
+			next = p.due
+		}
+	}
+	return plans, next
+}
+
+// plan returns the next steps of a pair, and sets when it is due again. The caller holds mu.
+func (c *Coordinator) plan(p *pair, now time.Time) []groups.Step {
+	if !p.OfManagers() {
+		c.observeNodes(p, now)
+	}
+	for _, h := range p.Hosts() {
+		fencer := c.fencerOf(h)
+		off := fencer != nil && fencer.Off()
+		p.world.SetHostFencing(private.Key{}, h, fencer != nil && c.fenceable[h], off)
+	}
+	steps, next := groups.Plan(&p.world, now)
+	if len(steps) > 0 {
+		return steps
+	}
+	for _, h := range p.Hosts() {
+		fencer := c.fencerOf(h)
+		if fencer != nil {
+			fencer.GroupsWait(p.world.AwaitsFenceOf(private.Key{}, h, now))
+		}
+	}
+	p.due = now.Add(c.opts.Lease)
+	switch {
+	case next.IsZero(), next.After(p.due):
+	case !next.After(now): // a deadline that has passed without a step must not make this spin
+		p.due = now.Add(overduePause)
 	default:
-		close(c.loaded)
+		p.due = next
 	}
 	return nil
 }
@@ -216,72 +232,4 @@ func (c *Coordinator) commit(ctx context.Context, replica *task.Replica, steps [
 		}
 	}
 	return nil
-}
-
-// Report records a host's report and returns its orders. It is a long poll: it returns
-// immediately only if the host's orders are out of date.
-func (c *Coordinator) Report(ctx context.Context, replica *task.Replica, r futago.GroupReport) (o futago.GroupOrders, err error) {
-	at := time.Now()
-	select {
-	case <-c.loaded:
-	case <-ctx.Done():
-		return o, ctx.Err()
-	case <-c.opts.TermEnded:
-		return o, c.opts.NotLeader()
-	}
-	c.mu.Lock()
-	maskReport(c.masker, &r)
-	if r.Host != c.env.Member {
-		c.opts.Fencer.Contact()
-	}
-	c.world.Hear(r, at)
-	c.mu.Unlock()
-	select {
-	case c.reported <- struct{}{}:
-	default: // a wake-up is already pending
-	}
-	c.awaitOrders(ctx, r, c.opts.Balancer.Hear(r))
-	// Verify leadership after the wait: another manager may have been elected during it.
-	if err := replica.Raft.VerifyRead(ctx); err != nil {
-		return o, err
-	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	select {
-	case <-c.opts.TermEnded:
-		return o, c.opts.NotLeader()
-	default:
-	}
-	if c.world.Adopts(private.Key{}, r.Host) {
-		return o, futago.Errorf(futago.CodeUnavailable, "the leader has yet to record the groups that host %s runs", r.Host)
-	}
-	o = c.world.Orders(r.Host)
-	o.Pools = c.opts.Balancer.Pools()
-	return o, nil
-}
-
-// awaitOrders waits until the host has new orders or pools, or the poll times out.
-func (c *Coordinator) awaitOrders(ctx context.Context, r futago.GroupReport, newPools <-chan struct{}) {
-	timeout := time.NewTimer(c.opts.PollTimeout)
-	defer timeout.Stop()
-	for {
-		c.mu.Lock()
-		changed, other := c.changed, c.world.Orders(r.Host).Revision != r.Seen
-		adopts := c.world.Adopts(private.Key{}, r.Host)
-		c.mu.Unlock()
-		if other && !adopts {
-			return
-		}
-		select {
-		case <-changed:
-		case <-newPools:
-			return
-		case <-timeout.C:
-			return
-		case <-ctx.Done():
-			return
-		case <-c.opts.TermEnded:
-			return
-		}
-	}
 }

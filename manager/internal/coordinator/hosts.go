@@ -22,10 +22,40 @@ type hostConditions struct {
 	of map[futago.MemberID]groupdef.Host
 }
 
-// readHosts gives the planner the hosts' maintenance and self-checks. Each report is an occasion for it.
+// observeManagers gives the planner what the controllers and the third vote know of the managers' hosts.
+func (c *Coordinator) observeManagers(ctx context.Context, replica *task.Replica) error {
+	reachable := c.reachableHosts(time.Now())
+	vote, left := c.opts.FenceVote()
+	c.mu.Lock()
+	c.managers.world.Answers = reachable
+	c.managers.world.SetFenceVote(private.Key{}, vote, left)
+	c.managers.due = time.Time{}
+	c.mu.Unlock()
+	return c.readHosts(ctx, replica, &c.managers.conditions)
+}
+
+// reachableHosts returns which hosts the controllers can reach. It returns nil unless a host
+// is about to be reported as silent.
+func (c *Coordinator) reachableHosts(now time.Time) map[futago.MemberID]bool {
+	c.mu.Lock()
+	misses := c.managers.world.Misses(now)
+	c.mu.Unlock()
+	if !misses {
+		return nil
+	}
+	own := c.env.Member
+	all := map[futago.MemberID]bool{own: true}
+	paths := c.opts.Paths()
+	if len(paths) > 0 {
+		all[own.Peer()] = slices.ContainsFunc(paths, func(p futago.PathStatus) bool { return p.Up })
+	}
+	return all
+}
+
+// readHosts gives the planner the maintenance and self-checks of the managers' hosts. Each report is an occasion for it.
 func (c *Coordinator) readHosts(ctx context.Context, replica *task.Replica, last *hostConditions) error {
 	c.mu.Lock()
-	unused := len(c.world.Groups) == 0
+	unused := len(c.managers.world.Groups) == 0
 	c.mu.Unlock()
 	if unused || time.Since(last.at) < hostsInterval {
 		return nil
@@ -50,12 +80,51 @@ func (c *Coordinator) readHosts(ctx context.Context, replica *task.Replica, last
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.quorum = quorum
-	c.world.SetQuorum(private.Key{}, quorum)
-	c.world.SetHosts(private.Key{}, last.of, c.opts.MovesPerHour)
+	c.managers.world.SetQuorum(private.Key{}, quorum)
+	c.managers.world.SetHosts(private.Key{}, last.of, c.opts.MovesPerHour)
 	return nil
 }
 
+// hostReading is the state of one host now. Its checks leave out the failures that its peer shares.
+type hostReading struct {
+	checks            []futago.CheckStatus
+	known, maintained bool
+}
+
+// update takes a reading of the managers' hosts.
 func (h *hostConditions) update(own futago.MemberID, status futago.HostStatus, work []futago.Maintenance, now time.Time) {
+	maintained := func(id futago.MemberID) bool {
+		return slices.ContainsFunc(work, func(m futago.Maintenance) bool { return m.Member == id })
+	}
+	h.take(now, map[futago.MemberID]hostReading{
+		own:        {status.Checks, true, maintained(own)},
+		own.Peer(): {unshared(selfcheck.Reported(status.PeerFailing), status.Checks), status.PeerRuns, maintained(own.Peer())},
+	})
+}
+
+// observeNodes gives the planner the maintenance and self-checks of a pair's nodes. The caller holds mu.
+func (c *Coordinator) observeNodes(p *pair, now time.Time) {
+	readings := map[futago.MemberID]hostReading{}
+	for _, h := range p.Hosts() {
+		heard, work := p.world.Heard(h), c.nodes[h].state.Maintenance
+		readings[h] = hostReading{
+			checks:     unshared(heard.Network, p.world.Heard(p.Other(h)).Network),
+			known:      now.Sub(heard.At) < c.opts.Lease,
+			maintained: work != nil && work.Active(c.env.Now()),
+		}
+	}
+	p.conditions.take(now, readings)
+	p.world.SetHosts(private.Key{}, p.conditions.of, c.opts.MovesPerHour)
+}
+
+// unshared returns a host's checks without those that have just failed on its peer, even once.
+func unshared(own, peer []futago.CheckStatus) []futago.CheckStatus {
+	return slices.DeleteFunc(slices.Clone(own), func(check futago.CheckStatus) bool {
+		return slices.ContainsFunc(peer, func(c futago.CheckStatus) bool { return c.Name == check.Name && c.Detail != "" })
+	})
+}
+
+func (h *hostConditions) take(now time.Time, readings map[futago.MemberID]hostReading) {
 	since := func(before time.Time, holds bool) time.Time {
 		switch {
 		case !holds:
@@ -65,19 +134,12 @@ func (h *hostConditions) update(own futago.MemberID, status futago.HostStatus, w
 		}
 		return before
 	}
-	// The peer reports a check from its first failure, so one failure here makes it a shared one.
-	onlyPeer := slices.DeleteFunc(slices.Clone(status.PeerFailing), func(name string) bool {
-		return slices.ContainsFunc(status.Checks, func(c futago.CheckStatus) bool { return c.Name == name && c.Detail != "" })
-	})
-	checks := map[futago.MemberID][]futago.CheckStatus{own: status.Checks, own.Peer(): selfcheck.Reported(onlyPeer)}
 	next := map[futago.MemberID]groupdef.Host{}
-	for id, list := range checks {
-		planned := slices.ContainsFunc(work, func(m futago.Maintenance) bool { return m.Member == id })
-		known := id == own || status.PeerRuns
+	for id, r := range readings {
 		next[id] = groupdef.Host{
-			Maintenance:  since(h.of[id].Maintenance, planned),
-			NetworkFault: since(h.of[id].NetworkFault, selfcheck.NetworkFails(list)),
-			Healthy:      since(h.of[id].Healthy, known && !selfcheck.Unhealthy(list)),
+			Maintenance:  since(h.of[id].Maintenance, r.maintained),
+			NetworkFault: since(h.of[id].NetworkFault, selfcheck.NetworkFails(r.checks)),
+			Healthy:      since(h.of[id].Healthy, r.known && !selfcheck.Unhealthy(r.checks)),
 		}
 	}
 	*h = hostConditions{at: now, of: next}

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 const groupLink = "group-link"
@@ -19,39 +20,43 @@ const (
 	linkReadings = 3
 )
 
-// Unlinked says that a host with groups cannot reach the other although both report, or returns nil.
-func Unlinked(list []futago.GroupStatus, host futago.MemberID) *futago.Fact {
+// Unlinked returns the hosts with groups that cannot reach their peers, although both report.
+func Unlinked(list []futago.GroupStatus) map[futago.MemberID]*futago.Fact {
+	problems := map[futago.MemberID]*futago.Fact{}
 	for i := range list {
 		g := &list[i]
 		on, _ := g.There()
+		if on.Unlinked == "" {
+			continue
+		}
 		peerReports := slices.ContainsFunc(g.On, func(other futago.GroupOnHostStatus) bool {
-			return other.Host != host && other.HeardAt.Sub(on.HeardAt).Abs() < heardTogether
+			return other.Host != on.Host && other.HeardAt.Sub(on.HeardAt).Abs() < heardTogether
 		})
-		if g.State.Host == host && on.Unlinked != "" && peerReports {
-			return groupfact.Unlinked.New(host, host.Peer(), fact.Output(on.Unlinked))
+		if peerReports {
+			problems[on.Host] = groupfact.Unlinked.New(on.Host, groupdef.PairOf(g).Other(on.Host), fact.Output(on.Unlinked))
 		}
 	}
-	return nil
+	return problems
 }
 
 // links raises group-link for each such host.
 func (w *watch) links(list []futago.GroupStatus) {
-	for i, host := range [...]futago.MemberID{futago.MemberA, futago.MemberB} {
-		problem := Unlinked(list, host)
-		s := alert.System(groupLink, string(host), alert.Warning, problem)
-		w.unlinked[i]++
-		if problem == nil {
-			w.unlinked[i] = 0
+	readings := map[futago.MemberID]int{}
+	for host, problem := range Unlinked(list) {
+		readings[host] = w.unlinked[host] + 1
+		if readings[host] >= linkReadings {
+			w.alerts.Update(alert.System(groupLink, string(host), alert.Warning, problem))
 		}
+	}
+	w.unlinked = readings
+	for _, s := range w.alerts.Open(groupLink) {
+		host := futago.MemberID(s.Key)
 		first := slices.IndexFunc(list, func(g futago.GroupStatus) bool { return g.State.Host == host })
 		switch {
-		case w.unlinked[i] >= linkReadings:
-			w.alerts.Update(s)
-		case !w.alerts.IsOpen(s.Subject):
 		case first < 0:
-			w.alerts.Retire(s.Subject, groupfact.LinkUnneeded.New(host))
+			w.alerts.Retire(s, groupfact.LinkUnneeded.New(host))
 		case isLinked(&list[first]):
-			w.alerts.Recover(s.Subject, groupfact.Linked.New(host))
+			w.alerts.Recover(s, groupfact.Linked.New(host))
 		}
 	}
 }

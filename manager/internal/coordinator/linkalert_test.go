@@ -16,7 +16,7 @@ func TestUnlinkedNeedsBothHostsToReport(t *testing.T) {
 			{Host: "a", HeardAt: now, GroupOnHost: futago.GroupOnHost{Unlinked: "timeout"}},
 			{Host: "b", HeardAt: now.Add(-silence)},
 		}}
-		got := Unlinked([]futago.GroupStatus{g}, "a")
+		got := Unlinked([]futago.GroupStatus{g})["a"]
 		if fact.Is(got, groupfact.Unlinked) != want {
 			t.Errorf("host b has been silent for %s: got %q", silence, fact.Text(got))
 		}

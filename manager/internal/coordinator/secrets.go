@@ -7,16 +7,18 @@ import (
 	"github.com/futago/futago/internal/run/runoutput"
 )
 
-// open opens the credentials that the hosts need, and returns what masks them in their reports.
-func (c *Coordinator) open(list []futago.Group) *runoutput.Masker {
-	var secrets []string
+// open opens the credentials that the hosts need, and returns them by pair.
+func (c *Coordinator) open(list []futago.Group) (secrets map[string][]string, complete bool) {
+	secrets, complete = map[string][]string{}, true
 	for i := range list {
-		if err := resource.Open(&list[i], c.opts.Keys); err != nil {
-			c.env.Log.Warn("cannot decrypt a group's credential", "group", list[i].Name, "err", err)
+		g := &list[i]
+		if err := resource.Open(g, c.opts.Keys); err != nil {
+			c.env.Log.Warn("cannot decrypt a group's credential", "group", g.Name, "err", err)
+			complete = false
 		}
-		secrets = append(secrets, resource.Secrets(&list[i])...)
+		secrets[g.Pair] = append(secrets[g.Pair], resource.Secrets(g)...)
 	}
-	return runoutput.NewMasker(secrets)
+	return secrets, complete
 }
 
 // maskReport masks the texts that become a group's status, events and alerts.

@@ -2,6 +2,7 @@ package coordinator
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
@@ -31,6 +33,8 @@ type Status struct {
 	// Excluded has, by host and group, the bar or recent failure that prevents a failover.
 	Excluded      map[futago.MemberID]map[string]string       `json:"excluded,omitempty"`
 	ExcludedFacts map[futago.MemberID]map[string]*futago.Fact `json:"excluded_facts,omitempty"`
+	// Fencing has the nodes with a fence device.
+	Fencing []fence.HostFencing `json:"fencing,omitempty"`
 }
 
 // silenceGrace lets futago-groups restart, or find a new leader, without an alert.
@@ -49,29 +53,44 @@ func (c *Coordinator) Status() (g Status) {
 	g.Fates = map[futago.MemberID][]futago.GroupFate{}
 	g.Excluded = map[futago.MemberID]map[string]string{}
 	g.ExcludedFacts = map[futago.MemberID]map[string]*futago.Fact{}
-	for _, h := range []futago.MemberID{futago.MemberA, futago.MemberB} {
-		g.Fates[h] = groups.IfLost(&c.world, h, time.Now())
-		g.ExcludedFacts[h] = groups.Exclusions(private.Key{}, &c.world, h, time.Now())
-		g.Excluded[h] = texts(g.ExcludedFacts[h])
-		last := c.world.Heard(h)
-		exists := h == c.world.Leader || c.quorum != groupdef.OneManager
-		if exists && min(time.Since(last.At), time.Since(c.world.Elected)) > c.world.Lease+silenceGrace {
-			g.Silent = append(g.Silent, h)
+	g.ProblemFacts = map[string]*futago.Fact{}
+	for _, p := range c.all() {
+		for _, h := range p.Hosts() {
+			c.describeHost(&g, &p.world, h)
 		}
-		if last.At.IsZero() {
-			continue
-		}
-		g.Hosts = append(g.Hosts, HostContact{h, last.At.UTC()})
-		for _, on := range last.Groups {
-			if time.Since(last.At) > c.world.Lease {
-				on = expired(on, last.At)
-			}
-			g.On = append(g.On, futago.GroupOnHostStatus{Host: h, HeardAt: last.At.UTC(), GroupOnHost: on})
-		}
+		maps.Copy(g.ProblemFacts, groups.ProblemFacts(private.Key{}, &p.world, time.Now()))
 	}
-	g.ProblemFacts = groups.ProblemFacts(private.Key{}, &c.world, time.Now())
 	g.Problems = texts(g.ProblemFacts)
 	return g
+}
+
+// describeHost adds one host to a status. The caller holds mu.
+func (c *Coordinator) describeHost(g *Status, w *groups.World, h futago.MemberID) {
+	g.Fates[h] = groups.IfLost(w, h, time.Now())
+	g.ExcludedFacts[h] = groups.Exclusions(private.Key{}, w, h, time.Now())
+	g.Excluded[h] = texts(g.ExcludedFacts[h])
+	last, expected := w.Heard(h), w.Elected
+	exists := h == w.Leader || c.quorum != groupdef.OneManager
+	n := c.nodes[h]
+	if n != nil {
+		exists, expected = true, n.paired
+	}
+	if n != nil && n.fencer != nil {
+		g.Fencing = append(g.Fencing, n.fencer.Status())
+	}
+	if exists && min(time.Since(last.At), time.Since(expected)) > w.Lease+silenceGrace {
+		g.Silent = append(g.Silent, h)
+	}
+	if last.At.IsZero() {
+		return
+	}
+	g.Hosts = append(g.Hosts, HostContact{h, last.At.UTC()})
+	for _, on := range last.Groups {
+		if time.Since(last.At) > w.Lease {
+			on = expired(on, last.At)
+		}
+		g.On = append(g.On, futago.GroupOnHostStatus{Host: h, HeardAt: last.At.UTC(), GroupOnHost: on})
+	}
 }
 
 // expired is what remains of a report that is older than a lease. It is no evidence
@@ -98,21 +117,17 @@ func texts(facts map[string]*futago.Fact) map[string]string {
 // List returns the defined groups, masked, with their states and what their hosts report.
 // It calls reports only if there is a group.
 func List(ctx context.Context, replica *task.Replica, reports func() Status) (list []futago.GroupStatus, _ error) {
-	all, err := replica.Store.Groups(ctx)
-	if err != nil || len(all) == 0 {
-		return nil, err
-	}
-	states, err := replica.Store.GroupStates(ctx)
-	if err != nil {
+	site, err := replica.Store.GroupSite(ctx, private.Key{})
+	if err != nil || len(site.Groups) == 0 {
 		return nil, err
 	}
 	heard := reports()
-	for _, g := range all {
+	for _, g := range site.Groups {
 		resource.Mask(&g)
-		st := futago.GroupStatus{Group: g}
-		i := slices.IndexFunc(states, func(x futago.GroupState) bool { return x.Group == g.Name })
-		if i >= 0 {
-			st.State = states[i]
+		st := futago.GroupStatus{Group: g, State: site.State(g.Name)}
+		if g.Pair != "" {
+			nodes := site.Pair(g.Pair).Hosts()
+			st.Nodes = nodes[:]
 		}
 		heard.Fill(&st)
 		list = append(list, st)
@@ -124,9 +139,13 @@ func List(ctx context.Context, replica *task.Replica, reports func() Status) (li
 // is stopped on that host.
 func (s *Status) Fill(st *futago.GroupStatus) {
 	st.Problem, st.ProblemFact = s.Problems[st.Name], s.ProblemFacts[st.Name]
+	pair := groupdef.PairOf(st)
 	for _, h := range s.Hosts {
+		if !pair.Has(h.Host) {
+			continue
+		}
 		on := futago.GroupOnHostStatus{Host: h.Host, HeardAt: h.HeardAt, GroupOnHost: futago.GroupOnHost{Group: st.Name, Phase: futago.GroupStopped}}
-		i := slices.IndexFunc(s.On, func(o futago.GroupOnHostStatus) bool { return o.Host == h.Host && o.Group == st.Name })
+		i := s.reportOf(h.Host, st.Name)
 		if i >= 0 {
 			on = s.On[i]
 		}
@@ -144,6 +163,16 @@ func (s *Status) Fill(st *futago.GroupStatus) {
 		}
 	}
 	groups.Describe(private.Key{}, st)
+}
+
+// reportOf returns the index in On of a host's report of a group, or -1.
+func (s *Status) reportOf(h futago.MemberID, group string) int {
+	for i := range s.On {
+		if s.On[i].Host == h && s.On[i].Group == group {
+			return i
+		}
+	}
+	return -1
 }
 
 // markSilent records that a host cannot take over a group, whatever it last reported.

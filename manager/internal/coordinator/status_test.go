@@ -13,7 +13,7 @@ import (
 
 func TestSilentHostCannotTakeOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := Coordinator{world: groups.World{Leader: "a", Elected: time.Now(), Lease: 3 * time.Second}}
+		c := Coordinator{managers: pair{world: groups.World{Leader: "a", Elected: time.Now(), Lease: 3 * time.Second}}}
 		check := func(when string, want bool, hosts ...futago.MemberID) {
 			g, s := futago.GroupStatus{Group: futago.Group{Name: "files", Hosts: hosts}, State: futago.GroupState{Wanted: true, Host: "a"}}, c.Status()
 			s.Fill(&g)
@@ -28,7 +28,7 @@ func TestSilentHostCannotTakeOver(t *testing.T) {
 		c.quorum = groupdef.OneManager
 		check("the cluster has only host a", false)
 		c.quorum = groupdef.AnyTwo
-		c.world.Hear(futago.GroupReport{Host: "b"}, time.Now())
+		c.managers.world.Hear(futago.GroupReport{Host: "b"}, time.Now())
 		time.Sleep(silenceGrace)
 		check("b restarts", false)
 		time.Sleep(time.Minute)
@@ -76,10 +76,10 @@ func TestExcludedStandbyIsUnfit(t *testing.T) {
 			State: futago.GroupState{Group: "files", Wanted: true, Host: "a", Failed: []futago.GroupFailure{x.failure}},
 		}
 		var c Coordinator
-		c.world.Lease, c.world.Groups, c.world.States = time.Hour, []futago.Group{st.Group}, []futago.GroupState{st.State}
-		c.world.Hosts = []futago.GroupHostState{{Host: "b", Barred: x.barred, Why: "repair"}}
-		c.world.Hear(futago.GroupReport{Host: "a"}, now)
-		c.world.Hear(futago.GroupReport{Host: "b"}, now)
+		c.managers.world.Lease, c.managers.world.Groups, c.managers.world.States = time.Hour, []futago.Group{st.Group}, []futago.GroupState{st.State}
+		c.managers.world.Hosts = []futago.GroupHostState{{Host: "b", Barred: x.barred, Why: "repair"}}
+		c.managers.world.Hear(futago.GroupReport{Host: "a"}, now)
+		c.managers.world.Hear(futago.GroupReport{Host: "b"}, now)
 		status := c.Status()
 		status.Fill(&st)
 		if st.On[0].Unfit != "" || st.On[1].Unfit != x.want {

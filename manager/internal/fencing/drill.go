@@ -31,7 +31,7 @@ func (f *Fencer) Drill(ctx context.Context, name, by string) (fence.DrillResult,
 	case list[i].Restored:
 		return started, futago.Errorf(futago.CodeConflict, "fence device %s: %v", list[i].Name, list[i].Unconfirmed())
 	case !f.cluster.PeerAnswers(ctx):
-		return started, futago.Errorf(futago.CodeConflict, "manager %s does not answer, so a drill would prove nothing", f.peer)
+		return started, futago.Errorf(futago.CodeConflict, "host %s does not answer, so a drill would prove nothing", f.peer)
 	}
 	select {
 	case f.drills <- drillOrder{list[i].Device, by, new(started)}:
@@ -66,7 +66,7 @@ func (f *Fencer) runDrill(ctx context.Context, o drillOrder) {
 func (f *Fencer) powerCycle(ctx context.Context, o drillOrder, step func(string)) error {
 	d := o.device
 	// This is what a restart finds if the device cuts this host's own power.
-	suspect := verdict{Target: f.verdicts.of(d).Target, Misdirected: true, Problem: fmt.Sprintf("manager %s stopped during its drill, so it may control that host instead", f.peer.Peer())}
+	suspect := verdict{Target: f.verdicts.of(d).Target, Misdirected: true, Problem: fmt.Sprintf("manager %s stopped during its drill, so it may control that host instead", f.self)}
 	if err := f.verdicts.with(suspect).save(f.path); err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func (f *Fencer) powerCycle(ctx context.Context, o drillOrder, step func(string)
 	}
 	confirmed(ctx, proof{by: futago.FencedPoweredOff, drill: true, text: "drill by " + o.by + ": " + how})
 	step(how + ", and the host stopped answering")
-	if took >= d.StandbyDelay() {
+	if took >= d.StandbyDelay() && f.peer.Valid() { // only managers fence each other
 		step(fmt.Sprintf("warning: that exceeds its delay of %s; raise the delay of both hosts' devices, or a partition can power off both", d.StandbyDelay()))
 	}
 	if err := f.powerOn(ctx, d); err != nil {

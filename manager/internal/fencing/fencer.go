@@ -46,33 +46,34 @@ type Cluster interface {
 	Report(s futago.Severity, message string)
 }
 
-// Fencer fences one manager's peer. Its methods are safe for concurrent use.
+// Fencer fences one manager's peer, or a node; see [Fencer.ForNode]. Its methods are safe for concurrent use.
 type Fencer struct {
-	cluster   Cluster
-	peer      futago.MemberID
-	heartbeat time.Duration
-	path      string
-	wake      chan struct{}
-	drills    chan drillOrder
+	cluster    Cluster
+	self, peer futago.MemberID
+	heartbeat  time.Duration
+	path       string
+	wake       chan struct{}
+	drills     chan drillOrder
 	// owed is the device that must power the host on again; see [attempt.restore].
 	owed   *fence.Device
 	owedAt time.Time
 
-	mu       sync.Mutex // guards the fields below
-	devices  []*device
-	verdicts verdicts
-	groups   time.Time // since when a group waits for fencing
-	contacts uint64
-	off      bool // confirmed, without contact since
-	failure  string
-	last     proof
-	lastAt   time.Time
-	drill    *fence.DrillResult
+	mu        sync.Mutex // guards the fields below
+	devices   []*device
+	verdicts  verdicts
+	groups    time.Time // since when a group waits for fencing
+	contacts  uint64
+	contactAt time.Time
+	off       bool // confirmed, without contact since
+	failure   string
+	last      proof
+	lastAt    time.Time
+	drill     *fence.DrillResult
 }
 
 // New creates the fencer of manager self, with its [VerdictFile] at path.
 func New(c Cluster, self futago.MemberID, heartbeat time.Duration, path string) *Fencer {
-	return &Fencer{cluster: c, peer: self.Peer(), heartbeat: heartbeat, path: path, wake: make(chan struct{}, 1), drills: make(chan drillOrder)}
+	return &Fencer{cluster: c, self: self, peer: self.Peer(), heartbeat: heartbeat, path: path, wake: make(chan struct{}, 1), drills: make(chan drillOrder)}
 }
 
 // Run works until ctx is done.
@@ -106,6 +107,7 @@ func (f *Fencer) Contact() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.contacts++
+	f.contactAt = time.Now()
 	f.off, f.groups = false, time.Time{}
 }
 
@@ -206,9 +208,9 @@ func (f *Fencer) Status() fence.HostFencing {
 	}
 	var keep futago.MemberID
 	if need.vote {
-		keep = f.peer.Peer()
+		keep = f.self
 	}
-	confirm := finding.ConfirmFence.New(f.peer, f.peer.Peer(), keep)
+	confirm := finding.ConfirmFence.New(f.peer, f.self, keep)
 	switch {
 	case refusal != nil:
 		s.WaitingFact = fact.Of(refusal)

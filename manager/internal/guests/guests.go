@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -43,6 +44,14 @@ type Host struct {
 	Manager  bool
 	// Nodes are those that an agent serves.
 	Nodes []futago.FacilityID
+}
+
+// groupsSuffix tells futago-groups from the agent whose identity it uses. Each has its own guests.
+const groupsSuffix = "/groups"
+
+// OfPair returns the sender that is futago-groups on a pair's node.
+func OfPair(a futago.Agent, node futago.FacilityID) Host {
+	return Host{ID: a.ID + groupsSuffix, Name: "node " + string(node), Nodes: []futago.FacilityID{node}}
 }
 
 // unassigned reports whether the host is an agent without a node. That may be temporary, as
@@ -224,7 +233,8 @@ func (r *Registry) store(ctx context.Context, replica *task.Replica, c *config, 
 func pruneCursors(ctx context.Context, replica *task.Replica, b *record.Batch) error {
 	docs, err := replica.Records().Scan(ctx, string(cursors), record.Range{})
 	for _, d := range docs {
-		if _, enrolled := replica.Machine.Agent(d.Name); !enrolled && futago.MemberID(d.Name).Peer() == "" && len(b.Writes) < 50 {
+		_, enrolled := replica.Machine.Agent(strings.TrimSuffix(d.Name, groupsSuffix))
+		if !enrolled && futago.MemberID(d.Name).Peer() == "" && len(b.Writes) < 50 {
 			cursors.Delete(b, d.Name)
 		}
 	}

@@ -128,6 +128,7 @@ func New(ctx context.Context, h Host) *Term {
 
 	if h.Env.Member != futago.MemberW {
 		h.Groups.Keys, h.Groups.TermEnded, h.Groups.Balancer = h.Keys, ctx.Done(), t.Balancer
+		h.Groups.Served = h.Agents.Served
 		t.Groups = coordinator.New(h.Env, h.Groups)
 	}
 	h.ClusterAlerts.Env, h.ClusterAlerts.Sink = h.Env, t.Alerts

@@ -21,6 +21,7 @@ import (
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/manager/internal/alerting"
 	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/manager/internal/guests"
 	"github.com/futago/futago/manager/internal/leader"
 	"github.com/futago/futago/manager/internal/logs"
 	"github.com/futago/futago/manager/internal/rules"
@@ -60,6 +61,8 @@ type Host struct {
 	AgentSkew func(id string) time.Duration
 	// ReportGuests takes the report of an agent on a hypervisor.
 	ReportGuests func(context.Context, futago.Agent, guest.Report) (guest.Reply, error)
+	// ReportHostGuests takes that of a host whose nodes are known.
+	ReportHostGuests func(context.Context, guests.Host, guest.Report) (guest.Reply, error)
 
 	owners catalog.Owners
 }

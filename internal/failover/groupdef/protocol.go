@@ -1,0 +1,59 @@
+package groupdef
+
+import (
+	"context"
+	"time"
+
+	"github.com/futago/futago"
+)
+
+// The routes of the agents' API that futago-groups uses on a node.
+const (
+	ReportPath = "/agent/v1/groups/report"
+	EventPath  = "/agent/v1/groups/event"
+	GuestsPath = "/agent/v1/groups/guests"
+)
+
+// The limits of their requests.
+const (
+	MaxReportBytes = 4 << 20
+	MaxEventBytes  = 32 << 10
+)
+
+// NodeReport is the report of a pair's node. The answer is [futago.GroupOrders].
+type NodeReport struct {
+	Host futago.MemberID `json:"host"`
+	// Machine identifies the hardware or the VM, and is empty if the host cannot tell.
+	Machine string `json:"machine,omitempty"`
+	// Digest identifies the content of Report. That may be omitted if the leader has answered
+	// the same one last. A leader that lacks it replies with CodeNotFound.
+	Digest string              `json:"digest"`
+	Report *futago.GroupReport `json:"report,omitempty"`
+}
+
+// NodeEvent is something that a node has done by itself.
+type NodeEvent struct {
+	// Group is empty for an event about the host.
+	Group string       `json:"group,omitempty"`
+	What  *futago.Fact `json:"what"`
+}
+
+// Route is how a host reaches the managers. Its methods are safe for concurrent use.
+type Route interface {
+	// Managers names them in the order of trying. There is at least one.
+	Managers() []string
+	// Ask sends a report to one of them.
+	Ask(ctx context.Context, manager string, r *futago.GroupReport) Reply
+	// Lease is the expected length of a lease, from which the timeouts follow.
+	Lease() time.Duration
+	Close()
+}
+
+// Reply is the result of one request.
+type Reply struct {
+	Orders futago.GroupOrders
+	Err    error
+	// Refused means that Err is the manager's own answer. Leader is the one that it has named, if any.
+	Refused bool
+	Leader  string
+}

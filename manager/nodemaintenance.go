@@ -1,0 +1,47 @@
+package manager
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+func errNoGroupHost(id futago.MemberID) error {
+	return futago.Errorf(futago.CodeInvalid, "host %q runs no groups", id).WithAction("name a, b or a node of a pair")
+}
+
+// maintainNode begins, changes or, with nil, ends the maintenance of a pair's node.
+func maintainNode(ctx context.Context, s service, a httpapi.Actor, id futago.MemberID, work *futago.Maintenance) error {
+	active := func(h futago.GroupHostState) bool { return h.Maintenance != nil && h.Maintenance.Active(s.m.now()) }
+	return s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
+		site, err := ses.store.GroupSite(ctx, private.Key{})
+		if err != nil {
+			return nil, err
+		}
+		h := site.Host(id)
+		peer := site.Host(site.Pair(h.Pair).Other(id))
+		news := groupfact.NodeMaintenanceEnded.New(a.Name)
+		switch {
+		case h.Pair == "":
+			return nil, errNoGroupHost(id)
+		case work == nil && !active(h):
+			return nil, futago.Errorf(futago.CodeNotFound, "node %s is not in maintenance", id)
+		case work != nil && active(peer):
+			return nil, futago.Errorf(futago.CodeConflict, "node %s is in maintenance", peer.Host).WithAction("end that first (futago maintenance off --node %s)", peer.Host)
+		case work != nil:
+			news = nodeMaintained(work)
+		}
+		h.Step++
+		h.Maintenance = work
+		return &command.StepGroupHost{State: h, Reports: []string{fact.Text(news)}, Facts: []*futago.Fact{groupfact.HostReport.New(id, news)}}, nil
+	})
+}
+
+func nodeMaintained(work *futago.Maintenance) *futago.Fact {
+	return groupfact.NodeMaintained.New(work.By, work.Until.UTC().Format("2006-01-02 15:04"), work.Reason)
+}
