@@ -198,13 +198,13 @@ bench-winrm: deps ## bench: CPU time of a command on simulated Windows hosts, be
 	$(GO) test ./manager -count=1 -v -run TestWinRMCost -winrmhosts $(or $(HOSTS),200)
 
 .PHONY: test-mirror
-test-mirror: deps build ## lab: a file server on DRBD in two virtual machines, through power cuts and failed disks, as root
+test-mirror: deps build ## lab: a file server on DRBD in two virtual machines, through power cuts and failed disks, as root: PAIR=name
 	[ build/mirrorlab.ext4 -nt build/kernel ] || integration/internal/mirrorlab/system.sh
-	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/mirrorlab -count=1 -v -timeout 1h -mirror
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/mirrorlab -count=1 -v -timeout 1h -mirror -pair '$(PAIR)'
 
 .PHONY: lb-test bench-lb
-lb-test: deps build ## lab: the load balancer with a whole cluster in a virtual machine
-	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -timeout 15m -run TestLoadBalancer -cluster
+lb-test: deps build ## lab: the load balancer with a whole cluster in a virtual machine: PAIR=name
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -timeout 15m -run TestLoadBalancer -cluster -pair '$(PAIR)'
 
 bench-lb: deps optimised ## bench: how long a killed real server stays in the IPVS table, beside keepalived: ROUNDS=30
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/lbtest -count=1 -v -run TestRemovalTime -rounds $(or $(ROUNDS),30)
@@ -267,6 +267,10 @@ bench-groups: deps optimised $(REPORT) ## bench: how long faults interrupt a fil
 .PHONY: bench-pacemaker
 bench-pacemaker: deps optimised ## bench: the end of bench-groups: outages of nginx beside Pacemaker (install pacemaker and pacemaker-cli-utils): ROUNDS=1
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./packaging -v -run '^$$' -bench Outages -benchtime 1x -timeout 0 -rounds $(or $(ROUNDS),1)
+
+.PHONY: bench-pairs
+bench-pairs: optimised ## bench: what 100 idle pairs cost the leader, and a change of leader under them
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench IdlePairs -benchtime 1x
 
 .PHONY: guest demo-guest bench-guest test-guests
 GUESTLAB := FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/guestlab -count=1 -timeout 20m -v

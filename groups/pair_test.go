@@ -59,7 +59,7 @@ func patchDay(seed uint64, without string) (*pairSim, string) {
 	m.quiet = true
 	for round := range 3 {
 		h := m.pair[m.rnd.IntN(2)]
-		other := m.host(h.id.Peer())
+		other := m.peer(h.id)
 		if round > 0 {
 			m.shutDownWithoutVote(h, grant.Never)
 		}
@@ -88,32 +88,37 @@ func TestPair_RebootsWithoutThirdVote(t *testing.T) {
 }
 
 func (m *pairSim) runChaos(eachTick func()) (violation string) {
-	for range 1000 {
+	for i := 0; i < 1000 && violation == ""; i++ {
 		eachTick()
-		h := m.pair[m.rnd.IntN(2)]
-		switch {
-		case m.chance(100):
-			h.cut = m.upTo(200)
-		case m.chance(300):
-			m.outage = m.upTo(150)
-		case m.chance(200):
-			m.powerOff(h, 10)
-		case m.chance(300):
-			h.frozen = m.upTo(60)
-		case m.chance(150):
-			m.redefine()
-		case m.chance(400):
-			m.operate(verbHold)
-		case m.chance(40):
-			m.operate(verbRelease)
-		}
-		m.step()
-		if m.twice() {
-			return onTwoHosts
-		}
-		if m.wentBack && (m.without == "" || m.without == "resume the latest grant") { // the other controls look further
-			return olderGrant
-		}
+		violation = m.chaosTick()
+	}
+	return violation
+}
+
+func (m *pairSim) chaosTick() (violation string) {
+	h := m.pair[m.rnd.IntN(2)]
+	switch {
+	case m.chance(100):
+		h.cut = m.upTo(200)
+	case m.chance(300):
+		m.outage = m.upTo(150)
+	case m.chance(200):
+		m.powerOff(h, 10)
+	case m.chance(300):
+		h.frozen = m.upTo(60)
+	case m.chance(150):
+		m.redefine()
+	case m.chance(400):
+		m.operate(verbHold)
+	case m.chance(40):
+		m.operate(verbRelease)
+	}
+	m.step()
+	if m.twice() {
+		return onTwoHosts
+	}
+	if m.wentBack && (m.without == "" || m.without == "resume the latest grant") { // the other controls look further
+		return olderGrant
 	}
 	return ""
 }
@@ -128,15 +133,21 @@ type unattended struct {
 	able, told [2]control.Instant
 }
 
-func runUnattended(seed uint64, without string) (*pairSim, string) {
-	m := &unattended{pairSim: newPairSim(seed, without)}
+const faultyTicks = 1500
+
+func newUnattended(pair *pairSim) *unattended {
+	m := &unattended{pairSim: pair}
 	m.quiet = true
 	m.stopsHealthy = func() {
 		if m.now > m.excused && !m.pair[0].leaving && !m.pair[1].leaving {
 			m.violation = stoppedUnasked
 		}
 	}
-	const faultyTicks = 1500
+	return m
+}
+
+func runUnattended(seed uint64, without string) (*pairSim, string) {
+	m := newUnattended(newPairSim(seed, without))
 	for i := 0; m.violation == "" && (i < faultyTicks || !m.serves()); i++ {
 		if i < faultyTicks && m.rnd.IntN(150) == 0 {
 			m.disturb()
@@ -153,7 +164,7 @@ func (m *unattended) serves() bool {
 
 func (m *unattended) disturb() {
 	h := m.pair[m.rnd.IntN(2)]
-	other := m.host(h.id.Peer())
+	other := m.peer(h.id)
 	switch m.rnd.IntN(9) {
 	case 0:
 		h.leaving = true
@@ -184,7 +195,7 @@ func (m *unattended) disturb() {
 func (m *unattended) check(first bool) {
 	// A move that a fault has caused is never taken back, and an outage of the managers delays it.
 	s := &m.log.States[0]
-	moving := s.Leaving || s.Host == "" || live(m.host(s.Host.Peer()).on) || m.host(s.Host).on.Grant != s.Grant
+	moving := s.Leaving || s.Host == "" || live(m.peer(s.Host).on) || m.host(s.Host).on.Grant != s.Grant
 	if m.now < m.excused && moving {
 		m.excused = m.now.After(2 * lease)
 	}
@@ -202,7 +213,7 @@ func (m *unattended) check(first bool) {
 			limit = triesOtherAfter
 		}
 		knows := h.order.Grant > other.on.Grant || h.order.Revoked && h.order.Grant == other.on.Grant
-		if !knows || !live(other.on) {
+		if !knows || !live(other.on) || !m.excludes(other) {
 			m.told[i] = m.now
 		}
 		switch {
@@ -236,32 +247,35 @@ func TestPair_Invariants(t *testing.T) {
 }
 
 // firstSeed shortens the search for the rare violations.
-var firstSeed = map[string]uint64{"no renewal after a lapse": 1140, "forgotten promise": 890}
+var firstSeed = map[string]uint64{"no renewal after a lapse": 1140, "forgotten promise": 890, "confirmed overlap": 155, "no renewal after an overlapping lease": 295}
 
 func TestPair_EachRuleIsNeeded(t *testing.T) {
 	for rule, c := range map[string]struct {
 		simulate simulation
 		want     string
 	}{
-		"kept promise":                  {chaos, onTwoHosts},
-		"promise from the request":      {chaos, onTwoHosts},
-		"forgotten promise":             {chaos, onTwoHosts},
-		"no renewal after a lapse":      {chaos, onTwoHosts},
-		"longest chosen lease":          {chaos, onTwoHosts},
-		"acknowledged release":          {chaos, onTwoHosts},
-		"resume the latest grant":       {chaos, olderGrant},
-		"promise names its grant":       {runUnattended, overstays},
-		"no promise when leaving":       {runUnattended, overstays},
-		"promises":                      {runUnattended, stoppedUnasked},
-		"exemption":                     {patchDay, stopsWithOther},
-		"acknowledged end of exemption": {chaosWithShutdowns, onTwoHosts},
-		"observe before a grant":        {inherited, onTwoHosts},
-		"fresh answer":                  {inherited, onTwoHosts},
-		"wait for the other answer":     {inherited, onTwoHosts},
-		"observed release":              {inherited, onTwoHosts},
-		"last host":                     {lastHost, stopsWithManager},
-		"wait after a takeover":         {lastHost, onTwoHosts},
-		"retries":                       {runUnattended, staysDown},
+		"kept promise":                          {chaos, onTwoHosts},
+		"promise from the request":              {chaos, onTwoHosts},
+		"forgotten promise":                     {chaos, onTwoHosts},
+		"no renewal after a lapse":              {chaos, onTwoHosts},
+		"longest chosen lease":                  {chaos, onTwoHosts},
+		"acknowledged release":                  {chaos, onTwoHosts},
+		"resume the latest grant":               {chaos, olderGrant},
+		"promise names its grant":               {runUnattended, overstays},
+		"no promise when leaving":               {runUnattended, overstays},
+		"promises":                              {runUnattended, stoppedUnasked},
+		"exemption":                             {patchDay, stopsWithOther},
+		"acknowledged end of exemption":         {chaosWithShutdowns, onTwoHosts},
+		"observe before a grant":                {inherited, onTwoHosts},
+		"fresh answer":                          {inherited, onTwoHosts},
+		"wait for the other answer":             {inherited, onTwoHosts},
+		"observed release":                      {inherited, onTwoHosts},
+		"last host":                             {lastHost, stopsWithManager},
+		"wait after a takeover":                 {lastHost, onTwoHosts},
+		"confirmed overlap":                     {siteChaos, onTwoHosts},
+		"withdrawn overlap":                     {siteChaos, onTwoHosts},
+		"no renewal after an overlapping lease": {siteChaos, onTwoHosts},
+		"retries":                               {runUnattended, staysDown},
 	} {
 		t.Run(rule, func(t *testing.T) {
 			for seed := range uint64(1000) {

@@ -20,6 +20,8 @@ type pairSim struct {
 	// outage is until when no manager answers.
 	outage     control.Instant
 	conditions map[futago.MemberID]groupdef.Host
+	// unlinked is until when the hosts cannot reach each other.
+	unlinked control.Instant
 	// voteAway is until when a leader needs both hosts.
 	voteAway control.Instant
 	// stopsHealthy is called when a host stops a group that runs.
@@ -46,6 +48,8 @@ type pairHost struct {
 	boots                 int
 	// blind is until when it cannot tell whether the resource runs.
 	blind control.Instant
+	// late is until when it has not found the managers again after an outage.
+	late control.Instant
 	memory
 }
 
@@ -60,6 +64,7 @@ type memory struct {
 	// outside means that the resource runs without the group.
 	outside bool
 	survey  surveyor
+	overlap overlapModel
 	// change is when a start, stop or pause ends.
 	change, asks, frozen control.Instant
 }
@@ -77,7 +82,7 @@ func newPairSim(seed uint64, without string) *pairSim {
 		w := d.world
 		w.promises, w.conditions, w.movesPerHour = true, m.conditions, 6
 		w.takeover = m.takeover
-		w.mirrorNotes = true
+		w.mirrorNotes, w.overlaps = true, true
 		switch without {
 		case "acknowledged end of exemption":
 			w.States[0].ExemptionEnds = false
@@ -96,7 +101,14 @@ func newPairSim(seed uint64, without string) *pairSim {
 	return m
 }
 
-func (m *pairSim) host(id futago.MemberID) *pairHost { return m.pair[id[0]-'a'] }
+func (m *pairSim) host(id futago.MemberID) *pairHost {
+	if id == m.pair[0].id {
+		return m.pair[0]
+	}
+	return m.pair[1]
+}
+
+func (m *pairSim) peer(id futago.MemberID) *pairHost { return m.host(m.log.other(id)) }
 
 // upTo returns a moment within so many ticks.
 func (m *pairSim) upTo(ticks int) control.Instant {
@@ -115,7 +127,7 @@ func (m *pairSim) powerOff(h *pairHost, ticks int) {
 func (m *pairSim) awake(h *pairHost) bool { return m.now >= max(h.off, h.frozen) }
 
 func (m *pairSim) tickHost(h *pairHost) {
-	if live(h.on) && m.now >= h.lease.End().After(h.lease.Within) {
+	if live(h.on) && !h.on.Overlaps && m.now >= h.lease.End().After(h.lease.Within) {
 		m.powerOff(h, 50)
 	}
 	if !m.awake(h) {
@@ -127,6 +139,7 @@ func (m *pairSim) tickHost(h *pairHost) {
 	}
 	m.askPeer(h)
 	m.work(h)
+	m.followOverlap(h)
 	if m.surveys {
 		m.observe(h)
 	}
@@ -135,11 +148,14 @@ func (m *pairSim) tickHost(h *pairHost) {
 func (m *pairSim) reportGroup(h *pairHost) {
 	sent, boots := m.now, h.boots
 	r := futago.GroupReport{Host: h.id, Instance: fmt.Sprint(boots), Seen: h.tenure.Orders().Revision, Leaving: h.leaving, Groups: []futago.GroupOnHost{h.on}}
+	if m.without == "confirmed overlap" {
+		r.Groups[0].Overlaps = true
+	}
 	if m.surveys {
 		m.addSurvey(h, &r)
 	}
-	noQuorum := m.now < min(m.voteAway, m.host(h.id.Peer()).off)
-	if noQuorum || m.now < max(m.outage, h.cut) {
+	noQuorum := m.now < min(m.voteAway, m.peer(h.id).off)
+	if noQuorum || m.now < max(m.outage, h.cut, h.late) {
 		return
 	}
 	m.send(func() {
@@ -182,6 +198,9 @@ func (m *pairSim) ordered(h *pairHost, o futago.GroupOrder, sent control.Instant
 	if h.old || m.without == "no renewal after a lapse" {
 		received = 0
 	}
+	if m.without == "no renewal after an overlapping lease" {
+		h.lease.MayOverlap = false
+	}
 	h.lease.Ordered(&o, lease, sent, received)
 	if m.without != "no promise when leaving" {
 		h.promises.Ordered(&o)
@@ -193,7 +212,7 @@ func (m *pairSim) ordered(h *pairHost, o futago.GroupOrder, sent control.Instant
 
 func (m *pairSim) askPeer(h *pairHost) {
 	r, due := h.lease.Due("files", m.now)
-	other, sent, boots := m.host(h.id.Peer()), m.now, h.boots
+	other, sent, boots := m.peer(h.id), m.now, h.boots
 	if !due || h.leaving && (r.Resume || !live(h.on)) || other.old || m.without == "promises" {
 		return
 	}
@@ -205,7 +224,7 @@ func (m *pairSim) askPeer(h *pairHost) {
 		if m.without == "resume the latest grant" {
 			asked.Resume = false
 		}
-		if !m.awake(other) || !other.promises.Give(asked, live(other.on), m.now) {
+		if m.now < m.unlinked || !m.awake(other) || !other.promises.Give(asked, live(other.on), m.now) {
 			return
 		}
 		m.send(func() {
@@ -285,6 +304,7 @@ func (m *pairSim) redefine() {
 	m.applied++
 }
 
-func (m *pairSim) twice() bool { return m.pair[0].runs() && m.pair[1].runs() }
+// twice reports whether both hosts run the group, apart from what may overlap.
+func (m *pairSim) twice() bool { return m.excludes(m.pair[0]) && m.excludes(m.pair[1]) }
 
 func (h *pairHost) runs() bool { return live(h.on) || h.outside }

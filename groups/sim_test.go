@@ -163,7 +163,7 @@ func (m *sim) elect(i int) {
 			}})
 		}
 	}
-	w := &World{Leader: m.hosts[i].id, Elected: at(m.now), Lease: lease, Groups: m.log.Groups}
+	w := &World{Leader: futago.MemberOfSlot(i), Elected: at(m.now), Lease: lease, Groups: m.log.Groups, pair: m.log.pair}
 	if m.without == "wait after election" {
 		w.Elected = epoch
 	}

@@ -119,27 +119,34 @@ func newBootedPair(t testing.TB) *bootedPair {
 		t: t, net: fmt.Sprint("futago", os.Getpid()), shared: t.TempDir(), postgres: programs[0],
 		systems: map[string]*container{}, running: map[string]*exec.Cmd{},
 	}
-	for _, host := range []string{"a", "b", "w"} {
-		if err := exec.CommandContext(t.Context(), "ip", "netns", "add", p.net+host).Run(); err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { _ = exec.CommandContext(context.Background(), "ip", "netns", "del", p.net+host).Run() })
-	}
+	p.addNamespace("w")
 	p.await("w", "ip link add lan up type bridge; ip addr add 192.0.2.3/24 dev lan")
-	for i, host := range []string{"a", "b"} {
-		p.await("w", fmt.Sprintf("ip link add port%s up master lan type veth peer name eth0 netns %s", host, p.net+host))
-		p.systems[host] = newContainer(t, map[string]string{
-			"web.yaml": webGroup, "db.yaml": strings.ReplaceAll(databaseGroup, "BIN", p.postgres),
-			"etc/passwd":            "root:x:0:0::/root:/bin/bash\nnobody:x:65534:65534::/:/bin/false\npostgres:x:500:65534::/:/bin/bash\n",
-			"etc/pam.d/other":       "auth required pam_permit.so\naccount required pam_permit.so\nsession required pam_permit.so\n",
-			"etc/tmpfiles.d/p.conf": "d /run/postgresql 0777\n",
-			"etc/nginx/nginx.conf":  "pid /run/nginx.pid; worker_shutdown_timeout 100ms; events {} http { access_log off; server { return 200 " + host + "; } }",
-			"var/lib/nginx/keep":    "", "var/log/nginx/keep": "",
-		})
-		p.boot(host)
-		p.await(host, fmt.Sprintf("ip addr add 192.0.2.%d/24 dev eth0; ip link set eth0 up; ip link set lo up", i+1))
-	}
+	p.addHost("a", "192.0.2.1")
+	p.addHost("b", "192.0.2.2")
 	return p
+}
+
+func (p *bootedPair) addNamespace(host string) {
+	if err := exec.CommandContext(p.t.Context(), "ip", "netns", "add", p.net+host).Run(); err != nil {
+		p.t.Fatal(err)
+	}
+	p.t.Cleanup(func() { _ = exec.CommandContext(context.Background(), "ip", "netns", "del", p.net+host).Run() })
+}
+
+// addHost boots a container on the switch.
+func (p *bootedPair) addHost(host, address string) {
+	p.addNamespace(host)
+	p.await("w", fmt.Sprintf("ip link add port%s up master lan type veth peer name eth0 netns %s", host, p.net+host))
+	p.systems[host] = newContainer(p.t, map[string]string{
+		"web.yaml": webGroup, "db.yaml": strings.ReplaceAll(databaseGroup, "BIN", p.postgres),
+		"etc/passwd":            "root:x:0:0::/root:/bin/bash\nnobody:x:65534:65534::/:/bin/false\npostgres:x:500:65534::/:/bin/bash\n",
+		"etc/pam.d/other":       "auth required pam_permit.so\naccount required pam_permit.so\nsession required pam_permit.so\n",
+		"etc/tmpfiles.d/p.conf": "d /run/postgresql 0777\n",
+		"etc/nginx/nginx.conf":  "pid /run/nginx.pid; worker_shutdown_timeout 100ms; events {} http { access_log off; server { return 200 " + host + "; } }",
+		"var/lib/nginx/keep":    "", "var/log/nginx/keep": "",
+	})
+	p.boot(host)
+	p.await(host, "ip addr add "+address+"/24 dev eth0; ip link set eth0 up; ip link set lo up")
 }
 
 // form creates the cluster, whose hosts are never reset.

@@ -94,6 +94,17 @@ var contenders = []contender{
 		move:    "futago groups move web --host ",
 	},
 	{
+		name: "Pair",
+		start: func(p *bootedPair) {
+			p.form()
+			p.addPair("web", "web1", "web2")
+			p.once("a", setGroup(overlappingWeb))
+		},
+		healthy: "futago status --groups; futago what-if | grep -E '^node web. +web +to web.$'; " + mayOverlap,
+		forget:  "futago groups clear web; sleep 14", // a booted host waits out the promises that it may have forgotten
+		move:    "futago groups move web --host ",
+	},
+	{
 		name: "Pacemaker",
 		start: func(p *bootedPair) {
 			p.onBoth(startPacemaker)
@@ -108,7 +119,7 @@ var contenders = []contender{
 
 const pacemakerOnline = "crm_mon -1 | grep -F 'Online: [ a b ]'"
 
-var otherHost = map[string]string{"a": "b", "b": "a"}
+var otherHost = map[string]string{"a": "b", "b": "a", "web1": "web2", "web2": "web1"}
 
 // webFault happens to the host that runs the web server.
 type webFault struct {
@@ -118,7 +129,7 @@ type webFault struct {
 }
 
 var webFaults = []webFault{
-	{name: "Planned move", moves: true, inject: func(p *bootedPair, c contender, host string) { p.await(host, c.move+otherHost[host]) }},
+	{name: "Planned move", moves: true, inject: func(p *bootedPair, c contender, host string) { p.await("a", c.move+otherHost[host]) }},
 	{name: "Service crashes", inject: func(p *bootedPair, _ contender, host string) { p.await(host, "systemctl kill --signal=KILL nginx") }},
 	{name: "Host crashes", moves: true, fatal: true, inject: func(p *bootedPair, _ contender, host string) { p.powerOff(host) }},
 	{name: "Host hangs", moves: true, fatal: true, inject: func(p *bootedPair, _ contender, host string) {
@@ -148,7 +159,7 @@ func (p *bootedPair) powerOff(host string) {
 // reset boots a host again. Its network namespace has outlived it, with the floating address.
 func (p *bootedPair) reset(host string) {
 	p.powerOff(host)
-	p.await("w", "ip -n "+p.net+host+" addr flush to 192.0.2.20; ip link set port"+host+" up")
+	p.await("w", "ip -n "+p.net+host+" addr flush to 192.0.2.20/31; ip link set port"+host+" up")
 	p.boot(host)
 }
 
@@ -252,8 +263,9 @@ func (c contender) measure(b *testing.B) map[string][]time.Duration {
 			}
 		}
 	}
-	p.powerOff("a")
-	p.powerOff("b")
+	for host := range p.running {
+		p.powerOff(host)
+	}
 	return outages
 }
 
@@ -266,9 +278,9 @@ func BenchmarkOutages(b *testing.B) {
 	for i, c := range contenders {
 		b.Run(c.name, func(b *testing.B) { results[i] = c.measure(b) })
 	}
-	fmt.Fprintf(os.Stdout, "\n| No service for: median / maximum of %d | Futago | Pacemaker without fencing |\n|---|---|---|\n", *outageRounds)
+	fmt.Fprintf(os.Stdout, "\n| No service for: median / maximum of %d | Futago | Futago on a pair, with may_overlap | Pacemaker without fencing |\n|---|---|---|---|\n", *outageRounds)
 	for _, f := range webFaults {
-		fmt.Fprintf(os.Stdout, "| %s | %s | %s |\n", f.name, summary(results[0][f.name]), summary(results[1][f.name]))
+		fmt.Fprintf(os.Stdout, "| %s | %s | %s | %s |\n", f.name, summary(results[0][f.name]), summary(results[1][f.name]), summary(results[2][f.name]))
 	}
 }
 

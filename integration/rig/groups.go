@@ -30,9 +30,13 @@ while :; do "$@"; sleep 0.1; done`
 // StartGroups starts the process that runs the failover groups of a manager's host.
 func (r *Rig) StartGroups(host string) {
 	r.TB.Helper()
+	configuration := r.config(host)
+	if r.agent(host) {
+		configuration = r.enableGroups(host)
+	}
 	args := []string{
 		"--mount", "--pid", "--fork", "--mount-proc", "--kill-child", "sh", "-c", service, r.controlGroup(host),
-		r.o.Binary, "groups", "serve", "--config", r.config(host),
+		r.o.Binary, "groups", "serve", "--config", configuration,
 	}
 	program, args := r.resolving("unshare", args)
 	p, err := r.Lab.Host(host).Start(context.WithoutCancel(r.TB.Context()), lab.Proc{
@@ -109,4 +113,16 @@ func removeControlGroup(dir string) error {
 		}
 	}
 	return err
+}
+
+// enableGroups opts an agent's host in as the node of that name, and returns its configuration file.
+func (r *Rig) enableGroups(host string) string {
+	r.TB.Helper()
+	dir := r.Path(host) + "-groups"
+	path := filepath.Join(dir, "groups.toml")
+	text := fmt.Sprintf("node = %q\nagent_config = %q\ndata_dir = %q\n[groups]\nfence = 'none'\n", host, r.config(host), dir)
+	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
+		r.TB.Fatal(err)
+	}
+	return path
 }

@@ -104,6 +104,16 @@ resource "futago_backup_schedule" "b" {
   every      = "24h"
   passphrase = "a long passphrase"
 }
+resource "futago_node" "paired" {
+  count     = 2
+  id        = "fs${count.index}"
+  platform  = "linux"
+  addresses = ["127.0.9.${count.index + 1}"]
+}
+resource "futago_pair" "p" {
+  name  = "files"
+  nodes = futago_node.paired[*].id
+}
 resource "futago_fence_device" "f" {
   name     = "f"
   host     = "b"

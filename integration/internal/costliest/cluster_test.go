@@ -164,6 +164,9 @@ func (c *cluster) prepare(t *testing.T) {
 	for i := range fleetSize {
 		ids = append(ids, fmt.Sprintf(`"n%d"`, i))
 		nodes = append(nodes, fmt.Sprintf(`{"id":"n%d","addresses":["127.1.%d.%d"]}`, i, i/250, i%250+1))
+		for side := range 2 {
+			nodes = append(nodes, fmt.Sprintf(`{"id":"p%d-%d","platform":"linux","addresses":["127.%d.%d.%d"]}`, i, side, 2+side, i/250, i%250+1))
+		}
 	}
 	fleet := "[" + strings.Join(ids, ",") + "]"
 	c.certificate, c.bundle = bundle(t, 1), bundle(t, 220<<10)

@@ -32,6 +32,7 @@ var seeds = map[string][]string{
 		`{"name":"x","on":"n1","promql":{"query":"count(last_over_time(count_values('v', vector(time()))[200000s:1s]))"}}`,
 	},
 	"oidc-providers":   {`{"name":"x","issuer":"https://127.0.0.1:1","client_id":"i","skip_test":true,"groups":[{"name":"g","role":"viewer"}]}`},
+	"pairs":            {`{"name":"x","nodes":["p#-0","p#-1"]}`},
 	"fence-devices":    {`{"name":"x","host":"a","agent":"fence_true"}`},
 	"backup-schedules": {`{"name":"x","directory":DIRECTORY,"passphrase":"at least twelve characters"}`},
 	"job-queues":       {`{"places":1}`},

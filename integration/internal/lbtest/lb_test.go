@@ -17,7 +17,10 @@ import (
 	"github.com/futago/futago/yamljson"
 )
 
-var whole = flag.Bool("cluster", false, "run TestLoadBalancer")
+var (
+	whole = flag.Bool("cluster", false, "run TestLoadBalancer")
+	pair  = flag.String("pair", "", "name of a pair whose nodes are the directors")
+)
 
 const (
 	direct = "10.77.0.100:80"
@@ -70,11 +73,11 @@ func TestLoadBalancer(t *testing.T) {
 	if !*whole && !vm.Inside() {
 		t.Skip("it takes several minutes: make lb-test")
 	}
-	if outside(t, frugalGuest, "nft") {
+	if outside(t, append(frugalGuest, pairVar+"="+*pair), "nft") {
 		return
 	}
 	s := newSite(t)
-	s.run("a", "nft", "add table ip marks; add chain ip marks pre { type filter hook prerouting priority -150; }; add rule ip marks pre ip daddr 10.77.0.100 tcp dport 8080 meta mark set 7")
+	s.run(s.first, "nft", "add table ip marks; add chain ip marks pre { type filter hook prerouting priority -150; }; add rule ip marks pre ip daddr 10.77.0.100 tcp dport 8080 meta mark set 7")
 	for _, host := range []string{"r1", "r2"} {
 		s.Await(patience, "the server on "+host, func() error { return s.dial("c", "tcp", s.Lab.Host(host).AddrPort(80).String()).probe() })
 	}
@@ -107,7 +110,7 @@ func (s *site) diagnoses() {
 }
 
 func (s *site) forwards() {
-	s.table("a",
+	s.table(s.first,
 		"-a -t 10.77.0.100:80 -r 10.77.0.13:80 -g -w 1", "-a -t 10.77.0.101:80 -r 10.77.0.14:80 -i -w 1", "-a -t 10.77.0.100:81 -r 10.78.0.13:8080 -m -w 1",
 		"-A -u 10.77.0.100:53 -s rr", "-A -t [fd77::100]:80 -s rr", "-A -f 7 -s rr -p 300", "-s sh -b sh-fallback")
 	for _, address := range []string{direct, tunnel, "[fd77::100]:80", "[fd77::101]:80"} {
@@ -119,7 +122,7 @@ func (s *site) forwards() {
 	s.reaches("c", "tcp", "10.77.0.100:82", "map[r1:4]")
 	for _, scheduler := range futago.VirtualSchedulers {
 		s.define(definition(true, scheduler))
-		s.shows("the scheduler", func() string { return strings.ReplaceAll(s.run("a", "ipvsadm", "-Sn"), "\n", " ") }, fmt.Sprintf("-A -t 10.77.0.100:90 -s %s ", scheduler))
+		s.shows("the scheduler", func() string { return strings.ReplaceAll(s.run(s.first, "ipvsadm", "-Sn"), "\n", " ") }, fmt.Sprintf("-A -t 10.77.0.100:90 -s %s ", scheduler))
 		if name := s.once("c", "tcp", "10.77.0.100:90"); name != "r1" && name != "r2" {
 			s.t.Errorf("scheduler %s: %s", scheduler, name)
 		}
@@ -135,7 +138,7 @@ func (s *site) followsHealth() {
 	const alerts = "/api/v1/alerts"
 	s.kill(s.servers["r1"])
 	// Port 83 is checked once an hour, so only the agent's report can remove its server.
-	s.table("a", "!-a -t 10.77.0.100:80 -r 10.77.0.13", "-a -t 10.77.0.101:80 -r 10.77.0.13:80 -i -w 0",
+	s.table(s.first, "!-a -t 10.77.0.100:80 -r 10.77.0.13", "-a -t 10.77.0.101:80 -r 10.77.0.13:80 -i -w 0",
 		"!-a -t 10.77.0.100:81 -r 10.78.0.13", "-r 10.77.0.14:82 -g -w 1", "!-r 10.77.0.13:83", "-r 10.77.0.14:83 -g -w 1")
 	for _, address := range []string{direct, tunnel, "10.77.0.100:82"} {
 		s.reaches("c", "tcp", address, "map[r2:4]")
@@ -148,7 +151,7 @@ func (s *site) followsHealth() {
 	}
 	s.step("the dead server has left\n" + out)
 	s.startServer("r1")
-	s.table("a", "-a -t 10.77.0.100:80 -r 10.77.0.13:80 -g -w 1", "-a -t 10.77.0.101:80 -r 10.77.0.13:80 -i -w 1", "-r 10.77.0.13:82 -g -w 1", "!-r 10.77.0.14:82 -g -w 1")
+	s.table(s.first, "-a -t 10.77.0.100:80 -r 10.77.0.13:80 -g -w 1", "-a -t 10.77.0.101:80 -r 10.77.0.13:80 -i -w 1", "-r 10.77.0.13:82 -g -w 1", "!-r 10.77.0.14:82 -g -w 1")
 	s.reaches("c", "tcp", direct, both)
 	s.shows("the alerts", s.get(alerts), "!of web/dr is unhealthy", "!virtual service web/sorry", "web/exit")
 	s.step("it has returned")
@@ -198,7 +201,7 @@ func (s *site) drains() {
 	}, "connections=", "!=0;")
 	ended := fmt.Sprintf("%s %s", futago.JobEnded, futago.JobNormal)
 	drain := s.job("drain")
-	s.table("a", "-a -t 10.77.0.100:80 -r 10.77.0.13:80 -g -w 0")
+	s.table(s.first, "-a -t 10.77.0.100:80 -r 10.77.0.13:80 -g -w 0")
 	s.shows("the status", s.states, "web/dr r1 draining")
 	if name, job := held.ask(), drain(); name != "r1" || strings.Contains(job, ended) {
 		s.t.Errorf("with a connection open, it reaches %s and the job is %s", name, job)
@@ -224,15 +227,15 @@ func (s *site) failsOver() {
 	held := []*connection{s.hold("c", direct, "r1"), s.hold("c", tunnel, "r1"), s.hold("d", nat, "r1")}
 	_, err := s.futago("lb", "drain", "web/nat", "r1", "--timeout", "0")
 	s.must(err)
-	s.table("a", "-r 10.78.0.13:8080 -m -w 0")
+	s.table(s.first, "-r 10.78.0.13:8080 -m -w 0")
 	for _, c := range held {
 		s.shows("the replicated connections", func() string {
-			return strings.Join(strings.Fields(s.run("b", "ipvsadm", "-Lnc")), " ")
+			return strings.Join(strings.Fields(s.run(s.second, "ipvsadm", "-Lnc")), " ")
 		}, "ESTABLISHED "+c.LocalAddr().String())
 	}
-	s.must(s.Lab.Host("a").PowerOff())
-	s.table("b", "-a -t 10.77.0.100:80 -r 10.77.0.13:80 -g -w 1", "-a -t 10.77.0.100:81 -r 10.78.0.13:8080 -m -w 0")
-	s.shows("the addresses", func() string { return s.run("b", "ip", "address") }, "10.77.0.100/", "10.77.0.101/", "10.78.0.100/")
+	s.must(s.Lab.Host(s.first).PowerOff())
+	s.table(s.second, "-a -t 10.77.0.100:80 -r 10.77.0.13:80 -g -w 1", "-a -t 10.77.0.100:81 -r 10.78.0.13:8080 -m -w 0")
+	s.shows("the addresses", func() string { return s.run(s.second, "ip", "address") }, "10.77.0.100/", "10.77.0.101/", "10.78.0.100/")
 	for _, c := range held {
 		if name := c.ask(); name != "r1" {
 			s.t.Errorf("the connection to %s did not survive the failover: %s", c.RemoteAddr(), name)

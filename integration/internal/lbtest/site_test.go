@@ -28,7 +28,9 @@ import (
 const (
 	// serverVar makes the test binary a real server with that name.
 	serverVar = "FUTAGO_REAL_SERVER"
-	patience  = 90 * time.Second // the machine is emulated
+	// pairVar makes the directors the nodes of a pair.
+	pairVar  = "FUTAGO_LB_PAIR"
+	patience = 90 * time.Second // the machine is emulated
 )
 
 func TestMain(m *testing.M) {
@@ -83,32 +85,45 @@ func outside(t *testing.T, env []string, programs ...string) bool {
 
 // site has the directors a (10.77.0.10) and b (.11), the real servers r1 (.13) and r2 (.14) in
 // scope web, and the clients c (.15) and d (.16). Directors and servers are also in 10.78.0.0/24.
+// With a pair, the directors are p1 and p2.
 type site struct {
 	*rig.Rig
 	t       *testing.T
 	servers map[string]*lab.Process
 	began   time.Time
+
+	pair, first, second string
 }
 
 func newSite(t *testing.T) *site {
 	t.Helper()
-	s := &site{t: t, servers: map[string]*lab.Process{}, began: time.Now()}
+	s := &site{t: t, servers: map[string]*lab.Process{}, began: time.Now(), pair: os.Getenv(pairVar), first: "a", second: "b"}
+	var nodes []string
+	if s.pair != "" {
+		s.first, s.second = "p1", "p2"
+		nodes = []string{s.first, s.second}
+	}
 	s.Rig = rig.New(t, rig.Options{
 		Binary: rig.Binary(t), Heartbeat: 3 * time.Second, Settings: rig.Settings(nil),
-		Lab: lab.Config{Hosts: []string{"a", "b", "w", "r1", "r2", "c", "d"}, Second: []string{"a", "b", "r1", "r2"}},
+		Lab: lab.Config{Hosts: append([]string{"a", "b", "w", "r1", "r2", "c", "d"}, nodes...), Second: []string{s.first, s.second, "r1", "r2"}},
 	})
-	for _, host := range []string{"a", "b"} {
-		s.sysctl(host, "ipv4/ip_forward", "1")
-		s.StartGroups(host)
-	}
-	for _, name := range []string{"r1", "r2"} {
+	for _, name := range append(nodes, "r1", "r2") {
 		h := s.Lab.Host(name)
-		s.sysctl(name, "ipv4/conf/all/rp_filter", "1")
 		s.do(http.MethodPut, "/api/v1/nodes/"+name, futago.Node{
 			ID: futago.FacilityID(name), Platform: futago.PlatformLinux, Addresses: []netip.Addr{h.Addr(), h.Addr6(), h.Interface("eth1").Addr()},
 		})
 		s.Enrol(name, nil)
 		s.Start(name)
+	}
+	if s.pair != "" {
+		s.do(http.MethodPut, "/api/v1/pairs/"+s.pair, map[string]any{"name": s.pair, "nodes": nodes})
+	}
+	for _, host := range []string{s.first, s.second} {
+		s.sysctl(host, "ipv4/ip_forward", "1")
+		s.StartGroups(host)
+	}
+	for _, name := range []string{"r1", "r2"} {
+		s.sysctl(name, "ipv4/conf/all/rp_filter", "1")
 		s.startServer(name)
 	}
 	s.scope("r1", "r2")
@@ -176,6 +191,7 @@ func (s *site) define(group string) {
 	s.t.Helper()
 	g, err := yamljson.ReadOne[futago.Group]([]byte(group))
 	s.must(err)
+	g.Pair = s.pair
 	s.do(http.MethodPut, client.GroupsPath+"/"+g.Name, g)
 }
 

@@ -18,7 +18,7 @@ func (s *fileServer) standbyDiskHangs() {
 	const smbd = "cat /run/samba-files/smbd.pid"
 	before := s.at(s.in(s.active), smbd)
 	s.at(s.in(s.standby), suspendDisk)
-	s.alerts("group-mirror", "disk on host "+s.standby.id+" completes no I/O")
+	s.alerts("group-mirror", "disk on host "+s.standby.host()+" completes no I/O")
 	s.degraded()
 	s.writes(30 * time.Second) // until a hung primary would have been moved
 	if s.at(s.in(s.active), smbd) != before {
@@ -30,16 +30,16 @@ func (s *fileServer) standbyDiskHangs() {
 // activeDiskHangs ends with a reset of that host, because nothing on the hung disk can be stopped.
 func (s *fileServer) activeDiskHangs() {
 	s.at(s.in(s.active), suspendDisk)
-	s.alerts("group-mirror", "disk on host "+s.active.id+" completes no I/O")
+	s.alerts("group-mirror", "disk on host "+s.active.host()+" completes no I/O")
 	s.swap()
-	s.t.Log(s.await(s.cli(s.active), show, "running on "+s.active.id))
+	s.t.Log(s.await(s.cli(s.active), show, "running on "+s.active.host()))
 }
 
 func (s *fileServer) fileSystemIsReadOnly() {
 	s.await(s.cli(s.active), "! futago alerts | grep group-down") // of an earlier step
 	s.at(s.in(s.active), "mount -o remount,abort /srv/files")
 	s.alerts("group-down", "writable")
-	s.t.Log(s.await(s.cli(s.active), show, "broken on "+s.active.id))
+	s.t.Log(s.await(s.cli(s.active), show, "broken on "+s.active.host()))
 	s.at(s.cli(s.active), "futago groups move files")
 	s.swap()
 }

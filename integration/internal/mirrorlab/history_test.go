@@ -20,7 +20,7 @@ func (s *fileServer) standbyIsReverted() {
 	s.revert(s.standby)
 	s.degraded()
 	s.powerOn(s.standby)
-	s.t.Log(s.await(s.cli(s.active), "futago groups why files", "host "+s.standby.id+" has gone back in time", "receives a full copy"))
+	s.t.Log(s.await(s.cli(s.active), "futago groups why files", "host "+s.standby.host()+" has gone back in time", "receives a full copy"))
 	s.healthy()
 	s.move()
 	s.serves()
@@ -39,7 +39,7 @@ func (s *fileServer) takeOver() {
 	s.await(s.cli(s.standby), show, "not known to be current", "accept-loss")
 	s.noWritesFor(15 * time.Second)
 	s.t.Log(s.await(s.cli(s.standby), "futago status || :", "it is unknown which copy of the mirror of group files is current"))
-	s.t.Log(s.await(s.cli(s.standby), "! futago groups accept-loss files", "host "+s.active.id+" may have run alone", "may be missing"))
+	s.t.Log(s.await(s.cli(s.standby), "! futago groups accept-loss files", "host "+s.active.host()+" may have run alone", "may be missing"))
 }
 
 // rejoin starts a host whose manager has the abandoned history, and repairs it as the status advises.

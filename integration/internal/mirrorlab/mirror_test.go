@@ -2,6 +2,7 @@ package mirrorlab
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -58,6 +59,9 @@ func TestMirror(t *testing.T) {
 		{"streaming", s.streaming},
 		{"grow", s.disksGrow},
 	} {
+		if *pair != "" && slices.Contains(onlyOnManagers, step.name) {
+			continue
+		}
 		passed := t.Run(step.name, func(t *testing.T) {
 			s.t = t
 			first, from := len(s.client.files())-1, s.active.id
@@ -84,11 +88,11 @@ func (s *fileServer) create() {
 			drbdadm create-md data; drbdadm up data; sync`)
 	}
 	s.at(s.in(s.active), `drbdadm wait-connect data; drbdadm primary --force data; mkfs.ext4 /dev/drbd0; drbdadm secondary data`)
-	s.await(s.cli(s.active), `futago groups template samba --address 192.0.2.20/24 --mirror data --directory /srv/files |
+	s.await(s.cli(s.active), `futago groups template samba --pair="`+*pair+`" --address 192.0.2.20/24 --mirror data --directory /srv/files |
 		sed 's/interval: 5s/interval: 20s/; s/start_timeout: .*/start_timeout: 1m/' |
 		sed '/^resources:/a - {name: script, after: [mirror], exec: {start: ":", stop: "echo $CLP_DISK >/run/disk"}}' |
 		futago groups set -`)
-	s.await(s.cli(s.active), show, "running on a")
+	s.await(s.cli(s.active), show, "running on "+s.active.host())
 	s.at(s.in(s.active), `chown anna /srv/files; printf 'secret\nsecret\n' | smbpasswd -c /srv/files/.samba/smb.conf -s -a anna; sync`)
 }
 
@@ -105,7 +109,7 @@ func (s *fileServer) serves() {
 
 func (s *fileServer) healthy() {
 	s.t.Helper()
-	s.await(s.cli(s.active), show, "running on "+s.active.id, "current (Primary, UpToDate, Connected)", "current (Secondary, UpToDate, Connected)")
+	s.await(s.cli(s.active), show, "running on "+s.active.host(), "current (Primary, UpToDate, Connected)", "current (Secondary, UpToDate, Connected)")
 	s.await(s.cli(s.active), "futago status", "FULL")
 }
 
@@ -113,11 +117,11 @@ func (s *fileServer) healthy() {
 func (s *fileServer) degraded() {
 	s.t.Helper()
 	s.serves()
-	s.await(s.cli(s.active), show, "running on "+s.active.id, outdated(s.standby))
+	s.await(s.cli(s.active), show, "running on "+s.active.host(), outdated(s.standby))
 	s.serves()
 }
 
-func outdated(g *guest) string { return "the copy on host " + g.id + " has been outdated since" }
+func outdated(g *guest) string { return "the copy on host " + g.host() + " has been outdated since" }
 
 func (s *fileServer) swap()       { s.active, s.standby = s.standby, s.active }
 func (s *fileServer) cutLink()    { s.shell("ip link set sync-a nomaster") }
@@ -136,7 +140,7 @@ func (s *fileServer) linkFails() {
 	s.t.Log(s.await(s.cli(s.active), "futago alerts", "group-mirror"))
 	s.t.Log(s.await(s.cli(s.active), "futago what-if || :", outdated(s.standby)))
 	s.await(s.cli(s.active), "! futago groups move files --wait", outdated(s.standby))
-	s.await(s.cli(s.active), "! futago groups accept-loss files --yes", "host "+s.active.id+" has a current copy")
+	s.await(s.cli(s.active), "! futago groups accept-loss files --yes", "host "+s.active.host()+" has a current copy")
 	s.await(s.cli(s.active), "! futago groups export files | sed 's/resource: data/resource: dta/' | futago groups set -", "cannot leave the group")
 	s.repairLink()
 }
@@ -185,7 +189,7 @@ func (s *fileServer) loseCurrentCopy() {
 }
 
 func (s *fileServer) staysDown(disk string) {
-	reasons := []string{"host " + s.active.id + " is silent", outdated(s.standby), "accept-loss", "outdated (Secondary, " + disk}
+	reasons := []string{"host " + s.active.host() + " is silent", outdated(s.standby), "accept-loss", "outdated (Secondary, " + disk}
 	s.await(s.cli(s.standby), show, reasons...)
 	s.noWritesFor(15 * time.Second) // longer than stop_within
 	s.t.Log(s.await(s.cli(s.standby), show, reasons...))

@@ -110,9 +110,16 @@ func newSite(t *testing.T) *site {
 	for g, other := range map[*guest]*guest{a: b, b: a} {
 		s.await(s.in(g), "true")
 		s.at(s.in(g), "useradd --uid 2000 futago; useradd --uid 2001 anna; mkdir -m 700 /etc/futago /var/lib/futago")
+		if *pair != "" {
+			s.enrol(g)
+			continue
+		}
 		s.shareIdentity(g)
 		s.at(s.in(g), fmt.Sprintf(`printf '[timing]\nprofile = "vm"\n[controller]\npeers = ["192.0.2.%d:7704"]\n' >/etc/futago/futago.toml
 			touch /etc/futago/enabled`, other.number))
+	}
+	if *pair != "" {
+		s.formPair()
 	}
 	return s
 }
@@ -135,6 +142,10 @@ func (s *site) snapshot(g *guest) {
 
 // revert puts the snapshot back on a host that is off.
 func (s *site) revert(g *guest) {
+	if *pair != "" {
+		s.shell(`cd "$1"; mv snapshot/$2.disk snapshot/$2.notes .; rm -r snapshot`, s.dir, g.id)
+		return
+	}
 	s.shell(`cd "$1"; rm -r "$2"; mv snapshot/* .; rmdir snapshot`, s.dir, s.cluster.Path(g.id))
 }
 
@@ -150,6 +161,10 @@ func (s *site) reconnect(g *guest) {
 }
 
 func (s *site) powerOn(g *guest) {
+	if *pair != "" {
+		s.boot(g)
+		return
+	}
 	s.must(s.cluster.Lab.Host(g.id).PowerOn())
 	s.boot(g)
 	s.cluster.Start(g.id)
@@ -180,7 +195,9 @@ func (s *site) boot(g *guest) {
 
 func (s *site) powerCut(g *guest) {
 	s.must(g.process.Kill9())
-	s.must(s.cluster.Lab.Host(g.id).PowerOff())
+	if *pair == "" {
+		s.must(s.cluster.Lab.Host(g.id).PowerOff())
+	}
 	<-g.process.Done()
 }
 

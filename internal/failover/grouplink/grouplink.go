@@ -84,16 +84,16 @@ func (l *Link) AskPeer(ctx context.Context, requests []grant.Request) (given []g
 	l.mu.Lock()
 	client := l.client
 	l.mu.Unlock()
-	return ask(ctx, client, requests)
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	return exchange(ctx, client, requests)
 }
 
-func ask(ctx context.Context, client *http.Client, requests []grant.Request) (given []grant.Request, _ error) {
+func exchange(ctx context.Context, client *http.Client, requests []grant.Request) (given []grant.Request, _ error) {
 	body, err := json.Marshal(requests)
 	if err != nil {
 		return nil, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://member"+path, bytes.NewReader(body))
 	if err != nil {
 		return nil, err

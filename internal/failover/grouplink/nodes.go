@@ -68,7 +68,9 @@ func (l *NodeLink) AskPeer(ctx context.Context, requests []grant.Request) ([]gra
 	if peer.Agent == "" || len(peer.Addresses) == 0 {
 		return nil, errNoPeer
 	}
-	given, err := ask(ctx, client, requests)
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	given, err := exchange(ctx, client, requests)
 	failure, withURL := errors.AsType[*url.Error](err)
 	if withURL { // which is only nominal
 		err = failure.Err
@@ -145,6 +147,10 @@ func (l *NodeLink) ServePeer(ctx context.Context, give func([]grant.Request) []g
 	if err != nil {
 		return err
 	}
+	return l.serve(ctx, port, give)
+}
+
+func (l *NodeLink) serve(ctx context.Context, port net.Listener, give func([]grant.Request) []grant.Request) error {
 	server := &http.Server{
 		// A connection can outlast the replacement of its node.
 		Handler:     handler(give, func(chain []*x509.Certificate) bool { return certifies(l.Peer(), chain) }),
@@ -153,7 +159,7 @@ func (l *NodeLink) ServePeer(ctx context.Context, give func([]grant.Request) []g
 		ErrorLog:    slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug), // the asking node reports a failed handshake
 	}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
-	err = server.Serve(tls.NewListener(port, l.tlsConfig(l.Peer)))
+	err := server.Serve(tls.NewListener(port, l.tlsConfig(l.Peer)))
 	if errors.Is(err, http.ErrServerClosed) {
 		return nil
 	}

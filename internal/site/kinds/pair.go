@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/repository"
 )
 
 // Pairs declares the pairs of nodes that run failover groups. Groups run as root there, so only admins define them.
@@ -64,7 +65,7 @@ func checkPairNodes(ctx context.Context, r record.Reader, p *groupdef.Pair) erro
 		}
 		otherPlatform := isNode && n.Platform != futago.PlatformLinux
 		switch {
-		case isScope || otherPlatform:
+		case isScope || repository.BuiltIn(id) || otherPlatform:
 			return futago.Errorf(futago.CodeInvalid, "nodes: %s is not a Linux node", id)
 		case isNode && len(n.Addresses)+len(n.HostNames) == 0:
 			return futago.Errorf(futago.CodeInvalid, "nodes: %s has no address at which the other node could reach it", id).

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -24,6 +25,8 @@ const (
 	groupFailover = "group-failover"
 	groupMirror   = "group-mirror"
 	groupStop     = "group-stop"
+	// hostReset is raised here for a node, and by the cluster's alerts for a manager's host.
+	hostReset = "host-reset"
 )
 
 var lastingAlerts = []string{groupDown, groupMonitor, groupStandby, groupMirror}
@@ -281,6 +284,10 @@ func occurrence(report *futago.Fact) alert.Signal {
 	}
 	group, step := fact.Arg(report, "group"), report.Cause
 	switch {
+	case fact.Is(step, finding.HostReset):
+		s := alert.System(hostReset, fact.Arg(report, "host"), alert.Warning, step)
+		s.Kind, s.Expire = alert.Again, task.OccurrenceLife
+		return s
 	case fact.Is(step, groupfact.FailsOver):
 		return unplannedStart(groupfact.AlertFailsOver, group, step)
 	case fact.Is(step, groupfact.Restarts):

@@ -28,6 +28,7 @@ func (p *process) groupOptions() coordinator.Options {
 		takeover = *pending
 	}
 	return coordinator.Options{
+		MovesPerHour: 6,
 		Takeover: takeover,
 		ForgetTakeover: func() error {
 			p.sim.takeover.Store(nil)
@@ -36,12 +37,31 @@ func (p *process) groupOptions() coordinator.Options {
 		Term: raftfsm.Reign{Term: p.sim.base.Term + p.raft.CurrentTerm(), Elected: time.Now()}, Lease: GroupLease, PollTimeout: time.Second,
 		Paths:     func() []futago.PathStatus { return []futago.PathStatus{{Up: p.reaches(p.id.Peer()) != nil}} },
 		NotLeader: func() error { return futago.Errorf(futago.CodeUnavailable, "manager %s is not the leader", p.id) },
-		Fencer:    fencing.New(noFenceDevices{}, p.id, heartbeat, p.path+"."+fencing.VerdictFile),
+		Fencer:    fencing.New(powerSwitch{process: p}, p.id, heartbeat, p.path+"."+fencing.VerdictFile),
 		FenceVote: func() (bool, time.Time) { return false, time.Time{} },
 	}
 }
 
-// noFenceDevices is the cluster of a fencer that never runs, and is only asked for its devices.
-type noFenceDevices struct{ fencing.Cluster }
+// FenceFunc stands in for the fence agents of the nodes of pairs. Any goroutine may call it.
+type FenceFunc func(fence.Device, fence.Action) (fence.Result, error)
 
-func (noFenceDevices) Devices(context.Context) []fence.Device { return nil }
+// OnFence sets what answers for those from now on. A test that defines such a device needs it.
+func (s *Sim) OnFence(f FenceFunc) { s.fencer.Store(&f) }
+
+// powerSwitch is the manager as the fencers of nodes see it. That of the other manager never runs.
+type powerSwitch struct {
+	fencing.Cluster
+	process *process
+}
+
+func (w powerSwitch) Call(_ context.Context, d fence.Device, a fence.Action) (fence.Result, error) {
+	return (*w.process.sim.fencer.Load())(d, a)
+}
+
+func (powerSwitch) Healthy() bool { return true }
+
+func (w powerSwitch) VerifyLeader(context.Context) error {
+	return w.process.raft.VerifyLeader().Error()
+}
+
+func (w powerSwitch) Report(_ futago.Severity, message string) { w.process.sim.log.Info(message) }

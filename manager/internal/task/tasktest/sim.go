@@ -4,7 +4,7 @@
 //
 // The links between members, the network, the checks, the disks' free space and the cluster's
 // status are simulated. The test plays agents and the hosts of failover groups. Requests call the
-// real [Sim.Services]. There is no HTTP API, snapshot, fence device or remote shell.
+// real [Sim.Services]. There is no HTTP API, snapshot, fencing of a manager or remote shell.
 //
 // A seed fixes the test's choices. It does not fix the order of goroutines or Raft's election
 // timeouts, so a failure may need several runs of its seed.
@@ -65,6 +65,7 @@ type Sim struct {
 	network network
 	checker atomic.Pointer[CheckFunc]
 	sweeper atomic.Pointer[SweepFunc]
+	fencer  atomic.Pointer[FenceFunc]
 	backup  atomic.Pointer[BackupFunc]
 	agents  atomic.Pointer[monitoring.Agents]
 	logs    logBuffer
