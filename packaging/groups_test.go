@@ -103,7 +103,7 @@ func (p *bootedPair) start(args ...string) *exec.Cmd {
 func (p *bootedPair) boot(host string) {
 	system := p.systems[host]
 	overlay := system.start[len(system.start)-1]
-	c := containerAt(p.t, system.root, overlay, "--network-namespace-path=/run/netns/"+p.net+host, "--bind="+p.shared+":/srv", "--bind-ro=/etc/alternatives", "--capability=CAP_NET_ADMIN")
+	c := containerAt(p.t, system.root, overlay, "--network-namespace-path=/run/netns/"+p.net+host, "--bind="+p.shared+":/srv", "--bind-ro=/etc/alternatives", "--capability=CAP_NET_ADMIN", "--hostname="+host)
 	p.running[host] = p.start(c.start...)
 	p.await(host, "systemctl is-active multi-user.target")
 }

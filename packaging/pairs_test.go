@@ -163,5 +163,5 @@ func TestGroups_Pairs(t *testing.T) {
 	if starts != "START HOME fs1\nFAILOVER OTHER fs2\nFAILOVER HOME fs1\n" {
 		t.Errorf("Samba's starts were\n%s", starts)
 	}
-	t.Log(p.await("a", "futago groups why share; futago groups why web; futago groups show web; futago what-if; futago alerts; futago pair"))
+	p.once("a", "futago groups why web | grep 'host web2: it is in maintenance'; ! futago groups why share | grep web")
 }

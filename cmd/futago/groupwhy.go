@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 type groupsWhyCmd struct {
@@ -49,15 +50,21 @@ func (c *groupsWhyCmd) Run(e *env) error {
 	})
 }
 
-// history returns the group's transitions, and the bars of hosts since the oldest of them.
+// history returns the group's transitions, and the events of its hosts since the oldest of them.
 func (c *groupsWhyCmd) history(e *env, cl *client.Client) ([]groupStep, error) {
 	steps, err := c.search(e, cl, futago.GroupHistory(c.Name), func(ev *futago.Event) (string, bool) { return futago.GroupNews(ev, c.Name) })
 	if err != nil || len(steps) == 0 {
 		return steps, err
 	}
+	g, err := c.status(e, cl)
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound { // a removed group still has a history
+		return nil, err
+	}
+	pair := groupdef.PairOf(&g)
 	oldest := steps[len(steps)-1].Event
 	bars, err := c.search(e, cl, futago.EventQuery{Kinds: []futago.Kind{futago.KindInternal}, Text: futago.GroupTopic + " host", After: oldest}, func(ev *futago.Event) (string, bool) {
-		return ev.Trap.Message, fact.Is(groupfact.OfEvent(&ev.Trap), groupfact.HostReport)
+		f := groupfact.OfEvent(&ev.Trap)
+		return ev.Trap.Message, fact.Is(f, groupfact.HostReport) && pair.Has(futago.MemberID(fact.Arg(f, "host")))
 	})
 	steps = append(steps, bars...)
 	slices.SortFunc(steps, func(a, b groupStep) int { return cmp.Compare(b.Event, a.Event) })
