@@ -140,7 +140,7 @@ func complete(doc *huma.OpenAPI) {
 var hostFields = map[string]string{
 	"Group": "hosts", "GroupStatus": "hosts nodes", "GroupState": "host to", "GroupFailure": "host", "GroupHostState": "host",
 	"GroupOnHostStatus": "host", "GroupWord": "host", "GroupPlace": "host", "GroupFate": "to", "NodeOutcome": "node",
-	"MirrorRecord": "outdated accept reverted", "Maintenance": "member", "HostFencing": "host", "LbService": "director",
+	"MirrorRecord": "outdated accept reverted", "Maintenance": "member", "FenceHostFencing": "host", "LbService": "director",
 }
 
 // admitNodes lets those fields name a node of a pair, although they have the type of a member.

@@ -9,6 +9,8 @@ import (
 
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/raftfsm"
+	"github.com/futago/futago/raftfsm/machine"
 )
 
 // TestOneRequest covers the writes that span several objects and that TestEveryWriteIsSafe leaves out.
@@ -18,6 +20,25 @@ func TestOneRequest(t *testing.T) {
 	admin.checkProbeConditions()
 	admin.checkScanWithCommunity()
 	admin.checkUserWithTokens()
+	admin.checkScanEntry()
+}
+
+// checkScanEntry stops the manager and reads its log: one entry stores the scan and its credential.
+func (r remote) checkScanEntry() {
+	_, err := r.s.stop(r.at)
+	r.s.must(err)
+	var entries []string
+	_, err = raftfsm.ReadLog(r.s.dir(r.at), 0, func(e machine.Entry) error {
+		text := string(e.Data)
+		if strings.Contains(text, `"class":"credential"`) {
+			entries = append(entries, text)
+		}
+		return nil
+	})
+	r.s.must(err)
+	if len(entries) == 0 || !strings.Contains(entries[0], `"class":"discovery scan"`) {
+		r.s.t.Errorf("want the scan in the first entry that has its credential: %q", entries)
+	}
 }
 
 func (r remote) checkNodeAddition() {

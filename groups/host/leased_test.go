@@ -13,12 +13,17 @@ import (
 func TestJudge_AfterStall(t *testing.T) {
 	address := futago.GroupResource{Name: "ip", Address: &futago.GroupAddress{Address: netip.MustParsePrefix("192.0.2.20/24")}}
 	script := futago.GroupResource{Name: "script", Exec: &futago.GroupExec{Start: "true"}}
+	overlapping := script
+	overlapping.MayOverlap = true
 	for name, c := range map[string]struct {
 		running []futago.GroupResource
+		ordered futago.GroupResource // the script in the latest order
 		reset   bool
 	}{
-		"an address":              {[]futago.GroupResource{address}, false},
-		"an address and a script": {[]futago.GroupResource{address, script}, true},
+		"an address":                {[]futago.GroupResource{address}, script, false},
+		"an address and a script":   {[]futago.GroupResource{address, script}, script, true},
+		"a script that may overlap": {[]futago.GroupResource{address, overlapping}, overlapping, false},
+		"may_overlap was withdrawn": {[]futago.GroupResource{address, overlapping}, script, true},
 	} {
 		s := newSite(t)
 		o := options(s.dir)
@@ -27,7 +32,7 @@ func TestJudge_AfterStall(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		e := entry{Order: run(1, files(10*time.Second, address, script)), Within: futago.Duration(10 * time.Second)}
+		e := entry{Order: run(1, files(10*time.Second, c.running...)), Within: futago.Duration(10 * time.Second)}
 		for _, r := range c.running {
 			e.Resources = append(e.Resources, futago.ResourceOnHost{Name: r.Name, Phase: futago.GroupRunning})
 		}
@@ -35,6 +40,8 @@ func TestJudge_AfterStall(t *testing.T) {
 		if err := g.resume(&e); err != nil {
 			t.Fatal(err)
 		}
+		latest := run(1, files(10*time.Second, address, c.ordered))
+		g.set(&latest)
 		h.judge()
 		forGuard, _ := g.entry()
 		if (s.fenced() != "") != c.reset || forGuard.Leased == c.reset {

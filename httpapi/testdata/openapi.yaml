@@ -3488,10 +3488,8 @@ components:
       additionalProperties: false
       properties:
         host:
-          description: The host that is powered off.
-          enum:
-            - a
-            - b
+          description: "The host that is powered off: a, b or a node of a pair."
+          maxLength: 64
           type: string
       required:
         - host
@@ -3503,7 +3501,7 @@ components:
           description: The address of the BMC, hypervisor or power switch, without a port.
           type: string
         agent:
-          description: The fence agent, such as fence_ipmilan. It must be installed on the other manager's host.
+          description: The fence agent, such as fence_ipmilan. It must be installed on the other manager's host, or for a node on both.
           type: string
         delay:
           description: How much longer a standby waits before it powers off a running leader. Default 5s.
@@ -3514,10 +3512,7 @@ components:
           type: string
           x-futago-format: duration
         host:
-          description: The manager whose host this device powers off.
-          enum:
-            - a
-            - b
+          description: "The host that this device powers off: that of manager a or b, or a node of a pair."
           type: string
         name:
           description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
@@ -3608,7 +3603,7 @@ components:
       additionalProperties: false
       properties:
         device:
-          description: "A device of the standby's host. Default: the first."
+          description: "A device of the standby's host, or of a pair's node. Default: the standby's first."
           maxLength: 64
           type: string
         force:
@@ -3647,10 +3642,6 @@ components:
           $ref: "#/components/schemas/FenceDrillResult"
         host:
           description: The host that the devices power off.
-          enum:
-            - a
-            - b
-            - w
           type: string
         last:
           description: The last confirmed fencing since the other manager started.
@@ -3798,6 +3789,13 @@ components:
           type: string
         cluster_name:
           type: string
+        nodes:
+          description: One for each node of a pair that runs failover groups.
+          items:
+            $ref: "#/components/schemas/NodeOutcome"
+          type:
+            - array
+            - "null"
         now:
           format: date-time
           type: string
@@ -3848,13 +3846,9 @@ components:
           description: Return to the preferred host once that can run it.
           type: boolean
         hosts:
-          description: The hosts that may run it, the preferred one first. Default a, b.
+          description: The hosts that may run it, the preferred one first. Default a, b, or the nodes of its pair.
           items:
-            description: "Member of the cluster: managers a and b, third vote w."
-            enum:
-              - a
-              - b
-              - w
+            description: The host of manager a or b, or a node of a pair.
             type: string
           type:
             - array
@@ -3879,6 +3873,9 @@ components:
             - "null"
         name:
           description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
+          type: string
+        pair:
+          description: "The pair whose nodes run it. Default: the managers' hosts."
           type: string
         resources:
           description: What the group starts and stops.
@@ -3961,11 +3958,7 @@ components:
           minimum: 0
           type: integer
         host:
-          description: "Member of the cluster: managers a and b, third vote w."
-          enum:
-            - a
-            - b
-            - w
+          description: The host of manager a or b, or a node of a pair.
           type: string
         lost:
           description: The host was lost, and may run the group again when it returns.
@@ -3986,11 +3979,7 @@ components:
         group:
           type: string
         to:
-          description: "Member of the cluster: managers a and b, third vote w."
-          enum:
-            - a
-            - b
-            - w
+          description: The host of manager a or b, or a node of a pair.
           type: string
         why:
           type: string
@@ -4001,6 +3990,9 @@ components:
       type: object
     GroupHostState:
       properties:
+        agent:
+          description: The ID of the agent whose identity the node reports with. It is empty before the first report.
+          type: string
         barred:
           type: boolean
         by:
@@ -4016,11 +4008,16 @@ components:
             - none
           type: string
         host:
-          description: "Member of the cluster: managers a and b, third vote w."
-          enum:
-            - a
-            - b
-            - w
+          description: The host of manager a or b, or a node of a pair.
+          type: string
+        machine:
+          description: Identifies the node's hardware or VM, so that a clone is refused.
+          type: string
+        maintenance:
+          $ref: "#/components/schemas/Maintenance"
+          description: The node's latest maintenance.
+        pair:
+          description: The pair of a host that is a node.
           type: string
         since:
           format: date-time
@@ -4215,11 +4212,7 @@ components:
           description: The host follows an operator's hold.
           type: boolean
         host:
-          description: "Member of the cluster: managers a and b, third vote w."
-          enum:
-            - a
-            - b
-            - w
+          description: The host of manager a or b, or a node of a pair.
           type: string
         linked:
           description: The other host could renew the lease if no leader did.
@@ -4237,6 +4230,9 @@ components:
           type:
             - array
             - "null"
+        overlaps:
+          description: Everything that the host runs of the group may overlap.
+          type: boolean
         phase:
           description: "State of a group or resource: broken means that it has failed and its restarts are used up. A group can also be moving to another host, waiting for a host that can run it, and unheard, when its host is silent."
           enum:
@@ -4313,11 +4309,7 @@ components:
         group:
           type: string
         host:
-          description: "Member of the cluster: managers a and b, third vote w."
-          enum:
-            - a
-            - b
-            - w
+          description: The host of manager a or b, or a node of a pair.
           type: string
         needs:
           type: string
@@ -4372,6 +4364,9 @@ components:
             - reboot
             - none
           type: string
+        may_overlap:
+          description: The unit, script or agent may briefly run on both hosts, which shortens a failover. Never set it for one that holds data.
+          type: boolean
         mount:
           $ref: "#/components/schemas/GroupMount"
           description: A file system.
@@ -4461,11 +4456,7 @@ components:
           description: An operator has suspended all actions on it.
           type: boolean
         host:
-          description: "Member of the cluster: managers a and b, third vote w."
-          enum:
-            - a
-            - b
-            - w
+          description: The host of manager a or b, or a node of a pair.
           type: string
         lapsed:
           description: The longest promise between the hosts under a grant that ended without a confirmed stop.
@@ -4493,6 +4484,9 @@ components:
           description: How often monitors have moved it.
           format: int64
           type: integer
+        overlaps:
+          description: Its host has confirmed that it runs only what may overlap, so a takeover does not wait for the stop.
+          type: boolean
         paused:
           description: The monitors that an operator has paused.
           items:
@@ -4513,11 +4507,7 @@ components:
           minimum: 0
           type: integer
         to:
-          description: "Member of the cluster: managers a and b, third vote w."
-          enum:
-            - a
-            - b
-            - w
+          description: The host of manager a or b, or a node of a pair.
           type: string
         wanted:
           description: It is to run.
@@ -4562,13 +4552,9 @@ components:
           description: Return to the preferred host once that can run it.
           type: boolean
         hosts:
-          description: The hosts that may run it, the preferred one first. Default a, b.
+          description: The hosts that may run it, the preferred one first. Default a, b, or the nodes of its pair.
           items:
-            description: "Member of the cluster: managers a and b, third vote w."
-            enum:
-              - a
-              - b
-              - w
+            description: The host of manager a or b, or a node of a pair.
             type: string
           type:
             - array
@@ -4602,6 +4588,15 @@ components:
           $ref: "#/components/schemas/Fact"
           description: The need as a fact.
           readOnly: true
+        nodes:
+          description: The two nodes of its pair, if it has one.
+          items:
+            description: The host of manager a or b, or a node of a pair.
+            type: string
+          readOnly: true
+          type:
+            - array
+            - "null"
         "on":
           description: The latest report of each host.
           items:
@@ -4610,6 +4605,9 @@ components:
           type:
             - array
             - "null"
+        pair:
+          description: "The pair whose nodes run it. Default: the managers' hosts."
+          type: string
         problem:
           description: Why it does not run, or what is wrong.
           readOnly: true
@@ -4780,11 +4778,7 @@ components:
       additionalProperties: false
       properties:
         host:
-          description: "Member of the cluster: managers a and b, third vote w."
-          enum:
-            - a
-            - b
-            - w
+          description: The host of manager a or b, or a node of a pair.
           type: string
         monitor:
           type: string
@@ -4803,6 +4797,30 @@ components:
           type: string
       required:
         - verb
+      type: object
+    GroupdefPair:
+      additionalProperties: false
+      properties:
+        description:
+          description: Free text for people.
+          type: string
+        name:
+          description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
+          type: string
+        nodes:
+          description: Exactly two Linux nodes. Groups prefer the first, unless they name their hosts.
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - name
+        - nodes
       type: object
     GuestBPF:
       additionalProperties: false
@@ -6164,10 +6182,6 @@ components:
           type: boolean
         director:
           description: The host that reports the service.
-          enum:
-            - a
-            - b
-            - w
           type: string
         forwarding:
           description: "How packets get to the real servers, the default first: by direct routing, by masquerading, or through a tunnel."
@@ -6340,11 +6354,7 @@ components:
         by:
           type: string
         member:
-          description: "Member of the cluster: managers a and b, third vote w."
-          enum:
-            - a
-            - b
-            - w
+          description: The host of manager a or b, or a node of a pair.
           type: string
         reason:
           type: string
@@ -6626,10 +6636,6 @@ components:
       properties:
         accept:
           description: The host whose copy an operator wants to continue with, until the leader decides.
-          enum:
-            - a
-            - b
-            - w
           type: string
         accepted:
           description: An operator has accepted the loss of the outdated copy.
@@ -6646,10 +6652,6 @@ components:
           type: boolean
         outdated:
           description: The host whose copy may lack writes.
-          enum:
-            - a
-            - b
-            - w
           type: string
         request:
           description: The latest request for a mark that was granted.
@@ -6659,10 +6661,6 @@ components:
           type: string
         reverted:
           description: The host that has gone back in time. It is set until the outdated copy is emptied for a full copy.
-          enum:
-            - a
-            - b
-            - w
           type: string
         since:
           description: From when it may lack them.
@@ -8461,6 +8459,21 @@ components:
           description: A silence to set with it, as for the time of the installation.
       required:
         - node
+      type: object
+    NodeOutcome:
+      properties:
+        groups:
+          items:
+            $ref: "#/components/schemas/GroupFate"
+          type:
+            - array
+            - "null"
+        node:
+          description: The host of manager a or b, or a node of a pair.
+          type: string
+      required:
+        - node
+        - groups
       type: object
     NodeView:
       additionalProperties: false
@@ -22684,7 +22697,7 @@ paths:
         - cluster
       x-futago-role: admin
     put:
-      description: A fence device lets a manager power off the other manager's host. Requires the role admin.
+      description: A fence device lets a manager power off the other manager's host, or a node of a pair. Requires the role admin.
       operationId: put-fence-device
       parameters:
         - description: Change only the object with this ETag.
@@ -22929,7 +22942,7 @@ paths:
       x-futago-role: admin
   /api/v1/group-hosts:
     get:
-      description: Both managers' hosts, with whether they are barred. Requires the role viewer.
+      description: Both managers' hosts and the nodes of pairs, with whether they are barred. Requires the role viewer.
       operationId: list-group-hosts
       parameters:
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
@@ -23012,13 +23025,13 @@ paths:
           name: Futago-Forward
           schema:
             type: boolean
-        - in: path
+        - description: a, b or a node of a pair.
+          in: path
           name: host
           required: true
           schema:
-            enum:
-              - a
-              - b
+            description: a, b or a node of a pair.
+            maxLength: 64
             type: string
       requestBody:
         content:
@@ -25831,13 +25844,13 @@ paths:
           name: Futago-Forward
           schema:
             type: boolean
-        - in: path
+        - description: a, b or a node of a pair.
+          in: path
           name: member
           required: true
           schema:
-            enum:
-              - a
-              - b
+            description: a, b or a node of a pair.
+            maxLength: 64
             type: string
       responses:
         "204":
@@ -25869,7 +25882,7 @@ paths:
         - cluster
       x-futago-role: admin
     put:
-      description: That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. It is refused while the other manager is in maintenance. Requires the role admin.
+      description: That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. It is refused while the other manager is in maintenance. For a node of a pair, it only moves the failover groups. Requires the role admin.
       operationId: put-maintenance
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -25884,13 +25897,13 @@ paths:
           name: Futago-Forward
           schema:
             type: boolean
-        - in: path
+        - description: a, b or a node of a pair.
+          in: path
           name: member
           required: true
           schema:
-            enum:
-              - a
-              - b
+            description: a, b or a node of a pair.
+            maxLength: 64
             type: string
       requestBody:
         content:
@@ -28965,6 +28978,594 @@ paths:
       summary: Test an OpenID Connect provider
       tags:
         - accounts
+      x-futago-role: admin
+  /api/v1/pairs:
+    get:
+      description: Sorted by name. Requires the role viewer.
+      operationId: list-pairs
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: Start after this name or ID.
+          explode: false
+          in: query
+          name: after
+          schema:
+            description: Start after this name or ID.
+            type: string
+        - description: Page size. The default is all objects.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            description: Page size. The default is all objects.
+            format: int64
+            maximum: 10000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/GroupdefPair"
+                type:
+                  - array
+                  - "null"
+          description: OK
+          headers:
+            Link:
+              schema:
+                description: The next page (rel=next), if there is one.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List pairs
+      tags:
+        - groups
+      x-futago-role: viewer
+    post:
+      description: Sets all of them or none. Requires the role admin.
+      operationId: set-pairs
+      parameters:
+        - description: Set and return only the objects whose names are new.
+          in: query
+          name: keep_existing
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+          in: query
+          name: declarative
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              items:
+                $ref: "#/components/schemas/GroupdefPair"
+              maxItems: 2000
+              minItems: 1
+              type:
+                - array
+                - "null"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/ResourceObject"
+                type:
+                  - array
+                  - "null"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Set several pairs
+      tags:
+        - groups
+      x-futago-role: admin
+  /api/v1/pairs/{name}:
+    delete:
+      description: Refused while another object refers to it, unless it is forced. Requires the role admin.
+      operationId: delete-pair
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+          in: query
+          name: declarative
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+      responses:
+        "200":
+          content:
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: The report, if it was asked for.
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "204":
+          description: No Content
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Remove one pair
+      tags:
+        - groups
+      x-futago-role: admin
+    get:
+      description: As it was set, with secrets masked. Requires the role viewer.
+      operationId: get-pair
+      parameters:
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Leave out the scopes and variables that a node has only because of its templates.
+          in: query
+          name: declarative
+          schema:
+            type: boolean
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/GroupdefPair"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Get one pair
+      tags:
+        - groups
+      x-futago-role: viewer
+    patch:
+      description: "A JSON merge patch (RFC 7396) of what GET returns: null removes a field, and a list is replaced. The leader merges it into the current object, and the result is treated as a PUT. Requires the role admin."
+      operationId: patch-pair
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Create the object if it does not exist.
+          in: query
+          name: create
+          schema:
+            type: boolean
+        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+          in: query
+          name: lenient
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+          in: query
+          name: declarative
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              additionalProperties: true
+              type: object
+          application/merge-patch+json:
+            schema:
+              additionalProperties: true
+              type: object
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/GroupdefPair"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Change fields of one pair
+      tags:
+        - groups
+      x-futago-role: admin
+    put:
+      description: Two Linux nodes that run failover groups, with the managers as their tie-breaker. Each must opt in with futago groups enable. Requires the role admin.
+      operationId: put-pair
+      parameters:
+        - description: Change only the object with this ETag.
+          in: header
+          name: If-Match
+          schema:
+            type: string
+        - description: With *, create but never replace.
+          in: header
+          name: If-None-Match
+          schema:
+            type: string
+        - in: path
+          name: name
+          required: true
+          schema:
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first
+            type: string
+        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+          in: query
+          name: lenient
+          schema:
+            type: boolean
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: "For tools that declare state: a node's removal takes no other object along, and a template's monitors follow it."
+          in: query
+          name: declarative
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/GroupdefPair"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/GroupdefPair"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            ETag:
+              schema:
+                description: The revision, for If-Match.
+                type: string
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "412":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Set one pair
+      tags:
+        - groups
       x-futago-role: admin
   /api/v1/password:
     put:
