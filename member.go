@@ -96,11 +96,11 @@ func (m Maintenance) Active(now time.Time) bool { return now.Before(m.Until) }
 
 // String says all of it in one sentence.
 func (m Maintenance) String() string {
-	kind := "manager"
+	until := m.Until.UTC().Format("2006-01-02 15:04")
+	s := fmt.Sprintf("manager %s is in maintenance by %s until %s UTC", m.Member, m.By, until)
 	if m.Member != "" && !m.Member.Valid() {
-		kind = "node"
+		s = fmt.Sprintf("node %s is in maintenance by %s until %s UTC", m.Member, m.By, until)
 	}
-	s := fmt.Sprintf("%s %s is in maintenance by %s until %s UTC", kind, m.Member, m.By, m.Until.UTC().Format("2006-01-02 15:04"))
 	if m.Reason != "" {
 		s += ": " + m.Reason
 	}

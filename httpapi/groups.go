@@ -65,7 +65,7 @@ func (a *API) groupOperations(api huma.API) {
 		OperationID: "put-group-host", Method: http.MethodPut, Path: groupHostsPath + "/{host}", Tags: tags, Summary: "Allow a host to run groups, or bar it",
 		Description: "The groups of a barred host move to the other host, if that can run them.",
 	}, rest.Operates("groups"), func(ctx context.Context, who Actor, in *struct {
-		Host string `path:"host" maxLength:"64" doc:"a, b or a node of a pair."`
+		Host string `path:"host" maxLength:"64" pattern:"^([^w]|..+)$" patternDescription:"a, b or a node of a pair" doc:"a, b or a node of a pair."`
 		Body futago.GroupHostWord
 	},
 	) (*nothing, error) {

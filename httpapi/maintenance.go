@@ -22,7 +22,7 @@ func (a *API) maintenanceOperations(api huma.API) {
 	const path = "/api/v1/maintenance/{member}"
 	tags := []string{"cluster"}
 	type putInput struct {
-		Member string `path:"member" maxLength:"64" doc:"a, b or a node of a pair."`
+		Member string `path:"member" maxLength:"64" pattern:"^([^w]|..+)$" patternDescription:"a, b or a node of a pair" doc:"a, b or a node of a pair."`
 		Body   NewMaintenance
 	}
 	change(a, api, huma.Operation{
@@ -42,7 +42,7 @@ func (a *API) maintenanceOperations(api huma.API) {
 		OperationID: "end-maintenance", Method: http.MethodDelete, Path: path, Tags: tags, Summary: "End a manager's maintenance",
 		Description: "Its absence is reported again. It does not take leadership back.",
 	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *struct {
-		Member string `path:"member" maxLength:"64" doc:"a, b or a node of a pair."`
+		Member string `path:"member" maxLength:"64" pattern:"^([^w]|..+)$" patternDescription:"a, b or a node of a pair" doc:"a, b or a node of a pair."`
 	},
 	) (*nothing, error) {
 		return nil, a.o.Backend.EndMaintenance(ctx, who, futago.MemberID(in.Member))

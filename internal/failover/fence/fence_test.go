@@ -16,7 +16,7 @@ func TestValidate(t *testing.T) {
 		"": func(d *Device) {
 			d.Params = map[string]string{"identity_file": "/k", "password_script": "/p", "tenantId": "1"}
 		},
-		"must be a or b":       func(d *Device) { d.Host = "w" },
+		"must be a, b or a node of a pair":       func(d *Device) { d.Host = "w" },
 		"without a directory":  func(d *Device) { d.Agent = "fence_../../bin/true" },
 		"does not confirm":     func(d *Device) { d.Agent = "fence_scsi" },
 		"must be one line":     func(d *Device) { d.Password = "x\naction=on" },

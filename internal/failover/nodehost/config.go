@@ -59,7 +59,7 @@ func (c *Config) Validate() error {
 	number, err := strconv.ParseUint(port, 10, 16)
 	switch {
 	case !c.Node.Valid() || !groupdef.IsNode(futago.MemberID(c.Node)):
-		return futago.Errorf(futago.CodeInvalid, "node = %q cannot be a node of a pair", c.Node).WithAction("use node IDs other than a, b and w")
+		return futago.Errorf(futago.CodeInvalid, "%q cannot be a node of a pair", c.Node).WithAction("use node IDs other than a, b and w")
 	case err != nil || number == 0:
 		return futago.Errorf(futago.CodeInvalid, "listen = %q is not a valid address", c.Listen).WithAction(`write it like ":7706"`)
 	}

@@ -19,7 +19,9 @@ import (
 // objects uses every field that can name another object, by collection. Each name begins
 // with x- and occurs nowhere else, so a text search finds the users without the declarations.
 var objects = map[string]string{
-	"nodes":  `[{"id":"x-web1"}, {"id":"x-web2"}, {"id":"x-old"}, {"id":"x-router"}, {"id":"x-vm"}, {"id":"x-host"}, {"id":"x-batch"}]`,
+	"nodes": `[{"id":"x-web1"}, {"id":"x-web2"}, {"id":"x-old"}, {"id":"x-router"}, {"id":"x-vm"}, {"id":"x-host"}, {"id":"x-batch"},
+		{"id":"x-fs1","addresses":["192.0.2.31"]}, {"id":"x-fs2","addresses":["192.0.2.32"]}]`,
+	"pairs":  `[{"name":"x-files","nodes":["x-fs1","x-fs2"]}]`,
 	"scopes": `[{"id":"x-WEB","nodes":["x-web1","x-web2","x-old"]}, {"id":"x-LAB"}]`,
 	"roles":  `[{"name":"x-team","permissions":{"jobs":"read"},"scopes":["x-LAB"],"units":["x-child"]}, {"name":"x-wide","permissions":{},"scopes":["x-WEB","x-old"]}]`,
 	"users":  `[{"name":"x-user","role":"x-team"}]`,
@@ -30,7 +32,8 @@ var objects = map[string]string{
 	"monitors": `[{"name":"x-ping","on":"x-WEB","calendar":"x-office","ping":{},"overrides":[{"on":"x-old","disabled":true},{"on":"x-LAB","disabled":true}]},
 		{"name":"x-own","on":"x-old","ping":{}}, {"name":"x-uplink","on":"x-router","ping":{}}]`,
 	"job-queues": `[{"name":"x-tapes","places":1}]`,
-	"groups": `[{"name":"x-front","apart":["x-back"],"manual":true,
+	"groups": `[{"name":"x-share","pair":"x-files","resources":[{"name":"smb","exec":{"start":"true"}}]},
+		{"name":"x-front","apart":["x-back"],"manual":true,
 		"resources":[{"name":"vs","virtual_service":{"address":"192.0.2.1","port":80,"scope":"x-WEB"}}],
 		"monitors":[{"name":"m","guest_probe":{"guests":["x-vm"]}}]},
 		{"name":"x-back","apart":["x-front"],"manual":true,"resources":[{"name":"s","exec":{"start":"true"}}]}]`,
