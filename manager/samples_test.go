@@ -190,6 +190,18 @@ func TestDestinations(t *testing.T) {
 	quoted, err := json.Marshal("app: " + hostile)
 	s.must(err)
 	await(clickHouse, regexp.QuoteMeta(string(quoted)), query+`"SELECT message FROM futago_events WHERE kind = 'syslog' FORMAT JSONEachRow"`)
+
+	// The same events, with the same IDs, go into a table of release 0.5.0 and into a new one, with and without a site.
+	clickHouse.Run(query + `"CREATE TABLE old (id UInt64, at DateTime, at_ns Int64, kind String, severity String, source String, host String,
+		nodes Array(String), message String) ENGINE = ReplacingMergeTree() PARTITION BY toYYYYMM(at) ORDER BY (at, id)"`)
+	for _, table := range []string{"old", "shared"} {
+		for i, site := range []string{"", "tokyo", "osaka"} {
+			admin.do(200, "POST", "destinations", fmt.Sprintf(`[{"name":%q,"backfill":true,
+				"clickhouse":{"url":"http://127.0.0.1:%d/","user":"default","password":"s3cret","table":%q,"site":%q}}]`, table+site, clickHouse.Port, table, site))
+			await(clickHouse, fmt.Sprintf(`^%d\n$`, 4*(i+1)), query+`"SELECT count() FROM `+table+` FINAL WHERE kind = 'customtrap'"`)
+		}
+		await(clickHouse, `^\nosaka\ntokyo\n$`, query+`"SELECT DISTINCT site FROM `+table+` ORDER BY site"`)
+	}
 	await(syslog, `(?s)futago-syslog \d+ app: `+regexp.QuoteMeta(hostile)+`(.*n1 futago-customtrap){3}`, "cat received")
 	s.require("resolved alerts", func() error {
 		if open, _ := s.rest(at, 200, "GET", "/alerts", ""); strings.Contains(open, "destination-") {
@@ -205,6 +217,7 @@ func TestDestinations_Invalid(t *testing.T) {
 	for fields, want := range map[string]string{
 		`"description":""`: "exactly one", `"syslog":{"address":"localhost"}`: "host:port",
 		`"clickhouse":{` + server + `,"table":"t; DROP"}`:           "clickhouse.table",
+		`"clickhouse":{` + server + `,"site":"a\nb"}`:               "clickhouse.site",
 		`"clickhouse":{"url":"http://u:p@127.0.0.1:1/"}`:            "credentials",
 		`"remote_write":{` + server + `,"labels":{"node":"x"}}`:     "reserved",
 		`"remote_write":{` + server + `,"headers":{"A":"x\r\nB:"}}`: "headers",

@@ -25,7 +25,10 @@ import (
 	"github.com/futago/futago/internal/resource"
 )
 
-const maxPairs = 16 // of labels or headers
+const (
+	maxPairs = 16  // of labels or headers
+	maxSite  = 200 // bytes
+)
 
 // Destination receives all new samples, or all new events.
 type Destination struct {
@@ -56,6 +59,7 @@ type RemoteWrite struct {
 type ClickHouse struct {
 	Server
 	Table string `json:"table,omitempty" doc:"TABLE or DATABASE.TABLE. Default futago_events."`
+	Site  string `json:"site,omitzero" since:"6" doc:"Fills the column site, so that several clusters can share a table."`
 }
 
 // SyslogReceiver is a syslog server.
@@ -100,6 +104,9 @@ func (d *Destination) validate() error {
 	case d.ClickHouse != nil && d.RemoteWrite == nil && d.Syslog == nil:
 		if !matches(`^(([A-Za-z_]\w{0,99}\.)?[A-Za-z_]\w{0,99})?$`, d.ClickHouse.Table) {
 			return fmt.Errorf("clickhouse.table: %.64q is not a valid TABLE or DATABASE.TABLE", d.ClickHouse.Table)
+		}
+		if len(d.ClickHouse.Site) > maxSite || strings.ContainsAny(d.ClickHouse.Site, "\r\n") {
+			return fmt.Errorf("clickhouse.site: must be a single line of at most %d bytes", maxSite)
 		}
 		return d.ClickHouse.check("clickhouse")
 	case d.Syslog != nil && d.RemoteWrite == nil && d.ClickHouse == nil:

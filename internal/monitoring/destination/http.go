@@ -121,8 +121,15 @@ func (c *Client) SendEvents(ctx context.Context, events []futago.Event) error {
 
 // createTable uses an engine that merges the rows of an event that was sent twice.
 const createTable = `CREATE TABLE IF NOT EXISTS %s (
-  id UInt64, at DateTime, at_ns Int64, kind String, severity String, source String, host String, nodes Array(String), message String
-) ENGINE = ReplacingMergeTree() PARTITION BY toYYYYMM(at) ORDER BY (at, id)`
+  id UInt64, at DateTime, at_ns Int64, kind String, severity String, source String, host String, nodes Array(String), message String, site String
+) ENGINE = ReplacingMergeTree() PARTITION BY toYYYYMM(at) ORDER BY (at, id, site)`
+
+// addSite extends a table of an earlier release. IDs repeat between sites, so the engine would merge
+// their events unless the column is part of the key. It changes nothing if the column exists.
+const addSite = "ALTER TABLE %s ADD COLUMN site String, MODIFY ORDER BY (at, id, site)"
+
+// siteColumns makes an insert fail without the column. A server may otherwise skip the unknown field.
+const siteColumns = " (id, at, at_ns, kind, severity, source, host, nodes, message, site)"
 
 type eventRow struct {
 	ID       uint64              `json:"id"`
@@ -134,6 +141,7 @@ type eventRow struct {
 	Host     string              `json:"host"`
 	Nodes    []futago.FacilityID `json:"nodes,omitempty"`
 	Message  string              `json:"message"`
+	Site     string              `json:"site,omitempty"`
 }
 
 func sourceOf(t *futago.Trap) string {
@@ -149,10 +157,17 @@ func (c *Client) insert(ctx context.Context, events []futago.Event) error {
 	if !c.created { // a user may be allowed to insert, but not to create
 		_, createErr = c.post(ctx, server, http.Header{}, fmt.Appendf(nil, createTable, table))
 	}
-	body := bytes.NewBufferString("INSERT INTO " + table + " FORMAT JSONEachRow\n")
+	site, columns := c.d.ClickHouse.Site, ""
+	if site != "" {
+		columns = siteColumns
+	}
+	if site != "" && !c.created && createErr == nil {
+		_, _ = c.post(ctx, server, http.Header{}, fmt.Appendf(nil, addSite, table)) // the insert reports a missing column
+	}
+	body := bytes.NewBufferString("INSERT INTO " + table + columns + " FORMAT JSONEachRow\n")
 	for i := range events {
 		e, t := &events[i], &events[i].Trap
-		row := eventRow{e.ID, e.At.Unix(), e.At.UnixNano(), t.Kind, t.Severity, sourceOf(t), t.Host, e.Facilities, trapview.Line(t)}
+		row := eventRow{e.ID, e.At.Unix(), e.At.UnixNano(), t.Kind, t.Severity, sourceOf(t), t.Host, e.Facilities, trapview.Line(t), site}
 		if err := json.NewEncoder(body).Encode(row); err != nil {
 			return err
 		}
