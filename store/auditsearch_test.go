@@ -37,3 +37,27 @@ func TestAuditFindsARareUser(t *testing.T) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestAuditForNodeLeavesOutOnlyOtherNodes(t *testing.T) {
+	entries := [][]string{{"nodes/n1"}, {"nodes/n10"}, {"nodes/n2", "nodes/n1"}, {"nodes/n2", "monitors/m"}, {}, {"scopes/n2"}}
+	s := open(t, t.TempDir())
+	write(t, s, Applied{Index: 5, NextEvent: 1}, func(tx *Tx) (err error) {
+		for i := 0; err == nil && i < len(entries); i++ {
+			e := access.Entry{ID: uint64(i + 1), At: at(10), Detail: `"object":"nodes/n1"`}
+			for _, object := range entries[i] {
+				e.Changes = append(e.Changes, access.Change{Object: object})
+			}
+			err = putDoc(tx.c, "audit change", fmt.Sprintf("%016x", e.ID), e)
+		}
+		return err
+	})
+	page, err := access.List(t.Context(), recordReader{s}, access.Query{ForNode: "n1", From: at(5)})
+	noError(t, err)
+	var got []uint64
+	for _, e := range page.Entries {
+		got = append(got, e.ID)
+	}
+	if !slices.Equal(got, []uint64{6, 4, 3, 1}) {
+		t.Errorf("got %v", got)
+	}
+}

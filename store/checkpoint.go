@@ -6,9 +6,11 @@ import (
 	"log/slog"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/store/internal/litedb"
 )
 
@@ -16,6 +18,12 @@ import (
 // background. Shorter means less left for the commit that bounds the WAL,
 // longer means that pages written again and again are copied once.
 const checkpointEvery = time.Second
+
+// Commits that only append samples get a checkpoint after deferredFor, or once they have deferredBytes.
+const (
+	deferredFor   = 30 * time.Second
+	deferredBytes = 4 << 20
+)
 
 // checkpointer copies the WAL into the database beside the writer, so that
 // the flushes this needs do not stand in the way of apply.
@@ -25,6 +33,9 @@ type checkpointer struct {
 	wake chan struct{}
 	stop context.CancelFunc
 	done sync.WaitGroup
+
+	deferred atomic.Int64 // bytes since the last checkpoint
+	overdue  *time.Timer  // runs from the first of them
 
 	mu sync.Mutex // guards c
 	c  *litedb.Conn
@@ -39,6 +50,8 @@ func startCheckpointer(ctx context.Context, path string, log *slog.Logger) (*che
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	k := &checkpointer{path: path, log: log, wake: make(chan struct{}, 1), stop: cancel, c: c}
+	k.overdue = time.NewTimer(deferredFor)
+	k.overdue.Stop()
 	k.done.Go(func() { k.run(ctx) })
 	return k, nil
 }
@@ -50,6 +63,21 @@ func (k *checkpointer) committed() {
 	default:
 	}
 }
+
+// committedSamples is committed for a transaction whose checkpoint can wait.
+func (k *checkpointer) committedSamples(bytes int64) {
+	total := k.deferred.Add(bytes)
+	switch {
+	case total >= deferredBytes:
+		k.committed()
+	case total == bytes:
+		k.overdue.Reset(deferredFor)
+	}
+}
+
+// DeferCheckpoint says that the transaction only appends batches of samples, of this size. After a
+// power cut they return from the log, and nothing depends on them until then.
+func (tx *Tx) DeferCheckpoint(_ private.Key, bytes int) { tx.deferred = int64(bytes) }
 
 func (k *checkpointer) run(ctx context.Context) {
 	tick := time.NewTicker(checkpointEvery)
@@ -65,7 +93,10 @@ func (k *checkpointer) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-k.wake:
+		case <-k.overdue.C:
 		}
+		k.overdue.Stop()
+		k.deferred.Store(0)
 		err := k.passive(ctx)
 		if err != nil && ctx.Err() == nil && !failing {
 			k.log.Warn("the database cannot be checkpointed; its WAL file grows", "code", futago.CodeOf(err), "err", err)

@@ -29,7 +29,11 @@ func (r recordReader) Get(ctx context.Context, class, name string) (v json.RawMe
 }
 
 func (r recordReader) Scan(ctx context.Context, class string, within record.Range) (list []record.Doc, err error) {
-	sql := "SELECT name, doc, sum FROM docs WHERE class = ? AND name > ? AND name < ?"
+	columns := "name, doc, sum"
+	if within.OnlyNames {
+		columns = "name"
+	}
+	sql := "SELECT " + columns + " FROM docs WHERE class = ? AND name > ? AND name < ?"
 	args := []any{class, within.After, cmp.Or(within.Before, "\xff")}
 	if within.Containing != "" {
 		sql += " AND instr(doc, ?)"
@@ -40,9 +44,12 @@ func (r recordReader) Scan(ctx context.Context, class string, within record.Rang
 		sql += " DESC"
 	}
 	err = r.s.read(ctx, func(ctx context.Context, c *litedb.Conn) error {
-		return c.Query(ctx, func(row litedb.Row) error {
-			v, err := checkedDoc(c.Path(), class, row)
-			list = append(list, record.Doc{Class: class, Name: row.Text(0), Value: v})
+		return c.Query(ctx, func(row litedb.Row) (err error) {
+			d := record.Doc{Class: class, Name: row.Text(0)}
+			if !within.OnlyNames {
+				d.Value, err = checkedDoc(c.Path(), class, row)
+			}
+			list = append(list, d)
 			return err
 		}, sql+" LIMIT +?", append(args, cmp.Or(within.Limit, -1))...)
 	})

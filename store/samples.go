@@ -87,6 +87,9 @@ func seriesQuery(f samples.Filter) string {
 	if f.ID != 0 {
 		sql += " AND id = ?2"
 	}
+	if f.After != 0 {
+		sql += " AND id > ?9"
+	}
 	if f.Node != "" {
 		sql += " AND node = ?3"
 	}
@@ -103,7 +106,7 @@ func seriesQuery(f samples.Filter) string {
 }
 
 func (r sampleReader) Series(ctx context.Context, f samples.Filter, visit func(samples.Series) error) error {
-	return r.series(ctx, visit, seriesQuery(f), f.Since, int64(f.ID), string(f.Node), f.Name, f.Monitor, f.Label, sqlBool(f.Own), f.NodeOrLabel)
+	return r.series(ctx, visit, seriesQuery(f), f.Since, int64(f.ID), string(f.Node), f.Name, f.Monitor, f.Label, sqlBool(f.Own), f.NodeOrLabel, int64(f.After))
 }
 
 func (r sampleReader) SeriesByID(ctx context.Context, ids []uint32, since int64, visit func(samples.Series) error) error {

@@ -5,7 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
-	"slices"
 
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/samples"
@@ -41,16 +40,13 @@ const nodeLabelSchema = "CREATE INDEX IF NOT EXISTS series_with_node_label ON se
 func (tx *Tx) WriteSamples(_ private.Key, c *samples.Change) error {
 	tx.wroteSamples = true
 	tx.editedSeries = tx.editedSeries || len(c.DropSeries) > 0
-	if len(c.Series) > 0 && !tx.editedSeries {
-		_, err := tx.c.One(context.Background(), func(r litedb.Row) error {
-			tx.editedSeries = slices.ContainsFunc(c.Series, func(s samples.Series) bool { return int64(s.ID) <= r.Int(0) })
-			return nil
-		}, "SELECT max(id) FROM series")
-		if err != nil {
-			return err
-		}
+	t := sampleTx{tx.c}
+	edited, err := t.putAllSeries(c.Series)
+	if err != nil {
+		return err
 	}
-	return sampleTx{tx.c}.apply(c)
+	tx.editedSeries = tx.editedSeries || edited
+	return t.apply(c)
 }
 
 type sampleTx struct{ c *litedb.Conn }
@@ -81,10 +77,34 @@ func sqlBool(v bool) int {
 	return 0
 }
 
-// putSeries leaves the indexes alone if only the day changes, as it does for every series once a day.
-func (t sampleTx) putSeries(s *samples.Series) error {
+// putAllSeries reports whether any of the series may have been stored before.
+func (t sampleTx) putAllSeries(list []samples.Series) (edited bool, _ error) {
+	if len(list) == 0 {
+		return false, nil
+	}
+	var highest int64
+	_, err := t.c.One(context.Background(), func(r litedb.Row) error {
+		highest = r.Int(0)
+		return nil
+	}, "SELECT max(id) FROM series")
+	for i := 0; err == nil && i < len(list); i++ {
+		s := &list[i]
+		row := []any{int64(s.ID), string(s.Node), s.Monitor, s.Type, s.Metric, s.Key, s.Name, s.Day, seriesSum(s)}
+		if int64(s.ID) <= highest {
+			edited = true
+			err = t.replaceSeries(row)
+			continue
+		}
+		highest = int64(s.ID)
+		// A failure ends the whole transaction, so OR FAIL saves the journal of each statement.
+		_, err = t.c.Exec("INSERT OR FAIL INTO series VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)", row...)
+	}
+	return edited, err
+}
+
+// replaceSeries leaves the indexes alone if only the day changes, as it does for every series once a day.
+func (t sampleTx) replaceSeries(row []any) error {
 	const values = " INTO series VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9)"
-	row := []any{int64(s.ID), string(s.Node), s.Monitor, s.Type, s.Metric, s.Key, s.Name, s.Day, seriesSum(s)}
 	changed, err := t.c.Exec("INSERT"+values+" ON CONFLICT (id) DO UPDATE SET day = ?8, sum = ?9 WHERE node = ?2 AND monitor = ?3 AND key = ?6", row...)
 	if err == nil && changed == 0 {
 		_, err = t.c.Exec("REPLACE"+values, row...)
@@ -93,11 +113,6 @@ func (t sampleTx) putSeries(s *samples.Series) error {
 }
 
 func (t sampleTx) apply(c *samples.Change) error {
-	for i := range c.Series {
-		if err := t.putSeries(&c.Series[i]); err != nil {
-			return err
-		}
-	}
 	if err := t.putBlob("sample_batches", int64(c.Batch.Number), c.Batch.Data); err != nil {
 		return err
 	}

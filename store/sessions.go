@@ -80,6 +80,9 @@ func (tx *Tx) PutSessionJob(j futago.SessionJob) error {
 		sum = row.Int(6)
 		return err
 	}, "SELECT "+sessionHead+" FROM sessions s WHERE s.id = ? AND s.whole = ?", j.Session, string(j.Job))
+	if whole && r.ended != stillOpen {
+		tx.amended = append(tx.amended, r.number)
+	}
 	if !whole || err != nil || r.ended == ended {
 		return err
 	}

@@ -47,6 +47,7 @@ type Store struct {
 	longReads atomic.Int32 // calls of readAlone in progress
 
 	followed *followed
+	outcomes *outcomeIndex
 
 	// mu guards everything below.
 	mu      sync.Mutex
@@ -106,7 +107,7 @@ func Open(ctx context.Context, o Options) (*Store, error) {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	s := &Store{followed: new(followed),
+	s := &Store{followed: new(followed), outcomes: new(outcomeIndex),
 		o: o, log: o.Logger.With("component", "store"),
 		writing: make(chan struct{}, 1), changed: make(chan struct{}),
 	}
@@ -127,6 +128,7 @@ func (s *Store) openGeneration(ctx context.Context) (_ *generation, err error) {
 	}
 	g := &generation{readers: make(chan *litedb.Conn, s.o.Readers), requests: make(chan struct{}, max(1, s.o.Readers-1))}
 	s.sampleChanges.note(true, true)
+	s.outcomes.reset()
 	g.life, g.leave = context.WithCancel(context.Background())
 	defer func() {
 		if err != nil {

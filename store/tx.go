@@ -49,6 +49,9 @@ type Tx struct {
 
 	// These are for [sampleChanges].
 	wroteSamples, editedSeries bool
+
+	deferred int64    // see DeferCheckpoint
+	amended  []uint64 // the sessions whose first job has changed after its end
 }
 
 // Begin starts the transaction, waiting for the one before it. Only the state
@@ -90,7 +93,12 @@ func (tx *Tx) Commit(a Applied) error {
 		tx.Rollback()
 		return err
 	}
-	tx.g.ckpt.committed()
+	if tx.deferred > 0 {
+		tx.g.ckpt.committedSamples(tx.deferred)
+	} else {
+		tx.g.ckpt.committed()
+	}
+	tx.s.outcomes.forget(tx.amended)
 	tx.s.sampleChanges.note(tx.wroteSamples, tx.editedSeries)
 	tx.s.notify(tx.work)
 	tx.end()

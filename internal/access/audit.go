@@ -1,6 +1,7 @@
 package access
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -75,10 +76,15 @@ type Query struct {
 
 	From time.Time `query:"from"`
 	To   time.Time `query:"to" doc:"Exclusive."`
+	// ForNode leaves out the entries that change nothing but other nodes. It is for the timeline.
+	ForNode futago.FacilityID
 }
 
 func (q Query) selects(e *Entry) bool {
 	if e.At.Before(q.From) || !q.To.IsZero() && !e.At.Before(q.To) {
+		return false
+	}
+	if q.ForNode != "" && len(e.Changes) == 0 {
 		return false
 	}
 	return cmp.Or(q.Who, e.Who) == e.Who && cmp.Or(q.Outcome, e.Outcome) == e.Outcome && (strings.Contains(e.Request, q.Object) ||
@@ -99,7 +105,7 @@ const (
 )
 
 // newest returns the entries of both classes in a descending range. It decodes only those within the limit.
-func newest(ctx context.Context, r record.Reader, within record.Range) ([]Entry, error) {
+func (q Query) newest(ctx context.Context, r record.Reader, within record.Range) ([]Entry, error) {
 	changes, err := r.Scan(ctx, string(classChanges), within)
 	if len(changes) == within.Limit {
 		within.After = changes[len(changes)-1].Name
@@ -109,9 +115,24 @@ func newest(ctx context.Context, r record.Reader, within record.Range) ([]Entry,
 	slices.SortFunc(docs, func(a, b record.Doc) int { return cmp.Compare(b.Name, a.Name) })
 	list := make([]Entry, min(len(docs), within.Limit))
 	for i := 0; err == nil && i < len(list); i++ {
-		err = json.Unmarshal(docs[i].Value, &list[i])
+		err = q.decode(docs[i].Value, &list[i])
 	}
 	return list, cmp.Or(err, failure)
+}
+
+// decode reads only the ID and the time of an entry that ForNode leaves out.
+func (q Query) decode(doc []byte, e *Entry) error {
+	head, rest, found := bytes.Cut(doc, []byte(`,"member":`))
+	if q.ForNode == "" || !found {
+		return json.Unmarshal(doc, e)
+	}
+	// An object's own fields can imitate a change, which only causes a needless decoding.
+	const change, ofNode = `"object":"`, `"object":"nodes/`
+	onlyNodes := bytes.Count(rest, []byte(change)) == bytes.Count(rest, []byte(ofNode))
+	if onlyNodes && !bytes.Contains(rest, []byte(ofNode+q.ForNode+`"`)) {
+		doc = slices.Concat(head, []byte("}"))
+	}
+	return json.Unmarshal(doc, e)
 }
 
 // start returns the cursor from which a query is searched.
@@ -120,7 +141,7 @@ func (q Query) start(ctx context.Context, r record.Reader) (uint64, error) {
 		return q.Before, nil
 	}
 	return record.SkipAfter(q.To, func(below uint64) (uint64, time.Time, error) {
-		list, err := newest(ctx, r, record.Range{Before: docName(below), Descending: true, Limit: 1})
+		list, err := q.newest(ctx, r, record.Range{Before: docName(below), Descending: true, Limit: 1})
 		if len(list) == 0 {
 			return 0, time.Time{}, err
 		}
@@ -140,7 +161,7 @@ func List(ctx context.Context, r record.Reader, q Query) (Page, error) {
 		if page.Next > 0 {
 			within.Before = docName(page.Next)
 		}
-		all, err := newest(ctx, r, within)
+		all, err := q.newest(ctx, r, within)
 		if err != nil || len(all) == 0 {
 			return Page{Entries: page.Entries}, err
 		}
@@ -172,7 +193,7 @@ func (q Query) skipOthers(ctx context.Context, r record.Reader, before uint64) (
 	}
 	who, _ := json.Marshal(q.Who) // strings always encode
 	after := before - min(before, skipStep)
-	next, err := newest(ctx, r, record.Range{After: docName(after), Before: docName(before), Containing: `"who":` + string(who), Descending: true, Limit: 1})
+	next, err := q.newest(ctx, r, record.Range{After: docName(after), Before: docName(before), Containing: `"who":` + string(who), Descending: true, Limit: 1})
 	if len(next) > 0 {
 		after = next[0].ID
 	}

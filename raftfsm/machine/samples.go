@@ -22,3 +22,20 @@ func (t *transaction) writeSamples(meta *command.Meta, p entry.WriteSamples) (re
 	}
 	return nil, t.tx.WriteSamples(private.Key{}, &p.Change)
 }
+
+// onlyBatchBytes returns the size of the batches of samples in some entries, or 0 if one is of
+// another kind or creates series.
+func onlyBatchBytes(entries []command.Entry) (bytes int) {
+	for _, e := range entries {
+		write, ok := e.(entry.Of[entry.WriteSamples])
+		if !ok {
+			return 0
+		}
+		change := write.Content().Change
+		if len(change.Batch.Data) == 0 || len(change.Series) > 0 {
+			return 0
+		}
+		bytes += len(change.Batch.Data)
+	}
+	return bytes
+}

@@ -103,6 +103,8 @@ type Range struct {
 	Limit         int
 	// Containing lets a reader leave out the documents whose JSON lacks this text.
 	Containing string
+	// OnlyNames lets a reader leave out the values.
+	OnlyNames bool
 }
 
 // Prefix selects the names that continue a prefix.

@@ -117,6 +117,8 @@ type Filter struct {
 	Own bool
 	// Since is the lowest Day.
 	Since int64
+	// After is below every ID.
+	After uint32
 }
 
 // Deletions is the sequence of the changes that delete series on request.

@@ -29,6 +29,9 @@ func (b *builder) readChanges(ctx context.Context) error {
 		return nil
 	}
 	q := access.Query{From: b.From, To: b.To, Limit: b.firstPage()}
+	if b.single {
+		q.ForNode = b.on
+	}
 	return b.pages(func() (bool, error) {
 		q.From = b.floor
 		page, err := b.Audit(ctx, q)
