@@ -152,6 +152,7 @@ func (n *Node) submitLocal(data []byte, then func(*localFuture)) *localFuture {
 	}
 	n.inRaft.Add(1)
 	af := n.raft.Apply(data, n.timing.EnqueueTimeout())
+	n.pad(data)
 	go func() {
 		defer n.inRaft.Add(-1)
 		defer finish()

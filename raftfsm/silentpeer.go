@@ -19,8 +19,13 @@ func (n *Node) writeWithoutPeer(ctx context.Context) {
 		}
 		term, leads := n.leads()
 		silent := time.Since(n.contacts.proof(n.member.Peer(), term)) >= n.timing.Heartbeat/2
-		if leads && silent && n.acting.Load() {
+		if leads && silent && n.acting.Load() && !n.holdsWithoutPeer() {
 			n.raft.Barrier(n.timing.Heartbeat) // nobody waits for the result
 		}
 	}
+}
+
+// holdsWithoutPeer reports whether this member is the only holder, and no other manager has joined.
+func (n *Node) holdsWithoutPeer() bool {
+	return n.link.Paths(n.member.Peer()) == 0 && n.voter.Status().Solo
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/entry"
 )
 
 // The form of an entry never changes, so that any version of Futago can check
@@ -191,6 +192,9 @@ func appendJSON(b []byte, e Entry) ([]byte, error) {
 	j, err := json.Marshal(e)
 	if err != nil {
 		return nil, futago.Errorf(futago.CodeInvalid, "a %v has no JSON form", e.EntryType()).Wrap(err)
+	}
+	if e.EntryType() == entry.TypeWriteSamples { // it is large, and has only fields that always read back
+		return append(b, j...), nil
 	}
 	// Marshalling turns invalid UTF-8 into U+FFFD and calls text methods that may
 	// be stricter on the way back; reading it once more settles what is proposed.
