@@ -118,3 +118,25 @@ func (p Packed) Each(visit func(*Sample) error) error {
 	}
 	return nil
 }
+
+// Split appends the values to one list, and the rest to another. That layout is equal for two lists
+// of the same series. Split reports false if a sample has its own time or is cut short, and checks nothing else.
+func (p Packed) Split(layout []byte, values []float64) (_ []byte, _ []float64, ok bool) {
+	for len(p) > 0 {
+		_, sharedBytes := binary.Uvarint(p)
+		head, headBytes := binary.Uvarint(p[max(sharedBytes, 0):])
+		start := sharedBytes + headBytes
+		if min(sharedBytes, headBytes) <= 0 || head&1 == 1 || head>>1 > uint64(len(p)-start) {
+			return layout, values, false
+		}
+		end := start + int(head>>1)
+		value, valueBytes := binary.Uvarint(p[end:])
+		if valueBytes <= 0 {
+			return layout, values, false
+		}
+		layout = append(layout, p[:end]...)
+		values = append(values, math.Float64frombits(bits.ReverseBytes64(value)))
+		p = p[end+valueBytes:]
+	}
+	return layout, values, true
+}

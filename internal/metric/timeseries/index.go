@@ -10,14 +10,17 @@ import (
 	"github.com/prometheus/prometheus/model/labels"
 	"golang.org/x/sync/semaphore"
 
+	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/memlimit"
 )
 
 const (
-	// indexStep is how many series one query adds to the index, so that none waits for all of them.
-	indexStep = 20_000
+	// indexStep is how many series are added to the index at a time, and so how many a query waits for.
+	indexStep = 128
+	// rebuildSlack keeps a small index from being rebuilt.
+	rebuildSlack = 20_000
 	// valueBytes is the memory of a label's value besides its text and IDs.
 	valueBytes = 72
 	// These limit the number and the length of the labels' names.
@@ -30,6 +33,8 @@ const (
 type labelIndex struct {
 	lock  *semaphore.Weighted
 	limit int // in bytes
+	// catchingUp says that a goroutine is adding the missing series.
+	catchingUp bool
 	indexed
 }
 
@@ -67,21 +72,46 @@ func (m matcher) narrows() bool {
 	return !m.negative && m.values != nil && m.values[0] != "" && indexable(m.Name) && !isBound(m.Name)
 }
 
-// use extends the index, and calls f if it then has every series.
-func (x *labelIndex) use(ctx context.Context, r samples.Reader, f func()) error {
+// use calls f with the index locked. It adds a few missing series itself, and leaves more to the background.
+func (x *labelIndex) use(ctx context.Context, r samples.Reader, f func(complete bool)) error {
 	if err := x.lock.Acquire(ctx, 1); err != nil {
 		return err
 	}
 	defer x.lock.Release(1)
+	if !x.catchingUp {
+		more, err := x.extend(ctx, r)
+		if err != nil {
+			return err
+		}
+		x.catchingUp = more
+		if more {
+			go x.catchUp(context.WithoutCancel(ctx), r)
+		}
+	}
+	f(!x.catchingUp)
+	return nil
+}
+
+// catchUp ends when the index is complete, or at an error such as that of a closed store.
+func (x *labelIndex) catchUp(ctx context.Context, r samples.Reader) {
+	for more := true; more && x.lock.Acquire(ctx, 1) == nil; {
+		more, _ = x.extend(ctx, r) // the next query meets the error again
+		x.catchingUp = more
+		x.lock.Release(1)
+	}
+}
+
+// extend adds the next series. The caller holds the lock.
+func (x *labelIndex) extend(ctx context.Context, r samples.Reader) (more bool, _ error) {
 	if x.labels == nil || x.rebuildAt > 0 && x.count >= x.rebuildAt {
 		x.indexed = indexed{labels: map[string]*postings{}}
 	}
 	changes := r.Changes().All
 	if changes == x.current {
-		f()
-		return nil
+		return false, nil
 	}
 	before := x.count
+	ctx = cpuqueue.MarkReader(ctx, false) // the leader's tasks may wait for the lock
 	err := r.SeriesAfter(ctx, x.through, indexStep, func(s samples.Series) error {
 		x.through = s.ID
 		x.count++
@@ -89,12 +119,11 @@ func (x *labelIndex) use(ctx context.Context, r samples.Reader, f func()) error 
 		return nil
 	})
 	if err != nil || x.count-before == indexStep {
-		return err
+		return err == nil, err
 	}
 	x.current = changes
-	x.rebuildAt = cmp.Or(x.rebuildAt, 2*x.count+indexStep)
-	f()
-	return nil
+	x.rebuildAt = cmp.Or(x.rebuildAt, 2*x.count+rebuildSlack)
+	return false, nil
 }
 
 // add files the last series under a label.
@@ -195,15 +224,21 @@ func (db *DB) eachCandidate(ctx context.Context, sel selector, visit visitor) er
 		return db.Series(ctx, sel.filter, parsing(visit))
 	}
 	var ids []uint32
-	narrowed := false
-	err := db.index.use(ctx, db.Reader, func() { ids, narrowed = db.index.candidates(sel.matchers) })
-	switch {
-	case err != nil:
-		return err
-	case narrowed:
-		return db.eachByID(ctx, ids, sel.filter.Since, visit)
+	var narrowed bool
+	rest := sel.filter // the series that the index does not cover
+	err := db.index.use(ctx, db.Reader, func(complete bool) {
+		ids, narrowed = db.index.candidates(sel.matchers)
+		if narrowed && !complete {
+			rest.After = db.index.through
+		}
+	})
+	if err == nil {
+		err = db.eachByID(ctx, ids, sel.filter.Since, visit)
 	}
-	return db.Series(ctx, sel.filter, parsing(visit))
+	if err != nil || (narrowed && rest.After == 0) {
+		return err
+	}
+	return db.Series(ctx, rest, parsing(visit))
 }
 
 // candidatesByValue returns the series that can match a selector, for each value of a label. It
@@ -212,9 +247,9 @@ func (db *DB) candidatesByValue(ctx context.Context, sel selector, label string)
 	if label == "" || !indexable(label) || sel.byNode() {
 		return nil, nil
 	}
-	err = db.index.use(ctx, db.Reader, func() {
+	err = db.index.use(ctx, db.Reader, func(complete bool) {
 		values := db.index.valuesOf(label)
-		if values == nil || len(values) > maxQuerySeries {
+		if !complete || values == nil || len(values) > maxQuerySeries {
 			return
 		}
 		byValue = map[string][]uint32{}

@@ -81,6 +81,8 @@ type Source struct {
 	OwnLabels bool
 	// Unfed, if set, is told whether a query has selectors and they found no sample.
 	Unfed *bool
+	// SeriesLimit, if set, replaces the limit of a query that follows from the memory.
+	SeriesLimit int
 }
 
 func (s Source) sees(node futago.FacilityID) bool {

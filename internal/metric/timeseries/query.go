@@ -1,6 +1,7 @@
 package timeseries
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"sync"
@@ -21,7 +22,7 @@ import (
 // Limits of one query.
 const (
 	maxQueryBytes    = 16 << 10
-	maxQuerySeries   = 100_000
+	maxQuerySeries   = 100_000 // of a list or graph; see pool.maxSeries for PromQL
 	maxSubquerySteps = 2_000_000
 	maxQueryTime     = 20 * time.Second
 	maxSteps         = 11_000
@@ -30,13 +31,22 @@ const (
 	// as they are read, parsed, built and given a node.
 	selectedBytes = 640
 	labelCopies   = 4
+	// seriesAllowance is about twice that with ordinary labels, which leaves half of a pool to the engine.
+	seriesAllowance = 2 << 10
 )
 
 var (
 	promQL = sync.OnceValue(func() parser.Parser { return parser.NewParser(parser.Options{}) })
 
-	errTooManySeries error = futago.Errorf(futago.CodeInvalid, "the query selects more than %d series", maxQuerySeries)
+	errTooManySeries = errMoreSeriesThan(maxQuerySeries)
 )
+
+func errMoreSeriesThan(limit int) error {
+	return futago.Errorf(futago.CodeInvalid, "the query selects more than %d series", limit)
+}
+
+// maxSeries is how many series one query may select.
+func (p *pool) maxSeries() int { return max(maxQuerySeries, int(p.limit/seriesAllowance)) }
 
 // maxSamples is how many samples the engine may hold for one query: a quarter of the pool.
 func (p *pool) maxSamples() int { return max(2_000_000, int(p.limit/4/pointBytes)) }
@@ -166,10 +176,11 @@ func (q *querier) find(ctx context.Context, hints *storage.SelectHints, matchers
 	}
 	var ids []uint32
 	var found []selected
+	limit := cmp.Or(q.SeriesLimit, q.maxSeries())
 	err := q.each(ctx, sel, func(s samples.Series, own labels.Labels) error {
 		q.selected++
-		if q.selected > maxQuerySeries {
-			return errTooManySeries
+		if q.selected > limit {
+			return errMoreSeriesThan(limit)
 		}
 		summary := sel.summaryOf(own)
 		if summary != "" {

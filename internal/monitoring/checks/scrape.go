@@ -80,7 +80,7 @@ func (s scraper) read(ctx context.Context, body []byte, page webpage.Page, found
 	if page.Partial {
 		return fmt.Errorf("the response of %s exceeds %d MiB", s.URL, maxScrape>>20)
 	}
-	var p exposition.Packer
+	p := exposition.Packer{Packed: make(exposition.Packed, 0, len(body)/4)}
 	cpuqueue.Run(func() {
 		text := string(body)
 		repeatsSecret := s.mask.Output(text) != text

@@ -51,6 +51,8 @@ type appender struct {
 	counter *prometheus.CounterVec
 	seeds   [2]maphash.Seed
 	scratch []byte
+	values  []float64
+	spare   []timeseries.Sample // the memory of the last batch
 	// census is loaded with the first sample of each day.
 	census *census
 	today  int64
@@ -146,7 +148,7 @@ func (a *appender) begin(ctx context.Context, now time.Time) (*draft, error) {
 	err3 := a.load(ctx, now.UnixMilli()/timeseries.Day)
 	a.census.setLimit(limits.MaxSeries)
 	return &draft{
-		appender: a, now: now, oldest: now.UnixMilli() - limits.Days*timeseries.Day, newest: now.Add(maxAhead).UnixMilli(), minute: int32(now.UnixMilli() / minute),
+		appender: a, batch: a.spare, now: now, oldest: now.UnixMilli() - limits.Days*timeseries.Day, newest: now.Add(maxAhead).UnixMilli(), minute: int32(now.UnixMilli() / minute),
 		overloaded: fill(&head) > maxHeadFill || head.Longest > maxHeadRun, outcomes: map[string]int{}, refused: map[share.Holder]bool{},
 	}, errors.Join(err1, err2, err3)
 }
@@ -280,6 +282,7 @@ func (d *draft) commit(ctx context.Context) error {
 	}
 	clear(d.outcomes)
 	d.change, d.bytes, d.batch = samples.Change{}, 0, d.batch[:0]
+	d.spare = d.batch
 	return nil
 }
 
@@ -287,12 +290,17 @@ func (d *draft) commit(ctx context.Context) error {
 func (a *appender) append(ctx context.Context, list []monitoring.Sample, now time.Time) (n int, _ error) {
 	d, err := a.begin(ctx, now)
 	for ; err == nil && n < len(list) && !d.full(); n++ {
-		s := &list[n]
-		of := samples.Identity{Node: s.Node, Monitor: s.Monitor, Type: s.Type, Metric: s.Metric, Key: s.Key}
-		_, _, err = d.add(ctx, seriesKey{Identity: of}, timeseries.Point{T: s.At.UnixMilli(), V: s.Value.Value})
+		err = d.addPlain(ctx, &list[n])
 	}
 	if err != nil {
 		return 0, err
 	}
 	return n, d.commit(ctx)
+}
+
+// addPlain adds a sample that is not part of a set.
+func (d *draft) addPlain(ctx context.Context, s *monitoring.Sample) error {
+	of := samples.Identity{Node: s.Node, Monitor: s.Monitor, Type: s.Type, Metric: s.Metric, Key: s.Key}
+	_, _, err := d.add(ctx, seriesKey{Identity: of}, timeseries.Point{T: s.At.UnixMilli(), V: s.Value.Value})
+	return err
 }

@@ -69,7 +69,7 @@ func (c Compactor) Run(ctx context.Context) {
 		for err == nil && ctx.Err() == nil {
 			err = w.step(ctx)
 			select {
-			case <-time.After(compactInterval):
+			case <-time.After(task.Beat(compactInterval)):
 			case <-r.Closed:
 				return err
 			case <-ctx.Done():

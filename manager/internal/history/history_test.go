@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
@@ -194,7 +195,8 @@ func TestRecorder(t *testing.T) {
 	r.Must(rec.Commit(t.Context()))
 	r.expect(`count(disk_used)`, 1)
 
-	for range maxPending + 3 {
+	rec.added += maxPending - maxQueued // as if they were in the backlog
+	for range maxQueued + 3 {
 		rec.Add(sample("n1", "", r.Clock, 1))
 	}
 	end()
@@ -204,6 +206,31 @@ func TestRecorder(t *testing.T) {
 	}
 	rec.progressAt = time.Now().Add(-maxStall)
 	r.Must(rec.Commit(t.Context())) // a stalled history does not stop monitoring
+}
+
+func TestSamplesShareTheEntryOfASet(t *testing.T) {
+	r := newRig(t)
+	rec := NewRecorder(t.Context(), task.Env{Now: r.Now}, nil, r.counter)
+	queue := func(node futago.FacilityID) {
+		var p exposition.Packer
+		r.Must(p.Add(&exposition.Sample{Name: "scraped", Value: 1}))
+		r.Must(rec.AddSeries(monitoring.SeriesSet{Series: p.Packed, Owner: "s", Node: node, At: r.Clock}))
+		rec.Add(sample(node, "", r.Clock, 1))
+	}
+	queue("n1")
+	r.Must(rec.flushAll(t.Context(), r.appender))
+	if r.appender.doc.Batch != 1 || rec.handled != 1 {
+		t.Errorf("%d batches have %d plain samples", r.appender.doc.Batch, rec.handled)
+	}
+	queue("n2")
+	r.intercept = func(entry.WriteSamples) error { return errors.New("no quorum") }
+	if rec.flushAll(t.Context(), r.appender) == nil || rec.handled != 1 {
+		t.Error("a failed entry counts as committed")
+	}
+	r.intercept = nil
+	r.lead()
+	r.Must(rec.flushAll(t.Context(), r.appender))
+	r.expect(`count(disk_used) + count(scraped)`, 4)
 }
 
 func TestAPI(t *testing.T) {

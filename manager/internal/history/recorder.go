@@ -21,9 +21,11 @@ import (
 )
 
 const (
-	// Beyond maxQueued waiting samples, they are compressed. Beyond maxPending, they are dropped.
+	// Beyond maxQueued waiting samples, they are compressed. Beyond maxPending or a full backlog, they are dropped.
 	maxQueued  = 200_000
-	maxPending = 4_000_000
+	maxPending = 8_000_000
+	// sharedSamples leave space in their entry, even if each creates a series.
+	sharedSamples = samples.MaxRows / 2
 	// Samples are committed at flushInterval, or after minInterval if an agent waits.
 	flushInterval = time.Second
 	minInterval   = 50 * time.Millisecond
@@ -157,9 +159,7 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 	a.lost, a.sources = &r.lost, func() bool { return replica.Machine.Version(private.Key{}) >= clusterversion.V4 }
 	for alerted, reviewed := (time.Time{}), (time.Time{}); err == nil; {
 		start := time.Now()
-		if err = r.flush(ctx, a); err == nil {
-			err = r.flushSets(ctx, a)
-		}
+		err = r.flushAll(ctx, a)
 		if err == nil && !r.paused.Load() {
 			err = a.appendTraps(ctx, replica, r.env)
 		}
@@ -170,7 +170,7 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 			err, alerted = r.alertLimit(ctx, a, replica), start
 		}
 		select {
-		case <-time.After(flushInterval - time.Since(start)):
+		case <-time.After(min(task.Beat(flushInterval), flushInterval-time.Since(start))):
 		case request := <-r.deletions:
 			if err == nil {
 				err = a.delete(ctx, request.series)
@@ -224,6 +224,23 @@ func (r *Recorder) alertLimit(ctx context.Context, a *appender, replica *task.Re
 	signal := alert.Signal{Subject: alert.Subject{Source: alert.FromSystem, Name: "too-many-series"}, Priority: alert.Warning, Expire: 10 * alertInterval}
 	said := alertfact.TooManySeries.New(a.census.counted.Limit, largest.Source, largest.Amount)
 	return r.alerts.Submit(ctx, alert.Input{Signals: []alert.Signal{signal.Saying(said)}})
+}
+
+// flushAll commits samples and sets. A few samples share the first entry of the sets, which saves a write of the log.
+func (r *Recorder) flushAll(ctx context.Context, a *appender) error {
+	var few []monitoring.Sample
+	r.mu.Lock()
+	shares := len(r.sets) > 0 && len(r.backlog.blocks) == 0 && len(r.queue) <= sharedSamples
+	if shares {
+		few, r.queue = r.queue, nil
+	}
+	r.mu.Unlock()
+	if !shares {
+		if err := r.flush(ctx, a); err != nil {
+			return err
+		}
+	}
+	return r.flushSets(ctx, a, few)
 }
 
 // flush commits what is queued now, or the backlog for about flushInterval, so that sets get their turn.

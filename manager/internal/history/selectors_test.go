@@ -99,10 +99,30 @@ func TestSeriesOfOtherTimesReachNoLimit(t *testing.T) {
 		list = append(list, labelled("x", fmt.Sprintf(`pod="%d"`, i), r.Clock.Add(-time.Hour), 1))
 	}
 	r.add(list...)
-	r.expect(strings.Repeat("count(x) + ", 20)+"count(x)", 21)
-	_, err := r.source().Instant(t.Context(), strings.Repeat("count(x offset 1h) + ", 20)+"count(x)", r.Clock)
+	source := r.source()
+	source.SeriesLimit = 4999
+	got, err := source.Instant(t.Context(), "count(x)", r.Clock)
+	if err != nil || len(got) != 1 || got[0].Value != 1 {
+		t.Errorf("got %v, %v", got, err)
+	}
+	_, err = source.Instant(t.Context(), "count(x offset 1h)", r.Clock)
 	if err == nil {
-		t.Error("a query has selected over 100,000 series with samples")
+		t.Error("a query has selected more series with samples than its limit")
+	}
+}
+
+func TestQueriesFindEachSeriesOnceWhileTheIndexCatchesUp(t *testing.T) {
+	r := newRig(t)
+	for round := range 3 {
+		var list []monitoring.Sample
+		for i := range 1500 {
+			list = append(list, labelled("x", fmt.Sprintf(`pod="%d-%d",shard="%d"`, round, i, i%100), r.Clock, 1))
+		}
+		r.add(list...)
+		for range 5 {
+			r.expect(`count(x{shard="7"})`, float64(15*(round+1)))
+			r.expect(fmt.Sprintf(`count({pod="%d-1499"})`, round), 1)
+		}
 	}
 }
 

@@ -88,18 +88,22 @@ func (r *Recorder) WriteSeries(ctx context.Context, s monitoring.SeriesSet) erro
 }
 
 // flushSets commits queued sets for about flushInterval, so that a backlog delays no other
-// sample. After an error they stay queued; readers ignore duplicates.
-func (r *Recorder) flushSets(ctx context.Context, a *appender) error {
+// sample. After an error they stay queued; readers ignore duplicates. The first entry begins with
+// the plain samples, which require a queued set.
+func (r *Recorder) flushSets(ctx context.Context, a *appender, plain []monitoring.Sample) error {
 	r.mu.Lock()
 	list := r.sets
 	r.mu.Unlock()
-	for start := time.Now(); len(list) > 0; {
-		if time.Since(start) > flushInterval {
+	for start := time.Now(); len(list) > 0; plain = nil {
+		if len(plain) == 0 && time.Since(start) > flushInterval {
 			r.notify()
 			break
 		}
-		results, err := a.appendSets(ctx, list, r.env.Now())
+		results, err := a.appendSets(ctx, list, r.env.Now(), plain...)
 		if err != nil {
+			r.mu.Lock()
+			r.backlog.insert(0, plain)
+			r.mu.Unlock()
 			return err
 		}
 		for i, dropped := range results {
@@ -113,6 +117,7 @@ func (r *Recorder) flushSets(ctx context.Context, a *appender) error {
 		}
 		clear(r.sets[:len(results)])
 		r.sets, list = r.sets[len(results):], list[len(results):]
+		r.handled += uint64(len(plain))
 		close(r.progress)
 		r.setsHandled, r.progress, r.progressAt = r.setsHandled+uint64(len(results)), make(chan struct{}), time.Now()
 		r.mu.Unlock()
@@ -121,8 +126,11 @@ func (r *Recorder) flushSets(ctx context.Context, a *appender) error {
 }
 
 // appendSets commits whole queued sets from the start of the list, and returns what each of them lost.
-func (a *appender) appendSets(ctx context.Context, list []monitoring.SeriesSet, now time.Time) (dropped []error, _ error) {
+func (a *appender) appendSets(ctx context.Context, list []monitoring.SeriesSet, now time.Time, plain ...monitoring.Sample) (dropped []error, _ error) {
 	d, err := a.begin(ctx, now)
+	for i := 0; err == nil && i < len(plain); i++ {
+		err = d.addPlain(ctx, &plain[i])
+	}
 	for first, size := a.step, 0; err == nil && len(dropped) < len(list); {
 		w := setWriter{draft: d, set: &list[len(dropped)], lost: losses{}, withSources: a.sources()}
 		if len(dropped) > 0 && (a.step != first || len(d.batch)+size > batchSamples || len(d.change.Series) > samples.MaxRows/2) {
@@ -158,7 +166,7 @@ type setWriter struct {
 var errTooMany = errors.New("too many samples")
 
 func (w *setWriter) write(ctx context.Context, series exposition.Packed) error {
-	if err := w.addAll(ctx, series); err != nil || w.set.Source == "" {
+	if err := w.addScrape(ctx, series); err != nil || w.set.Source == "" {
 		return err
 	}
 	before, found := w.reported[w.set.Source], len(w.series)

@@ -68,6 +68,8 @@ type census struct {
 	idlestAt int32
 	// crowded says that a series was refused or displaced since the last alert.
 	crowded bool
+
+	layouts layouts
 }
 
 type idleSeries struct {
@@ -104,6 +106,7 @@ func (c *census) release(f fingerprint) {
 	c.counted.Remove(c.holders[c.active[f].holder], 1)
 	c.uncounted.set(c.active[f].id, true)
 	delete(c.active, f)
+	c.layouts = layouts{}
 	c.released[uint32(f[0])] = true
 }
 
