@@ -13,7 +13,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/failover/fence/rule"
 	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/internal/private"
@@ -88,7 +87,7 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	s.raft, err = raftfsm.Open(ctx, cfg)
 	s.replica = &task.Replica{Store: s.store, Machine: s.machine, Raft: s.raft, Closed: s.over, Guard: m.guard, Repository: s.repository}
 	s.replica.Metrics = m.openMetrics(s.replica)
-	s.replica.Archive = new(alert.ArchiveIndex)
+	s.replica.Archive = s.replica.NewAlertIndex()
 	return s, err
 }
 
@@ -288,6 +287,7 @@ func (m *Manager) runSession(ctx context.Context) error {
 	g.Go(func() error { return m.watchSpace(ctx, s) })
 	g.Go(func() error { m.watchPeerSpace(ctx, s); return nil })
 	g.Go(func() error { expiry.Compact(ctx, m.taskEnv(), s.replica, m.space.isLow); return nil })
+	g.Go(func() error { indexOutcomes(ctx, m.taskEnv(), s.replica); return nil })
 	if err := g.Wait(); err != nil {
 		m.stepsDown(s, err)
 		if p, ok := errors.AsType[*applyfault.PanicError](err); ok {

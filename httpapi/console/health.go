@@ -142,13 +142,13 @@ const maxResolved = 1000
 // ask every monitor for the status of its nodes.
 const beforeFirstAlert = math.MaxUint64
 
-// readAlerts returns the status of nodes and scopes only for the empty query.
+// readAlerts returns the status of nodes and scopes only for the empty query, and with OwnStatus.
 func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList, _ error) {
 	reader := c.o.Services.Alerts
 	if reader == nil {
 		return list, errNoAlerts
 	}
-	if q != (alert.Query{}) && !q.Resolved {
+	if q != (alert.Query{}) && !q.Resolved && !q.OwnStatus {
 		q.Cursor = cmp.Or(q.Cursor, beforeFirstAlert)
 	}
 	q.Limit = alert.MaxLive
@@ -181,6 +181,15 @@ func (c *console) allOpenAlerts(r *http.Request) (alertList, error) {
 		c.alerts.expire()
 	}
 	return c.alerts.get(r.Context())
+}
+
+// openAlertsOf is allOpenAlerts for a caller that needs only the alerts and the status of one node.
+func (c *console) openAlertsOf(r *http.Request, node futago.FacilityID) (alertList, error) {
+	if r.Header.Get(partHeader) != "" {
+		return c.allOpenAlerts(r)
+	}
+	c.alerts.expire() // no live update may be older than the page
+	return c.readAlerts(r.Context(), alert.Query{On: string(node), OwnStatus: true})
 }
 
 func (l alertList) where(keep func(*alertRow) bool) (rows []*alertRow) {

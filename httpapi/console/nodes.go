@@ -147,7 +147,7 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 		b.Monitors = c.monitorsOf(r.Context(), id)
 	}
 	if part == "" || part == "health" {
-		open, err := c.allOpenAlerts(r)
+		open, err := c.openAlertsOf(r, id)
 		if err != nil && part != "" && !errors.Is(err, errNoAlerts) {
 			return err
 		}

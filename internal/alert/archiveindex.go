@@ -8,6 +8,7 @@ import (
 	"math"
 	"slices"
 	"sort"
+	"strconv"
 	"sync"
 	"unique"
 
@@ -21,6 +22,10 @@ const maxIndexed = 500_000
 // manager derives it on demand, from the newest alert as far back as lists have gone. It relies on
 // archived alerts never changing, and may still have deleted ones. The zero value is ready for use.
 type ArchiveIndex struct {
+	// LiveRevision, if set, changes with the documents of [Live]. Without it, each list scans them.
+	LiveRevision func() uint64
+	unarchived   liveIndex
+
 	mu sync.Mutex
 	// entries are by falling ID. Readers keep them without the lock, so they are only appended to or replaced.
 	entries []archived
@@ -28,7 +33,7 @@ type ArchiveIndex struct {
 	live []uint64
 }
 
-// archived is one resolved alert. Its times are whole seconds, rounded down.
+// archived is what lists select an alert by. Its times are whole seconds, rounded down.
 type archived struct {
 	id                       uint64
 	since, changed, lastLine int64
@@ -81,13 +86,23 @@ func below(entries []archived, id uint64) []archived {
 	return entries[sort.Search(len(entries), func(i int) bool { return entries[i].id < id }):]
 }
 
-// refresh adds what has been archived, and drops what has expired. readLive returns the rising IDs of the live alerts.
-func (x *ArchiveIndex) refresh(ctx context.Context, r record.Reader, readLive func() ([]uint64, error)) error {
+// liveIDs returns the rising IDs of the live alerts.
+func liveIDs(ctx context.Context, r record.Reader) ([]uint64, error) {
+	docs, err := r.Scan(ctx, string(Live), record.Range{OnlyNames: true})
+	ids := make([]uint64, len(docs))
+	for i := 0; err == nil && i < len(docs); i++ {
+		ids[i], err = strconv.ParseUint(docs[i].Name, 10, 64)
+	}
+	return ids, err
+}
+
+// refresh adds what has been archived, and drops what has expired.
+func (x *ArchiveIndex) refresh(ctx context.Context, r record.Reader) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	// In this order, an alert that is older than the newest is found either live or archived.
 	newest, errNewest := readArchived(ctx, r, record.Range{Descending: true, Limit: 1})
-	live, errLive := readLive()
+	live, errLive := liveIDs(ctx, r)
 	if err := cmp.Or(errNewest, errLive); err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ type listing struct {
 	candidates []candidate
 	// unread is the ID below which the archive has not been searched, or 0.
 	unread uint64
-	// worst is the priority of each node's worst open alert, whatever the query.
+	// worst is the priority of each node's worst open alert, whatever the query selects.
 	worst map[futago.FacilityID]Priority
 }
 
@@ -37,7 +37,7 @@ func (l *listing) findCandidates(ctx context.Context) (err error) {
 	if l.query.Resolved {
 		err = l.findResolved(ctx)
 	} else {
-		_, err = l.findLive(ctx)
+		err = l.findLive(ctx)
 	}
 	l.candidates = slices.DeleteFunc(l.candidates, func(c candidate) bool { return c.id < l.unread })
 	slices.SortFunc(l.candidates, func(a, b candidate) int { return cmp.Compare(b.cursor, a.cursor) })
@@ -45,23 +45,31 @@ func (l *listing) findCandidates(ctx context.Context) (err error) {
 	return err
 }
 
-// findLive also returns the IDs of all live alerts.
-func (l *listing) findLive(ctx context.Context) (ids []uint64, _ error) {
+func (l *listing) findLive(ctx context.Context) error {
+	entries, err := l.archive.unarchived.read(ctx, l.records, l.archive.LiveRevision)
+	maySelect := l.archivedFilter()
 	var head Alert
-	err := eachDoc(ctx, l.records, string(Live), record.Range{}, func(doc []byte) error {
-		if err := decodeHead(doc, &head); err != nil {
-			return err
+	for _, e := range entries {
+		t := e.traits.Value()
+		head.ID, head.Priority = e.id, t.priority
+		node := futago.FacilityID(t.node)
+		if l.query.hasStatus() && head.Open() && head.Priority.Rank() > l.worst[node].Rank() {
+			l.worst[node] = head.Priority
 		}
-		ids = append(ids, head.ID)
-		l.consider(&head, doc)
-		return nil
-	})
-	return ids, err
+		onEarlierPage := l.query.Cursor > 0 && head.cursor() >= l.query.Cursor
+		if !onEarlierPage && head.Open() != l.query.Resolved && maySelect(e) {
+			l.candidates = append(l.candidates, candidate{id: e.id, cursor: head.cursor()})
+		}
+	}
+	return err
 }
 
 // findResolved searches from the newest alert until the page can be filled, or the period is long past.
 func (l *listing) findResolved(ctx context.Context) error {
-	if err := l.archive.refresh(ctx, l.records, func() ([]uint64, error) { return l.findLive(ctx) }); err != nil {
+	if err := l.findLive(ctx); err != nil {
+		return err
+	}
+	if err := l.archive.refresh(ctx, l.records); err != nil {
 		return err
 	}
 	q := &l.query
@@ -99,52 +107,23 @@ func (l *listing) findResolved(ctx context.Context) error {
 	return nil
 }
 
-// archivedFilter returns maySelect for the entries of the index.
+// archivedFilter returns a test that is true of every alert that selects accepts, and of few others.
 func (l *listing) archivedFilter() func(archived) bool {
 	q := &l.query
 	from, activeFrom, to := q.From.Unix(), q.ActiveFrom.Unix(), q.To.Unix()
 	var head Alert
 	return func(e archived) bool {
 		inactive := !q.ActiveFrom.IsZero() && e.lastLine < activeFrom
-		if inactive || e.changed < from || (!q.To.IsZero() && e.since > to) {
+		if inactive || (q.Resolved && e.changed < from) || (!q.To.IsZero() && e.since > to) {
 			return false
 		}
 		t := e.traits.Value()
 		head.Name, head.Node, head.Priority = t.name, t.node, t.problem
+		if !t.priority.Closes() {
+			head.Priority = t.priority
+		}
 		return !q.hides(t.priority) && l.policy.selects(&l.filter, &head)
 	}
-}
-
-func (l *listing) consider(head *Alert, doc []byte) {
-	node := futago.FacilityID(head.Node)
-	if head.Open() && head.Priority.Rank() > l.worst[node].Rank() {
-		l.worst[node] = head.Priority
-	}
-	onEarlierPage := l.query.Cursor > 0 && head.cursor() >= l.query.Cursor
-	if onEarlierPage || head.Open() == l.query.Resolved {
-		return
-	}
-	if l.maySelect(head, doc) {
-		l.candidates = append(l.candidates, candidate{id: head.ID, cursor: head.cursor()})
-	}
-}
-
-// maySelect is true of every alert that selects accepts, and of few others.
-func (l *listing) maySelect(head *Alert, doc []byte) bool {
-	q := &l.query
-	filter := l.filter
-	if head.Priority.Closes() {
-		filter.Priorities = nil // the head lacks the priority of its problem
-	}
-	switch {
-	case q.hides(head.Priority), !l.policy.selects(&filter, head):
-		return false
-	case !q.To.IsZero() && !hasTime(doc, "since", q.beforeEnd):
-		return false
-	case !head.Open() && !hasTime(doc, "changed_at", q.afterStart):
-		return false
-	}
-	return q.ActiveFrom.IsZero() || hasTime(doc, "at", q.active)
 }
 
 func (l *listing) selects(a *Alert) bool {

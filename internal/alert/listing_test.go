@@ -212,3 +212,27 @@ func TestRemovedNodeKeepsItsResolvedAlerts(t *testing.T) {
 		}
 	}
 }
+
+func TestListFollowsTheRevisionOfLiveAlerts(t *testing.T) {
+	var log recordtest.Memory
+	var revision uint64
+	index := alert.ArchiveIndex{LiveRevision: func() uint64 { return revision }}
+	nodes := repository.New([]futago.Node{{ID: "a"}, {ID: "b"}}, nil)
+	for _, step := range []struct {
+		node, other string
+		priority    alert.Priority
+	}{{"a", "b", alert.Warning}, {"a", "b", alert.Critical}, {"b", "a", alert.Critical}} {
+		b := record.Batch{Step: revision}
+		_ = alert.Live.Put(&b, alert.DocName(1), alert.Alert{ID: 1, Subject: alert.Subject{Node: step.node}, Priority: step.priority})
+		if err := log.Write(t.Context(), b); err != nil {
+			t.Fatal(err)
+		}
+		revision++
+		own := must(index.List(t.Context(), &log, nodes, alert.Query{On: step.node, OwnStatus: true}, nil))
+		// The page of a quiet node needs no store.
+		quiet := must(index.List(t.Context(), nil, nodes, alert.Query{On: step.other, OwnStatus: true}, nil))
+		if len(own.Alerts) != 1 || own.Nodes[futago.FacilityID(step.node)] != step.priority || len(quiet.Alerts) != 0 {
+			t.Errorf("%+v: got %+v and %+v", step, own, quiet)
+		}
+	}
+}

@@ -26,7 +26,12 @@ type Query struct {
 	History bool
 	// ActiveFrom, if set, selects only alerts whose history has a line from this time until To.
 	ActiveFrom time.Time
+	// OwnStatus asks only for the status of the node On. It is for the console.
+	OwnStatus bool
 }
+
+// hasStatus reports whether the page has the status of nodes.
+func (q Query) hasStatus() bool { return !q.Resolved && q.Cursor == 0 }
 
 // lookBack is how long before a period the search for resolved alerts ends.
 const lookBack = 35 * 24 * time.Hour
@@ -135,7 +140,11 @@ func (x *ArchiveIndex) list(ctx context.Context, r record.Reader, nodes *reposit
 	if err != nil {
 		return Page{}, err
 	}
-	if !q.Resolved && q.Cursor == 0 {
+	switch on := futago.FacilityID(q.On); {
+	case !q.hasStatus():
+	case q.OwnStatus:
+		page.Nodes = map[futago.FacilityID]Priority{on: cmp.Or(l.worst[on], evidence.status(on))}
+	default:
 		page.Nodes = nodeStatus(nodes, l.worst, evidence)
 		page.Scopes = scopeStatus(nodes, page.Nodes)
 	}

@@ -98,16 +98,6 @@ func headOf(doc []byte) []byte {
 	return slices.Concat(fields, []byte("}"))
 }
 
-// hasTime reports whether one of [timesOf] passes a test. It rules out a document without decoding it.
-func hasTime(doc []byte, field string, test func(time.Time) bool) bool {
-	for t := range timesOf(doc, field) {
-		if test(t) {
-			return true
-		}
-	}
-	return false
-}
-
 // timesOf yields the times in a document's fields of this name, at any depth.
 func timesOf(doc []byte, field string) iter.Seq[time.Time] {
 	start := []byte(`"` + field + `":"`)

@@ -56,6 +56,11 @@ type Replica struct {
 	Repository func(context.Context) (*repository.Index, error)
 }
 
+// NewAlertIndex returns a value for Archive.
+func (r *Replica) NewAlertIndex() *alert.ArchiveIndex {
+	return &alert.ArchiveIndex{LiveRevision: func() uint64 { return r.Machine.Revision(private.Key{}, string(alert.Live)) }}
+}
+
 // Env is a task's view of the manager that runs it.
 type Env struct {
 	Member         futago.MemberID

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
@@ -38,7 +37,7 @@ func Open(ctx context.Context, path string) (*task.Replica, error) {
 	}
 	r := &task.Replica{Store: db, Machine: m, Repository: func(context.Context) (*repository.Index, error) { return m.Index(private.Key{}), nil }}
 	r.Metrics = timeseries.NewDB(db.Samples(private.Key{}), r.Records(), func(int) {})
-	r.Archive = new(alert.ArchiveIndex)
+	r.Archive = r.NewAlertIndex()
 	return r, nil
 }
 
