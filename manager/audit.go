@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -49,7 +50,7 @@ func (m *Manager) writeAudit(ctx context.Context) {
 		m.flushAudit(ctx, proposeTimeout)
 		select {
 		case <-m.trail.Wake():
-		case <-time.After(time.Second):
+		case <-beat.After(time.Second):
 		case <-ctx.Done():
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/host/beat"
 	"github.com/futago/futago/manager/forecast"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -47,7 +48,7 @@ func (m *Manager) inMaintenance(ctx context.Context, id futago.MemberID) (futago
 // the pauses between tries grow.
 func (m *Manager) heedMaintenance(ctx context.Context) {
 	pause := maintenanceInterval
-	for sleep(ctx, pause); ctx.Err() == nil; sleep(ctx, pause) {
+	for sleep(ctx, pause); ctx.Err() == nil; sleep(ctx, beat.Shorten(pause, maintenanceInterval)) {
 		if err := m.standAside(ctx); err != nil {
 			pause = min(2*pause, restartMax)
 			m.log.Warn("in maintenance, and still leading", "err", err, "again_in", pause)

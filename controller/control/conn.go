@@ -86,10 +86,20 @@ func open(f *os.File) (*Conn, error) {
 	return &Conn{c: u, raw: raw}, nil
 }
 
+// encodedBeat is half of all messages, so it bypasses the JSON codec.
+const encodedBeat = `{"beat":true}`
+
+func encode(m Message) ([]byte, error) {
+	if m == (Message{Beat: true}) {
+		return []byte(encodedBeat), nil
+	}
+	return json.Marshal(m)
+}
+
 // Send sends a message, or fails at once: with ErrFull when the other end has
 // stopped reading, with another error when it is gone.
 func (c *Conn) Send(m Message) error {
-	b, err := json.Marshal(m)
+	b, err := encode(m)
 	if err != nil {
 		return err
 	}
@@ -125,6 +135,9 @@ func (c *Conn) Receive() (m Message, err error) {
 	}
 	if n == 0 {
 		return m, net.ErrClosed // sequenced packets have no other end of file
+	}
+	if string(c.buf[:n]) == encodedBeat {
+		return Message{Beat: true}, nil
 	}
 	return m, json.Unmarshal(c.buf[:n], &m)
 }

@@ -101,7 +101,12 @@ func (s *Spool) maintain(done <-chan struct{}) {
 	for {
 		s.bg.idle.Store(true)
 		s.mu.Lock()
-		busy := s.last > max(s.synced, s.acked) || s.acked != s.ack.pos || s.full.active
+		busy := s.last > max(s.synced, s.acked) || s.full.active
+		timer.Stop()
+		if s.acked != s.ack.pos {
+			left := ackEvery - s.o.Now().Sub(s.stat.ackWritten)
+			timer.Reset(max(step, min(left, ackEvery)))
+		}
 		s.mu.Unlock()
 		if busy {
 			s.bg.idle.Store(false)
@@ -116,6 +121,7 @@ func (s *Spool) maintain(done <-chan struct{}) {
 			case <-done:
 				return
 			case <-s.bg.wake:
+			case <-timer.C: // the acknowledged position is due
 			}
 			s.bg.idle.Store(false)
 		}

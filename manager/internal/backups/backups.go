@@ -179,7 +179,7 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 		case res := <-w.results:
 			w.results = nil
 			err = w.finish(ctx, res)
-		case <-time.After(pollInterval):
+		case <-time.After(task.Beat(pollInterval)):
 		case <-replica.Closed:
 			return nil
 		case <-ctx.Done():

@@ -109,7 +109,7 @@ func (b *Balancer) serve(ctx context.Context, replica *task.Replica) error {
 		}
 		pause := pollInterval
 		if len(b.current().services) == 0 {
-			pause = idleInterval
+			pause = task.Beat(idleInterval)
 		}
 		select {
 		case <-time.After(pause):

@@ -83,7 +83,7 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 	began, checked := time.Now(), time.Now()
 	for {
 		select {
-		case <-time.After(roundInterval):
+		case <-time.After(task.Beat(roundInterval)):
 		case <-replica.Closed:
 			return nil
 		case <-ctx.Done():
@@ -92,7 +92,7 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 		if err := w.alerts.Reread(ctx, replica); err != nil {
 			return err
 		}
-		if time.Since(checked) >= statusInterval {
+		if time.Since(checked).Round(roundInterval) >= statusInterval {
 			checked = time.Now()
 			if err := w.checkStatus(ctx, checked); err != nil {
 				return err

@@ -31,7 +31,7 @@ func (r Runs) Run(ctx context.Context) {
 		case more:
 			task.Sleep(ctx, runsPause)
 		default:
-			task.Sleep(ctx, runsInterval)
+			task.Sleep(ctx, task.Beat(runsInterval))
 		}
 		return err
 	})

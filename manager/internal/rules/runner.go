@@ -112,7 +112,7 @@ func (x *run) step(ctx context.Context) (wait time.Duration, err error) {
 	if err := x.sweep(ctx, news.next); err != nil {
 		return 0, err
 	}
-	wait = sweepInterval
+	wait = task.Beat(sweepInterval)
 	// After a change of rules, a new leader must not try them on events that were handled.
 	if x.state.Pending() || !x.set.Empty() && (x.reconfigured && x.cursor.Event > x.stored || x.cursor.Event > x.stored+maxRescan) {
 		interval := lazyInterval
@@ -161,7 +161,7 @@ func (x *run) sweep(ctx context.Context, next uint64) error {
 	if x.state.Full() {
 		return x.commit(ctx)
 	}
-	x.sweepAt = time.Now().Add(sweepInterval)
+	x.sweepAt = time.Now().Add(task.Beat(sweepInterval))
 	return nil
 }
 

@@ -78,7 +78,7 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 			return err
 		}
 		select {
-		case <-time.After(idleInterval):
+		case <-time.After(task.Beat(idleInterval)):
 		case <-replica.Closed:
 			return nil
 		case <-ctx.Done():
