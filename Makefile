@@ -119,9 +119,23 @@ test-features: deps build ## lab: the part of test-lab that CI runs: at least on
 compat: ## check: compare the Go API, REST API and command line with each release
 	$(COMPILE) integration/compat.sh
 
-.PHONY: bench-reads
-bench-reads: deps optimised ## bench: every page of an old site, and PromQL beside Prometheus and VictoriaMetrics: BASELINE=binary
-	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -bench OldSite -benchtime 1x -timeout 1h -baseline '$(BASELINE)'
+# The release that bench-site and bench-reads compare with: 0.5.0.
+BASELINE ?= build/release/be66d99d/bin/futago
+
+build/release/%/bin/futago:
+	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && git archive $* | tar -x -C "$$source" && \
+		$(MAKE) -C "$$source" optimised VERSION=$* && install -D "$$source/bin/futago" $@
+
+BESIDE_BASELINE = FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal/checkbench -v -run '^$$' -benchtime 1x -timeout 0 -baseline '$(abspath $(BASELINE))'
+
+.PHONY: bench-site bench-reads
+bench-site: deps optimised $(BASELINE) ## bench: CPU, memory and disk writes of four sites, beside Prometheus, as root: LENGTH=1m BASELINE=binary
+	$(BESIDE_BASELINE) -bench 'BenchmarkSite' -length $(or $(LENGTH),1m)
+
+bench-reads: deps optimised $(BASELINE) ## bench: every page of an old site, and PromQL beside Prometheus and VictoriaMetrics: BASELINE=binary
+	$(BESIDE_BASELINE) -bench OldSite
+	$(BESIDE_BASELINE) -bench OldSite -sizes 3000 -days 2 -routes=false -open 6000
+	go test ./manager/internal/history -run '^$$' -bench NewSeries -benchtime 1x
 	go test ./manager/internal/history -run '^$$' -bench Dashboard -benchtime 41x
 
 .PHONY: cross test-sim

@@ -41,7 +41,14 @@ func socketOf(p *monitoringtest.Peer, member string) string {
 // startCluster returns the processes of a cluster: two controllers with their managers, and the witness.
 func startCluster(b *testing.B, nodes int, l *load) (*monitoringtest.Peer, map[string]int) {
 	p := monitoringtest.NewPeer(b)
-	program, err := os.ReadFile(os.Getenv("FUTAGO_BIN"))
+	trees := startHosts(b, p, os.Getenv("FUTAGO_BIN"), true)
+	l.importNodes(b, p, nodes)
+	return p, trees
+}
+
+// startHosts starts a pair with its witness, or a single host. Their data directories are a, b and w.
+func startHosts(b *testing.B, p *monitoringtest.Peer, binary string, pair bool) map[string]int {
+	program, err := os.ReadFile(binary)
 	must(b, err)
 	write(b, p, "futago", string(program))
 	if os.Geteuid() == 0 { // as the service has it
@@ -54,15 +61,25 @@ func startCluster(b *testing.B, nodes int, l *load) (*monitoringtest.Peer, map[s
 	for i, name := range []string{"a", "b"} {
 		write(b, p, name+".toml", fmt.Sprintf(memberConfig, filepath.Join(p.Dir, name), host(1+i)))
 	}
-	p.Run("./futago witness invite --data w --cluster bench --url https://" + host(3) + ":7702 >invitation")
-	trees := map[string]int{"witness": p.Serve("", "./futago witness --data w --listen "+host(3)+":7702")}
-	until("Manager a of", "./futago init --config a.toml --name bench --witness $(cat invitation) --cluster "+host(1)+":7701")
+	trees, vote := map[string]int{}, "--single"
+	if pair {
+		p.Run("./futago witness invite --data w --cluster bench --url https://" + host(3) + ":7702 >invitation")
+		trees["witness"] = p.Serve("", "./futago witness --data w --listen "+host(3)+":7702")
+		vote = "--witness $(cat invitation)"
+	}
+	until("Manager a of", "./futago init --config a.toml --name bench "+vote+" --cluster "+host(1)+":7701")
 	trees["leader"] = p.Serve("", "./futago controller --config a.toml")
 	until("Leader +a", "./futago status --dir a")
+	if !pair {
+		return trees
+	}
 	p.Run("./futago join --config b.toml --cluster " + host(2) + ":7701 $(./futago token join --dir a)")
 	trees["standby"] = p.Serve("", "./futago controller --config b.toml")
 	until(`"FULL"`, "./futago status -o json --dir a")
+	return trees
+}
 
+func (l *load) importNodes(b *testing.B, p *monitoringtest.Peer, nodes int) {
 	var repository strings.Builder
 	for n := range nodes {
 		access := ""
@@ -73,7 +90,6 @@ func startCluster(b *testing.B, nodes int, l *load) (*monitoringtest.Peer, map[s
 	}
 	write(b, p, "nodes.yaml", "nodes:\n"+repository.String())
 	p.Run("./futago repository import nodes.yaml --dir a")
-	return p, trees
 }
 
 func (l *load) setMonitors(b *testing.B, p *monitoringtest.Peer) {

@@ -125,7 +125,7 @@ func (h *history) sessions() {
 func (h *history) results(commit func(func())) {
 	today := h.now.Truncate(day)
 	var blocks uint32
-	for n := siteDays - 1; n > 0; n-- {
+	for n := *resultDays - 1; n > 0; n-- {
 		blocks++
 		commit(func() { h.block(blocks, today.AddDate(0, 0, -n), 1440, timeseries.EncodeSummaries) })
 	}

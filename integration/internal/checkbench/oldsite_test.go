@@ -30,9 +30,15 @@ import (
 )
 
 var (
-	sizes    = flag.String("sizes", "300,3000", "the numbers of nodes of BenchmarkOldSite")
-	baseline = flag.String("baseline", "", "binary of an earlier release, which BenchmarkOldSite measures first and then upgrades")
+	sizes      = flag.String("sizes", "300,3000", "the numbers of nodes of BenchmarkOldSite")
+	baseline   = flag.String("baseline", "", "binary of release 0.5.0 or later to compare with; BenchmarkOldSite then upgrades it")
+	resultDays = flag.Int("days", siteDays, "the days of check results in BenchmarkOldSite, which take most of its time")
+	openAlerts = flag.Int("open", 0, "how many alerts are open in BenchmarkOldSite, on nodes whose pages it does not request")
+	everyRoute = flag.Bool("routes", true, "whether BenchmarkOldSite requests every route and page")
 )
+
+// nodeReaders request the pages of the first nodes while a write is timed.
+const nodeReaders = 20
 
 // oldSite is a running cluster with 400 days of history.
 type oldSite struct {
@@ -63,13 +69,14 @@ func BenchmarkOldSite(b *testing.B) {
 			s.nodes, _ = strconv.Atoi(size)
 			b.Setenv("FUTAGO_BIN", cmp.Or(*baseline, current))
 			s.build()
+			s.awaitStoredDays()
+			s.raiseAlerts()
 			var before map[string]cost
 			if *baseline != "" {
-				before = s.measure("baseline", s.ofHistory())
+				before = s.measure("baseline", s.paths())
 				s.restart(func() { s.install(current) })
 			}
-			s.awaitStoredDays()
-			costs := s.measure("current", slices.Concat(s.ofHistory(), s.routes(), s.pages()))
+			costs := s.measure("current", s.paths())
 			s.print(costs, before, smaller)
 			smaller = costs
 		})
@@ -136,6 +143,28 @@ func (s *oldSite) awaitStoredDays() {
 	fmt.Fprintf(os.Stdout, "storing the past days took %s\n", time.Since(began).Round(time.Second))
 }
 
+// raiseAlerts spares the nodes whose pages are requested.
+func (s *oldSite) raiseAlerts() {
+	var alerts []string
+	for i := range *openAlerts {
+		node := nodeReaders + i%(s.nodes-nodeReaders)
+		alerts = append(alerts, fmt.Sprintf(`{"labels":{"alertname":"Down","node":"n%d","item":"%d"},"endsAt":%q}`, node, i, s.now.Add(day).Format(time.RFC3339)))
+	}
+	for part := range slices.Chunk(alerts, 500) {
+		status, body := request(s.Context(), socketOf(s.peer, "a"), http.MethodPost, "/api/v2/alerts", "["+strings.Join(part, ",")+"]")
+		if status != http.StatusOK {
+			s.Fatalf("posting alerts: %d %s", status, body)
+		}
+	}
+}
+
+func (s *oldSite) paths() []string {
+	if !*everyRoute {
+		return s.ofHistory()
+	}
+	return slices.Concat(s.ofHistory(), s.routes(), s.pages())
+}
+
 // ofHistory are the requests that grow with a site's age. Those with an end have the same answer in every release.
 func (s *oldSite) ofHistory() []string {
 	period := func(from, to int) string {
@@ -147,7 +176,8 @@ func (s *oldSite) ofHistory() []string {
 		"/api/v1/timeline?from=301d&to=300d", "/api/v1/reports/availability?period=365d",
 		"/api/v1/alerts?resolved=true&" + period(5, 1), "/api/v1/audit?" + period(20, 10), "/api/v1/sessions?" + period(21, 20),
 		"/api/v1/reports/availability?" + period(21, 1), "/api/v1/timeline?on=n7&" + period(20, 1),
-		"/api/v1/reports/jobs?" + period(20, 1),
+		"/api/v1/reports/jobs?" + period(20, 1), "/api/v1/reports/jobs?period=30d", "/api/v1/timeline?on=n7",
+		"/", "/alerts", "/nodes", "/timeline",
 	}
 }
 
@@ -189,7 +219,7 @@ func (s *oldSite) cpu() time.Duration { return cpuTime(s.trees["leader"]) }
 
 func (s *oldSite) measure(build string, paths []string) map[string]cost {
 	s.lead()
-	time.Sleep(window / 4)
+	time.Sleep(window) // with the next one, a manager has done the work that follows its start
 	alone := s.writeTime(0)
 	before := s.cpu()
 	time.Sleep(window)
@@ -200,7 +230,7 @@ func (s *oldSite) measure(build string, paths []string) map[string]cost {
 			costs[path] = s.costOf(path)
 		}
 	}
-	fmt.Fprintf(os.Stdout, "%s: the leader uses %.1f %% of a CPU without requests; a write takes %s, and %s beside 20 readers\n", build, 100*s.idle, alone, s.writeTime(20))
+	fmt.Fprintf(os.Stdout, "%s: the leader uses %.1f %% of a CPU without requests; a write takes %s, and %s beside 20 readers\n", build, 100*s.idle, alone, s.writeTime(nodeReaders))
 	return costs
 }
 
@@ -265,7 +295,7 @@ func (s *oldSite) print(costs, before, smaller map[string]cost) {
 		if i < 20 || slices.Contains(s.ofHistory(), path) {
 			fmt.Fprintf(t, "%d\t%d\t%s\t%s\t%d\t%s\n", c.cpu.Milliseconds(), c.first.Milliseconds(), growth, was, c.status, path)
 		}
-		if old.status == http.StatusOK && strings.HasSuffix(path, "Z") {
+		if old.status == http.StatusOK && slices.Contains(s.ofHistory(), path) && strings.HasSuffix(path, "Z") {
 			s.compare(path, old.body, c.body)
 		}
 	}
@@ -273,11 +303,9 @@ func (s *oldSite) print(costs, before, smaller map[string]cost) {
 	fmt.Fprintf(os.Stdout, "%d nodes; requests by status: %v\n", s.nodes, statuses)
 }
 
-// compare ignores the note on a period before the upgrade, which earlier releases lack.
 func (s *oldSite) compare(path, old, current string) {
 	var want, got map[string]any
 	must(s.B, errors.Join(json.Unmarshal([]byte(old), &want), json.Unmarshal([]byte(current), &got)))
-	delete(got, "gap")
 	if !reflect.DeepEqual(want, got) {
 		s.Errorf("%s differs from the baseline: %.2000s", path, gocmp.Diff(want, got))
 	}

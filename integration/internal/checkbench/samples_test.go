@@ -76,8 +76,13 @@ func storedRate(b *testing.B, trees map[string]int, count func(from, to time.Tim
 }
 
 func countQuery(p *monitoringtest.Peer, curl, metric string, to time.Time) string {
-	return p.Run(fmt.Sprintf(`curl -s %s/api/v1/query -d time=%d -d 'query=sum(count_over_time(%s[%v]))' | tr -d '\n' | sed 's/.*,"\([0-9]*\)"\].*/\1/'`,
-		curl, to.Unix(), metric, sampleWindow))
+	return instantQuery(p, curl, fmt.Sprintf("sum(count_over_time(%s[%v]))", metric, sampleWindow), to)
+}
+
+// instantQuery returns the value of a query whose result is one whole number.
+func instantQuery(p *monitoringtest.Peer, curl, query string, at time.Time) string {
+	return p.Run(fmt.Sprintf(`curl -s %s/api/v1/query -d time=%d -d 'query=%s' | tr -d '\n' | sed 's/.*,"\([0-9]*\)"\].*/\1/'`,
+		curl, at.Unix(), query))
 }
 
 // samplesOfFutago counts on the standby, and adds the CPU time of the whole cluster.
