@@ -219,8 +219,9 @@ func (s *oldSite) cpu() time.Duration { return cpuTime(s.trees["leader"]) }
 
 func (s *oldSite) measure(build string, paths []string) map[string]cost {
 	s.lead()
-	time.Sleep(window) // with the next one, a manager has done the work that follows its start
+	time.Sleep(window)
 	alone := s.writeTime(0)
+	time.Sleep(window) // for the work that follows a start, and those writes
 	before := s.cpu()
 	time.Sleep(window)
 	s.idle = (s.cpu() - before).Seconds() / window.Seconds()
