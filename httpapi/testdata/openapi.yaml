@@ -2169,6 +2169,9 @@ components:
           description: The account's password.
           format: password
           type: string
+        site:
+          description: Fills the column site, so that several clusters can share a table.
+          type: string
         table:
           description: TABLE or DATABASE.TABLE. Default futago_events.
           type: string
