@@ -184,6 +184,7 @@ var unrepeatable = regexp.MustCompile(`^(time\.(Now|Since|Until|After|AfterFunc|
 // outsideApply are the uses that cannot change the result of an entry.
 var outsideApply = map[string]string{
 	"store/checkpoint.go time.NewTicker":          "checkpoints move pages, not content",
+	"store/checkpoint.go time.NewTimer":           "checkpoints move pages, not content",
 	"store/query.go context.WithTimeout":          "the budget of a client's query",
 	"repository/table.go hash/maphash.MakeSeed":   "selects the shard of a map in memory",
 	"internal/text/compiled/queue.go time.Now":    "ranks the searches of checks; apply runs no Search",
