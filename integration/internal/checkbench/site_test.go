@@ -157,7 +157,7 @@ func (s site) measure(b *testing.B, list []*contender, table *tabwriter.Writer) 
 		}
 	}
 	after := read()
-	time.Sleep(2 * time.Second) // for the last batch
+	time.Sleep(8 * time.Second) // for the last batch, which a busy machine commits late
 	for i, c := range list {
 		from, to := before[i], after[i]
 		seconds := to.at.Sub(from.at).Seconds()
