@@ -23035,6 +23035,8 @@ paths:
           schema:
             description: a, b or a node of a pair.
             maxLength: 64
+            pattern: ^([^w]|..+)$
+            x-pattern-description: a, b or a node of a pair
             type: string
       requestBody:
         content:
@@ -25854,6 +25856,8 @@ paths:
           schema:
             description: a, b or a node of a pair.
             maxLength: 64
+            pattern: ^([^w]|..+)$
+            x-pattern-description: a, b or a node of a pair
             type: string
       responses:
         "204":
@@ -25907,6 +25911,8 @@ paths:
           schema:
             description: a, b or a node of a pair.
             maxLength: 64
+            pattern: ^([^w]|..+)$
+            x-pattern-description: a, b or a node of a pair
             type: string
       requestBody:
         content:
