@@ -47,3 +47,21 @@ func (s *session) startUnknown(i int) *futago.Error {
 	}
 	return nil
 }
+
+// retryUnknown is startUnknown that also runs those jobs on the nodes where they have failed.
+func (s *session) retryUnknown(i int) *futago.Error {
+	unknown := s.unknownIn(i)
+	refused := s.startUnknown(i)
+	if refused != nil {
+		return refused
+	}
+	for _, k := range unknown {
+		j := &s.jobs[k]
+		for n := range j.runs {
+			if !oneByOne(j.def) && j.runs[n].State == futago.JobEnded && !j.runs[n].succeeded() {
+				s.rewind(k, n)
+			}
+		}
+	}
+	return nil
+}

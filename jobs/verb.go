@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // verbs has the states in which each verb can be used.
@@ -43,6 +44,9 @@ func refuse(format string, args ...any) *futago.Error {
 func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 	j := &s.jobs[i]
 	defer s.passHold(i)
+	if op.Verb == batch.Resume && op.IfUnknown && s.ClusterVersion >= clusterversion.V6 {
+		return s.retryUnknown(i)
+	}
 	if op.Verb == batch.Resume && s.recovers() && len(op.Nodes) == 0 {
 		return s.resume(i)
 	}

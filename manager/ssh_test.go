@@ -112,12 +112,16 @@ func TestSSH_Runs(t *testing.T) {
 		s.prints(at, name, 0, "up\n")
 	}
 	s.awaitReply(at, "/attached-runs", `\["`+secret+`"\]`)
+	orphan := s.remoteJob(at, `{name: V, type: secret, value: 'p w'}`, `run: {command: ": {{V}}; echo up; sleep 120"}`)
+	s.prints(at, orphan, 0, "up\n")
 	s.mustStop(at)
 	s.must(os.WriteFile(dir+"/go", nil, 0o600))
 	s.ends(at.Peer(), run, ended, "7|up\ndown\n||")
 	s.ends(at.Peer(), secret, futago.RunStateIndeterminate, "up\n||the leader changed")
 	s.rest(at.Peer(), 204, "POST", "/runs/"+stopped+"/stop", "{}")
 	s.ends(at.Peer(), stopped, ended, "SIGTERM|up\n|")
+	s.rest(at.Peer(), 204, "POST", "/runs/"+orphan+"/stop", "{}")
+	s.ends(at.Peer(), orphan, futago.RunStateIndeterminate, "the command has exited, and its status is lost; it was stopped")
 	s.ends(at.Peer(), vanishing, futago.RunStateIndeterminate, "up\n||the process has vanished")
 	s.require("one start, and the script's removal", func() error {
 		script, _ := os.ReadFile(dir + "/starts")

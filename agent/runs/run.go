@@ -95,6 +95,8 @@ func (x *run) precondition() error {
 	if x.runs.o.Precondition == nil {
 		return nil
 	}
+	long := time.AfterFunc(brief, x.settle)
+	defer long.Stop()
 	result := make(chan error, 1)
 	go func() { result <- x.runs.o.Precondition(x.rec.Start.Facility, &x.rec.Run) }()
 	select {

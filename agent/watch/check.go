@@ -20,14 +20,26 @@ import (
 )
 
 // CheckFile returns why an order must not start with what the path of its arrival holds now.
-// The leader has a file on another node checked before it grants the start.
+// It waits for a writer. The leader has a file on another node checked before it grants the start.
 func (w *Watches) CheckFile(_ private.Key, node futago.FacilityID, o *futago.RunOrder) error {
 	c, found := consumed.CheckOf(o)
 	if !found || c.Node != node {
 		return nil
 	}
-	return w.check(c)
+	for began := time.Now(); ; {
+		err := w.check(c)
+		if !awaitsWriter(err) || time.Since(began) >= consumed.WriterGrace {
+			return err
+		}
+		select {
+		case <-w.ctx.Done():
+			return err
+		case <-time.After(time.Second):
+		}
+	}
 }
+
+func awaitsWriter(err error) bool { return err != nil && fact.Is(fact.InError(err), owed.FileOpen) }
 
 // takeCheck begins a check for a run on another node, and reports whether it is new. The caller holds mu.
 func (w *Watches) takeCheck(t futago.Topic) bool {
@@ -40,6 +52,7 @@ func (w *Watches) takeCheck(t futago.Topic) bool {
 		r := consumed.Report{Watch: futago.FileWatch{Facility: c.Node}, Verdict: &consumed.Verdict{Topic: t.Number}}
 		if err := w.check(c); err != nil {
 			r.Verdict.Refusal = err.Error()
+			r.Verdict.Waits = awaitsWriter(err)
 		}
 		_ = w.o.Managers.Send(w.ctx, consumed.ReportPath, r, &consumed.Holder{}) // the leader asks again
 		w.mu.Lock()
@@ -68,8 +81,16 @@ func (w *Watches) check(c consumed.Check) error {
 		return owed.FileReplaced.Error(futago.CodeConflict, c.Work)
 	case differs && c.Unchanged:
 		return owed.FileChanged.Error(futago.CodeConflict, c.Work)
+	case !slices.ContainsFunc(w.watchersOf(&c), (*watcher).firesOnChange) && hasWriter(path):
+		return owed.FileOpen.Error(futago.CodeUnavailable, c.Work)
 	}
 	return nil
+}
+
+// firesOnChange reports whether the trigger has changed: true, whose files may always be open.
+func (x *watcher) firesOnChange() bool {
+	f, _ := x.watch()
+	return f.Changed
 }
 
 // sighting is a file as it is now.

@@ -164,9 +164,7 @@ func (c *jobsWaiveCmd) targets(e *env, cl *client.Client) (ids []string, _ error
 		return c.Work, nil
 	}
 	list, err := workOfUnit(e, cl, unit, func(all []work.UnfinishedWork) []work.UnfinishedWork {
-		return slices.DeleteFunc(all, func(w work.UnfinishedWork) bool {
-			return slices.ContainsFunc(w.Jobs, func(j work.JobRecord) bool { return j.Pending })
-		})
+		return slices.DeleteFunc(all, hasOpenSession)
 	})
 	for _, w := range list {
 		ids = append(ids, w.ID)

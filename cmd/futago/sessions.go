@@ -249,7 +249,16 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 	o.Job, o.Verb, o.Comment = c.Job, futago.JobVerb(k.Selected().Name), c.Comment
 	later := ""
 	return call(e, func(cl *client.Client, _ *struct{}) error {
-		err := cl.Do(e.ctx, http.MethodPost, client.SessionsPath+"/"+url.PathEscape(c.Session)+"/operate", newKey(), o, nil)
+		send := func() error {
+			return cl.Do(e.ctx, http.MethodPost, client.SessionsPath+"/"+url.PathEscape(c.Session)+"/operate", newKey(), o, nil)
+		}
+		err := send()
+		mayBeUnit := futago.CodeOf(err) == futago.CodeNotFound && futago.JobID(c.Session).Valid()
+		if mayBeUnit && o.Verb == futago.JobVerbStop {
+			if c.Session, err = openSessionOf(e, cl, c.Session); err == nil {
+				err = send()
+			}
+		}
 		if err == nil && (o.Verb == futago.JobVerbHold || o.Verb == futago.JobVerbSkip) {
 			s, _ := cl.Session(e.ctx, c.Session) // the operation has succeeded in any case
 			each(&s.Whole, "", func(j *futago.SessionTree, _ string) {

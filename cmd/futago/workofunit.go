@@ -3,7 +3,9 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/url"
+	"slices"
 	"text/tabwriter"
 
 	"github.com/futago/futago"
@@ -34,11 +36,50 @@ func workOfUnit(e *env, cl *client.Client, unit string, selects func([]work.Unfi
 	if err := cl.Get(e.ctx, work.Path, url.Values{"unit": {unit}}, &list); err != nil {
 		return nil, err
 	}
-	list = selects(work.Repairable(list))
-	if len(list) == 0 {
-		return nil, futago.Errorf(futago.CodeConflict, "unit %q has no such work", unit).WithAction("see futago job owed")
+	selected := selects(work.Repairable(list))
+	if len(selected) == 0 {
+		return nil, futago.Errorf(futago.CodeConflict, "unit %q has no such work", unit).WithAction("%s", adviceForRest(list))
 	}
-	return list, nil
+	for _, w := range list {
+		taken := slices.ContainsFunc(selected, func(s work.UnfinishedWork) bool { return s.ID == w.ID })
+		if !taken && hasOpenSession(w) {
+			fmt.Fprintln(e.err, adviceForOpen(w))
+		}
+	}
+	return selected, nil
+}
+
+func hasOpenSession(w work.UnfinishedWork) bool {
+	return slices.ContainsFunc(w.Jobs, func(j work.JobRecord) bool { return j.Pending })
+}
+
+func adviceForOpen(w work.UnfinishedWork) string {
+	return fmt.Sprintf("work %s is left out while its session is open; use futago session stop %s, and repeat this command", w.ID, w.Session)
+}
+
+// adviceForRest says how to reach listed work that naming its unit does not select.
+func adviceForRest(list []work.UnfinishedWork) string {
+	for _, w := range list {
+		switch {
+		case hasOpenSession(w):
+			return adviceForOpen(w)
+		case w.ID != "":
+			return fmt.Sprintf("work in state %s is taken only by its ID, so name %s instead of the unit; see futago job owed", w.State, w.ID)
+		}
+	}
+	return "see futago job owed"
+}
+
+// openSessionOf returns the only open session of a unit. It returns any other name as it is.
+func openSessionOf(e *env, cl *client.Client, name string) (string, error) {
+	page, err := cl.Sessions(e.ctx, futago.SessionQuery{Unit: futago.JobID(name), Open: true, Limit: 2})
+	switch {
+	case err != nil || len(page.Sessions) == 0:
+		return name, err
+	case len(page.Sessions) > 1:
+		return "", futago.Errorf(futago.CodeConflict, "unit %q has several open sessions", name).WithAction("name one from futago sessions")
+	}
+	return page.Sessions[0].ID, nil
 }
 
 // operateWork waits for the answer also after an interruption, because it names the session. If

@@ -5,6 +5,7 @@ var (
 	WaitsForTrigger = declare("waits-for-trigger", "trigger", "it waits until trigger {trigger} may start a session", "トリガー {trigger} がセッションを開始できるまで待機しています")
 	WasDisabled     = declare("was-disabled", "trigger", "trigger {trigger} was disabled", "トリガー {trigger} が無効でした")
 	WasRemoved      = declare("was-removed", "trigger", "trigger {trigger} was removed while the file waited", "ファイルの待機中にトリガー {trigger} が削除されました")
+	CalendarClosed  = declare("calendar-closed", "calendar", "calendar {calendar} did not operate, which does not prevent a retry", "カレンダー {calendar} が非稼働でした（再試行は可能です）")
 	Replaced        = declare("replaced", "", "its file has been replaced by a later one", "ファイルが後のファイルに置き換えられました")
 	Changed         = declare("changed", "", "its file has changed since it arrived", "ファイルが到着後に変更されました")
 	Gone            = declare("file-left", "movers", "its file is gone[, perhaps moved by {movers}]", "ファイルがありません[（{movers} が移動した可能性があります）]")
@@ -23,6 +24,9 @@ var (
 		"作業 {work} のファイルがありません", "残りのジョブが元のパスのファイルを必要としなければ、再試行に --as-is を付けてください。必要であれば、戻されたファイルは新しい到着になるため、futago job waive {work} を実行してください")
 	FileOvertaken = advise("file-overtaken", "work", "the file of work {work} is gone, and a later file of that name may have been moved over it", "if the moved file is still the earlier one, add --as-is to the retry; otherwise deliver the earlier one again, and use futago job waive {work}",
 		"作業 {work} のファイルがなく、同じ名前の後のファイルがその上に移動された可能性があります", "移動先が以前のファイルのままであれば、再試行に --as-is を付けてください。そうでなければ以前のファイルを再度配置し、futago job waive {work} を実行してください")
+	OlderFileRead = advise("older-file-read", "jobs work from failed next", "the retry would keep {jobs}, which may have read the file before it changed", "to read it again, use futago job retry {work} --as-is --from {from}; if what was read is still right, use futago job retry {failed} --as-is --from {next}",
+		"再試行で保持される {jobs} は、変更前のファイルを読んだ可能性があります", "読み直すには futago job retry {work} --as-is --from {from} を実行してください。読んだ内容のままでよければ futago job retry {failed} --as-is --from {next} を実行してください")
+	FileOpen       = declare("file-open", "work", "the file of work {work} is still open for writing", "作業 {work} のファイルは書き込み用に開かれたままです")
 	FileUnchecked  = declare("file-unchecked", "work node", "the file of work {work} cannot be checked, because the agent of {node} does not answer", "{node} のエージェントが応答しないため、作業 {work} のファイルを確認できません")
 	FileUnreadable = declare("file-unreadable", "work cause", "the file of work {work} cannot be checked: {cause}", "作業 {work} のファイルを確認できません: {cause}")
 )

@@ -50,15 +50,23 @@ func (r *Record) LostFiles() bool {
 	return r.Start == Unknown && r.Cause.Kind == "file" && !r.IsArrival()
 }
 
+// LacksFile reports whether a retry is known to be refused, because the file is replaced or gone.
+func (r *Record) LacksFile() bool {
+	return fact.Is(r.Obstacle, owed.Replaced) || (r.First == "" && fact.Is(r.Obstacle, owed.Gone))
+}
+
 // Rest names the work, the jobs that are left, and the command that deals with them. count is
 // how many pieces of work share its alert, and since the oldest business day among them.
-func (r *Record) Rest(count int, since string) *futago.Fact {
+// refused says that one of them has lost its file, so they cannot all be retried.
+func (r *Record) Rest(count int, since string, refused bool) *futago.Fact {
 	w := r.Listed(false)
 	unknown, warned := r.jobsWhere(func(j JobRecord) bool { return j.State == Unknown }), r.Warned()
 	next, all := owed.Continue.New(r.ID), owed.DecideAll
 	switch {
-	case r.First == "" && (fact.Is(r.Obstacle, owed.Replaced) || fact.Is(r.Obstacle, owed.Gone)):
+	case r.First == "" && r.LacksFile():
 		next = owed.Deliver.New(r.ID)
+	case w.State == "failed" && r.LacksFile():
+		next = fact.All(r.Obstacle, owed.Deliver.New(r.ID))
 	case w.State == "unknown" && r.First == "":
 		next = owed.Verify.New(r.ID)
 	case w.State == "unknown":
@@ -67,7 +75,7 @@ func (r *Record) Rest(count int, since string) *futago.Fact {
 		next = owed.Warned.New(r.ID, Arguments(warned), warned[0])
 	case w.State == "warning":
 		next = owed.Decide.New(r.ID)
-	default:
+	case !refused:
 		all = owed.ContinueAll
 	}
 	if count > 1 {
@@ -124,6 +132,17 @@ func GivenUp(list []UnfinishedWork, jobs ...futago.JobID) *futago.Fact {
 		return owed.GivesUpJobs.New(Names(jobs), len(list), pieces, more)
 	}
 	return owed.GivesUp.New(len(list), pieces, more)
+}
+
+// FilesOfTrigger names the files that stay owed if their trigger is removed. It returns nil for none.
+func FilesOfTrigger(all []UnfinishedWork, trigger string) *futago.Fact {
+	list := slices.DeleteFunc(slices.Clone(all), func(w UnfinishedWork) bool {
+		return w.ID == "" || w.Session != "" || w.Cause.Kind != "file" || w.Cause.By != trigger
+	})
+	if len(list) == 0 {
+		return nil
+	}
+	return owed.FilesStay.New(len(list), trigger, list[0].Unit, Pieces(list))
 }
 
 // Repairable leaves out the files that only wait for their turn, which naming their unit does not select.

@@ -2,9 +2,12 @@ package work
 
 import (
 	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -47,4 +50,62 @@ func (r *Record) Purpose() string {
 		delete(values, name)
 	}
 	return derive(r.Unit, string(r.Part), 0, values)
+}
+
+// ClosedBy returns the calendars that leave a session no job to run, or nil if it has one.
+func ClosedBy(s *futago.JobSession) []string {
+	return closedBy(batch.Find(&s.Unit.Job, s.Job), s.Closed)
+}
+
+func closedBy(j *futago.Job, closed []string) (names []string) {
+	if slices.Contains(closed, j.Calendar) {
+		return []string{j.Calendar}
+	}
+	for i := range j.Jobs {
+		inner := closedBy(&j.Jobs[i], closed)
+		if inner == nil {
+			return nil
+		}
+		names = append(names, inner...)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// Readers returns the jobs of a session that get a file's path, and that are done on any node.
+func (r *Record) Readers(s *futago.JobSession, path string) []futago.JobID {
+	return r.jobsWhere(func(j JobRecord) bool {
+		done := j.State == Done || slices.ContainsFunc(j.Nodes, func(n NodeResult) bool { return n.State == Done })
+		def := batch.Find(&s.Unit.Job, j.Job)
+		return done && def != nil && readsPath(s, def, path)
+	})
+}
+
+func readsPath(s *futago.JobSession, def *futago.Job, path string) (found bool) {
+	sends := def.Transfer != nil && def.Transfer.Step == futago.JobSend // only what was received is kept
+	if sends || def.File != nil || def.Approval != nil {
+		return false
+	}
+	def.MapTexts(func(text string, _ bool) string {
+		for _, piece := range futago.ParseJobText(text) {
+			found = found || piece.Variable == "trigger.path" || s.Given[piece.Variable] == path
+		}
+		return text
+	})
+	return found
+}
+
+// Origin returns the job from which a retry repeats all of some jobs: one of them, or else the whole.
+func Origin(s *futago.JobSession, jobs []futago.JobID) futago.JobID {
+	for _, first := range jobs {
+		later := followers(&s.Unit, []futago.JobID{first})
+		switch {
+		case slices.ContainsFunc(jobs, func(id futago.JobID) bool { return id != first && !later[id] }):
+		case batch.Find(&s.Unit.Job, first).Transfer != nil:
+			return futago.JobID(strings.TrimSuffix(string(first), "."+futago.JobReceive))
+		default:
+			return first
+		}
+	}
+	return whole(s)
 }

@@ -27,6 +27,8 @@ type Verdict struct {
 	Topic string `json:"topic"`
 	// Refusal says why the run must not start. It is empty if it may.
 	Refusal string `json:"refusal,omitempty"`
+	// Waits says that the refusal lasts only until the file's writer has finished.
+	Waits bool `json:"waits,omitempty"`
 }
 
 // AddTo puts the check into an order.

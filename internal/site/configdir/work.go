@@ -10,14 +10,21 @@ import (
 	"github.com/futago/futago/internal/site/kinds"
 )
 
-// WarnOfWork names the unfinished work that pruning would give up. The removal itself names it too.
+// WarnOfWork names the unfinished work that pruning would give up, and the files that would lose
+// their trigger. The removal itself names them too.
 func (p *Plan) WarnOfWork(ctx context.Context) {
 	for _, r := range p.removals {
 		var list []work.UnfinishedWork
+		if r.kind == kinds.Triggers && p.client.Get(ctx, work.Path, nil, &list) == nil {
+			files := work.FilesOfTrigger(list, r.name)
+			if files != nil {
+				warn(ctx, fact.Text(files))
+			}
+		}
 		if r.kind != kinds.JobUnits || p.client.Get(ctx, work.Path, url.Values{"unit": {r.name}}, &list) != nil {
 			continue // an older manager has no such list
 		}
-		list = slices.DeleteFunc(list, p.outlivesItsUnit)
+		list = slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return string(w.Unit) != r.name || p.outlivesItsUnit(w) })
 		if len(list) > 0 {
 			warn(ctx, fact.Text(work.GivenUp(list)))
 		}

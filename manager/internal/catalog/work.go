@@ -36,7 +36,7 @@ func (e Editor) effectsOnWork(ctx context.Context, writes []record.Doc) (notes [
 		}
 		var said *futago.Fact
 		if removesTrigger {
-			said = filesOfTrigger(list, w.Name)
+			said = work.FilesOfTrigger(list, w.Name)
 		} else if said, err = e.givenUpWith(ctx, list, w); err != nil {
 			return nil, err
 		}
@@ -64,16 +64,6 @@ func (e Editor) twinsOf(ctx context.Context, w record.Doc) (notes []string, _ er
 		}
 	}
 	return notes, err
-}
-
-func filesOfTrigger(all []work.UnfinishedWork, trigger string) *futago.Fact {
-	list := slices.DeleteFunc(slices.Clone(all), func(w work.UnfinishedWork) bool {
-		return w.ID == "" || w.Session != "" || w.Cause.Kind != "file" || w.Cause.By != trigger
-	})
-	if len(list) == 0 {
-		return nil
-	}
-	return owed.FilesStay.New(len(list), trigger, list[0].Unit, work.Pieces(list))
 }
 
 // givenUpWith names the work of a unit that is removed, or what is owed of the jobs that it loses.

@@ -41,7 +41,7 @@ type check struct {
 	waiting int
 
 	done    chan struct{}
-	refusal string // set before done is closed
+	verdict consumed.Verdict // set before done is closed
 }
 
 // New creates the gate of a leadership term.
@@ -74,7 +74,11 @@ func (g *Gate) Check(ctx context.Context, replica *task.Replica, node futago.Fac
 	left := run.Batch.StartBefore.Sub(g.env.Now())
 	select {
 	case <-c.done:
-		return c.refusal, nil
+		if !c.verdict.Waits || left < maxWait+lastTry {
+			return c.verdict.Refusal, nil
+		}
+		task.Sleep(ctx, time.Second)
+		return "", owed.FileOpen.Error(futago.CodeUnavailable, wanted.Work)
 	case <-ctx.Done():
 		return "", ctx.Err()
 	case <-time.After(min(maxWait, left/2)):
@@ -139,7 +143,7 @@ func (g *Gate) Report(node futago.FacilityID, v consumed.Verdict) {
 	i := slices.IndexFunc(g.pending[node], func(c *check) bool { return c.topic == v.Topic })
 	if i >= 0 {
 		c := g.pending[node][i]
-		c.refusal = v.Refusal
+		c.verdict = v
 		close(c.done)
 		g.remove(c)
 	}

@@ -170,7 +170,7 @@ func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []fa
 // too long, the failure is cut.
 func (g *group) failedSignal() alert.Signal {
 	x := g.speaker
-	rest, failure := x.Rest(g.count, g.since), owed.Failed.New(x.Unit)
+	rest, failure := x.Rest(g.count, g.since, g.lacksFile), owed.Failed.New(x.Unit)
 	if x.Caution() == nil {
 		rest = fact.All(g.caution, rest)
 	}

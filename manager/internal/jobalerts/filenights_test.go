@@ -32,6 +32,8 @@ type fileNights struct {
 	broken        bool   // the unit's command
 	calm          bool   // no further job fails
 
+	written map[string]time.Time // until when a writer has each name open
+
 	arrivals []int
 	workOf   map[int]string
 	loads    map[int]int
@@ -120,6 +122,9 @@ func (n *fileNights) load(h *futago.SessionHead, size int) {
 	if int(info.Size()) != size && !n.altered[size] {
 		n.Fatalf("session %s of file %d loads file %d", h.ID, size, info.Size())
 	}
+	if time.Now().Before(n.written[info.Name()]) {
+		n.Fatalf("session %s loads a file that is open for writing", h.ID)
+	}
 	n.loads[size]++
 }
 
@@ -136,7 +141,7 @@ func (n *fileNights) arrive(name string, open []futago.SessionHead) {
 
 func (n *fileNights) step() {
 	name := []string{"orders.csv", "orders.csv", fmt.Sprint(n.size, ".csv")}[n.Rand.IntN(3)]
-	choice := n.Rand.IntN(21)
+	choice := n.Rand.IntN(24)
 	n.Note("step %d with %s", choice, name)
 	switch choice {
 	case 0:
@@ -208,11 +213,40 @@ func (n *fileNights) step() {
 		n.arrive(name, nil)
 		n.runJobs()
 		time.Sleep(settling)
+	case 16:
+		n.Set(kinds.Calendars, closedCalendar)
+		setUnit(n.Sim, strings.Replace(n.definition(), "jobs:", "calendar: never, jobs:", 1))
+		n.deliver(name)
+		n.arrive(name, nil)
+		n.obey()
+		setUnit(n.Sim, n.definition())
+	case 17: // the writer returns
+		n.deliver(name)
+		n.arrive(name, nil)
+		n.written[name] = n.reopen(name, 4*time.Second)
+		n.obey()
+		n.runJobs()
+		time.Sleep(time.Until(n.written[name]))
+	case 18:
+		n.deliverTwice(name)
 	default:
 		n.deliver(name)
 		n.arrive(name, n.sessions(futago.SessionQuery{Open: true}))
 	}
 	n.runJobs()
+}
+
+// deliverTwice delivers a second file before the jobs of the first have run.
+func (n *fileNights) deliverTwice(name string) {
+	for range 2 {
+		n.deliver(name)
+		n.arrive(name, nil)
+	}
+	open := n.sessions(futago.SessionQuery{Unit: futago.JobID(n.unit), Open: true})
+	open = slices.DeleteFunc(open, func(h futago.SessionHead) bool { return h.Trigger.Values["file"] != name })
+	if len(open) > 1 {
+		n.Fatalf("%d sessions are open for %s", len(open), name)
+	}
 }
 
 // takeAway removes a file, and has the operator retry before or after the next poll.
@@ -318,6 +352,8 @@ func (n *fileNights) pasteAll(line string, depth int) {
 		n.runJobs()
 	case fact.Is(refusal, owed.FileChanged) && n.isOwn(out.Work):
 		n.pasteAll(line+" --as-is", depth+1)
+	case fact.Is(refusal, owed.OlderFileRead): // the load stands, which is the second choice
+		n.pasteAll("retry "+advised.FindAllStringSubmatch(err.Error(), -1)[1][2], depth+1)
 	case fact.Is(refusal, owed.NothingLeft): // the alert was read before another command ended it
 	default:
 		n.follow(err.Error(), depth+1)
@@ -384,7 +420,7 @@ func TestSimRandomNightsWithFiles(t *testing.T) {
 	tasktest.Seeds(t, 2, func(s *tasktest.Sim) {
 		n := &fileNights{
 			unit: "u", trigger: "in", alone: s.Rand.IntN(2) == 0, workOf: map[int]string{}, loads: map[int]int{}, posts: map[int]int{},
-			locked: map[int]bool{}, altered: map[int]bool{}, overtaken: map[int]bool{}, inPlace: map[string]int{},
+			locked: map[int]bool{}, altered: map[int]bool{}, overtaken: map[int]bool{}, inPlace: map[string]int{}, written: map[string]time.Time{},
 		}
 		n.node = []string{"n1", "n2"}[s.Rand.IntN(2)]
 		n.inbox = newInbox(s, n.definition(), fileLimit)

@@ -23,6 +23,8 @@ type group struct {
 	priority alert.Priority
 	affects  alert.Affected
 	caution  *futago.Fact // of the work around the speaker
+	// lacksFile says that a retry of one of them would be refused.
+	lacksFile bool
 }
 
 // groups reports whether every manager knows that records share alerts.
@@ -45,6 +47,7 @@ func (r *round) groupOf(s alert.Subject, x *work.Record) *group {
 		if g.priority != alert.Critical {
 			g.priority = alert.Priority(o.Alerts.Priority)
 		}
+		g.lacksFile = g.lacksFile || o.LacksFile()
 		g.since = min(cmp.Or(g.since, o.Day), o.Day)
 		g.affects.Nodes = union(g.affects.Nodes, o.Alerts.Nodes)
 		if outer(o) {

@@ -137,7 +137,7 @@ func (r *round) run(ctx context.Context, changed bool) error {
 	sweep := time.Since(r.jobs.swept) >= sweepInterval
 	if sweep {
 		r.jobs.swept = time.Now()
-		if err := errors.Join(r.dropRemoved(ctx), r.pruneClosed(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx), r.tendDays(ctx), r.pruneBacklogs(ctx)); err != nil {
+		if err := errors.Join(r.dropRemoved(ctx), r.noteReplaced(ctx), r.pruneClosed(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx), r.tendDays(ctx), r.pruneBacklogs(ctx)); err != nil {
 			return err
 		}
 	}

@@ -190,9 +190,14 @@ func (s *session) describe(j *job) *futago.Fact {
 	if j.Reason == futago.JobStopped || j.Reason == futago.JobSet || len(runs) == 0 {
 		seen := map[futago.FacilityID]bool{}
 		for _, r := range j.stoppedRuns() {
-			if !seen[r.Node] {
-				parts, seen[r.Node] = append(parts, fact.Output(string(r.Node))), true
+			switch {
+			case seen[r.Node]:
+			case r.End == futago.RunIndeterminate: // the stop may not have reached it
+				parts = append(parts, j.describeRun(&r))
+			default:
+				parts = append(parts, fact.Output(string(r.Node)))
 			}
+			seen[r.Node] = true
 		}
 		said := jobfact.WithValue.New(end, j.Value, jobfact.Detail(j.Detail), few(parts))
 		left := j.owedNodes()

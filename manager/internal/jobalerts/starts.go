@@ -57,7 +57,7 @@ func (r *round) joinStart(x *work.Record) (news bool) {
 func (g *group) startSignal() alert.Signal {
 	x := g.speaker
 	due := x.Due.Format("2006-01-02 15:04 MST")
-	missed, rest := owed.Missed.New(x.Unit, due, x.Obstacle), x.Rest(g.count, g.since)
+	missed, rest := owed.Missed.New(x.Unit, due, x.Obstacle), x.Rest(g.count, g.since, g.lacksFile)
 	switch {
 	case x.LostFiles():
 		missed, rest = owed.Failed.New(x.Unit), owed.LostFiles.New(x.Cause.By, x.ID)

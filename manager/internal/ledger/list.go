@@ -71,8 +71,12 @@ func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.Unfini
 	}
 	files, err := l.waitingFiles(ctx)
 	list = slices.DeleteFunc(slices.Concat(list, arrivals, files), func(w work.UnfinishedWork) bool { return unit != "" && w.Unit != unit })
+	nested, errNested := l.undecidedUnder(ctx, unit)
+	for _, e := range nested {
+		list = append(list, e.Listed(true))
+	}
 	slices.SortStableFunc(list, func(a, b work.UnfinishedWork) int { return a.Due.Compare(b.Due) })
-	return list, err
+	return list, cmp.Or(err, errNested)
 }
 
 func (l Ledger) withStuck(ctx context.Context, list []work.UnfinishedWork) ([]work.UnfinishedWork, error) {

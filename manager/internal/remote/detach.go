@@ -41,6 +41,7 @@ func (w *worker) detach() {
 	if !overSSH {
 		return
 	}
+	plain.preamble, plain.runName = preambleOf(&w.order, &w.session), w.name // a new leader does not call open
 	replicable := w.replica.Machine.Version(private.Key{}) >= clusterversion.V5
 	allowed := replicable && !plain.bare && len(w.secrets) == 0 && w.order.Task == nil
 	w.host = &detachingHost{sshHost: plain, order: &w.order, allowed: allowed}

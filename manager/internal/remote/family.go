@@ -42,7 +42,7 @@ func (h *sshHost) endFamily(ctx context.Context, grace time.Duration) error {
 		return err
 	}
 	defer client.Close()
-	return (&sshHost{client: client, pid: h.pid, runName: h.runName}).onFamily(ctx, endLine(grace))
+	return (&sshHost{client: client, pid: h.current().pid, runName: h.runName}).onFamily(ctx, endLine(grace))
 }
 
 func (h *detachingHost) endFamily(ctx context.Context, grace time.Duration) error {

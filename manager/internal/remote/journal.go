@@ -16,8 +16,8 @@ type session struct {
 	Protocol string `json:"protocol"`
 	Request  string `json:"request"` // of the grant
 	Shell    string `json:"shell,omitempty"`
-	Command  string `json:"command,omitempty"`
-	Script   string `json:"script,omitempty"` // a temporary file on the node
+	Command  string `json:"command,omitempty"` // over SSH, its process ID
+	Script   string `json:"script,omitempty"`  // a temporary file on the node
 	// Directory holds the output and status of a run over SSH that is detached from its session.
 	Directory string `json:"directory,omitzero" since:"5"`
 	// Output is a checkpoint of stdout and stderr.

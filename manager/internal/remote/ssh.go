@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/crypto/ssh"
@@ -41,6 +42,8 @@ type sshHost struct {
 	preamble string // sets the environment and the directory
 	pid      int    // of the process group
 	runName  string
+	// orphan is the connection of a new leader that has found the command still running.
+	orphan atomic.Pointer[sshHost]
 }
 
 func newSSH(n futago.Node, keys resource.Keys, s *session) (host, error) {
@@ -107,6 +110,7 @@ func (h *sshHost) start(ctx context.Context, o *futago.RunOrder) error {
 	if err := h.startShell(); err != nil {
 		return err
 	}
+	h.session.Command = strconv.Itoa(h.pid)
 	// The braces keep sh from running a truncated line. After an error, wait finds out.
 	_, _ = fmt.Fprintf(h.channel, "{ %s </dev/null; }\n", command)
 	return nil
@@ -186,7 +190,7 @@ func (h *sshHost) startShell() error {
 
 func (h *sshHost) wait(ctx context.Context, out *output) futago.RunResult {
 	if h.channel == nil {
-		return indeterminate(errors.New("the leader changed, which closed the SSH session; the command may still be running"))
+		return h.awaitOrphan(ctx)
 	}
 	defer closeWhenDone(ctx, h.client)()
 	_ = h.channel.CloseWrite() // fails if the command has exited
@@ -219,6 +223,7 @@ func (h *sshHost) run(ctx context.Context, line string, stdin io.Reader) error {
 }
 
 func (h *sshHost) signal(ctx context.Context, kill bool) error {
+	h = h.current()
 	ctx, cancel := context.WithTimeout(ctx, sshTimeout)
 	defer cancel()
 	if h.pid == 0 {
@@ -229,6 +234,7 @@ func (h *sshHost) signal(ctx context.Context, kill bool) error {
 }
 
 func (h *sshHost) execute(ctx context.Context, line string) error {
+	h = h.current()
 	if h.pid == 0 {
 		return errors.New("the SSH session is closed")
 	}

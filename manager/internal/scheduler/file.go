@@ -3,6 +3,7 @@ package scheduler
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/futago/futago"
@@ -89,7 +90,7 @@ func inheritFile(parent *store.Session, js *futago.JobSession) {
 
 // checkFile also refuses a plan that would do all of the work without its file. The fact says
 // what the jobs that a plan keeps may have done with the file.
-func (x *repair) checkFile(plan repairPlan) (note *futago.Fact, _ error) {
+func (x *repair) checkFile(ctx context.Context, plan repairPlan) (note *futago.Fact, _ error) {
 	f := x.file
 	partlyDone := len(plan.Kept)+len(plan.Accepted)+len(x.e.Nested) > 0 || x.e.Parent != ""
 	switch {
@@ -97,8 +98,78 @@ func (x *repair) checkFile(plan repairPlan) (note *futago.Fact, _ error) {
 		return nil, owed.FileGone.Error(futago.CodeConflict, f.work)
 	case f.state == ledger.FileGone:
 		note = owed.Gone.New(work.Names(plan.Kept))
-	case f.state == ledger.FileChanged && len(plan.Kept) > 0:
+	case f.mayHaveChanged() && len(plan.Kept) > 0:
 		note = owed.ChangeNotRead.New(work.Names(plan.Kept), x.e.ID)
 	}
-	return note, f.refuseOther()
+	return note, cmp.Or(x.refuseOlderRead(ctx, plan), f.refuseOther())
+}
+
+// mayHaveChanged takes --as-is as evidence of a change in place, because the watch reports one only later.
+func (f workFile) mayHaveChanged() bool {
+	return f.state == ledger.FileChanged || (f.check != nil && f.asIs && f.state == ledger.FileSame)
+}
+
+// refuseOlderRead refuses to keep a job that has read a file before its change, unless the operator
+// has said where to begin. That job may also be in the work around or within this one.
+func (x *repair) refuseOlderRead(ctx context.Context, plan repairPlan) error {
+	told := x.op.From != "" || x.op.Again || x.accepts()
+	if told || x.file.check == nil || !x.file.mayHaveChanged() {
+		return nil
+	}
+	related := withNested(x.e)
+	for related[0].Parent != "" {
+		outer, err := x.l.Find(ctx, related[0].Parent)
+		if err != nil {
+			return err
+		}
+		if outer == nil {
+			break
+		}
+		related = slices.Insert(related, 0, outer)
+	}
+	failed := innermost(x.e, nil)
+	next := cmp.Or(cmp.Or(failed.Troubles()...), plan.Runs[0])
+	for _, e := range related {
+		js, err := x.definitionOf(ctx, e)
+		if err != nil {
+			return err
+		}
+		readers := e.Readers(&js, x.file.check.Path)
+		if e == x.e {
+			readers = slices.DeleteFunc(readers, func(id futago.JobID) bool { // a clean-up has them repeated
+				return e.Job(id).State == work.Done && slices.Contains(plan.Runs, id)
+			})
+		}
+		if len(readers) > 0 {
+			return owed.OlderFileRead.Error(futago.CodeConflict, work.Names(readers), e.ID, work.Origin(&js, readers), failed.ID, next)
+		}
+	}
+	return nil
+}
+
+// definitionOf returns the start of the latest session of some work, or that of a new one if it has expired.
+func (x *repair) definitionOf(ctx context.Context, e *ledger.Entry) (futago.JobSession, error) {
+	latest, err := x.l.Session(ctx, e.Latest)
+	switch {
+	case err != nil:
+		return futago.JobSession{}, err
+	case latest == nil:
+		return x.nextAttempt(ctx, x.Request, e.Record, nil)
+	}
+	return latest.Start, nil
+}
+
+func withNested(e *ledger.Entry) []*ledger.Entry {
+	list := []*ledger.Entry{e}
+	for _, job := range slices.Sorted(maps.Keys(e.Nested)) {
+		list = append(list, withNested(e.Nested[job])...)
+	}
+	return list
+}
+
+// openCalendars makes the repair of an arrival ignore the calendars that would skip all of it.
+func openCalendars(js *futago.JobSession) {
+	for closed := work.ClosedBy(js); closed != nil; closed = work.ClosedBy(js) {
+		js.Closed = slices.DeleteFunc(slices.Clone(js.Closed), func(name string) bool { return slices.Contains(closed, name) })
+	}
 }

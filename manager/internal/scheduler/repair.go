@@ -43,7 +43,7 @@ func (s *Scheduler) Repair(ctx context.Context, r Request, target string, op wor
 	out := work.WorkOutcome{Work: x.e.ID, Unit: x.e.Unit, Plan: plan.Plan}
 	var ofFile *futago.Fact
 	if err == nil && len(plan.Runs) > 0 {
-		ofFile, err = x.checkFile(plan)
+		ofFile, err = x.checkFile(ctx, plan)
 	}
 	if err != nil {
 		return out, nil, err
@@ -208,6 +208,10 @@ func (x *repair) startUnknown(jobs []futago.JobID) (plan repairPlan, _ command.P
 	op := futago.JobOperation{Session: x.latest.Start.ID, Verb: futago.JobVerbStart, IfUnknown: true, Comment: x.op.Comment}
 	op, err := withOldPreconditions(x.Replica, x.latest, op)
 	err = cmp.Or(err, access.CheckOperation(&x.latest.Start, x.latest.Jobs, op, x.User))
+	failedToo := func(r futago.SessionRun) bool { return r.Status == futago.JobAbnormal && slices.Contains(jobs, r.Job) }
+	if x.latest.Start.ClusterVersion >= clusterversion.V6 && slices.ContainsFunc(x.latest.Runs, failedToo) {
+		op.Verb = batch.Resume
+	}
 	return plan, &command.OperateSession{Operation: op}, err
 }
 
@@ -220,6 +224,9 @@ func (x *repair) prepareSession(ctx context.Context, plan *repairPlan) (futago.J
 	js, err := x.nextAttempt(ctx, x.Request, e.Record, like)
 	if err != nil {
 		return js, err
+	}
+	if e.IsArrival() {
+		openCalendars(&js)
 	}
 	if plan.current {
 		plan.marks = marks(e.Record, &js)

@@ -15,6 +15,13 @@ import (
 // that has exactly one unfinished piece.
 func Target(ctx context.Context, l ledger.Ledger, name string) (*ledger.Entry, error) {
 	e, err := l.Find(ctx, name)
+	if e != nil && err == nil && len(e.Troubles()) == 0 { // it may only wait for a decision in nested work
+		within, err := l.UndecidedWithin(ctx, e.Open...)
+		if len(within) == 1 {
+			e = within[0]
+		}
+		return e, err
+	}
 	if e != nil || err != nil {
 		return e, err
 	}

@@ -139,18 +139,48 @@ func (r *Runner) anyWaits() bool {
 }
 
 // offer takes the arrivals of one trigger in order, as far as that may start sessions.
+// It passes over one whose path an open session has, because their jobs could mix the files up.
 func (r *Runner) offer(ctx context.Context, trigger string) error {
-	if r.paused[trigger] != nil {
+	if r.paused[trigger] != nil || len(r.queues[trigger]) == 0 {
 		return nil
 	}
-	for turns := 0; len(r.queues[trigger]) > 0 && turns < maxTurns; turns++ {
-		taken, err := r.takeTurn(ctx, r.active[trigger], r.queues[trigger][0])
+	inUse, err := r.filesInUse(ctx, r.active[trigger])
+	if err != nil {
+		return err
+	}
+	for i, turns := 0, 0; i < len(r.queues[trigger]) && turns < maxTurns; {
+		x := r.queues[trigger][i]
+		own := work.ArrivalOf(x.Cause)
+		if slices.ContainsFunc(inUse, func(earlier work.Arrival) bool { return succeeds(own, earlier) }) {
+			i++
+			continue
+		}
+		taken, err := r.takeTurn(ctx, r.active[trigger], x)
 		if !taken || err != nil {
 			return err
 		}
-		r.queues[trigger] = r.queues[trigger][1:]
+		r.queues[trigger] = slices.Delete(r.queues[trigger], i, i+1)
+		turns++
 	}
 	return nil
+}
+
+// filesInUse returns the arrivals of the open sessions that a trigger's files wait for. a may be nil.
+func (r *Runner) filesInUse(ctx context.Context, a *activeTrigger) (list []work.Arrival, _ error) {
+	if a == nil || a.File == nil || a.File.Changed {
+		return nil, nil
+	}
+	open, err := ledger.Sessions(ctx, r.replica, futago.SessionQuery{Unit: a.Start.Unit, Open: true})
+	for i := range open {
+		list = append(list, work.ArrivalOf(open[i].Trigger))
+	}
+	return list, err
+}
+
+// succeeds reports whether an arrival is another file at the path of an earlier one.
+func succeeds(own, earlier work.Arrival) bool {
+	isAnother := earlier.Trigger == own.Trigger || earlier.Size != own.Size || earlier.Changed != own.Changed
+	return isAnother && earlier.Node == own.Node && earlier.Path == own.Path
 }
 
 // takeTurn starts the session of an arrival, or makes it a missed start. It reports false if
@@ -195,6 +225,10 @@ func (r *Runner) waitsFor(ctx context.Context, arrival string) (string, error) {
 
 // attach makes a new session the first attempt at a waiting arrival.
 func (r *Runner) attach(ctx context.Context, a *activeTrigger, arrival string, js *futago.JobSession) (err error) {
+	closed := work.ClosedBy(js)
+	if closed != nil { // the session would succeed without loading the file
+		return owed.CalendarClosed.Error(futago.CodeInvalid, work.Names(closed))
+	}
 	js.Work.ID = arrival
 	js.Work.File, _, err = ledger.Ledger{Replica: r.replica}.SessionFile(ctx, work.New(js))
 	if js.Work.File != nil {

@@ -192,11 +192,7 @@ func (r *Runner) warnOfOpenSession(ctx context.Context, a *activeTrigger, f *fou
 	complete := r.clock().Add(-f.Age.D() - cmp.Or(a.File.Settled, futago.DefaultFileSettled).D())
 	open, err := ledger.Sessions(ctx, r.replica, futago.SessionQuery{Unit: a.Start.Unit, From: complete})
 	path, own := jobs.Foreign(f.Path), work.ArrivalOf(x.Cause)
-	i := slices.IndexFunc(open, func(h futago.SessionHead) bool {
-		earlier := work.ArrivalOf(h.Trigger)
-		isAnother := earlier.Trigger == own.Trigger || earlier.Size != own.Size || earlier.Changed != own.Changed
-		return isAnother && earlier.Node == f.Facility && earlier.Path == path
-	})
+	i := slices.IndexFunc(open, func(h futago.SessionHead) bool { return succeeds(own, work.ArrivalOf(h.Trigger)) })
 	if i < 0 || err != nil {
 		return err
 	}

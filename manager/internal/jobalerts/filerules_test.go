@@ -1,0 +1,126 @@
+package jobalerts_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+const closedCalendar = `{"name":"never","time_zone":"UTC","rules":[{"days":["2001-01-01"]}]}`
+
+// reopen keeps a file open for writing for some time, and returns when that ends.
+func (b *inbox) reopen(name string, d time.Duration) time.Time {
+	f, err := os.OpenFile(filepath.Join(b.dir, name), os.O_WRONLY, 0)
+	b.Must(err)
+	time.AfterFunc(d, func() { _ = f.Close() })
+	return time.Now().Add(d)
+}
+
+func TestSimFileOfAClosedDayIsOwed(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		b.Set(kinds.Calendars, closedCalendar)
+		for _, unit := range []string{fmt.Sprintf(fileUnit, "calendar: never, "), "{id: u, jobs: [{id: load, calendar: never" + onN1 + "]}"} {
+			setUnit(b.Sim, unit)
+			b.deliver("a.csv")
+			wantSaid(b.Sim, "job-not-started", "calendar never", "futago job retry")
+			wantRuns(b.Sim, mustPaste(b.Sim, "retry u").Session, "load n1")
+			left := openAlerts(b.Sim, "job-*")
+			if len(left) > 0 {
+				b.Fatalf("got %+v, want no alert", left)
+			}
+		}
+	})
+}
+
+func TestSimRetryKeepsNoStaleCopy(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		setUnit(b.Sim, "{id: u, jobs: [{id: copy, on: n2, transfer: {from: n1, path: '{{trigger.path}}', directory: /work}}, {id: load, when: {job: copy}"+onN1+"]}")
+		b.deliver("a.csv")
+		b.play("load n1")
+		b.write(filepath.Join(b.dir, "a.csv"))
+		_, err := paste(b.Sim, "retry u --as-is")
+		wantText(b.Sim, fmt.Sprint(err), "--as-is --from copy;", "--as-is --from load")
+		wantRuns(b.Sim, mustPaste(b.Sim, "retry u --as-is --from copy").Session, "copy.send n1, copy.receive n2, load n1")
+	})
+}
+
+func TestSimRetryWaitsForAWriter(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		for _, node := range []string{"n1", "n2"} {
+			setUnit(b.Sim, "{id: u, jobs: [{id: load, on: "+node+", run: {command: 'x {{trigger.path}}'}}]}")
+			b.deliver("a.csv")
+			b.play("load " + node)
+			closed := b.reopen("a.csv", 3*time.Second)
+			b.wantStart(mustPaste(b.Sim, "retry u --as-is").Session)
+			if time.Now().Before(closed) {
+				b.Fatalf("the job on %s starts while the file is open", node)
+			}
+			b.play()
+		}
+	})
+}
+
+func TestSimFileWaitsForTheSessionOfItsPath(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		b.deliver("a.csv")
+		first := openSession(b.Sim, "u")
+		b.remove("a.csv")
+		b.deliver("a.csv", "b.csv")
+		b.has("a b", "a waiting")
+		play(b.Sim, first)
+		time.Sleep(settling)
+		b.has("a b a", "")
+	})
+}
+
+func TestSimAlertOfAReplacedFileAdvisesNoRetry(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		b.deliver("a.csv")
+		b.play("load n1")
+		b.deliver("a.csv")
+		time.Sleep(10 * time.Second)
+		wantSaid(b.Sim, "job-failed", "has been replaced", "futago job waive")
+		b.play("load n1")
+		wantSaid(b.Sim, "job-failed", "futago job owed u")
+	})
+}
+
+func TestSimNestedDecisionByTheOuterUnit(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		setUnit(b.Sim, "{id: inner, jobs: [{id: load, on: ALL, run: {command: x}}]}")
+		setUnit(b.Sim, "{id: u, jobs: [{id: call, start: {unit: inner}}]}")
+		b.deliver("a.csv")
+		outer, inner := openSession(b.Sim, "u"), openSession(b.Sim, "inner")
+		for _, target := range []string{"u", outer} {
+			ends := map[futago.FacilityID]futago.RunEnd{"n1": futago.RunIndeterminate, "n2": futago.RunExited}
+			for _, r := range sessionRuns(b.Sim, inner) {
+				beginRun(b.Sim, r)
+				b.Must(b.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: ends[r.Node], ExitCode: 3}}))
+			}
+			wantRefusal(b.Sim, "retry "+target, owed.Undecided)
+			mustPaste(b.Sim, "retry "+target+" --unknown")
+		}
+		wantRuns(b.Sim, outer, "load n1, load n2")
+	})
+}
+
+func TestSimStopKeepsTheDoubtOfARun(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		b.deliver("a.csv")
+		id := openSession(b.Sim, "u")
+		r := b.nextRun(id)
+		beginRun(b.Sim, r)
+		b.Must(b.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunIndeterminate, Detail: "it may still be running"}}))
+		wantRefusal(b.Sim, "waive u", owed.StillOpen)
+		operate(b.Sim, id, "", futago.JobVerbStop)
+		wantSaid(b.Sim, "job-failed", "may still be running")
+		mustPaste(b.Sim, "waive u")
+	})
+}

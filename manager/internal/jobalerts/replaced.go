@@ -1,0 +1,35 @@
+package jobalerts
+
+import (
+	"context"
+
+	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/manager/internal/ledger"
+)
+
+// noteReplaced marks the unfinished work whose file has been replaced, so that its alert advises no retry.
+func (r *round) noteReplaced(ctx context.Context) error {
+	if r.replica.Machine.Version(private.Key{}) < clusterversion.V6 {
+		return nil
+	}
+	for _, x := range r.where(func(x *work.Record) bool { return x.IsArrival() && x.Unfinished() && !x.LacksFile() }) {
+		file, err := r.ledger().FileState(ctx, x)
+		if err != nil || r.full() {
+			return err
+		}
+		if file != ledger.FileReplaced {
+			continue
+		}
+		err = r.update(ctx, x, nil, func() error {
+			x.Obstacle = owed.Replaced.New()
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
