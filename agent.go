@@ -80,6 +80,8 @@ type AgentOrders struct {
 	Spread Duration `json:"spread,omitempty"`
 	// Instead of orders, an agent with [AgentPoll.Park] may hear that there are none from here.
 	Instead PollEnd `json:"instead,omitempty"`
+	// Term is the leader's Raft term, or 0 if it is unknown.
+	Term uint64 `json:"term,omitempty"`
 	// Prompted tells a trial poll that the running agent's own poll is answered without delay.
 	Prompted bool `json:"prompted,omitempty"`
 	// Registers tells a trial poll which node a registration rule will add for the host.

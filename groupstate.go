@@ -55,6 +55,8 @@ type GroupState struct {
 
 	Adopts bool `json:"adopts,omitzero" since:"6" doc:"The log has lost a part of its history, so a host that still runs the group under a lost grant keeps it."`
 
+	DefinitionLost bool `json:"definition_lost,omitzero" since:"6" doc:"It is held because its host runs a definition from a lost part of the history."`
+
 	// Event is why it was started on Host: the first start, or a failover.
 	Event GroupEvent `json:"event,omitempty"`
 	// Since is when the state became so, Why the reason in a sentence, and By the user or the member
@@ -184,6 +186,8 @@ type GroupOnHost struct {
 	StrayFact *Fact  `json:"stray_fact,omitzero" doc:"The fact of stray."`
 	Exempt    bool   `json:"exempt,omitempty" doc:"The host runs the group without a lease."`
 	Overlaps  bool   `json:"overlaps,omitempty" doc:"Everything that the host runs of the group may overlap."`
+
+	Revision uint64 `json:"revision,omitempty" doc:"The revision of the definition that the host runs."`
 
 	Survey GroupSurvey `json:"survey,omitzero" doc:"What the host has observed of the resources."`
 	// Neither Linked nor Unlinked is set until the host has found out.
@@ -392,6 +396,8 @@ type GroupStatus struct {
 	// Need says in a sentence what a person must do about the group; see [GroupStatus.Needs].
 	Need     string `json:"need,omitempty"`
 	NeedFact *Fact  `json:"need_fact,omitzero"`
+
+	MayRunOn MemberID `json:"may_run_on,omitempty" doc:"A silent host that may still run it from before a restore."`
 }
 
 // HostList is where the group may run, the preferred host first.
@@ -454,6 +460,8 @@ func (g *GroupStatus) Whole() GroupPhase {
 	switch {
 	case s.Host == "" && s.Wanted:
 		return GroupWaiting
+	case s.Host == "" && g.MayRunOn != "":
+		return GroupUnheard
 	case s.Host == "":
 		return GroupStopped
 	case s.Leaving && s.Wanted:

@@ -247,14 +247,14 @@ func (k *Keys) VerifyMember(clusterID string, chain []*x509.Certificate) (futago
 	}
 	if err := signedBy(chain[0], k.caCert); err != nil {
 		return "", futago.Errorf(futago.CodeUnauthorized, "the peer's certificate does not belong to this cluster").
-			WithAction("it belongs to cluster %q; join that host to this cluster with a new token", chain[0].Issuer.CommonName).Wrap(err)
+			WithAction("it belongs to cluster %q; join that host to this cluster with a new token", chain[0].Issuer.CommonName).Wrap(otherClusterError{err})
 	}
 	id, err := identityOf(clusterID, chain[0])
 	switch {
 	case err != nil:
 		// The CA outlives a restore, the id does not.
 		err = futago.Errorf(futago.CodeUnauthorized, "the peer belongs to another cluster with the same CA: one of the two was restored from a backup").
-			WithAction("stop the older cluster's members, and join their hosts to the newer one").Wrap(err)
+			WithAction("stop the older cluster's members, and join their hosts to the newer one").Wrap(otherClusterError{err})
 	case k.superseded(id):
 		err = futago.Errorf(futago.CodeUnauthorized, "this directory of member %s was retired: another has joined in its place", id.member).
 			WithAction("stop it, and keep it only as a copy")

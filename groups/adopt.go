@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -31,12 +32,30 @@ func (w *World) adoptable(g *futago.Group, s *futago.GroupState, h futago.Member
 	lostHold := s.Host == h && !s.Leaving && on.Held && !pinned(s)
 	restored := s.Host == "" && s.Awaits
 	logged := s.Host == h && on.Grant == s.Grant
+	lostChange := logged && !s.Leaving && lostDefinition(g, on)
 	otherWaits := w.unconfirmed(h) || w.seized(h)
 	ofOtherHistory := !logged && otherWaits // each history has counted its own grants
-	sameNumber := on.Grant == s.Grant && (restored || lostHold)
-	lostGrant := on.Grant > s.Grant || sameNumber || ofOtherHistory
+	sameNumber := on.Grant == s.Grant && (restored || lostHold || lostChange)
+	lostGrant := on.Grant > s.Grant || sameNumber || ofOtherHistory || restored && groupdef.IsPlaceholder(g)
 	otherOrdered := s.Host == other && !s.Leaving && !otherWaits && !w.heard[other].At.IsZero()
 	return w.keepsRunning(g, h) && lostGrant && !otherOrdered && !live(w.on(other, g.Name))
+}
+
+// lostDefinition reports whether a host runs a later definition than the log has.
+func lostDefinition(g *futago.Group, on futago.GroupOnHost) bool {
+	return on.Revision > g.Revision || groupdef.IsPlaceholder(g)
+}
+
+// Unconfirmed reports whether a host may run groups under orders that this log lacks.
+func (w *World) Unconfirmed(_ private.Key, h futago.MemberID) bool { return w.unconfirmed(h) }
+
+// noteSilentHost says that a group which a lost history has left without a grant may not be stopped.
+func (p *planner) noteSilentHost(g *futago.Group, s *futago.GroupState) {
+	for _, h := range g.HostList() {
+		if s.Adopts && s.Awaits && p.unconfirmed(h) && !p.well(h, p.now) {
+			p.problem(g, groupfact.MayStillRun.New(h, g.Name))
+		}
+	}
 }
 
 // keepsRunning reports whether a host runs a group, and is not about to stop it.
@@ -67,6 +86,7 @@ func (w *World) lostStop(g *futago.Group, s *futago.GroupState, h futago.MemberI
 func afterLostStop(s futago.GroupState) futago.GroupState {
 	s.Wanted, s.Awaits = false, true
 	s.Held, s.Releasing = false, false // a held group cannot be stopped
+	s.DefinitionLost = false
 	s.To, s.Leaving = "", s.Host != ""
 	return s
 }
@@ -80,7 +100,11 @@ func (p *planner) recordAdoption(g *futago.Group, s futago.GroupState) {
 	follow := true
 	for _, h := range g.HostList() {
 		if p.adoptable(g, &s, h) {
-			p.step(adopted(g, s, h, p.on(h, g.Name)), groupfact.KeepsRunning.New(h))
+			next, why := adopted(g, s, h, p.on(h, g.Name)), groupfact.KeepsRunning.New(h)
+			if next.DefinitionLost {
+				why = groupfact.DefinitionLost.New(h, g.Name)
+			}
+			p.step(next, why)
 			return
 		}
 		if p.lostStop(g, &s, h) {
@@ -95,11 +119,12 @@ func (p *planner) recordAdoption(g *futago.Group, s futago.GroupState) {
 	}
 }
 
-// adopted returns the state that matches what a host is doing.
+// adopted returns the state that matches what a host is doing. A hold keeps an older definition from taking effect.
 func adopted(g *futago.Group, s futago.GroupState, h futago.MemberID, on futago.GroupOnHost) futago.GroupState {
 	return futago.GroupState{
 		Group: s.Group, Step: s.Step, Wanted: true, Host: h, Grant: on.Grant, Event: futago.GroupStart,
 		Within: max(s.Within, futago.Duration(g.Within())), Lease: max(s.Lease, g.Lease), Lapsed: s.Lapsed,
-		Held: on.Held, Exempt: on.Exempt, Mirror: s.Mirror, Paused: s.Paused,
+		Held: on.Held || lostDefinition(g, on), DefinitionLost: lostDefinition(g, on),
+		Exempt: on.Exempt, Mirror: s.Mirror, Paused: s.Paused,
 	}
 }

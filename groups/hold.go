@@ -38,6 +38,7 @@ func release(s *futago.GroupState, by string, off futago.MemberID) (*futago.Fact
 		s.Exempt, s.ExemptionEnds = false, false
 	}
 	s.Held = false
+	s.DefinitionLost = false
 	s.Releasing = s.Host != "" && off == ""
 	return groupfact.ReleaseOrdered.New(by, off), nil
 }
@@ -79,6 +80,9 @@ func (p *planner) held(g *futago.Group, s futago.GroupState) {
 		cause = p.silence(s.Host)
 	case o.Phase == futago.GroupBroken:
 		cause = groupfact.Failure(g, o)
+	case s.DefinitionLost:
+		p.problem(g, groupfact.DefinitionLost.New(s.Host, g.Name))
+		return
 	}
 	p.problem(g, groupfact.Held.New(cause))
 }

@@ -199,6 +199,7 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 		if s.Awaits && why != nil && fact.Text(keptCause(&s)) != fact.Text(why) { // a pause has replaced Why
 			p.problem(g, why)
 		}
+		p.noteSilentHost(g, &s)
 		return
 	}
 	for _, h := range g.HostList() {

@@ -16,6 +16,9 @@ func Describe(k private.Key, g *futago.GroupStatus) {
 	for i := range g.On {
 		g.On[i].GroupOnHost = groupfact.OfReport(g.On[i].GroupOnHost)
 	}
+	if fact.Is(g.ProblemFact, groupfact.MayStillRun) {
+		g.MayRunOn = futago.MemberID(fact.Arg(g.ProblemFact, "host"))
+	}
 	g.NeedFact = need(g)
 	g.Need = fact.Text(g.NeedFact)
 }
@@ -48,6 +51,8 @@ func Reason(_ private.Key, g *futago.GroupStatus) *futago.Fact {
 // need says what an operator must do about a group, or returns nil.
 func need(g *futago.GroupStatus) *futago.Fact {
 	switch phase := g.Whole(); {
+	case fact.Is(g.ProblemFact, groupfact.MayStillRun, groupfact.DefinitionLost):
+		return g.ProblemFact
 	case g.State.Awaits:
 		return groupfact.AwaitsOperator.New(g.Name, trouble(g))
 	case phase == futago.GroupWaiting && !fact.Is(g.ProblemFact, groupfact.Unobserved):

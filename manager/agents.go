@@ -143,6 +143,10 @@ func (s service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, 
 		if leader, address := s.Leader(); o.Instead != "" && leader != s.m.node.Member && address != "" {
 			o.Managers = []string{address}
 		}
+		current := s.m.leadership.Load() // the poll may have been parked
+		if current != nil {
+			o.Term = current.Number()
+		}
 		answer(o, s.ofLeader(err))
 	})
 }
@@ -153,6 +157,10 @@ func (s service) StartAgentRun(ctx context.Context, a futago.Agent, r futago.Run
 }
 
 func (s service) EndAgentRun(ctx context.Context, a futago.Agent, r futago.RunResult) error {
+	term := s.m.leadership.Load()
+	if term != nil {
+		term.Survivors.Ended(a.ID, r.Run)
+	}
 	return s.ofLeader(s.m.agents.EndRun(ctx, a, r))
 }
 

@@ -48,7 +48,7 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 			adviseOfSurvey(st, on)
 		}
 		st.Groups = append(st.Groups, place)
-		if g.State.Held {
+		if g.State.Held && !g.State.DefinitionLost { // that has other advice
 			finding.Advise(st, groupfact.IsHeld.New(g.Name))
 		}
 		if len(g.State.Paused) > 0 {

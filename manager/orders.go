@@ -85,6 +85,9 @@ func (o orders) StartRun(ctx context.Context, a futago.Agent, s futago.RunStart)
 		if refusal != "" || err != nil {
 			return futago.RunGrant{Reason: refusal}, err
 		}
+		if err := term.Survivors.CheckStart(ctx, ses.replica, s.Run); err != nil {
+			return futago.RunGrant{}, err
+		}
 	}
 	if err := ses.repairs.Check(ctx, o.m.taskEnv(), ses.replica, s.Run); err != nil {
 		return futago.RunGrant{}, err

@@ -28,6 +28,8 @@ type Reply struct {
 	Members map[futago.MemberID]cluster.Addresses
 	// ThirdVote is its view of a register; nil without one, or while it takes no part.
 	ThirdVote *futago.ThirdVoteStatus
+	// OtherCluster is set beside an error if a member of another cluster has answered.
+	OtherCluster bool
 }
 
 // Ask asks a member as one that takes no part itself: for whoever mends a host. Errors
@@ -36,6 +38,7 @@ func Ask(ctx context.Context, d *link.Dialer, id futago.MemberID) (r Reply, err 
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	if r.Hello, err = raftfsm.Ask(ctx, d, id); err != nil {
+		r.OtherCluster = cluster.IsOtherCluster(private.Key{}, err)
 		code := futago.CodeUnavailable
 		if refusedBy(err) {
 			code = futago.CodeUnauthorized

@@ -101,6 +101,10 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	}
 	decisions, _ := takeover.Decisions(ctx, s.replica) // as above
 	finding.Advise(st, decisions...)
+	term := m.leadership.Load()
+	if term != nil {
+		finding.Advise(st, term.Survivors.Findings()...)
+	}
 	backups.Report(ctx, s.replica.Records(), st)
 	if st.ClusterVersion >= clusterversion.V2 {
 		if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {

@@ -68,6 +68,11 @@ func (h *History) differences(ctx context.Context, c Cluster) ([]Difference, err
 	if err != nil {
 		return nil, err
 	}
+	for _, k := range objectKinds() {
+		if err := cmp.Or(h.addObjects(ctx, there, k), addObjectsOf(ctx, c, here, k)); err != nil {
+			return nil, fmt.Errorf("comparing the %s: %w", k.Describe().Plural, err)
+		}
+	}
 	out := []Difference{} // an empty list in JSON
 	for _, what := range slices.Sorted(maps.Keys(merged(there, here))) {
 		out = append(out, h.compare(what, there[what], here[what])...)

@@ -17,6 +17,8 @@ import (
 	"github.com/futago/futago/intake/spool"
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
@@ -86,12 +88,35 @@ func (h *History) note(ctx context.Context, changes map[string]Change, e machine
 func changed(p command.Proposal) (what []string) {
 	switch p := p.(type) {
 	case entry.Of[entry.Define]:
+		what = changedObjects(p.Content().Records)
 		for _, data := range p.Content().Parts {
 			part, _ := command.Decode(data) // apply has accepted it
 			if part, ok := part.(command.Proposal); ok {
 				what = append(what, changed(part)...)
 			}
 		}
+	case entry.Of[entry.WriteRecords]:
+		return changedObjects(new(record.Batch(p.Content())))
+	case *command.PutGroup:
+		return []string{whatObject(kinds.Groups, p.Group.Name)}
+	case *command.DeleteGroup:
+		return []string{whatObject(kinds.Groups, p.Name)}
+	case *command.PutTrigger:
+		return []string{whatObject(kinds.Triggers, p.Trigger.Name)}
+	case *command.DeleteTrigger:
+		return []string{whatObject(kinds.Triggers, p.Name)}
+	case *command.PutJobUnit:
+		return []string{whatObject(kinds.JobUnits, string(p.Unit.ID))}
+	case *command.DeleteJobUnit:
+		return []string{whatObject(kinds.JobUnits, string(p.Unit))}
+	case *command.PutJobQueue:
+		return []string{whatObject(kinds.JobQueues, p.Queue.Name)}
+	case *command.DeleteJobQueue:
+		return []string{whatObject(kinds.JobQueues, p.Name)}
+	case *command.PutCalendar:
+		return []string{whatObject(kinds.Calendars, p.Calendar.Name)}
+	case *command.DeleteCalendar:
+		return []string{whatObject(kinds.Calendars, p.Name)}
 	case *command.PutIntakeSettings:
 		return []string{whatSettings}
 	case *command.PutUser:

@@ -121,6 +121,7 @@ func TestReplay(t *testing.T) {
 			}
 			if d := cmp.Diff([]string{
 				"agent a1||name web1||mai",
+				"group web||failback true||mai",
 				"node web1|notes|a new disk||mai",
 				"node web2|||platform linux|mai",
 				`scope WEB||nodes ["web1"]||mai`,

@@ -198,6 +198,7 @@ func newWorld(t *testing.T, rejoined bool) *world {
 			w.add(&command.PutUser{Meta: meta(5), Create: true, User: futago.User{Name: "emi", Role: futago.RoleViewer}}, true)
 		case alone:
 			lost.add(&command.PutToken{Meta: meta(6), Token: futago.Token{ID: "t1", Name: "ci", Role: futago.RoleViewer}}, false)
+			lost.add(&command.PutGroup{Meta: meta(61), Group: futago.Group{Name: "web", Failback: true}}, false)
 			lost.add(&command.PutAgent{Meta: meta(9), Agent: futago.Agent{ID: "a1", Name: "web1"}, Token: &futago.AgentToken{ID: "t2", Agents: 1}}, false)
 		}
 	}

@@ -135,12 +135,13 @@ type loop struct {
 	most    time.Duration // for which a poll may be held here, 0 while that is not known
 
 	// mu guards what follows.
-	stands   bool // its last poll was answered
-	led      bool // it gave the last orders when it failed
-	spare    bool // the manager has another one's poll, under another address
-	refused  bool // its last poll failed for a lasting reason, and no orders have come since
-	failures int  // polls in a row
-	hints    int  // how many of the last of these said who leads
+	term     uint64 // of its last orders
+	stands   bool   // its last poll was answered
+	led      bool   // it gave the last orders when it failed
+	spare    bool   // the manager has another one's poll, under another address
+	refused  bool   // its last poll failed for a lasting reason, and no orders have come since
+	failures int    // polls in a row
+	hints    int    // how many of the last of these said who leads
 }
 
 func (l *loop) run(ctx context.Context) {
@@ -213,6 +214,9 @@ func (l *loop) poll(ctx context.Context) time.Duration {
 			l.hint(ctx, in.Managers[0])
 		}
 		return l.next(Known, took)
+	case l.deposed(in.Term):
+		l.answered(true)
+		return l.next(Known, took)
 	}
 	l.ordered()
 	l.turn.Lock()
@@ -278,6 +282,16 @@ func (l *loop) answered(keeps bool) {
 	if l.refused = false; keeps {
 		l.withdraw()
 	}
+}
+
+// deposed records the term of a manager's orders, and reports whether the leader of a later term is in
+// contact. A term counts no longer than that, because a restored or reverted cluster has an earlier one.
+func (l *loop) deposed(term uint64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.term = term
+	inContact := l.gives != nil && l.all[l.gives.manager] == l.gives
+	return inContact && term != 0 && term < l.gives.term
 }
 
 // ordered notes that a manager leads.

@@ -31,3 +31,20 @@ func TestFailed_Stranded(t *testing.T) {
 		}
 	}
 }
+
+func TestDeposed(t *testing.T) {
+	_, all := newKeeper(t, "a:7700", "b:7700")
+	a, b := all[0], all[1]
+	b.deposed(5)
+	b.ordered()
+	if !a.deposed(4) {
+		t.Error("an earlier term gives orders beside a later one")
+	}
+	if a.deposed(6) || a.deposed(0) {
+		t.Error("a new leader, or one of an earlier release, is ignored")
+	}
+	b.failed(errSilence)
+	if a.deposed(1) {
+		t.Error("a restored cluster is ignored")
+	}
+}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"text/tabwriter"
 	"time"
 
@@ -35,6 +36,9 @@ func (c *groupsReleaseCmd) Run(e *env) error {
 // confirm requests an operation, and waits until the group's status shows its effect.
 func (c *groupArg) confirm(e *env, w futago.GroupWord, outcome string, done func(*futago.GroupStatus) bool) error {
 	return call(e, func(cl *client.Client, g *futago.GroupStatus) error {
+		if w.Verb == "release" {
+			c.warnOfLostDefinition(e, cl)
+		}
 		err := cl.OperateGroup(e.ctx, c.Name, newKey(), w)
 		for began := time.Now(); err == nil; time.Sleep(groupLook) {
 			*g, err = c.status(e, cl)
@@ -50,4 +54,12 @@ func (c *groupArg) confirm(e *env, w futago.GroupWord, outcome string, done func
 		}
 		return err
 	}, func(t *tabwriter.Writer, _ futago.GroupStatus) { row(t, "Group "+c.Name+" "+outcome+".") })
+}
+
+// warnOfLostDefinition says what a release does to a group whose definition the log has lost.
+func (c *groupArg) warnOfLostDefinition(e *env, cl *client.Client) {
+	g, err := c.status(e, cl) // the release reports an error itself
+	if err == nil && g.State.DefinitionLost {
+		fmt.Fprintf(e.err, "Host %s runs a definition from a lost part of the history. It restarts or stops each resource that differs from the current one.\n", g.State.Host)
+	}
 }

@@ -12,6 +12,8 @@ import (
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/groups/host"
+	"github.com/futago/futago/internal/private"
 	losthistory "github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager"
 )
@@ -73,6 +75,7 @@ func (c *restoreCmd) Run(e *env) error {
 		}
 		o.ThirdVote, o.Register = cluster.ThirdVoteRegister, choice.Encode()
 	}
+	warnOfPromises(e, cfg)
 	if c.DryRun {
 		if err := manager.CheckRestore(e.ctx, o); err != nil {
 			return err
@@ -107,6 +110,18 @@ Next:
 		fmt.Fprintf(e.out, "  futago status%s         the objects whose secrets are lost: set them again, channels first, and enrol the agents again\n", dir)
 	}
 	return nil
+}
+
+// warnOfPromises names the groups that the restore will stop, because hosts of two clusters renew no leases.
+func warnOfPromises(e *env, cfg config.Config) {
+	names := host.Promised(private.Key{}, cfg.Groups.RunDir)
+	if names == nil {
+		return
+	}
+	fmt.Fprintf(e.err, `Warning: the restore stops these failover groups on the other host, because this host renews their leases: %s.
+If a manager can still run, start it and run futago groups hold for each first. Otherwise run futago groups start after that host has joined.
+
+`, printable(strings.Join(names, ", ")))
 }
 
 // restoreDecisions lists what a restore leaves to the operator. An old backup does not say what it holds.

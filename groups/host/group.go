@@ -228,6 +228,9 @@ func (g *group) status() futago.GroupOnHost {
 	on := g.on
 	on.Mirror = g.mirror.Load().Copy()
 	on.Monitors = g.monitorResults()
+	if g.alive() {
+		on.Revision = g.def.Revision
+	}
 	on.Exempt = g.order.Exempt
 	on.Overlaps = g.alive() && groupdef.AllMayOverlap(&g.def)
 	on.Retrying = on.Phase == futago.GroupBroken && g.willRetry()

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/private"
 )
 
 const promisesName = "promises.json"
@@ -167,4 +168,21 @@ func (h *Host) startDelay(o *futago.GroupOrder) time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.promises.StartAt(o).Sub(h.now())
+}
+
+// Promised names the groups that the other host runs on the promises of the [Host] in a directory.
+func Promised(_ private.Key, dir string) (names []string) {
+	var note promisesNote
+	id, err := boot()
+	if err != nil || load(filepath.Join(dir, promisesName), &note) != nil || note.Boot != id {
+		return nil
+	}
+	now := control.Now().After(slept())
+	for name, p := range note.Promises.Given {
+		if p.Until > now {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
 }

@@ -27,10 +27,11 @@ func (g *group) step(ctx context.Context) bool {
 
 // decide observes the group, and enters the state that [next] chooses. It fails if another order arrives meanwhile.
 func (g *group) decide() (d decision, ok bool) {
-	d.seen = observed{held: g.h.holds(g.name), leased: g.h.permits(g.name), ordered: g.h.ordered()}
+	d.seen = observed{leased: g.h.permits(g.name), ordered: g.h.ordered()}
 	g.mu.Lock()
 	d.order = g.order
 	g.mu.Unlock()
+	d.seen.held = g.h.holds(g.name)              // after the order, which may bring both a hold and another definition
 	d.seen.startDelay = g.h.startDelay(&d.order) // it locks every group
 
 	g.mu.Lock()

@@ -4272,6 +4272,11 @@ components:
         retrying:
           description: The host will start the failed resources again.
           type: boolean
+        revision:
+          description: The revision of the definition that the host runs.
+          format: int64
+          minimum: 0
+          type: integer
         since:
           description: When it entered its phase.
           format: date-time
@@ -4428,6 +4433,9 @@ components:
         by:
           description: The user or member that requested it.
           type: string
+        definition_lost:
+          description: It is held because its host runs a definition from a lost part of the history.
+          type: boolean
         event:
           description: Reason for which a group was started.
           enum:
@@ -4573,6 +4581,14 @@ components:
         manual:
           description: Wait for an operator instead of starting or failing over automatically.
           type: boolean
+        may_run_on:
+          description: A silent host that may still run it from before a restore.
+          enum:
+            - a
+            - b
+            - w
+          readOnly: true
+          type: string
         monitors:
           description: The checks that restart or move it.
           items:

@@ -121,7 +121,7 @@ func (f *Facts) elsewhere(other futago.MemberStatus) Plan {
 		p.Found += " This manager runs alone, so new data exists only on its disk."
 	}
 	p.Person = fmt.Sprintf("Run futago recover on the host of manager %s. If that host is lost, run futago token join --member %[1]s here, and futago recover with the token on a new one.", other.Member)
-	if !other.Reachable && slices.ContainsFunc(f.Status.Groups, func(g futago.GroupPlace) bool { return g.Host == other.Member }) {
+	if !other.Reachable && !f.ConfirmedOff && slices.ContainsFunc(f.Status.Groups, func(g futago.GroupPlace) bool { return g.Host == other.Member }) {
 		p.Person += fmt.Sprintf(" Failover groups have not left host %s yet: see futago groups. Once you are sure that it is off, run futago fence confirm %[1]s here if they wait for fencing, and otherwise futago groups release GROUP --confirm-off %[1]s.", other.Member)
 	}
 	if f.Lost && f.Vote.Register && f.Vote.State != VoteFine {
@@ -149,6 +149,8 @@ func (f *Facts) stopped(other futago.MemberStatus) Plan {
 	case takesPart(other), v.State == VoteFine && strings.Contains(v.Holders, string(f.Member)):
 		p.Found, p.Person = "The managers are electing a leader.", "See futago status on both hosts for what prevents the election."
 		return p
+	case f.Other.OtherCluster:
+		return f.leftBehind()
 	case !v.Register:
 		p.Person = "Bring back any one of the two members that are missing: run futago recover on its host."
 		return p

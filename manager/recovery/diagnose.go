@@ -27,6 +27,8 @@ func Diagnose(f Facts) Plan {
 	case f.Other.Refuses && f.Directory == DirectoryDamaged && f.Damage != "":
 		f.Other = Other{Member: f.Other.Member} // the certificate may be one that was set aside
 		return f.anew(finding.WithoutAdvice(f.Damage, f.DamageFact))
+	case f.Other.OtherCluster && f.Token && (f.Status == nil || f.Status.Leader == ""):
+		return f.leftBehind()
 	case f.Other.Refuses:
 		return f.replaced()
 	case f.Directory == DirectoryDamaged:
@@ -132,6 +134,18 @@ func (f *Facts) replaced() Plan {
 		return p
 	}
 	return f.rejoin(p, true)
+}
+
+// leftBehind is a manager without a leader whose peer has become a member of another cluster.
+func (f *Facts) leftBehind() Plan {
+	p := Plan{Pattern: Replaced, Found: fmt.Sprintf("Manager %s is running, but belongs to another cluster, as after a restore from a backup.", f.Other.Member)}
+	if !f.Token {
+		p.Person, p.Token = "To join that cluster, this host needs a token. "+f.askForToken(), true
+		return p
+	}
+	p = f.rejoin(p, true)
+	p.Loss = "the changes that only this manager has; its directory is kept, and futago replay imports its events"
+	return p
 }
 
 // anew gives up a directory that is of no more use, if another manager has all that is

@@ -142,6 +142,8 @@ func TestDiagnose(t *testing.T) {
 		{"announced", func(f *Facts) { otherGone(f); f.Status.Maintenance = []futago.Maintenance{{Member: "a", By: "mai"}} }, Announced, nil, "by mai"},
 
 		{"both were down", func(f *Facts) { stopped(f); f.Vote.Holders = "a,b" }, NoLeader, nil, "are electing a leader"},
+		{"the other was restored", func(f *Facts) { stopped(f); f.Vote.Holders, f.Other.OtherCluster = "a", true }, Replaced, nil, "futago token join --member b"},
+		{"the other was restored, with a token", func(f *Facts) { stopped(f); f.Token, f.Other.OtherCluster = true, true }, Replaced, []Action{Rest, SetAside, Join, Resume}, "another cluster"},
 		{"no holder", func(f *Facts) { stopped(f); f.Vote.Holders = "a" }, NotAHolder, nil, "Bring the host of manager a back"},
 		{"no holder, the other is lost", func(f *Facts) { stopped(f); f.Vote.Holders, f.Lost = "a", true }, NotAHolder, []Action{Rest, Seize, Resume}, "after entry 9000; the newest event here is from 2026-11-22T03:00:00Z"},
 		{"two are missing", func(f *Facts) { stopped(f); voteless(f, VoteSilent) }, NoLeader, nil, "one of the two is enough"},

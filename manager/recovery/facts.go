@@ -56,6 +56,8 @@ type Facts struct {
 	Register bool
 	// Lost is the operator's word that what does not answer is lost for good.
 	Lost bool
+	// ConfirmedOff means that the operator has confirmed that the other host is powered off.
+	ConfirmedOff bool
 	// Steady is whether all this has been so for some seconds.
 	Steady bool
 }
@@ -80,6 +82,8 @@ type Other struct {
 	Answers bool
 	Refuses bool
 	Problem string
+	// OtherCluster means that a member of another cluster answers at its address, as after a restore.
+	OtherCluster bool
 	// NoAddress says that this host does not know where to ask it.
 	NoAddress bool
 	// Leads: it acts as leader, and so has everything that was ever acknowledged:

@@ -50,6 +50,7 @@ type host struct {
 func (h *host) look(ctx context.Context) (f recovery.Facts, err error) {
 	dir := h.o.Config.DataDir
 	f = recovery.Facts{Dir: dir, Start: h.start(), Service: h.o.Service != "", Lost: h.o.Lost, Register: h.o.Register != ""}
+	f.ConfirmedOff = h.o.ConfirmOff != ""
 	if f.Directory, err = h.identify(); err != nil {
 		if f.Directory == "" {
 			return f, err
@@ -185,6 +186,7 @@ func (h *host) askOther(ctx context.Context, o *recovery.Other) {
 		}
 		r, err := manager.Ask(ctx, d, id)
 		if err != nil {
+			o.OtherCluster = r.OtherCluster
 			o.Refuses, o.Problem = futago.CodeOf(err) == futago.CodeUnauthorized, err.Error()
 			continue
 		}

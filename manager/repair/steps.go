@@ -88,7 +88,11 @@ func (h *host) join(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	a := cluster.Addresses{Cluster: cmp.Or(h.o.Addresses.Cluster, h.was.Cluster, was.Cluster), API: cmp.Or(h.o.Addresses.API, h.was.API, was.API)}
+	own := h.node.Members[h.node.Member] // a restored cluster has no address of this host
+	a := cluster.Addresses{
+		Cluster: cmp.Or(h.o.Addresses.Cluster, h.was.Cluster, was.Cluster, own.Cluster),
+		API:     cmp.Or(h.o.Addresses.API, h.was.API, was.API, own.API),
+	}
 	if a.Cluster == "" {
 		return futago.Errorf(futago.CodeInvalid, "this host's cluster address is unknown").WithAction("name it: --cluster HOST:7701")
 	}

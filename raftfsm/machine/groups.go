@@ -70,6 +70,12 @@ func (t *transaction) putGroup(p *command.PutGroup, entry uint64) (refused *futa
 		// this: both are fewer than entries.
 		s = futago.GroupState{Group: x.Name, Grant: entry, Wanted: !x.Manual, Since: p.At, Why: "it was made", By: p.By}
 	}
+	if groupdef.IsPlaceholder(&x) && t.m.version >= clusterversion.V6 {
+		if had {
+			return futago.Errorf(futago.CodeConflict, "group %q exists", x.Name), nil
+		}
+		s.Adopts, s.Awaits = true, true
+	}
 	pair, err := t.tx.Pair(private.Key{}, x.Pair)
 	if err != nil {
 		return nil, err

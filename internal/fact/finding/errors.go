@@ -22,9 +22,9 @@ var (
 	TwoHistories = fact.Declare(fact.Kind{
 		Code: "two-histories", Params: "entry applied",
 		English:        "the leader contradicts entry {entry}, and this member has applied all up to {applied}: there are two histories",
-		Advice:         "run futago recover on this host to choose one; futago replay imports the other",
+		Advice:         "run futago recover on that member's host to choose one; futago replay imports the other",
 		Japanese:       "エントリー {entry} がリーダーと矛盾しており、このメンバーは {applied} まで適用済みです: 履歴が 2 つあります",
-		JapaneseAdvice: "このホストで futago recover を実行して一方を選んでください。もう一方は futago replay で取り込めます",
+		JapaneseAdvice: "そのメンバーのホストで futago recover を実行して一方を選んでください。もう一方は futago replay で取り込めます",
 	})
 	// Corrupt is another error about damaged data, as a member's status shows it.
 	Corrupt = fact.Declare(fact.Kind{

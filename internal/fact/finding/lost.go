@@ -18,6 +18,13 @@ var (
 		Japanese:       "{since} 以降の履歴が失われており、結果が不明な作業があります（{count} 件）",
 		JapaneseAdvice: "futago job owed で確認し、それぞれ免除または再試行してください",
 	})
+	LostRun = fact.Declare(fact.Kind{
+		Code: "lost-history-run", Params: "run",
+		English:        "run {run} from a lost part of the history is still running, so units that run alone and have a job of that name wait for it",
+		Advice:         "let it finish, or terminate its process on that node",
+		Japanese:       "失われた履歴の中の実行 {run} が続いているため、同名のジョブを持つ単独実行のユニットはその終了を待ちます",
+		JapaneseAdvice: "終了を待つか、そのノードでプロセスを終了してください",
+	})
 	LostMirror = fact.Declare(fact.Kind{
 		Code: "lost-history-mirror", Params: "since group",
 		English:        "the history from {since} is lost, so it is unknown which copy of the mirror of group {group} is current",

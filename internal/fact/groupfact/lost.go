@@ -15,3 +15,21 @@ var StopLost = fact.Declare(fact.Kind{
 	English:  "host {host} reports that an operator stopped it in a lost part of the history (futago groups stop confirms that)",
 	Japanese: "ホスト {host} の報告では、失われた履歴の中でオペレーターが停止しています（futago groups stop で確定できます）",
 })
+
+// DefinitionLost is the hold of a group that was created or changed in a lost part of the history.
+var DefinitionLost = fact.Declare(fact.Kind{
+	Code: "group-definition-lost", Params: "host group",
+	English:        "group {group} is held, because host {host} runs it with a definition from a lost part of the history",
+	Advice:         "repeat that futago groups set, then run futago groups release {group}, which restarts or stops each resource that differs",
+	Japanese:       "ホスト {host} が失われた履歴の中の定義で実行しているため、グループ {group} を保留しています",
+	JapaneseAdvice: "その futago groups set をやり直してから futago groups release {group} を実行してください。定義が異なるリソースは再起動または停止されます",
+})
+
+// MayStillRun is the need of a restored group while one of its hosts is silent.
+var MayStillRun = fact.Declare(fact.Kind{
+	Code: "group-may-still-run", Params: "host group",
+	English:        "group {group} may still run on host {host}, which has not reported since a part of the history was lost",
+	Advice:         "bring that host back; if it is powered off, run futago groups start {group}, then futago groups release {group} --confirm-off {host}",
+	Japanese:       "履歴の一部が失われてから報告のないホスト {host} で、グループ {group} が稼働を続けている可能性があります",
+	JapaneseAdvice: "そのホストを復帰させてください。電源が切れている場合は futago groups start {group} の後に futago groups release {group} --confirm-off {host} を実行してください",
+})

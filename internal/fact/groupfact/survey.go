@@ -121,7 +121,7 @@ var (
 	})
 	HostAccounted = fact.Declare(fact.Kind{
 		Code:     "host-accounted-for",
-		English:  "it runs no group from before the forced takeover or restore or restore",
+		English:  "it runs no group from before the forced takeover or restore",
 		Japanese: "強制引き継ぎまたは復元より前のグループは実行していません",
 	})
 	HostConfirmedOff = fact.Declare(fact.Kind{
@@ -131,7 +131,7 @@ var (
 	})
 	AwaitsSeizedHost = fact.Declare(fact.Kind{
 		Code: "awaits-seized-host", Params: "host group",
-		English:        "host {host} may still run it from before the forced takeover",
+		English:        "host {host} may still run it from before the forced takeover or restore",
 		Advice:         "if it is powered off, run futago groups release {group} --confirm-off {host}",
 		Japanese:       "ホスト {host} が強制引き継ぎまたは復元の前から稼働を続けている可能性があります",
 		JapaneseAdvice: "電源が切れている場合は futago groups release {group} --confirm-off {host} を実行してください",

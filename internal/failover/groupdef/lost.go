@@ -45,3 +45,14 @@ func UnconfirmedAfterRestore(g *futago.Group, s futago.GroupState) []futago.Memb
 	}
 	return g.HostList()
 }
+
+// Placeholder stands for a group that a host runs, and whose creation the log has lost. The host's own
+// definition is not used, because no host may decide what its peer runs.
+func Placeholder(name, pair string) futago.Group {
+	return futago.Group{Name: name, Pair: pair, Manual: true, Resources: []futago.GroupResource{}}
+}
+
+// IsPlaceholder reports whether a group is a [Placeholder]. An operator's definition always has a resource.
+func IsPlaceholder(g *futago.Group) bool {
+	return g.Manual && g.Resources != nil && len(g.Resources) == 0
+}

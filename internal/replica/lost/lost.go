@@ -74,10 +74,11 @@ func Decisions(site *Inventory, restore bool) (list []string) {
 		}
 	}
 	if restore {
-		add(groups, "each is adopted if one host still runs it, and otherwise stays stopped until futago groups start. That waits until its hosts report or are confirmed off.")
+		add(groups, "each is adopted if one host still runs it, and otherwise stays stopped until futago groups start. That waits until its hosts report or are confirmed off. A host that has yet to join keeps running only its held groups.")
 	} else {
 		add(groups, "each is adopted if one host still runs it, and stays stopped if a host reports its stop. Otherwise it starts once the other host reports or is confirmed off.")
 	}
+	add("A running group that was created or changed in the lost time", "held as it is. Repeat that futago groups set, then run futago groups release.")
 	add(mirrors, "the other copy may be newer, so it starts only after both copies are compared, or after futago groups accept-loss.")
 	add(sessions, "held, with their runs indeterminate. Their later jobs may have run too. Check each, then run futago session release or stop.")
 	if site == nil || site.Triggers > 0 {

@@ -86,6 +86,9 @@ func groupDisruption(ctx context.Context, r record.Reader, old, next *futago.Gro
 	if err != nil || s.Host == "" || effects == nil { // checkGroup reports the error
 		return ""
 	}
+	if s.DefinitionLost { // the host does not run the old definition
+		return ""
+	}
 	text := "this change " + strings.Join(effects, " and ") + " on host " + string(s.Host)
 	if s.Held {
 		text += " once the group is released"

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/groups"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
@@ -127,7 +128,9 @@ func (w *watch) update(list []futago.GroupStatus, now time.Time) {
 			healthy[g.Name] = healthyReport{on.HeardAt, g.State.Step}
 		}
 		defined[g.Name] = true
-		w.down(g, recovered)
+		if !beingPlaced(g, now) {
+			w.down(g, recovered)
+		}
 		w.monitors(g, recovered, now)
 		w.standby(g, list)
 		w.mirror(g, now)
@@ -144,6 +147,12 @@ func (w *watch) update(list []futago.GroupStatus, now time.Time) {
 	}
 }
 
+// beingPlaced reports whether a new group is within the time that the leader may take to choose its first host.
+func beingPlaced(g *futago.GroupStatus, now time.Time) bool {
+	neverGranted := g.Whole() == futago.GroupWaiting && g.State.Event == ""
+	return neverGranted && now.Sub(g.State.Since).Abs() < groups.Patience+statusInterval
+}
+
 // down reports a group that needs an operator.
 func (w *watch) down(g *futago.GroupStatus, recovered bool) {
 	s := alert.System(groupDown, g.Name, alert.Critical, g.NeedFact)
@@ -152,6 +161,8 @@ func (w *watch) down(g *futago.GroupStatus, recovered bool) {
 	awaited := fact.Is(last, groupfact.AwaitsOperator)
 	removed := func(failure *futago.Fact) bool { return !hasMonitor(g, groupfact.FailedMonitor(failure)) }
 	switch {
+	case g.MayRunOn != "":
+		w.alerts.Update(s)
 	case open && g.State.Awaits && !awaited: // the final stop is notified too
 		s.Kind = alert.Again
 		w.alerts.Send(s)

@@ -74,6 +74,9 @@ func (c *Coordinator) ReportNode(ctx context.Context, replica *task.Replica, a f
 	case n == nil:
 		return c.answer(ctx, replica, unpaired, nil, func() (futago.GroupOrders, error) { return c.nodeOrders(replica, in.Host, nil, from) })
 	case heard:
+		if err := c.recordLostGroups(ctx, replica, n.pair, &r); err != nil {
+			return o, err
+		}
 		return c.answer(ctx, replica, r.Seen, c.opts.Balancer.Hear(r), func() (futago.GroupOrders, error) { return c.nodeOrders(replica, in.Host, n, from) })
 	case in.Report == nil:
 		return o, errWholeReport

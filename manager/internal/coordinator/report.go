@@ -21,6 +21,9 @@ func (c *Coordinator) Report(ctx context.Context, replica *task.Replica, r futag
 	c.hear(&c.managers, r, at)
 	c.replan(&c.managers)
 	c.mu.Unlock()
+	if err := c.recordLostGroups(ctx, replica, &c.managers, &r); err != nil {
+		return futago.GroupOrders{}, err
+	}
 	return c.answer(ctx, replica, r.Seen, c.opts.Balancer.Hear(r), func() (futago.GroupOrders, error) { return c.orders(&c.managers, r.Host) })
 }
 

@@ -140,6 +140,9 @@ func New(ctx context.Context, h Host) *Term {
 	return t
 }
 
+// Number returns the Raft term.
+func (t *Term) Number() uint64 { return t.host.Groups.Term.Term }
+
 // Start runs each task in a goroutine that spawn creates.
 func (t *Term) Start(spawn func(func())) {
 	if !takeover.LosesHistory(t.host.Groups.Takeover) {

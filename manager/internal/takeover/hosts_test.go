@@ -3,9 +3,11 @@ package takeover_test
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/mirror"
 )
 
@@ -43,6 +45,8 @@ type running struct {
 	order    futago.GroupOrder
 	seen     string
 	answered time.Time
+	// web is the order under which a second, plain group runs with its definition.
+	web futago.GroupOrder
 	// grant is that under which the group runs, or 0. The copy is primary meanwhile.
 	grant                         uint64
 	disk, request                 string
@@ -93,11 +97,37 @@ func (w *site) report(h *host) {
 		on.Grant, on.Phase = h.grant, futago.GroupRunning
 		on.Resources = []futago.ResourceOnHost{{Name: "mirror", Phase: futago.GroupRunning}}
 	}
-	orders, err := w.ReportGroups(futago.GroupReport{Host: h.id, Instance: fmt.Sprint(h.booted), Seen: h.seen, Stops: h.stops, Groups: []futago.GroupOnHost{on}})
+	all := []futago.GroupOnHost{on}
+	if h.web.Run {
+		all = append(all, futago.GroupOnHost{
+			Group: "web", Grant: h.web.Grant, Phase: futago.GroupRunning, Held: h.web.Held, Revision: h.web.Group.Revision,
+			Resources: []futago.ResourceOnHost{{Name: "r", Phase: futago.GroupRunning}},
+		})
+	}
+	orders, err := w.ReportGroups(futago.GroupReport{Host: h.id, Instance: fmt.Sprint(h.booted), Seen: h.seen, Stops: h.stops, Groups: all})
 	if err == nil {
 		h.order, h.seen, h.answered = orders.Groups[0], orders.Revision, time.Now()
 		h.stops = map[string]time.Time{"files": h.order.Stopped}
+		w.followWeb(h, orders.Groups)
 	}
+}
+
+// followWeb applies the orders to the plain group, and counts its stops and restarts.
+func (w *site) followWeb(h *host, orders []futago.GroupOrder) {
+	var next futago.GroupOrder
+	i := slices.IndexFunc(orders, func(o futago.GroupOrder) bool { return o.Group.Name == "web" })
+	if i >= 0 {
+		next = orders[i]
+	}
+	if next.Held {
+		next.Group = h.web.Group
+	}
+	same := next.Run && next.Grant == h.web.Grant && slices.EqualFunc(next.Group.Resources, h.web.Group.Resources, groupdef.Same)
+	if h.web.Run && !same {
+		w.webStops++
+	}
+	h.web = next
+	w.require(!h.web.Run || !h.peer.web.Run, onTwoHosts)
 }
 
 // work starts or stops the group, and answers DRBD's handler.

@@ -126,6 +126,10 @@ var procedures = map[string]func(*site){
 		w.pass(2*time.Second, 3*time.Second)
 		w.a.cut, w.b.cut = false, true
 		w.Restore(backup, time.Second)
+		w.pass(time.Second, 2*time.Second)
+		if w.status("files").Whole() != futago.GroupUnheard {
+			w.Errorf("the group is shown as %s while host b may run it", w.status("files").Whole())
+		}
 		if w.without == hostWait {
 			w.confirmOff(w.b)
 		}
@@ -139,6 +143,20 @@ var procedures = map[string]func(*site){
 		w.until("the start", w.serves)
 		w.b.cut = false
 		w.boot(w.b)
+	},
+	"takeover after a group was created": func(w *site) {
+		w.loseDefinition(func(old []byte) { w.Seize(old, time.Second, groupdef.Takeover{ID: "1"}) })
+	},
+	"takeover after a group was changed": func(w *site) {
+		w.setWeb("old")
+		w.loseDefinition(func(old []byte) { w.Seize(old, time.Second, groupdef.Takeover{ID: "1"}) })
+	},
+	"restore after a group was created": func(w *site) {
+		w.loseDefinition(func(old []byte) { w.Restore(old, time.Second) })
+	},
+	"restore after a group was changed": func(w *site) {
+		w.setWeb("old")
+		w.loseDefinition(func(old []byte) { w.Restore(old, time.Second) })
 	},
 	"restore": func(w *site) {
 		backup := w.backUpAndContinue()
@@ -308,7 +326,10 @@ func (w *site) follow(procedure string) {
 }
 
 // variants repeat most of another procedure, so the quick tier leaves them to make test-sim.
-var variants = []string{"restart a host", "replace a host", "permanent loss, with accept-loss", "restore beside a held group"}
+var variants = []string{
+	"restart a host", "replace a host", "permanent loss, with accept-loss", "restore beside a held group",
+	"takeover after a group was created", "restore after a group was changed",
+}
 
 func TestSimRunbook(t *testing.T) {
 	for name := range procedures {

@@ -62,6 +62,7 @@ type site struct {
 
 	acknowledged                map[int]bool
 	written, starts, fullCopies int
+	webStops                    int
 	ran                         map[string]int
 	waived, violations          map[string]bool
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago"
@@ -27,15 +28,19 @@ type Survivors struct {
 	env task.Env
 	// wake answers the long polls of nodes.
 	wake func(...futago.FacilityID)
+	// intact means that the latest check found no lost history, so that starts need none.
+	intact atomic.Bool
 
 	mu       sync.Mutex
-	reported map[string][]string // run names, by agent
+	reported map[string][]string  // run names, by agent
+	polled   map[string]time.Time // when each of those agents reported
+	orphaned []string             // at the latest check
 	stops    map[futago.FacilityID][]string
 }
 
 // NewSurvivors creates the task of one leadership term.
 func NewSurvivors(env task.Env, wake func(...futago.FacilityID)) *Survivors {
-	return &Survivors{env: env, wake: wake, reported: map[string][]string{}}
+	return &Survivors{env: env, wake: wake, reported: map[string][]string{}, polled: map[string]time.Time{}}
 }
 
 // Report replaces the runs that an agent has.
@@ -52,9 +57,11 @@ func (s *Survivors) Report(agent string, runs []string) {
 	defer s.mu.Unlock()
 	if kept == nil {
 		delete(s.reported, agent)
+		delete(s.polled, agent)
 		return
 	}
 	s.reported[agent] = kept
+	s.polled[agent] = time.Now()
 }
 
 // Topics returns the stop orders for some nodes.
@@ -81,13 +88,17 @@ func (s *Survivors) check(ctx context.Context, r *task.Replica) error {
 	if err != nil {
 		return err
 	}
+	var orphans []string
+	if len(reported) > 0 {
+		orphans, err = s.orphans(ctx, r)
+	}
 	s.mu.Lock()
-	s.stops = stops
+	s.stops, s.orphaned = stops, orphans
 	s.mu.Unlock()
 	for node := range stops {
 		s.wake(node)
 	}
-	return nil
+	return err
 }
 
 // stoppedRuns selects the runs whose job was stopped, and for which the log has no stop order.

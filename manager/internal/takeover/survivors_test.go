@@ -49,3 +49,30 @@ func TestSimStopReachesSurvivors(t *testing.T) {
 		}
 	})
 }
+
+func TestSimAloneWaitsForOrphans(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("n1")
+		for _, head := range []string{"id: alone, alone: true", "id: free", "id: polled"} {
+			unit := "{" + head + ", jobs: [{id: x, on: n1, run: {command: x}}]}"
+			s.Must(s.Propose(&command.PutJobUnit{Unit: read[futago.JobUnit](s, unit)}))
+		}
+		s.Must(s.Propose(&command.PutTrigger{Trigger: read[futago.Trigger](s, "{name: poll, alone: true, start: {unit: polled}, event: {pattern: none}}")}))
+		s.Restore(s.Backup(), time.Minute)
+		survivors := s.Leader().Survivors
+		for unit, want := range map[futago.JobID]bool{"alone": true, "polled": true, "free": false} {
+			session, err := s.Leader().Scheduler.Prepare(s.Context(), s.Replica(), task.NewID(), futago.JobStart{Unit: unit}, futago.JobTrigger{Kind: "event", By: "poll"})
+			s.Must(err)
+			s.Must(s.Propose(&command.StartSession{Session: session}))
+			run := session.ID + "~x~1:n1"
+			survivors.Report("agent", []string{run, "lost~x~1:n1", "lost~other~1:n1"})
+			time.Sleep(3 * time.Second)
+			err = survivors.CheckStart(s.Context(), s.Replica(), run)
+			if (err != nil) != want || len(survivors.Findings()) != 2 {
+				s.Errorf("%s: got %v and %d findings, want 2 and a wait: %t", unit, err, len(survivors.Findings()), want)
+			}
+			survivors.Ended("agent", "lost~x~1:n1")
+			s.Must(survivors.CheckStart(s.Context(), s.Replica(), run))
+		}
+	})
+}
