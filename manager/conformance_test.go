@@ -30,7 +30,7 @@ var conformanceSamples = map[string]string{
 	"tzdata-releases":    `{"name":"iana","version":"209#a","zones":"UEsFBgAAAAAAAAAAAAAAAAAAAAAAAA=="}`,
 	"retention-policies": `{"name":"default","events":{"days":40#}}`,
 	"backup-schedules":   `{"name":"x","disabled":true,"directory":"$DIR","every":"24h","passphrase":"a long passphrase #"}`,
-	"pairs": `{"name":"x","description":"#","nodes":["base","parent"]}`,
+	"pairs":              `{"name":"x","description":"#","nodes":["base","parent"]}`,
 	"fence-devices":      `{"name":"x","host":"b","agent":"fence_absent","password":"secret#"}`,
 	"calendars":          `{"name":"x","description":"#","time_zone":"UTC","rules":[{}]}`,
 	"monitors":           `{"name":"x","on":"base","disabled":true,"every":"60s","http":{"url":"http://127.0.0.1:1/?token=secret#"}}`,

@@ -39,8 +39,8 @@ const (
 // plantWords stores an object of each kind. It returns the word in each one that has a free text, by
 // the permission that reads it.
 func plantWords(t *testing.T, admin remote) map[string]string {
-	admin.do(200, "PUT", "nodes/base", `{"id":"base","platform":"other"}`)
-	admin.do(200, "PUT", "nodes/parent", `{"id":"parent","platform":"other"}`)
+	admin.do(200, "PUT", "nodes/base", `{"id":"base","platform":"linux","addresses":["127.0.9.1"]}`)
+	admin.do(200, "PUT", "nodes/parent", `{"id":"parent","platform":"linux","addresses":["127.0.9.2"]}`)
 	admin.do(200, "PUT", "channels/base", `{"name":"base","webhook":{"url":"http://127.0.0.1:1/"}}`)
 	admin.do(200, "PUT", "jobs/base-unit", `{"id":"base-unit","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"j","approval":{"question":"q"}}]}`)
 	fill := strings.NewReplacer("$DIR", t.TempDir(), "$TOMORROW", time.Now().Add(24*time.Hour).Format(time.RFC3339), "#", "1")

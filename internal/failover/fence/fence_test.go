@@ -16,16 +16,16 @@ func TestValidate(t *testing.T) {
 		"": func(d *Device) {
 			d.Params = map[string]string{"identity_file": "/k", "password_script": "/p", "tenantId": "1"}
 		},
-		"must be a, b or a node of a pair":       func(d *Device) { d.Host = "w" },
-		"without a directory":  func(d *Device) { d.Agent = "fence_../../bin/true" },
-		"does not confirm":     func(d *Device) { d.Agent = "fence_scsi" },
-		"must be one line":     func(d *Device) { d.Password = "x\naction=on" },
-		"take for a command":   func(d *Device) { d.Plug = "vm; reboot" },
-		"belongs only":         func(d *Device) { d.Params = map[string]string{"secret_key": "x"} },
-		"the field password":   func(d *Device) { d.Params = map[string]string{"passwd": "x"} },
-		"a host that still":    func(d *Device) { d.Secrets = map[string]resource.Secret{"missing_as_off": "1"} },
-		"not a parameter's":    func(d *Device) { d.Params = map[string]string{"missing-as-off": "1"} },
-		"setting of Pacemaker": func(d *Device) { d.Params = map[string]string{"pcmk_host_list": "a"} },
+		"must be a, b or a node of a pair": func(d *Device) { d.Host = "w" },
+		"without a directory":              func(d *Device) { d.Agent = "fence_../../bin/true" },
+		"does not confirm":                 func(d *Device) { d.Agent = "fence_scsi" },
+		"must be one line":                 func(d *Device) { d.Password = "x\naction=on" },
+		"take for a command":               func(d *Device) { d.Plug = "vm; reboot" },
+		"belongs only":                     func(d *Device) { d.Params = map[string]string{"secret_key": "x"} },
+		"the field password":               func(d *Device) { d.Params = map[string]string{"passwd": "x"} },
+		"a host that still":                func(d *Device) { d.Secrets = map[string]resource.Secret{"missing_as_off": "1"} },
+		"not a parameter's":                func(d *Device) { d.Params = map[string]string{"missing-as-off": "1"} },
+		"setting of Pacemaker":             func(d *Device) { d.Params = map[string]string{"pcmk_host_list": "a"} },
 	} {
 		d := Device{Name: "d", Host: "a", Agent: "fence_virsh"}
 		change(&d)

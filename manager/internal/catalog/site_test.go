@@ -20,7 +20,7 @@ import (
 // with x- and occurs nowhere else, so a text search finds the users without the declarations.
 var objects = map[string]string{
 	"nodes": `[{"id":"x-web1"}, {"id":"x-web2"}, {"id":"x-old"}, {"id":"x-router"}, {"id":"x-vm"}, {"id":"x-host"}, {"id":"x-batch"},
-		{"id":"x-fs1","addresses":["192.0.2.31"]}, {"id":"x-fs2","addresses":["192.0.2.32"]}]`,
+		{"id":"x-fs1","platform":"linux","addresses":["192.0.2.31"]}, {"id":"x-fs2","platform":"linux","addresses":["192.0.2.32"]}]`,
 	"pairs":  `[{"name":"x-files","nodes":["x-fs1","x-fs2"]}]`,
 	"scopes": `[{"id":"x-WEB","nodes":["x-web1","x-web2","x-old"]}, {"id":"x-LAB"}]`,
 	"roles":  `[{"name":"x-team","permissions":{"jobs":"read"},"scopes":["x-LAB"],"units":["x-child"]}, {"name":"x-wide","permissions":{},"scopes":["x-WEB","x-old"]}]`,

@@ -29,7 +29,7 @@ func (p *process) groupOptions() coordinator.Options {
 	}
 	return coordinator.Options{
 		MovesPerHour: 6,
-		Takeover: takeover,
+		Takeover:     takeover,
 		ForgetTakeover: func() error {
 			p.sim.takeover.Store(nil)
 			return nil
