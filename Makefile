@@ -100,7 +100,7 @@ deps: ## upkeep: the Debian packages that the lab tier uses
 test: ## start: the quick tier, which needs only Go and no root: PKGS="./manager ./store"
 	integration/test.sh quick $(PKGS)
 
-test-lab: deps build ## lab: all other tests, as root: namespaces, real servers, virtual machines, model checks
+test-lab: deps build ## lab: all other tests, as root: namespaces, real servers, virtual machines, model checks: MINUTES=20
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh lab $(PKGS)
 	$(if $(PKGS),,$(MAKE) test-peers)
 

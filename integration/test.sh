@@ -16,6 +16,8 @@ esac
 tier=$1
 shift
 logs=build/test/$tier quick=build/test/quick report=build/test/testreport
+kept=build/test/$tier-parts
+[[ ${MINUTES-} =~ ^([1-9][0-9]*)?$ ]] || { echo "MINUTES must be a positive whole number" >&2 && exit 2; }
 if [ "$tier" = harness ]; then
 	tier=quick
 	set -- ./integration/... ./packaging/...
@@ -45,7 +47,9 @@ run() {
 	local log=$logs/$1.json
 	shift
 	go test -toolexec "nice -n 15 ${compile[*]} GOMAXPROCS=1" -json -vet=off -count=1 -timeout "$((SECONDS < limit - 60 ? limit - SECONDS : 60))s" "$@" </dev/null |
-		tee -a "$log" | "$report" -follow || touch "$logs/failed"
+		tee -a "$log" | "$report" -follow && return
+	touch "$logs/failed"
+	return 1
 }
 
 join_logs() { cat "$logs"/part-*.json >"$logs/tests.json" && rm "$logs"/part-*.json; }
@@ -59,18 +63,46 @@ keep_files_in_memory() {
 	chmod 755 "$memory" && cp /bin/true "$memory" && "$memory/true" 2>/dev/null && export TMPDIR=$memory
 }
 
+# resume_lab keeps the results of an unfinished lab run if no file has changed since, and starts afresh otherwise.
+resume_lab() {
+	local tree
+	tree=$(git ls-files -z --cached --others --exclude-standard | xargs -0 sha256sum 2>&1 | sha256sum)
+	[ "$(cat "$kept/tree" 2>/dev/null)" = "$tree" ] || rm -rf "$kept"
+	mkdir -p "$kept" && echo "$tree" >"$kept/tree"
+}
+
+# run_package PACKAGE ARG... runs the lab tests of a package, unless an earlier part of this run has passed them.
+run_package() {
+	local package=$1 part=part-${1//\//-}
+	shift
+	if [ -e "$kept/$part.json" ]; then
+		echo "ok    $package in an earlier part"
+		cp "$kept/$part.json" "$logs"
+	elif [ -n "${MINUTES-}" ] && [ $SECONDS -ge $((60 * MINUTES)) ]; then
+		echo "$package" >>"$logs/left"
+	elif run "$part" "$@" "$package"; then
+		cp "$logs/$part.json" "$kept/$part.new" && mv "$kept/$part.new" "$kept/$part.json"
+	else
+		echo "$package" >>"$kept/failed"
+	fi
+}
+
 run_lab() {
 	local package pattern
 	while read -r package pattern; do
 		[ "$(jobs -rp | wc -l)" -lt 2 ] || wait -n
 		# At nice value 0, one package's daemons would raise their priority and starve the other's tests.
-		(renice -n 1 -p $BASHPID >/dev/null && run "part-${package//\//-}" -run "$pattern" "$package") &
+		(renice -n 1 -p $BASHPID >/dev/null && run_package "$package" -run "$pattern") &
 	done < <(grep -Ev "$alone" "$logs/plan")
 	wait
 	# One cluster mostly waits for timeouts; three keep two cores busy.
 	while read -r package pattern; do
-		run part-alone -parallel 3 -run "$pattern" "$package"
+		run_package "$package" -parallel 3 -run "$pattern"
 	done < <(grep -E "$alone" "$logs/plan")
+	if [ -e "$logs/left" ]; then
+		echo "packages left: $(wc -l <"$logs/left"); repeat the command to continue"
+		exit 1
+	fi
 	join_logs
 }
 
@@ -98,13 +130,15 @@ if [ "$tier" = quick ]; then
 	wait
 	join_logs
 else
+	[ "$tier" = lab ] || rm -rf "$kept" # CI runs everything each time
+	resume_lab || exit
 	if [ "$(cat $quick/sources 2>/dev/null)" != "$sources" ]; then
 		echo "running the quick tier first, to find the lab tests"
 		integration/test.sh quick "${named[@]}" || touch "$logs/failed"
 	fi
 	earlier=("$quick"/{tests,rerun}.json)
 	if [ ${#named[@]} -eq 0 ]; then
-		integration/test.sh harness || touch "$logs/failed"
+		[ -e "$kept/harness" ] || { integration/test.sh harness && touch "$kept/harness"; } || touch "$logs/failed"
 		earlier+=(build/test/harness/{tests,rerun}.json)
 	fi
 	SECONDS=0
@@ -122,6 +156,8 @@ while read -r package pattern && [ $SECONDS -lt "$limit" ]; do
 done < <("$report" -again "$logs/tests.json")
 echo
 "$report" "${checks[@]}" "$logs/tests.json" "$logs/rerun.json" || touch "$logs/failed"
+[ ! -e "$kept/failed" ] || sed 's/^/failed in a part of this run: /' "$kept/failed"
+[ -e "$logs/failed" ] || rm -rf "$kept"
 echo "${logs##*/} tier: $SECONDS s, logs in $logs"
 # A failed run may have stopped before it reached every lab test.
 [ ! -e "$logs/failed" ] && echo "$sources" >"$logs/sources"
