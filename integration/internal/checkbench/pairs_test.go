@@ -101,12 +101,16 @@ func simulatedState(o *futago.GroupOrder) futago.GroupOnHost {
 	return on
 }
 
+func statusAtA(b *testing.B, p *monitoringtest.Peer) (st futago.ClusterStatus) {
+	_, body := request(b.Context(), socketOf(p, "a"), http.MethodGet, "/api/v1/status", "")
+	must(b, json.Unmarshal([]byte(body), &st))
+	return st
+}
+
 // idleLeader returns the leader's share of a core and the entries that it applies, over half a minute.
 func idleLeader(b *testing.B, p *monitoringtest.Peer, pid int) (percent float64, entries uint64) {
 	applied := func() uint64 {
-		var st futago.ClusterStatus
-		_, body := request(b.Context(), socketOf(p, "a"), http.MethodGet, "/api/v1/status", "")
-		must(b, json.Unmarshal([]byte(body), &st))
+		st := statusAtA(b, p)
 		if st.Leader != futago.MemberA {
 			b.Fatalf("manager %q leads", st.Leader)
 		}
@@ -149,8 +153,12 @@ func BenchmarkIdlePairs(b *testing.B) {
 		idlePairs, without, with, entriesWithout, entriesWith, float64(s.reports.Load()-reports)/time.Since(began).Seconds())
 
 	for _, change := range []string{"switch", "drill process"} {
-		p.Run("./futago " + change + " --dir a || true")
+		term := statusAtA(b, p).Term
+		out := p.Run("./futago " + change + " --dir a || true")
 		time.Sleep(10 * time.Second)
+		if statusAtA(b, p).Term == term {
+			b.Errorf("%s caused no election: %s", change, out)
+		}
 	}
 	b.Log(p.Run("./futago why --dir a"))
 	if s.stops.Load() > 0 || s.starts.Load() != idlePairs {
