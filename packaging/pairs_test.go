@@ -149,6 +149,7 @@ func TestGroups_Pairs(t *testing.T) {
 
 	p.reboot("fs2", func() { p.serve("fs1", "web2") })
 	p.once("a", "futago maintenance on --node web2 | grep 'web runs on host web1'; futago maintenance | grep 'node web2'; ! futago maintenance on --node web1")
+	p.once("a", "futago groups why web | grep 'host web2: it is in maintenance'; ! futago groups why share | grep web")
 	p.keepServing("a reboot and a replacement of the standby", func() {
 		p.reboot("web2", func() {})
 		p.once("a", "futago maintenance off --node web2")
@@ -163,5 +164,4 @@ func TestGroups_Pairs(t *testing.T) {
 	if starts != "START HOME fs1\nFAILOVER OTHER fs2\nFAILOVER HOME fs1\n" {
 		t.Errorf("Samba's starts were\n%s", starts)
 	}
-	p.once("a", "futago groups why web | grep 'host web2: it is in maintenance'; ! futago groups why share | grep web")
 }
