@@ -66,6 +66,9 @@ func need(g *futago.GroupStatus) *futago.Fact {
 		if on.Stray != "" {
 			return groupfact.Stray.New(on.Host, g.Name, strayFact(on.GroupOnHost))
 		}
+		if on.Blocked && on.Host != g.State.Host {
+			return groupfact.Stray.New(on.Host, g.Name, groupfact.StopBlocked.New(on.Host, groupfact.OfScript(on.StopFailed)))
+		}
 	}
 	return nil
 }

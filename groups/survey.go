@@ -138,7 +138,11 @@ func observes(g *futago.Group, s *futago.GroupState, h futago.MemberID) bool {
 // cannotRun says what a host lacks to start a group, or returns nil. Such a host gets no group that
 // runs well elsewhere, but still a last attempt, because the observation may be wrong or out of date.
 func (p *planner) cannotRun(g *futago.Group, h futago.MemberID) *futago.Fact {
-	why := lacks(p.on(h, g.Name))
+	on := p.on(h, g.Name)
+	if on.Blocked {
+		return groupfact.StopBlocked.New(h, groupfact.OfScript(on.StopFailed))
+	}
+	why := lacks(on)
 	if why == nil {
 		return nil
 	}

@@ -138,7 +138,7 @@ func complete(doc *huma.OpenAPI) {
 
 // hostFields are the fields that name a host of failover groups, by schema.
 var hostFields = map[string]string{
-	"Group": "hosts", "GroupStatus": "hosts nodes", "GroupState": "host to", "GroupFailure": "host", "GroupHostState": "host",
+	"Group": "hosts", "GroupStatus": "hosts nodes may_run_on", "GroupState": "host to", "GroupFailure": "host", "GroupHostState": "host",
 	"GroupOnHostStatus": "host", "GroupWord": "host", "GroupPlace": "host", "GroupFate": "to", "NodeOutcome": "node",
 	"MirrorRecord": "outdated accept reverted", "Maintenance": "member", "FenceHostFencing": "host", "LbService": "director",
 }

@@ -67,6 +67,9 @@ func (s service) enrolled(id string) (a futago.Agent, err error) {
 }
 
 func (s service) RemoveAgent(ctx context.Context, a httpapi.Actor, id string) error {
+	if err := checkNoGroupNeeds(ctx, s, id); err != nil {
+		return err
+	}
 	err := s.propose(ctx, &command.DeleteAgent{AgentID: id}, a)
 	if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
 		return err

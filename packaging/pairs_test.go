@@ -115,6 +115,7 @@ func TestGroups_Pairs(t *testing.T) {
 	p.once("a", setGroup(scriptedShare)+"\n"+setGroup(overlappingWeb))
 	p.serve("fs1", "web1")
 	p.await("a", mayOverlap+"; futago what-if | grep -E 'node fs1 +share +to fs2'")
+	p.once("a", "futago agents remove web1 2>/shown && exit 1; grep 'runs on host web1' /shown")
 	p.once("web2", "futago groups host >/shown; grep web /shown; ! grep share /shown")
 	p.once("a", "futago alerts >/shown; ! grep group- /shown")
 

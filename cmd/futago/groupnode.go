@@ -185,6 +185,9 @@ func (c *groupsDisableCmd) Run(e *env) error {
 			return err
 		}
 		result.Effect = effect.Changed
+		if c.NoService {
+			fmt.Fprintln(e.err, "This takes effect when you stop futago groups serve.")
+		}
 	}
 	return e.print(result, func(t *tabwriter.Writer) { row(t, "This host accepts no groups of a pair."+effectWord(result.Effect)) })
 }

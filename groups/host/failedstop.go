@@ -15,6 +15,9 @@ import (
 func (g *group) stopInOrder(ctx context.Context, m *member) error {
 	g.mu.Lock()
 	forced := g.forced
+	if m.blocked { // force has failed, so only this stop can end it
+		forced = nil
+	}
 	latest := groupdef.Resource(&g.order.Group, m.def.Name)
 	if latest != nil && groupdef.Same(m.def, *latest) { // an operator may have corrected the stop script
 		m.adjust(*latest)

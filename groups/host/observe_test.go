@@ -108,6 +108,36 @@ func TestHost_FailedStopBlocksWhileTheResourceRuns(t *testing.T) {
 	s.until("the standby reports it", func() bool { return s.on("files").Stray != "" && s.on("files").StrayRuns })
 }
 
+// After the lease, a stop script is cut short in favour of force. If force fails, the script gets its time.
+func TestHost_BlockedStopRunsAfterTheLease(t *testing.T) {
+	s := newSite(t)
+	h, err := New(options(s.dir))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer h.Close()
+	note(s.dir, "primary", "")
+	db := s.script("db")
+	db.MayOverlap = true
+	db.Exec.Stop = "sleep 0.1; rm " + s.path("primary")
+	db.Exec.Status = "test -e " + s.path("primary")
+	g := h.add("files")
+	running := []futago.ResourceOnHost{{Name: "db", Phase: futago.GroupRunning}}
+	if err := g.resume(&entry{Order: run(1, files(0, db)), Resources: running}); err != nil {
+		t.Fatal(err)
+	}
+	g.enter(forcing)
+	for _, m := range g.members {
+		m.blocked = true
+		if err := g.stopInOrder(t.Context(), m); err != nil {
+			t.Errorf("the retried stop: %v", err)
+		}
+	}
+	if _, err := os.Stat(s.path("primary")); !os.IsNotExist(err) {
+		t.Errorf("the resource still runs: %v", err)
+	}
+}
+
 func TestHost_HoldOutlastsTheLeaseAndTheService(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)

@@ -4583,10 +4583,6 @@ components:
           type: boolean
         may_run_on:
           description: A silent host that may still run it from before a restore.
-          enum:
-            - a
-            - b
-            - w
           readOnly: true
           type: string
         monitors:
