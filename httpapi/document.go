@@ -9,6 +9,7 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/site/kinds/forms"
@@ -107,7 +108,9 @@ func complete(doc *huma.OpenAPI) {
 	// An event that apply creates is no member's.
 	member := doc.Components.Schemas.Map()["InternalField"].Properties["member"]
 	member.Enum = append(member.Enum, "")
-	admitNodes(doc)
+	for name := range hostFields {
+		admitNodes(doc.Components.Schemas, name)
+	}
 	for path, item := range doc.Paths {
 		for _, op := range []*huma.Operation{item.Post, item.Put, item.Patch, item.Delete} {
 			if op != nil && reportsEffect(op) {
@@ -143,17 +146,23 @@ var hostFields = map[string]string{
 	"MirrorRecord": "outdated accept reverted", "Maintenance": "member", "FenceHostFencing": "host", "LbService": "director",
 }
 
-// admitNodes lets those fields name a node of a pair, although they have the type of a member.
-func admitNodes(doc *huma.OpenAPI) {
+// admitNodes lets those fields of a schema name a node of a pair, although they have the type of a member.
+func admitNodes(schemas huma.Registry, name string) {
 	ofMember := memberSchema{}.Schema(nil).Description
-	for name, fields := range hostFields {
-		for field := range strings.FieldsSeq(fields) {
-			p := doc.Components.Schemas.Map()[name].Properties[field]
-			p = cmp.Or(p.Items, p)
-			p.Enum = nil
-			if p.Description == ofMember {
-				p.Description = "The host of manager a or b, or a node of a pair."
-			}
+	for field := range strings.FieldsSeq(hostFields[name]) {
+		p := schemas.Map()[name].Properties[field]
+		p = cmp.Or(p.Items, p)
+		p.Enum = nil
+		if p.Description == ofMember {
+			p.Description = "The host of manager a or b, or a node of a pair."
 		}
+	}
+}
+
+// admitNodesInRequests does that for the schemas that validate requests.
+func admitNodesInRequests(schemas huma.Registry) {
+	for _, t := range []reflect.Type{reflect.TypeFor[futago.Group](), reflect.TypeFor[futago.GroupWord]()} {
+		schemas.Schema(t, true, t.Name())
+		admitNodes(schemas, t.Name())
 	}
 }

@@ -102,6 +102,7 @@ func TestGroups(t *testing.T) {
 	wantProblem(t, s.operator(t, http.MethodPost, own, move), http.StatusForbidden, futago.CodeForbidden)
 	wantStatus(t, s.operator(t, http.MethodPost, path+"/files/operations", move), http.StatusNoContent)
 	wantStatus(t, s.admin(t, http.MethodPost, own, move), http.StatusNoContent)
+	wantStatus(t, s.admin(t, http.MethodPost, path+"/files/operations", `{"verb":"move","host":"fs2"}`), http.StatusNoContent)
 	for what, a := range map[string]answer{
 		`from "home" in the path`:   s.admin(t, http.MethodPut, path+"/home", files),
 		"body.resources[0].addr":    s.admin(t, http.MethodPut, path+"/files", strings.Replace(files, `"address":{`, `"addr":{`, 1)),

@@ -149,6 +149,7 @@ func humaConfig() huma.Config {
 	for t, alias := range aliases {
 		reg.RegisterTypeAlias(t, alias)
 	}
+	admitNodesInRequests(reg)
 	cfg.Components.Responses = map[string]*huma.Response{
 		"Problem": {
 			Description: "What went wrong, and what to do.",

@@ -158,6 +158,9 @@ func TestGroups_Pairs(t *testing.T) {
 		p.once("a", setPair("web", "web1", "web3"))
 	})
 	p.await("a", "futago what-if | grep 'to web3'")
+	p.once("a", `futago groups export web | sed '/^pair:/a hosts: [web3, web1]' | futago groups set -
+		futago groups export web | grep web3
+		futago groups move web --host web3 --wait; futago groups clear web; futago groups move web --host web1 --wait`)
 	p.once("web1", "futago groups disable")
 	p.serve("fs1", "web3")
 
