@@ -20,7 +20,7 @@ func TestGroupExamples(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file := regexp.MustCompile("(?s)<<end\n(.*?)\nend\n").FindSubmatch(page)
+	file := regexp.MustCompile("(?s)groups set - <<end\n(.*?)\nend\n").FindSubmatch(page)
 	list, err := yamljson.Read[futago.Group](file[1])
 	if err != nil || len(list) != 1 {
 		t.Fatalf("%d groups, %v", len(list), err)

@@ -21,7 +21,6 @@ import (
 var objects = map[string]string{
 	"nodes": `[{"id":"x-web1"}, {"id":"x-web2"}, {"id":"x-old"}, {"id":"x-router"}, {"id":"x-vm"}, {"id":"x-host"}, {"id":"x-batch"},
 		{"id":"x-fs1","platform":"linux","addresses":["192.0.2.31"]}, {"id":"x-fs2","platform":"linux","addresses":["192.0.2.32"]}]`,
-	"pairs":  `[{"name":"x-files","nodes":["x-fs1","x-fs2"]}]`,
 	"scopes": `[{"id":"x-WEB","nodes":["x-web1","x-web2","x-old"]}, {"id":"x-LAB"}]`,
 	"roles":  `[{"name":"x-team","permissions":{"jobs":"read"},"scopes":["x-LAB"],"units":["x-child"]}, {"name":"x-wide","permissions":{},"scopes":["x-WEB","x-old"]}]`,
 	"users":  `[{"name":"x-user","role":"x-team"}]`,
@@ -32,8 +31,7 @@ var objects = map[string]string{
 	"monitors": `[{"name":"x-ping","on":"x-WEB","calendar":"x-office","ping":{},"overrides":[{"on":"x-old","disabled":true},{"on":"x-LAB","disabled":true}]},
 		{"name":"x-own","on":"x-old","ping":{}}, {"name":"x-uplink","on":"x-router","ping":{}}]`,
 	"job-queues": `[{"name":"x-tapes","places":1}]`,
-	"groups": `[{"name":"x-share","pair":"x-files","resources":[{"name":"smb","exec":{"start":"true"}}]},
-		{"name":"x-front","apart":["x-back"],"manual":true,
+	"groups": `[{"name":"x-front","apart":["x-back"],"manual":true,
 		"resources":[{"name":"vs","virtual_service":{"address":"192.0.2.1","port":80,"scope":"x-WEB"}}],
 		"monitors":[{"name":"m","guest_probe":{"guests":["x-vm"]}}]},
 		{"name":"x-back","apart":["x-front"],"manual":true,"resources":[{"name":"s","exec":{"start":"true"}}]}]`,
@@ -105,6 +103,10 @@ func newSite(t *testing.T, v clusterversion.Version) site {
 	}
 	if v >= clusterversion.V5 {
 		s.Must(s.set(&resource.Request{}, kinds.At("/api/v1/monitors"), `[{"name":"x-used","on":"x-WEB","ping":{},"uses":[{"node":"x-old","paused":true}]}]`))
+	}
+	if v >= clusterversion.V6 {
+		s.Must(s.set(&resource.Request{}, kinds.Pairs, `[{"name":"x-files","nodes":["x-fs1","x-fs2"]}]`))
+		s.Must(s.set(&resource.Request{}, kinds.At("/api/v1/groups"), `[{"name":"x-share","pair":"x-files","resources":[{"name":"smb","exec":{"start":"true"}}]}]`))
 	}
 	return s
 }
