@@ -26,9 +26,10 @@ func (r reporter) Put(ctx context.Context, path string, data []byte, again func(
 	return r.up.Put(ctx, path, data, again)
 }
 
-// note looks for the refusal of a manager that does not know this agent, as after a re-election.
+// note looks for the refusals that the next poll must not wait out: the manager does not know this agent,
+// as after a re-election, or it postpones a start.
 func (r reporter) note(err error) {
-	if fact.Is(fact.InError(err), finding.PollFirst) {
+	if fact.Is(fact.InError(err), finding.PollFirst) || uplink.StartWaits(private.Key{}, err) {
 		select {
 		case r.unseen <- struct{}{}:
 		default:

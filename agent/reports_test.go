@@ -18,6 +18,7 @@ func TestReporter_PollsWhenTheManagerAsks(t *testing.T) {
 		`"detail": "any wording", "fact": {"code": "poll-first"}`:                 time.Second,
 		`"detail": "this manager does not know yet which nodes the agent serves"`: time.Second, // from 0.3.0
 		`"detail": "this manager does not know the agent's nodes yet"`:            time.Second,
+		`"detail": "any wording", "fact": {"code": "lost-history-run"}`:           time.Second,
 		`"detail": "not now", "action": "ask the other manager"`:                  runs.Patience,
 	} {
 		body := strings.NewReader(`{"status": 503, "code": "unavailable", ` + problem + `}`)

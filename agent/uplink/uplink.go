@@ -222,6 +222,9 @@ type request struct {
 func (u *Uplink) try(ctx context.Context, r *request) error {
 	manager := u.Manager()
 	leader, err := u.ask(ctx, manager, r)
+	if StartWaits(private.Key{}, err) {
+		return err
+	}
 	if (Passing(err) || futago.CodeOf(err) == futago.CodeUnauthorized) && ctx.Err() == nil {
 		u.turn(manager, leader)
 	}
