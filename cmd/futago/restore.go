@@ -114,14 +114,19 @@ Next:
 
 // warnOfPromises names the groups that the restore will stop, because hosts of two clusters renew no leases.
 func warnOfPromises(e *env, cfg config.Config) {
-	names := host.Promised(private.Key{}, cfg.Groups.RunDir)
-	if names == nil {
-		return
+	here, elsewhere, err := host.Dependants(private.Key{}, cfg.Groups.RunDir)
+	if err != nil {
+		fmt.Fprintf(e.err, "Warning: cannot tell which failover groups the restore stops: %s\n", printable(err.Error()))
 	}
-	fmt.Fprintf(e.err, `Warning: the restore stops these failover groups on the other host, because this host renews their leases: %s.
-If a manager can still run, start it and run futago groups hold for each first. Otherwise run futago groups start after that host has joined.
-
-`, printable(strings.Join(names, ", ")))
+	if here != nil {
+		fmt.Fprintf(e.err, "Warning: the restore stops these failover groups on this host, unless the new manager leads before their leases end: %s.\n", printable(strings.Join(here, ", ")))
+	}
+	if elsewhere != nil {
+		fmt.Fprintf(e.err, "Warning: the restore stops these failover groups on the other host, unless they are held or need no lease: %s.\n", printable(strings.Join(elsewhere, ", ")))
+	}
+	if here != nil || elsewhere != nil {
+		fmt.Fprint(e.err, "If a manager can still lead, start it and run futago groups hold for each first. Otherwise run futago groups start after the other host has joined.\n\n")
+	}
 }
 
 // restoreDecisions lists what a restore leaves to the operator. An old backup does not say what it holds.

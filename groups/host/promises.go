@@ -14,7 +14,6 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/groupdef"
-	"github.com/futago/futago/internal/private"
 )
 
 const promisesName = "promises.json"
@@ -30,6 +29,8 @@ type peer interface {
 type promisesNote struct {
 	Boot     process.ID     `json:"boot"`
 	Promises grant.Promises `json:"promises"`
+	// Elsewhere names the groups that the latest orders grant to the other host.
+	Elsewhere []string `json:"elsewhere,omitempty"`
 }
 
 // loadPromises restores those of an earlier process. If they cannot be read, they are forgotten.
@@ -38,6 +39,7 @@ func (h *Host) loadPromises() {
 	id, err := boot()
 	if err == nil && load(filepath.Join(h.o.Dir, promisesName), &note) == nil && note.Boot == id {
 		h.promises = note.Promises
+		h.elsewhere = note.Elsewhere
 		return
 	}
 	h.promises = grant.NewPromises(h.now())
@@ -54,7 +56,7 @@ func (h *Host) savePromises() error {
 		defer h.mu.Unlock()
 		p := h.promises
 		p.Given, p.Closed = maps.Clone(p.Given), maps.Clone(p.Closed)
-		return promisesNote{Boot: id, Promises: p}
+		return promisesNote{Boot: id, Promises: p, Elsewhere: h.elsewhere}
 	})
 }
 
@@ -168,21 +170,4 @@ func (h *Host) startDelay(o *futago.GroupOrder) time.Duration {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.promises.StartAt(o).Sub(h.now())
-}
-
-// Promised names the groups that the other host runs on the promises of the [Host] in a directory.
-func Promised(_ private.Key, dir string) (names []string) {
-	var note promisesNote
-	id, err := boot()
-	if err != nil || load(filepath.Join(dir, promisesName), &note) != nil || note.Boot != id {
-		return nil
-	}
-	now := control.Now().After(slept())
-	for name, p := range note.Promises.Given {
-		if p.Until > now {
-			names = append(names, name)
-		}
-	}
-	slices.Sort(names)
-	return names
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 
@@ -14,8 +15,12 @@ import (
 	"github.com/futago/futago/atomicfile"
 )
 
-// stopsRetry is the wait after a failed write of the stops.
-const stopsRetry = 10 * time.Second
+const (
+	// stopsRetry is the wait after a failed write of the stops.
+	stopsRetry = 10 * time.Second
+	// maxRemovedStops is how many stops of removed groups are kept.
+	maxRemovedStops = 64
+)
 
 // stops is this host's record of the groups that an operator has stopped. It is on a disk, so that a
 // leader which has lost its history learns of them also after a reboot.
@@ -46,16 +51,23 @@ func (s *stops) current() map[string]time.Time {
 	return s.since
 }
 
-// ordered applies the leader's orders.
+// ordered applies the leader's orders. The latest stops of removed groups stay, because a lost history
+// undoes the removal. Any order for such a name replaces its stop.
 func (s *stops) ordered(orders []futago.GroupOrder) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	since := map[string]time.Time{}
+	removed := maps.Clone(s.since)
 	for i := range orders {
+		delete(removed, orders[i].Group.Name)
 		if !orders[i].Stopped.IsZero() {
 			since[orders[i].Group.Name] = orders[i].Stopped
 		}
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
+	latestFirst := slices.SortedFunc(maps.Keys(removed), func(a, b string) int { return removed[b].Compare(removed[a]) })
+	for _, name := range latestFirst[:min(len(latestFirst), maxRemovedStops)] {
+		since[name] = removed[name]
+	}
 	if !maps.EqualFunc(since, s.since, time.Time.Equal) {
 		s.since = since
 		wake(s.changed)

@@ -2,6 +2,7 @@ package host
 
 import (
 	"os"
+	"strconv"
 	"testing"
 	"time"
 
@@ -34,4 +35,19 @@ func TestHost_ReportsAStopAfterAReboot(t *testing.T) {
 	})
 	s.orders(run(2, g))
 	s.until("a start ends the stop", func() bool { return len(stored()) == 0 })
+}
+
+func TestStops_OutlastARemoval(t *testing.T) {
+	s := stops{changed: make(chan struct{}, 1)}
+	for i := range maxRemovedStops + 1 {
+		s.ordered([]futago.GroupOrder{{Group: futago.Group{Name: strconv.Itoa(i)}, Stopped: time.Unix(int64(i), 0)}})
+		s.ordered(nil)
+	}
+	if len(s.current()) != maxRemovedStops || !s.current()["0"].IsZero() {
+		t.Errorf("got %v, want all but the oldest stop", s.current())
+	}
+	s.ordered([]futago.GroupOrder{{Group: futago.Group{Name: "1"}}})
+	if !s.current()["1"].IsZero() {
+		t.Error("a new group inherits the stop of a removed one")
+	}
 }

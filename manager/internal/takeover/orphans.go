@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager/internal/task"
@@ -78,7 +77,7 @@ func (s *Survivors) Findings() (list []*futago.Fact) {
 	return list
 }
 
-// CheckStart delays a run of a session that must run alone while an orphan may be of the same unit.
+// CheckStart delays a run within a session that must run alone while an orphan may be of the same unit.
 // A run's name has no unit, so the name of its job decides. The agent repeats its request.
 func (s *Survivors) CheckStart(ctx context.Context, r *task.Replica, name string) error {
 	run, open := r.Machine.OpenRun(name)
@@ -89,26 +88,65 @@ func (s *Survivors) CheckStart(ctx context.Context, r *task.Replica, name string
 	if orphans == nil {
 		return err
 	}
-	id, _ := sessionAndJob(name)
-	session, err := r.Store.Session(ctx, id)
+	exclusive, err := exclusiveJobs(ctx, r, name)
 	if err != nil {
-		return err
-	}
-	alone, err := runsAlone(ctx, r, &session.Start)
-	if !alone {
 		return err
 	}
 	for _, orphan := range orphans {
 		_, job := sessionAndJob(orphan)
-		if hasJob(&session.Start.Unit.Job, job) {
-			return futago.Errorf(futago.CodeUnavailable, "%s", fact.Text(finding.LostRun.New(orphan)))
+		if exclusive[job] {
+			return finding.LostRun.Error(futago.CodeUnavailable, orphan)
 		}
 	}
 	return nil
 }
 
-func hasJob(j *futago.Job, id futago.JobID) bool {
-	return j.ID == id || slices.ContainsFunc(j.Jobs, func(child futago.Job) bool { return hasJob(&child, id) })
+// exclusiveJobs returns the jobs that a run must not overlap: those of each session around it that runs alone.
+func exclusiveJobs(ctx context.Context, r *task.Replica, run string) (map[futago.JobID]bool, error) {
+	var units []*futago.Job
+	for run != "" {
+		id, _ := sessionAndJob(run)
+		session, err := r.Store.Session(ctx, id)
+		if futago.CodeOf(err) == futago.CodeNotFound { // an outer session may have expired
+			break
+		}
+		if err != nil {
+			return nil, err
+		}
+		alone, err := runsAlone(ctx, r, &session.Start)
+		if err != nil {
+			return nil, err
+		}
+		if alone {
+			units = append(units, &session.Start.Unit.Job)
+		}
+		run = session.Start.Trigger.Run
+	}
+	return jobsWithin(ctx, r, units)
+}
+
+// jobsWithin names some jobs, their children, and the jobs of the units that they start.
+func jobsWithin(ctx context.Context, r *task.Replica, queue []*futago.Job) (map[futago.JobID]bool, error) {
+	jobs := map[futago.JobID]bool{}
+	loaded := map[futago.JobID]bool{}
+	for ; len(queue) > 0; queue = queue[1:] {
+		j := queue[0]
+		jobs[j.ID] = true
+		for i := range j.Jobs {
+			queue = append(queue, &j.Jobs[i])
+		}
+		if j.Start == nil || loaded[j.Start.Unit] {
+			continue
+		}
+		loaded[j.Start.Unit] = true
+		unit, err := r.Store.JobUnit(ctx, j.Start.Unit)
+		if err == nil {
+			queue = append(queue, &unit.Job)
+		} else if futago.CodeOf(err) != futago.CodeNotFound {
+			return nil, err
+		}
+	}
+	return jobs, nil
 }
 
 // runsAlone reports whether a session's unit or trigger forbids an overlap.

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/raftfsm/command"
@@ -75,4 +77,40 @@ func TestSimAloneWaitsForOrphans(t *testing.T) {
 			s.Must(survivors.CheckStart(s.Context(), s.Replica(), run))
 		}
 	})
+}
+
+func TestSimAloneCoversNestedUnits(t *testing.T) {
+	for head, want := range map[string]bool{"id: outer, alone: true": true, "id: polled": true, "id: free": false} {
+		t.Run(head, func(t *testing.T) {
+			tasktest.Run(t, func(s *tasktest.Sim) {
+				s.AddNodes("n1")
+				outer := read[futago.JobUnit](s, "{"+head+", jobs: [{id: nest, start: {unit: inner}}, {id: own, on: n1, run: {command: x}}]}")
+				s.Must(s.Propose(&command.PutJobUnit{Unit: read[futago.JobUnit](s, "{id: inner, jobs: [{id: long, on: n1, run: {command: x}}]}")}))
+				s.Must(s.Propose(&command.PutJobUnit{Unit: outer}))
+				if outer.ID == "polled" {
+					s.Must(s.Propose(&command.PutTrigger{Trigger: read[futago.Trigger](s, "{name: poll, alone: true, start: {unit: polled}, event: {pattern: none}}")}))
+				}
+				s.Restore(s.Backup(), time.Minute)
+				session, err := s.Leader().Scheduler.Prepare(s.Context(), s.Replica(), task.NewID(), futago.JobStart{Unit: outer.ID}, futago.JobTrigger{Kind: "event", By: "poll"})
+				s.Must(err)
+				s.Must(s.Propose(&command.StartSession{Session: session}))
+				time.Sleep(3 * time.Second)
+				page, err := s.Replica().Store.Runs(s.Context(), futago.RunQuery{})
+				s.Must(err)
+				runs := slices.DeleteFunc(page.Runs, func(r futago.Run) bool { return r.Facility != "n1" })
+				if len(runs) != 2 {
+					s.Errorf("%s: got %d runs, want one of each unit", head, len(runs))
+				}
+				for orphan, waits := range map[string]bool{"lost~long~1:n1": want, "lost~own~1:n1": want, "lost~other~1:n1": false} {
+					s.Leader().Survivors.Report("agent", []string{orphan})
+					for i := range runs {
+						err := s.Leader().Survivors.CheckStart(s.Context(), s.Replica(), runs[i].Name)
+						if fact.Is(fact.InError(err), finding.LostRun) != waits {
+							s.Errorf("%s: %s beside %s: got %v, want a wait: %t", head, runs[i].Name, orphan, err, waits)
+						}
+					}
+				}
+			})
+		})
+	}
 }
