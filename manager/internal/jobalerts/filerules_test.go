@@ -120,7 +120,43 @@ func TestSimStopKeepsTheDoubtOfARun(t *testing.T) {
 		b.Must(b.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunIndeterminate, Detail: "it may still be running"}}))
 		wantRefusal(b.Sim, "waive u", owed.StillOpen)
 		operate(b.Sim, id, "", futago.JobVerbStop)
-		wantSaid(b.Sim, "job-failed", "may still be running")
+		wantSaid(b.Sim, "job-failed", "it ran on n1 (it may still be running)")
 		mustPaste(b.Sim, "waive u")
+	})
+}
+
+func TestSimAsIsLoadsNoUnrecordedSuccessor(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		for _, node := range []string{"n1", "n2"} {
+			setUnit(b.Sim, "{id: u, jobs: [{id: load, on: "+node+", run: {command: 'x {{trigger.path}}'}}]}")
+			b.deliver("r.csv")
+			monday := b.play("load " + node)
+			finish := b.upload("r.csv")
+			wantRefusal(b.Sim, "retry "+monday, owed.FileGone)
+			b.wantStop(mustPaste(b.Sim, "retry "+monday+" --as-is").Session, "has been replaced")
+			finish()
+			b.wantStart(openSession(b.Sim, "u"))
+			b.play()
+		}
+	})
+}
+
+func TestSimRepairNeedsItsVariables(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		const unit = "{id: u, variables: [{name: F, job: b, pattern: 'f=(.+)'%s}], jobs: [{id: b" + onN1 + ", {id: c, when: {job: b}, on: n1, run: {command: 'x {{F}}'}}]}"
+		setUnit(b.Sim, fmt.Sprintf(unit, ""))
+		b.deliver("a.csv")
+		b.play("b n1")
+		_, err := paste(b.Sim, "accept u b")
+		wantText(b.Sim, fmt.Sprint(err), "job c needs variable F", "futago job edit u", "--from b")
+		setUnit(b.Sim, fmt.Sprintf(unit, ", value: x"))
+		wantRuns(b.Sim, mustPaste(b.Sim, "accept u b").Session, "c n1")
+
+		setUnit(b.Sim, fmt.Sprintf(unit, ""))
+		b.deliver("b.csv")
+		b.play()
+		_, err = paste(b.Sim, "retry u")
+		wantText(b.Sim, fmt.Sprint(err), "job c needs variable F")
+		wantRuns(b.Sim, mustPaste(b.Sim, "retry u --from b").Session, "b n1")
 	})
 }

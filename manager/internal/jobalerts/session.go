@@ -193,7 +193,8 @@ func (s *session) describe(j *job) *futago.Fact {
 			switch {
 			case seen[r.Node]:
 			case r.End == futago.RunIndeterminate: // the stop may not have reached it
-				parts = append(parts, j.describeRun(&r))
+				doubt := jobfact.RunEnded.New("", j.detail(cmp.Or(r.Detail, string(r.End))))
+				parts = append(parts, jobfact.InRuns.New(fact.Output(string(r.Node)), doubt))
 			default:
 				parts = append(parts, fact.Output(string(r.Node)))
 			}

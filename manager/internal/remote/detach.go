@@ -1,6 +1,7 @@
 package remote
 
 import (
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/json"
@@ -42,6 +43,7 @@ func (w *worker) detach() {
 		return
 	}
 	plain.preamble, plain.runName = preambleOf(&w.order, &w.session), w.name // a new leader does not call open
+	plain.grace = cmp.Or(w.order.Grace.D(), defaultGrace)
 	replicable := w.replica.Machine.Version(private.Key{}) >= clusterversion.V5
 	allowed := replicable && !plain.bare && len(w.secrets) == 0 && w.order.Task == nil
 	w.host = &detachingHost{sshHost: plain, order: &w.order, allowed: allowed}
@@ -132,7 +134,7 @@ func (h *detachingHost) signal(ctx context.Context, kill bool) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, sshTimeout)
 	defer cancel()
-	return h.control(ctx, familyOf(h.order.Run)+signalLine(kill))
+	return h.control(ctx, h.stopLine(kill))
 }
 
 func (h *detachingHost) execute(ctx context.Context, line string) error {

@@ -13,19 +13,20 @@ var familyScript string
 
 // familyHost is a host where the processes of a stopped run may outlive its command.
 type familyHost interface {
-	// endFamily waits for them for some time, and then kills them. Call it only right after a signal has
-	// reached the command, because its process ID may be used again.
+	// endFamily waits until they have exited, also if an earlier leader began the stop. It kills them after grace.
 	endFamily(ctx context.Context, grace time.Duration) error
 }
 
-// familyOf returns the start of a script that uses the functions of familyScript. The script sets FUTAGO_PID.
+// familyOf returns the start of a script that uses the functions of familyScript.
 func familyOf(run string) string { return "futago_run=" + quote(run) + "\n" + familyScript }
 
-func signalLine(kill bool) string {
+// stopLine returns the line that stops the command in FUTAGO_PID. Any leader finds that stop by its FUTAGO_STOP.
+func (h *sshHost) stopLine(kill bool) string {
+	call := fmt.Sprintf("stop_family TERM %d", (h.grace+time.Second-1)/time.Second)
 	if kill {
-		return "signal_family KILL\n"
+		call = "stop_family KILL 0"
 	}
-	return "signal_family TERM\n"
+	return fmt.Sprintf("FUTAGO_PID=$FUTAGO_PID FUTAGO_STOP=%s sh -c %s\n", quote(h.runName), quote(familyOf(h.runName)+call))
 }
 
 func endLine(grace time.Duration) string { return fmt.Sprintf("end_family %d\n", grace/time.Second) }
@@ -37,18 +38,13 @@ func (h *sshHost) onFamily(ctx context.Context, line string) error {
 }
 
 func (h *sshHost) endFamily(ctx context.Context, grace time.Duration) error {
+	if h.bare {
+		return nil
+	}
 	client, err := dialSSH(ctx, &h.node) // wait closes a connection whose output stays open
 	if err != nil {
 		return err
 	}
 	defer client.Close()
-	return (&sshHost{client: client, pid: h.current().pid, runName: h.runName}).onFamily(ctx, endLine(grace))
-}
-
-func (h *detachingHost) endFamily(ctx context.Context, grace time.Duration) error {
-	if !h.session.detached() {
-		return h.sshHost.endFamily(ctx, grace)
-	}
-	const findProcess = `read -r FUTAGO_PID <"$futago_dir/pid" || exit` + "\n"
-	return h.script(ctx, findProcess+familyOf(h.order.Run)+endLine(grace))
+	return (&sshHost{client: client, runName: h.runName}).onFamily(ctx, endLine(grace))
 }

@@ -14,7 +14,7 @@ import (
 // Tests for familyScript. The environment tells the command from a later process with its ID.
 const (
 	commandRuns = `grep -qszxF -- "FUTAGO_RUN=$futago_run" "/proc/$FUTAGO_PID/environ"` + "\n"
-	noneRuns    = `[ -r /proc/self/environ ] && [ -z "$(family 2>&1)" ]` + "\n"
+	noneRuns    = `[ -r /proc/self/environ ] && collect "$FUTAGO_PID" && no_member` + "\n"
 )
 
 const orphanInterval = time.Second
@@ -36,7 +36,7 @@ func (h *sshHost) awaitOrphan(ctx context.Context) futago.RunResult {
 		return unseen
 	}
 	defer client.Close()
-	orphan := &sshHost{client: client, pid: pid, runName: h.runName, preamble: h.preamble}
+	orphan := &sshHost{client: client, pid: pid, runName: h.runName, preamble: h.preamble, grace: h.grace}
 	for orphan.passes(ctx, commandRuns) {
 		h.orphan.Store(orphan)
 		task.Sleep(ctx, orphanInterval)

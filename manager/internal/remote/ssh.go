@@ -42,6 +42,7 @@ type sshHost struct {
 	preamble string // sets the environment and the directory
 	pid      int    // of the process group
 	runName  string
+	grace    time.Duration
 	// orphan is the connection of a new leader that has found the command still running.
 	orphan atomic.Pointer[sshHost]
 }
@@ -230,7 +231,7 @@ func (h *sshHost) signal(ctx context.Context, kill bool) error {
 		h.close()
 		return errors.New("the process is not known")
 	}
-	return h.onFamily(ctx, signalLine(kill)) // sshd's own signal request does not work for root
+	return h.onFamily(ctx, h.stopLine(kill)) // sshd's own signal request does not work for root
 }
 
 func (h *sshHost) execute(ctx context.Context, line string) error {

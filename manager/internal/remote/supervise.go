@@ -49,11 +49,11 @@ func (w *worker) supervise(ctx context.Context) futago.RunResult {
 			if r.End == futago.RunIndeterminate && !stop.killed.IsZero() {
 				r = futago.RunResult{End: futago.RunSignalled, Signal: "SIGKILL"}
 			}
-			if !stop.asked.IsZero() {
-				note(&r, "it was stopped")
-			}
-			if err := w.endRemains(term, &stop); err != nil {
+			if err := w.endRemains(term, &stop); err != nil { // so that no retry starts a second copy unasked
+				r = futago.RunResult{End: futago.RunIndeterminate, Detail: r.Detail}
 				note(&r, "some of its processes may still run: "+err.Error())
+			} else if !stop.asked.IsZero() {
+				note(&r, "it was stopped")
 			}
 			return r
 		case <-tick.C:
@@ -109,10 +109,15 @@ type stopping struct {
 // endRemains ends what a signalled command has left behind, after the rest of its grace.
 func (w *worker) endRemains(ctx context.Context, s *stopping) error {
 	host, hasFamily := w.host.(familyHost)
-	if !hasFamily || !s.reached {
+	run, open := w.replica.Machine.OpenRun(w.name)
+	bySignal := open && run.Stop != nil && w.order.StopCommand == "" && w.order.Task == nil // perhaps of an earlier leader
+	if !hasFamily || (!s.reached && !bySignal) {
 		return nil
 	}
-	grace := max(0, cmp.Or(w.order.Grace.D(), defaultGrace)-time.Since(s.asked))
+	grace := cmp.Or(w.order.Grace.D(), defaultGrace)
+	if !s.asked.IsZero() {
+		grace = max(0, grace-time.Since(s.asked))
+	}
 	ctx, cancel := context.WithTimeout(ctx, grace+2*sshTimeout)
 	defer cancel()
 	return host.endFamily(ctx, grace)

@@ -176,14 +176,14 @@ func (x *repair) decide(ctx context.Context) (plan repairPlan, _ command.Proposa
 	if !needsNew {
 		op, err := x.inPlace(ctx, plan.Plan, resumes)
 		if op != nil {
-			return plan, &command.OperateSession{Operation: *op}, err
+			return plan, &command.OperateSession{Operation: *op}, cmp.Or(err, x.refuseMissingValue(&js, plan.Plan, x.latest.Runs))
 		}
 	}
 	err = refuseOpen(x.e, "")
 	if x.accepts() && err == nil {
 		err = access.CheckApprover(&js.Unit, x.User, "accept a job in a new session")
 	}
-	return plan, &command.StartSession{Session: js}, err
+	return plan, &command.StartSession{Session: js}, cmp.Or(err, x.refuseMissingValue(&js, plan.Plan, js.Kept))
 }
 
 // undecided returns the jobs of a session that wait for a decision about an unknown outcome. s may be nil.
