@@ -1,0 +1,31 @@
+package catalog_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/repository"
+)
+
+func TestUnconfirmedNodeIsNotReplaced(t *testing.T) {
+	s := newSite(t, clusterversion.Supported)
+	_, err := s.Editor().ChangeRepository(t.Context(), func(e *repository.Edit) error {
+		return e.PutNode(decode[futago.Node](t, `{"id":"x-fs3","platform":"linux","addresses":["192.0.2.33"]}`))
+	})
+	s.Must(err)
+	replace := func() error {
+		return s.set(&resource.Request{}, kinds.Pairs, `[{"name":"x-files","nodes":["x-fs1","x-fs3"]}]`)
+	}
+	s.Must(s.Propose(&command.StepGroupHost{State: futago.GroupHostState{Host: "x-fs2", Pair: "x-files", Step: 1, Unconfirmed: true}}))
+	if err := replace(); !strings.Contains(fmt.Sprint(err), "release x-share --confirm-off x-fs2") {
+		t.Fatalf("got %v, want a refusal with its advice", err)
+	}
+	s.Must(s.Propose(&command.StepGroupHost{State: futago.GroupHostState{Host: "x-fs2", Pair: "x-files", Step: 2}}))
+	s.Must(replace())
+}
