@@ -77,6 +77,7 @@ func TestLoadBalancer(t *testing.T) {
 		return
 	}
 	s := newSite(t)
+	defer s.explainFailure()
 	s.run(s.first, "nft", "add table ip marks; add chain ip marks pre { type filter hook prerouting priority -150; }; add rule ip marks pre ip daddr 10.77.0.100 tcp dport 8080 meta mark set 7")
 	for _, host := range []string{"r1", "r2"} {
 		s.Await(patience, "the server on "+host, func() error { return s.dial("c", "tcp", s.Lab.Host(host).AddrPort(80).String()).probe() })

@@ -239,6 +239,13 @@ func (s *site) table(host string, rules ...string) {
 	s.shows("the table of "+host, func() string { return s.run(host, "ipvsadm", "-Sn") }, rules...)
 }
 
+// explainFailure logs the group's state if the test has failed.
+func (s *site) explainFailure() {
+	if s.t.Failed() {
+		s.t.Log(s.get("/api/v1/groups/web")())
+	}
+}
+
 // get returns the body of a response, or the error.
 func (s *site) get(path string) func() string {
 	return func() string {
