@@ -242,7 +242,7 @@ func (s *site) table(host string, rules ...string) {
 // explainFailure logs the group's state if the test has failed.
 func (s *site) explainFailure() {
 	if s.t.Failed() {
-		s.t.Log(s.get("/api/v1/groups/web")())
+		s.t.Log(s.get("/api/v1/groups")())
 	}
 }
 

@@ -1,9 +1,8 @@
 package nodehost
 
 import (
-	"cmp"
 	"context"
-	"net/netip"
+	"slices"
 	"sync/atomic"
 
 	"github.com/futago/futago"
@@ -36,23 +35,32 @@ func (l *links) check(k config.CheckConfig) health.Check {
 	return health.Check{Name: selfcheck.Interface, Interval: k.Interval.D(), Failures: k.Failures, Switch: k.Switch, Look: l.probe}
 }
 
-func (l *links) probe(ctx context.Context) (failure error) {
+func (l *links) probe(ctx context.Context) error {
 	addresses := l.addresses.Load()
 	if addresses == nil {
 		return nil
 	}
 	worked := map[futago.GroupAddress]bool{}
+	var counted []futago.GroupAddress
 	for _, a := range *addresses {
-		p := link.Probe{Addresses: []netip.Addr{a.Address.Addr()}}
-		if a.Interface != "" {
-			p = link.Probe{Interfaces: []string{a.Interface}}
-		}
-		err := p.Look(ctx)
-		worked[a] = l.worked[a] || err == nil
+		worked[a] = l.worked[a] || probeOf(a).Look(ctx) == nil
 		if worked[a] {
-			failure = cmp.Or(failure, err)
+			counted = append(counted, a)
 		}
 	}
 	l.worked = worked
-	return failure
+	return probeOf(counted...).Look(ctx)
+}
+
+// probeOf checks the interfaces of some addresses with one listing from the kernel.
+func probeOf(addresses ...futago.GroupAddress) (p link.Probe) {
+	for _, a := range addresses {
+		switch {
+		case a.Interface == "":
+			p.Addresses = append(p.Addresses, a.Address.Addr())
+		case !slices.Contains(p.Interfaces, a.Interface):
+			p.Interfaces = append(p.Interfaces, a.Interface)
+		}
+	}
+	return p
 }
