@@ -51,6 +51,21 @@ func TestSimTwoTriggersLoadAFileOnce(t *testing.T) {
 	})
 }
 
+// A trigger that continues a removed one finds a file that was loaded under the unit's former name.
+func TestSimRenamedUnitLoadsAFileOnce(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		b.setTwin("twin", "unit: u", "1s")
+		b.removeTrigger("twin")
+		b.deliver("a.csv")
+		b.play()
+		setUnit(b.Sim, "{id: renamed, jobs: [{id: load"+onN1+"]}")
+		b.setTrigger("in", "renamed", "")
+		b.setTwin("successor", "unit: renamed", "1s")
+		b.deliver("b.csv")
+		b.has("a b", "")
+	})
+}
+
 func TestSimEachPurposeGetsTheFile(t *testing.T) {
 	runInbox(t, "variables: [{name: DB, ask: Database, value: main}], ", "", func(b *inbox) {
 		setUnit(b.Sim, "{id: archive, jobs: [{id: copy"+onN1+"]}")

@@ -3,7 +3,9 @@ package triggerrunner
 import (
 	"cmp"
 	"context"
+	"reflect"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/futago/futago/internal/job/work"
@@ -64,8 +66,22 @@ func (r *Runner) arrivalEntry(ctx context.Context, a *activeTrigger, f *foundFil
 
 // findTwin returns the arrival that other triggers have recorded for the same file and purpose, or nil.
 func (r *Runner) findTwin(ctx context.Context, a *activeTrigger, f *foundFile, h ledger.History, found ledger.Arrival) (*ledger.Arrival, error) {
+	readKeepers := sync.OnceValues(func() (map[string][]string, error) { return r.keepersAt(ctx, f) })
 	for i, earlier := range h.Arrivals {
-		if earlier.Purpose != found.Purpose || slices.Contains(earlier.Triggers, a.Name) {
+		if slices.Contains(earlier.Triggers, a.Name) {
+			continue
+		}
+		byArrival, err := readKeepers()
+		if err != nil {
+			return nil, err
+		}
+		keepers := byArrival[earlier.Work]
+		// The recorded purpose has the unit's name, which may have changed since.
+		startsTheSame := func(name string) bool {
+			keeper := cmp.Or(r.active[name], r.paused[name])
+			return keeper != nil && name != a.Name && reflect.DeepEqual(keeper.Start, a.Start)
+		}
+		if earlier.Purpose != found.Purpose && !slices.ContainsFunc(keepers, startsTheSame) {
 			continue
 		}
 		if earlier.File == found.File {
@@ -76,23 +92,24 @@ func (r *Runner) findTwin(ctx context.Context, a *activeTrigger, f *foundFile, h
 			continue
 		}
 		// It has changed in place between the reports, unless it has been away.
-		stayed, err := r.isInPlace(ctx, f, earlier.Work)
-		if stayed || err != nil {
-			return &h.Arrivals[i], err
+		if len(keepers) > 0 {
+			return &h.Arrivals[i], nil
 		}
 	}
 	return nil, nil //nolint:nilnil // as documented
 }
 
-// isInPlace reports whether a watch still has an arrival at the path of a file.
-func (r *Runner) isInPlace(ctx context.Context, f *foundFile, arrival string) (bool, error) {
+// keepersAt returns the triggers whose watches still have an arrival at the path of a file, by that arrival.
+func (r *Runner) keepersAt(ctx context.Context, f *foundFile) (map[string][]string, error) {
+	keepers := map[string][]string{}
 	for _, w := range (*r.watches.Load())[f.Facility] {
 		entry, _, err := consumedFiles.Get(ctx, r.replica.Records(), consumed.Key(w)+f.Path)
-		if entry.Arrival == arrival || err != nil {
-			return true, err
+		if err != nil {
+			return nil, err
 		}
+		keepers[entry.Arrival] = append(keepers[entry.Arrival], w.Trigger)
 	}
-	return false, nil
+	return keepers, nil
 }
 
 // expireHistories deletes the old histories of the next page, if that is due. Those of unfinished work stay.
