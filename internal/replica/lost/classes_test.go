@@ -164,7 +164,7 @@ func TestDecisions(t *testing.T) {
 		}
 	}
 	empty, unknown := Decisions(&Inventory{}, true), Decisions(nil, true)
-	if len(empty) != 1 || len(unknown) != 6 {
-		t.Errorf("got %q for an empty site, and %q for an unknown one; want only the credentials, and everything", empty, unknown)
+	if len(empty) != 2 || len(unknown) != 7 {
+		t.Errorf("got %q for an empty site, and %q for an unknown one; want only new groups and the credentials, and everything", empty, unknown)
 	}
 }

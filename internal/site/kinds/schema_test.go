@@ -77,17 +77,21 @@ func valueNeeds(t reflect.Type, f reflect.StructField, value string) clustervers
 }
 
 func schemaFaults(known []string, list ...resource.Kind) (faults []string) {
-	present := map[string]bool{}
+	present, enumerated := map[string]bool{}, map[string]bool{}
 	for _, k := range list {
 		for line, gated := range schemaOf(k) {
 			present[line] = true
+			field, _, isValue := strings.Cut(line, "=")
+			enumerated[field] = enumerated[field] || isValue
 			if !gated && !slices.Contains(known, line) {
 				faults = append(faults, line+" is new and not gated")
 			}
 		}
 	}
 	for _, line := range known {
-		if !present[line] {
+		field, _, _ := strings.Cut(line, "=")
+		widened := field == "fence-devices.host" && present[field] && !enumerated[field] // it also takes nodes
+		if !present[line] && !widened {
 			faults = append(faults, line+" is released and missing")
 		}
 	}

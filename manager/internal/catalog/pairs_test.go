@@ -2,6 +2,7 @@ package catalog_test
 
 import (
 	"fmt"
+	"net/netip"
 	"strings"
 	"testing"
 
@@ -13,12 +14,16 @@ import (
 	"github.com/futago/futago/repository"
 )
 
-func TestUnconfirmedNodeIsNotReplaced(t *testing.T) {
-	s := newSite(t, clusterversion.Supported)
-	_, err := s.Editor().ChangeRepository(t.Context(), func(e *repository.Edit) error {
-		return e.PutNode(decode[futago.Node](t, `{"id":"x-fs3","platform":"linux","addresses":["192.0.2.33"]}`))
+func (s site) addLinuxNode(id futago.FacilityID, address string) {
+	_, err := s.Editor().ChangeRepository(s.Context(), func(e *repository.Edit) error {
+		return e.PutNode(futago.Node{ID: id, Platform: futago.PlatformLinux, Addresses: []netip.Addr{netip.MustParseAddr(address)}})
 	})
 	s.Must(err)
+}
+
+func TestUnconfirmedNodeIsNotReplaced(t *testing.T) {
+	s := newSite(t, clusterversion.Supported)
+	s.addLinuxNode("x-fs3", "192.0.2.33")
 	replace := func() error {
 		return s.set(&resource.Request{}, kinds.Pairs, `[{"name":"x-files","nodes":["x-fs1","x-fs3"]}]`)
 	}

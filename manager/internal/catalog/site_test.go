@@ -19,8 +19,7 @@ import (
 // objects uses every field that can name another object, by collection. Each name begins
 // with x- and occurs nowhere else, so a text search finds the users without the declarations.
 var objects = map[string]string{
-	"nodes": `[{"id":"x-web1"}, {"id":"x-web2"}, {"id":"x-old"}, {"id":"x-router"}, {"id":"x-vm"}, {"id":"x-host"}, {"id":"x-batch"},
-		{"id":"x-fs1","platform":"linux","addresses":["192.0.2.31"]}, {"id":"x-fs2","platform":"linux","addresses":["192.0.2.32"]}]`,
+	"nodes":  `[{"id":"x-web1"}, {"id":"x-web2"}, {"id":"x-old"}, {"id":"x-router"}, {"id":"x-vm"}, {"id":"x-host"}, {"id":"x-batch"}]`,
 	"scopes": `[{"id":"x-WEB","nodes":["x-web1","x-web2","x-old"]}, {"id":"x-LAB"}]`,
 	"roles":  `[{"name":"x-team","permissions":{"jobs":"read"},"scopes":["x-LAB"],"units":["x-child"]}, {"name":"x-wide","permissions":{},"scopes":["x-WEB","x-old"]}]`,
 	"users":  `[{"name":"x-user","role":"x-team"}]`,
@@ -105,6 +104,8 @@ func newSite(t *testing.T, v clusterversion.Version) site {
 		s.Must(s.set(&resource.Request{}, kinds.At("/api/v1/monitors"), `[{"name":"x-used","on":"x-WEB","ping":{},"uses":[{"node":"x-old","paused":true}]}]`))
 	}
 	if v >= clusterversion.V6 {
+		s.addLinuxNode("x-fs1", "192.0.2.31")
+		s.addLinuxNode("x-fs2", "192.0.2.32")
 		s.Must(s.set(&resource.Request{}, kinds.Pairs, `[{"name":"x-files","nodes":["x-fs1","x-fs2"]}]`))
 		s.Must(s.set(&resource.Request{}, kinds.At("/api/v1/groups"), `[{"name":"x-share","pair":"x-files","resources":[{"name":"smb","exec":{"start":"true"}}]}]`))
 	}
