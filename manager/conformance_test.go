@@ -112,8 +112,8 @@ func TestEveryKindConforms(t *testing.T) {
 		}
 		leader.do(204, "DELETE", order[0]+"/corp", "")
 	}
-	_, h := standby.do(200, "GET", "nodes?scope=other&limit=1", "")
-	if !strings.Contains(h.Get("Link"), "after=base&limit=1&scope=other") {
+	_, h := standby.do(200, "GET", "nodes?scope=linux&limit=1", "")
+	if !strings.Contains(h.Get("Link"), "after=base&limit=1&scope=linux") {
 		t.Errorf("the next page of a scope is %s", h.Get("Link"))
 	}
 	standby.do(422, "GET", "nodes?scope=absent", "")
