@@ -148,8 +148,8 @@ func (s site) measure(b *testing.B, list []*contender, table *tabwriter.Writer) 
 	before := read()
 	const readings = 6
 	kibibytes := make([]float64, len(list))
-	for n := range time.Duration(readings) {
-		time.Sleep(time.Until(before[0].at.Add((n + 1) * *length / readings)))
+	for n := range readings {
+		time.Sleep(time.Until(before[0].at.Add(time.Duration(n+1) * *length / readings)))
 		for i, c := range list {
 			for _, root := range c.roots {
 				kibibytes[i] += sumOfTree(root, "status", "RssAnon") / readings
