@@ -85,10 +85,12 @@ type process struct {
 func (s *Sim) found(database func(path string) error) {
 	var voters raft.Configuration
 	dir := replicatest.MemoryDir(s)
+	s.founding.Lock()
 	for _, id := range all {
 		s.members[id] = &member{sim: s, id: id, path: filepath.Join(dir, string(id)+".db"), log: raft.NewInmemStore(), disk: disk{free: 100 << 30}}
 		voters.Servers = append(voters.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
 	}
+	s.founding.Unlock()
 	s.base = store.Applied{}
 	if database != nil {
 		s.install(database)

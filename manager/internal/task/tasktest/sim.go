@@ -60,6 +60,8 @@ type Sim struct {
 
 	empty []byte // see emptyDatabase
 
+	founding sync.RWMutex // guards members against other goroutines while a restore replaces them
+
 	members map[futago.MemberID]*member
 	base    store.Applied // of the database that the members began with
 	network network

@@ -61,6 +61,8 @@ func (s *Sim) Leader() (term *Term) {
 
 // Acting returns the term of a connected manager that acts as the leader, or nil. Any goroutine may call it.
 func (s *Sim) Acting() *Term {
+	s.founding.RLock()
+	defer s.founding.RUnlock()
 	for _, id := range []futago.MemberID{A, B} {
 		p := s.members[id].process.Load()
 		if p != nil && !p.cut.Load() && p.term.Load() != nil {
