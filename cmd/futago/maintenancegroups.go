@@ -52,10 +52,13 @@ func evacuationOutcome(list []futago.GroupStatus, host futago.MemberID) (lines [
 	return lines
 }
 
-// nodesInMaintenance returns the current maintenance of the nodes of pairs.
+// nodesInMaintenance returns the current maintenance of the nodes of pairs, if the caller may read groups.
 func nodesInMaintenance(e *env, cl *client.Client, now time.Time) (list []futago.Maintenance, _ error) {
 	var hosts []futago.GroupHostState
 	err := cl.Get(e.ctx, client.GroupHostsPath, nil, &hosts)
+	if futago.CodeOf(err) == futago.CodeForbidden {
+		return nil, nil
+	}
 	for _, h := range hosts {
 		if h.Maintenance != nil && h.Maintenance.Active(now) {
 			list = append(list, *h.Maintenance)
