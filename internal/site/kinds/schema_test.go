@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/replica/record/recordtest"
@@ -33,7 +34,21 @@ func schemaOf(k resource.Kind) map[string]bool {
 	info := k.Describe()
 	lines := map[string]bool{info.Plural: info.Since > released}
 	addFields(lines, info.Plural, k.Type(), info.Since > released, nil)
+	if k == fence.Devices {
+		addFenceHosts(lines)
+	}
 	return lines
+}
+
+// addFenceHosts adds the hosts that a fence device accepts in a released cluster. That field has no
+// enumeration, because it also takes nodes.
+func addFenceHosts(lines map[string]bool) {
+	for _, host := range []string{"a", "b", "w", "fs1"} {
+		d := fence.Device{Name: "bmc", Host: host, Agent: "fence_ipmilan"}
+		if fence.Devices.Validate(&d) == nil && clusterversion.Needed(&d) <= released {
+			lines["fence-devices.host="+host] = false
+		}
+	}
 }
 
 func addFields(lines map[string]bool, path string, t reflect.Type, gated bool, within []reflect.Type) {
@@ -77,21 +92,17 @@ func valueNeeds(t reflect.Type, f reflect.StructField, value string) clustervers
 }
 
 func schemaFaults(known []string, list ...resource.Kind) (faults []string) {
-	present, enumerated := map[string]bool{}, map[string]bool{}
+	present := map[string]bool{}
 	for _, k := range list {
 		for line, gated := range schemaOf(k) {
 			present[line] = true
-			field, _, isValue := strings.Cut(line, "=")
-			enumerated[field] = enumerated[field] || isValue
 			if !gated && !slices.Contains(known, line) {
 				faults = append(faults, line+" is new and not gated")
 			}
 		}
 	}
 	for _, line := range known {
-		field, _, _ := strings.Cut(line, "=")
-		widened := field == "fence-devices.host" && present[field] && !enumerated[field] // it also takes nodes
-		if !present[line] && !widened {
+		if !present[line] {
 			faults = append(faults, line+" is released and missing")
 		}
 	}
