@@ -246,11 +246,19 @@ func (s *site) explainFailure() {
 	}
 }
 
+// finalLeader is the manager that leads once the first director has lost power.
+func (s *site) finalLeader() string {
+	if s.pair != "" {
+		return "a"
+	}
+	return "b"
+}
+
 // get returns the body of a response, or the error.
 func (s *site) get(path string) func() string {
 	return func() string {
 		c := http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(s.Path("b"), manager.SocketName))
+			return new(net.Dialer).DialContext(ctx, "unix", filepath.Join(s.Path(s.finalLeader()), manager.SocketName))
 		}}}
 		req, err := http.NewRequestWithContext(s.t.Context(), http.MethodGet, "http://futago"+path, nil)
 		s.must(err)
