@@ -67,6 +67,10 @@ func TestSSH_Runs(t *testing.T) {
 	s.putWithSecrets(at, n)
 	s.ends(at, s.remoteRun(at, httpapi.NewRuns{Command: "echo plain"}), ended, "0|plain\n|")
 	s.ends(at, s.remoteRun(at, httpapi.NewRuns{Script: "true"}), refused, "only a plain command")
+	unreachable := s.remoteRun(at, httpapi.NewRuns{Command: "echo up; sleep 20"})
+	s.prints(at, unreachable, 0, "up\n")
+	s.rest(at, 204, "POST", "/runs/"+unreachable+"/stop", "{}")
+	s.ends(at, unreachable, futago.RunStateIndeterminate, "the stop is not confirmed")
 	n.Platform, n.SSH.HostKey = futago.PlatformLinux, keys[2]+" "+keys[0]
 	s.putWithSecrets(at, n)
 
