@@ -36,14 +36,16 @@ const (
 
 var (
 	withoutBackticks = strings.NewReplacer("`", "'").Replace
-	// Mattermost and Google Chat may read <…> as a mention or a link before they look at code blocks.
+	// Mattermost rewrites <!channel> and any <a|b> before it looks at code blocks.
+	withoutAngles = strings.NewReplacer("`", "'", "<", "＜").Replace
+	// Google Chat may read <…> as a mention or a link.
 	withoutAngleMarkup = strings.NewReplacer("`", "'", "<", "<"+zeroWidthSpace).Replace
 )
 
 // chatServices has the presets that need cluster version 6.
 var chatServices = map[string]chatService{
 	"discord":     {limit: 2000, open: fence + "\n", close: "\n" + fence, escape: withoutBackticks, request: discordRequest},
-	"mattermost":  {limit: maxChatText, open: fence + "\n", close: "\n" + fence, escape: withoutAngleMarkup, request: textRequest},
+	"mattermost":  {limit: maxChatText, open: fence + "\n", close: "\n" + fence, escape: withoutAngles, request: textRequest},
 	"google-chat": {limit: maxChatText, open: fence + "\n", close: "\n" + fence, escape: withoutAngleMarkup, request: textRequest},
 	"telegram":    {limit: maxChatText, open: "<pre>", close: "</pre>", escape: html.EscapeString, request: telegramRequest, check: needsChatID},
 	"ntfy":        {limit: maxChatText, escape: func(s string) string { return s }, request: ntfyRequest},

@@ -51,12 +51,12 @@ func TestServicesKeepDeviceTextInert(t *testing.T) {
 	const link = "https://futago.example/alerts/1"
 	n := alert.Notice{
 		ID: 1, Subject: alert.Subject{Name: "link"}, Priority: alert.Critical,
-		Message: "down\n```\n</pre> [/code] [toall] <users/all> <!channel> @everyone",
+		Message: "down\n```\n</pre> [/code] [toall] <users/all> <!channel> <a|b> @everyone",
 	}
 	n.Link = link
 	for preset, want := range map[string]struct{ markup, body, query string }{
 		"discord":     {"", `"allowed_mentions":{"parse":[]}`, "wait"},
-		"mattermost":  {"<!channel>", `"text":`, ""},
+		"mattermost":  {"<", `"text":`, ""},
 		"google-chat": {"<users/all>", `"text":`, ""},
 		"telegram":    {"<users/all>", `"chat_id":"-7"`, ""},
 		"chatwork":    {"[toall]", "body=", ""},
@@ -88,7 +88,7 @@ func TestServicesStayWithinTheirLimits(t *testing.T) {
 		})
 		notices[i].Link = "https://futago.example/alerts/1"
 	}
-	for preset, limit := range map[string]int{"discord": 2000, "telegram": 4096, "ntfy": 4096} {
+	for preset, limit := range map[string]int{"discord": 2000, "telegram": 4096, "ntfy": 4096, "mattermost": 4000, "google-chat": 32000} {
 		all := ""
 		for _, p := range append(sendToService(t, preset, notices[0]), sendToService(t, preset, notices...)...) {
 			all += p.text
