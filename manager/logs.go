@@ -1,7 +1,6 @@
 package manager
 
 import (
-	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/manager/internal/logs"
 	"github.com/futago/futago/manager/internal/remote"
 )
@@ -15,10 +14,7 @@ func openLogs(m *Manager) (*logs.Store, error) {
 			ses, err := m.session()
 			return err == nil && m.alone(ses)
 		},
-		Single: func() bool {
-			_, address := m.registerPlace()
-			return address == single.Address
-		},
+		Single: m.onOneHost,
 	})
 	if err != nil {
 		return nil, err

@@ -112,6 +112,12 @@ func registerOnManagers(m *Manager) bool {
 	return kind == rule.Kind || kind == futago.ThirdVoteIsolation
 }
 
+// onOneHost reports whether the cluster was set up on one host, and has no third vote yet.
+func (m *Manager) onOneHost() bool {
+	_, address := m.registerPlace()
+	return address == single.Address
+}
+
 // places are the registers that this manager may use, by what registers.Decode reads.
 type places struct{ m *Manager }
 
@@ -143,6 +149,9 @@ func (m *Manager) voteEvent(e thirdvote.Event) {
 	severity, what := futago.SeverityNotice, ""
 	switch e.Kind {
 	case thirdvote.EventSolo:
+		if m.onOneHost() {
+			return
+		}
 		severity, what = futago.SeverityWarning, "continues alone: the other manager is not accepting entries"
 		if e.Record.Generation == 0 && e.Record.Version <= 2 { // the founding record and the first vote
 			severity, what = futago.SeverityNotice, "continues alone until the other manager joins"

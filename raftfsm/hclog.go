@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/quiet"
 )
 
@@ -24,6 +26,8 @@ type raftLogger struct {
 	name    string
 	args    []any
 	repeats *quiet.Log
+	// absent, if set, reports whether a member has yet to join. Failures to reach it are debug lines.
+	absent func(futago.MemberID) bool
 }
 
 func newRaftLogger(l *slog.Logger) *raftLogger {
@@ -50,6 +54,9 @@ func (r *raftLogger) Log(l hclog.Level, msg string, args ...any) {
 		if err, ok := a.(error); ok && errors.Is(err, errIdleOver) {
 			l = hclog.Debug
 		}
+		if level(l) >= slog.LevelWarn && r.namesAbsent(a) {
+			l = hclog.Debug
+		}
 		if f, ok := a.(hclog.Format); ok {
 			args[i] = formatOf(f)
 		}
@@ -64,6 +71,20 @@ func (r *raftLogger) Log(l hclog.Level, msg string, args ...any) {
 		}
 	}
 	r.l.Log(context.Background(), level(l), msg, args...) //nolint:sloglint // a forwarder: message and pairs are raft's
+}
+
+// namesAbsent reports whether an argument of a line is a member that has yet to join.
+func (r *raftLogger) namesAbsent(arg any) bool {
+	var id string
+	switch v := arg.(type) {
+	case raft.Server:
+		id = string(v.ID)
+	case raft.ServerID:
+		id = string(v)
+	case raft.ServerAddress: // it is the member's ID
+		id = string(v)
+	}
+	return id != "" && r.absent != nil && r.absent(futago.MemberID(id))
 }
 
 // formatOf renders hclog's lazy format lists.
@@ -91,11 +112,11 @@ func (r *raftLogger) ImpliedArgs() []any { return r.args }
 func (r *raftLogger) Name() string       { return r.name }
 
 func (r *raftLogger) With(args ...any) hclog.Logger {
-	return &raftLogger{l: r.l.With(args...), name: r.name, args: append(slices.Clip(r.args), args...), repeats: r.repeats}
+	return &raftLogger{l: r.l.With(args...), name: r.name, args: append(slices.Clip(r.args), args...), repeats: r.repeats, absent: r.absent}
 }
 
 func (r *raftLogger) Named(name string) hclog.Logger {
-	return &raftLogger{l: r.l.With("part", name), name: name, args: r.args, repeats: r.repeats}
+	return &raftLogger{l: r.l.With("part", name), name: name, args: r.args, repeats: r.repeats, absent: r.absent}
 }
 
 func (r *raftLogger) ResetNamed(name string) hclog.Logger { return r.Named(name) }

@@ -8,6 +8,10 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/futago/futago"
 )
 
 func TestRaftLogger_Repeats(t *testing.T) {
@@ -41,4 +45,24 @@ func TestRaftLogger_Repeats(t *testing.T) {
 			t.Errorf("what was left out is not counted:\n%s", out.String())
 		}
 	})
+}
+
+func TestRaftLogger_AbsentMember(t *testing.T) {
+	var out bytes.Buffer
+	l := newRaftLogger(slog.New(slog.NewTextHandler(&out, nil)))
+	joined := false
+	l.absent = func(futago.MemberID) bool { return !joined }
+	fail := func() int {
+		l.Error("failed to appendEntries to", "peer", raft.Server{ID: "b"})
+		l.Error("failed to heartbeat to", "peer", raft.ServerAddress("b"))
+		l.With("term", 2).Warn("failed to contact", "server-id", raft.ServerID("b"))
+		return strings.Count(out.String(), "\n")
+	}
+	if fail() != 0 {
+		t.Errorf("a member that has not joined is logged as a fault:\n%s", &out)
+	}
+	joined = true
+	if fail() != 3 {
+		t.Errorf("want three lines about a member that has joined:\n%s", &out)
+	}
 }

@@ -166,6 +166,7 @@ func Open(ctx context.Context, cfg Config) (_ *Node, err error) {
 // start makes the Raft instance and this member's background tasks.
 func (n *Node) start(ctx context.Context, node cluster.Node) (err error) {
 	rl := newRaftLogger(n.log)
+	rl.absent = n.yetToJoin
 	n.transport = newPaths(newWire(newRaftLayer(n.link, n.member), n.timing, rl), n.link.Paths, n.timing)
 	conf := n.timing.raftConfig(n.member, n.silenceLimit())
 	conf.Logger = rl
@@ -335,7 +336,7 @@ func (n *Node) Close() error {
 		if err == nil {
 			err = n.handOver(ctx)
 		}
-		if err != nil {
+		if err != nil && !n.yetToJoin(n.member.Peer()) {
 			n.log.Info("could not transfer leadership before stopping", "err", err)
 		}
 		cancel()

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/host/beat"
 )
 
@@ -28,4 +29,10 @@ func (n *Node) writeWithoutPeer(ctx context.Context) {
 // holdsWithoutPeer reports whether this member is the only holder, and no other manager has joined.
 func (n *Node) holdsWithoutPeer() bool {
 	return n.link.Paths(n.member.Peer()) == 0 && n.voter.Status().Solo
+}
+
+// yetToJoin reports whether another member has no address, in a cluster that has only this manager so far.
+func (n *Node) yetToJoin(m futago.MemberID) bool {
+	onlyManager := n.member != futago.MemberW && n.link.Paths(n.member.Peer()) == 0
+	return onlyManager && m != n.member && n.link.Paths(m) == 0
 }

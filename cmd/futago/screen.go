@@ -17,15 +17,31 @@ import (
 
 // survives says what each redundancy word means.
 var survives = map[futago.Redundancy]string{
-	futago.RedundancyFull:        "any one part may fail",
+	futago.RedundancyFull:        "redundant; it survives any one failure",
 	futago.RedundancySurvivesOne: "the service is running, but a part needs attention or is catching up",
 	futago.RedundancyNoSpare:     "the service is running, and the next failure can stop it",
-	futago.RedundancyStoppedSafe: "writes are suspended until a member returns; traps are spooled",
+	futago.RedundancyStoppedSafe: "nothing can be changed until a member returns; incoming events wait on disk",
+}
+
+// onOneHost reports whether the cluster was set up on one host, which is a normal way to run.
+func onOneHost(s *futago.ClusterStatus) bool { return finding.First(s, finding.SingleHost) != nil }
+
+// faults returns the findings that call for action.
+func faults(s *futago.ClusterStatus) (list []string) {
+	for i, f := range finding.Of(s) {
+		if !fact.Is(f, finding.SingleHost) {
+			list = append(list, s.Findings[i])
+		}
+	}
+	return list
 }
 
 // headline says where the fault lies, if that is known, and what the redundancy word means.
 func headline(s *futago.ClusterStatus) string {
 	meaning, cause := survives[s.Redundancy], finding.Diagnosis(s)
+	if onOneHost(s) && s.Redundancy == futago.RedundancyNoSpare {
+		meaning = "running on one host, with no redundancy"
+	}
 	if cause == nil {
 		return meaning
 	}
@@ -117,7 +133,8 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 		meaning += ", but SECRETS ARE LOST"
 	}
 	fmt.Fprintf(t, "%s  cluster %s: %s\n", s.Redundancy, s.ClusterName, meaning)
-	for _, f := range s.Findings {
+	alone, found := onOneHost(&s), faults(&s)
+	for _, f := range found {
 		fmt.Fprintf(t, "  ! %s\n", printable(f))
 	}
 	if advice := repairAdvice(&s); advice != "" {
@@ -126,14 +143,20 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 	for _, a := range s.Advice {
 		fmt.Fprintf(t, "  Note: %s\n", printable(a))
 	}
-	detailed := c.Verbose || s.Redundancy != futago.RedundancyFull || len(s.Findings)+len(s.Advice) > 0
+	if alone {
+		fmt.Fprintln(t, "  To add a second manager, see futago help --manual install.")
+		s.Promise, s.Equality = nil, futago.Equality{}
+		s.Members = []futago.MemberStatus{memberOf(s, s.ReportedBy)}
+	}
+	asIntended := s.Redundancy == futago.RedundancyFull || alone && s.Redundancy == futago.RedundancyNoSpare
+	detailed := c.Verbose || !asIntended || len(found)+len(s.Advice) > 0
 	detail := func(text string, notable bool) string {
 		if detailed || notable {
 			return text
 		}
 		return ""
 	}
-	if detailed {
+	if detailed || alone {
 		fmt.Fprintln(t)
 	}
 	for _, line := range [][2]string{

@@ -106,7 +106,7 @@ func announced(st *futago.ClusterStatus) bool {
 
 func (c *statusCmd) thirdVote(v futago.ThirdVoteStatus) string {
 	if v.Address == single.Address && v.Reachable {
-		return "none yet"
+		return ""
 	}
 	s := v.Kind
 	if s == "register" && !c.Verbose {

@@ -84,6 +84,7 @@ func worldOf(st *futago.ClusterStatus) world {
 	if tv.CutOff != "" {
 		w.up, w.cutOff = w.up|thirdVote, partOf(tv.CutOff)
 	}
+	w.single = finding.First(st, finding.SingleHost) != nil
 	w.apart = finding.First(st, finding.ControllerBlocked) != nil
 	if !w.register {
 		w.intact |= thirdVote

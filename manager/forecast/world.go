@@ -47,6 +47,8 @@ type world struct {
 	register bool
 	// isolation: the managers keep the register themselves.
 	isolation bool
+	// single: the register is a file of the only host.
+	single bool
 	// fence: the third vote stands for the fence devices. They are not needed after a
 	// process has ended, because its controller reports that.
 	fence, reported bool
@@ -78,7 +80,7 @@ type world struct {
 // to fail.
 func (w world) strike(f futago.Fault) (world, bool) {
 	p := partOf(f.Member)
-	if w.isolation && p == thirdVote && f.Part != futago.PartLink {
+	if (w.isolation || w.single) && p == thirdVote && f.Part != futago.PartLink {
 		return w, false // it is no part of its own
 	}
 	w.reported = f.Part == futago.PartProcess

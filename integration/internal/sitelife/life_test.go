@@ -66,7 +66,7 @@ func (s *site) startOnOneHost() {
 	s.must(first.Terminate())
 	<-first.Done()
 	s.start("a", "controller", "futago controller --config a.toml")
-	s.await("a", "futago status", "NO-SPARE.*no redundancy.*futago witness move")
+	s.await("a", "futago status", "NO-SPARE.*no redundancy.*add a second manager")
 	s.await("a", "futago token join --member b", "futago witness move")
 }
 
