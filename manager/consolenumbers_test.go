@@ -3,6 +3,8 @@ package manager_test
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"slices"
 	"testing"
 	"time"
@@ -15,7 +17,7 @@ import (
 // them, with the API. A new page or number fails it until internal/test/browsertest/pages.js claims it.
 func TestConsoleNumbers(t *testing.T) {
 	c := newConsoleSite(t)
-	details := slices.Concat(c.addJobHistory(), c.addMonitoringHistory())
+	details := slices.Concat(c.addJobHistory(), c.addMonitoringHistory(), c.addSites())
 	var menu []string
 	c.admin.s.must(json.Unmarshal([]byte(c.Eval(`[...new Set([...document.querySelectorAll(".nav a")].map(a => a.getAttribute("href")))]`)), &menu))
 	for _, path := range slices.Concat(menu, details) {
@@ -68,4 +70,15 @@ func (c *consoleSite) addJobHistory() []string {
 	r.await("reports/jobs", `"failed":1,"not_run":0,"open":0`)
 	run := replyOf[futago.SessionDetail](r, session).Whole.Jobs[1].Runs[0].Run
 	return []string{"/jobs/backup", "/jobs/close", "/" + session, "/" + session + "/jobs/rates", "/runs/" + run, "/nodes/n1", "/schedule?days=31", "/calendars/office", "/reports/jobs"}
+}
+
+// addSites returns the pages of a web site that answers, and of one that fails.
+func (c *consoleSite) addSites() []string {
+	web := httptest.NewTLSServer(http.NotFoundHandler())
+	c.t.Cleanup(web.Close)
+	for name, status := range map[string]int{"shop": http.StatusNotFound, "blog": http.StatusOK} {
+		c.admin.do(200, "POST", "template-uses", fmt.Sprintf(`{"template":"web-site","names":[%q],"values":{"url":%q,"insecure":"true","every":"10s"},"http":{"status":[%d]}}`, name, web.URL, status))
+	}
+	outage := c.admin.awaitAlerts("on=blog", 1, (*alert.Alert).Open)[0]
+	return []string{"/nodes?scope=web-site", "/nodes/shop", "/nodes/blog", fmt.Sprint("/alerts/", outage.ID)}
 }

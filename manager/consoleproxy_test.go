@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/test/browsertest"
 )
 
 const statusProxyConfig = `daemon off; pid pid; error_log stderr notice; events {}
@@ -20,7 +21,7 @@ http {
 
 // TestConsoleStatusPageBehindNginx publishes a status page by the manual's recipe.
 func TestConsoleStatusPageBehindNginx(t *testing.T) {
-	c := newSingleHost(t)
+	c := newSingleHost(t, browsertest.New(t))
 	proxy := monitoringtest.NewPeer(t)
 	const page = `{"name":"public","title":"Example Shop","note":%q,"services":[{"name":"Web shop","on":"shop"}]}`
 	c.admin.do(200, "PUT", "repository", `{"nodes":[{"id":"shop","platform":"linux","addresses":["127.0.0.1"]}]}`, "Content-Type", "application/json")

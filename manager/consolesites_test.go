@@ -20,9 +20,9 @@ import (
 )
 
 // newSingleHost is an empty cluster of one host, with an admin signed in.
-func newSingleHost(t *testing.T) *consoleSite {
+func newSingleHost(t *testing.T, b *browsertest.Browser) *consoleSite {
 	t.Helper()
-	c, s := &consoleSite{Browser: browsertest.New(t), t: t}, newSite(t, cluster.ThirdVoteRegister)
+	c, s := &consoleSite{Browser: b, t: t}, newSite(t, cluster.ThirdVoteRegister)
 	const a = futago.MemberA
 	settings := s.config(a)
 	settings.Timing.Heartbeat = 0
@@ -46,7 +46,7 @@ func newSingleHost(t *testing.T) *consoleSite {
 
 // TestConsoleEditsOneSite changes, pauses and removes shop, while blog is down and wiki is up.
 func TestConsoleEditsOneSite(t *testing.T) {
-	c := newSingleHost(t)
+	c := newSingleHost(t, browsertest.New(t))
 	var blogChecks, wikiChecks atomic.Int64
 	web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
@@ -94,7 +94,7 @@ func TestConsoleEditsOneSite(t *testing.T) {
 	}
 
 	c.Open(c.base + "/nodes/shop")
-	c.Click(".checks a[title=Edit]", "")
+	c.Click("#edit", "")
 	c.Type("#form [name=url]", web.URL+"/gone")
 	c.Click("#test", "")
 	c.See("#outcome", "410")
@@ -156,7 +156,7 @@ func TestConsoleEditsOneSite(t *testing.T) {
 }
 
 func TestConsoleOnOneHost(t *testing.T) {
-	c := newSingleHost(t)
+	c := newSingleHost(t, browsertest.New(t))
 	c.Open(c.base + "/cluster")
 	c.seeExactly("#cluster-line", "One host")
 	c.See("#second-manager", "futago setup witness --name test")

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/trap/community"
@@ -33,6 +34,8 @@ type alertBody struct {
 	Runbook string
 	Origin  string // the page of its monitor or rule
 	Graphs  string // the query of its graphs
+	// Bars are those of a web site.
+	Bars []availabilityBar
 	// Timeline has its history and the hour around its start, with the important rows first.
 	Timeline *timelineList
 }
@@ -87,7 +90,12 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	if b.Owed, err = c.workOfAlert(r.Context(), &a); err != nil {
 		return err
 	}
-	if part := r.Header.Get(partHeader); part == "" || part == "timeline" {
+	part := r.Header.Get(partHeader)
+	aboutSite := registered && a.Source == alert.FromMonitor && templates.IsSiteMonitor(a.Name)
+	if aboutSite && (part == "" || part == "bars") {
+		b.Bars = c.availabilityBars(r, host.ID)
+	}
+	if part == "" || part == "timeline" {
 		b.Timeline = c.readTimeline(r, timeline.Query{Alert: id})
 		b.Timeline.On = host.ID
 	}

@@ -72,17 +72,17 @@ func (*statusPageBody) Look(s display.State) string {
 
 // DayLook is the colour of a part of a service's history.
 func (*statusPageBody) DayLook(state string) string {
-	return cmp.Or(map[string]string{"up": "good", "partial": "good", "dip": "poor", "down": "bad", "maintenance": "busy"}[state], "dim")
+	return cmp.Or(map[string]string{"up": "good", "partial": "partly", "dip": "poor", "down": "bad", "maintenance": "busy"}[state], "dim")
 }
 
 // DayStates has one state for each colour of the bar.
 func (*statusPageBody) DayStates() []string {
-	return []string{"up", "dip", "down", "maintenance", "none"}
+	return []string{"up", "dip", "down", "maintenance", "partial", "none"}
 }
 
 // DayWord explains the colour of a part of a service's history.
 func (*statusPageBody) DayWord(state string) string {
-	return cmp.Or(map[string]string{"up": "operational", "partial": "operational", "dip": "minor outage", "down": "outage", "maintenance": "in maintenance"}[state], "no data")
+	return cmp.Or(map[string]string{"up": "operational", "partial": "partly measured", "dip": "minor outage", "down": "outage", "maintenance": "in maintenance"}[state], "no data")
 }
 
 // Percent formats an availability.

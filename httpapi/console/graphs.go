@@ -145,7 +145,7 @@ func importance(s samples.Series) int {
 func chooseSeries(all []samples.Series, v url.Values) []samples.Series {
 	monitor, key := v.Get("monitor"), v.Get("key")
 	all = slices.DeleteFunc(all, func(s samples.Series) bool {
-		return monitor != "" && s.Monitor != monitor || key != "" && s.Key != key || v.Has("metric") && !slices.Contains(v["metric"], s.Metric)
+		return shownAsBar(s) || monitor != "" && s.Monitor != monitor || key != "" && s.Key != key || v.Has("metric") && !slices.Contains(v["metric"], s.Metric)
 	})
 	slices.SortStableFunc(all, func(a, b samples.Series) int { return importance(a) - importance(b) })
 	return all

@@ -92,6 +92,8 @@ type alertRow struct {
 	Comment string
 	// Registered says that its node has a page.
 	Registered bool
+	// Exceeded are the metrics whose thresholds raised it.
+	Exceeded []string
 	// Output is the page of the job session that it is about.
 	Output string
 }
@@ -115,6 +117,7 @@ func (a *alertRow) Gist() *futago.Fact {
 
 func alertRowOf(a *alert.Alert, registered bool) *alertRow {
 	row := &alertRow{ID: a.ID, Subject: a.Shown(), Problem: a.LastProblem(), Since: a.Since, Status: a.Status(), Silenced: a.Silenced(), Registered: registered}
+	row.Exceeded = a.Exceeded
 	if a.Ack != nil {
 		row.Ack, row.Comment = *a.Ack, a.Ack.Comment
 	}

@@ -31,6 +31,7 @@ var nav = []navItem{
 	{Path: "/schedule", Name: "Schedule"},
 	{Path: "/calendars", Name: "Calendars"},
 	{"/reports", "Reports", "Reports", "file-text"},
+	{"/config?kind=displays", "Status pages", "Status pages", "globe"},
 	{"/cluster", "Status", "Cluster", "network"},
 	{Path: "/groups", Name: "Groups"},
 	{Path: "/lb", Name: "Load balancer"},

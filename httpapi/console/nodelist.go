@@ -4,12 +4,15 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/repository"
 )
 
@@ -21,6 +24,9 @@ type nodesBody struct {
 	Table        *table[*nodeRow]
 	State        alert.Priority // the filter
 	Counts       stateCounts    // of the scope
+	Shows        map[string]bool // the optional columns, by key
+	// BarsAt changes when the availability bars should be loaded again.
+	BarsAt int64
 	// Problem is why some columns are empty.
 	Problem *futago.Error
 }
@@ -35,6 +41,64 @@ type nodeRow struct {
 	Status alert.Priority // "" if the reader may not see alerts
 	Alerts int
 	Usage  *monitoring.NodeSummary
+	// Worst is its most urgent open alert, or nil.
+	Worst *alertRow
+
+	nodes *repository.Index
+}
+
+// URL is empty unless the node is a web site.
+func (n *nodeRow) URL() string { return templates.SiteURL(n.nodes, n.Node) }
+
+// Place is where the node is checked, without the scheme of a URL.
+func (n *nodeRow) Place() string {
+	url := n.URL()
+	switch {
+	case len(n.Addresses) > 0:
+		return n.Addresses[0].String()
+	case url != "":
+		return strings.TrimSuffix(strings.TrimPrefix(url, "https://"), "/")
+	case len(n.HostNames) > 0:
+		return n.HostNames[0]
+	}
+	return ""
+}
+
+// Awaited reports whether the node is unknown, and no alert says why.
+func (n *nodeRow) Awaited() bool { return n.Status == alert.Unknown && n.Worst == nil }
+
+// Response is the response time in milliseconds, or NaN.
+func (n *nodeRow) Response() float64 {
+	if n.Usage.Response == nil {
+		return math.NaN()
+	}
+	return *n.Usage.Response
+}
+
+func (n *nodeRow) problem() string {
+	if n.Worst == nil {
+		return ""
+	}
+	return n.Worst.Name + ": " + n.Worst.Message
+}
+
+// barLife is how long a list keeps the availability bar of a site whose state stays the same.
+const barLife = 10 * time.Minute
+
+// shownColumns reports, by key, which optional columns have a value in some row of the page.
+func (c *console) shownColumns(rows []*nodeRow) map[string]bool {
+	shown := map[string]bool{}
+	for _, n := range rows {
+		for key, has := range map[string]bool{
+			"state": n.Status != "", "alerts": n.Alerts > 0, "problem": n.Worst != nil || n.Awaited(),
+			"cpu": n.Usage.CPU != nil, "memory": n.Usage.Memory != nil, "disk": n.Usage.Disk != nil,
+			"response_ms": n.Usage.Response != nil, "availability": n.URL() != "" && c.reads("monitors"),
+			"name": n.Name != "", "addresses": n.Place() != "", "agent": len(n.Agents) > 0,
+		} {
+			shown[key] = shown[key] || has
+		}
+	}
+	return shown
 }
 
 func nodeColumns() []column[*nodeRow] {
@@ -45,16 +109,20 @@ func nodeColumns() []column[*nodeRow] {
 			Text: func(n *nodeRow) string { return string(n.Status) }, Number: func(n *nodeRow) float64 { return float64(n.Status.Rank()) },
 		},
 		{Key: "alerts", Title: "Alerts", Class: "n", Number: func(n *nodeRow) float64 { return float64(n.Alerts) }},
+		{Key: "problem", Title: "Problem", Text: (*nodeRow).problem},
+		{Key: "response_ms", Title: "Response time", Class: "n", Number: (*nodeRow).Response},
+		{Key: "availability", Title: "Last 24 hours"},
 		{Key: "cpu", Title: "CPU", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.CPU) }},
 		{Key: "memory", Title: "Memory", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.Memory) }},
 		{Key: "disk", Title: "Fullest disk", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.Disk) }},
 		{Key: "name", Title: "Name", Class: "wide-only", Text: func(n *nodeRow) string { return n.Name }},
-		{Key: "addresses", Title: "Addresses", Class: "roomy-only", Text: func(n *nodeRow) string { return strings.Trim(fmt.Sprint(n.Addresses), "[]") }},
-		{Title: "Agent", Class: "roomy-only"},
+		{Key: "addresses", Title: "Address", Class: "address", Text: func(n *nodeRow) string { return strings.Trim(fmt.Sprint(n.Addresses), "[]") }},
+		{Key: "agent", Title: "Agent", Class: "roomy-only"},
 		{Key: "platform", Text: func(n *nodeRow) string { return string(n.Platform) }},
 		{Key: "host_names", Text: func(n *nodeRow) string { return strings.Join(n.HostNames, " ") }},
 		{Key: "description", Text: func(n *nodeRow) string { return n.Description }},
 		{Key: "notes", Text: func(n *nodeRow) string { return n.Notes }},
+		{Key: "url", Text: (*nodeRow).URL},
 	}
 }
 
@@ -80,6 +148,8 @@ func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		}
 		return b.Table.export(w, r, "nodes")
 	}
+	b.Shows, b.BarsAt = c.shownColumns(b.Table.Rows), c.o.Now().Truncate(barLife).Unix()
+	b.Table.omit(b.Shows)
 	p := page{Title: "Nodes", Nav: "/nodes", Caller: who, Body: b, console: c}
 	if p.Writes("nodes") || p.Writes("silences") || p.Writes("monitors") {
 		b.Table.Form = "node-form"
@@ -100,8 +170,13 @@ func (c *console) nodeRows(r *http.Request, x *repository.Index, b *nodesBody) (
 	for i := range results.Nodes {
 		usage[results.Nodes[i].Node] = &results.Nodes[i]
 	}
+	urgent := map[string]*alertRow{}
 	for _, a := range open.rows {
 		alerts[a.Node]++
+		first := urgent[a.Node]
+		if first == nil || a.Priority.Rank() > first.Priority.Rank() {
+			urgent[a.Node] = a
+		}
 	}
 	for _, s := range open.scopes {
 		worst[s.Scope] = s.Priority
@@ -111,6 +186,7 @@ func (c *console) nodeRows(r *http.Request, x *repository.Index, b *nodesBody) (
 	unmeasured := &monitoring.NodeSummary{}
 	for _, n := range x.Members(b.Scope.ID) {
 		row := &nodeRow{Node: n, Status: open.status[n.ID], Alerts: alerts[string(n.ID)], Usage: cmp.Or(usage[n.ID], unmeasured)}
+		row.Worst, row.nodes = urgent[string(n.ID)], x
 		if agents != nil {
 			row.Agents = agents.serving[n.ID]
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/repository"
 )
@@ -82,6 +83,8 @@ type nodeBody struct {
 	Alerts   []*alertRow
 	// Status is empty if the alerts cannot be read.
 	Status alert.Priority
+	URL    string // if it is a web site
+	Bars   []availabilityBar
 }
 
 // NeedsAgent reports whether a monitor runs on the node's agent.
@@ -141,12 +144,16 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	if !ok {
 		return futago.Errorf(futago.CodeNotFound, "there is no node %q", id).WithAction("search for it in the list")
 	}
-	b := nodeBody{Node: n, Access: accessOf(&n), Monitor: r.URL.Query().Get("monitor")}
+	b := nodeBody{Node: n, Access: accessOf(&n), Monitor: r.URL.Query().Get("monitor"), URL: templates.SiteURL(x, &n)}
 	part := r.Header.Get(partHeader)
-	if part == "" || part == "monitors" || part == "agent" {
+	headsSite := b.URL != "" && (part == "health" || part == "readings")
+	if part == "" || part == "monitors" || part == "agent" || headsSite {
 		b.Monitors = c.monitorsOf(r.Context(), id)
 	}
-	if part == "" || part == "health" {
+	if b.URL != "" && (part == "" || part == "bars") {
+		b.Bars = c.availabilityBars(r, id)
+	}
+	if part == "" || part == "health" || headsSite {
 		open, err := c.openAlertsOf(r, id)
 		if err != nil && part != "" && !errors.Is(err, errNoAlerts) {
 			return err

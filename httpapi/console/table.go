@@ -164,6 +164,16 @@ func (t *table[T]) Kept(fields ...string) map[string]string {
 	return kept
 }
 
+// omit takes the headings from the columns that shown has as false. They are still searched and sorted.
+func (t *table[T]) omit(shown map[string]bool) {
+	for i := range t.columns {
+		needed, optional := shown[t.columns[i].Key]
+		if optional && !needed {
+			t.columns[i].Title = ""
+		}
+	}
+}
+
 type heading struct{ Title, Class, Link, Sorted string }
 
 // Headings link to the other direction of the sorted column. Numbers start with the largest.

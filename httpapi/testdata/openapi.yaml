@@ -11653,6 +11653,9 @@ components:
             type: string
           description: What applies without a value of its own.
           type: object
+        http:
+          $ref: "#/components/schemas/TemplatesHTTPSettings"
+          description: If the template is one HTTP request. Secrets are masked.
         monitors:
           items:
             type: string
@@ -11727,6 +11730,29 @@ components:
         - defaults
         - name
         - monitors
+      type: object
+    TemplatesHTTPSettings:
+      additionalProperties: false
+      properties:
+        headers:
+          additionalProperties:
+            type: string
+          type: object
+        password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        status:
+          description: "Default: 200 to 399."
+          items:
+            format: int64
+            type: integer
+          type:
+            - array
+            - "null"
+        user:
+          description: For basic authentication.
+          type: string
       type: object
     TemplatesMember:
       additionalProperties: false
@@ -12030,6 +12056,15 @@ components:
             - resume
             - drop
           type: string
+        create:
+          description: "For one node: it must not exist yet. Otherwise the response is 412."
+          type: boolean
+        display_name:
+          description: "For one node: its name for people."
+          type: string
+        http:
+          $ref: "#/components/schemas/TemplatesHTTPSettings"
+          description: "For one node, if the template is one HTTP request: replaces these four fields of its check. The node gets a copy of a shared monitor."
         names:
           description: Nodes, enrolled agents or scopes.
           items:
@@ -13123,7 +13158,7 @@ components:
           description: Run every job of the current unit, also those that are done or unknown.
           type: boolean
         as_is:
-          description: Use the work's file although it has changed in place since it arrived, or run without it if it is gone or replaced.
+          description: Use the work's file although it has changed in place since it arrived, or run without it if it is gone.
           type: boolean
         comment:
           maxLength: 1000
@@ -13155,12 +13190,6 @@ components:
         unknown:
           description: Also run the jobs whose outcome is unknown.
           type: boolean
-        variables:
-          additionalProperties:
-            type: string
-          description: Values for the variables that an accepted or kept job should have found in its output.
-          maxProperties: 100
-          type: object
         verb:
           enum:
             - retry
@@ -37621,6 +37650,8 @@ paths:
         "408":
           $ref: "#/components/responses/Problem"
         "409":
+          $ref: "#/components/responses/Problem"
+        "412":
           $ref: "#/components/responses/Problem"
         "413":
           $ref: "#/components/responses/Problem"

@@ -24,6 +24,8 @@ type NodeSummary struct {
 	CPU    *Usage            `json:"c,omitempty"`
 	Memory *Usage            `json:"m,omitempty"`
 	Disk   *Usage            `json:"d,omitempty"`
+	// Response is the longest latency_ms of its HTTP, TCP and ping checks.
+	Response *float64 `json:"t,omitempty"`
 	// Results each combine an index of Monitors with one of summaryStates.
 	Results []int `json:"r"`
 }
@@ -54,6 +56,8 @@ func (s *Summary) Add(c *Check, status *Status) {
 	n := &s.Nodes[at]
 	n.Results = append(n.Results, (len(s.Monitors)-1)*len(summaryStates)+max(0, slices.Index(summaryStates[:], status.Worst())))
 	switch resource := c.remoteResource(); {
+	case c.HTTP != nil, c.TCP != nil, c.Ping != nil:
+		n.Response = longestResponse(n.Response, status.Items)
 	case c.CPU != nil, resource == "cpu":
 		n.CPU = highestUsage(n.CPU, status.Items)
 	case c.Memory != nil, resource == "memory":
@@ -70,6 +74,17 @@ func (c *Check) remoteResource() string {
 		return c.SNMP.Table
 	}
 	return cmp.Or(c.WindowsResource, &WindowsResource{}).Type
+}
+
+func longestResponse(longest *float64, items []Verdict) *float64 {
+	for i := range items {
+		for _, v := range items[i].Values {
+			if v.Metric == "latency_ms" && (longest == nil || v.Value > *longest) {
+				longest = new(v.Value)
+			}
+		}
+	}
+	return longest
 }
 
 func highestUsage(highest *Usage, items []Verdict) *Usage {

@@ -26,6 +26,10 @@
     { key: "url", type: "string", label: "URL", required: true, example: "https://www.example.com/" },
     { key: "name", type: "string", label: t("Name"), required: true, help: t("The site is listed under this name among the nodes.") },
     { key: "contains", type: "string", label: t("Must contain"), help: t("Text that the page must contain.") },
+    { key: "user", type: "string", label: t("User"), help: t("If the site asks for a password (basic authentication).") },
+    { key: "password", type: "secret", label: t("Password"), help: t("It is stored encrypted, and never shown again.") },
+    { key: "status", type: "list", item: { type: "integer" }, label: t("Expected status"), example: "200, 403", help: t("Default: 200 to 399.") },
+    { key: "headers", type: "map", item: { type: "string" }, label: t("Headers"), help: t("Authorization, Cookie and names that end in Key or Token are stored encrypted.") },
     { key: "every", type: "duration", label: t("Interval"), example: "30s", advanced: true },
     { key: "slow_ms", type: "integer", label: t("Warn if slower than"), unit: "ms", example: "3000", advanced: true },
     { key: "insecure", type: "boolean", label: t("Skip certificate check"), help: t("For a self-signed certificate."), advanced: true },
@@ -33,9 +37,19 @@
   function siteAddress(text = "") {
     const url = address(text);
     if (!url) throw page.fieldError("url", "Enter an http:// or https:// address.");
-    if (url.username || url.password) throw page.fieldError("url", "For a page that needs a password, use “Other check”, which stores it encrypted.");
+    if (url.username || url.password) throw page.fieldError("url", "Enter the user and the password in their own fields.");
     return url;
   }
+  const httpKeys = ["user", "password", "status", "headers"];
+  // splitSite returns the settings of a site's HTTP check, and the template's values.
+  function splitSite(all) {
+    const part = (http) => Object.fromEntries(Object.entries(all).filter(([key]) => httpKeys.includes(key) === http));
+    if (all.password && !all.user) throw page.fieldError("user", "Fill in this field.");
+    return [part(true), part(false)];
+  }
+  const explain = (e) => {
+    throw e.fact?.code === "variable-is-secret" ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
+  };
   const slug = (text) => text.replace(/(%..|[^A-Za-z0-9.])+/g, "-").slice(0, 64).replace(/^\W+|\W+$/g, "");
   // siteNode returns the ID and the display name for a name as it was typed. One without Latin letters takes its ID from the URL.
   function siteNode(name = "", url) {
@@ -57,17 +71,26 @@
       ...parameterField(p, stored.defaults), ...isSite && siteFields.find((f) => f.key === p.name), required: p.variable, example: stored.defaults[p.name],
     }));
     for (const { key } of fields.filter((f) => f.type === "boolean")) initial[key] = (initial[key] ?? stored.defaults[key]) === "true" || undefined;
+    const hasRequest = isSite && !!stored.http;
+    if (hasRequest) {
+      const own = siteFields.filter((f) => httpKeys.includes(f.key)), name = { key: "name", type: "string", label: t("Name"), example: node };
+      fields.splice(1, 0, name);
+      fields.splice(3, 0, ...own);
+      Object.assign(initial, stored.http, { name: (await get(page.pathOf("nodes", node))).name });
+    }
     page.form = buildForm({ fields }, initial);
-    document.querySelector("h1").textContent = `${node} · ${stored.template}`;
+    document.querySelector("h1").textContent = `${hasRequest && initial.name || node} · ${stored.template}`;
     function read() {
-      const changes = Object.entries(page.form.read()).filter(([key, value]) => value !== initial[key]), values = Object.fromEntries(changes);
+      const entered = page.form.read(), [http, { name, ...rest }] = hasRequest ? splitSite(entered) : [undefined, {}];
+      const changes = Object.entries(hasRequest ? rest : entered).filter(([key, value]) => value !== initial[key]), values = Object.fromEntries(changes);
       if (isSite && values.url) values.url = siteAddress(values.url).href;
-      return { values, unset: changes.filter(([, value]) => value === undefined).map(([key]) => key) };
+      const renamed = hasRequest && name !== initial.name;
+      return { values, unset: changes.filter(([, value]) => value === undefined).map(([key]) => key), http, display_name: renamed ? name ?? "" : undefined };
     }
     const others = h("p", { className: "sub", id: "whole-monitors" }, stored.on === node ? t("All settings:") : t("All settings, for every node of {}:", stored.on),
       ...stored.monitors.flatMap((name) => [" ", link(formOf(name), name)]));
     page.show([page.form.element, others], fields.length > 0 && t("Save"), async () => {
-      await uses.send(stored.template, [node], read(), call);
+      await uses.send(stored.template, [node], read(), call).catch(explain);
       await page.done(t("Saved {}.", node), nodePage(node));
     }, page.button("test", t("Test"), async () => test(await uses.tests(stored.template, [node], read()))), link(nodePage(node), t("Cancel"), "button quiet"));
   }
@@ -75,20 +98,19 @@
   function site() {
     page.form = buildForm({ fields: siteFields });
     let suggested = "";
-    const explain = (e) => {
-      throw e.fact?.code === "variable-is-secret" ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
-    };
     function read() {
-      const { name, ...values } = page.form.read(true), url = siteAddress(values.url);
-      return { node: siteNode(name, url), values: { ...values, url: url.href } };
+      const [http, { name, ...values }] = splitSite(page.form.read(true)), url = siteAddress(values.url);
+      return { node: siteNode(name, url), values: { ...values, url: url.href }, http: Object.values(http).some(Boolean) ? http : undefined };
     }
     page.show([page.form.element], t("Save"), async () => {
-      const { node, values } = read();
-      await page.create("nodes", "id", { ...node, platform: "other", templates: { "web-site": values } }, "name").catch(explain);
+      const { node, values, http } = read();
+      await uses.send("web-site", [node.id], { values, http, create: true, display_name: node.name }, call).catch((e) => {
+        throw e.status === 412 ? page.fieldError("name", "{} exists already. Choose another name.", node.id) : e;
+      }).catch(explain);
       await page.done(t("{} is now monitored.", node.name ?? node.id), nodePage(node.id));
     }, page.button("test", t("Test"), async () => {
-      const { node, values } = read();
-      await test(await uses.tests("web-site", [node.id], { values }).catch(explain), values.url);
+      const { node, values, http } = read();
+      await test(await uses.tests("web-site", [node.id], { values, http }).catch(explain), values.url);
     }));
     input("url").addEventListener("input", ({ target }) => {
       const url = address(target.value);

@@ -144,5 +144,11 @@
     page.root.prepend(note("", t("Anyone with this link can open it:"), " ", Object.assign(link(address, address), { id: "display-link" })));
   }
 
+  // The proposed name of a new channel follows its type.
+  page.root.addEventListener("input", ({ target }) => {
+    const name = page.root.querySelector("[name=name]");
+    if (data.flow === "mail" && target.name === "variant" && ["mail", "chat"].includes(name.value)) ui.changed(name, target.value === "webhook" ? "chat" : "mail");
+  });
+
   edit(query.get("name")).catch(page.fail);
 })();

@@ -169,7 +169,7 @@
     root.replaceChildren(...figures);
     plots = g.charts.map((c, i) => plot(g, c, figures[i], colours));
     root.style.minHeight = "";
-    note.textContent = !g.charts.length ? t("No samples in this range. Monitors and numeric custom traps produce them.")
+    note.textContent = !g.charts.length ? t("Nothing was measured in this period.")
       : t("Drag across a graph to zoom.") + (g.omitted ? " " + t("{} more series are not shown; choose a monitor above.", g.omitted) : "");
   }
 

@@ -20,6 +20,11 @@
   $("#alert")?.addEventListener("renewed", () => {
     if (known !== (known = $("[data-history]").dataset.history)) ui.refresh("slow");
   });
+  // So do a site's bars, when its state changes.
+  let state = $("[data-state]")?.dataset.state;
+  $("#health")?.addEventListener("renewed", () => {
+    if ($("#bars") && state !== (state = $("[data-state]").dataset.state)) ui.refresh("slow");
+  });
 
   const tabs = [...document.querySelectorAll("#node-tabs a")];
   function showTab() {

@@ -4,16 +4,19 @@ const uses = (() => {
   const { h } = ui, current = { "Futago-Forward": "true" };
   const direct = (method, path, ...rest) => ui.api(method, `/api/v1/${path}`, ...rest);
   const of = async (node) => (await direct("GET", `template-uses?${new URLSearchParams({ node })}`)).reply;
-  const siteLabels = { contains: t("Must contain"), every: t("Interval"), slow_ms: t("Warn if slower than"), insecure: t("Skip certificate check") };
+  const siteLabels = { contains: t("Must contain"), every: t("Interval"), slow_ms: t("Warn if slower than"), insecure: t("Skip certificate check"), user: t("User"), status: t("Expected status"), headers: t("Headers") };
   const label = (name) => siteLabels[name] ?? window.translations?.[`parameter ${name}`] ?? name.replaceAll("_", " ").replace(/^(cpu|url|tls|.)/, (start) => start.toUpperCase());
 
   // tests resolves to the monitors as an intent would store them for one node.
-  async function tests(template, names, { values = {}, unset = [] }) {
+  async function tests(template, names, { values = {}, unset = [], http }) {
     const q = new URLSearchParams({ template, action: "set", consistency: "strong" });
     for (const name of names) q.append("name", name);
     for (const name of unset) q.append("unset", name);
     for (const [name, value] of Object.entries(values)) if (value !== undefined) q.append("set", `${name}=${value}`);
-    return (await direct("GET", `template-plan?${q}`, null, current)).reply.tests;
+    const planned = (await direct("GET", `template-plan?${q}`, null, current)).reply.tests;
+    if (!http) return planned;
+    const { user, password, headers, status } = http; // secrets must stay out of the query
+    return planned.map((m) => ({ ...m, http: { ...m.http, user, password, headers, status } }));
   }
   // send has the leader carry out an intent, in one request.
   const send = async (template, names, intent, call = direct, query = "") => (await call("POST", `template-uses${query}`, { template, names, ...intent })).reply;
@@ -42,15 +45,16 @@ const uses = (() => {
   }
 
   async function show(panel) {
-    const { node, writes, bare } = panel.dataset, list = await of(node);
+    const { node, writes, bare, site } = panel.dataset, list = await of(node);
     const value = ([name, text]) => h("div", {}, h("dt", {}, label(name)), h("dd", {}, name.endsWith("_ms") && !isNaN(text) ? `${text} ms` : text));
+    const request = ({ user, status, headers } = {}) => Object.entries({ user, status: status?.join(", "), headers: Object.keys(headers ?? {}).join(", ") }).filter(([, text]) => text);
     const buttons = (use) => h("span", { className: "buttons push" },
-      h("a", { className: "button quiet small", href: `/add/use?${new URLSearchParams({ node, template: use.template })}` }, ui.icon("pencil"), t("Edit")),
+      !(site && use.template === "web-site") && h("a", { className: "button quiet small", href: `/add/use?${new URLSearchParams({ node, template: use.template })}` }, ui.icon("pencil"), t("Edit")),
       h("button", { className: "quiet small", value: use.paused ? "resume" : "pause" }, use.paused ? t("Resume checks") : t("Pause checks")),
       h("button", { className: "quiet small danger", value: "drop" }, t("Remove")));
     const row = (use) => ui.submits(h("form", { className: "body use", ariaLabel: use.template },
       h("b", {}, use.template), use.paused && h("span", { className: "is" }, t("Checks are paused")),
-      h("dl", {}, ...Object.entries(use.values).sort(([a], [b]) => (b === "url") - (a === "url")).map(value)), writes && buttons(use)),
+      h("dl", {}, ...Object.entries(use.values).sort(([a], [b]) => (b === "url") - (a === "url")).concat(request(use.http)).map(value)), writes && buttons(use)),
     (_, action) => operate(node, use, action, bare && list.length === 1));
     panel.replaceChildren(...list.map(row));
     panel.hidden = !list.length;

@@ -56,11 +56,13 @@ func templateRoutes(r routes) {
 	rest.Handle(r, uses, rest.Reads("monitors"), func(ctx context.Context, _ subject.Monitors, in *templateUsesInput) ([]templates.AppliedTemplate, error) {
 		return templateUses(ctx, r.Caller(ctx), futago.FacilityID(in.Node))
 	})
-	rest.Handle(r, huma.Operation{
+	use := huma.Operation{
 		OperationID: "use-template", Method: http.MethodPost, Path: templates.UsesPath, Tags: tags, Summary: "Apply, pause, resume or drop a template",
 		Description: "Changes the nodes, the template's scope, its monitors and its dependency together, or nothing. " +
 			"A node is created for an agent that has none, and for a name that is given the template's variables.",
-	}, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[templates.TemplateIntent]) (templates.TemplateOutcome, error) {
+	}
+	rest.Errors(&use, http.StatusPreconditionFailed)
+	rest.Handle(r, use, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[templates.TemplateIntent]) (templates.TemplateOutcome, error) {
 		done, err := monitors.UseTemplate(ctx, r.Actor(ctx), in.Body)
 		for i := 0; err == nil && i < len(done.Differences); i++ {
 			r.Audit(ctx).Changes = append(r.Audit(ctx).Changes, access.ImportChange(done.Differences[i]))

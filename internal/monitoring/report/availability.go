@@ -241,7 +241,11 @@ func (b *builder) configured(within timeseries.Source) map[futago.FacilityID]che
 		}
 		policy := monitoring.NewPolicy(m)
 		for _, n := range within.Nodes.Members(m.On) {
-			if _, enabled := policy.ForNode(within.Nodes, n.ID); !enabled || n.Unmanaged || !within.Visible(n.ID) {
+			if n.Unmanaged || !within.Visible(n.ID) {
+				continue
+			}
+			_, enabled := policy.ForNode(within.Nodes, n.ID)
+			if !enabled {
 				continue
 			}
 			nodes[n.ID] = append(nodes[n.ID], check{monitor: m.Name, configured: true})

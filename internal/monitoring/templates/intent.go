@@ -15,11 +15,16 @@ type TemplateIntent struct {
 	Values   futago.TemplateValues `json:"values,omitempty" maxProperties:"50" doc:"By parameter. A node's other values stay."`
 	Unset    []string              `json:"unset,omitempty" maxItems:"50" doc:"Parameters whose own values the nodes give up."`
 	Replace  bool                  `json:"replace,omitempty" doc:"Replace all values of a node, or rewrite the monitors of a scope."`
+
+	Create      bool          `json:"create,omitempty" doc:"For one node: it must not exist yet. Otherwise the response is 412."`
+	DisplayName *string       `json:"display_name,omitempty" doc:"For one node: its name for people."`
+	HTTP        *HTTPSettings `json:"http,omitempty" doc:"For one node, if the template is one HTTP request: replaces these four fields of its check. The node gets a copy of a shared monitor."`
 }
 
 // Request returns the intent for a planner. recordsUses says that the monitors can hold the nodes' values.
 func (in *TemplateIntent) Request(recordsUses bool) Request {
 	r := Request{Names: in.Names, Values: map[string]string{}, Replace: in.Replace, Action: in.Action, Unset: in.Unset}
+	r.Create, r.DisplayName, r.HTTP = in.Create, in.DisplayName, in.HTTP
 	for name, value := range in.Values {
 		r.Values[name] = string(value)
 	}

@@ -51,6 +51,10 @@ type Request struct {
 	Action  Action
 	// Unset are the parameters whose own values the nodes give up.
 	Unset []string
+	// Create, DisplayName and HTTP are those of [TemplateIntent].
+	Create      bool
+	DisplayName *string
+	HTTP        *HTTPSettings
 }
 
 // Applies reports whether the request may give the template to a node or scope.
@@ -125,6 +129,11 @@ func (t *Template) Plan(s Site, r Request) (Plan, error) {
 			return Plan{}, err
 		}
 	}
+	if p.HTTP != nil {
+		if err := p.planHTTP(&p.Uses[0]); err != nil {
+			return Plan{}, err
+		}
+	}
 	if err := p.finish(); err != nil {
 		return Plan{}, err
 	}
@@ -144,7 +153,7 @@ func (p *planner) begin(r Request) error {
 		_, given := r.Values[parameter.Name]
 		return given && !parameter.Variable
 	})
-	if err := cmp.Or(p.checkValues(r.Values), p.checkUnset()); err != nil {
+	if err := cmp.Or(p.checkValues(r.Values), p.checkUnset(), p.checkOneNode()); err != nil {
 		return err
 	}
 	p.copies = false
@@ -411,7 +420,7 @@ func (p *planner) node(name string) (futago.Node, error) {
 	}
 	for _, a := range p.Agents {
 		granted := slices.Contains(a.Facilities, id)
-		if !a.Connected || !granted && a.Name != name {
+		if p.Create || !a.Connected || !granted && a.Name != name {
 			continue
 		}
 		if own := slices.Concat(a.Serves, a.Facilities); !granted && len(own) > 0 {
@@ -431,7 +440,7 @@ func (p *planner) node(name string) (futago.Node, error) {
 	return futago.Node{}, futago.Errorf(futago.CodeNotFound, "%.64q is neither a node nor a connected agent", name).WithAction("see futago nodes and futago agents")
 }
 
-// prepare gives a node the template's variables, and stores it if it is new or changed.
+// prepare gives a node the template's variables and the request's display name, and stores it if it is new or changed.
 func (p *planner) prepare(n futago.Node) error {
 	_, same := p.Index.Node(n.ID)
 	for _, parameter := range p.Parameters {
@@ -452,6 +461,10 @@ func (p *planner) prepare(n futago.Node) error {
 			setVariable(&n, name, value)
 			same = false
 		}
+	}
+	if p.DisplayName != nil && *p.DisplayName != n.Name {
+		n.Name = *p.DisplayName
+		same = false
 	}
 	if !same {
 		p.nodes = append(p.nodes, n)

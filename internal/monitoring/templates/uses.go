@@ -16,6 +16,7 @@ type AppliedTemplate struct {
 	Paused   bool              `json:"paused,omitempty"`
 	Values   map[string]string `json:"values" doc:"The node's own values, by parameter."`
 	Defaults map[string]string `json:"defaults" doc:"What applies without a value of its own."`
+	HTTP     *HTTPSettings     `json:"http,omitempty" doc:"If the template is one HTTP request. Secrets are masked."`
 }
 
 // UsesOf returns the templates with which a node is monitored.
@@ -31,7 +32,12 @@ func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, e
 		p := all[i].planner(s)
 		on := p.through(id)
 		if on != "" {
-			list = append(list, p.applied(&n, on))
+			a := p.applied(&n, on)
+			page := p.pageMonitor(on)
+			if page != nil {
+				a.HTTP = new(settingsOf(page.HTTP))
+			}
+			list = append(list, a)
 		}
 	}
 	return list, nil

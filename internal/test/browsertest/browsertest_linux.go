@@ -52,6 +52,16 @@ func New(t *testing.T) *Browser {
 	if os.Getenv("FUTAGO_SCREENSHOTS") == "" {
 		t.Skip("make test-console runs this test")
 	}
+	return Start(t)
+}
+
+// Start is [New] for a test that the lab tier runs too. It skips the test where there is no Chromium.
+func Start(t *testing.T) *Browser {
+	t.Helper()
+	tier.Lab(t)
+	if _, err := exec.LookPath("chromium"); err != nil {
+		t.Skip("Chromium is not installed")
+	}
 	b, dir := &Browser{t: t}, t.TempDir()
 	ctx, cancel := context.WithCancel(t.Context())
 	cmd := exec.CommandContext(ctx, "chromium", "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run",
@@ -177,7 +187,7 @@ func (b *Browser) Overlaps() string {
 }
 
 // Inspect checks that the page fits the viewport's width and has no overlapping text, runs axe-core if FUTAGO_AXE names
-// its script, and saves a screenshot in the directory FUTAGO_SCREENSHOTS.
+// its script, and saves a screenshot in the directory FUTAGO_SCREENSHOTS, if that is set.
 func (b *Browser) Inspect(name string) {
 	b.t.Helper()
 	if b.Eval("document.documentElement.scrollWidth > innerWidth") != "false" {
@@ -196,7 +206,11 @@ func (b *Browser) Inspect(name string) {
 			b.t.Errorf("page %s: axe-core reports %s", name, found)
 		}
 	}
+	dir := os.Getenv("FUTAGO_SCREENSHOTS")
+	if dir == "" {
+		return
+	}
 	var shot struct{ Data []byte }
 	b.must(json.Unmarshal(b.Call("Page.captureScreenshot", "{}"), &shot))
-	b.must(os.WriteFile(filepath.Join(os.Getenv("FUTAGO_SCREENSHOTS"), name+".png"), shot.Data, 0o600))
+	b.must(os.WriteFile(filepath.Join(dir, name+".png"), shot.Data, 0o600))
 }

@@ -27,7 +27,11 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       .filter((u) => u.used >= 0).sort((a, b) => b.used - a.used || (a.node < b.node ? -1 : 1));
   }
   const rest = (list, limit) => numbers(".rest", list.length > limit && list.length - limit);
-  const uptime = async () => numbers("a.uptime > span", await each(all("a.uptime"), async (a) => (await get(`reports/availability?monitor=${parameter(a, "monitor")}`)).total.available_percent));
+  const uptime = async () => numbers("a.uptime > span", await each(all("a.uptime"), async (a) => (await get(`reports/availability${a.search}`)).total.available_percent));
+  async function bars() {
+    fixed(".bars :is(a, p.sub)");
+    numbers(".bars b", await each(all(".bars a"), async (a) => (await get(`reports/availability${a.search}`)).total.available_percent));
+  }
 
   // history returns the stored samples of a period by series.
   async function history(selector, from, to) {
@@ -164,6 +168,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       await timeline(`alert=${id}`, true);
       const rows = all(".timeline tr").map((row) => row.textContent);
       same("the last change is not in the timeline", fixed("#last-change :is(time, .diff)").filter((text) => !rows.some((row) => row.includes(text))), []);
+      await bars();
       if (a.source === "monitor") await graphs(a.node);
     },
     async "/timeline"() {
@@ -184,7 +189,13 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       const counts = await nodesOf(query.get("scope") ?? "ALL"), open = await alerts(), columns = await each(["cpu", "memory", "disk"], usage);
       numbers(".scope-tree .count", await each(all(".scope-tree a"), async (a) => (await get(`nodes?scope=${parameter(a, "scope")}`)).length));
       numbers(".segments .count", sum(counts), counts.filter(Boolean));
-      numbers(".nodes td:is(.n, .usage)", words(".nodes .main a").map((id) => [open.filter((a) => a.node === id).length || null, columns.map((c) => c.find((u) => u.node === id)?.used)]));
+      const results = await statuses();
+      const response = (id) => base("latency_ms", results.filter((s) => s.node === id).flatMap((s) => s.items.map((i) => valueOf(i, "latency_ms"))).filter((v) => v != null).sort((a, b) => b - a)[0]);
+      const problems = all(".nodes .problem a").map((a) => [a.textContent, open.find((x) => a.pathname === `/alerts/${x.id}`)?.message]);
+      same("problems that are not their alerts' messages", problems.filter(([text, message]) => !message?.includes(text.replace(/…$/, ""))), []);
+      fixed(".nodes :is(.problem, .address)");
+      await uptime();
+      numbers(".nodes td:is(.n, .usage)", words(".nodes .main a").map((id) => [open.filter((a) => a.node === id).length || null, response(id), columns.map((c) => c.find((u) => u.node === id)?.used)]));
       if (query.get("sort") === "-disk") numbers("[data-label=Disk]", columns[2].slice(0, 100).map((u) => u.used));
       pager(sum(counts));
     },
@@ -193,7 +204,11 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       await get(`nodes/${id}`);
       numbers(".readings > span:not(.verdict)", checks.map((s) => all(`#check-${s.monitor} .readings`).map((e) => s.items.find((i) => i.key === (words("b", e)[0] ?? ""))
         .values?.filter((v) => !["up", "connected"].includes(v.metric)).map((v) => base(v.metric, v.value)))));
-      const own = all("#uses dd").length ? (await get(`template-uses?node=${id}`)).flatMap((u) => Object.values(u.values)) : [];
+      const own = all("#uses dd").length ? (await get(`template-uses?node=${id}`)).flatMap(({ values, http = {} }) => [...Object.values(values), http.user, http.status?.join(", "), Object.keys(http.headers ?? {}).join(", ")]).filter(Boolean) : [];
+      const page = checks.find((s) => s.monitor.startsWith("web-page")), days = page && valueOf(page.items[0], "certificate_days");
+      numbers("#response, #certificate", page && base("latency_ms", valueOf(page.items[0], "latency_ms")), base("certificate_days", days));
+      same("the certificate's end", fixed("#certificate time"), days == null ? [] : local(Date.parse(page.at) + days * 864e5).slice(0, 10));
+      await bars();
       same("#uses", fixed("#uses dd").map((text) => text.replace(/ ms$/, "")).sort(), own.sort());
       times(".checks", checks.map((s) => s.at));
       times("#agent", agents.map((a) => a.since));

@@ -43,9 +43,8 @@ type sshHost struct {
 	pid      int    // of the process group
 	runName  string
 	grace    time.Duration
-	// orphan is a later connection that has found the run's processes still running. It has reconnected set.
-	orphan      atomic.Pointer[sshHost]
-	reconnected bool
+	// orphan is the connection of a new leader that has found the command still running.
+	orphan atomic.Pointer[sshHost]
 }
 
 func newSSH(n futago.Node, keys resource.Keys, s *session) (host, error) {
@@ -192,7 +191,7 @@ func (h *sshHost) startShell() error {
 
 func (h *sshHost) wait(ctx context.Context, out *output) futago.RunResult {
 	if h.channel == nil {
-		return h.awaitOrphan(ctx, out, "the leader changed, which closed the SSH session")
+		return h.awaitOrphan(ctx)
 	}
 	defer closeWhenDone(ctx, h.client)()
 	_ = h.channel.CloseWrite() // fails if the command has exited
@@ -202,11 +201,7 @@ func (h *sshHost) wait(ctx context.Context, out *output) futago.RunResult {
 	r := <-h.exit
 	limit := time.AfterFunc(drainTime, h.close)
 	copies.Wait()
-	drained := limit.Stop()
-	switch {
-	case r.End == futago.RunIndeterminate && h.pid != 0:
-		return h.awaitOrphan(ctx, out, r.Detail)
-	case !drained:
+	if !limit.Stop() {
 		note(&r, "its output was still open after it exited")
 	}
 	return r
@@ -236,11 +231,7 @@ func (h *sshHost) signal(ctx context.Context, kill bool) error {
 		h.close()
 		return errors.New("the process is not known")
 	}
-	line := h.stopLine(kill)
-	if h.reconnected {
-		line = findCommand + line
-	}
-	return h.onFamily(ctx, line) // sshd's own signal request does not work for root
+	return h.onFamily(ctx, h.stopLine(kill)) // sshd's own signal request does not work for root
 }
 
 func (h *sshHost) execute(ctx context.Context, line string) error {

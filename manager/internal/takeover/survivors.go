@@ -4,6 +4,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -112,9 +113,9 @@ func stoppedRuns(ctx context.Context, r *task.Replica, runs []string) (map[futag
 	}
 	sessions := map[string]*batch.Session{}
 	for _, run := range runs {
-		id, name := sessionAndJob(run)
+		id, rest, ofJob := strings.Cut(run, "~")
 		_, open := r.Machine.OpenRun(run)
-		if open || name == "" {
+		if open || !ofJob {
 			continue
 		}
 		if sessions[id] == nil {
@@ -124,7 +125,8 @@ func stoppedRuns(ctx context.Context, r *task.Replica, runs []string) (map[futag
 			}
 			sessions[id] = new(batch.Session(stored))
 		}
-		job := sessions[id].Job(name)
+		name, _, _ := strings.Cut(rest, "~")
+		job := sessions[id].Job(futago.JobID(name))
 		if job.Stopping || job.Reason == futago.JobStopped {
 			_, node := futago.CutRunName(run)
 			stops[node] = append(stops[node], run)
