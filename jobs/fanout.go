@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits"
@@ -200,7 +201,12 @@ func (s *session) stopped(i int) end {
 	if p := j.parent; p >= 0 && s.jobs[p].Reason != "" && j.Reason != "" {
 		return end{reason: j.Reason, detail: "as " + string(s.jobs[p].def.ID)}
 	}
-	return end{reason: cmp.Or(j.Reason, futago.JobStopped), value: new(j.Value), detail: j.Detail}
+	detail := j.Detail
+	inDoubt := slices.ContainsFunc(j.runs, func(r run) bool { return r.End == futago.RunIndeterminate })
+	if inDoubt && s.ClusterVersion >= clusterversion.V6 {
+		detail = strings.TrimPrefix(detail+"; its outcome is unknown, so check the node", "; ")
+	}
+	return end{reason: cmp.Or(j.Reason, futago.JobStopped), value: new(j.Value), detail: detail}
 }
 
 // declineSlot returns a node's slot if the job was held or stopped while the run was queued.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/run/consumed"
 )
 
@@ -17,7 +18,10 @@ func (s *session) addFileCheck(i int, node *futago.Node, o *futago.RunOrder) {
 	file, retried := s.Work.File, s.jobs[0].Retried
 	repair := retried || s.Work.Continues || s.Trigger.Kind == "manual"
 	first := retried || (!file.Begun && !s.hasActed())
-	getsPath := s.getsValue(i, node, file.Path)
+	getsPath := work.UsesVariable(s.jobs[i].def, func(name string) bool {
+		value, err := s.value(i, node, name)
+		return err == nil && value == file.Path
+	})
 	if (!first && !getsPath) || (file.EachChange && !repair) {
 		return
 	}
@@ -43,20 +47,6 @@ func (s *session) setRetried(retried bool) {
 		s.jobs[0].Retried = retried
 		s.changed(0)
 	}
-}
-
-// getsValue reports whether a variable of a job has exactly this value.
-func (s *session) getsValue(i int, node *futago.Node, want string) (found bool) {
-	s.jobs[i].def.MapTexts(func(text string, _ bool) string {
-		for _, piece := range futago.ParseJobText(text) {
-			if piece.Variable != "" && !found {
-				value, err := s.expand(i, node, "{{"+piece.Variable+"}}")
-				found = err == nil && value == want
-			}
-		}
-		return text
-	})
-	return found
 }
 
 // mayHaveMovedFile reports whether a part of the work is done, or may be done by a session around this one.

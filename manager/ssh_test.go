@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
@@ -93,8 +94,9 @@ func TestSSH_Runs(t *testing.T) {
 	}
 
 	for _, variables := range []string{"", `{name: V, type: secret, value: 'p w'}`} { // detached, and not
-		s.stopsAllProcesses(at, variables)
+		s.stopsAllProcesses(at, variables, false)
 	}
+	s.stopsAllProcesses(at, `{name: V, type: secret, value: 'p w'}`, true)
 	long := s.remoteRun(at, httpapi.NewRuns{Command: "echo first >&2; sleep 1; seq 500000"})
 	s.ends(at, long, ended, "\n500000\n|first\n")
 	s.awaitLog(at.Peer(), long, "first\n1\n2\n")
@@ -137,18 +139,26 @@ func TestSSH_Runs(t *testing.T) {
 }
 
 // stopsAllProcesses stops a job that has children in another process group, in another session, and deaf to SIGTERM.
-func (s *site) stopsAllProcesses(at futago.MemberID, variables string) {
+// If drops is set, its connection breaks first, and the command itself exits.
+func (s *site) stopsAllProcesses(at futago.MemberID, variables string, drops bool) {
 	s.t.Helper()
 	file := s.t.TempDir() + "/pids"
 	child := "sh -c 'echo $$ >>" + file + "; exec sleep 600'"
 	command := fmt.Sprintf("timeout 1h %s & setsid %[1]s & (trap '' TERM; %[1]s) & until [ $(wc -l <%s) = 3 ]; do sleep .1; done 2>/dev/null; echo up; wait", child, file)
+	state := futago.RunStateEnded
 	if variables != "" {
 		command = ": {{V}}; " + command
 	}
+	if drops {
+		command, state = strings.TrimSuffix(command, "wait")+"sleep 1; kill -KILL $PPID", futago.RunStateIndeterminate
+	}
 	name := s.remoteJob(at, variables, fmt.Sprintf("run: {command: %q, grace: 2s}", command))
 	s.prints(at, name, 0, "up\n")
+	if drops {
+		time.Sleep(3 * time.Second)
+	}
 	s.rest(at, 204, "POST", "/runs/"+name+"/stop", "{}")
-	s.ends(at, name, futago.RunStateEnded, "it was stopped")
+	s.ends(at, name, state, "it was stopped")
 	pids, err := os.ReadFile(file)
 	s.must(err)
 	for pid := range bytes.FieldsSeq(pids) {

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/manager/internal/filecheck"
 	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/serve"
 	"github.com/futago/futago/repository"
@@ -101,6 +102,7 @@ func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 	}
 	states, err := ses.store.TriggerStates(ctx)
 	secrets := secretNamesOf(w.units)
+	old := s.oldAgents(ctx, all)
 	for _, t := range all {
 		st := futago.TriggerStatus{Trigger: t, Waiting: files[t.Name]}
 		st.Start = secrets.mask(t.Start)
@@ -116,9 +118,24 @@ func (s service) Triggers(ctx context.Context) (list []futago.TriggerStatus, err
 		}
 		st.Problem = cmp.Or(st.Problem, w.ended(t, cmp.Or(st.Next, s.m.now())))
 		st.Warnings = append(w.warnings(st, s.m.now()), st.Warnings...)
+		if t.File != nil {
+			unchecked := old.Warning(w.nodes.Nodes(t.File.On)...)
+			if unchecked != nil {
+				st.Warnings = append(st.Warnings, fact.Text(unchecked))
+			}
+		}
 		list = append(list, st)
 	}
 	return list, err
+}
+
+// oldAgents asks the leader only if a trigger watches files. The triggers are also listed while no manager leads.
+func (s service) oldAgents(ctx context.Context, all []futago.Trigger) filecheck.OldAgents {
+	if !slices.ContainsFunc(all, func(t futago.Trigger) bool { return t.File != nil }) {
+		return nil
+	}
+	agents, _ := s.Agents(ctx)
+	return filecheck.FindOld(agents)
 }
 
 // earlyClocks warns of the times of day that have passed when a trigger starts its unit, if that is among some.

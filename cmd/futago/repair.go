@@ -14,16 +14,19 @@ import (
 
 // repairFlags are what retry and accept have in common.
 type repairFlags struct {
-	All     bool   `help:"Take each unfinished piece of the unit, the oldest first. It waits, and stops at the first failure."`
-	AsIs    bool   `help:"Use the work's file although it has changed in place, or run without it if it is gone."`
+	All     bool   `xor:"all" help:"Take each unfinished piece of the unit, the oldest first. It waits, and stops at the first failure."`
+	AsIs    bool   `help:"Use the work's file although it has changed in place, or run without it if it is gone or replaced."`
 	Comment string `short:"m" help:"Reason to record."`
 	DryRun  bool   `help:"Only say what would run and what is kept."`
 	Wait    bool   `short:"w" help:"Wait for completion and show progress."`
+
+	Set map[string]string `xor:"all" mapsep:"none" help:"Value of a variable that an accepted or kept job should have found in its output." placeholder:"NAME=VALUE"`
 }
 
 // repair returns the request of an operation. each selects the work for --all.
 func (f repairFlags) repair(op work.WorkOperation, each func([]work.UnfinishedWork) []work.UnfinishedWork) workRepair {
 	op.AsIs, op.Comment, op.DryRun = f.AsIs, f.Comment, f.DryRun
+	op.Variables = f.Set
 	r := workRepair{op: op, wait: f.Wait}
 	if f.All {
 		r.each = each

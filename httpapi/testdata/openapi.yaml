@@ -13158,7 +13158,7 @@ components:
           description: Run every job of the current unit, also those that are done or unknown.
           type: boolean
         as_is:
-          description: Use the work's file although it has changed in place since it arrived, or run without it if it is gone.
+          description: Use the work's file although it has changed in place since it arrived, or run without it if it is gone or replaced.
           type: boolean
         comment:
           maxLength: 1000
@@ -13190,6 +13190,12 @@ components:
         unknown:
           description: Also run the jobs whose outcome is unknown.
           type: boolean
+        variables:
+          additionalProperties:
+            type: string
+          description: Values for the variables that an accepted or kept job should have found in its output.
+          maxProperties: 100
+          type: object
         verb:
           enum:
             - retry

@@ -20,9 +20,9 @@ var (
 	})
 	LostRun = fact.Declare(fact.Kind{
 		Code: "lost-history-run", Params: "run",
-		English:        "run {run} from a lost part of the history is still running, so units that run alone and have a job of that name wait for it",
+		English:        "run {run} from a lost part of the history is still running, so units that run alone and may have started it wait for it",
 		Advice:         "let it finish, or terminate its process on that node",
-		Japanese:       "失われた履歴の中の実行 {run} が続いているため、同名のジョブを持つ単独実行のユニットはその終了を待ちます",
+		Japanese:       "失われた履歴の中の実行 {run} が続いているため、それを開始した可能性のある単独実行のユニットはその終了を待ちます",
 		JapaneseAdvice: "終了を待つか、そのノードでプロセスを終了してください",
 	})
 	LostMirror = fact.Declare(fact.Kind{

@@ -29,6 +29,7 @@ var (
 var (
 	Failed  = declare("failed", "job", "{job} failed", "{job} が失敗しました")
 	Stopped = declare("stopped", "job", "{job} was stopped", "{job} は停止されました")
+	InDoubt = declare("stop-in-doubt", "job", "{job} was asked to stop, and its outcome is unknown", "{job} に停止を要求しましたが、結果は不明です")
 	Warned  = declare("warned", "job", "{job} ended with a warning", "{job} が警告で終了しました")
 
 	WithValue = declare("with-value", "end value cause nodes", "{end} (end value {value})[: {cause}][; it ran on {nodes}]", "{end}（終了値 {value}）[: {cause}][。実行ノード: {nodes}]")

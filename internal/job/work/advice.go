@@ -61,10 +61,13 @@ func (r *Record) LacksFile() bool {
 func (r *Record) Rest(count int, since string, refused bool) *futago.Fact {
 	w := r.Listed(false)
 	unknown, warned := r.jobsWhere(func(j JobRecord) bool { return j.State == Unknown }), r.Warned()
+	progress, _ := r.Progress()
 	next, all := owed.Continue.New(r.ID), owed.DecideAll
 	switch {
 	case r.First == "" && r.LacksFile():
 		next = owed.Deliver.New(r.ID)
+	case w.State == "failed" && r.LacksFile() && progress != "": // another delivery would repeat that job
+		next = fact.All(r.Obstacle, owed.Examine.New(r.ID))
 	case w.State == "failed" && r.LacksFile():
 		next = fact.All(r.Obstacle, owed.Deliver.New(r.ID))
 	case w.State == "unknown" && r.First == "":

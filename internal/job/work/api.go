@@ -88,10 +88,12 @@ type WorkOperation struct { //nolint:revive // the name of its schema
 	From    futago.JobID   `json:"from,omitempty" doc:"Also run this job and all that follow it, whatever their results."`
 	Again   bool           `json:"again,omitempty" doc:"Run every job of the current unit, also those that are done or unknown."`
 	Unknown bool           `json:"unknown,omitempty" doc:"Also run the jobs whose outcome is unknown."`
-	AsIs    bool           `json:"as_is,omitempty" doc:"Use the work's file although it has changed in place since it arrived, or run without it if it is gone."`
+	AsIs    bool           `json:"as_is,omitempty" doc:"Use the work's file although it has changed in place since it arrived, or run without it if it is gone or replaced."`
 	Current bool           `json:"current,omitempty" doc:"For continue: use the unit as it is defined now, as retry and accept do."`
 	DryRun  bool           `json:"dry_run,omitempty" doc:"Only say what would happen."`
 	Comment string         `json:"comment,omitempty" maxLength:"1000"`
+
+	Variables map[string]string `json:"variables,omitempty" maxProperties:"100" doc:"Values for the variables that an accepted or kept job should have found in its output."`
 }
 
 // WorkOutcome answers a [WorkOperation].
@@ -102,6 +104,8 @@ type WorkOutcome struct { //nolint:revive // the name of its schema
 	Session string `json:"session,omitempty"`
 	Plan
 	Note string `json:"note,omitempty"`
+	// FileNode is the node whose agent should check the file before the jobs start.
+	FileNode futago.FacilityID `json:"-"`
 }
 
 // maxNamed is how many jobs or nodes a sentence names.

@@ -52,47 +52,40 @@ func (r *Record) Purpose() string {
 	return derive(r.Unit, string(r.Part), 0, values)
 }
 
-// ClosedBy returns the calendars that leave a session no job to run, or nil if it has one.
-func ClosedBy(s *futago.JobSession) []string {
-	return closedBy(batch.Find(&s.Unit.Job, s.Job), s.Closed)
-}
-
-func closedBy(j *futago.Job, closed []string) (names []string) {
-	if slices.Contains(closed, j.Calendar) {
-		return []string{j.Calendar}
-	}
-	for i := range j.Jobs {
-		inner := closedBy(&j.Jobs[i], closed)
-		if inner == nil {
-			return nil
-		}
-		names = append(names, inner...)
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
-}
-
 // Readers returns the jobs of a session that get a file's path, and that are done on any node.
 func (r *Record) Readers(s *futago.JobSession, path string) []futago.JobID {
+	isPath := func(name string) bool { return name == "trigger.path" || s.Given[name] == path }
 	return r.jobsWhere(func(j JobRecord) bool {
 		done := j.State == Done || slices.ContainsFunc(j.Nodes, func(n NodeResult) bool { return n.State == Done })
 		def := batch.Find(&s.Unit.Job, j.Job)
-		return done && def != nil && readsPath(s, def, path)
+		return done && def != nil && keepsRead(def) && UsesVariable(def, isPath)
 	})
 }
 
-func readsPath(s *futago.JobSession, def *futago.Job, path string) (found bool) {
-	sends := def.Transfer != nil && def.Transfer.Step == futago.JobSend // only what was received is kept
-	if sends || def.File != nil || def.Approval != nil {
-		return false
-	}
-	def.MapTexts(func(text string, _ bool) string {
-		for _, piece := range futago.ParseJobText(text) {
-			found = found || piece.Variable == "trigger.path" || s.Given[piece.Variable] == path
+// keepsRead reports whether a job's result can rest on a file's content. Of a transfer, only what was received is kept.
+func keepsRead(def *futago.Job) bool {
+	sends := def.Transfer != nil && def.Transfer.Step == futago.JobSend
+	return !sends && def.File == nil && def.Approval == nil
+}
+
+// FileVariables returns the variables that name a file, by its path or its name, given these values.
+func FileVariables(given map[string]string, file string) []string {
+	names := []string{"trigger.path", "trigger.file"}
+	for _, name := range slices.Sorted(maps.Keys(given)) {
+		if strings.Contains(given[name], file) {
+			names = append(names, name)
 		}
-		return text
-	})
-	return found
+	}
+	return names
+}
+
+// GetsFile reports whether a job can read or move the file that some variables name.
+func GetsFile(def *futago.Job, variables []string) bool {
+	return def != nil && acts(def) && UsesVariable(withoutLogName(def), func(name string) bool { return slices.Contains(variables, name) })
+}
+
+func acts(def *futago.Job) bool {
+	return def.Run != nil || def.HTTP != nil || def.Transfer != nil || def.Start != nil
 }
 
 // Origin returns the job from which a retry repeats all of some jobs: one of them, or else the whole.

@@ -9,15 +9,26 @@ import (
 // A variable that a job finds in its output is an input of the jobs that use it. It is not known
 // when the work begins, so it is compared job by job.
 
+// UsesVariable reports whether the texts of a job itself refer to a variable that matches.
+func UsesVariable(def *futago.Job, matches func(name string) bool) (found bool) {
+	def.MapTexts(func(text string, _ bool) string {
+		found = found || refersTo(text, matches)
+		return text
+	})
+	return found
+}
+
+func refersTo(text string, matches func(name string) bool) bool {
+	return slices.ContainsFunc(futago.ParseJobText(text), func(p futago.JobText) bool { return p.Variable != "" && matches(p.Variable) })
+}
+
 // foundFor returns the variables that a job uses, of those that other jobs find.
 func foundFor(u *futago.JobUnit, def *futago.Job) (used []futago.JobVariable) {
 	var names []string
 	def.When.Each(func(w *futago.JobCondition) { names = append(names, w.Variable) })
-	def.MapTexts(func(text string, _ bool) string {
-		for _, piece := range futago.ParseJobText(text) {
-			names = append(names, piece.Variable)
-		}
-		return text
+	UsesVariable(def, func(name string) bool {
+		names = append(names, name)
+		return false
 	})
 	for _, v := range u.Variables {
 		if v.Job != "" && v.Type != futago.JobTypeSecret && slices.Contains(names, v.Name) {

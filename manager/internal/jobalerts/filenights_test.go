@@ -31,6 +31,7 @@ type fileNights struct {
 	alone         bool   // of the unit
 	broken        bool   // the unit's command
 	calm          bool   // no further job fails
+	postFails     bool
 
 	written map[string]time.Time // until when a writer has each name open
 
@@ -94,7 +95,7 @@ func (n *fileNights) runJob(h *futago.SessionHead, r futago.SessionRun) {
 	switch {
 	case r.Job == "lock" || r.Job == "unlock":
 		n.locked[size] = r.Job == "lock"
-	case strings.HasPrefix(run.Batch.Order.Command, "misspelt"), !n.calm && fault < 2:
+	case strings.HasPrefix(run.Batch.Order.Command, "misspelt"), n.postFails && r.Job == "post", !n.calm && fault < 2:
 		result.ExitCode = 3
 	case r.Job == "load" && errFile != nil && firstTry: // for all that Futago knows, lock has moved the file
 		result.ExitCode = 2
@@ -141,7 +142,7 @@ func (n *fileNights) arrive(name string, open []futago.SessionHead) {
 
 func (n *fileNights) step() {
 	name := []string{"orders.csv", "orders.csv", fmt.Sprint(n.size, ".csv")}[n.Rand.IntN(3)]
-	choice := n.Rand.IntN(24)
+	choice := n.Rand.IntN(27)
 	n.Note("step %d with %s", choice, name)
 	switch choice {
 	case 0:
@@ -214,12 +215,21 @@ func (n *fileNights) step() {
 		n.runJobs()
 		time.Sleep(settling)
 	case 16:
-		n.Set(kinds.Calendars, closedCalendar)
-		setUnit(n.Sim, strings.Replace(n.definition(), "jobs:", "calendar: never, jobs:", 1))
+		n.deliverOnClosedDay(name, "jobs:", "calendar: never, jobs:")
+	case 19:
+		n.deliverOnClosedDay(name, "id: load,", "id: load, calendar: never,")
+	case 20:
+		n.deliverToClosedNestedUnit()
+	case 21: // a file is replaced after its load, while a later job is owed
 		n.deliver(name)
 		n.arrive(name, nil)
+		n.postFails = true
+		n.runJobs()
+		n.postFails = false
+		n.deliver(name)
+		n.arrive(name, nil)
+		n.runJobs()
 		n.obey()
-		setUnit(n.Sim, n.definition())
 	case 17: // the writer returns
 		n.deliver(name)
 		n.arrive(name, nil)
@@ -234,6 +244,28 @@ func (n *fileNights) step() {
 		n.arrive(name, n.sessions(futago.SessionQuery{Open: true}))
 	}
 	n.runJobs()
+}
+
+// deliverOnClosedDay delivers a file while the unit has an edit that names a closed calendar.
+func (n *fileNights) deliverOnClosedDay(name, text, edited string) {
+	n.Set(kinds.Calendars, closedCalendar)
+	setUnit(n.Sim, strings.Replace(n.definition(), text, edited, 1))
+	n.deliver(name)
+	n.arrive(name, nil)
+	n.runJobs()
+	n.obey()
+	setUnit(n.Sim, n.definition())
+}
+
+// deliverToClosedNestedUnit gives a file to a unit of its own, whose nested unit loads it under a closed calendar.
+func (n *fileNights) deliverToClosedNestedUnit() {
+	n.Set(kinds.Calendars, closedCalendar)
+	setUnit(n.Sim, "{id: inner, calendar: never, variables: [{name: F, ask: file}], jobs: [{id: read, on: n1, run: {command: 'x {{F}}'}}]}")
+	setUnit(n.Sim, "{id: outer, jobs: [{id: call, start: {unit: inner, variables: {F: '{{trigger.path}}'}}}]}")
+	setTrigger(n.Sim, fmt.Sprintf("{name: nested, start: {unit: outer}, file: {on: n1, path: '%s/*.dat', settled: 1s}}", n.dir))
+	n.poll()
+	n.deliver(fmt.Sprint(n.size, ".dat"))
+	wantRuns(n.Sim, mustPaste(n.Sim, "retry outer").Session, "read n1")
 }
 
 // deliverTwice delivers a second file before the jobs of the first have run.
@@ -309,7 +341,7 @@ func (n *fileNights) obey() (advice bool) {
 // follow pastes the command of a message, and then that of its refusal.
 func (n *fileNights) follow(message string, depth int) {
 	commands := advised.FindAllStringSubmatch(message, -1)
-	if len(commands) == 0 || depth > 3 {
+	if len(commands) == 0 || depth > 4 {
 		return // the caller sees whether the alert stays
 	}
 	verb, words := commands[0][1], strings.Fields(commands[0][2])
@@ -342,6 +374,7 @@ func (n *fileNights) hasLoaded(name string) bool {
 }
 
 func (n *fileNights) pasteAll(line string, depth int) {
+	line = strings.TrimSuffix(line, " --dry-run")
 	out, err := paste(n.Sim, line)
 	n.Note("%s: %s, %v", line, out.Note, err)
 	refusal := fact.InError(err)
@@ -350,10 +383,12 @@ func (n *fileNights) pasteAll(line string, depth int) {
 		n.told += out.Work
 	case err == nil:
 		n.runJobs()
-	case fact.Is(refusal, owed.FileChanged) && n.isOwn(out.Work):
+	case fact.Is(refusal, owed.FileChanged) && n.isOwn(out.Work), fact.Is(refusal, owed.ReplacedAfterUse):
 		n.pasteAll(line+" --as-is", depth+1)
 	case fact.Is(refusal, owed.OlderFileRead): // the load stands, which is the second choice
 		n.pasteAll("retry "+advised.FindAllStringSubmatch(err.Error(), -1)[1][2], depth+1)
+	case fact.Is(refusal, owed.FileReplaced) && n.hasLoaded(out.Work) && !strings.Contains(line, "--unknown"):
+		n.Fatalf("%s: its file is loaded, but the rest is refused: %v", line, err)
 	case fact.Is(refusal, owed.NothingLeft): // the alert was read before another command ended it
 	default:
 		n.follow(err.Error(), depth+1)

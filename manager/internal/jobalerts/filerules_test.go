@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -35,6 +36,66 @@ func TestSimFileOfAClosedDayIsOwed(t *testing.T) {
 			if len(left) > 0 {
 				b.Fatalf("got %+v, want no alert", left)
 			}
+		}
+	})
+}
+
+func TestSimCalendarsSkipNoFileSilently(t *testing.T) {
+	const (
+		reads  = ", on: n1, run: {command: 'x {{trigger.path}}'}}"
+		readsF = ", on: n1, run: {command: 'x {{F}}'}}"
+		calls  = "{id: first" + onN1 + ", {id: call, when: {job: first}, start: {unit: inner, variables: {F: '{{trigger.path}}'}}}"
+	)
+	for name, c := range map[string]struct {
+		jobs, inner, runs string
+		owed              bool
+	}{
+		"one job":      {jobs: "{id: first" + onN1 + ", {id: load, when: {job: first}, calendar: never" + reads, runs: "first n1, load n1", owed: true},
+		"then a move":  {jobs: "{id: load, calendar: never" + reads + ", {id: move, when: {job: load}" + reads, runs: "load n1, move n1", owed: true},
+		"nested unit":  {jobs: calls, inner: "calendar: never, jobs: [{id: load" + readsF + "]", runs: "first n1, load n1", owed: true},
+		"nested job":   {jobs: calls, inner: "jobs: [{id: load, calendar: never" + readsF + ", {id: sum, calendar: nor" + onN1 + "]", runs: "first n1, load n1", owed: true},
+		"no path":      {jobs: "{id: call, start: {unit: inner, variables: {F: x}}}", inner: "calendar: never, jobs: [{id: load" + onN1 + "]", runs: "load n1", owed: true},
+		"both closed":  {jobs: "{id: load, calendar: never" + reads + ", {id: other, calendar: nor" + reads, runs: "load n1", owed: true},
+		"alternatives": {jobs: "{id: other, calendar: never" + reads + ", {id: load, calendar: always" + reads, runs: "load n1"},
+		"month end":    {jobs: "{id: load" + reads + ", {id: sum, calendar: never" + onN1, runs: "load n1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runInbox(t, "", "", func(b *inbox) {
+				b.Set(kinds.Calendars, closedCalendar)
+				b.Set(kinds.Calendars, strings.Replace(closedCalendar, "never", "nor", 1))
+				b.Set(kinds.Calendars, `{"name":"always","time_zone":"UTC","rules":[{"days":["01-01..12-31"]}]}`)
+				if c.inner != "" {
+					setUnit(b.Sim, "{id: inner, variables: [{name: F, ask: file}], "+c.inner+"}")
+				}
+				setUnit(b.Sim, "{id: u, jobs: ["+c.jobs+"]}")
+				b.deliver("a.csv")
+				if c.owed {
+					wantSaid(b.Sim, "job-not-started", "calendar never did not", "futago job retry")
+					mustPaste(b.Sim, "retry u")
+				}
+				wantRuns(b.Sim, openSession(b.Sim, "u"), c.runs)
+				left := listed(b.Sim, "")
+				if len(left) > 0 {
+					b.Fatalf("got %+v, want no unfinished work", left)
+				}
+			})
+		})
+	}
+}
+
+func TestSimLoadedFileIsNotDeliveredAgain(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		setUnit(b.Sim, "{id: u, jobs: [{id: load, on: n1, run: {command: 'x {{trigger.path}}'}}, {id: post, when: {job: load}"+onN1+"]}")
+		for failing, repair := range map[string]string{"post n1": "retry u", "load n1": "accept u load"} {
+			b.deliver("a.csv")
+			b.play(failing)
+			b.deliver("a.csv")
+			b.play()
+			wantRefusal(b.Sim, repair, owed.ReplacedAfterUse)
+			wantRefusal(b.Sim, "retry u --as-is --from load", owed.FileReplaced)
+			id := mustPaste(b.Sim, repair+" --as-is").Session
+			b.wantStart(id)
+			wantRuns(b.Sim, id, "post n1")
 		}
 	})
 }
@@ -120,7 +181,7 @@ func TestSimStopKeepsTheDoubtOfARun(t *testing.T) {
 		b.Must(b.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunIndeterminate, Detail: "it may still be running"}}))
 		wantRefusal(b.Sim, "waive u", owed.StillOpen)
 		operate(b.Sim, id, "", futago.JobVerbStop)
-		wantSaid(b.Sim, "job-failed", "it ran on n1 (it may still be running)")
+		wantSaid(b.Sim, "job-failed", "was asked to stop, and its outcome is unknown", "it ran on n1 (it may still be running)")
 		mustPaste(b.Sim, "waive u")
 	})
 }
@@ -143,20 +204,28 @@ func TestSimAsIsLoadsNoUnrecordedSuccessor(t *testing.T) {
 
 func TestSimRepairNeedsItsVariables(t *testing.T) {
 	runInbox(t, "", "", func(b *inbox) {
-		const unit = "{id: u, variables: [{name: F, job: b, pattern: 'f=(.+)'%s}], jobs: [{id: b" + onN1 + ", {id: c, when: {job: b}, on: n1, run: {command: 'x {{F}}'}}]}"
-		setUnit(b.Sim, fmt.Sprintf(unit, ""))
+		const unit = "{id: u, variables: [{name: F, job: b, pattern: 'f=(.+)'}], jobs: [{id: b" + onN1 + ", {id: c, when: {job: b}, on: n1, run: {command: 'x {{F}}'}}]}"
+		setUnit(b.Sim, unit)
 		b.deliver("a.csv")
 		b.play("b n1")
 		_, err := paste(b.Sim, "accept u b")
-		wantText(b.Sim, fmt.Sprint(err), "job c needs variable F", "futago job edit u", "--from b")
-		setUnit(b.Sim, fmt.Sprintf(unit, ", value: x"))
-		wantRuns(b.Sim, mustPaste(b.Sim, "accept u b").Session, "c n1")
+		wantText(b.Sim, fmt.Sprint(err), "job c needs variable F", "--set F=VALUE", "--from b")
+		_, err = paste(b.Sim, "accept u b --set G=x")
+		wantText(b.Sim, fmt.Sprint(err), `no variable "G"`)
+		play(b.Sim, mustPaste(b.Sim, "accept u b --set F=given").Session, "c n1")
+		id := mustPaste(b.Sim, "retry u").Session
+		run, err := b.Replica().Store.Run(b.Context(), b.nextRun(id).Run)
+		b.Must(err)
+		wantText(b.Sim, fmt.Sprint(run.Batch.Order.Command, run.Batch.Order.Env), "given")
+		wantRuns(b.Sim, id, "c n1")
 
-		setUnit(b.Sim, fmt.Sprintf(unit, ""))
 		b.deliver("b.csv")
 		b.play()
 		_, err = paste(b.Sim, "retry u")
 		wantText(b.Sim, fmt.Sprint(err), "job c needs variable F")
+		mustPaste(b.Sim, "retry u --set F=x --dry-run")
+		_, err = paste(b.Sim, "retry u --from b --set F=x")
+		wantText(b.Sim, fmt.Sprint(err), "accepted or kept")
 		wantRuns(b.Sim, mustPaste(b.Sim, "retry u --from b").Session, "b n1")
 	})
 }

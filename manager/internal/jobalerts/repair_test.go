@@ -37,6 +37,12 @@ func paste(s *tasktest.Sim, line string) (work.WorkOutcome, error) {
 			op.Again = true
 		case "--as-is":
 			op.AsIs = true
+		case "--dry-run":
+			op.DryRun = true
+		case "--set":
+			i++
+			name, value, _ := strings.Cut(words[i], "=")
+			op.Variables = map[string]string{name: value}
 		case "--from":
 			i++
 			op.From = futago.JobID(words[i])

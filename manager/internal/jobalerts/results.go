@@ -89,7 +89,7 @@ func (r *round) describeResult(ctx context.Context, s *session, j *job) (message
 	facts, causes := []*futago.Fact{s.describe(j)}, s.causes(j)
 	for _, k := range causes {
 		if stoppedWithNet := j.Reason == futago.JobStopped && k.Reason == j.Reason && k.Detail == j.Detail; k != j && stoppedWithNet {
-			facts = append(facts, jobfact.Stopped.New(s.title(k)))
+			facts = append(facts, k.stopFact().New(s.title(k)))
 		} else if k != j {
 			facts = append(facts, s.describe(k))
 		}

@@ -170,6 +170,14 @@ func (j *job) stoppedRuns() (runs []futago.SessionRun) {
 	return runs
 }
 
+// stopFact calls a job stopped only if each run that the stop interrupted is known to have ended.
+func (j *job) stopFact() *fact.Kind {
+	if slices.ContainsFunc(j.stoppedRuns(), func(r futago.SessionRun) bool { return r.End == futago.RunIndeterminate }) {
+		return jobfact.InDoubt
+	}
+	return jobfact.Stopped
+}
+
 // maxNamed is how many jobs, and how many nodes of each, a message names.
 const maxNamed = 3
 
@@ -181,7 +189,7 @@ func (s *session) describe(j *job) *futago.Fact {
 	how, runs := jobfact.Failed, j.failedRuns()
 	switch {
 	case j.Reason == futago.JobStopped:
-		how = jobfact.Stopped
+		how = j.stopFact()
 	case j.Status == futago.JobWarning:
 		how = jobfact.Warned
 	}

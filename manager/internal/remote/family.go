@@ -4,6 +4,7 @@ import (
 	"context"
 	_ "embed"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -15,6 +16,8 @@ var familyScript string
 type familyHost interface {
 	// endFamily waits until they have exited, also if an earlier leader began the stop. It kills them after grace.
 	endFamily(ctx context.Context, grace time.Duration) error
+	// familyGone reports whether the host confirms that none of them runs.
+	familyGone(ctx context.Context) bool
 }
 
 // familyOf returns the start of a script that uses the functions of familyScript.
@@ -47,4 +50,17 @@ func (h *sshHost) endFamily(ctx context.Context, grace time.Duration) error {
 	}
 	defer client.Close()
 	return (&sshHost{client: client, runName: h.runName}).onFamily(ctx, endLine(grace))
+}
+
+func (h *sshHost) familyGone(ctx context.Context) bool {
+	if h.bare {
+		return false
+	}
+	client, err := dialSSH(ctx, &h.node)
+	if err != nil {
+		return false
+	}
+	defer client.Close()
+	pid, _ := strconv.Atoi(h.session.Command) // a detached run has none
+	return (&sshHost{client: client, pid: pid, runName: h.runName}).test(ctx, noneRuns) == nil
 }

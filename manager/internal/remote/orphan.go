@@ -4,17 +4,23 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
+	"sync"
 	"time"
+
+	"golang.org/x/crypto/ssh"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/manager/internal/task"
 )
 
-// Tests for familyScript. The environment tells the command from a later process with its ID.
+// Lines for familyScript. The environment tells the run's processes from later ones with their IDs.
 const (
-	commandRuns = `grep -qszxF -- "FUTAGO_RUN=$futago_run" "/proc/$FUTAGO_PID/environ"` + "\n"
-	noneRuns    = `[ -r /proc/self/environ ] && collect "$FUTAGO_PID" && no_member` + "\n"
+	anyRuns  = `[ -n "$(marked FUTAGO_RUN)" ]` + "\n"
+	noneRuns = `[ -r /proc/self/environ ] && collect "$FUTAGO_PID" && no_member` + "\n"
+	// findCommand lets another process of the run stand for a command that has exited.
+	findCommand = `grep -qszxF -- "FUTAGO_RUN=$futago_run" "/proc/$FUTAGO_PID/environ" || FUTAGO_PID=$(marked FUTAGO_RUN | cut -d' ' -f1)` + "\n"
 )
 
 const orphanInterval = time.Second
@@ -22,36 +28,49 @@ const orphanInterval = time.Second
 // current returns the host that is connected to the command.
 func (h *sshHost) current() *sshHost { return cmp.Or(h.orphan.Load(), h) }
 
-// awaitOrphan waits for a command whose SSH session has ended with an earlier leader. Its exit
-// status is lost. But while its run stays open, a stop reaches it and no retry starts a second copy.
-func (h *sshHost) awaitOrphan(ctx context.Context) futago.RunResult {
-	const closed = "the leader changed, which closed the SSH session; "
-	unseen := indeterminate(errors.New(closed + "the command may still be running, and Futago cannot stop it"))
+// awaitOrphan waits for the processes of a run whose SSH session has ended. Its exit status is lost.
+// But while the run stays open, a stop reaches them and no retry starts a second copy.
+func (h *sshHost) awaitOrphan(ctx context.Context, out *output, cause string) futago.RunResult {
+	unseen := indeterminate(errors.New(cause + "; the command may still be running, and Futago cannot stop it"))
 	pid, err := strconv.Atoi(h.session.Command)
 	if err != nil {
 		return unseen
 	}
-	client, err := dialSSH(ctx, &h.node)
-	if err != nil {
-		return unseen
-	}
-	defer client.Close()
-	orphan := &sshHost{client: client, pid: pid, runName: h.runName, preamble: h.preamble, grace: h.grace}
-	for orphan.passes(ctx, commandRuns) {
-		h.orphan.Store(orphan)
+	announce := sync.OnceFunc(func() {
+		fmt.Fprintf(out.stderr(), "futago: %s; waiting until the run's processes exit or are stopped\n", cause)
+	})
+	for contact := time.Now(); ctx.Err() == nil && time.Since(contact) <= maxOutage; {
+		client, err := dialSSH(ctx, &h.node)
+		if err != nil && !h.temporary(err) {
+			break
+		}
+		if err != nil {
+			task.Sleep(ctx, min(time.Second+time.Since(contact)/2, sshTimeout))
+			continue
+		}
+		orphan := &sshHost{client: client, pid: pid, runName: h.runName, preamble: h.preamble, grace: h.grace, reconnected: true}
+		for err = orphan.test(ctx, anyRuns); err == nil; err = orphan.test(ctx, anyRuns) {
+			announce()
+			h.orphan.Store(orphan)
+			contact = time.Now()
+			task.Sleep(ctx, orphanInterval)
+		}
+		_, answered := errors.AsType[*ssh.ExitError](err)
+		gone := answered && orphan.test(ctx, noneRuns) == nil
+		orphan.close()
+		switch {
+		case gone:
+			return indeterminate(errors.New(cause + "; the command has exited, and its status is lost"))
+		case answered:
+			return indeterminate(errors.New(cause + "; some of its processes may still be running"))
+		}
 		task.Sleep(ctx, orphanInterval)
-	}
-	switch {
-	case orphan.passes(ctx, noneRuns):
-		return indeterminate(errors.New(closed + "the command has exited, and its status is lost"))
-	case h.orphan.Load() != nil: // a stop that is in progress still ends them
-		return indeterminate(errors.New(closed + "some of its processes may still be running"))
 	}
 	return unseen
 }
 
-func (h *sshHost) passes(ctx context.Context, test string) bool {
+func (h *sshHost) test(ctx context.Context, line string) error {
 	ctx, cancel := context.WithTimeout(ctx, sshTimeout)
 	defer cancel()
-	return h.onFamily(ctx, test) == nil
+	return h.onFamily(ctx, line)
 }

@@ -43,8 +43,9 @@ type sshHost struct {
 	pid      int    // of the process group
 	runName  string
 	grace    time.Duration
-	// orphan is the connection of a new leader that has found the command still running.
-	orphan atomic.Pointer[sshHost]
+	// orphan is a later connection that has found the run's processes still running. It has reconnected set.
+	orphan      atomic.Pointer[sshHost]
+	reconnected bool
 }
 
 func newSSH(n futago.Node, keys resource.Keys, s *session) (host, error) {
@@ -191,7 +192,7 @@ func (h *sshHost) startShell() error {
 
 func (h *sshHost) wait(ctx context.Context, out *output) futago.RunResult {
 	if h.channel == nil {
-		return h.awaitOrphan(ctx)
+		return h.awaitOrphan(ctx, out, "the leader changed, which closed the SSH session")
 	}
 	defer closeWhenDone(ctx, h.client)()
 	_ = h.channel.CloseWrite() // fails if the command has exited
@@ -201,7 +202,11 @@ func (h *sshHost) wait(ctx context.Context, out *output) futago.RunResult {
 	r := <-h.exit
 	limit := time.AfterFunc(drainTime, h.close)
 	copies.Wait()
-	if !limit.Stop() {
+	drained := limit.Stop()
+	switch {
+	case r.End == futago.RunIndeterminate && h.pid != 0:
+		return h.awaitOrphan(ctx, out, r.Detail)
+	case !drained:
 		note(&r, "its output was still open after it exited")
 	}
 	return r
@@ -231,7 +236,11 @@ func (h *sshHost) signal(ctx context.Context, kill bool) error {
 		h.close()
 		return errors.New("the process is not known")
 	}
-	return h.onFamily(ctx, h.stopLine(kill)) // sshd's own signal request does not work for root
+	line := h.stopLine(kill)
+	if h.reconnected {
+		line = findCommand + line
+	}
+	return h.onFamily(ctx, line) // sshd's own signal request does not work for root
 }
 
 func (h *sshHost) execute(ctx context.Context, line string) error {

@@ -46,16 +46,7 @@ func (w *worker) supervise(ctx context.Context) futago.RunResult {
 	for saved := time.Now(); ; {
 		select {
 		case r := <-done:
-			if r.End == futago.RunIndeterminate && !stop.killed.IsZero() {
-				r = futago.RunResult{End: futago.RunSignalled, Signal: "SIGKILL"}
-			}
-			if err := w.endRemains(term, &stop); err != nil { // so that no retry starts a second copy unasked
-				r = futago.RunResult{End: futago.RunIndeterminate, Detail: r.Detail}
-				note(&r, "some of its processes may still run: "+err.Error())
-			} else if !stop.asked.IsZero() {
-				note(&r, "it was stopped")
-			}
-			return r
+			return w.afterStop(term, r, &stop)
 		case <-tick.C:
 		}
 		switch follows, stops := w.orders(ctx); {
@@ -104,6 +95,25 @@ type stopping struct {
 	// reached says that a signal has reached the command.
 	reached bool
 	command sync.WaitGroup
+}
+
+// afterStop completes a result. It calls a run stopped only with evidence that its command has ended.
+func (w *worker) afterStop(ctx context.Context, r futago.RunResult, s *stopping) futago.RunResult {
+	if r.End == futago.RunIndeterminate && !s.killed.IsZero() {
+		r = futago.RunResult{End: futago.RunSignalled, Signal: "SIGKILL"}
+	}
+	host, hasFamily := w.host.(familyHost)
+	switch err := w.endRemains(ctx, s); {
+	case err != nil: // so that no retry starts a second copy unasked
+		r = futago.RunResult{End: futago.RunIndeterminate, Detail: r.Detail}
+		note(&r, "some of its processes may still run: "+err.Error())
+	case s.asked.IsZero():
+	case r.End != futago.RunIndeterminate, hasFamily && host.familyGone(ctx):
+		note(&r, "it was stopped")
+	default:
+		note(&r, "the stop is not confirmed, so its processes may still run")
+	}
+	return r
 }
 
 // endRemains ends what a signalled command has left behind, after the rest of its grace.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/store"
@@ -28,6 +29,7 @@ func outermost(ctx context.Context, l ledger.Ledger, of *work.Record) (*work.Rec
 // workFile is the file of a piece of work, as far as the leader knows it. The agent finds what is not known yet.
 type workFile struct {
 	work  string // the outermost
+	name  string
 	state ledger.FileState
 	// overtaken says that the file is gone, and that a later one has had its path.
 	overtaken bool
@@ -42,7 +44,7 @@ func readFile(ctx context.Context, l ledger.Ledger, of *work.Record, asIs bool) 
 	if err != nil {
 		return workFile{}, err
 	}
-	f := workFile{work: of.ID, asIs: asIs}
+	f := workFile{work: of.ID, name: of.Cause.Values["file"], asIs: asIs}
 	f.check, f.state, err = l.SessionFile(ctx, of)
 	if f.check == nil || err != nil {
 		return f, err
@@ -92,6 +94,12 @@ func inheritFile(parent *store.Session, js *futago.JobSession) {
 // what the jobs that a plan keeps may have done with the file.
 func (x *repair) checkFile(ctx context.Context, plan repairPlan) (note *futago.Fact, _ error) {
 	f := x.file
+	switch {
+	case plan.doneWithFile != nil && f.asIs:
+		return owed.Replaced.New(), nil
+	case plan.doneWithFile != nil:
+		return nil, owed.ReplacedAfterUse.Error(futago.CodeConflict, f.work, work.Names(plan.doneWithFile))
+	}
 	partlyDone := len(plan.Kept)+len(plan.Accepted)+len(x.e.Nested) > 0 || x.e.Parent != ""
 	switch {
 	case f.state == ledger.FileGone && !partlyDone && !f.asIs:
@@ -102,6 +110,20 @@ func (x *repair) checkFile(ctx context.Context, plan repairPlan) (note *futago.F
 		note = owed.ChangeNotRead.New(work.Names(plan.Kept), x.e.ID)
 	}
 	return note, cmp.Or(x.refuseOlderRead(ctx, plan), f.refuseOther())
+}
+
+// doneWith returns the jobs that have had a file which was replaced since, unless the plan runs one that gets it.
+func (f workFile) doneWith(js *futago.JobSession, plan work.Plan) []futago.JobID {
+	if f.state != ledger.FileReplaced {
+		return nil
+	}
+	variables := work.FileVariables(js.Given, f.name)
+	getsFile := func(id futago.JobID) bool { return work.GetsFile(batch.Find(&js.Unit.Job, id), variables) }
+	done := slices.DeleteFunc(slices.Concat(plan.Kept, plan.Accepted), func(id futago.JobID) bool { return !getsFile(id) })
+	if len(done) == 0 || slices.ContainsFunc(plan.Runs, getsFile) {
+		return nil
+	}
+	return done
 }
 
 // mayHaveChanged takes --as-is as evidence of a change in place, because the watch reports one only later.
@@ -165,11 +187,4 @@ func withNested(e *ledger.Entry) []*ledger.Entry {
 		list = append(list, withNested(e.Nested[job])...)
 	}
 	return list
-}
-
-// openCalendars makes the repair of an arrival ignore the calendars that would skip all of it.
-func openCalendars(js *futago.JobSession) {
-	for closed := work.ClosedBy(js); closed != nil; closed = work.ClosedBy(js) {
-		js.Closed = slices.DeleteFunc(slices.Clone(js.Closed), func(name string) bool { return slices.Contains(closed, name) })
-	}
 }

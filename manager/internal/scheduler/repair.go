@@ -48,6 +48,9 @@ func (s *Scheduler) Repair(ctx context.Context, r Request, target string, op wor
 	if err != nil {
 		return out, nil, err
 	}
+	if x.file.check != nil && len(plan.Runs) > 0 && plan.doneWithFile == nil {
+		out.FileNode = x.file.check.Node
+	}
 	start, starts := proposal.(*command.StartSession)
 	switch {
 	case !starts:
@@ -66,6 +69,8 @@ type repairPlan struct {
 	// current says that it uses the unit as it is now, and marks how it applies the plan's holds and skips.
 	current bool
 	marks   *futago.Fact
+	// doneWithFile are the jobs that have had a replaced file, if none of those to run gets it.
+	doneWithFile []futago.JobID
 }
 
 func (x *repair) accepts() bool { return x.op.Verb == work.VerbAccept }
@@ -151,7 +156,7 @@ func (x *repair) decide(ctx context.Context) (plan repairPlan, _ command.Proposa
 		return plan, nil, owed.OpenWithFormerUnit.Error(futago.CodeConflict, x.e.Latest, x.e.Unit)
 	}
 	unknown := undecided(x.latest)
-	if x.op.Unknown && x.open && unknown != nil {
+	if x.op.Unknown && x.open && unknown != nil && len(x.op.Variables) == 0 {
 		return x.startUnknown(unknown)
 	}
 	if retries && !x.e.Troubled && unknown == nil && len(x.e.Open) > 0 { // nothing has failed yet
@@ -170,9 +175,15 @@ func (x *repair) decide(ctx context.Context) (plan repairPlan, _ command.Proposa
 	if err != nil {
 		return plan, nil, err
 	}
-	js.Work.File = x.file.check
+	if err := x.setValues(&js); err != nil {
+		return plan, nil, err
+	}
+	plan.doneWithFile = x.file.doneWith(&js, plan.Plan)
+	if plan.doneWithFile == nil {
+		js.Work.File = x.file.check
+	}
 	newFileRule := x.file.check != nil && x.op.AsIs && !x.open // only the start of a session records that
-	needsNew := plan.current || newFileRule || x.undone || plan.Undone != nil || x.op.From != "" || x.latest.Start.ClusterVersion < clusterversion.V3
+	needsNew := plan.current || newFileRule || len(x.op.Variables) > 0 || x.undone || plan.Undone != nil || x.op.From != "" || x.latest.Start.ClusterVersion < clusterversion.V3
 	if !needsNew {
 		op, err := x.inPlace(ctx, plan.Plan, resumes)
 		if op != nil {
@@ -225,8 +236,8 @@ func (x *repair) prepareSession(ctx context.Context, plan *repairPlan) (futago.J
 	if err != nil {
 		return js, err
 	}
-	if e.IsArrival() {
-		openCalendars(&js)
+	if err := openCalendars(ctx, x.l, &js, x.file.work); err != nil {
+		return js, err
 	}
 	if plan.current {
 		plan.marks = marks(e.Record, &js)

@@ -219,6 +219,12 @@ func (s *Scheduler) prepare(ctx context.Context, replica *task.Replica, id comma
 		return js, err
 	}
 	inheritFile(&parent, &js)
+	if js.Work.File != nil {
+		err = openCalendars(ctx, ledger.Ledger{Replica: replica}, &js, js.Work.File.Work)
+	}
+	if err != nil {
+		return js, err
+	}
 	err = jobtext.FormatDates(&js)
 	js.Commands, _ = jobtext.Commands(&js.Unit) // a stored command that would now be refused keeps its meaning
 	return js, err

@@ -99,7 +99,7 @@ func attachFileOfDay(ctx context.Context, r Request, js *futago.JobSession) erro
 	}
 	file, err := readFile(ctx, l, of, false)
 	js.Work.File = file.check
-	return cmp.Or(err, file.refuseOther())
+	return cmp.Or(err, file.refuseOther(), openCalendars(ctx, l, js, file.work))
 }
 
 // sameInputs returns the unit's unfinished work that has a session's inputs, the oldest first.

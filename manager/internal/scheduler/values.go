@@ -1,11 +1,13 @@
 package scheduler
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/jobs"
 )
 
 // refuseMissingValue refuses a plan in which a job needs a variable from one that has not found it, and does
@@ -22,7 +24,7 @@ func (x *repair) refuseMissingValue(js *futago.JobSession, plan work.Plan, resul
 		}
 		for _, id := range plan.Runs {
 			getsTurn := accepted || slices.Contains(x.e.Troubles(), id) // a condition may pass over the others
-			if getsTurn && usesVariable(batch.Find(&js.Unit.Job, id), v.Name) {
+			if getsTurn && work.UsesVariable(batch.Find(&js.Unit.Job, id), func(name string) bool { return name == v.Name }) {
 				return x.missingValue(id, v)
 			}
 		}
@@ -33,10 +35,36 @@ func (x *repair) refuseMissingValue(js *futago.JobSession, plan work.Plan, resul
 func (x *repair) missingValue(job futago.JobID, v futago.JobVariable) error {
 	err := futago.Errorf(futago.CodeConflict, "job %s needs variable %s, which job %s has not found", job, v.Name, v.Job)
 	if x.open { // it keeps the unit that it began with
-		return err.WithAction("let the session end, or run futago session stop %s; then repeat this command", x.e.Latest)
+		return err.WithAction("let the session end, or run futago session stop %s; then repeat this command with --set %s=VALUE", x.e.Latest, v.Name)
 	}
-	return err.WithAction("give the variable a value with futago job edit %s, repeat this command, and remove the value again; or find it with futago job retry %s --from %s",
-		x.e.Unit, x.e.ID, v.Job)
+	return err.WithAction("repeat this command with --set %s=VALUE; or run %s again with futago job retry %s --from %s", v.Name, v.Job, x.e.ID, v.Job)
+}
+
+// setValues enters the operator's values as the output of the jobs that a new session does not run.
+func (x *repair) setValues(js *futago.JobSession) error {
+	for _, name := range slices.Sorted(maps.Keys(x.op.Variables)) {
+		i := slices.IndexFunc(js.Unit.Variables, func(v futago.JobVariable) bool { return v.Name == name })
+		if i < 0 || js.Unit.Variables[i].Type == futago.JobTypeSecret {
+			return futago.Errorf(futago.CodeInvalid, "unit %s has no variable %q, or it is a secret", js.Unit.ID, name)
+		}
+		v, value := &js.Unit.Variables[i], x.op.Variables[name]
+		if value != jobs.Foreign(value) {
+			return futago.Errorf(futago.CodeInvalid, "the value of %s is not plain text of up to 4 KiB", name)
+		}
+		if err := v.Accepts(value); err != nil {
+			return err
+		}
+		n := slices.IndexFunc(js.Kept, func(r futago.SessionRun) bool { return r.Job == v.Job && r.State == futago.JobEnded })
+		_, given := js.Given[name]
+		if n < 0 || given {
+			return futago.Errorf(futago.CodeInvalid, "variable %s does not come from a job that is accepted or kept", name)
+		}
+		output := map[string]string{}
+		maps.Copy(output, js.Kept[n].Output)
+		output[name] = value
+		js.Kept[n].Output = output
+	}
+	return nil
 }
 
 func hasValue(js *futago.JobSession, v futago.JobVariable, results []futago.SessionRun) bool {
@@ -45,14 +73,4 @@ func hasValue(js *futago.JobSession, v futago.JobVariable, results []futago.Sess
 		_, found := r.Output[v.Name]
 		return found
 	})
-}
-
-func usesVariable(def *futago.Job, name string) (found bool) {
-	def.MapTexts(func(text string, _ bool) string {
-		for _, piece := range futago.ParseJobText(text) {
-			found = found || piece.Variable == name
-		}
-		return text
-	})
-	return found
 }

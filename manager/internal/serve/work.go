@@ -7,10 +7,12 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/manager/internal/filecheck"
 	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/scheduler"
 )
@@ -153,6 +155,13 @@ func (s Jobs) OperateWork(ctx context.Context, a subject.Actor, id string, op wo
 		return out, err
 	}
 	out, p, err := s.Scheduler.Repair(ctx, r, id, op)
+	if out.FileNode != "" && s.AgentList != nil {
+		agents, _ := s.AgentList(ctx) // without a leader, the repair fails by itself
+		old := filecheck.FindOld(agents).Warning(out.FileNode)
+		if old != nil {
+			out.Note += "; " + fact.Text(old)
+		}
+	}
 	if err != nil || op.DryRun {
 		return out, err
 	}

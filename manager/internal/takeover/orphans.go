@@ -1,6 +1,7 @@
 package takeover
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -8,8 +9,11 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/repository"
 )
 
 const (
@@ -78,7 +82,7 @@ func (s *Survivors) Findings() (list []*futago.Fact) {
 }
 
 // CheckStart delays a run within a session that must run alone while an orphan may be of the same unit.
-// A run's name has no unit, so the name of its job decides. The agent repeats its request.
+// A run's name has no unit, so an orphan counts for the jobs that resemble it most. The agent repeats its request.
 func (s *Survivors) CheckStart(ctx context.Context, r *task.Replica, name string) error {
 	run, open := r.Machine.OpenRun(name)
 	if !open || run.State != futago.RunStateOrdered || !strings.Contains(name, "~") || s.intact.Load() {
@@ -88,21 +92,55 @@ func (s *Survivors) CheckStart(ctx context.Context, r *task.Replica, name string
 	if orphans == nil {
 		return err
 	}
-	exclusive, err := exclusiveJobs(ctx, r, name)
-	if err != nil {
+	exclusive, err := exclusiveUnits(ctx, r, name)
+	if len(exclusive) == 0 || err != nil {
 		return err
 	}
+	units, errUnits := r.Store.JobUnits(ctx)
+	nodes, errNodes := r.Repository(ctx)
+	if err := cmp.Or(errUnits, errNodes); err != nil {
+		return err
+	}
+	all := make([]*futago.Job, len(units))
+	for i := range units {
+		all[i] = &units[i].Job
+	}
 	for _, orphan := range orphans {
-		_, job := sessionAndJob(orphan)
-		if exclusive[job] {
+		own := resemblance(exclusive, orphan, nodes)
+		if own > 0 && own >= resemblance(all, orphan, nodes) {
 			return finding.LostRun.Error(futago.CodeUnavailable, orphan)
 		}
 	}
 	return nil
 }
 
-// exclusiveJobs returns the jobs that a run must not overlap: those of each session around it that runs alone.
-func exclusiveJobs(ctx context.Context, r *task.Replica, run string) (map[futago.JobID]bool, error) {
+// resemblance ranks the job in some nets that fits a run best: 3 for its name and node, 2 for only its
+// name, and 1 for only its node, because the lost history may have renamed or added the job.
+func resemblance(nets []*futago.Job, run string, nodes *repository.Index) (best int) {
+	_, name := sessionAndJob(run)
+	_, node := futago.CutRunName(run)
+	includesNode := func(target string) bool {
+		return strings.Contains(target, "{{") || slices.Contains(nodes.Nodes(futago.FacilityID(target)), node)
+	}
+	for _, net := range nets {
+		batch.First(net, func(j *futago.Job) bool {
+			rank := 0
+			if j.Jobs == nil && slices.Contains(work.Leaves(j), name) {
+				rank += 2
+			}
+			if includesNode(j.On) || (j.Transfer != nil && includesNode(string(j.Transfer.From))) {
+				rank++
+			}
+			best = max(best, rank)
+			return false
+		})
+	}
+	return best
+}
+
+// exclusiveUnits returns the units that a run must not overlap: that of each session around it which
+// runs alone, and those that they start.
+func exclusiveUnits(ctx context.Context, r *task.Replica, run string) ([]*futago.Job, error) {
 	var units []*futago.Job
 	for run != "" {
 		id, _ := sessionAndJob(run)
@@ -122,31 +160,27 @@ func exclusiveJobs(ctx context.Context, r *task.Replica, run string) (map[futago
 		}
 		run = session.Start.Trigger.Run
 	}
-	return jobsWithin(ctx, r, units)
+	return withNestedUnits(ctx, r, units)
 }
 
-// jobsWithin names some jobs, their children, and the jobs of the units that they start.
-func jobsWithin(ctx context.Context, r *task.Replica, queue []*futago.Job) (map[futago.JobID]bool, error) {
-	jobs := map[futago.JobID]bool{}
+func withNestedUnits(ctx context.Context, r *task.Replica, units []*futago.Job) (_ []*futago.Job, err error) {
 	loaded := map[futago.JobID]bool{}
-	for ; len(queue) > 0; queue = queue[1:] {
-		j := queue[0]
-		jobs[j.ID] = true
-		for i := range j.Jobs {
-			queue = append(queue, &j.Jobs[i])
-		}
-		if j.Start == nil || loaded[j.Start.Unit] {
-			continue
-		}
-		loaded[j.Start.Unit] = true
-		unit, err := r.Store.JobUnit(ctx, j.Start.Unit)
-		if err == nil {
-			queue = append(queue, &unit.Job)
-		} else if futago.CodeOf(err) != futago.CodeNotFound {
-			return nil, err
-		}
+	for i := 0; i < len(units) && err == nil; i++ {
+		batch.First(units[i], func(j *futago.Job) bool {
+			if j.Start == nil || loaded[j.Start.Unit] {
+				return false
+			}
+			loaded[j.Start.Unit] = true
+			unit, failed := r.Store.JobUnit(ctx, j.Start.Unit)
+			if failed == nil {
+				units = append(units, &unit.Job)
+			} else if futago.CodeOf(failed) != futago.CodeNotFound {
+				err = failed
+			}
+			return err != nil
+		})
 	}
-	return jobs, nil
+	return units, err
 }
 
 // runsAlone reports whether a session's unit or trigger forbids an overlap.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -113,9 +112,9 @@ func stoppedRuns(ctx context.Context, r *task.Replica, runs []string) (map[futag
 	}
 	sessions := map[string]*batch.Session{}
 	for _, run := range runs {
-		id, rest, ofJob := strings.Cut(run, "~")
+		id, name := sessionAndJob(run)
 		_, open := r.Machine.OpenRun(run)
-		if open || !ofJob {
+		if open || name == "" {
 			continue
 		}
 		if sessions[id] == nil {
@@ -125,8 +124,7 @@ func stoppedRuns(ctx context.Context, r *task.Replica, runs []string) (map[futag
 			}
 			sessions[id] = new(batch.Session(stored))
 		}
-		name, _, _ := strings.Cut(rest, "~")
-		job := sessions[id].Job(futago.JobID(name))
+		job := sessions[id].Job(name)
 		if job.Stopping || job.Reason == futago.JobStopped {
 			_, node := futago.CutRunName(run)
 			stops[node] = append(stops[node], run)

@@ -52,13 +52,16 @@ func TestSimStopReachesSurvivors(t *testing.T) {
 	})
 }
 
+const otherUnit = "{id: others, jobs: [{id: other, on: n1, run: {command: x}}, {id: own, on: n2, run: {command: x}}]}"
+
 func TestSimAloneWaitsForOrphans(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
-		s.AddNodes("n1")
+		s.AddNodes("n1", "n2")
 		for _, head := range []string{"id: alone, alone: true", "id: free", "id: polled"} {
 			unit := "{" + head + ", jobs: [{id: x, on: n1, run: {command: x}}]}"
 			s.Must(s.Propose(&command.PutJobUnit{Unit: read[futago.JobUnit](s, unit)}))
 		}
+		s.Must(s.Propose(&command.PutJobUnit{Unit: read[futago.JobUnit](s, otherUnit)}))
 		s.Must(s.Propose(&command.PutTrigger{Trigger: read[futago.Trigger](s, "{name: poll, alone: true, start: {unit: polled}, event: {pattern: none}}")}))
 		s.Restore(s.Backup(), time.Minute)
 		survivors := s.Leader().Survivors
@@ -83,7 +86,8 @@ func TestSimAloneCoversNestedUnits(t *testing.T) {
 	for head, want := range map[string]bool{"id: outer, alone: true": true, "id: polled": true, "id: free": false} {
 		t.Run(head, func(t *testing.T) {
 			tasktest.Run(t, func(s *tasktest.Sim) {
-				s.AddNodes("n1")
+				s.AddNodes("n1", "n2", "n3")
+				s.Must(s.Propose(&command.PutJobUnit{Unit: read[futago.JobUnit](s, otherUnit)}))
 				outer := read[futago.JobUnit](s, "{"+head+", jobs: [{id: nest, start: {unit: inner}}, {id: own, on: n1, run: {command: x}}]}")
 				s.Must(s.Propose(&command.PutJobUnit{Unit: read[futago.JobUnit](s, "{id: inner, jobs: [{id: long, on: n1, run: {command: x}}]}")}))
 				s.Must(s.Propose(&command.PutJobUnit{Unit: outer}))
@@ -101,7 +105,11 @@ func TestSimAloneCoversNestedUnits(t *testing.T) {
 				if len(runs) != 2 {
 					s.Errorf("%s: got %d runs, want one of each unit", head, len(runs))
 				}
-				for orphan, waits := range map[string]bool{"lost~long~1:n1": want, "lost~own~1:n1": want, "lost~other~1:n1": false} {
+				for orphan, waits := range map[string]bool{
+					"lost~long~1:n1": want, "lost~own~1:n1": want, "lost~other~1:n1": false,
+					"lost~own~1:n2": false, "lost~own~1:n3": want, // the same name in another unit, and on a new node
+					"lost~renamed~1:n1": want, "lost~renamed~1:n2": false,
+				} {
 					s.Leader().Survivors.Report("agent", []string{orphan})
 					for i := range runs {
 						err := s.Leader().Survivors.CheckStart(s.Context(), s.Replica(), runs[i].Name)

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/ledger"
+	"github.com/futago/futago/manager/internal/scheduler"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/triggers"
@@ -225,12 +226,16 @@ func (r *Runner) waitsFor(ctx context.Context, arrival string) (string, error) {
 
 // attach makes a new session the first attempt at a waiting arrival.
 func (r *Runner) attach(ctx context.Context, a *activeTrigger, arrival string, js *futago.JobSession) (err error) {
-	closed := work.ClosedBy(js)
+	l := ledger.Ledger{Replica: r.replica}
+	closed, err := scheduler.ClosedToFile(ctx, l, js)
+	if err != nil {
+		return err
+	}
 	if closed != nil { // the session would succeed without loading the file
 		return owed.CalendarClosed.Error(futago.CodeInvalid, work.Names(closed))
 	}
 	js.Work.ID = arrival
-	js.Work.File, _, err = ledger.Ledger{Replica: r.replica}.SessionFile(ctx, work.New(js))
+	js.Work.File, _, err = l.SessionFile(ctx, work.New(js))
 	if js.Work.File != nil {
 		js.Work.File.EachChange = a.File.Changed
 	}

@@ -1,0 +1,21 @@
+package filecheck_test
+
+import (
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/run/capability"
+	"github.com/futago/futago/manager/internal/filecheck"
+)
+
+func TestOldAgents(t *testing.T) {
+	old := filecheck.FindOld([]futago.AgentStatus{
+		{Serves: []futago.FacilityID{"new"}, Capabilities: capability.Own()},
+		{Serves: []futago.FacilityID{"old"}, Capabilities: []string{capability.Jobs, capability.Monitors}},
+	})
+	got := fact.Arg(old.Warning("new", "old", "absent"), "nodes")
+	if got != "old" || old.Warning("new", "absent") != nil {
+		t.Errorf("got a warning for %q, want one only for the old agent", got)
+	}
+}
