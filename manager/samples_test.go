@@ -138,11 +138,6 @@ func TestMetricHistory_LateReport(t *testing.T) {
 	s.awaitQuery(at.Peer(), `memory_used_percent offset 195m`, "33.33")
 }
 
-const clickHouseConfig = `<yandex><logger><console>1</console><level>information</level></logger>
-<listen_host>127.0.0.1</listen_host><http_port>%d</http_port><path>%s/data/</path><mark_cache_size>5368709120</mark_cache_size>
-<users><default><password>s3cret</password><networks><ip>127.0.0.1</ip></networks><profile>default</profile><quota>default</quota></default></users>
-<profiles><default/></profiles><quotas><default/></quotas></yandex>`
-
 const rsyslogConfig = `module(load="imtcp")
 input(type="imtcp" address="127.0.0.1" port="%d")
 template(name="line" type="string" string="%%hostname%% %%app-name%% %%msgid%% %%msg%%\n")
@@ -168,10 +163,9 @@ func TestDestinations(t *testing.T) {
 	admin.await("alerts", `"key":"vm"`)
 
 	s.measure(at, "n1", "queue", 2)
-	s.must(os.WriteFile(filepath.Join(clickHouse.Dir, "config.xml"), fmt.Appendf(nil, clickHouseConfig, clickHouse.Port, clickHouse.Dir), 0o644))
 	s.must(os.WriteFile(filepath.Join(syslog.Dir, "rsyslog.conf"), fmt.Appendf(nil, rsyslogConfig, syslog.Port, syslog.Dir), 0o644))
 	syslog.Serve("", "rsyslogd -n -f rsyslog.conf -i $PWD/pid")
-	clickHouse.Serve("Ready for connections", "clickhouse-server --config-file=config.xml")
+	clickHouse.ClickHouse("s3cret")
 	victoria.Serve("starting http server", "victoria-metrics -storageDataPath data -httpListenAddr 127.0.0.1:$PORT")
 	s.measure(at, "n1", "queue", 3)
 

@@ -99,3 +99,18 @@ func (p *Peer) PostgreSQL(password string) (pid int) {
 	p.Run("echo '" + password + "' >password && initdb -N -E UTF8 -U postgres --pwfile password --auth-local trust --auth-host scram-sha-256 data")
 	return p.Serve("ready to accept", "postgres -D data -h 127.0.0.1 -k $PWD")
 }
+
+const clickHouseConfig = `<yandex><logger><console>1</console><level>information</level></logger>
+<listen_host>127.0.0.1</listen_host><http_port>%d</http_port><path>%s/data/</path><mark_cache_size>5368709120</mark_cache_size>
+<users><default><password>%s</password><networks><ip>127.0.0.1</ip></networks><profile>default</profile><quota>default</quota></default></users>
+<profiles><default/></profiles><quotas><default/></quotas></yandex>`
+
+// ClickHouse serves its HTTP interface to the user default.
+func (p *Peer) ClickHouse(password string) {
+	p.t.Helper()
+	err := os.WriteFile(filepath.Join(p.Dir, "config.xml"), fmt.Appendf(nil, clickHouseConfig, p.Port, p.Dir, password), 0o644) //nolint:gosec // another user runs the server
+	if err != nil {
+		p.t.Fatal(err)
+	}
+	p.Serve("Ready for connections", "clickhouse-server --config-file=config.xml")
+}

@@ -1,0 +1,108 @@
+package destination
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/trap/trapview"
+)
+
+// createTable uses an engine that merges the rows of an event that was sent twice.
+const createTable = `CREATE TABLE IF NOT EXISTS %s (
+  id UInt64, at DateTime, at_ns Int64, kind String, severity String, source String, host String, nodes Array(String), message String, site String
+) ENGINE = ReplacingMergeTree() PARTITION BY toYYYYMM(at) ORDER BY (at, id, site)`
+
+// addSite extends a table of an earlier release. IDs repeat between sites, so the engine would merge
+// their events unless the column is part of the key. It fails if the column exists.
+const addSite = "ALTER TABLE %s ADD COLUMN site String, MODIFY ORDER BY (at, id, site)"
+
+// separatesSites returns 1 if a table has the column site, and never merges rows that differ in it:
+// the column is in a key, the engine has no sorting key, or it is one that keeps every row.
+const separatesSites = `SELECT count() FROM system.tables WHERE database = %[1]s AND name = '%[2]s'
+  AND name IN (SELECT table FROM system.columns WHERE database = %[1]s AND table = '%[2]s' AND name = 'site')
+  AND (match(concat(partition_key, ',', sorting_key), '\\bsite\\b') OR sorting_key = '' OR match(engine, '^(Replicated|Shared)?MergeTree$'))
+  FORMAT TabSeparated`
+
+// siteColumns makes an insert fail without the column. A server may otherwise skip the unknown field.
+const siteColumns = " (id, at, at_ns, kind, severity, source, host, nodes, message, site)"
+
+type eventRow struct {
+	ID       uint64              `json:"id"`
+	At       int64               `json:"at"`
+	AtNS     int64               `json:"at_ns"`
+	Kind     futago.Kind         `json:"kind"`
+	Severity futago.Severity     `json:"severity"`
+	Source   string              `json:"source"`
+	Host     string              `json:"host"`
+	Nodes    []futago.FacilityID `json:"nodes,omitempty"`
+	Message  string              `json:"message"`
+	Site     string              `json:"site,omitempty"`
+}
+
+func sourceOf(t *futago.Trap) string {
+	if !t.Source.Addr().IsValid() {
+		return ""
+	}
+	return t.Source.Addr().Unmap().String()
+}
+
+// execute runs one statement.
+func (c *Client) execute(ctx context.Context, statement []byte) (reply []byte, err error) {
+	_, reply, err = c.post(ctx, &c.d.ClickHouse.Server, http.Header{}, statement)
+	return reply, err
+}
+
+// requireSite makes sure that a table keeps the events of different sites apart.
+func (c *Client) requireSite(ctx context.Context, table string) error {
+	database, name := "currentDatabase()", table
+	before, after, qualified := strings.Cut(table, ".")
+	if qualified {
+		database, name = "'"+before+"'", after
+	}
+	reply, err := c.execute(ctx, fmt.Appendf(nil, separatesSites, database, name))
+	if err != nil || string(reply) == "1\n" {
+		return err
+	}
+	_, err = c.execute(ctx, fmt.Appendf(nil, addSite, table))
+	if err != nil { // not wrapped, because the server has just accepted the credentials
+		return fmt.Errorf("table %s needs the column site in its sorting key: %s", table, err.Error())
+	}
+	return nil
+}
+
+func (c *Client) insert(ctx context.Context, events []futago.Event) error {
+	table := cmp.Or(c.d.ClickHouse.Table, "futago_events")
+	var createErr error
+	if !c.created { // a user may be allowed to insert, but not to create
+		_, createErr = c.execute(ctx, fmt.Appendf(nil, createTable, table))
+	}
+	site, columns := c.d.ClickHouse.Site, ""
+	if site != "" {
+		columns = siteColumns
+	}
+	if site != "" && !c.created {
+		if err := c.requireSite(ctx, table); err != nil {
+			return err
+		}
+	}
+	body := bytes.NewBufferString("INSERT INTO " + table + columns + " FORMAT JSONEachRow\n")
+	for i := range events {
+		e, t := &events[i], &events[i].Trap
+		row := eventRow{e.ID, e.At.Unix(), e.At.UnixNano(), t.Kind, t.Severity, sourceOf(t), t.Host, e.Facilities, trapview.Line(t), site}
+		if err := json.NewEncoder(body).Encode(row); err != nil {
+			return err
+		}
+	}
+	_, err := c.execute(ctx, body.Bytes())
+	c.created = err == nil
+	if c.created {
+		return nil
+	}
+	return cmp.Or(createErr, err)
+}
