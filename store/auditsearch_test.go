@@ -1,6 +1,7 @@
 package store
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"testing"
@@ -59,5 +60,26 @@ func TestAuditForNodeLeavesOutOnlyOtherNodes(t *testing.T) {
 	}
 	if !slices.Equal(got, []uint64{6, 4, 3, 1}) {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestAuditForNodeReadsTheStructure(t *testing.T) {
+	docs := []string{
+		`{"changes":[{"after":{"object":"nodes/n1"},"object":"nodes/n2"}],"member":"a","id":1,"at":"2027-01-01T00:00:00Z"}`,
+		`{"id":2,"at":"2027-01-01T00:00:00Z","member":"a","changes":[{"object":"nodes\/n1"},{"object":"nodes/n2"}]}`,
+		`{"id":3,"at":"2027-01-01T00:00:00.5Z","member":"a","changes":[{"object":"nodes/n2","after":{"object":"nodes/n1"}}]}`,
+		`{"id":4,"at":"2027-01-01T00:00:01Z","member":"a","changes":[{"\u006fbject":"monitors/m"}]}`,
+	}
+	s := open(t, t.TempDir())
+	write(t, s, Applied{Index: 5, NextEvent: 1}, func(tx *Tx) (err error) {
+		for i := 0; err == nil && i < len(docs); i++ {
+			err = putDoc(tx.c, "audit change", fmt.Sprintf("%016x", i+1), json.RawMessage(docs[i]))
+		}
+		return err
+	})
+	page, err := access.List(t.Context(), recordReader{s}, access.Query{ForNode: "n1"})
+	noError(t, err)
+	if len(page.Entries) != 2 || page.Entries[0].ID != 4 || page.Entries[1].ID != 2 {
+		t.Errorf("got %+v", page.Entries)
 	}
 }

@@ -1,7 +1,6 @@
 package access
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -9,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/tidwall/gjson"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
@@ -122,17 +123,17 @@ func (q Query) newest(ctx context.Context, r record.Reader, within record.Range)
 
 // decode reads only the ID and the time of an entry that ForNode leaves out.
 func (q Query) decode(doc []byte, e *Entry) error {
-	head, rest, found := bytes.Cut(doc, []byte(`,"member":`))
-	if q.ForNode == "" || !found {
+	if q.ForNode == "" || slices.ContainsFunc(gjson.GetBytes(doc, "changes.#.object").Array(), q.mayConcernNode) {
 		return json.Unmarshal(doc, e)
 	}
-	// An object's own fields can imitate a change, which only causes a needless decoding.
-	const change, ofNode = `"object":"`, `"object":"nodes/`
-	onlyNodes := bytes.Count(rest, []byte(change)) == bytes.Count(rest, []byte(ofNode))
-	if onlyNodes && !bytes.Contains(rest, []byte(ofNode+q.ForNode+`"`)) {
-		doc = slices.Concat(head, []byte("}"))
-	}
-	return json.Unmarshal(doc, e)
+	e.ID = gjson.GetBytes(doc, "id").Uint()
+	return e.At.UnmarshalText([]byte(gjson.GetBytes(doc, "at").Str))
+}
+
+// mayConcernNode reports whether the object of a change is ForNode, or is not a node.
+func (q Query) mayConcernNode(object gjson.Result) bool {
+	node, isNode := strings.CutPrefix(object.Str, "nodes/")
+	return !isNode || node == string(q.ForNode)
 }
 
 // start returns the cursor from which a query is searched.
