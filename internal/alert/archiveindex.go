@@ -29,8 +29,9 @@ type ArchiveIndex struct {
 	mu sync.Mutex
 	// entries are by falling ID. Readers keep them without the lock, so they are only appended to or replaced.
 	entries []archived
-	// live are the alerts that were not archived at the last refresh.
-	live []uint64
+	// live are the alerts that were not archived at the last refresh. It began at liveRevision.
+	live         []uint64
+	liveRevision uint64
 }
 
 // archived is what lists select an alert by. Its times are whole seconds, rounded down.
@@ -96,19 +97,32 @@ func liveIDs(ctx context.Context, r record.Reader) ([]uint64, error) {
 	return ids, err
 }
 
+// currentLive is liveIDs, which it does not repeat until the live alerts or the newest archived one change.
+func (x *ArchiveIndex) currentLive(ctx context.Context, r record.Reader, newest []archived) (ids []uint64, revision uint64, err error) {
+	if x.LiveRevision != nil {
+		revision = x.LiveRevision()
+		sameNewest := slices.Equal(newest, x.entries[:min(1, len(x.entries))])
+		if x.live != nil && revision == x.liveRevision && sameNewest {
+			return x.live, revision, nil
+		}
+	}
+	ids, err = liveIDs(ctx, r)
+	return ids, revision, err
+}
+
 // refresh adds what has been archived, and drops what has expired.
 func (x *ArchiveIndex) refresh(ctx context.Context, r record.Reader) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	// In this order, an alert that is older than the newest is found either live or archived.
 	newest, errNewest := readArchived(ctx, r, record.Range{Descending: true, Limit: 1})
-	live, errLive := liveIDs(ctx, r)
+	live, revision, errLive := x.currentLive(ctx, r, newest)
 	if err := cmp.Or(errNewest, errLive); err != nil {
 		return err
 	}
 	continues := len(x.entries) > 0 && len(newest) > 0 && newest[0].id-x.entries[0].id < maxScan
 	if !continues {
-		x.entries, x.live = newest, live
+		x.entries, x.live, x.liveRevision = newest, live, revision
 		return nil
 	}
 	added, errAdded := readArchived(ctx, r, record.Range{After: DocName(x.entries[0].id), Before: DocName(newest[0].id + 1)})
@@ -122,7 +136,7 @@ func (x *ArchiveIndex) refresh(ctx context.Context, r record.Reader) error {
 		x.entries = merged(x.entries, slices.Concat(added, ended))
 	}
 	kept := sort.Search(min(len(x.entries), maxIndexed), func(i int) bool { return DocName(x.entries[i].id) < oldest[0].Name })
-	x.entries, x.live = slices.Clip(x.entries[:kept]), live
+	x.entries, x.live, x.liveRevision = slices.Clip(x.entries[:kept]), live, revision
 	return nil
 }
 

@@ -28,7 +28,8 @@ type listing struct {
 
 // candidate is an alert after the query's cursor.
 type candidate struct {
-	id     uint64
+	// liveEntry keeps nothing for an archived alert.
+	liveEntry
 	cursor uint64
 }
 
@@ -57,8 +58,8 @@ func (l *listing) findLive(ctx context.Context) error {
 			l.worst[node] = head.Priority
 		}
 		onEarlierPage := l.query.Cursor > 0 && head.cursor() >= l.query.Cursor
-		if !onEarlierPage && head.Open() != l.query.Resolved && maySelect(e) {
-			l.candidates = append(l.candidates, candidate{id: e.id, cursor: head.cursor()})
+		if !onEarlierPage && head.Open() != l.query.Resolved && maySelect(e.archived) {
+			l.candidates = append(l.candidates, candidate{e, head.cursor()})
 		}
 	}
 	return err
@@ -93,7 +94,7 @@ func (l *listing) findResolved(ctx context.Context) error {
 				old = 0
 			}
 			if maySelect(e) {
-				l.candidates = append(l.candidates, candidate{id: e.id, cursor: e.id})
+				l.candidates = append(l.candidates, candidate{liveEntry{archived: e}, e.id})
 			}
 			if len(l.candidates) > enough {
 				l.unread = last
@@ -145,23 +146,24 @@ func (l *listing) readPage(ctx context.Context) (Page, error) {
 			page.Next = l.candidates[i-1].cursor
 			break
 		}
-		a, found, err := firstOf(ctx, l.records, c.id, Live, Archive)
+		shared, err := c.alert(ctx, l.records)
 		if err != nil {
 			return page, err
 		}
-		if !found || !l.selects(&a) {
+		if shared == nil || !l.selects(shared) {
 			continue
 		}
-		a.Restore()
-		if err := sent.assess(ctx, &a); err != nil {
-			return page, err
+		page.Alerts = append(page.Alerts, *shared)
+		a := &page.Alerts[len(page.Alerts)-1]
+		a.Notified, a.Closed = slices.Clone(a.Notified), slices.Clone(a.Closed) // assess edits them
+		if err := sent.assess(ctx, a); err != nil {
+			return Page{}, err
 		}
 		if !l.query.History {
 			a.History = nil
 		}
 		a.Earlier = nil
 		a.Labels = a.AllLabels(l.policy.Nodes)
-		page.Alerts = append(page.Alerts, a)
 	}
 	return page, nil
 }

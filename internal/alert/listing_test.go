@@ -2,9 +2,14 @@ package alert_test
 
 import (
 	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -153,9 +158,11 @@ func TestResolvedPageReadsNoOlderAlerts(t *testing.T) {
 func TestArchiveIndexFollowsTheStore(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 0))
 	var log recordtest.Memory
-	var index alert.ArchiveIndex
+	var revision uint64
+	index := alert.ArchiveIndex{LiveRevision: func() uint64 { return revision }}
 	var live, archive []uint64
 	for step := range uint64(40) {
+		revision++
 		b := record.Batch{Step: step}
 		for n := range uint64(30) {
 			id := 30*step + n + 1
@@ -179,14 +186,16 @@ func TestArchiveIndexFollowsTheStore(t *testing.T) {
 		if step < 15 { // so that the index begins with a part of the archive
 			continue
 		}
-		q := alert.Query{Resolved: true, Limit: oneOf(r, 1, 1, 100, 1000)}
-		var got []uint64
-		for _, a := range must(index.List(t.Context(), &log, repository.New(nil, nil), q, nil)).Alerts {
-			got = append(got, a.ID)
-		}
-		want := archive[:min(q.Limit, len(archive))]
-		if !slices.Equal(got, want) {
-			t.Fatalf("step %d: got %v, want %v", step, got, want)
+		for range 2 { // the second list finds the revision unchanged
+			q := alert.Query{Resolved: true, Limit: oneOf(r, 1, 1, 100, 1000)}
+			var got []uint64
+			for _, a := range must(index.List(t.Context(), &log, repository.New(nil, nil), q, nil)).Alerts {
+				got = append(got, a.ID)
+			}
+			want := archive[:min(q.Limit, len(archive))]
+			if !slices.Equal(got, want) {
+				t.Fatalf("step %d: got %v, want %v", step, got, want)
+			}
 		}
 	}
 }
@@ -233,6 +242,79 @@ func TestListFollowsTheRevisionOfLiveAlerts(t *testing.T) {
 		quiet := must(index.List(t.Context(), nil, nodes, alert.Query{On: step.other, OwnStatus: true}, nil))
 		if len(own.Alerts) != 1 || own.Nodes[futago.FacilityID(step.node)] != step.priority || len(quiet.Alerts) != 0 {
 			t.Errorf("%+v: got %+v and %+v", step, own, quiet)
+		}
+	}
+}
+
+// countedReads counts the documents that are read by name.
+type countedReads struct {
+	record.Reader
+	live int
+}
+
+func (c *countedReads) Get(ctx context.Context, class, name string) (json.RawMessage, error) {
+	if class == string(alert.Live) {
+		c.live++
+	}
+	return c.Reader.Get(ctx, class, name)
+}
+
+func TestListDecodesAnOpenAlertOnce(t *testing.T) {
+	var log recordtest.Memory
+	reads := countedReads{Reader: &log}
+	var index alert.ArchiveIndex
+	var step uint64
+	write := func(fill func(*record.Batch) error) {
+		b := record.Batch{Step: step}
+		if err := errors.Join(fill(&b), log.Write(t.Context(), b)); err != nil {
+			t.Fatal(err)
+		}
+		step++
+	}
+	nodes := repository.New(nil, nil)
+	expect := func(status string, wantReads int) {
+		t.Helper()
+		reads.live = 0
+		got := must(index.List(t.Context(), &reads, nodes, alert.Query{}, nil))
+		fresh := must(alert.List(t.Context(), &log, nodes, alert.Query{}, nil))
+		if !reflect.DeepEqual(got, fresh) || !strings.HasPrefix(got.Alerts[0].Status(), status) || reads.live != wantReads {
+			t.Errorf("after %d reads: got %q in %+v, want %+v", reads.live, got.Alerts[0].Status(), got, fresh)
+		}
+		got.Alerts[0].Message = "replaced by the caller"
+	}
+	a := alert.Alert{ID: 1, Priority: alert.Critical, Notified: []alert.Notified{{Channel: "mail", Delivery: 1}}}
+	message := alert.Delivery{Message: alert.Message{Channel: "mail"}}
+	write(func(b *record.Batch) error { return alert.Live.Put(b, alert.DocName(1), a) })
+	write(func(b *record.Batch) error { return alert.Outbox.Put(b, alert.DocName(1), message) })
+	expect(alert.StateQueued, 1)
+	expect(alert.StateQueued, 0)
+
+	message.EndedAt = minute(1)
+	write(func(b *record.Batch) error { return alert.Outbox.Put(b, alert.DocName(1), message) })
+	expect(alert.StateNotified, 0)
+
+	a.Ack = &alert.Ack{Owner: "anna"}
+	write(func(b *record.Batch) error { return alert.Live.Put(b, alert.DocName(1), a) })
+	expect("acknowledged by anna", 1)
+}
+
+func TestListKeepsABoundedAmountOfAlerts(t *testing.T) {
+	const count = 40
+	var log recordtest.Memory
+	for id := range uint64(count) {
+		b := record.Batch{Step: id}
+		_ = alert.Live.Put(&b, alert.DocName(id+1), alert.Alert{ID: id + 1, Priority: alert.Warning, Detail: strings.Repeat("x", 512<<10)})
+		if err := log.Write(t.Context(), b); err != nil {
+			t.Fatal(err)
+		}
+	}
+	reads := countedReads{Reader: &log}
+	var index alert.ArchiveIndex
+	for _, want := range []int{count, 9} {
+		reads.live = 0
+		page := must(index.List(t.Context(), &reads, repository.New(nil, nil), alert.Query{}, nil))
+		if len(page.Alerts) != count || reads.live != want {
+			t.Errorf("got %d alerts after %d reads, want %d reads", len(page.Alerts), reads.live, want)
 		}
 	}
 }

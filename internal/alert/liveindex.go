@@ -2,24 +2,77 @@ package alert
 
 import (
 	"context"
+	"encoding/json"
+	"fmt"
 	"hash/maphash"
 	"sync"
+	"sync/atomic"
 
 	"github.com/futago/futago/internal/replica/record"
 )
 
 var liveSeed = maphash.MakeSeed()
 
-// liveIndex has what lists select the live alerts by.
+const (
+	// maxKeptBytes bounds the decoded alerts of a liveIndex. Further ones are decoded for each list.
+	maxKeptBytes = 32 << 20
+	// keptBytes and twice the length of its document estimate the memory of a decoded alert.
+	keptBytes = 1 << 10
+)
+
+// liveEntry is one version of a live alert.
+type liveEntry struct {
+	archived
+	hash uint64
+	// kept has the alert once a list has decoded it. It is nil beyond maxKeptBytes.
+	kept *atomic.Pointer[Alert]
+}
+
+// alert returns this version or a later one, restored. It may be shared, and is nil if it was deleted.
+func (e *liveEntry) alert(ctx context.Context, r record.Reader) (*Alert, error) {
+	if e.kept == nil {
+		return readAlert(ctx, r, e.id)
+	}
+	known := e.kept.Load()
+	if known != nil {
+		return known, nil
+	}
+	doc, err := r.Get(ctx, string(Live), DocName(e.id))
+	if err != nil {
+		return nil, err
+	}
+	if maphash.Bytes(liveSeed, doc) != e.hash {
+		return readAlert(ctx, r, e.id)
+	}
+	a := new(Alert)
+	if err := json.Unmarshal(doc, a); err != nil {
+		return nil, fmt.Errorf("alert %d: %w", e.id, err)
+	}
+	a.Restore()
+	e.kept.Store(a)
+	return a, nil
+}
+
+// readAlert returns an open or resolved alert, restored, or nil if there is none.
+func readAlert(ctx context.Context, r record.Reader, id uint64) (*Alert, error) {
+	a, found, err := firstOf(ctx, r, id, Live, Archive)
+	if err != nil || !found {
+		return nil, err
+	}
+	a.Restore()
+	return &a, nil
+}
+
+// liveIndex has what lists select the live alerts by, and the alerts that they have decoded.
 type liveIndex struct {
 	mu sync.Mutex
 	// entries are by the hashes of their documents. Readers keep them without the lock, so they are only replaced.
-	entries  map[uint64]archived
+	entries  map[uint64]liveEntry
 	revision uint64
 }
 
 // read returns the live alerts. It scans them unless their revision is unchanged, and decodes only those that differ.
-func (x *liveIndex) read(ctx context.Context, r record.Reader, revision func() uint64) (map[uint64]archived, error) {
+func (x *liveIndex) read(ctx context.Context, r record.Reader, revision func() uint64) (map[uint64]liveEntry, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	current := x.revision + 1
@@ -29,12 +82,21 @@ func (x *liveIndex) read(ctx context.Context, r record.Reader, revision func() u
 	if x.entries != nil && current == x.revision {
 		return x.entries, nil
 	}
-	entries := make(map[uint64]archived, len(x.entries))
+	entries := make(map[uint64]liveEntry, len(x.entries))
+	free := maxKeptBytes
 	err := eachDoc(ctx, r, string(Live), record.Range{}, func(doc []byte) (err error) {
 		hash := maphash.Bytes(liveSeed, doc)
 		e, known := x.entries[hash]
 		if !known {
-			e, err = decodeArchived(doc)
+			e.hash = hash
+			e.archived, err = decodeArchived(doc)
+		}
+		free -= keptBytes + 2*len(doc)
+		switch {
+		case free < 0:
+			e.kept = nil
+		case e.kept == nil:
+			e.kept = new(atomic.Pointer[Alert])
 		}
 		entries[hash] = e
 		return err

@@ -48,7 +48,8 @@ func (q Query) active(t time.Time) bool { return !t.Before(q.ActiveFrom) && q.be
 
 func (q Query) hides(p Priority) bool { return p == Info && q.Priority != Info }
 
-// Page is one page of alerts, without their history.
+// Page is one page of alerts, without their history. A caller may replace an alert's fields, but
+// must not edit what they refer to, which other pages share.
 type Page struct {
 	Alerts []Alert `json:"alerts"`
 	// Next is the cursor of the next page, 0 after the last.
