@@ -157,7 +157,6 @@ func (s site) measure(b *testing.B, list []*contender, table *tabwriter.Writer) 
 		}
 	}
 	after := read()
-	time.Sleep(8 * time.Second) // for the last batch, which a busy machine commits late
 	for i, c := range list {
 		from, to := before[i], after[i]
 		seconds := to.at.Sub(from.at).Seconds()
@@ -181,6 +180,8 @@ func (s site) stored(b *testing.B, c *contender, end time.Time) string {
 	}
 	var shares []string
 	for _, api := range c.apis {
+		later := fmt.Sprintf("count(timestamp(%s) > %d)", metric, end.Unix()+1) // results are stored in order
+		monitoringtest.Await(b, `^\d+$`, func() string { return instantQuery(c.peer, api, later, time.Now()) })
 		count, err := strconv.ParseFloat(instantQuery(c.peer, api, fmt.Sprintf("sum(sum_over_time(%s[%v]))", metric, *length), end), 64)
 		share := 100 * count / perSecond / length.Seconds()
 		if err != nil || share < 95 {
