@@ -367,6 +367,8 @@ type GroupOrder struct {
 	Renewable bool `json:"renewable,omitempty"`
 	// Revoked means that no host is to run the group under Grant any more.
 	Revoked bool `json:"revoked,omitempty"`
+	// Undecided means that the log has lost who may run the group, so a host keeps to its promises.
+	Undecided bool `json:"undecided,omitempty"`
 	// Stopped is the time of the group's state if an operator has stopped it. It does not affect Revision.
 	Stopped time.Time `json:"stopped,omitzero"`
 	// Survey, unless it is 0, identifies a request to observe every resource again.

@@ -58,6 +58,20 @@ func (p *planner) noteSilentHost(g *futago.Group, s *futago.GroupState) {
 	}
 }
 
+// RefuseStop says why a group that a lost history has left without a grant cannot count as stopped, or
+// returns nil. No order reaches a silent host that may still run it.
+func RefuseStop(_ private.Key, g *futago.Group, s *futago.GroupState, hosts []futago.GroupHostState) error {
+	if !s.Adopts || !s.Awaits || s.Host != "" {
+		return nil
+	}
+	for _, h := range hosts {
+		if h.Unconfirmed && slices.Contains(g.HostList(), h.Host) {
+			return groupfact.MayStillRun.Error(futago.CodeConflict, h.Host, g.Name)
+		}
+	}
+	return nil
+}
+
 // keepsRunning reports whether a host runs a group, and is not about to stop it.
 func (w *World) keepsRunning(g *futago.Group, h futago.MemberID) bool {
 	on := w.on(h, g.Name)

@@ -84,6 +84,9 @@ func stop(s *futago.GroupState, by string) (why *futago.Fact, err error) {
 	if !s.Wanted && !s.Awaits {
 		return nil, futago.Errorf(futago.CodeConflict, "group %q is already set to stop", s.Group).WithAction("see futago groups why %s", s.Group)
 	}
+	if s.Awaits && s.Host == "" {
+		s.Adopts = false // this stop is later than any start that the log has lost
+	}
 	s.Wanted, s.To, s.Leaving = false, "", s.Host != ""
 	s.Awaits = false
 	return groupfact.StopOrdered.New(by), nil

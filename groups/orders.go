@@ -29,8 +29,12 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 		}
 		x, step := futago.GroupOrder{Group: *g, Grant: s.Grant}, uint64(0)
 		x.Revoked = s.Leaving || s.Host == ""
+		x.Undecided = s.Adopts && s.Host == ""
 		x.Stopped = stoppedSince(s)
 		x.Survey = surveyRequest(s)
+		if x.Undecided {
+			content = append(content, 1)
+		}
 		if x.Survey != 0 {
 			content = binary.BigEndian.AppendUint64(content, x.Survey)
 		}

@@ -272,6 +272,8 @@ func TestPair_EachRuleIsNeeded(t *testing.T) {
 		"observed release":                      {inherited, onTwoHosts},
 		"last host":                             {lastHost, stopsWithManager},
 		"wait after a takeover":                 {lastHost, onTwoHosts},
+		"undecided grant":                       {restoreAndJoin, stoppedByRestore},
+		"unlogged promise":                      {restoreAndMistake, onTwoHosts},
 		"confirmed overlap":                     {siteChaos, onTwoHosts},
 		"withdrawn overlap":                     {siteChaos, onTwoHosts},
 		"no renewal after an overlapping lease": {siteChaos, onTwoHosts},

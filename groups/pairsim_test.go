@@ -202,8 +202,16 @@ func (m *pairSim) ordered(h *pairHost, o futago.GroupOrder, sent control.Instant
 		h.lease.MayOverlap = false
 	}
 	h.lease.Ordered(&o, lease, sent, received)
+	if m.without == "undecided grant" {
+		o.Undecided = false
+	}
 	if m.without != "no promise when leaving" {
 		h.promises.Ordered(&o)
+	}
+	if m.without == "unlogged promise" {
+		given := h.promises.Given["files"]
+		given.Unlogged = false
+		h.promises.Given["files"] = given
 	}
 	if !live(h.on) && !o.Run {
 		h.on.Grant = o.Grant

@@ -103,8 +103,17 @@ func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string,
 		if err != nil {
 			return nil, err
 		}
-		next, err := groups.Operate(pair.Resolve(g), state, w, a.Name, s.m.now())
-		if ses.machine.Version(private.Key{}) >= clusterversion.V6 {
+		g = pair.Resolve(g)
+		if w.Verb == futago.GroupVerbStop {
+			hosts, err := ses.groupHosts(ctx)
+			if err := cmp.Or(err, groups.RefuseStop(private.Key{}, &g, &state, hosts)); err != nil {
+				return nil, err
+			}
+		}
+		current := ses.machine.Version(private.Key{}) >= clusterversion.V6
+		state.Awaits = state.Awaits && current // an older apply would keep the wait after a stop
+		next, err := groups.Operate(g, state, w, a.Name, s.m.now())
+		if current {
 			next = groups.ObserveBeforeRelease(private.Key{}, state, next)
 		}
 		report := groupfact.Report.New(name, next.WhyFact)

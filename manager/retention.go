@@ -105,6 +105,9 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	if term != nil {
 		finding.Advise(st, term.Survivors.Findings()...)
 	}
+	if term != nil && term.Groups != nil {
+		finding.Advise(st, term.Groups.LostPairs()...)
+	}
 	backups.Report(ctx, s.replica.Records(), st)
 	if st.ClusterVersion >= clusterversion.V2 {
 		if _, set, err := expiry.Policy(ctx, s.replica); err == nil && !set {

@@ -13,7 +13,6 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/groups/host"
-	"github.com/futago/futago/internal/private"
 	losthistory "github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager"
 )
@@ -75,7 +74,7 @@ func (c *restoreCmd) Run(e *env) error {
 		}
 		o.ThirdVote, o.Register = cluster.ThirdVoteRegister, choice.Encode()
 	}
-	warnOfPromises(e, cfg)
+	warnOfRenaming(e, cfg)
 	if c.DryRun {
 		if err := manager.CheckRestore(e.ctx, o); err != nil {
 			return err
@@ -112,21 +111,14 @@ Next:
 	return nil
 }
 
-// warnOfPromises names the groups that the restore will stop, because hosts of two clusters renew no leases.
-func warnOfPromises(e *env, cfg config.Config) {
-	here, elsewhere, err := host.Dependants(private.Key{}, cfg.Groups.RunDir)
-	if err != nil {
-		fmt.Fprintf(e.err, "Warning: cannot tell which failover groups the restore stops: %s\n", printable(err.Error()))
+// warnOfRenaming warns on a host that has run failover groups as b, because a restored manager is always a.
+func warnOfRenaming(e *env, cfg config.Config) {
+	s, err := host.Read(cfg.Groups.RunDir)
+	if err != nil || s.Host != futago.MemberB || len(s.Groups) == 0 { // without a status, it runs none
+		return
 	}
-	if here != nil {
-		fmt.Fprintf(e.err, "Warning: the restore stops these failover groups on this host, unless the new manager leads before their leases end: %s.\n", printable(strings.Join(here, ", ")))
-	}
-	if elsewhere != nil {
-		fmt.Fprintf(e.err, "Warning: the restore stops these failover groups on the other host, unless they are held or need no lease: %s.\n", printable(strings.Join(elsewhere, ", ")))
-	}
-	if here != nil || elsewhere != nil {
-		fmt.Fprint(e.err, "If a manager can still lead, start it and run futago groups hold for each first. Otherwise run futago groups start after the other host has joined.\n\n")
-	}
+	fmt.Fprint(e.err, "Warning: this host serves failover groups as host b, and becomes host a. "+
+		"Restore on host a if you can. Otherwise restart futago-groups here afterwards, which stops the other host's groups unless they are held.\n\n")
 }
 
 // restoreDecisions lists what a restore leaves to the operator. An old backup does not say what it holds.

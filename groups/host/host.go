@@ -115,13 +115,11 @@ type Host struct {
 	groups   map[string]*group
 	leases   map[string]grant.Lease
 	promises grant.Promises
-	// elsewhere is that of the [promisesNote]. It is replaced, and never changed.
-	elsewhere []string
-	link      peerLink
-	heard     time.Time // the leader's last answer
-	err       string    // why there is none
-	final     final
-	fenced    bool
+	link     peerLink
+	heard    time.Time // the leader's last answer
+	err      string    // why there is none
+	final    final
+	fenced   bool
 }
 
 // New takes the journal's directory for this process, and finds in it what an earlier one

@@ -29,8 +29,6 @@ type peer interface {
 type promisesNote struct {
 	Boot     process.ID     `json:"boot"`
 	Promises grant.Promises `json:"promises"`
-	// Elsewhere names the groups that the latest orders grant to the other host.
-	Elsewhere []string `json:"elsewhere,omitempty"`
 }
 
 // loadPromises restores those of an earlier process. If they cannot be read, they are forgotten.
@@ -39,7 +37,6 @@ func (h *Host) loadPromises() {
 	id, err := boot()
 	if err == nil && load(filepath.Join(h.o.Dir, promisesName), &note) == nil && note.Boot == id {
 		h.promises = note.Promises
-		h.elsewhere = note.Elsewhere
 		return
 	}
 	h.promises = grant.NewPromises(h.now())
@@ -56,7 +53,7 @@ func (h *Host) savePromises() error {
 		defer h.mu.Unlock()
 		p := h.promises
 		p.Given, p.Closed = maps.Clone(p.Given), maps.Clone(p.Closed)
-		return promisesNote{Boot: id, Promises: p, Elsewhere: h.elsewhere}
+		return promisesNote{Boot: id, Promises: p}
 	})
 }
 

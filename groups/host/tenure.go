@@ -138,9 +138,7 @@ func (h *Host) answered(sent control.Instant, o futago.GroupOrders) {
 	h.heard, h.err = time.Now(), ""
 	closed := maps.Clone(h.promises.Closed)
 	h.renewLeases(&o, sent, running)
-	elsewhere := grantedElsewhere(o.Groups)
-	grantsChanged := !maps.Equal(closed, h.promises.Closed) || !slices.Equal(elsewhere, h.elsewhere)
-	h.elsewhere = elsewhere
+	grantsChanged := !maps.Equal(closed, h.promises.Closed)
 	leased := len(h.leases) > 0
 	var fresh, known []*group
 	ordered := map[string]bool{}

@@ -54,28 +54,17 @@ func (t *transaction) eachGroupOf(pair string, all []futago.Group, visit func(*f
 func (t *transaction) checkPairs(b record.Batch) (refused *futago.Error, _ error) {
 	changes, groups, err := t.pairChanges(b)
 	for _, c := range changes {
+		var leaving []futago.GroupHostState
+		for _, h := range c.old.Without(c.next) {
+			state, stateErr := t.tx.GroupHost(h)
+			leaving, err = append(leaving, state), errors.Join(err, stateErr)
+		}
 		err = errors.Join(err, t.eachGroupOf(c.old.Name, groups, func(g *futago.Group, s futago.GroupState) error {
-			unconfirmed, err := t.refuseUnconfirmed(c, g.Name)
-			refused = cmp.Or(refused, groupdef.RefusePairChange(c.old, c.next, g, s), unconfirmed)
-			return err
+			refused = cmp.Or(refused, groupdef.RefusePairChange(c.old, c.next, g, s, leaving))
+			return nil
 		}))
 	}
 	return refused, err
-}
-
-// refuseUnconfirmed keeps a node in its pair while it may run a group under orders that the log lacks.
-func (t *transaction) refuseUnconfirmed(c pairChange, group string) (*futago.Error, error) {
-	for _, h := range c.old.Without(c.next) {
-		state, err := t.tx.GroupHost(h)
-		if err != nil {
-			return nil, err
-		}
-		if state.Unconfirmed {
-			return futago.Errorf(futago.CodeConflict, "group %q may still run on host %s", group, h).
-				WithAction("if that host is powered off, run futago groups release %s --confirm-off %s", group, h), nil
-		}
-	}
-	return nil, nil
 }
 
 // followPairs keeps the states of hosts and groups in step with the pairs that a batch is about to write.

@@ -33,3 +33,12 @@ var MayStillRun = fact.Declare(fact.Kind{
 	Japanese:       "履歴の一部が失われてから報告のないホスト {host} で、グループ {group} が稼働を続けている可能性があります",
 	JapaneseAdvice: "そのホストを復帰させてください。電源が切れている場合は futago groups start {group} の後に futago groups release {group} --confirm-off {host} を実行してください",
 })
+
+// PairLost is the finding for a node that joined its pair in a lost part of the history.
+var PairLost = fact.Declare(fact.Kind{
+	Code: "group-pair-lost", Params: "host group",
+	English:        "node {host} runs group {group} but is in no pair, so the group cannot fail over",
+	Advice:         "repeat the futago pair set that a restore or takeover has undone",
+	Japanese:       "ノード {host} はグループ {group} を実行していますが、どのペアにも属していないため、フェイルオーバーできません",
+	JapaneseAdvice: "復元または強制引き継ぎで失われた futago pair set をやり直してください",
+})

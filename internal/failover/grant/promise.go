@@ -32,6 +32,8 @@ type Promises struct {
 type Promise struct {
 	Grant uint64          `json:"grant"`
 	Until control.Instant `json:"until"`
+	// Unlogged means that Grant may be one of a lost history, whose stop this log cannot confirm.
+	Unlogged bool `json:"unlogged,omitempty"`
 }
 
 // NewPromises returns the record of a host that remembers nothing.
@@ -42,12 +44,21 @@ func NewPromises(now control.Instant) Promises {
 // Ordered applies the leader's order for a group.
 func (p *Promises) Ordered(o *futago.GroupOrder) {
 	name := o.Group.Name
+	given := p.Given[name]
+	grantedToOther := !o.Run && !o.Revoked
+	if o.Undecided || given.Unlogged && grantedToOther {
+		given.Unlogged = o.Undecided
+		p.Given[name] = given
+	}
+	if o.Undecided {
+		return
+	}
 	p.Closed[name] = max(o.Grant, 1) - 1
 	if o.Run || o.Revoked {
 		p.Closed[name] = o.Grant
 	}
-	stopConfirmed := o.Run && o.Lapsed == 0 && o.Grant == p.Given[name].Grant+1
-	if stopConfirmed {
+	stopConfirmed := o.Run && o.Lapsed == 0 && o.Grant == given.Grant+1
+	if stopConfirmed && !given.Unlogged {
 		delete(p.Given, name)
 	}
 }
@@ -62,8 +73,10 @@ func (p *Promises) Give(r Request, runs bool, now control.Instant) bool {
 	if r.Resume && !latestGrant { // this host may have run the group before it rebooted
 		return false
 	}
-	last := p.Given[r.Group]
-	p.Given[r.Group] = Promise{Grant: max(last.Grant, r.Grant), Until: max(last.Until, now.After(withDrift(r.For)))}
+	given := p.Given[r.Group]
+	given.Grant = max(given.Grant, r.Grant)
+	given.Until = max(given.Until, now.After(withDrift(r.For)))
+	p.Given[r.Group] = given
 	return true
 }
 

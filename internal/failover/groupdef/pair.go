@@ -97,7 +97,8 @@ func (p Pair) Without(other Pair) (hosts []futago.MemberID) {
 }
 
 // RefusePairChange says why one of a pair's groups prevents its change, or returns nil. A removed pair has no nodes.
-func RefusePairChange(old, next Pair, g *futago.Group, s futago.GroupState) *futago.Error {
+// leaving has the states of the nodes that the change takes out.
+func RefusePairChange(old, next Pair, g *futago.Group, s futago.GroupState, leaving []futago.GroupHostState) *futago.Error {
 	gone := old.Without(next)
 	switch {
 	case len(gone) == 0:
@@ -110,6 +111,9 @@ func RefusePairChange(old, next Pair, g *futago.Group, s futago.GroupState) *fut
 		return futago.Errorf(futago.CodeConflict, "group %q runs on host %s", g.Name, s.Host).WithAction("move it or stop it first (futago groups move %s)", g.Name)
 	case slices.Contains(g.Hosts, gone[0]):
 		return futago.Errorf(futago.CodeConflict, "group %q names node %s in hosts", g.Name, gone[0]).WithAction("remove its line hosts first, which restarts nothing")
+	case leaving[0].Unconfirmed:
+		return futago.Errorf(futago.CodeConflict, "group %q may still run on host %s", g.Name, gone[0]).
+			WithAction("if that host is powered off, run futago groups release %s --confirm-off %s", g.Name, gone[0])
 	}
 	return nil
 }

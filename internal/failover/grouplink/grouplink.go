@@ -47,12 +47,19 @@ type Link struct {
 	restart context.CancelFunc // ends ServePeer
 }
 
-// Use adopts the keys and addresses in a data directory.
+// Use adopts the keys and addresses in a data directory. A restore creates a new cluster, so the link
+// keeps the old one's until the other host has joined: that host's groups depend on its promises.
 func (l *Link) Use(dir *cluster.Dir) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.node = dir.Node()
-	peer := l.node.Member.Peer()
+	node := dir.Node()
+	peer := node.Member.Peer()
+	member, joined := node.Members[peer]
+	otherCluster := l.keys != nil && node.ClusterID != l.node.ClusterID
+	if otherCluster && !joined {
+		return
+	}
+	l.node = node
 	if l.keys != dir.Keys() {
 		l.keys = dir.Keys()
 		l.dialer = link.NewDialer(l.node.ClusterID, l.keys, nil)
@@ -63,7 +70,6 @@ func (l *Link) Use(dir *cluster.Dir) {
 			l.restart()
 		}
 	}
-	member, joined := l.node.Members[peer]
 	if joined {
 		l.dialer.SetAddress(peer, address(member.Cluster))
 	}

@@ -116,9 +116,10 @@ func (n *Node) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOr
 }
 
 // usePeer adopts the other node before the host acknowledges its orders. The leader then relies on
-// this host taking no promise from an earlier one, also after a restart.
+// this host taking no promise from an earlier one, also after a restart. A leader that names
+// none may have lost the pair in a restore, and the other node's groups then depend on this one's promises.
 func (n *Node) usePeer(peer futago.GroupPeer) error {
-	if reflect.DeepEqual(peer, n.Peer()) {
+	if peer.Host == "" || reflect.DeepEqual(peer, n.Peer()) {
 		return nil
 	}
 	content, err := json.Marshal(peer)

@@ -74,7 +74,7 @@ func Decisions(site *Inventory, restore bool) (list []string) {
 		}
 	}
 	if restore {
-		add(groups, "each is adopted if one host still runs it, and otherwise stays stopped until futago groups start. That waits until its hosts report or are confirmed off. A host that has yet to join keeps running only its held groups.")
+		add(groups, "each is adopted if one host still runs it, and otherwise stays stopped until futago groups start. That waits until its hosts report or are confirmed off.")
 	} else {
 		add(groups, "each is adopted if one host still runs it, and stays stopped if a host reports its stop. Otherwise it starts once the other host reports or is confirmed off.")
 	}

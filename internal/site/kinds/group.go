@@ -19,8 +19,9 @@ import (
 )
 
 const (
-	storedGroups record.Class[futago.Group]      = "group"
-	groupStates  record.Class[futago.GroupState] = "group state"
+	storedGroups record.Class[futago.Group]          = "group"
+	groupStates  record.Class[futago.GroupState]     = "group state"
+	groupHosts   record.Class[futago.GroupHostState] = "group host"
 )
 
 // Groups declares failover groups. Jobs name their virtual services as GROUP or GROUP/RESOURCE.

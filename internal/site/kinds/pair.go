@@ -81,6 +81,14 @@ func checkPairGroups(ctx context.Context, r record.Reader, old, next *groupdef.P
 	if old == nil || len(old.Without(*next)) == 0 {
 		return nil
 	}
+	var leaving []futago.GroupHostState
+	for _, h := range old.Without(*next) {
+		state, _, err := groupHosts.Get(ctx, r, string(h))
+		if err != nil {
+			return err
+		}
+		leaving = append(leaving, state)
+	}
 	all, err := storedGroups.Scan(ctx, r, record.Range{})
 	for i := range all {
 		if all[i].Pair != old.Name {
@@ -90,7 +98,7 @@ func checkPairGroups(ctx context.Context, r record.Reader, old, next *groupdef.P
 		if err != nil {
 			return err
 		}
-		refusal := groupdef.RefusePairChange(*old, *next, &all[i], s)
+		refusal := groupdef.RefusePairChange(*old, *next, &all[i], s, leaving)
 		if refusal != nil {
 			return refusal
 		}

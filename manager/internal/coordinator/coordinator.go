@@ -73,6 +73,7 @@ type Coordinator struct {
 	managers  pair
 	pairs     []*pair // of nodes, by name
 	nodes     map[futago.MemberID]*node
+	strays    map[futago.MemberID]stray
 	fenceable map[futago.MemberID]bool // the hosts with a fence device
 	quorum    groupdef.Quorum
 	changed   chan struct{} // closed and replaced when the pairs are reloaded
@@ -96,6 +97,7 @@ func New(env task.Env, o Options) *Coordinator {
 	return &Coordinator{
 		env: env, opts: o, reported: make(chan struct{}, 1), loaded: make(chan struct{}), changed: make(chan struct{}),
 		devices:  task.WatchAll(fence.Devices.Records()),
+		strays:   map[futago.MemberID]stray{},
 		managers: pair{world: groups.World{Leader: env.Member, Elected: o.Term.Elected, Lease: o.Lease}},
 	}
 }

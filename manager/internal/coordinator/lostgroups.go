@@ -42,6 +42,9 @@ func (c *Coordinator) recordLostGroups(ctx context.Context, replica *task.Replic
 	return nil
 }
 
+// runs reports whether a host runs a definition of a group, and is not stopping it.
+func runs(on futago.GroupOnHost) bool { return on.Revision != 0 && on.Phase != futago.GroupStopping }
+
 // unknownGroups returns the running groups of a report that the log lacks, and has room for. The caller holds mu.
 func (c *Coordinator) unknownGroups(p *pair, r *futago.GroupReport) (unknown []futago.GroupOnHost) {
 	for i := range r.Groups {
@@ -49,8 +52,7 @@ func (c *Coordinator) unknownGroups(p *pair, r *futago.GroupReport) (unknown []f
 		has := func(x *pair) bool {
 			return slices.ContainsFunc(x.world.Groups, func(g futago.Group) bool { return g.Name == on.Group })
 		}
-		runs := on.Revision != 0 && on.Phase != futago.GroupStopping && !r.Leaving
-		if !runs || has(p) || slices.ContainsFunc(c.all(), has) {
+		if !runs(*on) || r.Leaving || has(p) || slices.ContainsFunc(c.all(), has) {
 			continue
 		}
 		validName := futago.FacilityID(on.Group).Valid() && on.Group != futago.ManagersGroup

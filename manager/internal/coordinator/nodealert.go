@@ -33,6 +33,10 @@ func (c *Coordinator) nodeHealth() map[futago.MemberID]nodeHealth {
 	for h, n := range c.nodes {
 		all[h] = n.health(c.opts.Lease)
 	}
+	c.forgetSilentStrays(time.Now())
+	for h, s := range c.strays {
+		all[h] = nodeHealth{faults: []*futago.Fact{s.problem}}
+	}
 	return all
 }
 

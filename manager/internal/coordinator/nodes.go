@@ -72,6 +72,9 @@ func (c *Coordinator) ReportNode(ctx context.Context, replica *task.Replica, a f
 	c.mu.Unlock()
 	switch {
 	case n == nil:
+		if err := c.hearUnpaired(in, at); err != nil {
+			return o, err
+		}
 		return c.answer(ctx, replica, unpaired, nil, func() (futago.GroupOrders, error) { return c.nodeOrders(replica, in.Host, nil, from) })
 	case heard:
 		if err := c.recordLostGroups(ctx, replica, n.pair, &r); err != nil {
@@ -146,6 +149,8 @@ func (c *Coordinator) admit(ctx context.Context, replica *task.Replica, n *node,
 		return futago.Errorf(futago.CodeForbidden, "%s", fact.Text(refusal))
 	}
 	state.Step++
+	bringsGroups := state.Agent == "" && slices.ContainsFunc(in.Report.Groups, runs) // from a lost history
+	state.Unconfirmed = state.Unconfirmed || bringsGroups
 	state.Agent, state.Machine = a.ID, in.Machine
 	news := groupfact.NodeAdmitted.New(state.Pair, a.Name)
 	step := groups.Step{Host: &state, Reports: []string{fact.Text(news)}, Facts: []*futago.Fact{groupfact.HostReport.New(in.Host, news)}}

@@ -86,6 +86,26 @@ func TestSimPairsOutlastTheManagers(t *testing.T) {
 	}))
 }
 
+func TestSimPairOutlastsARestoreThatLacksIt(t *testing.T) {
+	tasktest.Run(t, withPairs(func(s *pairSite) {
+		s.Restore(s.withoutPairs, 10*time.Second)
+		time.Sleep(3 * time.Minute)
+		s.undisturbed("fs1", "web1")
+		message := s.ops.Await("group-host", alert.Warning).Message
+		if len(s.Leader().Groups.LostPairs()) != 2 || !strings.Contains(message, "futago pair set") {
+			s.Errorf("the status has %v, and the alert says %q", s.Leader().Groups.LostPairs(), message)
+		}
+
+		s.Set(kinds.Pairs, `{"name":"files","nodes":["fs1","fs2"]}`)
+		time.Sleep(time.Minute)
+		s.undisturbed("fs1", "web1")
+		state, err := s.Replica().Store.GroupState(s.Context(), "share")
+		if err != nil || state.Host != "fs1" || !state.DefinitionLost || len(s.Leader().Groups.LostPairs()) != 1 {
+			s.Errorf("state %+v, %v; want the group held on fs1", state, err)
+		}
+	}))
+}
+
 func TestSimOverlapSkipsOnlyTheStop(t *testing.T) {
 	tasktest.Run(t, withPairs(func(s *pairSite) {
 		s.node("web1", powerOff)

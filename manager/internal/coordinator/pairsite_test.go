@@ -27,6 +27,8 @@ type pairSite struct {
 	*tasktest.Sim
 	ops *tasktest.Receiver
 	ctx context.Context
+	// withoutPairs is a backup that has only the nodes and their agents.
+	withoutPairs []byte
 
 	running sync.WaitGroup
 	mu      sync.Mutex          // guards the nodes
@@ -79,6 +81,7 @@ func withPairs(test func(*pairSite)) func(*tasktest.Sim) {
 			})
 			s.boot(string(id), &simNode{agent: s.enrol(string(id), id)})
 		}
+		s.withoutPairs = s.Backup()
 		s.Set(kinds.Pairs, `{"name":"files","nodes":["fs1","fs2"]}`)
 		s.Set(kinds.Pairs, `{"name":"web","nodes":["web1","web2"]}`)
 		s.Set(kinds.Groups, shareGroup)
@@ -147,6 +150,7 @@ func (n *simNode) report() groupdef.NodeReport {
 	for _, o := range n.orders.Groups {
 		on := futago.GroupOnHost{Group: o.Group.Name, Grant: o.Grant, Phase: futago.GroupStopped, Held: o.Held}
 		if n.runs != 0 {
+			on.Revision = o.Group.Revision
 			on.Grant, on.Phase, on.Overlaps = n.runs, futago.GroupRunning, groupdef.AllMayOverlap(&o.Group)
 			on.Resources = []futago.ResourceOnHost{{Name: o.Group.Resources[0].Name, Phase: futago.GroupRunning}}
 		}
@@ -171,6 +175,12 @@ func (s *pairSite) report(n *simNode) {
 	defer s.mu.Unlock()
 	n.err = err
 	if err == nil && n.boots == was.boots && !n.cut {
+		if orders.Peer.Host == "" {
+			orders.Peer = n.orders.Peer
+		}
+		if orders.Groups != nil && n.order().Run && orders.Groups[0].Held { // a hold keeps the definition
+			orders.Groups[0].Group = n.order().Group
+		}
 		n.orders = orders
 		n.lease.Ordered(n.order(), orders.Lease.D(), sent, instant())
 		n.promises.Ordered(n.order())
