@@ -44,7 +44,7 @@ func (c *Controller) checks() []health.Check {
 		check(checkClock, h.Clock, (&clock.Probe{}).Look),
 	}
 	if l := c.links(); len(l.Addresses)+len(l.Interfaces) > 0 {
-		list = append(list, check(checkInterface, h.Interface, l.Look))
+		list = append(list, interfaceCheck(h.Interface, l.Look))
 	}
 	if c.reign != nil {
 		contest := h.Address

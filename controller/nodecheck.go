@@ -1,6 +1,7 @@
 package controller
 
 import (
+	"context"
 	"net/netip"
 	"path/filepath"
 	"time"
@@ -33,6 +34,19 @@ func OutsideCheck(_ private.Key, h config.HealthConfig, dir string, peer func() 
 		probes = append(probes, targetProbe(t, newTarget))
 	}
 	return check(selfcheck.Network, h.Outside, health.Quorum(h.Quorum, probes...))
+}
+
+// InterfaceCheck returns the check of a node's interfaces.
+func InterfaceCheck(_ private.Key, k config.CheckConfig, probe func(context.Context) error) health.Check {
+	return interfaceCheck(k, probe)
+}
+
+// interfaceCheck counts a late answer as a fault only if the site has set a timeout. The kernel
+// answers from memory, so a delay shows a busy host and not a faulty link.
+func interfaceCheck(k config.CheckConfig, probe func(context.Context) error) health.Check {
+	c := check(checkInterface, k, probe)
+	c.Patient = k.Timeout == 0
+	return c
 }
 
 // gatewayTowards returns the first default gateway on an interface that leads to one of a peer's addresses.

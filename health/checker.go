@@ -25,6 +25,9 @@ type Check struct {
 	// Failures in a row that make the check fail; at least 1. Successes in a row that
 	// make it well; 0 for as many as Failures.
 	Failures, Successes int
+	// Patient makes a check that has not returned in time unknown instead of failed. It is for
+	// checks that only ask the kernel, and are slow when the host is busy. The late result counts.
+	Patient bool
 	// Switch is handed on in the status.
 	Switch bool
 	// Look returns nil when all is well. There is one at a time. One that does
@@ -232,6 +235,10 @@ func (h *Checker) watch(ctx context.Context, c *check, first time.Duration) {
 				timer.Reset(c.Timeout)
 				continue
 			}
+			if c.Patient {
+				h.doubt(c)
+				continue
+			}
 			l.silent = true
 			h.result(c, l, futago.Errorf(futago.CodeUnavailable, "no answer for %s", time.Since(l.began).Round(time.Millisecond)))
 			timer.Reset(c.Interval)
@@ -245,6 +252,15 @@ func (h *Checker) watch(ctx context.Context, c *check, first time.Duration) {
 			timer.Reset(c.pause(time.Since(l.began)))
 			l = &look{}
 		}
+	}
+}
+
+// doubt withdraws a healthy state while its check is overdue.
+func (h *Checker) doubt(c *check) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if c.status.State == futago.CheckOK {
+		c.status.State, c.status.Since = futago.CheckUnknown, time.Now()
 	}
 }
 

@@ -6,9 +6,6 @@ import (
 	"sync/atomic"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/config"
-	"github.com/futago/futago/health"
-	"github.com/futago/futago/internal/failover/selfcheck"
 	"github.com/futago/futago/probes/link"
 )
 
@@ -29,10 +26,6 @@ func (l *links) ordered(o *futago.GroupOrders) {
 		}
 	}
 	l.addresses.Store(&all)
-}
-
-func (l *links) check(k config.CheckConfig) health.Check {
-	return health.Check{Name: selfcheck.Interface, Interval: k.Interval.D(), Failures: k.Failures, Switch: k.Switch, Look: l.probe}
 }
 
 func (l *links) probe(ctx context.Context) error {

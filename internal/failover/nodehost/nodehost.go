@@ -66,7 +66,7 @@ func Open(c Config, log *slog.Logger) (*Node, error) {
 		peerPath: filepath.Join(c.DataDir, peerFile), failed: make(chan struct{}, 1),
 	}
 	n.checks = health.New(health.Options{Logger: log, Checks: []health.Check{
-		n.links.check(host.Health.Interface),
+		controller.InterfaceCheck(private.Key{}, host.Health.Interface, n.links.probe),
 		controller.OutsideCheck(private.Key{}, host.Health, c.DataDir, n.peerAddresses),
 	}})
 	var peer futago.GroupPeer

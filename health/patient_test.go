@@ -1,0 +1,48 @@
+package health_test
+
+import (
+	"context"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/health"
+)
+
+func TestPatientCheckFailsOnlyByItsResult(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var slow, broken atomic.Bool
+		probe := func(context.Context) error {
+			if slow.Load() {
+				time.Sleep(3 * time.Second)
+			}
+			if broken.Load() {
+				return errBad
+			}
+			return nil
+		}
+		h, stop := run(t, health.Options{Checks: []health.Check{{Name: "link", Interval: time.Second, Failures: 2, Patient: true, Look: probe}}})
+		statesWithin := func(d time.Duration) map[futago.CheckState]bool {
+			seen := map[futago.CheckState]bool{}
+			for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
+				seen[h.Statuses()[0].State] = true
+			}
+			return seen
+		}
+		time.Sleep(5 * time.Second)
+		slow.Store(true)
+		seen := statesWithin(time.Minute)
+		if seen[futago.CheckFailing] || !seen[futago.CheckUnknown] || !seen[futago.CheckOK] {
+			t.Errorf("a slow, healthy link was %v", seen)
+		}
+		broken.Store(true)
+		seen = statesWithin(9 * time.Second)
+		if !seen[futago.CheckFailing] {
+			t.Errorf("a slow, broken link was %v", seen)
+		}
+		stop()
+		time.Sleep(3 * time.Second) // the last check returns
+	})
+}
