@@ -121,6 +121,9 @@ func (r *Rig) enableGroups(host string) string {
 	dir := r.Path(host) + "-groups"
 	path := filepath.Join(dir, "groups.toml")
 	text := fmt.Sprintf("node = %q\nagent_config = %q\ndata_dir = %q\n[groups]\nfence = 'none'\n", host, r.config(host), dir)
+	if r.o.NodeRunDir != nil {
+		text += fmt.Sprintf("run_dir = %q\n", r.o.NodeRunDir(host))
+	}
 	if err := errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
 		r.TB.Fatal(err)
 	}

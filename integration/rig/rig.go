@@ -76,7 +76,9 @@ type Options struct {
 	Place func(host *lab.Host) string
 	// Configure changes a member's configuration before it is written. May be nil.
 	Configure func(host string, c *config.Config)
-	Lab       lab.Config
+	// NodeRunDir returns the run directory of futago-groups on a node. May be nil.
+	NodeRunDir func(host string) string
+	Lab        lab.Config
 }
 
 // SNMPUser is the version 3 user of rigs whose settings come from [Settings].

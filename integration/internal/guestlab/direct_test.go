@@ -107,12 +107,13 @@ const domainXML = `<domain type='qemu'>
 </domain>`
 
 // A vm resource starts a domain that has the printed devices, under a libvirt daemon of its own.
-func TestLibvirt(t *testing.T) {
+// startLibvirt runs a libvirtd of the test's own, with its files in dir.
+func startLibvirt(t *testing.T, dir string) (uri string) {
+	t.Helper()
 	tier.Lab(t)
 	if !*long {
 		t.Skip("make test-guests runs it")
 	}
-	image, dir := buildImage(t), shortDir(t)
 	must(t, write(dir+"/libvirtd.conf", fmt.Sprintf("unix_sock_dir=%q\nauth_unix_rw=\"none\"\n", dir)))
 	must(t, write(dir+"/qemu.conf", `user="root"
 group="root"
@@ -129,9 +130,15 @@ cp "$0/qemu.conf" /etc/libvirt
 for f in passwd group; do cp /etc/$f "$0"; mount --bind "$0/$f" /etc/$f; done
 echo libvirt-qemu:x:64055:64055::/:/bin/false >>/etc/passwd; echo libvirt-qemu:x:64055: >>/etc/group
 PATH=$PATH:/usr/sbin exec libvirtd --config "$0/libvirtd.conf"`, dir)
-	uri := "qemu+unix:///system?socket=" + dir + "/libvirt-sock"
+	uri = "qemu+unix:///system?socket=" + dir + "/libvirt-sock"
 	t.Setenv("LIBVIRT_DEFAULT_URI", uri)
 	await(t, "libvirtd", func() error { return exec.CommandContext(t.Context(), "virsh", "-c", uri, "list").Run() })
+	return uri
+}
+
+func TestLibvirt(t *testing.T) {
+	dir := shortDir(t)
+	uri, image := startLibvirt(t, dir), buildImage(t)
 	r, err := resource.New(resource.Env{}, futago.GroupResource{Name: "vm", VM: &futago.GroupVM{Domain: "g", URI: uri}})
 	must(t, err)
 	refused := func(want string) {

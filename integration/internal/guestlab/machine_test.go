@@ -178,12 +178,13 @@ func await(t testing.TB, what string, f func() error) {
 // site is a cluster that the tests operate through the CLI.
 type site struct{ *rig.Rig }
 
-// newSite has a host kvm beside the cluster's. Each manager's run directory is below dir.
-func newSite(t *testing.T, dir string) site {
+// newSite has a host kvm beside the cluster's. The run directory of each manager and node is below dir.
+func newSite(t *testing.T, dir string, nodes ...string) site {
 	return site{rig.New(t, rig.Options{
 		Binary: rig.Binary(t), Heartbeat: 1500 * time.Millisecond, Settings: rig.Settings(nil),
-		Lab:       lab.Config{Hosts: []string{"a", "b", "w", "d1", "kvm"}},
-		Configure: func(host string, c *config.Config) { c.Groups.RunDir = filepath.Join(dir, host) },
+		Lab:        lab.Config{Hosts: append([]string{"a", "b", "w", "d1", "kvm"}, nodes...)},
+		NodeRunDir: func(host string) string { return filepath.Join(dir, host) },
+		Configure:  func(host string, c *config.Config) { c.Groups.RunDir = filepath.Join(dir, host) },
 	})}
 }
 
