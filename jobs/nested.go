@@ -168,5 +168,5 @@ func (s *session) checkChild(i int, allowance *int) *futago.Error {
 
 func (s *session) childExpired(i int) *futago.Error {
 	j := &s.jobs[i]
-	return refuse("session %s of job %s has expired", j.child(), j.Job).WithAction("run all of it again with futago session start %s %s --fresh", s.ID, j.Job)
+	return refuse("session %s of job %s has expired", j.child(), j.Job).WithAction("undo what must not happen twice and run all of it again with futago session start %s %s --fresh", s.ID, j.Job)
 }

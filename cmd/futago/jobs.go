@@ -116,9 +116,6 @@ func (c *jobsSetCmd) Run(e *env) error {
 	for _, w := range warnings {
 		fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
 	}
-	if len(warnings) > 0 {
-		fmt.Fprintln(e.err, "A job cannot run while its node, agent or reference is missing; see futago nodes, futago agents and futago references.")
-	}
 	return nil
 }
 

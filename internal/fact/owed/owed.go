@@ -21,7 +21,7 @@ var (
 	Unknown    = declare("unknown", "jobs", "may or may not have run: {jobs}", "実行されたか不明: {jobs}")
 	Warnings   = declare("warnings", "jobs", "ended with a warning: {jobs}", "警告で終了: {jobs}")
 	Continue   = declare("continue", "work", "retry it with futago job retry {work}", "futago job retry {work} で再試行できます")
-	Decide     = declare("decide", "work", "check the result, then use futago job waive {work}, or repeat it with futago job retry {work} --again", "結果を確認し、futago job waive {work} で免除するか、futago job retry {work} --again で再実行してください")
+	Decide     = declare("decide", "work", "check the result, then use futago job waive {work}, or undo what must not happen twice and repeat it with futago job retry {work} --again", "結果を確認し、futago job waive {work} で免除するか、重複してはならない処理を元に戻してから futago job retry {work} --again で再実行してください")
 	Complete   = declare("complete", "unit", "every job of {unit} has succeeded", "{unit} のすべてのジョブが成功しました")
 	Missed     = declare("missed", "unit due cause", "unit {unit} did not start for {due}[: {cause}]", "ユニット {unit} は {due} に開始されませんでした[: {cause}]")
 	TooLate    = declare("too-late", "", "it could not be started in time", "時間内に開始できませんでした")
@@ -71,8 +71,8 @@ var (
 		"select the earlier run with its --time and --set, or use futago job retry {work}; for new work beside it, give the new values explicitly",
 		"{day} には作業 {work} ({run}) が既にありますが、現在の実行は {due} です",
 		"以前の実行を --time と --set で選択するか、futago job retry {work} を使ってください。別の新しい作業にするには、新しい値を明示してください")
-	NothingLeft = advise("nothing-left", "work session", "work {work} has nothing left to run[: its last job ended in session {session}]", "to repeat all of it, use futago job retry {work} --again",
-		"作業 {work} に実行するジョブは残っていません[。最後のジョブはセッション {session} で終了しました]", "すべて再実行するには futago job retry {work} --again を使ってください")
+	NothingLeft = advise("nothing-left", "work session", "work {work} has nothing left to run[: its last job ended in session {session}]", "to repeat all of it, undo what must not happen twice, and use futago job retry {work} --again",
+		"作業 {work} に実行するジョブは残っていません[。最後のジョブはセッション {session} で終了しました]", "すべて再実行するには重複してはならない処理を元に戻してから futago job retry {work} --again を使ってください")
 	Finished = advise("finished", "work", "work {work} is not unfinished", "see futago job owed",
 		"作業 {work} は未完了ではありません", "futago job owed を参照してください")
 	Overtaken = advise("overtaken", "job by session work", "{job} has succeeded in session {by}, and session {session} would run it again",
@@ -86,7 +86,7 @@ var (
 	Several     = declare("several", "count day", "{count} pieces of work since business day {day} have this problem", "業務日 {day} 以降の {count} 件の作業に同じ問題があります")
 	ContinueAll = declare("continue-all", "unit", "retry them with futago job retry {unit} --all", "futago job retry {unit} --all でまとめて再試行できます")
 	DecideAll   = declare("decide-all", "unit", "list them with futago job owed {unit}, and retry, accept or waive each", "futago job owed {unit} で一覧を確認し、それぞれ再試行、完了扱い、または免除してください")
-	Verify      = declare("verify", "work", "check the result; if all of it has run, use futago job waive {work}, and otherwise futago job retry {work} --unknown", "結果を確認し、すべて実行済みなら futago job waive {work}、そうでなければ futago job retry {work} --unknown を実行してください")
+	Verify      = declare("verify", "work", "check the result; if all of it has run, use futago job waive {work}, and otherwise undo what must not happen twice and use futago job retry {work} --unknown", "結果を確認し、すべて実行済みなら futago job waive {work}、そうでなければ重複してはならない処理を元に戻してから futago job retry {work} --unknown を実行してください")
 	OnNodes     = declare("on-nodes", "nodes", "owed on {nodes}", "未完了のノード: {nodes}")
 	Superseded  = declare("superseded", "unit session", "superseded by session {session} of {unit}, which succeeded; the earlier work was not repeated", "{unit} のセッション {session} の成功により置き換えられました。以前の作業は再実行されていません")
 	LostFiles   = declare("lost-files", "trigger work", "files that reached trigger {trigger} in a lost part of the history may or may not have been processed; check them, start what is missing with futago job run, and then use futago job waive {work}", "履歴が失われた期間にトリガー {trigger} に届いたファイルが処理されたかは不明です。確認して不足分を futago job run で実行し、futago job waive {work} を実行してください")
@@ -95,12 +95,12 @@ var (
 	LeftUnknown = declare("left-out-unknown", "", "left out: it is no longer known whether this day's run took place; to run it anyway, omit --missing", "この日の実行が行われたかは記録に残っていないため除外します。実行するには --missing を外してください")
 	ReportGap   = declare("report-gap", "from until", "sessions[ from {from}] until {until} are not known", "[{from} から ]{until} までのセッションは記録に残っていません")
 
-	Doubted = advise("doubted", "work", "work {work} may have been continued in a lost part of the history", "check the result; if all of it has run, use futago job waive {work}, and otherwise futago job retry {work} --unknown",
-		"作業 {work} は履歴が失われた期間に続行された可能性があります", "結果を確認し、すべて実行済みなら futago job waive {work}、そうでなければ futago job retry {work} --unknown を実行してください")
+	Doubted = advise("doubted", "work", "work {work} may have been continued in a lost part of the history", "check the result; if all of it has run, use futago job waive {work}, and otherwise undo what must not happen twice and use futago job retry {work} --unknown",
+		"作業 {work} は履歴が失われた期間に続行された可能性があります", "結果を確認し、すべて実行済みなら futago job waive {work}、そうでなければ重複してはならない処理を元に戻してから futago job retry {work} --unknown を実行してください")
 	Renamed = advise("renamed", "added gone work", "{added} may be a new name for {gone}, which has already run for work {work}",
-		"if so, name it in futago job accept {work} JOB; to run it, use futago job retry {work} --unknown",
+		"if so, name it in futago job accept {work} JOB; if it is another job, use futago job retry {work} --unknown",
 		"{added} は作業 {work} で実行済みの {gone} の新しい名前である可能性があります",
-		"その場合は futago job accept {work} JOB で指定してください。実行するには futago job retry {work} --unknown を使ってください")
+		"その場合は futago job accept {work} JOB で指定してください。別のジョブであれば futago job retry {work} --unknown を使ってください")
 	Outdated = advise("outdated", "work session", "work {work} was superseded by session {session}", "to make up its day anyway, use futago job run with --day and --missing",
 		"作業 {work} はセッション {session} により置き換えられました", "その日の分を実行するには futago job run に --day と --missing を指定してください")
 	Alone = advise("alone", "trigger session", "trigger {trigger} runs alone, and its session {session} is still open", "wait for that session, or stop it with futago session stop {session}",

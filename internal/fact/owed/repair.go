@@ -2,9 +2,10 @@ package owed
 
 // The advice of an alert.
 var (
-	Check    = declare("check", "work jobs", "check there; if it has done its work, use futago job accept {work} {jobs}, and otherwise futago job retry {work} --unknown", "確認してから、処理が完了していれば futago job accept {work} {jobs}、そうでなければ futago job retry {work} --unknown を実行してください")
-	Warned   = declare("warned", "work jobs first", "to accept the warning and continue, use futago job accept {work} {jobs}; to run it again, use futago job retry {work} --from {first}", "警告を容認して続行するには futago job accept {work} {jobs}、再実行するには futago job retry {work} --from {first} を実行してください")
-	RanAfter = declare("ran-after", "jobs", "ran after the failure: {jobs}", "失敗後に実行済み: {jobs}")
+	Check         = declare("check", "work jobs", "check there; if it has done its work, use futago job accept {work} {jobs}, and otherwise futago job retry {work} --unknown", "確認してから、処理が完了していれば futago job accept {work} {jobs}、そうでなければ futago job retry {work} --unknown を実行してください")
+	Warned        = declare("warned", "work jobs first", "to accept the warning and continue, use futago job accept {work} {jobs}; to run it again, undo what must not happen twice, and use futago job retry {work} --from {first}", "警告を容認して続行するには futago job accept {work} {jobs}、再実行するには重複してはならない処理を元に戻してから futago job retry {work} --from {first} を実行してください")
+	AcceptOrWaive = declare("accept-or-waive", "work jobs", "to go on as if it had succeeded, use futago job accept {work} {jobs}; to give the rest up too, use futago job waive {work}", "成功したものとして続行するには futago job accept {work} {jobs}、残りも放棄するには futago job waive {work} を実行してください")
+	RanAfter      = declare("ran-after", "jobs", "ran after the failure: {jobs}", "失敗後に実行済み: {jobs}")
 )
 
 // What a repair says that it does.
@@ -31,9 +32,13 @@ var (
 	NotLeft = advise("not-left", "work job", "{job} is not owed in work {work}", "see futago job owed",
 		"作業 {work} の {job} は未完了ではありません", "futago job owed を参照してください")
 	OnlyWarned = advise("only-warned", "work jobs first", "work {work} has no failed job, but {jobs} ended with a warning",
-		"to continue, use futago job accept {work} {jobs}; to run it again, use futago job retry {work} --from {first}",
+		"to continue, use futago job accept {work} {jobs}; to run it again, undo what must not happen twice, and use futago job retry {work} --from {first}",
 		"作業 {work} に失敗したジョブはありませんが、{jobs} が警告で終了しました",
-		"続行するには futago job accept {work} {jobs}、再実行するには futago job retry {work} --from {first} を実行してください")
+		"続行するには futago job accept {work} {jobs}、再実行するには重複してはならない処理を元に戻してから futago job retry {work} --from {first} を実行してください")
+	NeedsWaived = advise("needs-waived", "work jobs", "in work {work}, the nested work of {jobs} was waived, so the jobs that need it do not run",
+		"to go on as if it had succeeded, use futago job accept {work} {jobs}; to give the rest up too, use futago job waive {work}",
+		"作業 {work} では {jobs} の入れ子の作業が放棄されたため、それを必要とするジョブは実行されません",
+		"成功したものとして続行するには futago job accept {work} {jobs}、残りも放棄するには futago job waive {work} を実行してください")
 	OpenWithFormerUnit = advise("open-with-former-unit", "session unit", "session {session} is still open, and uses unit {unit} as it was before its last change",
 		"wait for its end or use futago session stop {session}, and retry then",
 		"セッション {session} はまだ終了しておらず、変更前のユニット {unit} を使用しています", "終了を待つか futago session stop {session} で停止してから、再試行してください")
@@ -46,6 +51,8 @@ var (
 	Piece       = declare("piece", "work unit day inputs", "{work} ({unit}, {day}[, {inputs}])", "{work} ({unit}、{day}[、{inputs}])")
 	GivesUp     = declare("gives-up", "count pieces more", "this gives up unfinished work ({count}): {pieces}[, and {more} more]", "未完了の作業 ({count} 件) を放棄します: {pieces}[、ほか {more} 件]")
 	GivesUpJobs = declare("gives-up-jobs", "jobs count pieces more", "this gives up {jobs} in unfinished work ({count}): {pieces}[, and {more} more]", "未完了の作業 ({count} 件) の {jobs} を放棄します: {pieces}[、ほか {more} 件]")
+	RunsNewJobs = declare("runs-new-jobs", "jobs", "a retry of that work runs the unit's new jobs: {jobs}", "その作業を再試行すると、ユニットの新しいジョブが実行されます: {jobs}")
+	WaivedPart  = declare("waived-part", "parent", "it is part of work {parent}, whose jobs that need it do not run; see futago job owed", "これは作業 {parent} の一部であり、これを必要とするジョブは実行されません。futago job owed を参照してください")
 	ForgetsDays = declare("forgets-days", "unit", "a unit with another name does not know the days that {unit} has done, so --missing would repeat them", "別の名前のユニットは {unit} が完了した日を引き継がないため、--missing はそれらを再実行します")
 	FilesStay   = declare("files-stay", "count trigger unit pieces", "files that wait for trigger {trigger} ({count}) stay owed as long as unit {unit} exists: {pieces}", "トリガー {trigger} で待機中のファイル ({count} 件) は、ユニット {unit} が存在する限り未完了のまま残ります: {pieces}")
 	AlsoPlanned = declare("also-planned", "trigger day due", "trigger {trigger} will run business day {day} again at {due}; for another day, use --day", "トリガー {trigger} は {due} に業務日 {day} をもう一度実行します。別の日を実行するには --day を使ってください")

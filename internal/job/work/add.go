@@ -249,12 +249,16 @@ func (r *Record) Follow(id futago.JobID, nested *Record) {
 		at = j.At
 	}
 	j.Why = ""
+	waivedWithin := len(nested.Left()) == 0 && slices.ContainsFunc(nested.Jobs, JobRecord.GivenUp)
 	switch {
 	case nested.Superseded():
 		j.Why = Superseded
 	case r.Waiver != nil && !nested.Complete(): // the job is owed again if the work is continued after all
-	case nested.Waiver != nil:
-		*j = JobRecord{Job: id, Result: Result{State: Waived, Why: NestedWaived, By: nested.Waiver.By}, At: at}
+	case nested.Waiver != nil, waivedWithin:
+		*j = JobRecord{Job: id, Result: Result{State: Waived, Why: NestedWaived}, At: at}
+		if nested.Waiver != nil {
+			j.By = nested.Waiver.By
+		}
 	case nested.Troubled && nested.Worst() == futago.JobWarning:
 		j.State, j.Status, j.Value = Done, futago.JobWarning, 1
 	case nested.Troubled:

@@ -62,6 +62,7 @@ func (r *Record) Rest(count int, since string, refused bool) *futago.Fact {
 	w := r.Listed(false)
 	unknown, warned := r.jobsWhere(func(j JobRecord) bool { return j.State == Unknown }), r.Warned()
 	progress, _ := r.Progress()
+	waived := r.BehindWaiver()
 	next, all := owed.Continue.New(r.ID), owed.DecideAll
 	switch {
 	case r.First == "" && r.LacksFile():
@@ -70,6 +71,8 @@ func (r *Record) Rest(count int, since string, refused bool) *futago.Fact {
 		next = fact.All(r.Obstacle, owed.Examine.New(r.ID))
 	case w.State == "failed" && r.LacksFile():
 		next = fact.All(r.Obstacle, owed.Deliver.New(r.ID))
+	case waived != nil:
+		next = owed.AcceptOrWaive.New(r.ID, Arguments(waived))
 	case w.State == "unknown" && r.First == "":
 		next = owed.Verify.New(r.ID)
 	case w.State == "unknown":

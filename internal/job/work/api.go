@@ -156,6 +156,8 @@ func (w UnfinishedWork) Left() *futago.Fact {
 	for _, j := range w.Jobs {
 		switch {
 		case j.Net && jobsLeft: // its jobs say more
+		case j.GivenUp():
+			lists[owed.NestedWaived] = append(lists[owed.NestedWaived], j.Job)
 		case j.State == Unknown:
 			lists[owed.Unknown] = append(lists[owed.Unknown], j.Job)
 		case j.State == Owed && j.Failed():
@@ -167,7 +169,7 @@ func (w UnfinishedWork) Left() *futago.Fact {
 		}
 	}
 	parts := []*futago.Fact{w.Obstacle}
-	for _, kind := range []*fact.Kind{owed.Unknown, owed.Owed, owed.Warnings, owed.NotRun} {
+	for _, kind := range []*fact.Kind{owed.Unknown, owed.Owed, owed.Warnings, owed.NestedWaived, owed.NotRun} {
 		if lists[kind] != nil {
 			parts = append(parts, kind.New(Names(lists[kind])))
 		}

@@ -20,6 +20,8 @@ type Plan struct {
 	Accepted []futago.JobID `json:"accepted,omitempty" doc:"The jobs that now count as done."`
 	Left     []futago.JobID `json:"left,omitempty" doc:"The other failed jobs, which accept does not run."`
 	Undone   []Undo         `json:"undone,omitempty" doc:"The clean-ups that run again, each with the job that it has undone."`
+	// GivenUp are the jobs whose nested work was waived. They count as failed.
+	GivenUp []futago.JobID `json:"-"`
 }
 
 // Members returns the nodes of a node or scope.
@@ -33,8 +35,9 @@ func (r *Record) Continue(s *futago.JobSession, members Members) Plan {
 	undone := r.Undone(&s.Unit)
 	redone := r.withRedone(&s.Unit, undone)
 	c := continuation{Plan: Plan{Undone: undone}, session: s, byID: redone.index(), accepted: r.accepted, members: members}
-	c.add(batch.Find(&s.Unit.Job, s.Job))
-	c.dropBlocked()
+	top := batch.Find(&s.Unit.Job, s.Job)
+	c.add(top)
+	c.dropBlocked(top)
 	return c.Plan
 }
 
@@ -89,7 +92,10 @@ func (c *continuation) add(def *futago.Job) {
 		c.accept(def, j)
 	case j != nil && c.accepted.leaves(j):
 		c.Left = append(c.Left, def.ID)
-		c.keep(keptRun(def.ID, "", Result{Status: futago.JobAbnormal, Value: cmp.Or(j.Value, -1), Session: j.Session}, nil))
+		c.keepFailed(j)
+	case j != nil && j.GivenUp():
+		c.GivenUp = append(c.GivenUp, def.ID)
+		c.keepFailed(j)
 	case j != nil && c.stands(def, j):
 		c.Kept = append(c.Kept, def.ID)
 		c.keep(keptRun(def.ID, "", j.Result, j.Output))
@@ -115,7 +121,7 @@ func (c *continuation) stands(def *futago.Job, j *JobRecord) bool {
 	return j.settled()
 }
 
-// settled reports whether a result lets the job's successors go on without running it.
+// settled reports whether a result is final, so that no repair runs the job unasked.
 func (r Result) settled() bool {
 	return r.State == Done || (r.State == Waived && slices.Contains([]Why{ResultSet, Assumed, NodeRemoved, NestedWaived}, r.Why))
 }
@@ -156,6 +162,10 @@ func (c *continuation) owe(def *futago.Job, j *JobRecord) {
 }
 
 func (c *continuation) keep(r futago.SessionRun) { c.session.Kept = append(c.session.Kept, r) }
+
+func (c *continuation) keepFailed(j *JobRecord) {
+	c.keep(keptRun(j.Job, "", Result{Status: futago.JobAbnormal, Value: cmp.Or(j.Value, -1), Session: j.Session}, nil))
+}
 
 func keptRun(job futago.JobID, node futago.FacilityID, from Result, output map[string]string) futago.SessionRun {
 	return futago.SessionRun{

@@ -103,7 +103,7 @@ type JobRecord struct {
 	// Nested is the unit that it started, while it follows that work because it failed.
 	Nested futago.JobID `json:"nested,omitempty"`
 
-	// begun says that the open session has started the job.
+	// begun says that a session has started the job, which has no result of that yet.
 	begun bool
 }
 
@@ -267,6 +267,14 @@ func (r *Record) OweAll(u *futago.JobUnit) {
 	}
 	owe(top)
 	r.settle()
+}
+
+// OweNew lists the jobs that a unit has gained, which a retry runs.
+func (r *Record) OweNew(u *futago.JobUnit) {
+	all := Record{Part: r.Part, Start: Owed, Since: r.Since}
+	all.OweAll(u)
+	byID := r.index()
+	r.Jobs = append(r.Jobs, slices.DeleteFunc(all.Jobs, func(j JobRecord) bool { return byID[j.Job] != nil })...)
 }
 
 // Job returns a job of the record, or nil.

@@ -80,7 +80,12 @@ func (r *Record) OweFrom(u *futago.JobUnit, def *futago.Job) {
 	}
 }
 
-func (j *JobRecord) oweAgain() { *j = JobRecord{Job: j.Job, At: j.At, Result: Result{State: Owed}} }
+// oweAgain forgets a job's result, but not that it has run: a clean-up has still undone its job.
+func (j *JobRecord) oweAgain() {
+	*j = JobRecord{Job: j.Job, At: j.At, Result: Result{State: Owed}, begun: j.hasRun()}
+}
+
+func (j *JobRecord) hasRun() bool { return j.settled() || j.Failed() || j.State == Unknown || j.begun }
 
 // Undo is a clean-up that has run, and the job that it declares to undo.
 type Undo struct {
@@ -100,7 +105,7 @@ func (r *Record) Undone(u *futago.JobUnit) (list []Undo) {
 	later := followers(u, toRun)
 	hasFollowed := func(id futago.JobID) bool {
 		j := byID[id]
-		return later[id] && j != nil && (j.settled() || j.Failed() || j.State == Unknown || j.begun)
+		return later[id] && j != nil && j.hasRun()
 	}
 	batch.First(&u.Job, func(j *futago.Job) bool {
 		if j.Undoes != "" && slices.ContainsFunc(Leaves(j), hasFollowed) {
@@ -138,15 +143,16 @@ func (a acceptance) leaves(j *JobRecord) bool {
 	return a.jobs != nil && !a.jobs[j.Job] && troubled
 }
 
-// Troubles returns the jobs that have failed, have ended with a warning, or whose outcome is unknown.
+// Troubles returns the jobs that have failed, have ended with a warning, or whose outcome is unknown,
+// and those whose waived work holds others back.
 func (r *Record) Troubles() []futago.JobID {
-	return r.jobsWhere(func(j JobRecord) bool { return j.Failed() || j.State == Unknown })
+	return r.jobsWhere(func(j JobRecord) bool { return j.Failed() || j.State == Unknown || r.holdsBack(j) })
 }
 
-// Acceptable reports whether a job is left, or is new to the record.
+// Acceptable reports whether a job is left, was given up, or is new to the record.
 func (r *Record) Acceptable(id futago.JobID) bool {
 	j := r.Job(id)
-	return j == nil || j.left()
+	return j == nil || j.left() || j.GivenUp()
 }
 
 // Accept makes [Record.Continue] count some jobs as done, and run no job that has failed.
@@ -166,14 +172,6 @@ func (c *continuation) accept(def *futago.Job, j *JobRecord) {
 	}
 	c.Accepted = append(c.Accepted, def.ID)
 	c.keep(run)
-}
-
-// dropBlocked takes the jobs that still wait for a failed one out of the plan's runs.
-func (c *continuation) dropBlocked() {
-	c.Runs = slices.DeleteFunc(c.Runs, func(id futago.JobID) bool {
-		j := c.byID[id]
-		return j != nil && slices.Contains(c.Left, j.Blocker)
-	})
 }
 
 // NormalValue returns an end value that is normal for a job.

@@ -87,7 +87,17 @@ func (e Editor) givenUpWith(ctx context.Context, all []work.UnfinishedWork, unit
 		}
 	}
 	slices.Sort(jobs)
-	return work.GivenUp(affected, slices.Compact(jobs)...), nil
+	if affected == nil {
+		return nil, nil //nolint:nilnil // nothing is given up
+	}
+	said := work.GivenUp(affected, slices.Compact(jobs)...)
+	stored, err := e.Replica.Store.JobUnit(ctx, next.ID)
+	had := work.Leaves(&stored.Job)
+	added := slices.DeleteFunc(stays, func(id futago.JobID) bool { return slices.Contains(had, id) })
+	if len(added) > 0 {
+		said = fact.All(said, owed.RunsNewJobs.New(work.Names(added)))
+	}
+	return said, err
 }
 
 func (e Editor) lostWithUnit(ctx context.Context, list []work.UnfinishedWork, unit futago.JobID) (*futago.Fact, error) {

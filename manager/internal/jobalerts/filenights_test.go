@@ -142,7 +142,7 @@ func (n *fileNights) arrive(name string, open []futago.SessionHead) {
 
 func (n *fileNights) step() {
 	name := []string{"orders.csv", "orders.csv", fmt.Sprint(n.size, ".csv")}[n.Rand.IntN(3)]
-	choice := n.Rand.IntN(27)
+	choice := n.Rand.IntN(29)
 	n.Note("step %d with %s", choice, name)
 	switch choice {
 	case 0:
@@ -230,6 +230,17 @@ func (n *fileNights) step() {
 		n.arrive(name, nil)
 		n.runJobs()
 		n.obey()
+	case 22: // a file grows after its load, while a later job is owed
+		n.deliver("orders.csv")
+		n.arrive("orders.csv", nil)
+		n.postFails = true
+		n.runJobs()
+		n.postFails = false
+		n.overwrite("orders.csv")
+		n.altered[n.inPlace["orders.csv"]] = true
+		n.obey()
+	case 23:
+		n.waiveNestedUnit()
 	case 17: // the writer returns
 		n.deliver(name)
 		n.arrive(name, nil)
@@ -266,6 +277,29 @@ func (n *fileNights) deliverToClosedNestedUnit() {
 	n.poll()
 	n.deliver(fmt.Sprint(n.size, ".dat"))
 	wantRuns(n.Sim, mustPaste(n.Sim, "retry outer").Session, "read n1")
+}
+
+// waiveNestedUnit gives up a nested load. The job that needs it runs only if the operator accepts the load.
+func (n *fileNights) waiveNestedUnit() {
+	setUnit(n.Sim, "{id: part, jobs: [{id: read"+onN1+"]}")
+	setUnit(n.Sim, "{id: whole, jobs: [{id: call, start: {unit: part}}, {id: post, when: {job: call}"+onN1+"]}")
+	play(n.Sim, startSession(n.Sim, "whole"), "read n1")
+	time.Sleep(n.Within(settling))
+	n.told += mustPaste(n.Sim, "waive part").Work
+	time.Sleep(n.Within(settling))
+	wantRefusal(n.Sim, "retry whole", owed.NeedsWaived)
+	_, err := paste(n.Sim, "retry whole")
+	choice := advised.FindAllStringSubmatch(err.Error(), -1)[n.Rand.IntN(2)]
+	out := mustPaste(n.Sim, strings.TrimPrefix(choice[1], "job ")+" "+choice[2])
+	if choice[1] == "job accept" {
+		wantRuns(n.Sim, out.Session, "post n1")
+	} else {
+		n.told += out.Work
+	}
+	left := listed(n.Sim, "whole")
+	if len(left) > 0 {
+		n.Fatalf("%s leaves %+v", choice[0], left)
+	}
 }
 
 // deliverTwice delivers a second file before the jobs of the first have run.
@@ -385,14 +419,30 @@ func (n *fileNights) pasteAll(line string, depth int) {
 		n.runJobs()
 	case fact.Is(refusal, owed.FileChanged) && n.isOwn(out.Work), fact.Is(refusal, owed.ReplacedAfterUse):
 		n.pasteAll(line+" --as-is", depth+1)
-	case fact.Is(refusal, owed.OlderFileRead): // the load stands, which is the second choice
-		n.pasteAll("retry "+advised.FindAllStringSubmatch(err.Error(), -1)[1][2], depth+1)
+	case fact.Is(refusal, owed.OlderFileRead):
+		n.chooseRetry(out.Work, err.Error(), depth+1)
 	case fact.Is(refusal, owed.FileReplaced) && n.hasLoaded(out.Work) && !strings.Contains(line, "--unknown"):
 		n.Fatalf("%s: its file is loaded, but the rest is refused: %v", line, err)
 	case fact.Is(refusal, owed.NothingLeft): // the alert was read before another command ended it
 	default:
 		n.follow(err.Error(), depth+1)
 	}
+}
+
+// chooseRetry takes either command of a refusal. The operator undoes a load only if its clause says so.
+func (n *fileNights) chooseRetry(id, refusal string, depth int) {
+	clauses := slices.DeleteFunc(strings.Split(refusal, "; "), func(clause string) bool { return !advised.MatchString(clause) })
+	clause := clauses[n.Rand.IntN(len(clauses))]
+	line := "retry " + advised.FindStringSubmatch(clause)[2]
+	_, err := paste(n.Sim, line+" --dry-run")
+	if err == nil && strings.Contains(clause, "first undo what load did") {
+		for size, of := range n.workOf {
+			if of == id {
+				n.loads[size], n.posts[size] = 0, 0
+			}
+		}
+	}
+	n.pasteAll(line, depth)
 }
 
 // isOwn reports whether the last arrival at a path is that of some work.
@@ -448,7 +498,7 @@ func (n *fileNights) finish() {
 }
 
 // Files are replaced, grow and vanish, also between a poll and a start,
-// units are edited, units and triggers are renamed, and the operator
+// units are edited, units and triggers are renamed, nested work is waived, and the operator
 // obeys each piece of advice. Each arrival is loaded once or reported, a load has its preparation,
 // and nothing is given up without being named.
 func TestSimRandomNightsWithFiles(t *testing.T) {

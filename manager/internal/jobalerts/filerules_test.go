@@ -62,7 +62,7 @@ func TestSimCalendarsSkipNoFileSilently(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			runInbox(t, "", "", func(b *inbox) {
 				b.Set(kinds.Calendars, closedCalendar)
-				b.Set(kinds.Calendars, strings.Replace(closedCalendar, "never", "nor", 1))
+				b.Set(kinds.Calendars, "%s", strings.Replace(closedCalendar, "never", "nor", 1))
 				b.Set(kinds.Calendars, `{"name":"always","time_zone":"UTC","rules":[{"days":["01-01..12-31"]}]}`)
 				if c.inner != "" {
 					setUnit(b.Sim, "{id: inner, variables: [{name: F, ask: file}], "+c.inner+"}")
@@ -107,7 +107,7 @@ func TestSimRetryKeepsNoStaleCopy(t *testing.T) {
 		b.play("load n1")
 		b.write(filepath.Join(b.dir, "a.csv"))
 		_, err := paste(b.Sim, "retry u --as-is")
-		wantText(b.Sim, fmt.Sprint(err), "--as-is --from copy;", "--as-is --from load")
+		wantText(b.Sim, fmt.Sprint(err), "--as-is --from load,", "first undo what copy.receive did", "--as-is --from copy")
 		wantRuns(b.Sim, mustPaste(b.Sim, "retry u --as-is --from copy").Session, "copy.send n1, copy.receive n2, load n1")
 	})
 }

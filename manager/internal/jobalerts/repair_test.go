@@ -4,7 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -119,44 +121,57 @@ func TestSimRetryAndAccept(t *testing.T) {
 		"m":   "jobs: [{id: bill" + onN1 + ", {id: load, when: {job: bill}" + onN1 + ", {id: mail, when: {job: load, ended: any}" + onN1 + "]}",
 		"shop": "jobs: [{id: stop" + onN1 + ", {id: dump, when: {job: stop}" + onN1 + ", {id: check, when: {job: dump}" + onN1 +
 			", {id: start, undoes: stop, when: {job: check, ended: any}" + onN1 + ", {id: copy, when: {all: [{job: check}, {job: start}]}" + onN1 + "]}",
-		"p":  "jobs: [{id: s, start: {unit: u}}, {id: z, when: {job: s}" + onN1 + "]}",
-		"ps": "jobs: [{id: s, start: {unit: shop}}]}",
+		"pp":   "jobs: [{id: t, start: {unit: p}}, {id: w, when: {job: t}" + onN1 + "]}",
+		"px":   "jobs: [{id: s, start: {unit: u}}, {id: x" + onN1 + ", {id: z, when: {all: [{job: x}, {job: s}]}" + onN1 + "]}",
+		"pt":   "jobs: [{id: t, start: {unit: only}}, {id: w, when: {job: t}" + onN1 + "]}",
+		"only": "jobs: [{id: s, start: {unit: u}}]}",
+		"p":    "jobs: [{id: s, start: {unit: u}}, {id: z, when: {job: s}" + onN1 + "]}",
+		"ps":   "jobs: [{id: s, start: {unit: shop}}]}",
 	}
 	for name, script := range map[string]string{
-		"retry":                 "run u ! b; retry u ! b > b; retry u > b c; open 0; retry u > ERROR no unfinished work",
-		"twice":                 "S=run u ! b; retry $S > b c; retry $S > ERROR nothing left",
-		"from":                  "run u ! c; retry u --from b > b c; open 0",
-		"again":                 "run u ! c; retry u --again > a b c; open 0",
-		"a warning":             "run u ! a-warns; retry u > ERROR futago job accept; accept u > b c; open 0",
-		"a repeated warning":    "run u ! a-warns; retry u --from a > a b c; open 0",
-		"accept":                "run u ! b; accept u b > c; open 0",
-		"accept the last":       "run u ! c; accept u >; open 0",
-		"accept and fail":       "run u ! a; accept u ! c > b c; retry u > c; open 0",
-		"accept what is done":   "run u ! b; accept u a > ERROR not owed; accept u q > ERROR has no job",
-		"accept before a turn":  "run u ! a; accept u b >; open 1 still owed: a; retry u > a c; open 0",
-		"accept two":            "run u ! a; accept u a b > c; open 0",
-		"accept one of two":     "run two ! a b; accept two > ERROR a, b; accept two a > x; open 1 still owed: b; retry two > b y; open 0",
-		"accept with its value": "run odd; accept odd > b; open 0",
-		"several pieces":        "A=run u day ! b; run u ! c; retry u > ERROR 2 unfinished pieces; retry $A > b c; retry u > c; open 0",
-		"a later job":           "run m ! load; open 1 ran after the failure: mail; retry m > load; open 0",
-		"a clean-up":            "run shop ! check; retry shop ! check > stop check start; retry shop > stop check start copy; open 0",
-		"its preparation":       "run shop ! stop; retry shop > stop dump check start copy; open 0",
-		"after a clean-up":      "run shop ! copy; retry shop > copy; open 0",
-		"a failed clean-up":     "run shop ! start; retry shop > start copy; open 0",
-		"accept and clean up":   "run shop ! dump; accept shop > stop check start copy; open 0",
-		"accept before it":      "run shop ! check; accept shop > copy; open 0",
-		"resume and clean up":   "S=run shop ! check; resume S > stop check start copy; open 0",
-		"a day and a clean-up":  "run shop day ! check; run shop day > stop check start copy; open 0",
-		"nested":                "run p ! b; retry p > b c z; open 0",
-		"a nested clean-up":     "run ps ! check; retry ps > stop check start copy; open 0",
+		"retry":                   "run u ! b; retry u ! b > b; retry u > b c; open 0; retry u > ERROR no unfinished work",
+		"twice":                   "S=run u ! b; retry $S > b c; retry $S > ERROR nothing left",
+		"from":                    "run u ! c; retry u --from b > b c; open 0",
+		"again":                   "run u ! c; retry u --again > a b c; open 0",
+		"a warning":               "run u ! a-warns; retry u > ERROR futago job accept; accept u > b c; open 0",
+		"a repeated warning":      "run u ! a-warns; retry u --from a > a b c; open 0",
+		"accept":                  "run u ! b; accept u b > c; open 0",
+		"accept the last":         "run u ! c; accept u >; open 0",
+		"accept and fail":         "run u ! a; accept u ! c > b c; retry u > c; open 0",
+		"accept what is done":     "run u ! b; accept u a > ERROR not owed; accept u q > ERROR has no job",
+		"accept before a turn":    "run u ! a; accept u b >; open 1 still owed: a; retry u > a c; open 0",
+		"accept two":              "run u ! a; accept u a b > c; open 0",
+		"accept one of two":       "run two ! a b; accept two > ERROR a, b; accept two a > x; open 1 still owed: b; retry two > b y; open 0",
+		"accept with its value":   "run odd; accept odd > b; open 0",
+		"several pieces":          "A=run u day ! b; run u ! c; retry u > ERROR 2 unfinished pieces; retry $A > b c; retry u > c; open 0",
+		"a later job":             "run m ! load; open 1 ran after the failure: mail; retry m > load; open 0",
+		"a clean-up":              "run shop ! check; retry shop ! check > stop check start; retry shop > stop check start copy; open 0",
+		"its preparation":         "run shop ! stop; retry shop > stop dump check start copy; open 0",
+		"after a clean-up":        "run shop ! copy; retry shop > copy; open 0",
+		"a failed clean-up":       "run shop ! start; retry shop > start copy; open 0",
+		"accept and clean up":     "run shop ! dump; accept shop > stop check start copy; open 0",
+		"accept before it":        "run shop ! check; accept shop > copy; open 0",
+		"resume and clean up":     "S=run shop ! check; resume S > stop check start copy; open 0",
+		"a day and a clean-up":    "run shop day ! check; run shop day > stop check start copy; open 0",
+		"waived, then accepted":   "P=run p ! b; waive P/; open 1 was waived: s; retry p > ERROR s was waived; resume P > ERROR s was waived; accept p > z; open 0",
+		"waived, then the rest":   "P=run p ! b; waive P/; open 1 futago job accept; waive P; open 0; retry $P > ERROR s was waived",
+		"waived, for its day":     "P=run p day ! b; waive P/; open 1; run p day > ERROR s was waived; retry p --from z > ERROR s was waived",
+		"waived, then retried":    "P=run p ! b; waive P/; open 1; resume P/ > b c; play P > z; open 0",
+		"waived beside a failure": "P=run px ! b x; waive P/; open 1; retry px > x; open 1 was waived: s; retry px > ERROR s was waived; accept px s > z; open 0",
+		"waived two deep":         "run pp ! b; waive u; open 1; retry pp > ERROR s was waived; waive pp; open 0",
+		"waived as the last job":  "run pt ! b; waive u; open 1 was waived: t; retry pt > ERROR t was waived; accept pt > w; open 0",
+		"nested":                  "run p ! b; retry p > b c z; open 0",
+		"from before a clean-up":  "run shop ! copy; retry shop --from check > stop check start copy; open 0",
+		"a nested clean-up":       "run ps ! check; retry ps > stop check start copy; open 0",
 	} {
 		for _, edits := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, " ", edits), func(t *testing.T) {
 				tasktest.Run(t, func(s *tasktest.Sim) {
 					s.AddNodes("n1")
 					set := func() {
-						for id, jobs := range units {
-							nested := id == "u" || id == "shop"
+						for _, id := range slices.Sorted(maps.Keys(units)) {
+							jobs := units[id]
+							nested := slices.Contains([]string{"u", "shop", "p", "only"}, id)
 							if nested || slices.Contains(strings.Fields(strings.ReplaceAll(script, ";", " ")), id) {
 								setUnit(s, "{id: "+id+", "+jobs)
 							}
@@ -285,6 +300,53 @@ func TestSimWhatIsGivenUpIsNamed(t *testing.T) {
 		wantText(s, change(s, kinds.JobUnits, resource.Change{Remove: "u", DryRun: true}), "gives up unfinished work (2)", ids[1], ids[2], "--missing")
 		wantText(s, resolve(s, a), "gives up unfinished work (2)", ids[1], ids[2])
 	})
+}
+
+func TestSimRenamedFailureIsListedAsItRuns(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		const unit = `{"id":"u","jobs":[{"id":"%[1]s","on":"n1","run":{"command":"x"}},{"id":"report","when":{"job":"%[1]s"},"on":"n1","run":{"command":"x"}}]}`
+		problemSite(s, fmt.Sprintf(unit, "load"))
+		runUnit(s, "u", "load n1")
+		said := change(s, kinds.JobUnits, resource.Change{Set: []json.RawMessage{fmt.Appendf(nil, unit, "load2")}})
+		wantText(s, said, "gives up load in", "runs the unit's new jobs: load2")
+		time.Sleep(5 * time.Second)
+		wantText(s, fact.Text(listed(s, "u")[0].Left()), "did not run: report, load2")
+		wantRuns(s, mustPaste(s, "retry u").Session, "load2 n1, report n1")
+	})
+}
+
+func TestSimAcceptNamesOnlyWhatRuns(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		problemSite(s, "{id: u, every_run: true, jobs: [{id: a"+onN1+", {id: b"+onN1+", {id: after, when: {job: join}"+onN1+
+			", {id: join, when: {all: [{job: a}, {job: b}]}"+onN1+", {id: either, when: {any: [{job: a}, {job: b}]}"+onN1+"]}")
+		for _, job := range []string{"a", "b"} {
+			id := startSession(s, "u")
+			play(s, id, "a n1", "b n1")
+			out := mustPaste(s, "accept "+id+" "+job)
+			wantText(s, out.Note, "runs either;")
+			wantRuns(s, out.Session, "either n1")
+		}
+	})
+}
+
+func TestAdviceToRepeatAJobSaysToUndoIt(t *testing.T) {
+	repeats := regexp.MustCompile(`retry \S+ (--as-is )?(--again|--from (JOB|\{from\}|\{first\}))`)
+	found := 0
+	for _, k := range fact.Kinds() {
+		for text, undo := range map[string]string{k.English + k.Advice: "undo", k.Japanese + k.JapaneseAdvice: "元に戻"} {
+			at := repeats.FindStringIndex(text)
+			if at == nil {
+				continue
+			}
+			found++
+			if !strings.Contains(text[:at[0]], undo) {
+				t.Errorf("%s repeats a job without a caution: %s", k.Code, text)
+			}
+		}
+	}
+	if found == 0 {
+		t.Error("no advice repeats a job")
+	}
 }
 
 func TestSimRunByHandWarns(t *testing.T) {

@@ -86,7 +86,7 @@ func unfinished(s *tasktest.Sim, unit futago.JobID) []*ledger.Entry {
 }
 
 // Each step is "NAME=COMMAND [! FAILING JOBS] [> WHAT RUNS, or ERROR and a part of it]". The commands are
-// "run UNIT[/JOB] [day|again|missing|-SKIP|NAME=VALUE]", "arrive UNIT", "current SESSION", "VERB SESSION [JOB]", "open COUNT [TEXT]"
+// "run UNIT[/JOB] [day|again|missing|-SKIP|NAME=VALUE]", "arrive UNIT", "current SESSION", "play SESSION", "VERB SESSION [JOB]", "open COUNT [TEXT]"
 // for job-failed, and "by SESSION OTHER" for the list. P/ is the child of P.
 func TestSimAttemptsAtWork(t *testing.T) {
 	for name, script := range map[string]string{
@@ -163,6 +163,8 @@ func playStep(s *tasktest.Sim, ids map[string]string, step string) {
 		id, err = byHand(s, parseRun(w[1:]))
 	case "arrive":
 		id = arrive(s, futago.JobStart{Unit: futago.JobID(w[1])})
+	case "play":
+		id = ids[w[1]]
 	case "current":
 		id, err = tryContinue(s, ids[w[1]], work.WorkOperation{Current: true})
 	case "retry", "accept":
@@ -170,7 +172,7 @@ func playStep(s *tasktest.Sim, ids map[string]string, step string) {
 		out, err = paste(s, verb+" "+strings.Join(w[1:], " "))
 		id = out.Session
 	case "waive":
-		waive(s, ids[w[1]])
+		waive(s, cmp.Or(ids[w[1]], w[1]))
 	case "open":
 		list := openAlerts(s, "job-failed")
 		if fmt.Sprint(len(list)) != w[1] || (len(w) > 2 && !strings.Contains(list[0].Message, strings.Join(w[2:], " "))) {

@@ -38,6 +38,9 @@ func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.Unfini
 		return nil, err
 	}
 	for _, e := range entries {
+		if err := l.oweNew(ctx, e.Record); err != nil {
+			return nil, err
+		}
 		w := e.Listed(len(e.Open) > 0)
 		file, err := l.seenByAny(ctx, triggers, e.Record)
 		if err != nil {
@@ -77,6 +80,18 @@ func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.Unfini
 	}
 	slices.SortStableFunc(list, func(a, b work.UnfinishedWork) int { return a.Due.Compare(b.Due) })
 	return list, cmp.Or(err, errNested)
+}
+
+// oweNew lists the jobs that a unit has gained, if it has also lost one that was owed, as by a rename.
+func (l Ledger) oweNew(ctx context.Context, r *work.Record) error {
+	if !slices.ContainsFunc(r.Jobs, func(j work.JobRecord) bool { return j.Why == work.JobRemoved }) {
+		return nil
+	}
+	u, err := l.Store.JobUnit(ctx, r.Unit)
+	if err == nil {
+		r.OweNew(&u)
+	}
+	return ignoreNotFound(err)
 }
 
 func (l Ledger) withStuck(ctx context.Context, list []work.UnfinishedWork) ([]work.UnfinishedWork, error) {

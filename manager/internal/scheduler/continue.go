@@ -60,10 +60,31 @@ func (s *Scheduler) nextAttempt(ctx context.Context, r Request, of *work.Record,
 	return s.prepare(ctx, r.Replica, r.ID, start, cause, of.Day)
 }
 
-// continueIn makes a prepared session run what a piece of work owes. It refuses a plan that may repeat a job unasked.
+// continueIn makes a prepared session run what a piece of work owes. It refuses a plan that may repeat a job unasked,
+// or that waived work keeps from doing anything.
 func continueIn(e *ledger.Entry, js *futago.JobSession, replica *task.Replica) (work.Plan, error) {
 	plan := e.Continue(js, members(replica))
-	return plan, cmp.Or(refuseUnknown(e, plan), refuseRenamed(e, js, plan))
+	return plan, cmp.Or(refuseUnknown(e, plan), refuseRenamed(e, js, plan), refuseWaived(e, plan))
+}
+
+// refuseWaived refuses a retry whose jobs all need nested work that was waived, at any depth.
+func refuseWaived(e *ledger.Entry, plan work.Plan) error {
+	if plan.Accepted != nil || len(e.Runnable()) == 0 {
+		return nil
+	}
+	isOwed := func(id futago.JobID) bool { return e.Job(id) == nil || e.Job(id).State == work.Owed } // and not only repeated for a clean-up
+	inner := innermost(e, nil)
+	switch {
+	case plan.GivenUp != nil && !slices.ContainsFunc(plan.Runs, isOwed):
+		return needsWaived(e, plan.GivenUp...)
+	case inner != e && inner.BehindWaiver() != nil:
+		return needsWaived(inner, inner.BehindWaiver()...)
+	}
+	return nil
+}
+
+func needsWaived(e *ledger.Entry, jobs ...futago.JobID) error {
+	return owed.NeedsWaived.Error(futago.CodeConflict, e.ID, work.Arguments(jobs))
 }
 
 // continueNested makes the session of a job continue its unit's work, if the job's own session continues.

@@ -140,7 +140,10 @@ func isUndone(r *work.Record, s *batch.Session) bool {
 	})
 }
 
-func isOvertaken(err error) bool { return err != nil && fact.Is(fact.Of(err), owed.Overtaken) }
+// isOvertaken reports whether a session was refused because it would run a job that is done or was given up.
+func isOvertaken(err error) bool {
+	return err != nil && (fact.Is(fact.Of(err), owed.Overtaken) || fact.Is(fact.Of(err), owed.NeedsWaived))
+}
 
 // asSettled returns a copy of a session in which some jobs count as ended normal.
 func asSettled(s *batch.Session, settled func(*futago.SessionJob) bool) *batch.Session {
@@ -175,10 +178,13 @@ func refuseOvertaken(ctx context.Context, l ledger.Ledger, s *batch.Session) err
 	}
 	err = refuseOpen(e, s.Start.ID)
 	job, by := e.Overtaken(s)
-	if err == nil && job != "" {
-		err = owed.Overtaken.Error(futago.CodeConflict, job, by, s.Start.ID, e.ID)
+	switch {
+	case err != nil || job == "":
+		return err
+	case e.Job(job).GivenUp():
+		return needsWaived(e, job)
 	}
-	return err
+	return owed.Overtaken.Error(futago.CodeConflict, job, by, s.Start.ID, e.ID)
 }
 
 // refuseWithin checks the nested work that a repair of a session would reach.

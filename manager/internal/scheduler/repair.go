@@ -359,6 +359,9 @@ func (x *repair) describe(ctx context.Context, plan repairPlan, starts bool) (*f
 	if plan.Left != nil {
 		notes = append(notes, owed.StaysOwed.New(work.Names(plan.Left)))
 	}
+	if plan.GivenUp != nil {
+		notes = append(notes, owed.NestedWaived.New(work.Names(plan.GivenUp)))
+	}
 	notes = append(notes, redoes(plan.Plan), plan.marks)
 	switch {
 	case x.changed && plan.current:

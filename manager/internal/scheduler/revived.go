@@ -48,5 +48,5 @@ func tookThePlace(h *futago.SessionHead) error {
 	case h.Whole.Status == futago.JobAbnormal:
 		return refused.WithAction("to retry what has failed, use futago job retry %s", h.ID)
 	}
-	return refused.WithAction("to run it again, use futago jobs run %s --day %s", h.Unit, h.Day)
+	return refused.WithAction("to run it again, undo what must not happen twice, and use futago jobs run %s --day %s", h.Unit, h.Day)
 }

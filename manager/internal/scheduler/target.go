@@ -78,6 +78,9 @@ func (s *Scheduler) Waive(ctx context.Context, r Request, target, comment string
 	said := fact.All(owed.Failed.New(e.Unit), e.Subject(), e.Listed(false).Left(), owed.Waived.New(r.User, comment))
 	b.Events = append(b.Events, record.Event{Topic: "work", Severity: futago.SeverityNotice, Message: fact.Text(said)})
 	out.Note = fact.Text(fact.All(e.Subject(), e.Listed(false).Left()))
+	if e.Parent != "" {
+		out.Note += "; " + fact.Text(owed.WaivedPart.New(e.Parent))
+	}
 	at := s.env.Now().UTC()
 	last := e.Last().At
 	if last.After(at) { // the clock has been set back

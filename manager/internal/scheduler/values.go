@@ -37,7 +37,7 @@ func (x *repair) missingValue(job futago.JobID, v futago.JobVariable) error {
 	if x.open { // it keeps the unit that it began with
 		return err.WithAction("let the session end, or run futago session stop %s; then repeat this command with --set %s=VALUE", x.e.Latest, v.Name)
 	}
-	return err.WithAction("repeat this command with --set %s=VALUE; or run %s again with futago job retry %s --from %s", v.Name, v.Job, x.e.ID, v.Job)
+	return err.WithAction("repeat this command with --set %s=VALUE; or undo what must not happen twice and run %s again with futago job retry %s --from %s", v.Name, v.Job, x.e.ID, v.Job)
 }
 
 // setValues enters the operator's values as the output of the jobs that a new session does not run.
