@@ -57,7 +57,7 @@ func TestHeadlineSaysWhereTheFaultLies(t *testing.T) {
 	for want, findings := range map[string][]*futago.Fact{
 		"the network of host a is faulty; this manager only spools traps": {finding.NetworkFaulty.New("a"), finding.OutOfReach.New("b")},
 		"manager b has continued alone; this manager only spools traps":   {silent, finding.ContinuedAlone.New("b")},
-		"manager b runs, but does not answer; nothing can be changed":       {finding.ManagersApart.New("b", nil)},
+		"manager b runs, but does not answer; nothing can be changed":     {finding.ManagersApart.New("b", nil)},
 	} {
 		st := futago.ClusterStatus{ReportedBy: "a", Redundancy: futago.RedundancyStoppedSafe}
 		finding.Add(&st, findings...)
