@@ -93,7 +93,7 @@ func TestStateOfTheCluster(t *testing.T) {
 
 	s.clock.add(2 * time.Second)
 	s.fake.leader, st.Leader, st.Redundancy = "", "", futago.RedundancyStoppedSafe
-	wantContains(t, s.page(t, "/part/status"), "STOPPED-SAFE", "no leader", "Traps wait in the spools.")
+	wantContains(t, s.page(t, "/part/status"), "STOPPED-SAFE", "no leader", "Incoming events wait on disk.")
 
 	s.clock.add(2 * time.Second)
 	s.fake.statusErr = errors.New("secret")

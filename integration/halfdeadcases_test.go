@@ -153,7 +153,7 @@ func TestHalfDead_BetweenTheManagers(t *testing.T) {
 	t.Log("the other manager has continued alone")
 	s.must(s.Lab.Cut("a", "b"))
 	on, off, _ := s.oneGoesOn(30 * time.Second)
-	if out := s.firstLine(off, "manager "+on+" has continued alone"); strings.Contains(out, "seize") || strings.Contains(out, "writes are suspended") {
+	if out := s.firstLine(off, "manager "+on+" has continued alone"); strings.Contains(out, "seize") || strings.Contains(out, "nothing can be changed") {
 		t.Errorf("it advises a takeover, or says that nothing is written:\n%s", out)
 	}
 	s.whole()

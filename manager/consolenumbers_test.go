@@ -26,6 +26,11 @@ func TestConsoleNumbers(t *testing.T) {
 			c.CompareNumbers()
 		}
 	}
+	c.inspectAll("sites-and-hosts", "/nodes") // with every column
+	for _, width := range []int{1000, 1200, 1360} {
+		c.Resize(width, 900)
+		c.Inspect(fmt.Sprint("sites-and-hosts-", width))
+	}
 }
 
 // addMonitoringHistory returns the pages that show what it added.

@@ -97,6 +97,8 @@ func repairAdvice(s *futago.ClusterStatus) string {
 	return recoverAdvice
 }
 
+const secondManagerAdvice = "To add a second manager, see futago help --manual install."
+
 const recoverAdvice = "To repair it, run futago recover on the host with the fault."
 
 // starting reports whether a member is starting, and knows of no obstacle.
@@ -144,7 +146,7 @@ func (c *statusCmd) show(t *tabwriter.Writer, s futago.ClusterStatus) {
 		fmt.Fprintf(t, "  Note: %s\n", printable(a))
 	}
 	if alone {
-		fmt.Fprintln(t, "  To add a second manager, see futago help --manual install.")
+		fmt.Fprintln(t, "  "+secondManagerAdvice)
 		s.Promise, s.Equality = nil, futago.Equality{}
 		s.Members = []futago.MemberStatus{memberOf(s, s.ReportedBy)}
 	}

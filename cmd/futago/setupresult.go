@@ -7,8 +7,6 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/config"
-	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/internal/resource/effect"
 )
@@ -53,7 +51,7 @@ func (c *setupCmd) announce(e *env, cfg config.Config) error {
 	vote, _ := d.Keys().Open(n.Invitation) // a third member has none
 	awaitsSecond := n.Founder && !hasPeer(n) && c.seal == nil && n.ThirdVote == cluster.ThirdVoteRegister
 	if vote == single.Address {
-		fmt.Fprintf(e.out, "Note: %s.\n", fact.Text(finding.SingleHost.New()))
+		fmt.Fprintln(e.out, "Futago runs on one host, with no redundancy.", secondManagerAdvice)
 	} else if awaitsSecond {
 		fmt.Fprintf(e.out, "Next: run futago setup on the second host, and join %s.\n", hostOf(own.Cluster))
 	}

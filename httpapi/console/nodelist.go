@@ -115,7 +115,7 @@ func nodeColumns() []column[*nodeRow] {
 		{Key: "cpu", Title: "CPU", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.CPU) }},
 		{Key: "memory", Title: "Memory", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.Memory) }},
 		{Key: "disk", Title: "Fullest disk", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.Disk) }},
-		{Key: "name", Title: "Name", Class: "wide-only", Text: func(n *nodeRow) string { return n.Name }},
+		{Key: "name", Title: "Name", Class: "name wide-only", Text: func(n *nodeRow) string { return n.Name }},
 		{Key: "addresses", Title: "Address", Class: "address", Text: func(n *nodeRow) string { return strings.Trim(fmt.Sprint(n.Addresses), "[]") }},
 		{Key: "agent", Title: "Agent", Class: "roomy-only"},
 		{Key: "platform", Text: func(n *nodeRow) string { return string(n.Platform) }},

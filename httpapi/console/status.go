@@ -73,7 +73,7 @@ func (s statusBody) Meaning() string {
 		}
 		return "The service is running. The next failure can stop it."
 	case futago.RedundancyStoppedSafe:
-		return "This manager sees no leader. Unless the other manager leads, nothing is written. Traps wait in the spools."
+		return "This manager sees no leader. Unless the other manager leads, nothing is written. Incoming events wait on disk."
 	}
 	return ""
 }

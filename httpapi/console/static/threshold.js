@@ -78,11 +78,11 @@
     const monitor = structuredClone(stored.reply), threshold = { ...current(), below: Boolean(f.below.value) || (lowIsBad() ? false : undefined) };
     for (const name of limits) {
       threshold[name] = f[name].value.trim() ? parse(f[name].value) : undefined;
-      if (!Number.isFinite(threshold[name] ?? 0)) throw new Error(t("{} is not a valid limit for this metric.", f[name].value));
+      if (!Number.isFinite(threshold[name] ?? 0)) throw new Error(t("{} is not a valid threshold for this metric.", f[name].value));
     }
     const beyond = (a, b) => threshold.below ? a < b : a > b;
-    if (beyond(threshold.warning, threshold.critical)) throw new Error(t("The warning limit is beyond the critical limit."));
-    if (beyond(threshold.recover, threshold.warning ?? threshold.critical)) throw new Error(t("The recovery limit must be on the healthy side of the other limits."));
+    if (beyond(threshold.warning, threshold.critical)) throw new Error(t("The warning threshold is beyond the critical one."));
+    if (beyond(threshold.recover, threshold.warning ?? threshold.critical)) throw new Error(t("The recovery value must be on the healthy side of the thresholds."));
     const exceptions = apply(monitor, threshold);
     await ui.api("PUT", path(), monitor, { "If-Match": stored.etag });
     dialog.close();
