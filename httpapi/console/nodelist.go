@@ -22,8 +22,8 @@ type nodesBody struct {
 	Own, BuiltIn []*scopeRow
 	OfTemplates  []*scopeRow
 	Table        *table[*nodeRow]
-	State        alert.Priority // the filter
-	Counts       stateCounts    // of the scope
+	State        alert.Priority  // the filter
+	Counts       stateCounts     // of the scope
 	Shows        map[string]bool // the optional columns, by key
 	// BarsAt changes when the availability bars should be loaded again.
 	BarsAt int64
