@@ -43,6 +43,9 @@ type fileNights struct {
 	// altered are the arrivals whose file has changed in place, and overtaken those whose file was replaced during their session.
 	altered, overtaken map[int]bool
 	inPlace            map[string]int // the arrival at each name
+	// asIs is the work whose file the operator has vouched for, and undo that whose load is undone for the next retry.
+	asIs map[string]bool
+	undo string
 	// told is all that the operator has read about giving work up.
 	told string
 }
@@ -98,6 +101,8 @@ func (n *fileNights) runJob(h *futago.SessionHead, r futago.SessionRun) {
 	case strings.HasPrefix(run.Batch.Order.Command, "misspelt"), n.postFails && r.Job == "post", !n.calm && fault < 2:
 		result.ExitCode = 3
 	case r.Job == "load" && errFile != nil && firstTry: // for all that Futago knows, lock has moved the file
+		result.ExitCode = 2
+	case r.Job == "load" && errFile != nil && n.asIs[h.Work]: // --as-is also runs without the file
 		result.ExitCode = 2
 	case r.Job == "post":
 		n.posts[size]++
@@ -412,6 +417,7 @@ func (n *fileNights) pasteAll(line string, depth int) {
 	out, err := paste(n.Sim, line)
 	n.Note("%s: %s, %v", line, out.Note, err)
 	refusal := fact.InError(err)
+	n.noteOverrides(line, out.Work, err == nil)
 	switch {
 	case err == nil && strings.HasPrefix(line, "waive"):
 		n.told += out.Work
@@ -436,13 +442,22 @@ func (n *fileNights) chooseRetry(id, refusal string, depth int) {
 	line := "retry " + advised.FindStringSubmatch(clause)[2]
 	_, err := paste(n.Sim, line+" --dry-run")
 	if err == nil && strings.Contains(clause, "first undo what load did") {
-		for size, of := range n.workOf {
-			if of == id {
-				n.loads[size], n.posts[size] = 0, 0
-			}
-		}
+		n.undo = id
 	}
 	n.pasteAll(line, depth)
+}
+
+// noteOverrides records what the operator has decided with a command. A load is undone only for a retry that starts.
+func (n *fileNights) noteOverrides(line, id string, accepted bool) {
+	for size, of := range n.workOf {
+		if accepted && n.undo != "" && of == n.undo {
+			n.loads[size], n.posts[size] = 0, 0
+		}
+	}
+	n.undo = ""
+	if accepted && strings.Contains(line, "--as-is") {
+		n.asIs[id] = true
+	}
 }
 
 // isOwn reports whether the last arrival at a path is that of some work.
@@ -506,6 +521,7 @@ func TestSimRandomNightsWithFiles(t *testing.T) {
 		n := &fileNights{
 			unit: "u", trigger: "in", alone: s.Rand.IntN(2) == 0, workOf: map[int]string{}, loads: map[int]int{}, posts: map[int]int{},
 			locked: map[int]bool{}, altered: map[int]bool{}, overtaken: map[int]bool{}, inPlace: map[string]int{}, written: map[string]time.Time{},
+			asIs: map[string]bool{},
 		}
 		n.node = []string{"n1", "n2"}[s.Rand.IntN(2)]
 		n.inbox = newInbox(s, n.definition(), fileLimit)
