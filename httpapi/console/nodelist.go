@@ -109,8 +109,8 @@ func nodeColumns() []column[*nodeRow] {
 			Text: func(n *nodeRow) string { return string(n.Status) }, Number: func(n *nodeRow) float64 { return float64(n.Status.Rank()) },
 		},
 		{Key: "alerts", Title: "Alerts", Class: "n", Number: func(n *nodeRow) float64 { return float64(n.Alerts) }},
-		{Key: "problem", Title: "Problem", Text: (*nodeRow).problem},
-		{Key: "response_ms", Title: "Response time", Class: "n", Number: (*nodeRow).Response},
+		{Key: "problem", Title: "Problem", Text: (*nodeRow).problem, NotExported: true},
+		{Key: "response_ms", Title: "Response time", Class: "n", Number: (*nodeRow).Response, NotExported: true},
 		{Key: "availability", Title: "Last 24 hours"},
 		{Key: "cpu", Title: "CPU", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.CPU) }},
 		{Key: "memory", Title: "Memory", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.Memory) }},
@@ -122,7 +122,7 @@ func nodeColumns() []column[*nodeRow] {
 		{Key: "host_names", Text: func(n *nodeRow) string { return strings.Join(n.HostNames, " ") }},
 		{Key: "description", Text: func(n *nodeRow) string { return n.Description }},
 		{Key: "notes", Text: func(n *nodeRow) string { return n.Notes }},
-		{Key: "url", Text: (*nodeRow).URL},
+		{Key: "url", Text: (*nodeRow).URL, NotExported: true},
 	}
 }
 

@@ -27,6 +27,8 @@ type column[T any] struct {
 	Number func(T) float64
 	// NotSearched is for text that would match by accident, such as a time.
 	NotSearched bool
+	// NotExported keeps it out of the CSV, whose columns scripts read by position.
+	NotExported bool
 	// A filter also finds what the page shows in the reader's language: the translation of Text if that
 	// is Futago's own, or else the sentence of Said.
 	Translated bool
@@ -218,7 +220,7 @@ func (t *table[T]) export(w http.ResponseWriter, r *http.Request, name string) e
 func (t *table[T]) writeCSV(w http.ResponseWriter, name string) error {
 	records := make([][]string, 1+len(t.Matching))
 	for _, c := range t.columns {
-		if !c.hasValues() {
+		if !c.hasValues() || c.NotExported {
 			continue
 		}
 		records[0] = append(records[0], c.Key)
