@@ -279,7 +279,7 @@ func TestNode_Register(t *testing.T) {
 		if err := old.node.VerifyRead(t.Context()); futago.CodeOf(err) != futago.CodeNotLeader {
 			t.Errorf("the old leader serves linearizable reads: %v", err)
 		}
-		if err := r.leader().node.VerifyRead(t.Context()); err != nil {
+		if err := r.members[old.id.Peer()].node.VerifyRead(t.Context()); err != nil {
 			t.Errorf("the new one does not: %v", err)
 		}
 	})
