@@ -23,10 +23,11 @@ const createTable = `CREATE TABLE IF NOT EXISTS %s (
 const addSite = "ALTER TABLE %s ADD COLUMN site String, MODIFY ORDER BY (at, id, site)"
 
 // separatesSites returns 1 if a table has the column site, and never merges rows that differ in it:
-// the column is in a key, the engine has no sorting key, or it is one that keeps every row.
+// the column is in the sorting key, there is no such key, or the engine keeps every row. The partition
+// key does not count, because FINAL merges across partitions.
 const separatesSites = `SELECT count() FROM system.tables WHERE database = %[1]s AND name = '%[2]s'
   AND name IN (SELECT table FROM system.columns WHERE database = %[1]s AND table = '%[2]s' AND name = 'site')
-  AND (match(concat(partition_key, ',', sorting_key), '\\bsite\\b') OR sorting_key = '' OR match(engine, '^(Replicated|Shared)?MergeTree$'))
+  AND (match(sorting_key, '\\bsite\\b') OR sorting_key = '' OR match(engine, '^(Replicated|Shared)?MergeTree$'))
   FORMAT TabSeparated`
 
 // siteColumns makes an insert fail without the column. A server may otherwise skip the unknown field.

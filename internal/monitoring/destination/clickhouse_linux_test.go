@@ -35,7 +35,7 @@ func TestClickHouseKeepsSitesApart(t *testing.T) {
 		{table: "by_hand", definition: withSite + "ReplacingMergeTree() ORDER BY (at, id)", refused: true},
 		{table: "other_key", definition: without + "ReplacingMergeTree() ORDER BY id", refused: true},
 		{table: "ops.own_key", definition: withSite + "ReplacingMergeTree() ORDER BY (site, id)"},
-		{table: "partitioned", definition: withSite + "ReplacingMergeTree() PARTITION BY site ORDER BY (at, id)"},
+		{table: "partitioned", definition: withSite + "ReplacingMergeTree() PARTITION BY site ORDER BY (at, id)", refused: true},
 		{table: "plain", definition: withSite + "MergeTree() ORDER BY (at, id)"},
 	} {
 		if c.definition != "" {
