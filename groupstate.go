@@ -119,6 +119,9 @@ type GroupHostState struct {
 
 	Takeover    string `json:"takeover,omitzero" since:"6" doc:"Identifies the latest forced takeover from this host's manager."`
 	Unconfirmed bool   `json:"unconfirmed,omitzero" since:"6" doc:"The host may still run groups from before that takeover, or a restore."`
+
+	PeerUnchecked bool     `json:"peer_unchecked,omitzero" since:"6" doc:"The node has not reported its peer since a part of the history was lost."`
+	LostPeer      MemberID `json:"lost_peer,omitzero" since:"6" doc:"The peer that the node has from a lost history, and keeps until that joins the pair or is confirmed off."`
 }
 
 // GroupPhase is how a group or a resource is on its host.
@@ -149,6 +152,8 @@ type GroupReport struct {
 	Done uint64 `json:"done,omitempty"`
 	// Network has a node's checks of its own network. Those of a manager's host come from its controller.
 	Network []CheckStatus `json:"network,omitempty"`
+	// Peer has the host and the agent that a node exchanges promises with.
+	Peer GroupPeer `json:"peer,omitzero"`
 	// Leaving: the host is about to go down, or this process for good. It stops its groups, and
 	// they are to go to another host at once.
 	Leaving bool `json:"leaving,omitempty"`

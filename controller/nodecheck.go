@@ -41,11 +41,16 @@ func InterfaceCheck(_ private.Key, k config.CheckConfig, probe func(context.Cont
 	return interfaceCheck(k, probe)
 }
 
-// interfaceCheck counts a late answer as a fault only if the site has set a timeout. The kernel
-// answers from memory, so a delay shows a busy host and not a faulty link.
+// kernelPatience is longer than a busy host delays an answer of its kernel. A hung driver blocks it for good.
+const kernelPatience = time.Minute
+
+// interfaceCheck counts a late answer as a fault only after kernelPatience, unless the site has set a timeout.
+// The kernel answers from memory, so a shorter delay shows a busy host and not a faulty link.
 func interfaceCheck(k config.CheckConfig, probe func(context.Context) error) health.Check {
 	c := check(checkInterface, k, probe)
-	c.Patient = k.Timeout == 0
+	if k.Timeout == 0 {
+		return c.Patient(private.Key{}, kernelPatience)
+	}
 	return c
 }
 

@@ -10,9 +10,12 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
-// Adopts reports whether a host knows of a grant or a stop that the log has lost, and is about to
-// record. It must get no orders until then, because they would undo that.
+// Adopts reports whether a host knows of a grant, a stop or a peer that the log has lost, and is
+// about to record. It must get no orders until then, because they would undo that.
 func (w *World) Adopts(_ private.Key, h futago.MemberID) bool {
+	if w.host(h).PeerUnchecked {
+		return true
+	}
 	for i := range w.Groups {
 		g := &w.Groups[i]
 		s := w.state(g.Name)
@@ -111,7 +114,7 @@ func (p *planner) recordAdoption(g *futago.Group, s futago.GroupState) {
 	if !s.Adopts {
 		return
 	}
-	follow := true
+	follow := !p.awaitsLostPeer()
 	for _, h := range g.HostList() {
 		if p.adoptable(g, &s, h) {
 			next, why := adopted(g, s, h, p.on(h, g.Name)), groupfact.KeepsRunning.New(h)

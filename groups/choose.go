@@ -35,6 +35,10 @@ func (p *planner) choose(g *futago.Group, s *futago.GroupState, but futago.Membe
 // unable says why a host cannot run a group now; nil when it can. unheard: that may change
 // every moment.
 func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberID) (why *futago.Fact, unheard bool) {
+	why = p.LostPeer(private.Key{})
+	if why != nil {
+		return why, false
+	}
 	if why = p.excluded(g, s, h); why != nil {
 		return why, fact.Is(why, groupfact.MirrorUnread)
 	}

@@ -51,7 +51,8 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 		}
 		if s.Host == h {
 			last, step, x.Within = false, s.Step, s.Within
-			x.Run = !s.Leaving && !w.awaitsPerson(g, s) && !w.mayCollide(g, s, h) && !w.awaitsSeizer(g, s, h)
+			mayRunElsewhere := w.mayCollide(g, s, h) || w.awaitsSeizer(g, s, h) || w.mayBeSuperseded(g, s)
+			x.Run = !s.Leaving && !w.awaitsPerson(g, s) && !mayRunElsewhere
 			if x.Run {
 				x.Event = s.Event
 				x.Held = s.Held

@@ -53,7 +53,7 @@ func (w *World) appendPeer(content []byte, h futago.MemberID) []byte {
 		return content
 	}
 	peer := w.host(w.other(h))
-	for _, part := range [...]string{string(w.pair.Hosts()[0]), string(peer.Host), peer.Agent} {
+	for _, part := range [...]string{string(w.pair.Hosts()[0]), string(peer.Host), peer.Agent, string(w.host(h).LostPeer)} {
 		content = append(append(content, part...), 0)
 	}
 	return content

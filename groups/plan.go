@@ -95,6 +95,7 @@ func (p *planner) run() {
 	for _, h := range p.Hosts {
 		p.finish(h)
 		p.confirm(p.host(h.Host))
+		p.checkPeer(p.host(h.Host))
 	}
 	for i := range p.Groups {
 		g := &p.Groups[i]
@@ -116,6 +117,8 @@ func (p *planner) decide(g *futago.Group, s futago.GroupState) {
 		p.problem(g, p.awaitsConfirmation(g, unconfirmed))
 	case s.Wanted && seizerUnheard:
 		p.unobserved(g, &s, p.Leader)
+	case p.isSuperseded(g, &s):
+		p.goes(s, "", futago.GroupStart, p.LostPeer(private.Key{}))
 	case s.Held && s.Releasing:
 		p.checkRelease(g, s)
 	case s.Held:
@@ -297,7 +300,8 @@ func (p *planner) leave(g *futago.Group, s futago.GroupState) {
 		}
 	}
 	s.Overlaps = false
-	s.Exempt, s.ExemptionEnds, s.Adopts = false, false, false
+	s.Exempt, s.ExemptionEnds = false, false
+	s.Adopts = s.Adopts && p.awaitsLostPeer()
 	s.Lapsed = p.lapsed(&s, !fact.Is(how, groupfact.LeaseRanOut, groupfact.LeaseEnded))
 	h, why, _ := p.choose(g, &s, "")
 	for _, x := range g.HostList() {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 )
 
 // Check is one thing to look at again and again.
@@ -25,15 +26,21 @@ type Check struct {
 	// Failures in a row that make the check fail; at least 1. Successes in a row that
 	// make it well; 0 for as many as Failures.
 	Failures, Successes int
-	// Patient makes a check that has not returned in time unknown instead of failed. It is for
-	// checks that only ask the kernel, and are slow when the host is busy. The late result counts.
-	Patient bool
+	// overdue is how long the check is unknown after its Timeout, before that counts as a failure.
+	overdue time.Duration
 	// Switch is handed on in the status.
 	Switch bool
 	// Look returns nil when all is well. There is one at a time. One that does
 	// not return in time is left alone until it does; its silence counts as a
 	// failure, and as one more each Interval.
 	Look func(ctx context.Context) error
+}
+
+// Patient returns a check that is unknown for some time after its Timeout, and only then fails. It is for
+// checks that only ask the kernel, and are slow when the host is busy. A result within that time counts.
+func (c Check) Patient(_ private.Key, limit time.Duration) Check {
+	c.overdue = limit
+	return c
 }
 
 // Options configure a Checker.
@@ -235,8 +242,10 @@ func (h *Checker) watch(ctx context.Context, c *check, first time.Duration) {
 				timer.Reset(c.Timeout)
 				continue
 			}
-			if c.Patient {
+			left := c.Timeout + c.overdue - time.Since(l.began)
+			if c.overdue > 0 && left > 0 {
 				h.doubt(c)
+				timer.Reset(left)
 				continue
 			}
 			l.silent = true

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/health"
+	"github.com/futago/futago/internal/private"
 )
 
 func TestPatientCheckFailsOnlyByItsResult(t *testing.T) {
@@ -23,7 +24,8 @@ func TestPatientCheckFailsOnlyByItsResult(t *testing.T) {
 			}
 			return nil
 		}
-		h, stop := run(t, health.Options{Checks: []health.Check{{Name: "link", Interval: time.Second, Failures: 2, Patient: true, Look: probe}}})
+		link := health.Check{Name: "link", Interval: time.Second, Failures: 2, Look: probe}
+		h, stop := run(t, health.Options{Checks: []health.Check{link.Patient(private.Key{}, time.Minute)}})
 		statesWithin := func(d time.Duration) map[futago.CheckState]bool {
 			seen := map[futago.CheckState]bool{}
 			for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(100 * time.Millisecond) {
@@ -44,5 +46,25 @@ func TestPatientCheckFailsOnlyByItsResult(t *testing.T) {
 		}
 		stop()
 		time.Sleep(3 * time.Second) // the last check returns
+	})
+}
+
+func TestPatientCheckFailsIfItNeverReturns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		hung := make(chan struct{})
+		defer close(hung)
+		link := health.Check{Name: "link", Interval: time.Second, Failures: 2, Look: func(context.Context) error {
+			<-hung
+			return nil
+		}}
+		h, stop := run(t, health.Options{Checks: []health.Check{link.Patient(private.Key{}, time.Minute)}})
+		defer stop()
+		for _, want := range []futago.CheckState{futago.CheckUnknown, futago.CheckFailing} {
+			time.Sleep(35 * time.Second)
+			got := h.Statuses()[0].State
+			if got != want {
+				t.Errorf("the check is %s, want %s", got, want)
+			}
+		}
 	})
 }

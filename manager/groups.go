@@ -122,7 +122,8 @@ func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string,
 	if isOwn(name, err) {
 		return s.ownGroup(ctx, a, w)
 	}
-	if confirmed && futago.CodeOf(err) == futago.CodeConflict { // the group itself had nothing to release
+	formerHost := futago.CodeOf(err) == futago.CodeInvalid
+	if confirmed && (futago.CodeOf(err) == futago.CodeConflict || formerHost) { // the group itself had nothing to release
 		return nil
 	}
 	return err
@@ -130,32 +131,43 @@ func (s service) OperateGroup(ctx context.Context, a httpapi.Actor, name string,
 
 var errNotAwaited = errors.New("no group waits for that host")
 
-// confirmOff ends the wait of all groups for a host that a forced takeover has left behind, if a
+// confirmOff ends the waits of all groups for a host that a lost history has left behind, if a
 // release confirms that it is off. It reports whether there was such a wait.
 func (s service) confirmOff(ctx context.Context, a httpapi.Actor, group string, w futago.GroupWord) (confirmed bool, _ error) {
 	if w.Verb != "release" || w.Host == "" {
 		return false, nil
 	}
-	a.Proposal[0]++ // the release is a proposal of its own
-	err := s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
-		g, groupErr := ses.store.Group(ctx, group)
-		list, err := ses.groupHosts(ctx)
-		if err := cmp.Or(groupErr, err); err != nil {
-			return nil, err
+	for range 2 { // the host's own state and that of its peer can each have a wait
+		a.Proposal[0]++ // the release is a proposal of its own
+		err := s.stepOn(ctx, a, func(ctx context.Context, ses *session) (command.Proposal, error) {
+			return endWaitFor(ctx, ses, group, w.Host, a.Name)
+		})
+		if errors.Is(err, errNotAwaited) || isOwn(group, err) {
+			break
 		}
-		i := slices.IndexFunc(list, func(h futago.GroupHostState) bool { return h.Host == w.Host && h.Pair == g.Pair && h.Unconfirmed })
-		if i < 0 {
-			return nil, errNotAwaited
+		if err != nil {
+			return false, err
 		}
-		h, why := list[i], groupfact.HostConfirmedOff.New(a.Name)
-		h.Step++
-		h.Unconfirmed = false
-		return &command.StepGroupHost{State: h, Reports: []string{fact.Text(why)}, Facts: []*futago.Fact{groupfact.HostReport.New(h.Host, why)}}, nil
-	})
-	if errors.Is(err, errNotAwaited) || isOwn(group, err) {
-		return false, nil
+		confirmed = true
 	}
-	return err == nil, err
+	return confirmed, nil
+}
+
+// endWaitFor returns the step that ends one wait of a group's pair for a host that is off.
+func endWaitFor(ctx context.Context, ses *session, group string, off futago.MemberID, by string) (command.Proposal, error) {
+	g, groupErr := ses.store.Group(ctx, group)
+	list, err := ses.groupHosts(ctx)
+	if err := cmp.Or(groupErr, err); err != nil {
+		return nil, err
+	}
+	for _, h := range list {
+		next, awaited := groups.ConfirmOff(private.Key{}, h, off)
+		if awaited && h.Pair == g.Pair {
+			why := groupfact.HostConfirmedOff.New(by)
+			return &command.StepGroupHost{State: next, Reports: []string{fact.Text(why)}, Facts: []*futago.Fact{groupfact.HostReport.New(off, why)}}, nil
+		}
+	}
+	return nil, errNotAwaited
 }
 
 // GroupHosts implements [httpapi.GroupBackend].

@@ -131,6 +131,7 @@ func (tx *Tx) loseFinalActions(*Loss) error {
 		h.Step++
 		h.Final = futago.FinalNone
 		h.Unconfirmed = h.Unconfirmed || h.Agent != "" // either node of a pair may have a lost grant or hold
+		h.PeerUnchecked = h.Agent != ""
 		err = errors.Join(err, tx.PutGroupHost(h))
 	}
 	return err

@@ -114,11 +114,18 @@ Next:
 // warnOfRenaming warns on a host that has run failover groups as b, because a restored manager is always a.
 func warnOfRenaming(e *env, cfg config.Config) {
 	s, err := host.Read(cfg.Groups.RunDir)
-	if err != nil || s.Host != futago.MemberB || len(s.Groups) == 0 { // without a status, it runs none
+	switch {
+	case futago.CodeOf(err) == futago.CodeNotFound: // none has run since the boot
+		return
+	case err != nil:
+		fmt.Fprintf(e.err, "Warning: cannot tell whether this host serves failover groups as host b: %v. ", err)
+	case s.Host == futago.MemberB && len(s.Groups) > 0:
+		fmt.Fprint(e.err, "Warning: this host serves failover groups as host b. ")
+	default:
 		return
 	}
-	fmt.Fprint(e.err, "Warning: this host serves failover groups as host b, and becomes host a. "+
-		"Restore on host a if you can. Otherwise restart futago-groups here afterwards, which stops the other host's groups unless they are held.\n\n")
+	fmt.Fprint(e.err, "It becomes host a. Restore on host a if you can. "+
+		"Otherwise restart futago-groups here afterwards, which stops the other host's groups unless they are held.\n\n")
 }
 
 // restoreDecisions lists what a restore leaves to the operator. An old backup does not say what it holds.

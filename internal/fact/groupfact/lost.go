@@ -34,6 +34,15 @@ var MayStillRun = fact.Declare(fact.Kind{
 	JapaneseAdvice: "そのホストを復帰させてください。電源が切れている場合は futago groups start {group} の後に futago groups release {group} --confirm-off {host} を実行してください",
 })
 
+// PeerLost is the finding for a node that was paired with another one, or another agent, in a lost part of the history.
+var PeerLost = fact.Declare(fact.Kind{
+	Code: "group-peer-lost", Params: "host peer pair group",
+	English:        "node {host} had {peer} as its peer before a part of the history was lost, so {peer} may run groups of pair {pair}, and none starts or fails over",
+	Advice:         "enrol {peer} and put it into the pair again; if it is powered off, run futago groups release {group} --confirm-off {peer}",
+	Japanese:       "履歴の一部が失われる前、ノード {host} の相手は {peer} でした。{peer} がペア {pair} のグループを実行している可能性があるため、起動もフェイルオーバーも行いません",
+	JapaneseAdvice: "{peer} を登録してペアに入れ直してください。電源が切れている場合は futago groups release {group} --confirm-off {peer} を実行してください",
+})
+
 // PairLost is the finding for a node that joined its pair in a lost part of the history.
 var PairLost = fact.Declare(fact.Kind{
 	Code: "group-pair-lost", Params: "host group",

@@ -111,6 +111,9 @@ func RefusePairChange(old, next Pair, g *futago.Group, s futago.GroupState, leav
 		return futago.Errorf(futago.CodeConflict, "group %q runs on host %s", g.Name, s.Host).WithAction("move it or stop it first (futago groups move %s)", g.Name)
 	case slices.Contains(g.Hosts, gone[0]):
 		return futago.Errorf(futago.CodeConflict, "group %q names node %s in hosts", g.Name, gone[0]).WithAction("remove its line hosts first, which restarts nothing")
+	case leaving[0].LostPeer != "":
+		return futago.Errorf(futago.CodeConflict, "group %q may still run on host %s", g.Name, leaving[0].LostPeer).
+			WithAction("if that host is powered off, run futago groups release %s --confirm-off %s", g.Name, leaving[0].LostPeer)
 	case leaving[0].Unconfirmed:
 		return futago.Errorf(futago.CodeConflict, "group %q may still run on host %s", g.Name, gone[0]).
 			WithAction("if that host is powered off, run futago groups release %s --confirm-off %s", g.Name, gone[0])

@@ -20,6 +20,9 @@ const (
 	MaxEventBytes  = 32 << 10
 )
 
+// Unpaired is the revision of the orders for a node that is in no pair. The leader keeps none of its reports.
+const Unpaired = "unpaired"
+
 // NodeReport is the report of a pair's node. The answer is [futago.GroupOrders].
 type NodeReport struct {
 	Host futago.MemberID `json:"host"`

@@ -98,11 +98,13 @@ func (n *Node) Run(ctx context.Context) {
 	}
 }
 
-// Report sends the host's report with its network checks, and returns the leader's orders.
+// Report sends the host's report with its network checks and its peer, and returns the leader's orders.
 func (n *Node) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOrders, control.Instant, error) {
 	for _, s := range n.checks.Statuses() { // without their times, which would make each report a new one
 		r.Network = append(r.Network, futago.CheckStatus{Name: s.Name, State: s.State, Detail: s.Detail, Switch: s.Switch})
 	}
+	peer := n.Peer()
+	r.Peer = futago.GroupPeer{Host: peer.Host, Agent: peer.Agent}
 	o, sent, err := n.client.Report(ctx, r)
 	if err != nil {
 		select {
@@ -117,7 +119,7 @@ func (n *Node) Report(ctx context.Context, r futago.GroupReport) (futago.GroupOr
 
 // usePeer adopts the other node before the host acknowledges its orders. The leader then relies on
 // this host taking no promise from an earlier one, also after a restart. A leader that names
-// none may have lost the pair in a restore, and the other node's groups then depend on this one's promises.
+// none may have lost the pair or its change, and the other node's groups then depend on this one's promises.
 func (n *Node) usePeer(peer futago.GroupPeer) error {
 	if peer.Host == "" || reflect.DeepEqual(peer, n.Peer()) {
 		return nil

@@ -96,7 +96,7 @@ func (r *route) Ask(ctx context.Context, manager string, report *futago.GroupRep
 	}
 	in := groupdef.NodeReport{Host: report.Host, Machine: r.machine, Digest: digest(body)}
 	r.mu.Lock()
-	if in.Digest != r.known {
+	if in.Digest != r.known || report.Seen == groupdef.Unpaired {
 		in.Report = report
 	}
 	r.mu.Unlock()

@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -10,6 +11,9 @@ import (
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/lost"
+	"github.com/futago/futago/manager/internal/task"
 )
 
 // stray is a node that runs a group although it is in no pair, because the log has lost that.
@@ -18,17 +22,23 @@ type stray struct {
 	heard   time.Time
 }
 
-// hearUnpaired takes the report of a node that is in no pair. It fails if the node runs a group that the
-// log gives to no host, because orders would stop it. The other node renews its lease meanwhile.
-func (c *Coordinator) hearUnpaired(in groupdef.NodeReport, at time.Time) error {
+// hearUnpaired takes the report of a node that is in no pair. It fails if the node runs a group that a
+// lost history may have given it, because orders would stop it. The other node renews its lease meanwhile.
+func (c *Coordinator) hearUnpaired(ctx context.Context, replica *task.Replica, in groupdef.NodeReport, at time.Time) (err error) {
 	if in.Report == nil {
 		return errWholeReport
+	}
+	historyLost := false
+	if slices.ContainsFunc(in.Report.Groups, runs) {
+		if _, historyLost, err = lost.Gaps.Get(ctx, replica.Records(), lost.Latest); err != nil {
+			return err
+		}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.strays, in.Host)
 	for _, on := range in.Report.Groups {
-		if !runs(on) || c.granted(on.Group) {
+		if !historyLost || !runs(on) || c.granted(on.Group) {
 			continue
 		}
 		problem := groupfact.PairLost.New(in.Host, on.Group)
@@ -41,9 +51,9 @@ func (c *Coordinator) hearUnpaired(in groupdef.NodeReport, at time.Time) error {
 	return nil
 }
 
-// granted reports whether the log gives a group to a host. The caller holds mu.
+// granted reports whether the log gives a group to a host, and cannot have lost a later grant. The caller holds mu.
 func (c *Coordinator) granted(group string) bool {
-	isGrant := func(s futago.GroupState) bool { return s.Group == group && s.Host != "" }
+	isGrant := func(s futago.GroupState) bool { return s.Group == group && s.Host != "" && !s.Adopts }
 	return slices.ContainsFunc(c.all(), func(p *pair) bool { return slices.ContainsFunc(p.world.States, isGrant) })
 }
 
@@ -52,13 +62,19 @@ func (c *Coordinator) forgetSilentStrays(now time.Time) {
 	maps.DeleteFunc(c.strays, func(h futago.MemberID, s stray) bool { return c.nodes[h] != nil || now.Sub(s.heard) > refusalLife })
 }
 
-// LostPairs returns a finding for each node that runs a group although it is in no pair.
+// LostPairs returns a finding for each node that runs a group although it is in no pair, or keeps a lost peer.
 func (c *Coordinator) LostPairs() (list []*futago.Fact) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.forgetSilentStrays(time.Now())
 	for _, h := range slices.Sorted(maps.Keys(c.strays)) {
 		list = append(list, c.strays[h].problem)
+	}
+	for _, p := range c.pairs {
+		problem := p.world.LostPeer(private.Key{})
+		if problem != nil {
+			list = append(list, problem)
+		}
 	}
 	return list
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/private"
 )
 
 const groupHost = "group-host"
@@ -45,6 +46,9 @@ func (n *node) health(lease time.Duration) nodeHealth {
 	h := nodeHealth{proven: time.Since(heard.At) < lease && time.Since(heard.Since) > refusalLife}
 	if n.refusal != nil && time.Since(n.refusedAt) < refusalLife {
 		h.faults = append(h.faults, n.refusal)
+	}
+	if n.state.LostPeer != "" {
+		h.faults = append(h.faults, n.pair.world.LostPeer(private.Key{}))
 	}
 	for _, check := range heard.Network {
 		if check.State == futago.CheckFailing {

@@ -41,9 +41,6 @@ type sender struct{ agent, machine string }
 
 func (n *node) is(s sender) bool { return s == sender{n.state.Agent, n.state.Machine} }
 
-// unpaired is the revision of the orders for a node that is in no pair.
-const unpaired = "unpaired"
-
 // maxMachine limits [groupdef.NodeReport.Machine], which enters the log.
 const maxMachine = 64
 
@@ -56,7 +53,8 @@ var (
 func (c *Coordinator) ReportNode(ctx context.Context, replica *task.Replica, a futago.Agent, in groupdef.NodeReport) (o futago.GroupOrders, _ error) {
 	at, from := time.Now(), sender{a.ID, in.Machine}
 	otherHost := in.Report != nil && in.Report.Host != in.Host
-	if !groupdef.IsNode(in.Host) || otherHost || in.Digest == "" || len(in.Machine) > maxMachine {
+	invalidPeer := in.Report != nil && in.Report.Peer.Host != "" && !futago.FacilityID(in.Report.Peer.Host).Valid()
+	if !groupdef.IsNode(in.Host) || otherHost || invalidPeer || in.Digest == "" || len(in.Machine) > maxMachine {
 		return o, futago.Errorf(futago.CodeInvalid, "the report cannot be read")
 	}
 	if err := c.awaitLoad(ctx); err != nil {
@@ -72,10 +70,10 @@ func (c *Coordinator) ReportNode(ctx context.Context, replica *task.Replica, a f
 	c.mu.Unlock()
 	switch {
 	case n == nil:
-		if err := c.hearUnpaired(in, at); err != nil {
+		if err := c.hearUnpaired(ctx, replica, in, at); err != nil {
 			return o, err
 		}
-		return c.answer(ctx, replica, unpaired, nil, func() (futago.GroupOrders, error) { return c.nodeOrders(replica, in.Host, nil, from) })
+		return c.answer(ctx, replica, groupdef.Unpaired, nil, func() (futago.GroupOrders, error) { return c.nodeOrders(replica, in.Host, nil, from) })
 	case heard:
 		if err := c.recordLostGroups(ctx, replica, n.pair, &r); err != nil {
 			return o, err
@@ -111,9 +109,12 @@ func (c *Coordinator) nodeOrders(replica *task.Replica, h futago.MemberID, n *no
 	case n != c.nodes[h], n != nil && !n.is(from):
 		return futago.GroupOrders{}, errNewIdentity
 	case n == nil:
-		return futago.GroupOrders{Lease: futago.Duration(c.opts.Lease), Revision: unpaired}, nil
+		return futago.GroupOrders{Lease: futago.Duration(c.opts.Lease), Revision: groupdef.Unpaired}, nil
 	}
 	o, err := c.orders(n.pair, h)
+	if n.state.LostPeer != "" {
+		return o, err
+	}
 	peer := c.nodes[n.pair.Other(h)]
 	o.Peer = futago.GroupPeer{Host: peer.state.Host, Issuer: c.opts.AgentIssuer, Addresses: peer.addresses}
 	_, enrolled := replica.Machine.Agent(peer.state.Agent)

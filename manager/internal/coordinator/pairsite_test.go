@@ -147,6 +147,7 @@ func (n *simNode) order() *futago.GroupOrder {
 
 func (n *simNode) report() groupdef.NodeReport {
 	r := futago.GroupReport{Host: futago.MemberID(n.agent.Facilities[0]), Instance: fmt.Sprintf("%p %d", n, n.boots), Seen: n.orders.Revision, Network: n.network}
+	r.Peer = futago.GroupPeer{Host: n.orders.Peer.Host, Agent: n.orders.Peer.Agent}
 	for _, o := range n.orders.Groups {
 		on := futago.GroupOnHost{Group: o.Group.Name, Grant: o.Grant, Phase: futago.GroupStopped, Held: o.Held}
 		if n.runs != 0 {
