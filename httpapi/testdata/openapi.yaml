@@ -4013,6 +4013,13 @@ components:
         host:
           description: The host of manager a or b, or a node of a pair.
           type: string
+        lost_peer:
+          description: The peer that the node has from a lost history, and keeps until that joins the pair or is confirmed off.
+          enum:
+            - a
+            - b
+            - w
+          type: string
         machine:
           description: Identifies the node's hardware or VM, so that a clone is refused.
           type: string
@@ -4022,6 +4029,9 @@ components:
         pair:
           description: The pair of a host that is a node.
           type: string
+        peer_unchecked:
+          description: The node has not reported its peer since a part of the history was lost.
+          type: boolean
         since:
           format: date-time
           type: string
