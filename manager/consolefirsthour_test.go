@@ -87,10 +87,12 @@ func TestConsoleFirstHour(t *testing.T) {
 	c.Click("#save", "")
 	c.See("#form p.warn", "enter it again")
 	c.Type("#form [name=url]", wiki.URL+"/start")
+	c.Click("#test", "") // with the stored secrets
+	c.seeExactly("#outcome .is", "ok")
 	c.Click("#save", "")
 	c.See("#uses", "/start")
 	c.Click(".checks [data-test]", "")
-	c.See("#toasts", "web-page-team-wiki: ok")
+	c.See("#toasts", "web-page: ok")
 	for _, path := range []string{"monitors", "template-uses?node=team-wiki", "audit", "timeline"} {
 		reply, _ := c.admin.do(200, "GET", path, "")
 		if strings.Contains(reply, password) || strings.Contains(reply, key) {

@@ -56,6 +56,7 @@ certificates/c {"name":"c","chain":"$CERT","key":"$KEY"}
 fence-devices/f {"name":"f","host":"b","agent":"fence_absent","password":"$S","secrets":{"secret_key":"$S"}}
 backup-schedules/b {"name":"b","directory":"$DIR","passphrase":"$S"}
 monitors/http {"name":"http","on":"p1","every":"1s","http":{"url":"http://$ECHO/{{s}}?api_key=$S","headers":{"Authorization":"Bearer $S","Cookie":"a=$S","X-Api-Key":"$S"},"body":"user=u&password=$S","user":"u","password":"$S","secrets":{"s":"$S"},"client_cert":"$CERT","client_key":"$KEY"}}
+monitors/site {"name":"site","on":"p1","every":"1s","http":{"url":"http://$ECHO/"},"uses":[{"node":"p1","http":{"server":"http://$ECHO","user":"u","password":"$S","headers":{"X-Api-Key":"$S"}}}]}
 monitors/steps {"name":"steps","on":"p1","every":"1s","http":{"steps":[{"url":"http://$ECHO/?token=$S","headers":{"X-Auth-Token":"$S"},"body":"{\"password\":\"$S\"}"}],"proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S"}}
 monitors/prometheus {"name":"prometheus","on":"p1","every":"1s","prometheus":{"url":"http://$ECHO/?key=$S","metric":"m","token":"$S","user":"u","password":"$S","proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S","client_cert":"$CERT","client_key":"$KEY"}}
 monitors/scrape {"name":"scrape","on":"p1","every":"1s","scrape":{"url":"http://$ECHO/?key=$S","headers":{"X-Api-Key":"$S"},"token":"$S","proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S","client_cert":"$CERT","client_key":"$KEY"}}
@@ -223,7 +224,7 @@ func TestPlantedSecrets(t *testing.T) {
 			search(route+"/test", reply)
 		}
 	}
-	s.monitorAlerts(at, false, "basic", "http", "nagios", "prometheus", "samba", "scrape", "sql", "steps", "values")
+	s.monitorAlerts(at, false, "basic", "http", "nagios", "prometheus", "samba", "scrape", "site", "sql", "steps", "values")
 	admin.await("alerts?name=job-failed", "stdout")
 	admin.await("status", "the latest backup was written")
 	s.require("messages", func() error {

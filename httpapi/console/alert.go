@@ -16,7 +16,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/trap/community"
@@ -91,7 +90,7 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		return err
 	}
 	part := r.Header.Get(partHeader)
-	aboutSite := registered && a.Source == alert.FromMonitor && templates.IsSiteMonitor(a.Name)
+	aboutSite := registered && a.Source == alert.FromMonitor && a.Name == c.siteMonitor(r.Context(), x, host.ID)
 	if aboutSite && (part == "" || part == "bars") {
 		b.Bars = c.availabilityBars(r, host.ID)
 	}

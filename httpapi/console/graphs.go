@@ -142,10 +142,10 @@ func importance(s samples.Series) int {
 }
 
 // chooseSeries applies the parameters monitor, key and metric, and puts the important series first.
-func chooseSeries(all []samples.Series, v url.Values) []samples.Series {
+func chooseSeries(all []samples.Series, v url.Values, siteMonitor string) []samples.Series {
 	monitor, key := v.Get("monitor"), v.Get("key")
 	all = slices.DeleteFunc(all, func(s samples.Series) bool {
-		return shownAsBar(s) || monitor != "" && s.Monitor != monitor || key != "" && s.Key != key || v.Has("metric") && !slices.Contains(v["metric"], s.Metric)
+		return shownAsBar(s, siteMonitor) || monitor != "" && s.Monitor != monitor || key != "" && s.Key != key || v.Has("metric") && !slices.Contains(v["metric"], s.Metric)
 	})
 	slices.SortStableFunc(all, func(a, b samples.Series) int { return importance(a) - importance(b) })
 	return all
@@ -234,7 +234,7 @@ func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) e
 		return err
 	}
 	g := graphs{From: from.Unix(), To: to.Unix(), Charts: []*chart{}, Alerts: []marker{}}
-	shown, lines := g.arrange(chooseSeries(all, r.URL.Query()))
+	shown, lines := g.arrange(chooseSeries(all, r.URL.Query(), c.siteMonitor(ctx, source.Nodes, node)))
 	summaries, period, err := source.Graph(ctx, shown, from, to)
 	if err = cmp.Or(err, c.markers(ctx, node, &g)); err != nil {
 		return err

@@ -81,6 +81,8 @@ type nodeBody struct {
 	Monitors *monitorsBody
 	Monitor  string // whose graphs are shown; all if empty
 	Alerts   []*alertRow
+	// SiteMonitor is the monitor that checks the node as a web site, if any.
+	SiteMonitor string
 	// Status is empty if the alerts cannot be read.
 	Status alert.Priority
 	URL    string // if it is a web site
@@ -149,6 +151,7 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	headsSite := b.URL != "" && (part == "health" || part == "readings")
 	if part == "" || part == "monitors" || part == "agent" || headsSite {
 		b.Monitors = c.monitorsOf(r.Context(), id)
+		b.SiteMonitor = c.siteMonitor(r.Context(), x, id)
 	}
 	if b.URL != "" && (part == "" || part == "bars") {
 		b.Bars = c.availabilityBars(r, id)

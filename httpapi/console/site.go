@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"encoding/json"
 	"net/http"
 	"slices"
 	"time"
@@ -12,7 +13,25 @@ import (
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/samples"
+	"github.com/futago/futago/repository"
 )
+
+// siteMonitor returns the name of the monitor that checks a node as a web site. It is empty for
+// any other node, and if the reader may not see that monitor.
+func (c *console) siteMonitor(ctx context.Context, x *repository.Index, node futago.FacilityID) string {
+	reader := c.o.Services.Objects
+	if reader == nil || !c.reads("monitors") {
+		return ""
+	}
+	return templates.SiteMonitor(x, node, func(name string) *monitoring.Monitor {
+		var m monitoring.Monitor
+		o, err := reader.GetObject(ctx, monitoring.Monitors, name)
+		if err != nil || json.Unmarshal(o.Value, &m) != nil {
+			return nil
+		}
+		return &m
+	})
+}
 
 // availabilityBar is the availability of one node over a period that ends now.
 type availabilityBar struct {
@@ -57,7 +76,7 @@ type siteReadings struct {
 
 // Readings returns those of the node's web site.
 func (b nodeBody) Readings() (s siteReadings) {
-	i := slices.IndexFunc(b.Monitors.Rows, func(r monitorRow) bool { return templates.IsSiteMonitor(r.Monitor) && len(r.Items) > 0 })
+	i := slices.IndexFunc(b.Monitors.Rows, func(r monitorRow) bool { return r.Monitor == b.SiteMonitor && len(r.Items) > 0 })
 	if i < 0 {
 		return s
 	}
@@ -91,10 +110,10 @@ func (b nodeBody) OnlySite() bool {
 
 // HasOwnEdit reports whether a monitor's row needs its own link to a form.
 func (b nodeBody) HasOwnEdit(monitor string) bool {
-	return !b.OnlySite() || !templates.IsSiteMonitor(monitor)
+	return !b.OnlySite() || monitor != b.SiteMonitor
 }
 
 // shownAsBar reports whether a series says only what a web site's availability bars show.
-func shownAsBar(s samples.Series) bool {
-	return templates.IsSiteMonitor(s.Monitor) && (s.Type == monitoring.UpType || s.Metric == "status")
+func shownAsBar(s samples.Series, siteMonitor string) bool {
+	return s.Monitor == siteMonitor && (s.Type == monitoring.UpType || s.Metric == "status")
 }

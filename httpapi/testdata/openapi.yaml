@@ -7138,6 +7138,30 @@ components:
           description: The account to sign in as.
           type: string
       type: object
+    MonitoringHTTPSettings:
+      additionalProperties: false
+      properties:
+        headers:
+          additionalProperties:
+            type: string
+          description: They are added to those of the monitor.
+          type: object
+        password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        status:
+          description: "Default: those that the monitor accepts."
+          items:
+            format: int64
+            type: integer
+          type:
+            - array
+            - "null"
+        user:
+          description: For basic authentication.
+          type: string
+      type: object
     MonitoringLog:
       additionalProperties: false
       properties:
@@ -7374,6 +7398,9 @@ components:
     MonitoringNodeUse:
       additionalProperties: false
       properties:
+        http:
+          $ref: "#/components/schemas/MonitoringOwnHTTP"
+          description: The node's own login, headers and expected status, if the monitor is one HTTP request.
         node:
           description: One of the monitor's nodes.
           maxLength: 64
@@ -7411,6 +7438,33 @@ components:
             $ref: "#/components/schemas/MonitoringThreshold"
           description: Replace those of the monitor, by metric.
           type: object
+      type: object
+    MonitoringOwnHTTP:
+      additionalProperties: false
+      properties:
+        headers:
+          additionalProperties:
+            type: string
+          description: They are added to those of the monitor.
+          type: object
+        password:
+          description: The account's password.
+          format: password
+          type: string
+        server:
+          description: Required with a secret, which is sent only to this server, such as https://wiki.example.com.
+          type: string
+        status:
+          description: "Default: those that the monitor accepts."
+          items:
+            format: int64
+            type: integer
+          type:
+            - array
+            - "null"
+        user:
+          description: For basic authentication.
+          type: string
       type: object
     MonitoringPage:
       properties:
@@ -11664,8 +11718,8 @@ components:
           description: What applies without a value of its own.
           type: object
         http:
-          $ref: "#/components/schemas/TemplatesHTTPSettings"
-          description: If the template is one HTTP request. Secrets are masked.
+          $ref: "#/components/schemas/MonitoringHTTPSettings"
+          description: The node's own settings, if the template is one HTTP request. Secrets are masked.
         monitors:
           items:
             type: string
@@ -11740,29 +11794,6 @@ components:
         - defaults
         - name
         - monitors
-      type: object
-    TemplatesHTTPSettings:
-      additionalProperties: false
-      properties:
-        headers:
-          additionalProperties:
-            type: string
-          type: object
-        password:
-          description: Shown as ********; if sent back masked, it stays unchanged.
-          format: password
-          type: string
-        status:
-          description: "Default: 200 to 399."
-          items:
-            format: int64
-            type: integer
-          type:
-            - array
-            - "null"
-        user:
-          description: For basic authentication.
-          type: string
       type: object
     TemplatesMember:
       additionalProperties: false
@@ -12073,8 +12104,8 @@ components:
           description: "For one node: its name for people."
           type: string
         http:
-          $ref: "#/components/schemas/TemplatesHTTPSettings"
-          description: "For one node, if the template is one HTTP request: replaces these four fields of its check. The node gets a copy of a shared monitor."
+          $ref: "#/components/schemas/MonitoringHTTPSettings"
+          description: "For one node, if the template is one HTTP request: replaces the node's own login, headers and expected status."
         names:
           description: Nodes, enrolled agents or scopes.
           items:

@@ -57,6 +57,9 @@ func (m *Monitor) estimate() (c resource.Cost) {
 		for _, value := range u.Values {
 			c.Bytes += expandedBytes(value)
 		}
+		if u.HTTP != nil {
+			c.Bytes += expandedBytes(u.HTTP.User)
+		}
 	}
 	overrides := map[futago.FacilityID]int64{}
 	for _, o := range m.Overrides {

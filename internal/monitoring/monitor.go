@@ -121,6 +121,7 @@ var Monitors = resource.Declare(resource.Declaration[Monitor]{
 	Estimate:    (*Monitor).estimate,
 	Patterns:    (*Monitor).patternsOfUses,
 	FixedTarget: (*Monitor).fixedTarget,
+	SentBy:      (*Monitor).sentBy,
 	References: func(m *Monitor) []resource.Ref {
 		refs := append(resource.Scheduled(m.On, m.Calendar, &m.Disabled), ViaRef(m.Via))
 		for _, o := range m.Overrides {

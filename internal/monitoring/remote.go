@@ -127,6 +127,9 @@ type HTTP struct {
 	Client
 	Secrets     map[string]resource.Secret `json:"secrets,omitempty" doc:"Sealed variables for URLs, headers and bodies."`
 	NoRedirects bool                       `json:"no_redirects,omitzero" since:"4" doc:"A redirect is a failure, unless status lists it."`
+
+	// onlyServer is set in the check of a node that has secrets of its own.
+	onlyServer string
 }
 
 // Step is one HTTP request and what its response must be.

@@ -23,7 +23,11 @@ type NodeUse struct {
 	Node   futago.FacilityID `json:"node" doc:"One of the monitor's nodes."`
 	Paused bool              `json:"paused,omitempty" doc:"The node is not checked, and keeps its values."`
 	Values map[string]string `json:"values,omitempty" doc:"By field, such as http.contains or thresholds.latency_ms.warning."`
+	HTTP   *OwnHTTP          `json:"http,omitzero" since:"6" doc:"The node's own login, headers and expected status, if the monitor is one HTTP request."`
 }
+
+// HasSettings reports whether the node's check differs from that of the other nodes.
+func (u NodeUse) HasSettings() bool { return len(u.Values) > 0 || !u.HTTP.IsZero() }
 
 // UseOf returns a node's use, which is empty if the node has nothing of its own.
 func (m *Monitor) UseOf(node futago.FacilityID) NodeUse {
@@ -45,15 +49,27 @@ func (m *Monitor) SetUse(use NodeUse) {
 	if len(use.Values) == 0 {
 		use.Values = nil
 	}
-	if use.Paused || use.Values != nil {
+	if use.HTTP.IsZero() {
+		use.HTTP = nil
+	}
+	if use.Paused || use.HasSettings() {
 		uses = append(uses, use)
 	}
 	slices.SortFunc(uses, func(a, b NodeUse) int { return strings.Compare(string(a.Node), string(b.Node)) })
 	m.Uses = uses
 }
 
-// UsedBy returns the monitor as it checks one node: with that node's values, and without uses.
+// UsedBy returns the monitor as it checks one node: with that node's settings, and without uses.
 func (m *Monitor) UsedBy(node futago.FacilityID) (Monitor, error) {
+	own, err := m.withValuesOf(node)
+	settings := m.UseOf(node).HTTP
+	if own.HTTP != nil && !settings.IsZero() {
+		own.HTTP = settings.applyTo(own.HTTP)
+	}
+	return own, err
+}
+
+func (m *Monitor) withValuesOf(node futago.FacilityID) (Monitor, error) {
 	own := *m
 	own.Uses = nil
 	values := m.UseOf(node).Values
@@ -97,6 +113,9 @@ func (m *Monitor) validateUses() error {
 	seen := map[futago.FacilityID]bool{}
 	for i, u := range m.Uses {
 		work += len(u.Values) * (size + int(resource.Size(&u.Values)))
+		if u.HTTP != nil {
+			work += size
+		}
 		switch {
 		case work > maxUseBytes:
 			return inputfact.TooManyOwnValues.Error(futago.CodeInvalid)
@@ -108,6 +127,9 @@ func (m *Monitor) validateUses() error {
 		seen[u.Node] = true
 		if err := m.validateUse(u); err != nil {
 			return fmt.Errorf("uses[%d].values: %w", i, err)
+		}
+		if err := m.validateOwnHTTP(u); err != nil {
+			return fmt.Errorf("uses[%d].%w", i, err)
 		}
 	}
 	return nil
@@ -122,12 +144,27 @@ func (m *Monitor) validateUse(u NodeUse) error {
 			return inputfact.FieldIsShared.Error(futago.CodeInvalid, path, u.Node)
 		}
 	}
-	own, err := m.UsedBy(u.Node)
+	own, err := m.withValuesOf(u.Node)
 	if err != nil {
 		return err
 	}
 	if own.HasSecrets() && !m.HasSecrets() {
 		return inputfact.OwnValueIsSecret.Error(futago.CodeInvalid, u.Node)
+	}
+	own.Overrides = nil // they are validated once
+	return own.Validate()
+}
+
+func (m *Monitor) validateOwnHTTP(u NodeUse) error {
+	if u.HTTP.IsZero() {
+		return nil
+	}
+	if err := u.HTTP.validate(m.HTTP); err != nil {
+		return err
+	}
+	own, err := m.UsedBy(u.Node)
+	if err != nil {
+		return err
 	}
 	own.Overrides = nil // they are validated once
 	return own.Validate()

@@ -86,6 +86,9 @@ func (v Variables) ofNode(name string) (string, bool) {
 // For returns a copy of the check with a node's variables filled in. The URLs, headers and
 // bodies of HTTP steps are left for the time of the request.
 func (c Check) For(n *futago.Node) (_ Check, err error) {
+	if err := c.HTTP.CheckServer(n); err != nil {
+		return Check{}, err
+	}
 	rewrite(reflect.ValueOf(&c).Elem(), "", func(tag reflect.StructTag, text string) string {
 		text, failed := Variables{Node: n, InURL: tag.Get("vars") == "url"}.Expand(text)
 		err = cmp.Or(err, failed)

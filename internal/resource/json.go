@@ -62,6 +62,9 @@ func (d typed[T]) prepare(doc, stored json.RawMessage, x vault) (json.RawMessage
 	if err == nil && len(kept) > 0 {
 		_ = replaceSecrets(&old, x.open) // a URL that does not open equals no other
 		err = checkTargets(&v, &old, kept, x, d.FixedTarget != nil && d.FixedTarget(&v))
+		if err == nil && d.SentBy != nil {
+			err = checkOwnersTargets(&v, &old, kept, d.SentBy)
+		}
 	}
 	if err != nil {
 		return nil, err

@@ -142,6 +142,9 @@ type Declaration[T any] struct {
 	// FixedTarget reports whether an object sends its secrets to the same place whatever its
 	// field "on" is. Otherwise a masked secret is not kept for other nodes.
 	FixedTarget func(*T) bool
+	// SentBy returns the object as it applies to the owner of an [Owned] element. Its targets
+	// are those of the element's secrets too.
+	SentBy func(v *T, owner string) (*T, error)
 	// Columns and Row are the CLI's table, after the name.
 	Columns []string
 	Row     func(*T) []string

@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"cmp"
 	"maps"
 	"reflect"
 	"slices"
@@ -143,6 +144,26 @@ func checkTargets[T any](v, old *T, kept []slot, x vault, anyNode bool) error {
 			if !slices.Contains(known, t) && (t.name != "on" || !anyNode && !slices.ContainsFunc(known, narrowed)) {
 				return Retargeted(at.field, t.name)
 			}
+		}
+	}
+	return nil
+}
+
+// checkOwnersTargets is checkTargets for the settings that an owner shares with the rest of the object.
+func checkOwnersTargets[T any](v, old *T, kept []slot, sentBy func(*T, string) (*T, error)) error {
+	checked := map[string]bool{"": true}
+	for _, at := range kept {
+		if checked[at.owner] {
+			continue
+		}
+		checked[at.owner] = true
+		before, errBefore := sentBy(old, at.owner)
+		after, errAfter := sentBy(v, at.owner)
+		if err := cmp.Or(errAfter, errBefore); err != nil {
+			return err
+		}
+		if err := checkTargets(after, before, []slot{{field: at.field}}, vault{}, false); err != nil {
+			return err
 		}
 	}
 	return nil

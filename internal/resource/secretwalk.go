@@ -11,12 +11,17 @@ import (
 	"github.com/futago/futago/internal/text/credential"
 )
 
+// Owned is an element of a list whose secrets belong to a named owner, wherever it stands in the list.
+type Owned interface{ SecretOwner() string }
+
 // slot is the place of one secret in an object.
 type slot struct {
 	// field is the JSON path. id finds the same secret in another version of the object.
 	field, id string
 	// part names the enclosing job, resource or other named element. It is empty at the top.
-	part     string
+	part string
+	// owner is that of the enclosing [Owned] element.
+	owner    string
 	embedded bool
 	// origin is that of the request that an embedded credential belongs to.
 	origin string
@@ -50,6 +55,15 @@ type position struct {
 	path, part, origin string
 	name, key          string // of the enclosing JSON field and map entry
 	inList             bool   // below an element of the part that has no name
+	owner, ownerPath   string // of the enclosing [Owned] element
+}
+
+// secretID finds a field of the type Secret in another version of the object.
+func (p position) secretID() string {
+	if p.owner == "" {
+		return p.path
+	}
+	return p.part + strings.TrimPrefix(p.path, p.ownerPath)
 }
 
 func walkSecrets(v reflect.Value, f replacer) *secretWalk {
@@ -128,6 +142,7 @@ func (w *secretWalk) walk(v reflect.Value, at position) {
 			w.walk(value, next)
 		}
 	case reflect.Slice:
+		hasOwners := v.Type().Elem().Implements(reflect.TypeFor[Owned]())
 		for i := 0; v.Type().Elem().Kind() != reflect.Uint8 && i < v.Len(); i++ {
 			next := at
 			next.path, next.inList = fmt.Sprintf("%s[%d]", at.path, i), true
@@ -135,6 +150,11 @@ func (w *secretWalk) walk(v reflect.Value, at position) {
 				if name := stringField(v.Index(i), field); name != "" {
 					next.part, next.inList = at.name+"/"+name, false
 				}
+			}
+			if hasOwners {
+				element, _ := reflect.TypeAssert[Owned](v.Index(i))
+				next.owner, next.ownerPath = element.SecretOwner(), next.path
+				next.part = at.name + "/" + next.owner
 			}
 			w.walk(v.Index(i), next)
 		}
@@ -178,7 +198,7 @@ func (w *secretWalk) text(v reflect.Value, at position) {
 	text := v.String()
 	if v.Type() == reflect.TypeFor[Secret]() {
 		if text != "" {
-			text = w.one(slot{field: at.path, id: at.path, part: at.part}, text)
+			text = w.one(slot{field: at.path, id: at.secretID(), part: at.part, owner: at.owner}, text)
 		}
 	} else if spans := credential.In(at.name, at.key, text); spans != nil {
 		var out strings.Builder
@@ -187,7 +207,7 @@ func (w *secretWalk) text(v reflect.Value, at position) {
 			// The ID has no index, so it survives the insertion of a step or job.
 			id := fmt.Sprintf("%q", []string{at.part, at.origin, at.name, at.key, s.Name})
 			w.counts[id]++
-			place := slot{field: at.path, id: fmt.Sprint(id, w.counts[id]), part: at.part, embedded: true, origin: at.origin}
+			place := slot{field: at.path, id: fmt.Sprint(id, w.counts[id]), part: at.part, owner: at.owner, embedded: true, origin: at.origin}
 			out.WriteString(text[done:s.Start] + w.one(place, text[s.Start:s.End]))
 			done = s.End
 		}

@@ -61,7 +61,7 @@ const formPage = (() => {
   async function locate({ field, message }, own) {
     const fields = page.form?.fields ?? new Map(), parts = own ? [field, message] : [...field && field !== "body" ? [field] : [], ...message.split(": ")];
     for (let i = parts.length - 2; i >= 0; i--) {
-      const named = parts[i].replace(/^(body\.|parameter )/, "").replace(/^http\.(?=user|password|status|headers)/, (prefix) => fields.has("http") ? prefix : ""), path = fields.has(named) ? named : named.replace(/\[\d+\]$/, "");
+      const named = parts[i].replace(/^(body\.|parameter )/, "").replace(/^(?:uses\[\d+\]\.)?http\.(?=user|password|status|headers)/, (prefix) => fields.has("http") ? prefix : ""), path = fields.has(named) ? named : named.replace(/\[\d+\]$/, "");
       const similar = [...fields.keys()].filter((p) => p === path || p.endsWith(`.${path}`)), rest = parts.slice(i + 1).join(": ");
       const exact = field || i < 2 ? fields.get(path) : undefined, at = path && (similar.length === 1 ? fields.get(similar[0]) : exact);
       if (at) return { ...at, text: own ? rest : await page.message(rest) };

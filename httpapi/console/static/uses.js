@@ -7,6 +7,14 @@ const uses = (() => {
   const siteLabels = { contains: t("Must contain"), every: t("Interval"), slow_ms: t("Warn if slower than"), insecure: t("Skip certificate check"), user: t("User"), status: t("Expected status"), headers: t("Headers") };
   const label = (name) => siteLabels[name] ?? window.translations?.[`parameter ${name}`] ?? name.replaceAll("_", " ").replace(/^(cpu|url|tls|.)/, (start) => start.toUpperCase());
 
+  // withRequest gives a planned monitor a site's settings. A mask stands for a secret only in the node's stored use.
+  function withRequest({ uses: [use] = [], ...m }, own) {
+    const keepsSecret = use && JSON.stringify(own).includes("********");
+    if (keepsSecret) return { ...m, uses: [{ node: use.node, http: { ...own, server: use.http.server } }] };
+    const { user, password } = own.user ? own : m.http, names = Object.keys(own.headers ?? {}).map((name) => name.toLowerCase());
+    const shared = Object.entries(m.http.headers ?? {}).filter(([name]) => !names.includes(name.toLowerCase()));
+    return { ...m, http: { ...m.http, user, password, headers: { ...Object.fromEntries(shared), ...own.headers }, status: own.status ?? m.http.status } };
+  }
   // tests resolves to the monitors as an intent would store them for one node.
   async function tests(template, names, { values = {}, unset = [], http }) {
     const q = new URLSearchParams({ template, action: "set", consistency: "strong" });
@@ -15,8 +23,7 @@ const uses = (() => {
     for (const [name, value] of Object.entries(values)) if (value !== undefined) q.append("set", `${name}=${value}`);
     const planned = (await direct("GET", `template-plan?${q}`, null, current)).reply.tests;
     if (!http) return planned;
-    const { user, password, headers, status } = http; // secrets must stay out of the query
-    return planned.map((m) => ({ ...m, http: { ...m.http, user, password, headers, status } }));
+    return planned.map((m) => withRequest(m, http)); // secrets must stay out of the query
   }
   // send has the leader carry out an intent, in one request.
   const send = async (template, names, intent, call = direct, query = "") => (await call("POST", `template-uses${query}`, { template, names, ...intent })).reply;

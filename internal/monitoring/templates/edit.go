@@ -88,6 +88,7 @@ func (p *planner) record(node, on futago.FacilityID) error {
 		p.put(old, &next)
 		p.warnOfOverrides(&next, node, values)
 		p.warnOfFixedTarget(member, &next, node)
+		p.warnOfOtherServer(&next, node)
 	}
 	return nil
 }
@@ -119,7 +120,9 @@ func (p *planner) edited(old *monitoring.Monitor, member *Member, node futago.Fa
 		delete(own, path)
 	}
 	use.Values = own
-	use.Paused = use.Paused && !p.joining[node]
+	if p.joining[node] {
+		use.Paused, use.HTTP = false, nil
+	}
 	if old.On != node || len(values)+len(unset) == 0 {
 		for path, value := range values {
 			own[path] = spelling(old, node, path, value)
@@ -194,7 +197,7 @@ func (p *planner) operateOn(m *monitoring.Monitor, node futago.FacilityID) {
 			p.Removals = append(p.Removals, monitorPath(m.Name))
 			return
 		}
-		use.Values = nil
+		use.Values, use.HTTP = nil, nil
 		next.Overrides = slices.DeleteFunc(slices.Clone(m.Overrides), func(o monitoring.Override) bool { return o.On == node })
 	}
 	next.SetUse(use)
@@ -259,10 +262,13 @@ func (p *planner) planTests(u Use) error {
 		if m == nil {
 			continue
 		}
-		own, err := m.UsedBy(u.ID)
+		shared, use := *m, m.UseOf(u.ID)
+		shared.Uses = []monitoring.NodeUse{{Node: u.ID, Values: use.Values}}
+		own, err := shared.UsedBy(u.ID)
 		if err != nil {
 			return err
 		}
+		own.SetUse(monitoring.NodeUse{Node: u.ID, HTTP: use.HTTP}) // only there does a mask stand for the stored secret
 		own.On = u.ID
 		if !exists {
 			own.On = futago.ScopeUnregistered

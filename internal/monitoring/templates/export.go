@@ -29,7 +29,8 @@ func (p *planner) moves(node futago.FacilityID) bool {
 			continue
 		}
 		exempt := slices.ContainsFunc(m.Overrides, exempts(node)) // joining would end that
-		if exempt || !maps.Equal(m.UseOf(node).Values, p.valuesOf(i, values)) {
+		use := m.UseOf(node)
+		if exempt || use.HTTP != nil || !maps.Equal(use.Values, p.valuesOf(i, values)) {
 			return false
 		}
 	}
@@ -71,8 +72,9 @@ func (e Export) Monitor(m *monitoring.Monitor) {
 	var uses []monitoring.NodeUse
 	for _, u := range m.Uses {
 		moved := m.On == p.shared() && p.moves(u.Node)
-		if !moved && len(u.Values) > 0 {
-			uses = append(uses, monitoring.NodeUse{Node: u.Node, Values: u.Values})
+		if !moved && u.HasSettings() {
+			u.Paused = false
+			uses = append(uses, u)
 		}
 	}
 	m.Uses = uses

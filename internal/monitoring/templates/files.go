@@ -269,7 +269,7 @@ func (f *Files) Revise(m *monitoring.Monitor, resumed []futago.FacilityID) {
 			}
 			belongsToNode := p.owns(use.Node) && !f.inStoredForm(p.Name, use.Node)
 			if belongsToNode || !f.Prune && !clearsAll {
-				use.Values = stored.Values
+				use.Values, use.HTTP = stored.Values, stored.HTTP
 			}
 			i, m.Uses = len(m.Uses), append(m.Uses, use)
 		}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/repository"
 )
 
@@ -16,9 +17,9 @@ type TemplateIntent struct {
 	Unset    []string              `json:"unset,omitempty" maxItems:"50" doc:"Parameters whose own values the nodes give up."`
 	Replace  bool                  `json:"replace,omitempty" doc:"Replace all values of a node, or rewrite the monitors of a scope."`
 
-	Create      bool          `json:"create,omitempty" doc:"For one node: it must not exist yet. Otherwise the response is 412."`
-	DisplayName *string       `json:"display_name,omitempty" doc:"For one node: its name for people."`
-	HTTP        *HTTPSettings `json:"http,omitempty" doc:"For one node, if the template is one HTTP request: replaces these four fields of its check. The node gets a copy of a shared monitor."`
+	Create      bool                     `json:"create,omitempty" doc:"For one node: it must not exist yet. Otherwise the response is 412."`
+	DisplayName *string                  `json:"display_name,omitempty" doc:"For one node: its name for people."`
+	HTTP        *monitoring.HTTPSettings `json:"http,omitempty" doc:"For one node, if the template is one HTTP request: replaces the node's own login, headers and expected status."`
 }
 
 // Request returns the intent for a planner. recordsUses says that the monitors can hold the nodes' values.

@@ -54,7 +54,7 @@ type Request struct {
 	// Create, DisplayName and HTTP are those of [TemplateIntent].
 	Create      bool
 	DisplayName *string
-	HTTP        *HTTPSettings
+	HTTP        *monitoring.HTTPSettings
 }
 
 // Applies reports whether the request may give the template to a node or scope.
@@ -130,7 +130,7 @@ func (t *Template) Plan(s Site, r Request) (Plan, error) {
 		}
 	}
 	if p.HTTP != nil {
-		if err := p.planHTTP(&p.Uses[0]); err != nil {
+		if err := p.planHTTP(p.Uses[0]); err != nil {
 			return Plan{}, err
 		}
 	}
@@ -530,7 +530,7 @@ func (p *planner) install(u Use, whole bool) error {
 		case have == nil || replace:
 			p.Plan.Monitors = append(p.Plan.Monitors, m)
 			if old != nil {
-				resource.EachSecret(old, func(field, _ string) { p.warnf("monitor %s loses its secret %s", m.Name, field) })
+				resource.EachSecret(&old.Check, func(field, _ string) { p.warnf("monitor %s loses its secret %s", m.Name, field) })
 			}
 		case whole && p.own && (old == nil || !reflect.DeepEqual(*old, m)):
 			return inputfact.TemplateDiffers.Error(futago.CodeConflict, u.On, p.Name)

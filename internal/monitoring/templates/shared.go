@@ -80,7 +80,7 @@ func sortUses(uses []monitoring.NodeUse) {
 // withoutEmptyUses returns the uses that record something, or nil.
 func withoutEmptyUses(uses []monitoring.NodeUse) (kept []monitoring.NodeUse) {
 	for _, u := range uses {
-		if u.Paused || len(u.Values) > 0 {
+		if u.Paused || u.HasSettings() {
 			kept = append(kept, u)
 		}
 	}

@@ -2,14 +2,11 @@ package templates
 
 import (
 	"fmt"
-	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/text/credential"
 	"github.com/futago/futago/repository"
 )
 
@@ -28,36 +25,32 @@ func SiteURL(x *repository.Index, n *futago.Node) string {
 	return url
 }
 
-// IsSiteMonitor reports whether a name is that of the web sites' monitor, or of one site's copy of it.
-func IsSiteMonitor(name string) bool {
-	return name == webPage || strings.HasPrefix(name, webPage+"-")
-}
-
-// HTTPSettings are the fields of a node's HTTP check that no parameter can set, because they are secrets or lists.
-type HTTPSettings struct {
-	User     string            `json:"user,omitempty" doc:"For basic authentication."`
-	Password resource.Secret   `json:"password,omitempty"`
-	Headers  map[string]string `json:"headers,omitempty"`
-	Status   []int             `json:"status,omitempty" doc:"Default: 200 to 399."`
-}
-
-func settingsOf(h *monitoring.HTTP) HTTPSettings {
-	return HTTPSettings{User: h.User, Password: h.Password, Headers: h.Headers, Status: h.Status}
-}
-
-// applyTo returns a monitor whose check has these settings.
-func (s *HTTPSettings) applyTo(m monitoring.Monitor) monitoring.Monitor {
-	check := *m.HTTP
-	check.Login = monitoring.Login{User: s.User, Password: s.Password}
-	check.Headers, check.Status = nil, nil
-	if len(s.Headers) > 0 {
-		check.Headers = s.Headers
+// SiteMonitor returns the name of the monitor that checks a node as a web site, or "". That is the shared one,
+// unless the node or one of its scopes has a copy. stored returns a monitor, or nil.
+func SiteMonitor(x *repository.Index, id futago.FacilityID, stored func(name string) *monitoring.Monitor) string {
+	n, found := x.Node(id)
+	if !found || SiteURL(x, &n) == "" {
+		return ""
 	}
-	if len(s.Status) > 0 {
-		check.Status = s.Status
+	names := []string{webPage, nameOn(webPage, id)}
+	for _, scope := range x.ScopesOf(id) {
+		names = append(names, nameOn(webPage, scope))
 	}
-	m.HTTP = &check
-	return m
+	s := Site{Index: x}
+	for _, name := range names {
+		m := stored(name)
+		if m != nil {
+			s.Monitors = append(s.Monitors, *m)
+		}
+	}
+	page := monitoring.Monitor{Name: webPage, Check: monitoring.Check{HTTP: &monitoring.HTTP{}}}
+	t := Template{Name: webSite, Monitors: []Member{{Monitor: page}}}
+	p := t.planner(s)
+	m := p.installed[p.through(id)][webPage]
+	if m == nil {
+		return ""
+	}
+	return m.Name
 }
 
 // pageMonitor returns the template's monitor on a node or scope, if the template is one HTTP request. Otherwise it is nil.
@@ -91,74 +84,60 @@ func (p *planner) checkOneNode() error {
 	return nil
 }
 
-// planHTTP gives the request's HTTP settings to its node. A shared monitor must not hold one
-// node's secret, so the node gets a copy of it.
-func (p *planner) planHTTP(u *Use) error {
+// plannedNode returns a node as the plan leaves it.
+func (p *planner) plannedNode(id futago.FacilityID) *futago.Node {
+	i := slices.IndexFunc(p.nodes, func(n futago.Node) bool { return n.ID == id })
+	if i >= 0 {
+		return &p.nodes[i]
+	}
+	n, _ := p.Index.Node(id)
+	return &n
+}
+
+// planHTTP records the request's HTTP settings in its node's use, with the server that their secrets are for.
+func (p *planner) planHTTP(u Use) error {
 	current := p.pageMonitor(u.On)
 	if current == nil {
 		return invalidf("http: template %s is not a single HTTP request", p.Name)
 	}
-	next := p.HTTP.applyTo(*current)
-	if err := p.checkKeptSecrets(u.ID, &next); err != nil {
-		return err
-	}
-	if u.On == u.ID {
-		p.put(current, &next)
-		return nil
-	}
-	if reflect.DeepEqual(current.HTTP, next.HTTP) {
-		return nil
-	}
-	own, err := p.splitOff(current, u.ID)
+	checked, err := current.UsedBy(u.ID)
 	if err != nil {
 		return err
 	}
-	p.Plan.Monitors = append(p.Plan.Monitors, p.HTTP.applyTo(own))
-	u.On, u.Monitors = u.ID, []string{own.Name}
+	own := &monitoring.OwnHTTP{HTTPSettings: *p.HTTP}
+	if own.HasSecrets() {
+		own.Server = checked.HTTP.ServerFor(p.plannedNode(u.ID))
+	}
+	next, use := *current, current.UseOf(u.ID)
+	if use.HTTP != nil && use.HTTP.Server != own.Server {
+		if err := refuseMasks(p.HTTP); err != nil {
+			return err
+		}
+	}
+	use.HTTP = own
+	next.SetUse(use)
+	p.put(current, &next)
 	return nil
 }
 
-// checkKeptSecrets refuses to send a stored secret to another server. The monitor's own check
-// cannot see that change, because the URL is a variable of the node.
-func (p *planner) checkKeptSecrets(node futago.FacilityID, m *monitoring.Monitor) (err error) {
-	n, _ := p.Index.Node(node)
-	url := p.Values["url"]
-	if url == "" || credential.Origin(url) == credential.Origin(n.Variables["url"]) {
-		return nil
-	}
-	resource.EachSecret(m, func(field, text string) {
+// refuseMasks refuses to keep a stored secret for another server. The write would fail too, but
+// would name the fields of the monitor in place of those of the request.
+func refuseMasks(s *monitoring.HTTPSettings) (err error) {
+	resource.EachSecret(s, func(field, text string) {
 		if text == futago.Masked {
-			err = resource.Retargeted(field, "url")
+			err = resource.Retargeted("http."+field, "url")
 		}
 	})
 	return err
 }
 
-// splitOff exempts a node from a shared monitor, and returns a copy that checks it as before.
-func (p *planner) splitOff(shared *monitoring.Monitor, node futago.FacilityID) (monitoring.Monitor, error) {
-	own, err := shared.UsedBy(node)
-	if err != nil {
-		return own, err
+// warnOfOtherServer warns if a node will not be checked, because its secrets are for its former URL.
+func (p *planner) warnOfOtherServer(m *monitoring.Monitor, node futago.FacilityID) {
+	if p.HTTP != nil || m.UseOf(node).HTTP == nil {
+		return
 	}
-	if own.Name, err = p.nameFor(p.Template.Monitors[0].Name, node); err != nil {
-		return own, err
+	own, _ := m.UsedBy(node) // finish reports an invalid value
+	if err := own.HTTP.CheckServer(p.plannedNode(node)); err != nil {
+		p.warnf("%v", err)
 	}
-	own.On = node
-	own.SetUse(monitoring.NodeUse{Node: node, Paused: shared.UseOf(node).Paused})
-	own.Overrides = nil
-	rest := *shared
-	rest.SetUse(monitoring.NodeUse{Node: node})
-	rest.Overrides = nil
-	for _, o := range shared.Overrides {
-		if o.On == "" || o.On == node || p.isScope(string(o.On)) {
-			own.Overrides = append(own.Overrides, o)
-		}
-		if o.On != node {
-			rest.Overrides = append(rest.Overrides, o)
-		}
-	}
-	rest.Overrides = append(rest.Overrides, monitoring.Override{On: node, Disabled: true})
-	p.put(shared, &rest)
-	p.copied[node] = true
-	return own, nil
 }

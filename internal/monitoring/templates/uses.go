@@ -1,6 +1,7 @@
 package templates
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
@@ -10,13 +11,13 @@ import (
 
 // AppliedTemplate is a node's use of a template.
 type AppliedTemplate struct {
-	Template string            `json:"template"`
-	On       futago.FacilityID `json:"on" doc:"The node or scope that the monitors are on."`
-	Monitors []string          `json:"monitors"`
-	Paused   bool              `json:"paused,omitempty"`
-	Values   map[string]string `json:"values" doc:"The node's own values, by parameter."`
-	Defaults map[string]string `json:"defaults" doc:"What applies without a value of its own."`
-	HTTP     *HTTPSettings     `json:"http,omitempty" doc:"If the template is one HTTP request. Secrets are masked."`
+	Template string                   `json:"template"`
+	On       futago.FacilityID        `json:"on" doc:"The node or scope that the monitors are on."`
+	Monitors []string                 `json:"monitors"`
+	Paused   bool                     `json:"paused,omitempty"`
+	Values   map[string]string        `json:"values" doc:"The node's own values, by parameter."`
+	Defaults map[string]string        `json:"defaults" doc:"What applies without a value of its own."`
+	HTTP     *monitoring.HTTPSettings `json:"http,omitempty" doc:"The node's own settings, if the template is one HTTP request. Secrets are masked."`
 }
 
 // UsesOf returns the templates with which a node is monitored.
@@ -35,7 +36,7 @@ func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, e
 			a := p.applied(&n, on)
 			page := p.pageMonitor(on)
 			if page != nil {
-				a.HTTP = new(settingsOf(page.HTTP))
+				a.HTTP = &cmp.Or(page.UseOf(id).HTTP, &monitoring.OwnHTTP{}).HTTPSettings
 			}
 			list = append(list, a)
 		}

@@ -204,8 +204,9 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       await get(`nodes/${id}`);
       numbers(".readings > span:not(.verdict)", checks.map((s) => all(`#check-${s.monitor} .readings`).map((e) => s.items.find((i) => i.key === (words("b", e)[0] ?? ""))
         .values?.filter((v) => !["up", "connected"].includes(v.metric)).map((v) => base(v.metric, v.value)))));
-      const own = all("#uses dd").length ? (await get(`template-uses?node=${id}`)).flatMap(({ values, http = {} }) => [...Object.values(values), http.user, http.status?.join(", "), Object.keys(http.headers ?? {}).join(", ")]).filter(Boolean) : [];
-      const page = checks.find((s) => s.monitor.startsWith("web-page")), days = page && valueOf(page.items[0], "certificate_days");
+      const applied = all("#uses dd").length ? await get(`template-uses?node=${id}`) : [];
+      const own = applied.flatMap(({ values, http = {} }) => [...Object.values(values), http.user, http.status?.join(", "), Object.keys(http.headers ?? {}).join(", ")]).filter(Boolean);
+      const page = checks.find((s) => applied.some((u) => u.template === "web-site" && u.monitors.includes(s.monitor))), days = page && valueOf(page.items[0], "certificate_days");
       numbers("#response, #certificate", page && base("latency_ms", valueOf(page.items[0], "latency_ms")), base("certificate_days", days));
       same("the certificate's end", fixed("#certificate time"), days == null ? [] : local(Date.parse(page.at) + days * 864e5).slice(0, 10));
       await bars();

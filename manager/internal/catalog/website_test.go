@@ -2,6 +2,7 @@ package catalog_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"reflect"
 	"strings"
@@ -33,58 +34,96 @@ func (o *owners) monitor(name string) monitoring.Monitor {
 	return m
 }
 
-func login(password resource.Secret) *templates.HTTPSettings {
-	return &templates.HTTPSettings{User: "monitor", Password: password, Status: []int{403}}
+func login(password resource.Secret) *monitoring.HTTPSettings {
+	return &monitoring.HTTPSettings{User: "monitor", Password: password, Status: []int{403}}
 }
 
-func TestSitePasswordIsSealedInItsOwnMonitor(t *testing.T) {
+// password returns a site's stored password.
+func (o *owners) password(node futago.FacilityID) resource.Secret {
+	m := o.monitor("web-page")
+	own := m.UseOf(node).HTTP
+	if own == nil {
+		return ""
+	}
+	return own.Password
+}
+
+func TestSitePasswordIsSealedInItsUse(t *testing.T) {
 	o := newShop(t)
-	o.use("web-site", "blog", templates.Set, futago.TemplateValues{"url": "http://blog.test/", "every": "10s"})
 	o.use("web-site", "shop", templates.Pause, nil)
 	o.Must(o.setSite("shop", templates.TemplateIntent{HTTP: login("open sesame")}))
-
 	o.want("shop", `{"web-site":{"contains":"Checkout","paused":true,"url":"http://shop.test/"}}`)
-	o.want("blog", `{"web-site":{"every":"10s","url":"http://blog.test/"}}`)
-	own, shared := o.monitor("web-page-shop"), o.monitor("web-page")
-	sealed := own.HTTP.Password
-	if own.On != "shop" || own.HTTP.Status[0] != 403 || !futago.Secret(sealed).Sealed() {
-		t.Errorf("the site's own check is %+v on %s", own.HTTP, own.On)
+	shared, sealed := o.monitor("web-page"), o.password("shop")
+	if !futago.Secret(sealed).Sealed() || shared.UseOf("shop").HTTP.Server != "http://shop.test" {
+		t.Errorf("the site's settings are %+v", shared.UseOf("shop").HTTP)
 	}
-	exempt := len(shared.Overrides) == 1 && shared.Overrides[0].On == "shop" && shared.Overrides[0].Disabled
-	if shared.HasSecrets() || shared.HTTP.Status != nil || !exempt {
+	if shared.HasSecrets() || shared.HTTP.Status != nil || shared.Overrides != nil {
 		t.Errorf("the shared check is %+v, with the overrides %+v", shared.HTTP, shared.Overrides)
 	}
 
 	o.Must(o.setSite("shop", templates.TemplateIntent{HTTP: login("open sesame")}))
-	if !reflect.DeepEqual(o.monitor("web-page-shop"), own) {
+	if !reflect.DeepEqual(o.monitor("web-page"), shared) {
 		t.Error("the same password has changed the monitor")
 	}
+	o.use("web-site", "blog", templates.Set, futago.TemplateValues{"url": "http://blog.test/", "every": "10s"})
 	before := o.entries
 	o.Must(o.setSite("shop", templates.TemplateIntent{HTTP: login(futago.Masked)}))
-	o.Must(o.setSite("blog", templates.TemplateIntent{HTTP: &templates.HTTPSettings{}}))
+	o.Must(o.setSite("blog", templates.TemplateIntent{HTTP: &monitoring.HTTPSettings{}}))
 	if o.entries != before {
 		t.Errorf("unchanged settings made %d log entries", o.entries-before)
 	}
+	o.Must(o.setSite("blog", templates.TemplateIntent{HTTP: login("another one")})) // its use precedes that of shop
+	o.Must(o.setSite("shop", templates.TemplateIntent{Replace: true, Values: futago.TemplateValues{"url": "http://SHOP.test:80/cart"}}))
+	if o.password("shop") != sealed || o.password("blog") == sealed {
+		t.Error("an edit that does not name the password has changed or moved it")
+	}
 
-	err := o.setSite("shop", templates.TemplateIntent{HTTP: login(futago.Masked), Values: futago.TemplateValues{"url": "http://other.test/"}})
-	if err == nil || !strings.Contains(err.Error(), "same target") {
-		t.Errorf("the stored password may go to another server: %v", err)
+	o.Must(o.setSite("shop", templates.TemplateIntent{HTTP: &monitoring.HTTPSettings{}}))
+	o.use("web-site", "blog", templates.Drop, nil)
+	if o.password("shop") != "" || o.password("blog") != "" {
+		t.Error("a password has outlived its settings or its use")
 	}
-	o.use("web-site", "shop", templates.Set, futago.TemplateValues{"url": "http://shop.test/cart", "contains": "Cart"})
-	if o.monitor("web-page-shop").HTTP.Password != sealed {
-		t.Error("an edit that does not name the password has changed it")
+}
+
+func TestSitePasswordIsKeptOnlyForItsTarget(t *testing.T) {
+	o := newShop(t)
+	o.use("web-site", "blog", templates.Set, futago.TemplateValues{"url": "http://shop.test/blog"})
+	o.Must(o.setSite("shop", templates.TemplateIntent{HTTP: login("open sesame")}))
+	for _, values := range []futago.TemplateValues{{"url": "http://other.test/"}, {"insecure": "true"}} {
+		err := o.setSite("shop", templates.TemplateIntent{HTTP: login(futago.Masked), Values: values})
+		if err == nil || !strings.Contains(err.Error(), "same target") {
+			t.Errorf("keeping the password with %v returned %v", values, err)
+		}
 	}
-	o.Must(o.setSite("shop", templates.TemplateIntent{HTTP: &templates.HTTPSettings{}}))
-	own = o.monitor("web-page-shop")
-	if own.HasSecrets() {
-		t.Error("empty settings have left the password")
+	o.use("web-site", "blog", templates.Set, futago.TemplateValues{"insecure": "true"})
+
+	const own = `"http":{"server":"http://shop.test","user":"u","password":"********"}`
+	for fields, want := range map[string]string{
+		`"http":{"url":"{{node.url}}","proxy":"http://other.test"},"uses":[{"node":"shop",` + own + `}]`:             "same target",
+		`"http":{"url":"{{node.url}}"},"uses":[{"node":"shop","values":{"http.proxy":"http://p.test"},` + own + `}]`: "same target",
+		`"http":{"url":"{{node.url}}"},"via":"blog"`:                                                                 "same target",
+		`"http":{"url":"{{node.url}}"},"uses":[{"node":"shop",` + strings.Replace(own, "shop", "other", 1) + `}]`:    "same target",
+		`"http":{"url":"{{node.url}}"},"uses":[{"node":"blog",` + own + `}]`:                                         "no secret is stored",
+		`"http":{"url":"{{node.url}}"},"uses":[{"node":"blog","http":{"user":"u","password":"long enough"}}]`:        "server: is required",
+		`"http":{"steps":[{"url":"{{node.url}}"}]},"uses":[{"node":"shop",` + own + `}]`:                             "single HTTP request",
+	} {
+		doc := json.RawMessage(`{"name":"web-page","on":"web-site",` + fields + `}`)
+		_, err := o.request(func(ctx context.Context) error {
+			_, err := o.Editor().Change(ctx, monitoring.Monitors, func(context.Context) (resource.Change, error) {
+				return resource.Change{Set: []json.RawMessage{doc}}, nil
+			})
+			return err
+		})
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s returned %v, want %q", doc, err, want)
+		}
 	}
 }
 
 func TestSiteIsCreatedWholeOrNotAtAll(t *testing.T) {
 	o := newOwners(t)
 	in := templates.TemplateIntent{Create: true, DisplayName: new("Team wiki"), Values: futago.TemplateValues{"url": "http://wiki.test/"}}
-	in.HTTP = &templates.HTTPSettings{Status: []int{7}}
+	in.HTTP = &monitoring.HTTPSettings{Status: []int{7}}
 	if o.setSite("wiki", in) == nil {
 		t.Error("an invalid status was accepted")
 	}

@@ -108,9 +108,9 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 		if err := json.Unmarshal(doc.Value, &m); err != nil {
 			return nil, err
 		}
-		revision := sharedRevision(m)
+		revision, ofUses := sharedRevision(m), useRevisions(&m)
 		d := &definition{Policy: monitoring.NewPolicy(&m), revision: revision, err: resource.Open(&m, keys), object: safemode.Of(safemode.Monitors, doc)}
-		return d.withUses(), nil
+		return d.withUses(ofUses), nil
 	}, suspended)
 	calendars, devices := task.WatchCalendars(), watchDeviceData(names)
 	credentials := task.WatchAll(record.Class[*monitoring.Credential](monitoring.Credentials.Class))

@@ -161,7 +161,7 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 	shortened, began := m.TimeLimit() > testCheckLimit, time.Now()
 	m.Timeout = futago.Duration(min(m.TimeLimit(), testCheckLimit))
 	d, list := &definition{Policy: monitoring.NewPolicy(m)}, make([]monitoring.Status, len(nodes))
-	d = d.withUses()
+	d = d.withUses(nil)
 	var running sync.WaitGroup
 	for i, n := range nodes {
 		running.Go(func() {

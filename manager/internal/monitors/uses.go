@@ -5,13 +5,13 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 )
 
-// withUses compiles the definitions of the nodes that have values of their own.
-func (d *definition) withUses() *definition {
+// withUses compiles the definitions of the nodes that have settings of their own. revisions are from useRevisions.
+func (d *definition) withUses(revisions map[futago.FacilityID]string) *definition {
 	for _, u := range d.Uses {
-		if len(u.Values) == 0 || d.err != nil {
+		if !u.HasSettings() || d.err != nil {
 			continue
 		}
-		own := &definition{Policy: d.Policy, revision: d.revision + digest(u.Values), object: d.object}
+		own := &definition{Policy: d.Policy, revision: d.revision + revisions[u.Node], object: d.object}
 		m, err := d.UsedBy(u.Node)
 		own.err = err
 		if err == nil {
@@ -24,6 +24,18 @@ func (d *definition) withUses() *definition {
 		d.ofNodes[u.Node] = own
 	}
 	return d
+}
+
+// useRevisions returns those of the nodes' own settings. The monitor's secrets must still be sealed.
+func useRevisions(m *monitoring.Monitor) map[futago.FacilityID]string {
+	revisions := map[futago.FacilityID]string{}
+	for _, u := range m.Uses {
+		revisions[u.Node] = digest(u.Values)
+		if u.HTTP != nil {
+			revisions[u.Node] += digest(u.HTTP)
+		}
+	}
+	return revisions
 }
 
 // usedBy returns the definition that checks a node.
