@@ -8,6 +8,7 @@ import (
 	"html"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource"
@@ -21,6 +22,10 @@ type chatService struct {
 	// open and close surround the text, which escape keeps from ending the block.
 	open, close string
 	escape      func(string) string
+	// escapeLinks, if set, encodes Futago's own links. A replaced character would break them.
+	escapeLinks func(string) string
+	// gap is the least time between the posts of one message.
+	gap time.Duration
 	// request returns the body for a text, and may add to the URL's query.
 	request func(l *letter, text string, query url.Values) (contentType string, body []byte)
 	// check, if set, refuses an endpoint that lacks what the service needs.
@@ -28,29 +33,32 @@ type chatService struct {
 }
 
 const (
-	fence          = "```"
-	zeroWidthSpace = "\u200b"
+	fence = "```"
 	// maxServiceSubject leaves room for the text within the smallest limit.
 	maxServiceSubject = 300
 )
 
 var (
 	withoutBackticks = strings.NewReplacer("`", "'").Replace
-	// Mattermost rewrites <!channel> and any <a|b> before it looks at code blocks.
+	// Mattermost rewrites <!channel> and any <a|b> before it looks at code blocks. Google Chat
+	// reads <users/all> as a mention, and has no escape for it.
 	withoutAngles = strings.NewReplacer("`", "'", "<", "＜").Replace
-	// Google Chat may read <…> as a mention or a link.
-	withoutAngleMarkup = strings.NewReplacer("`", "'", "<", "<"+zeroWidthSpace).Replace
+	// Chatwork's tags, such as [To:1] and [/code], have no escape either.
+	withoutBrackets = strings.NewReplacer("[", "［", "]", "］").Replace
 )
 
 // chatServices has the presets that need cluster version 6.
 var chatServices = map[string]chatService{
 	"discord":     {limit: 2000, open: fence + "\n", close: "\n" + fence, escape: withoutBackticks, request: discordRequest},
 	"mattermost":  {limit: maxChatText, open: fence + "\n", close: "\n" + fence, escape: withoutAngles, request: textRequest},
-	"google-chat": {limit: maxChatText, open: fence + "\n", close: "\n" + fence, escape: withoutAngleMarkup, request: textRequest},
-	"telegram":    {limit: maxChatText, open: "<pre>", close: "</pre>", escape: html.EscapeString, request: telegramRequest, check: needsChatID},
-	"ntfy":        {limit: maxChatText, escape: func(s string) string { return s }, request: ntfyRequest},
+	"google-chat": {limit: maxChatText, open: fence + "\n", close: "\n" + fence, escape: withoutAngles, gap: time.Second, request: textRequest},
+	"telegram": {
+		limit: maxChatText, open: "<pre>", close: "</pre>", escape: html.EscapeString, escapeLinks: html.EscapeString,
+		request: telegramRequest, check: needsChatID,
+	},
+	"ntfy": {limit: maxChatText, escape: func(s string) string { return s }, request: ntfyRequest},
 	"chatwork": {
-		limit: maxChatText, open: "[code]", close: "[/code]", escape: strings.NewReplacer("[", "["+zeroWidthSpace).Replace,
+		limit: maxChatText, open: "[code]", close: "[/code]", escape: withoutBrackets,
 		request: chatworkRequest, check: needsChatworkToken,
 	},
 }
@@ -71,13 +79,34 @@ func (s chatService) space(l *letter) int {
 	return s.limit - len(s.open) - len(s.close) - len(footer(l))
 }
 
+// send posts a message, in several parts if it is long.
+func (s chatService) send(ctx context.Context, e Endpoint, l *letter) error {
+	l.Subject = cut(l.Subject, maxServiceSubject)
+	first := true
+	return l.chat(s.space(l), func(text string) error {
+		if !first {
+			select {
+			case <-time.After(s.gap):
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		}
+		first = false
+		return s.post(ctx, e, l, text)
+	})
+}
+
 func (s chatService) post(ctx context.Context, e Endpoint, l *letter, text string) error {
 	to, err := url.Parse(string(e.URL))
 	if err != nil {
 		return errors.New("the URL is not valid")
 	}
 	query := to.Query()
-	text = s.open + s.escape(cut(l.Subject+"\n"+text, s.space(l))) + s.close + s.escape(footer(l))
+	links := footer(l)
+	if s.escapeLinks != nil {
+		links = s.escapeLinks(links)
+	}
+	text = s.open + s.escape(cut(l.Subject+"\n"+text, s.space(l))) + s.close + links
 	contentType, body := s.request(l, text, query)
 	to.RawQuery = query.Encode()
 	e.URL = resource.Secret(to.String())

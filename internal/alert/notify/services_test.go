@@ -1,14 +1,19 @@
 package notify
 
 import (
+	"bufio"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/futago/futago/internal/alert"
 )
@@ -48,18 +53,18 @@ func sendToService(t *testing.T, preset string, notices ...alert.Notice) (posts 
 }
 
 func TestServicesKeepDeviceTextInert(t *testing.T) {
-	const link = "https://futago.example/alerts/1"
+	const link = "https://[2001:db8::1]:8443/alerts/1"
 	n := alert.Notice{
 		ID: 1, Subject: alert.Subject{Name: "link"}, Priority: alert.Critical,
-		Message: "down\n```\n</pre> [/code] [toall] <users/all> <!channel> <a|b> @everyone",
+		Message: "down\n```\n</pre> [/code] [toall] [To:1] <users/all> <!channel> <a|b> @everyone",
 	}
 	n.Link = link
 	for preset, want := range map[string]struct{ markup, body, query string }{
 		"discord":     {"", `"allowed_mentions":{"parse":[]}`, "wait"},
 		"mattermost":  {"<", `"text":`, ""},
-		"google-chat": {"<users/all>", `"text":`, ""},
+		"google-chat": {"<", `"text":`, ""},
 		"telegram":    {"<users/all>", `"chat_id":"-7"`, ""},
-		"chatwork":    {"[toall]", "body=", ""},
+		"chatwork":    {"[", "body=", ""},
 		"ntfy":        {"", "@everyone", "title"},
 	} {
 		p, s := sendToService(t, preset, n)[0], chatServices[preset]
@@ -70,7 +75,7 @@ func TestServicesKeepDeviceTextInert(t *testing.T) {
 		if !opened || !strings.Contains(inside, "@everyone") || !strings.HasSuffix(p.text, link) {
 			t.Errorf("%s: want the whole message in one block, and then the link:\n%s", preset, p.text)
 		}
-		if want.markup != "" && strings.Contains(p.text, want.markup) {
+		if want.markup != "" && strings.Contains(inside, want.markup) {
 			t.Errorf("%s: the text has the markup %s", preset, want.markup)
 		}
 		if !strings.Contains(p.body, want.body) || want.query != "" && !p.query.Has(want.query) {
@@ -88,7 +93,7 @@ func TestServicesStayWithinTheirLimits(t *testing.T) {
 		})
 		notices[i].Link = "https://futago.example/alerts/1"
 	}
-	for preset, limit := range map[string]int{"discord": 2000, "telegram": 4096, "ntfy": 4096, "mattermost": 4000, "google-chat": 32000} {
+	for preset, limit := range map[string]int{"discord": 2000, "telegram": 4096, "ntfy": 4096, "mattermost": 4000, "google-chat": 32000, "chatwork": 65535} {
 		all := ""
 		for _, p := range append(sendToService(t, preset, notices[0]), sendToService(t, preset, notices...)...) {
 			all += p.text
@@ -100,6 +105,51 @@ func TestServicesStayWithinTheirLimits(t *testing.T) {
 			t.Errorf("%s: the last alert is not named", preset)
 		}
 	}
+}
+
+// Google Chat's limit is on the whole message, and JSON needs six bytes for some characters.
+func TestGoogleChatBodyFitsWhenEscaped(t *testing.T) {
+	for _, c := range []string{"<", ">", "&"} {
+		n := alert.Notice{ID: 1, Subject: alert.Subject{Name: "link"}, Priority: alert.Critical, Message: strings.Repeat(c, 5000)}
+		p := sendToService(t, "google-chat", n)[0]
+		if len(p.body) > 32000 {
+			t.Errorf("a message of %s has %d bytes", c, len(p.body))
+		}
+	}
+}
+
+func TestGoogleChatGetsOnePostASecond(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var m alert.Message
+		for i := range 60 {
+			m.Alerts = append(m.Alerts, alert.Notice{
+				ID: uint64(i + 1), Subject: alert.Subject{Name: fmt.Sprint("check", i)}, Priority: alert.Critical, Message: strings.Repeat("x", 1000),
+			})
+		}
+		var times []time.Time
+		s := Sender{Dial: func(context.Context, string, string) (net.Conn, error) {
+			times = append(times, time.Now())
+			client, server := net.Pipe()
+			go func() {
+				defer server.Close()
+				_, _ = io.Copy(io.Discard, must(http.ReadRequest(bufio.NewReader(server))).Body)
+				_, _ = io.WriteString(server, "HTTP/1.1 204 No Content\r\n\r\n")
+			}()
+			return client, nil
+		}}
+		if err := s.Send(t.Context(), channel(t, "{webhook: {preset: google-chat, url: 'http://chat.test/'}}"), m); err != nil {
+			t.Fatal(err)
+		}
+		if len(times) < 2 {
+			t.Fatalf("got %d posts, want several", len(times))
+		}
+		for i := 1; i < len(times); i++ {
+			gap := times[i].Sub(times[i-1])
+			if gap != time.Second {
+				t.Errorf("post %d follows after %v", i+1, gap)
+			}
+		}
+	})
 }
 
 func TestServicesNeedTheirAddressing(t *testing.T) {

@@ -87,8 +87,7 @@ func (w *Webhook) send(ctx context.Context, _ *Sender, l *letter) error {
 	}
 	service, isChatService := chatServices[w.Preset]
 	if isChatService {
-		l.Subject = cut(l.Subject, maxServiceSubject)
-		return l.chat(service.space(l), func(text string) error { return service.post(ctx, w.Endpoint, l, text) })
+		return service.send(ctx, w.Endpoint, l)
 	}
 	if w.Body == "" {
 		return post(ctx, w.Endpoint, l, l.Message)
