@@ -198,6 +198,21 @@ func TestFloodOfSeries(t *testing.T) {
 	r.Verify()
 }
 
+// A flood displaces none of the series that its source had before, wherever they are on the page.
+func TestNewestSeriesAreDisplacedFirst(t *testing.T) {
+	r := newRig(t)
+	r.setLimits(retention.MetricLimits{MaxSeries: 100})
+	old := strings.ReplaceAll(churn(0, 40), "requests", "old")
+	r.Must(r.store("flood", "n1", old))
+	r.Must(r.store("flood", "n1", churn(0, 60)+old))
+	r.Must(r.store(sender, "", strings.ReplaceAll(churn(0, 40), "requests", "sent")))
+	if r.store("flood", "n1", strings.ReplaceAll(churn(0, 60)+old, " 1\n", " 2\n")) == nil {
+		t.Fatal("nothing was displaced")
+	}
+	r.expect("count(old == 2)", 40)
+	r.expect("count(requests == 2)", 20)
+}
+
 // Ended series fill a second limit, which has shares too.
 func TestChurnLeavesSpaceForOthers(t *testing.T) {
 	r := newRig(t)

@@ -74,6 +74,7 @@ type census struct {
 
 type idleSeries struct {
 	fingerprint
+	id     uint32
 	minute int32
 }
 
@@ -126,7 +127,8 @@ func (c *census) makeSpace(h share.Holder, now int32) bool {
 	return verdict != share.Refused || h == verdicts
 }
 
-// displace releases the series of a holder that has been idle for longest.
+// displace releases the series of a holder that has been idle for longest. Among equals it takes the
+// newest, so that a flood costs its own series, and not those that the source had before.
 func (c *census) displace(holder uint32, now int32) {
 	for {
 		if len(c.idlest[holder]) == 0 || c.idlestAt != now {
@@ -145,10 +147,10 @@ func (c *census) displace(holder uint32, now int32) {
 func (c *census) sortByIdleness(now int32) {
 	c.idlest, c.idlestAt = map[uint32][]idleSeries{}, now
 	for f, s := range c.active {
-		c.idlest[s.holder] = append(c.idlest[s.holder], idleSeries{f, s.minute})
+		c.idlest[s.holder] = append(c.idlest[s.holder], idleSeries{f, s.id, s.minute})
 	}
 	for _, list := range c.idlest {
-		slices.SortFunc(list, func(a, b idleSeries) int { return cmp.Compare(b.minute, a.minute) })
+		slices.SortFunc(list, func(a, b idleSeries) int { return cmp.Or(cmp.Compare(b.minute, a.minute), cmp.Compare(a.id, b.id)) })
 	}
 }
 
