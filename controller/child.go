@@ -107,15 +107,23 @@ func (m *child) beat(p control.Pulse) (first bool) {
 // startLimit is for the first sign of life, before which a manager opens its ports.
 const startLimit = time.Minute
 
-// limit is how long the process may give no sign of life. led is whether the other
-// manager leads. The caller holds mu.
-func (m *child) limit(hang time.Duration, led bool) time.Duration {
+// peerRole is what a controller knows of the other manager.
+type peerRole int
+
+const (
+	noPeer     peerRole = iota // none has joined
+	peerIdle                   // it does not lead, or its controller does not answer
+	peerLeader                 // its controller says that it leads
+)
+
+// limit is how long the process may send no heartbeat. The caller holds mu.
+func (m *child) limit(hang time.Duration, other peerRole) time.Duration {
 	switch {
 	case m.beaten == 0:
 		return startLimit
 	case m.pulse.Elected != 0:
 		return hang
-	case led:
+	case other != peerIdle:
 		return 20 * hang // nobody waits for it
 	default:
 		// Nobody leads, perhaps because this one alone could. A new process takes about
@@ -126,15 +134,15 @@ func (m *child) limit(hang time.Duration, led bool) time.Duration {
 
 // hangs judges whether the process hangs, and notes why it has to be killed. It is called
 // once in a pulse's interval; while this process stands still, nothing counts.
-func (m *child) hangs(hang time.Duration, led bool) bool {
+func (m *child) hangs(hang time.Duration, other peerRole) bool {
 	now := control.Now()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.conn == nil || m.killed != "" {
 		return false
 	}
-	m.watch.SetLimit(m.limit(hang, led))
-	if since, hung := m.watch.Hung(now); hung && !m.slow(now, hang, led) {
+	m.watch.SetLimit(m.limit(hang, other))
+	if since, hung := m.watch.Hung(now); hung && !m.slow(now, hang, other) {
 		m.hungSince, m.killed = since, fmt.Sprintf("it sent no heartbeat for %s", now.Sub(since).Round(time.Millisecond))
 		return true
 	}
@@ -155,10 +163,10 @@ const restartCost = runstate.Grace
 
 // slow reports whether a silent leader is only short of CPU time. Sparing it delays no
 // failover: Raft elects the standby, and the lease expires, regardless. The caller holds mu.
-func (m *child) slow(now control.Instant, hang time.Duration, led bool) bool {
+func (m *child) slow(now control.Instant, hang time.Duration, other peerRole) bool {
 	m.watch.SetLimit(restartCost * hang)
 	_, expired := m.watch.Hung(now)
-	return !led && !expired && runstate.Runnable(m.status.PID)
+	return other != peerLeader && !expired && runstate.Runnable(m.status.PID)
 }
 
 // ending is how a process ended.
@@ -319,22 +327,23 @@ func (c *Controller) await(ctx context.Context, p Process, late *time.Timer) {
 func (c *Controller) supervise(p Process) {
 	// One that does not read hangs, and is found out below.
 	_ = c.manager.send(control.Message{Beat: true})
-	if c.manager.hangs(c.timers.Hang, c.otherLeads()) {
+	if c.manager.hangs(c.timers.Hang, c.roleOfPeer()) {
 		if err := p.Kill(); err != nil {
 			c.log.Error("the manager process hangs and cannot be killed", "err", err)
 		}
 	}
 }
 
-// otherLeads reports whether the other manager leads, as far as its controller says. A
-// host that knows no other one is in no hurry either.
-func (c *Controller) otherLeads() bool {
+func (c *Controller) roleOfPeer() peerRole {
 	p := c.peer.Load()
 	if p == nil {
-		return true
+		return noPeer
 	}
 	s, ok := p.State()
-	return ok && s.Acting
+	if ok && s.Acting {
+		return peerLeader
+	}
+	return peerIdle
 }
 
 // stall is how long one write to the disk may take: as long as the check of the disk

@@ -30,7 +30,7 @@ func TestChild_Hangs(t *testing.T) {
 			m.began(1, conn, time.Now(), timers, stall)
 			for range 20 { // it is slow to start
 				time.Sleep(stall / 10)
-				if m.hangs(timers.Hang, true) {
+				if m.hangs(timers.Hang, peerLeader) {
 					t.Fatalf("killed before its first sign of life: %s", m.killed)
 				}
 			}
@@ -42,22 +42,22 @@ func TestChild_Hangs(t *testing.T) {
 			m.beat(pulse(0))
 			old := control.Now()
 			m.beat(pulse(old))
-			if m.hangs(timers.Hang, true) {
+			if m.hangs(timers.Hang, peerLeader) {
 				t.Fatalf("killed at once: %s", m.killed)
 			}
 			time.Sleep(2 * stall) // the controller is frozen
-			if m.hangs(timers.Hang, true) {
+			if m.hangs(timers.Hang, peerLeader) {
 				t.Fatalf("killed after the controller stood still: %s", m.killed)
 			}
 			for range 20 { // one write after the other
 				time.Sleep(stall / 10)
 				m.beat(pulse(control.Now()))
-				if m.hangs(timers.Hang, true) {
+				if m.hangs(timers.Hang, peerLeader) {
 					t.Fatalf("killed while it writes: %s", m.killed)
 				}
 			}
 			old = control.Now()
-			for deadline := time.Now().Add(30 * time.Second); !m.hangs(timers.Hang, true); time.Sleep(stall / 10) {
+			for deadline := time.Now().Add(30 * time.Second); !m.hangs(timers.Hang, peerLeader); time.Sleep(stall / 10) {
 				m.beat(pulse(old))
 				if time.Now().After(deadline) {
 					t.Fatal("a write without end goes unnoticed")
@@ -76,19 +76,20 @@ func TestChild_Hangs_Limit(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		pulse *control.Pulse
-		led   bool
+		other peerRole
 		want  time.Duration
 	}{
-		{"starts", nil, false, startLimit},
-		{"leads", &control.Pulse{Elected: 1}, false, hang},
-		{"standby", &control.Pulse{}, true, 20 * hang},
-		{"nobody leads", &control.Pulse{}, false, 5 * hang},
+		{"starts", nil, peerIdle, startLimit},
+		{"leads", &control.Pulse{Elected: 1}, peerIdle, hang},
+		{"standby", &control.Pulse{}, peerLeader, 20 * hang},
+		{"alone", &control.Pulse{}, noPeer, 20 * hang},
+		{"nobody leads", &control.Pulse{}, peerIdle, 5 * hang},
 	} {
 		m := child{watch: supervise.NewWatch(0, hang/10), writing: supervise.NewWatch(0, hang), applying: supervise.NewWatch(0, hang)}
 		if c.pulse != nil {
 			m.beat(*c.pulse)
 		}
-		if got := m.limit(hang, c.led); got != c.want {
+		if got := m.limit(hang, c.other); got != c.want {
 			t.Errorf("%s: %s, not %s", c.name, got, c.want)
 		}
 	}
@@ -102,7 +103,7 @@ func TestChild_Hangs_Limit(t *testing.T) {
 	var m child
 	m.began(1, conn, time.Now(), config.Timers{Hang: hang}, time.Minute)
 	m.beat(control.Pulse{})
-	for deadline := time.Now().Add(startLimit / 2); !m.hangs(hang, false); time.Sleep(hang / 10) {
+	for deadline := time.Now().Add(startLimit / 2); !m.hangs(hang, peerIdle); time.Sleep(hang / 10) {
 		if time.Now().After(deadline) {
 			t.Fatal("a silent manager is never found out")
 		}

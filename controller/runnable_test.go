@@ -22,7 +22,7 @@ func TestChild_SlowIsNotDead(t *testing.T) {
 	t.Cleanup(func() { _ = cmd.Wait() })
 	_, _ = out.Read(make([]byte, 1))
 	pid, timers := cmd.Process.Pid, config.Timing{Profile: config.VM}.Timers()
-	killedAfter := func(silence time.Duration, otherLeads bool) bool {
+	killedAfter := func(silence time.Duration, other peerRole) bool {
 		var m child
 		m.began(pid, &control.Conn{}, time.Now(), timers, time.Hour)
 		m.beat(control.Pulse{Elected: 1})
@@ -30,15 +30,19 @@ func TestChild_SlowIsNotDead(t *testing.T) {
 			at += control.Instant(timers.Pulse())
 			m.watch.Hung(at)
 		}
-		return m.hangs(timers.Hang, otherLeads)
+		return m.hangs(timers.Hang, other)
 	}
-	if killedAfter(2*timers.Hang, false) {
+	if killedAfter(2*timers.Hang, peerIdle) {
 		t.Error("a busy leader was killed")
 	}
-	if !killedAfter(timers.Hang, true) {
+	alone := new(Controller).roleOfPeer()
+	if killedAfter(2*timers.Hang, alone) {
+		t.Error("a busy leader was killed, although it is the only manager")
+	}
+	if !killedAfter(timers.Hang, peerLeader) {
 		t.Error("a silent leader outlives its successor's election")
 	}
-	if !killedAfter(5*timers.Hang, false) {
+	if !killedAfter(5*timers.Hang, peerIdle) || !killedAfter(5*timers.Hang, alone) {
 		t.Error("a spinning leader is never killed")
 	}
 	if err := cmd.Process.Signal(syscall.SIGSTOP); err != nil {
@@ -47,7 +51,7 @@ func TestChild_SlowIsNotDead(t *testing.T) {
 	if _, err := syscall.Wait4(pid, nil, syscall.WUNTRACED, nil); err != nil {
 		t.Fatal(err)
 	}
-	if !killedAfter(timers.Hang, false) {
+	if !killedAfter(timers.Hang, peerIdle) || !killedAfter(timers.Hang, alone) {
 		t.Error("a frozen leader outlives the hang timeout")
 	}
 }
