@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
@@ -155,7 +154,8 @@ func (s *site) stopsAllProcesses(at futago.MemberID, variables string, drops boo
 	name := s.remoteJob(at, variables, fmt.Sprintf("run: {command: %q, grace: 2s}", command))
 	s.prints(at, name, 0, "up\n")
 	if drops {
-		time.Sleep(3 * time.Second)
+		const reconnected = "futago: the SSH session ended without an exit status; waiting until the run's processes exit or are stopped\n"
+		s.prints(at, name, uint64(len("up\n")), reconnected)
 	}
 	s.rest(at, 204, "POST", "/runs/"+name+"/stop", "{}")
 	s.ends(at, name, state, "it was stopped")

@@ -50,8 +50,8 @@ func (h *sshHost) awaitOrphan(ctx context.Context, out *output, cause string) fu
 		}
 		orphan := &sshHost{client: client, pid: pid, runName: h.runName, preamble: h.preamble, grace: h.grace, reconnected: true}
 		for err = orphan.test(ctx, anyRuns); err == nil; err = orphan.test(ctx, anyRuns) {
-			announce()
 			h.orphan.Store(orphan)
+			announce()
 			contact = time.Now()
 			task.Sleep(ctx, orphanInterval)
 		}
