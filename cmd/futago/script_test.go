@@ -34,8 +34,10 @@ func TestScripts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs whole clusters")
 	}
-	testscript.Run(t, testscript.Params{
-		Dir: "testdata",
+	deadline, _ := t.Deadline()
+	testscript.RunT(&scriptTest{T: t}, testscript.Params{
+		Dir:      "testdata",
+		Deadline: deadline,
 		Setup: func(e *testscript.Env) error {
 			e.Values[testKey{}] = e.T()
 			if _, err := os.Stat(filepath.Join(e.WorkDir, "lab-tier")); err == nil {
@@ -51,7 +53,7 @@ func TestScripts(t *testing.T) {
 			e.Setenv("DOCS", docs)
 			e.Setenv("HOME", e.WorkDir)
 			e.Setenv("FUTAGO_LOG_LEVEL", "error")
-			return writeConfigs(e)
+			return errors.Join(e.T().(*scriptTest).watch(e.WorkDir), writeConfigs(e))
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"status":   cmdStatus,
@@ -85,7 +87,7 @@ api_listen = "%[2]s:7700"
 cluster_listen = "%[2]s:7701"
 min_free = "1MiB"
 [timing]
-heartbeat = "200ms"
+heartbeat = "%[3]s"
 [controller]
 listen = "%[2]s:7704"
 user = ""
@@ -98,7 +100,7 @@ udp = "%[2]s:1162"
 [customtrap]
 http = "%[2]s:8082"
 https = ""
-`, filepath.Join(e.WorkDir, name), host)
+`, filepath.Join(e.WorkDir, name), host, scriptHeartbeat)
 		if err := os.WriteFile(filepath.Join(e.WorkDir, name+".toml"), []byte(text), 0o600); err != nil {
 			return err
 		}
@@ -192,7 +194,7 @@ func waitUpTo(ts *testscript.TestScript, limit time.Duration, f func() (string, 
 		}
 		if time.Now().After(deadline) {
 			if strings.Contains(out, "differ") {
-				ts.Fatalf("the last output is:\n%s", out)
+				ts.Value(testKey{}).(testing.TB).Fatalf("the last output is:\n%s", out)
 			}
 			tier.Missedf(ts.Value(testKey{}).(testing.TB), "not in time; the last output is:\n%s", out)
 		}
