@@ -47,10 +47,11 @@ func (f field) child(step, label string) field {
 	return field{path: f.path + "/" + step, label: label}
 }
 
-// nameIn returns the ID or name of a decoded JSON object, or "".
+// nameIn returns the ID, name or node of a decoded JSON object, or "".
 func nameIn(v any) string {
 	m, _ := v.(map[string]any)
 	id, _ := m["id"].(string)
 	name, _ := m["name"].(string)
-	return cmp.Or(id, name)
+	node, _ := m["node"].(string)
+	return cmp.Or(id, name, node)
 }
