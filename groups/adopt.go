@@ -54,6 +54,10 @@ func (w *World) Unconfirmed(_ private.Key, h futago.MemberID) bool { return w.un
 
 // noteSilentHost says that a group which a lost history has left without a grant may not be stopped.
 func (p *planner) noteSilentHost(g *futago.Group, s *futago.GroupState) {
+	if s.Adopts && s.Awaits && p.awaitsLostPeer() {
+		p.problem(g, p.LostPeer(private.Key{}))
+		return
+	}
 	for _, h := range g.HostList() {
 		if s.Adopts && s.Awaits && p.unconfirmed(h) && !p.well(h, p.now) {
 			p.problem(g, groupfact.MayStillRun.New(h, g.Name))
@@ -68,6 +72,9 @@ func RefuseStop(_ private.Key, g *futago.Group, s *futago.GroupState, hosts []fu
 		return nil
 	}
 	for _, h := range hosts {
+		if h.LostPeer != "" && h.Pair == g.Pair {
+			return groupfact.PeerLost.Error(futago.CodeConflict, h.Host, h.LostPeer, h.Pair, g.Name)
+		}
 		if h.Unconfirmed && slices.Contains(g.HostList(), h.Host) {
 			return groupfact.MayStillRun.Error(futago.CodeConflict, h.Host, g.Name)
 		}

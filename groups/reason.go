@@ -19,6 +19,9 @@ func Describe(k private.Key, g *futago.GroupStatus) {
 	if fact.Is(g.ProblemFact, groupfact.MayStillRun) {
 		g.MayRunOn = futago.MemberID(fact.Arg(g.ProblemFact, "host"))
 	}
+	if fact.Is(g.ProblemFact, groupfact.PeerLost) {
+		g.MayRunOn = futago.MemberID(fact.Arg(g.ProblemFact, "peer"))
+	}
 	g.NeedFact = need(g)
 	g.Need = fact.Text(g.NeedFact)
 }
@@ -51,7 +54,7 @@ func Reason(_ private.Key, g *futago.GroupStatus) *futago.Fact {
 // need says what an operator must do about a group, or returns nil.
 func need(g *futago.GroupStatus) *futago.Fact {
 	switch phase := g.Whole(); {
-	case fact.Is(g.ProblemFact, groupfact.MayStillRun, groupfact.DefinitionLost):
+	case fact.Is(g.ProblemFact, groupfact.MayStillRun, groupfact.PeerLost, groupfact.DefinitionLost):
 		return g.ProblemFact
 	case g.State.Awaits:
 		return groupfact.AwaitsOperator.New(g.Name, trouble(g))

@@ -143,6 +143,7 @@ func handler(give func([]grant.Request) []grant.Request, isPeer func([]*x509.Cer
 	mux := http.NewServeMux()
 	mux.HandleFunc("POST "+path, func(w http.ResponseWriter, r *http.Request) {
 		if !isPeer(r.TLS.PeerCertificates) {
+			w.Header().Set("Connection", "close") // the host may have a new certificate by now
 			w.WriteHeader(http.StatusForbidden)
 			return
 		}

@@ -57,6 +57,18 @@ func TestOnlyThePeerExchangesPromises(t *testing.T) {
 		t.Error("a replaced node gets a promise on its open connection")
 	}
 	server.Use(peer("one"))
+	if !promised(one) {
+		t.Error("the peer gets no promise")
+	}
+	enrolled := one.Certificate
+	one.Certificate = nodeOf(t, address, "again", issuer).Certificate
+	server.Use(peer("again"))
+	promised(one) // on the open connection, with the old certificate
+	if !promised(one) {
+		t.Error("a node that was enrolled again gets no promise")
+	}
+	one.Certificate = enrolled
+	server.Use(peer("one"))
 	one.Use(peer("three"))
 	if promised(one) {
 		t.Error("a node takes a promise from its replaced peer")

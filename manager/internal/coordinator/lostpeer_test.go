@@ -110,8 +110,12 @@ func TestSimLostPeerIsConfirmedOff(t *testing.T) {
 		s.node("fs3", cutOff)
 		s.Restore(backup, 10*time.Second)
 		time.Sleep(time.Minute)
-		s.operate(futago.GroupWord{Verb: futago.GroupVerbStart})
 		s.confirmOff("fs2")
+		problem := s.ops.Await("group-down", alert.Critical).Message
+		if !strings.Contains(problem, "fs3 may run groups") {
+			s.Errorf("the group's alert says %q", problem)
+		}
+		s.operate(futago.GroupWord{Verb: futago.GroupVerbStart})
 		s.undisturbed("fs3")
 		s.refuses(kinds.Pairs, `{"name":"files","nodes":["fs3","fs2"]}`, "--confirm-off fs3")
 
