@@ -19,6 +19,9 @@ import (
 // AgentConnection names the built-in monitor of nodes that have monitors on their agent.
 const AgentConnection = "agent-connection"
 
+// AgentConnectionEvery is its interval.
+const AgentConnectionEvery = 5 * time.Second
+
 // MaxTimeout is the longest that one check may take.
 const MaxTimeout = 5 * time.Minute
 

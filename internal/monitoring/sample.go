@@ -27,6 +27,9 @@ const (
 	UpMetric = "up"
 )
 
+// AgentUpMetric names the series monitor_agent_up. It is 0 while [AgentConnection] fails, and 1 once when that ends.
+const AgentUpMetric = "agent_up"
+
 // History stores samples.
 type History interface {
 	// Add must not block.

@@ -5,6 +5,7 @@ const enrolment = (() => {
   const silenceOf = (id) => `install-${id.slice(-56)}`, now = () => +new Date(document.body.dataset.now) + performance.now();
 
   // withSilence calls add with a silence that withholds the alert about a missing agent for as long as its token is valid.
+  // The leader removes it when the agent connects.
   const withSilence = (id, add) => ui.temporarily({
     name: silenceOf(id), on: [id], alerts: ["agent-connection"], until: new Date(now() + 36e5), comment: t("Its agent is being installed."),
   }, add).catch((e) => {
@@ -52,7 +53,7 @@ const enrolment = (() => {
       step(t("Keep this page open until it connects"), state, values)),
     ], null, () => {}, Object.assign(link(`/nodes/${encodeURIComponent(id)}`, t("Open the node"), "button"), { id: "open" }));
 
-    let adopted = false, silenced = await page.find("silences", silenceOf(id)).catch((e) => { if (e.status !== 403) throw e; });
+    let adopted = false;
     const say = (look, text) => { if (state.textContent !== text) state.replaceChildren(h("span", { className: `is ${look}` }, text)); };
     await page.poll(async () => {
       const agents = (await get("agents") ?? []).filter((a) => a.connected), serving = agents.find((a) => a.serves?.includes(id));
@@ -66,11 +67,7 @@ const enrolment = (() => {
       const statuses = (await get(`monitor-status?on=${encodeURIComponent(id)}`)).statuses ?? [], checked = statuses.filter((s) => s.at);
       values.replaceChildren(statuses.length ? checked.length ? await page.results(checked.map((s) => ({ ...s, title: s.monitor }))) : "" : link(`/add/template?on=${encodeURIComponent(id)}`, t("Nothing monitors this node yet. Apply a template.")));
       if (checked.length < statuses.length) values.append(hint("Monitors that have not reported yet: {}", statuses.length - checked.length));
-      if (silenced && checked.some((s) => s.monitor === "agent-connection" && s.items[0]?.priority === "ok")) {
-        await call("DELETE", page.pathOf("silences", silenceOf(id))).catch((e) => { if (e.status !== 404) throw e; });
-        silenced = false;
-      }
-      return serving && !silenced && statuses.every((s) => s.at && s.items?.every((item) => item.priority !== "unknown"));
+      return serving && statuses.every((s) => s.at && s.items?.every((item) => item.priority !== "unknown"));
     });
   }
 

@@ -136,11 +136,7 @@ func (b *builder) read(ctx context.Context) (err error) {
 	if b.PastMembers {
 		within = b.withFormerMembers(within)
 	}
-	filter := upSeries(b.Monitor)
-	if _, single := within.Nodes.Node(b.On); single {
-		filter.Node = b.On
-	}
-	series, err := within.Select(ctx, filter)
+	series, err := b.selectSeries(ctx, within)
 	if err != nil {
 		return err
 	}
@@ -332,10 +328,13 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 
 func (b *builder) addNode(ctx context.Context, stored map[uint32]*outcome, node futago.FacilityID, all checks) error {
 	paced := b.paced[:0]
+	var agent pacedStates
 	for _, c := range all {
 		switch s, err := b.readCheck(ctx, stored[c.series], node, c); {
 		case err != nil:
 			return err
+		case c.monitor == monitoring.AgentConnection:
+			agent = s
 		case len(s.monitored) > 0:
 			paced = append(paced, s)
 			b.add(ByMonitor, rowKey{monitor: c.monitor}, s.states)
@@ -352,6 +351,10 @@ func (b *builder) addNode(ctx context.Context, stored map[uint32]*outcome, node 
 		return nil
 	}
 	whole := nodeStates(paced)
+	if len(agent.down) > 0 {
+		whole = whileUnanswered(agent.states, whole)
+		paced = append(paced, agent)
+	}
 	b.addOutages(node, whole, paced)
 	b.total.add(whole, b.parts)
 	b.add(ByNode, rowKey{node: node}, whole)

@@ -150,12 +150,12 @@ func settlePeriod(ctx context.Context, source timeseries.Source, b *record.Batch
 	p, errPast := loadPast(ctx, source.DB.Records, period)
 	from := sampleReader{source: source, past: p, period: period}
 	var byShard [shards][]uint32
-	errSeries := source.DB.Series(ctx, upSeries(""), func(s samples.Series) error {
+	add := func(s samples.Series) error {
 		from.series = append(from.series, s)
 		byShard[shardOf(s.Node)] = append(byShard[shardOf(s.Node)], s.ID)
 		return nil
-	})
-	if err := cmp.Or(errPast, errSeries); err != nil {
+	}
+	if err := cmp.Or(errPast, source.DB.Series(ctx, upSeries(""), add), source.DB.Series(ctx, agentSeries, add)); err != nil {
 		return err
 	}
 	err := from.readAll(ctx)

@@ -75,6 +75,7 @@ func loadPast(ctx context.Context, r record.Reader, period span) (*past, error) 
 	}
 	p := &past{period, monitors, map[string]paces{}, calendars, map[futago.FacilityID]int64{}, map[futago.FacilityID][]window{}, map[string]int{}, map[string]spans{}, nil, map[string]futago.FacilityID{}}
 	p.readSchedules()
+	p.paces[monitoring.AgentConnection] = paces{{pace{Every: futago.Duration(monitoring.AgentConnectionEvery)}, math.MaxInt64}}
 	for i := range monitors {
 		p.paces[monitors[i].Name] = paces{{paceOf(&monitors[i]), math.MaxInt64}}
 		m := &monitors[i]

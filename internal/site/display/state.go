@@ -53,7 +53,8 @@ func pausedChecks(ctx context.Context, s Source) (map[futago.FacilityID][]string
 // verdictsOf has an unknown verdict for each node without a check, unless the service names a monitor.
 func verdictsOf(ctx context.Context, service Service, nodes *repository.Index, s Source, paused map[futago.FacilityID][]string) (list []verdict, _ error) {
 	checks := monitoring.Query{On: string(service.On), Monitor: service.Monitor, Limit: futago.MaxPage}
-	checked := map[futago.FacilityID]bool{}
+	checked, silent, answers := map[futago.FacilityID]bool{}, map[futago.FacilityID]bool{}, map[futago.FacilityID]bool{}
+	var agents []verdict
 	for n := 0; n == 0 || n < maxPages && checks.After != ""; n++ {
 		page, err := s.Statuses(ctx, checks)
 		if err != nil {
@@ -61,12 +62,22 @@ func verdictsOf(ctx context.Context, service Service, nodes *repository.Index, s
 		}
 		for i := range page.Statuses {
 			c := &page.Statuses[i]
-			if c.Monitor != monitoring.AgentConnection { // it has no history
-				list = append(list, verdict{c.Node, c.Monitor, stateOfCheck(c)})
-				checked[c.Node] = true
+			v := verdict{c.Node, c.Monitor, stateOfCheck(c)}
+			if c.Monitor == monitoring.AgentConnection {
+				agents = append(agents, v)
+				continue
 			}
+			list = append(list, v)
+			checked[c.Node] = true
+			silent[c.Node] = silent[c.Node] || v.state == Unknown
+			answers[c.Node] = answers[c.Node] || v.state == Operational
 		}
 		checks.After = page.Next
+	}
+	for _, agent := range agents { // as in the availability, a lost one counts only while no check succeeds
+		if agent.state == Outage && silent[agent.node] && !answers[agent.node] {
+			list = append(list, agent)
+		}
 	}
 	for _, n := range nodes.Members(service.On) {
 		for _, monitor := range paused[n.ID] {

@@ -30,6 +30,7 @@ const startPace = time.Millisecond
 type config struct {
 	revision  task.Revision
 	records   record.Reader
+	log       record.Log
 	nodes     *repository.Index
 	monitors  map[string]*definition
 	calendars map[string]*calendar.Calendar
@@ -63,7 +64,7 @@ type definition struct {
 }
 
 var agentConnection = &definition{Policy: monitoring.NewPolicy(&monitoring.Monitor{
-	Name: monitoring.AgentConnection, Every: futago.Duration(5 * time.Second), Check: monitoring.Check{Agent: &monitoring.NoOptions{}},
+	Name: monitoring.AgentConnection, Every: futago.Duration(monitoring.AgentConnectionEvery), Check: monitoring.Check{Agent: &monitoring.NoOptions{}},
 })}
 
 type target struct {
@@ -179,6 +180,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 	if err != nil {
 		return err
 	}
+	c.log = e.env.RecordLog(replica)
 	added := slices.DeleteFunc(slices.Clone(c.instances), func(in *instance) bool { return old.find(in.target) == in })
 	replaced := slices.DeleteFunc(slices.Clone(old.instances), func(in *instance) bool { return c.find(in.target) == in })
 	e.mu.Lock()

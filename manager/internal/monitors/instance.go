@@ -171,7 +171,7 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 		return calls.Checker(e.env, e.o.Outages, check.Call, in.monitor, in.node)
 	}
 	if check.Agent != nil {
-		return e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection)
+		return e.endingInstallation(in.node, e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection))
 	}
 	if check.PromQL != nil {
 		return e.queryChecker(check.PromQL, in)

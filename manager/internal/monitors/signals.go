@@ -92,7 +92,9 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 
 // record adds the selected items to the history.
 func (e *Engine) record(in *instance, at time.Time, r monitoring.Result) {
-	if e.o.History != nil && in.definition != agentConnection {
+	if e.o.History != nil && in.definition == agentConnection {
+		e.recordLostAgent(in, at, r)
+	} else if e.o.History != nil {
 		for _, item := range r {
 			if in.partial(item) {
 				continue
@@ -108,6 +110,18 @@ func (e *Engine) record(in *instance, at time.Time, r monitoring.Result) {
 		for node, part := range in.byNode(r) {
 			e.recordUp(in, node, at, part)
 		}
+	}
+}
+
+// recordLostAgent adds to the history that a node's agent is lost, or has just returned. A connected one costs no sample.
+func (e *Engine) recordLostAgent(in *instance, at time.Time, r monitoring.Result) {
+	up, known := in.policy.Up(r)
+	e.mu.Lock()
+	was := in.state.Up(in.policy)
+	e.mu.Unlock()
+	wasLost := was != nil && !*was
+	if known && (up == 0 || wasLost) {
+		e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: monitoring.UpType, Node: in.node, Value: monitoring.Value{Metric: monitoring.AgentUpMetric, Value: up}, At: at})
 	}
 }
 
