@@ -80,7 +80,7 @@ func TestConsole_Nodes(t *testing.T) {
 	s.fake.agents = []futago.AgentStatus{agentOf("abe", "db1")}
 	s.fake.add(trap(futago.KindSyslog, "disk failed"))
 	got := s.page(t, "/nodes?scope=DB")
-	wantContains(t, got, `<details data-keep="SITE" open>`, `<a href="/nodes?scope=DB" aria-current="true"`, `<a href="/nodes/db1">db1</a>`, `<i class="mark good" role="img" title="abe: `, "1–1 of 1")
+	wantContains(t, got, `<details data-keep="SITE" open>`, `<a href="/nodes?scope=DB" aria-current="true"`, `<a href="/nodes/db1"><bdi>why</bdi> <span class="sub node-id">db1</span></a>`, `<i class="mark good" role="img" title="abe: `, "1–1 of 1")
 	if strings.Contains(got, `"/nodes/web1"`) || strings.Contains(got, "scope=UNREGISTERED") {
 		t.Error("there are nodes of other scopes, or scopes that have none")
 	}

@@ -20,7 +20,8 @@ func (c *consoleSite) checkEdits() {
 
 	c.Open(c.base + "/config?kind=nodes&name=new1")
 	c.Click("#remove", "")
-	c.Until(`document.querySelectorAll("#confirm li").length === 2`)
+	c.See("#confirm", "Settings that name it are changed")
+	c.Until(`document.querySelectorAll("#confirm details p").length === 2`)
 	c.Inspect("confirm")
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed new1")

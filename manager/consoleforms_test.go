@@ -68,7 +68,7 @@ func TestConsoleAdd(t *testing.T) {
 		c.seeExactly("#outcome .is", "critical")
 		c.Inspect("en-test-result")
 		c.Click("#save", "")
-		c.See(".crumbs", "web-site")
+		c.seeExactly("#uses b", "Web site")
 		c.seeExactly(".checks td.main", "web-page")
 	})
 

@@ -138,8 +138,8 @@ func TestConsoleEditsOneSite(t *testing.T) {
 	c.admin.stores("monitors/web-page", "{{node.url}}")
 
 	c.Open(c.base + "/nodes/shop")
-	c.Click("#uses button", "Remove")
-	c.See("#confirm", "Remove shop and stop its checks")
+	c.Click("#remove-node", "")
+	c.seeExactly("#confirm ul", "Its checks stop, and their alerts close.")
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed shop")
 	othersStay("a removal")

@@ -11,7 +11,7 @@ func budgetUse(b *futago.Budget, verbose bool) string {
 	if b == nil {
 		return ""
 	}
-	use := fmt.Sprintf("%d of %d MiB, %d of %d monitor pairs", (b.Memory.Used+1<<20-1)>>20, b.Memory.Limit>>20, b.Pairs.Used, b.Pairs.Limit)
+	use := fmt.Sprintf("%d of %d MiB, %d of %d checks", (b.Memory.Used+1<<20-1)>>20, b.Memory.Limit>>20, b.Pairs.Used, b.Pairs.Limit)
 	if !verbose && b.EventSteps.Used <= b.EventSteps.Limit/2 && b.AlertSteps.Used <= b.AlertSteps.Limit/2 {
 		return use
 	}

@@ -112,7 +112,7 @@ func (c *witnessMoveCmd) Run(e *env) error {
 		return cl.Do(e.ctx, http.MethodPut, "/api/v1/third-vote", newKey(), in, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
 		if alone {
-			row(t, "The third vote is set. To add the second manager, run futago setup on its host.")
+			row(t, "The third vote is set. To add the second manager, run futago token join --member b here, and then futago setup join --token TOKEN on its host.")
 			return
 		}
 		if choice.Kind() == rule.Kind {

@@ -20,11 +20,11 @@ type flow struct {
 
 var flows = []flow{
 	{"site", "Web site", "globe", "nodes monitors", "", "Checks that a page answers, how fast, and when its certificate expires."},
-	{"host", "Linux host", "server", "nodes monitors dependencies", "nodes", "After you save, you get the command that installs its agent."},
+	{"host", "Linux host", "server", "nodes monitors dependencies", "nodes", "An agent is a small program on the host that reports its CPU, memory and disks. After you save, you get the command that installs it."},
 	{"windows", "Windows host", "monitor", "nodes monitors dependencies", "nodes", "Windows is monitored over WinRM. After you save, you can also install an agent."},
 	{"switch", "SNMP device", "network", "nodes monitors dependencies", "nodes", "A switch, router or other device that answers SNMP."},
 	{"subnet", "Subnet", "radar", "discoveries", "discoveries", "Finds hosts and proposes what to monitor. You choose which of them to add."},
-	{"template", "Template", "copy", "monitors", "", "Gives existing nodes or scopes a set of monitors."},
+	{"template", "Template", "copy", "monitors", "", "A template is a ready-made set of checks. Apply one to sites or hosts (nodes) that you have added, or to a group of them (a scope)."},
 	{"check", "Other check", "activity", "monitors", "monitors", "One check at an interval, on a node or on each node of a scope."},
 	{"mail", "Mail or chat", "mail", "channels", "channels", "Where alerts are sent. Test sends a message without saving."},
 	{"use", "Edit", "", "monitors", "", "These values apply only to this node. An empty field has the shared value."},

@@ -59,6 +59,19 @@ func gradeOf(a *futago.AgentStatus) int {
 	return agentWell
 }
 
+// silentOf returns the agents that are not connected, and were enrolled for a node or have its name.
+func (r *roster) silentOf(n *futago.Node) (silent []*agentRow) {
+	names := append([]string{string(n.ID)}, n.HostNames...)
+	for i := range r.agents[:r.count[agentAway]] {
+		a := &r.agents[i]
+		named := slices.ContainsFunc(names, func(name string) bool { return strings.EqualFold(name, a.Name) })
+		if named || slices.Equal(a.Facilities, []futago.FacilityID{n.ID}) {
+			silent = append(silent, a)
+		}
+	}
+	return silent
+}
+
 // callRoll returns what asks for all agents.
 func callRoll(b Backend) func(context.Context) (*roster, error) {
 	return func(ctx context.Context) (*roster, error) {

@@ -46,6 +46,7 @@ func alertColumns(now time.Time) []column[*alertRow] {
 		{Key: "state", Title: "State", Translated: true, Text: func(a *alertRow) string { return a.Status }},
 		{Key: "owner", Text: func(a *alertRow) string { return a.Ack.Owner }},
 		{Key: "comment", Text: func(a *alertRow) string { return a.Comment }},
+		{Key: "node_name", Text: func(a *alertRow) string { return a.NodeName }, NotExported: true},
 	}
 }
 
@@ -119,7 +120,7 @@ func (b *alertsBody) GroupAt(i int) *alertGroup {
 	case b.Group == "name":
 		g.Link = b.Table.With("name", g.Name)
 	case a.Registered:
-		g.Link = b.Table.With("on", g.Name)
+		g.Name, g.Link = cmp.Or(a.NodeName, g.Name), b.Table.With("on", g.Name)
 	}
 	return g
 }

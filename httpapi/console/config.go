@@ -96,6 +96,8 @@ func (c *console) formOf(w http.ResponseWriter, r *http.Request, who Caller, plu
 	return d
 }
 
+const opensByLink = "It opens by its link, without a sign-in."
+
 func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller) error {
 	q, f := r.URL.Query(), formatterOf(w)
 	plural, editing := q.Get("kind"), q.Has("name") || q.Has("new")
@@ -119,6 +121,19 @@ func (c *console) configPage(w http.ResponseWriter, r *http.Request, who Caller)
 	b := formBody{formData: c.formOf(w, r, who, plural), Heading: cmp.Or(name, f(s.Title)), About: s.About, Editing: editing, Scripts: formScripts("config.js")}
 	if editing && name == "" {
 		b.Heading = f("New %[1]s", strings.ReplaceAll(kindOf(plural).Describe().Name, "-", " "), f(s.Title))
+	}
+	if plural == "displays" && editing {
+		switch {
+		case name != "": // either kind
+			b.About = opensByLink
+		case q.Has("wall"):
+			b.Heading, b.About = f("New wall screen"), opensByLink
+		default:
+			b.Heading = f("New status page")
+		}
+	}
+	if plural == kinds.Nodes.Plural {
+		b.Scripts = formScripts("noderemoval.js", "config.js")
 	}
 	if plural == "monitors" && name != "" {
 		b.Shared = c.sharedNote(r.Context(), name)

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/go-chi/chi/v5"
@@ -196,6 +197,8 @@ type page struct {
 	Body   any
 
 	console *console
+	// nodes reads the repository, at most once.
+	nodes func() (*repository.Index, error)
 }
 
 // Operates says that the reader may operate jobs and alerts.
@@ -287,6 +290,8 @@ func (c *console) render(w http.ResponseWriter, status int, name string, p page)
 // is a template that is called like its element, and gets what the page does.
 func (c *console) show(w http.ResponseWriter, r *http.Request, name string, p page) error {
 	p.Path, p.Refresh = r.URL.RequestURI(), true
+	ctx := r.Context()
+	p.nodes = sync.OnceValues(func() (*repository.Index, error) { return c.o.Backend.Repository(ctx) })
 	if part := r.Header.Get(partHeader); part != "" {
 		t := templatesOf(name)
 		if t.Lookup("part-"+part) == nil {

@@ -92,6 +92,8 @@ type alertRow struct {
 	Comment string
 	// Registered says that its node has a page.
 	Registered bool
+	// NodeName is the name that was given to its node, if any.
+	NodeName string
 	// Exceeded are the metrics whose thresholds raised it.
 	Exceeded []string
 	// Output is the page of the job session that it is about.
@@ -167,8 +169,9 @@ func (c *console) readAlerts(ctx context.Context, q alert.Query) (list alertList
 	reasons := sync.OnceValue(func() map[string]string { return c.silenceReasons(ctx) })
 	for i := range page.Alerts {
 		a := &page.Alerts[i]
-		_, registered := x.Node(futago.FacilityID(a.Node))
+		node, registered := x.Node(futago.FacilityID(a.Node))
 		row := alertRowOf(a, registered)
+		row.NodeName = node.Name
 		if row.Silenced && row.Comment == "" {
 			row.Comment = reasons()[a.WithheldBy]
 		}

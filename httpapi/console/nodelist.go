@@ -93,7 +93,7 @@ func (c *console) shownColumns(rows []*nodeRow) map[string]bool {
 			"state": n.Status != "", "alerts": n.Alerts > 0, "problem": n.Worst != nil || n.Awaited(),
 			"cpu": n.Usage.CPU != nil, "memory": n.Usage.Memory != nil, "disk": n.Usage.Disk != nil,
 			"response_ms": n.Usage.Response != nil, "availability": n.URL() != "" && c.reads("monitors"),
-			"name": n.Name != "", "addresses": n.Place() != "", "agent": len(n.Agents) > 0,
+			"addresses": n.Place() != "", "agent": len(n.Agents) > 0,
 		} {
 			shown[key] = shown[key] || has
 		}
@@ -115,7 +115,7 @@ func nodeColumns() []column[*nodeRow] {
 		{Key: "cpu", Title: "CPU", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.CPU) }},
 		{Key: "memory", Title: "Memory", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.Memory) }},
 		{Key: "disk", Title: "Fullest disk", Number: func(n *nodeRow) float64 { return percentUsed(n.Usage.Disk) }},
-		{Key: "name", Title: "Name", Class: "name wide-only", Text: func(n *nodeRow) string { return n.Name }},
+		{Key: "name", Text: func(n *nodeRow) string { return n.Name }},
 		{Key: "addresses", Title: "Address", Class: "address", Text: func(n *nodeRow) string { return strings.Trim(fmt.Sprint(n.Addresses), "[]") }},
 		{Key: "agent", Title: "Agent", Class: "roomy-only"},
 		{Key: "platform", Text: func(n *nodeRow) string { return string(n.Platform) }},

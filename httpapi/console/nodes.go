@@ -168,6 +168,9 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 		b.NoAgents = asError(err)
 	} else {
 		b.Agents = agents.serving[id]
+		if b.Agents == nil && b.URL == "" {
+			b.Agents = agents.silentOf(&n)
+		}
 	}
 	if part == "" || part == "timeline" {
 		b.Timeline = c.readTimeline(r, timeline.Query{On: id, From: "7d", Limit: shownLatest})
@@ -175,5 +178,5 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	if part == "" {
 		b.Topology = c.topologyOf(r.Context(), x, id)
 	}
-	return c.show(w, r, "node", page{Name: string(id), Nav: "/nodes", Caller: who, Body: b})
+	return c.show(w, r, "node", page{Name: cmp.Or(plain(n.Name), string(id)), Nav: "/nodes", Caller: who, Body: b})
 }

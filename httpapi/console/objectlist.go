@@ -89,6 +89,8 @@ type objectCell struct {
 	Title, Text string
 	Time        time.Time
 	Problem     bool
+	// Own says that the text is the console's, and is translated.
+	Own bool
 }
 
 // Name returns an object's name.
@@ -99,6 +101,7 @@ func (l *objectList) Cells(o listedObject) (cells []objectCell) {
 	for _, c := range l.columns[1:] {
 		cell := objectCell{Title: c.Title, Text: c.Text(o)}
 		cell.Problem = c.Translated && cell.Text == unrouted
+		cell.Own = c.Translated && c.Key == "kind"
 		if c.Class == timeClass {
 			cell.Time, _ = time.Parse(time.RFC3339, cell.Text) // zero if it is not set
 		}
@@ -143,6 +146,9 @@ func (c *console) objectListOf(r *http.Request, d formData) (*objectList, error)
 	if d.Fields[0].Variant {
 		columns = append(columns, variantColumn(d.Fields))
 	}
+	if d.Plural == "displays" {
+		columns = append(columns, column[listedObject]{Key: "kind", Title: "Kind", Translated: true, Text: displayKind})
+	}
 	if d.Plural == "channels" && c.reads(alert.Routes.Plural) {
 		routes, err := readObjects[alert.Route](c, r, alert.Routes.Plural)
 		if err != nil {
@@ -152,6 +158,14 @@ func (c *console) objectListOf(r *http.Request, d formData) (*objectList, error)
 	}
 	l.table, l.Empty = newTable(r, rows, d.Key, append(columns, fieldColumns(d, rows)...)...), len(rows) == 0
 	return l, nil
+}
+
+// displayKind says who a display is for.
+func displayKind(o listedObject) string {
+	if o.field("services") == "" {
+		return "Wall screen: shows internal alerts"
+	}
+	return "Status page for customers"
 }
 
 func variantColumn(fields []forms.Field) column[listedObject] {

@@ -20,7 +20,7 @@ var settings = []setting{
 	{"Access", "oidc-providers", "Single sign-on", "Sign-in through an OpenID Connect provider.", ""},
 	{"Access", "certificates", "Certificates", "Further DNS names and certificates of the console and the API.", ""},
 	{"Access", "endpoints", "Endpoint", "Outside addresses and trusted proxies.", ""},
-	{"Access", "displays", "Status pages", "Status pages for customers and walls for the office, which open by a link without a sign-in.", "/config?kind=displays"},
+	{"Access", "displays", "Status pages", "A status page tells customers whether your sites are up. It opens by its link, without a sign-in.", "/config?kind=displays"},
 	{"System", "pairs", "Pairs", "Two nodes that run failover groups.", ""},
 	{"System", "fence-devices", "Fence devices", "BMCs, hypervisors and cloud APIs that can power off a host.", ""},
 	{"System", "backup-schedules", "Backup schedules", "Regular backups to a directory of the leader's host.", ""},

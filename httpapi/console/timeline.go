@@ -23,6 +23,8 @@ type timelineRow struct {
 	Own bool
 	// Registered says that its node has a page.
 	Registered bool
+	// NodeName is the name that was given to its node, if any.
+	NodeName string
 	// Repeats counts the earlier lines of the same text that it stands for, and First is when the oldest was.
 	Repeats int
 	First   time.Time
@@ -133,8 +135,8 @@ func (c *console) readTimeline(r *http.Request, q timeline.Query) *timelineList 
 	list := &timelineList{Page: page, On: q.On, Problem: shownError(cmp.Or(errPage, errNodes))}
 	for i := 0; errNodes == nil && i < len(page.Entries); i++ {
 		e := page.Entries[i]
-		_, registered := x.Node(futago.FacilityID(e.Node))
-		list.Rows = append(list.Rows, &timelineRow{Entry: e, Own: q.Alert != 0 && e.Alert == q.Alert, Registered: registered})
+		node, registered := x.Node(futago.FacilityID(e.Node))
+		list.Rows = append(list.Rows, &timelineRow{Entry: e, Own: q.Alert != 0 && e.Alert == q.Alert, Registered: registered, NodeName: node.Name})
 	}
 	briefing := q.Alert != 0 || q.From == timeline.LastShift
 	if briefing && !wantsCSV(r) {

@@ -24,7 +24,7 @@
 
   const siteFields = [
     { key: "url", type: "string", label: "URL", required: true, example: "https://www.example.com/" },
-    { key: "name", type: "string", label: t("Name"), required: true, help: t("The site is listed under this name among the nodes.") },
+    { key: "name", type: "string", label: t("Name"), required: true, help: t("Lists and alerts show the site under this name.") },
     { key: "contains", type: "string", label: t("Must contain"), help: t("Text that the page must contain.") },
     { key: "user", type: "string", label: t("User"), help: t("If the site asks for a password (basic authentication).") },
     { key: "password", type: "secret", label: t("Password"), help: t("It is stored encrypted, and never shown again.") },
@@ -51,12 +51,22 @@
     throw e.fact?.code === "variable-is-secret" ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
   };
   const slug = (text) => text.replace(/(%..|[^A-Za-z0-9.])+/g, "-").slice(0, 64).replace(/^\W+|\W+$/g, "");
-  // siteNode returns the ID and the display name for a name as it was typed. One without Latin letters takes its ID from the URL.
-  function siteNode(name = "", url) {
+  // freeID returns an ID that no node or scope has, with a number at its end if necessary.
+  async function freeID(wanted) {
+    for (let n = 1, id = wanted; n <= 100; id = `${wanted.slice(0, 60)}-${++n}`) {
+      if (!await page.find("nodes", id) && !await page.find("scopes", id)) return id;
+    }
+    return `${wanted.slice(0, 54)}-${Date.now().toString(36)}`;
+  }
+  // siteNode returns the ID and the display name of a new site. An ID that was not typed is made unique.
+  // A name without Latin letters takes its ID from the URL.
+  async function siteNode(name = "", url, suggested) {
     if (!name) throw page.fieldError("name", "Fill in this field.");
-    if (page.isName(name)) return { id: name };
+    if (page.isName(name)) return { id: name === suggested ? await freeID(name) : name };
+    const { reply: similar } = await ui.api("GET", `/part/names?${new URLSearchParams({ kinds: "nodes", q: name })}`);
+    if (similar.some((node) => node.detail === name)) throw page.fieldError("name", "{} exists already. Choose another name.", name);
     const latin = name.normalize("NFKD").replace(/\p{M}/gu, "");
-    return { id: (/^[ -~]+$/.test(latin) && slug(latin).toLowerCase()) || slug(url.host + url.pathname), name };
+    return { id: await freeID((/^[ -~]+$/.test(latin) && slug(latin).toLowerCase()) || slug(url.host + url.pathname) || "site"), name };
   }
   const parameterField = (p, defaults) => ({ key: p.name, type: "string", label: uses.label(p.name), help: t(p.description ?? ""), example: defaults[p.name] });
 
@@ -79,7 +89,7 @@
       Object.assign(initial, stored.http, { name: (await get(page.pathOf("nodes", node))).name });
     }
     page.form = buildForm({ fields }, initial);
-    document.querySelector("h1").textContent = `${hasRequest && initial.name || node} · ${stored.template}`;
+    document.querySelector("h1").textContent = isSite ? initial.name || node : `${node} · ${stored.template}`;
     function read() {
       const entered = page.form.read(), [http, { name, ...rest }] = hasRequest ? splitSite(entered) : [undefined, {}];
       const changes = Object.entries(hasRequest ? rest : entered).filter(([key, value]) => value !== initial[key]), values = Object.fromEntries(changes);
@@ -98,18 +108,18 @@
   function site() {
     page.form = buildForm({ fields: siteFields });
     let suggested = "";
-    function read() {
+    async function read() {
       const [http, { name, ...values }] = splitSite(page.form.read(true)), url = siteAddress(values.url);
-      return { node: siteNode(name, url), values: { ...values, url: url.href }, http: Object.values(http).some(Boolean) ? http : undefined };
+      return { node: await siteNode(name, url, suggested), values: { ...values, url: url.href }, http: Object.values(http).some(Boolean) ? http : undefined };
     }
     page.show([page.form.element], t("Save"), async () => {
-      const { node, values, http } = read();
+      const { node, values, http } = await read();
       await uses.send("web-site", [node.id], { values, http, create: true, display_name: node.name }, call).catch((e) => {
         throw e.status === 412 ? page.fieldError("name", "{} exists already. Choose another name.", node.id) : e;
       }).catch(explain);
       await page.done(t("{} is now monitored.", node.name ?? node.id), nodePage(node.id));
     }, page.button("test", t("Test"), async () => {
-      const { node, values, http } = read();
+      const { node, values, http } = await read();
       await test(await uses.tests("web-site", [node.id], { values, http }).catch(explain), values.url);
     }));
     input("url").addEventListener("input", ({ target }) => {
@@ -124,7 +134,8 @@
     const all = (await get("available-templates")).filter((x) => !x.parameters?.some((p) => p.variable)), names = all.map((x) => x.name);
     const choices = [...new Set([...chosen, ...offered, ...all.filter((x) => !x.shipped).map((x) => x.name)])].filter((x) => names.includes(x));
     page.form = buildForm({ fields: [
-      declared("id"), declared("addresses", { label: t("Address"), required: platform !== "linux", help: t(platform === "linux" ? "Optional with an agent, which reports it." : "An IP address or a DNS name.") }), declared("scopes"),
+      declared("id", { label: t("Name"), help: t("Such as the host name. Letters, digits and . _ @ -, without spaces.") }), declared("addresses", { label: t("Address"), required: platform !== "linux", help: t(platform === "linux" ? "Optional with an agent, which reports it." : "An IP address or a DNS name.") }),
+      declared("scopes", { help: t("Optional. A scope is a group of hosts or sites, such as an office.") }),
       { key: "templates", type: "list", label: t("What to monitor"), choices, details: Object.fromEntries(all.map((x) => [x.name, t(x.description ?? "")])) },
       ...access ? [declared(access)] : [], declared("description", { advanced: true }), declared("credentials"), declared("via"),
     ] }, { templates: chosen.filter((x) => names.includes(x)), scopes: query.has("scope") ? query.getAll("scope") : undefined, ...access && { [access]: {} } });

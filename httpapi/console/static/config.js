@@ -87,6 +87,35 @@
     return { element: h("div", {}, data.yaml && !data.flow && tabs, slot), read };
   }
 
+  // arrangeDisplay leaves only the fields of a status page, or of a wall screen.
+  function arrangeDisplay(field, isWall) {
+    Object.assign(field("on"), { hidden: !isWall, label: t("Show only"), help: t("A scope, which is a group of sites and hosts. Default: everything.") });
+    field("time_zone").hidden = isWall;
+    const services = Object.assign(field("services"), { hidden: isWall, required: true, label: t("Sites and hosts"), help: t("The page shows whether each is up, and no addresses or error messages.") });
+    const member = (k, changes) => ({ ...services.item.fields.find((f) => f.key === k), ...changes });
+    services.item.fields = [
+      member("on", { required: true, pick: "nodes scopes", label: t("Site or host"), help: t("Or a scope, which is a group of them.") }),
+      member("name", { required: false, label: t("Shown as"), help: t("The name that customers see. Default: its own name.") }),
+      member("monitor", { advanced: true }),
+    ];
+  }
+  // completeServices names a status page's services. Without any, the API would publish a wall screen.
+  async function completeServices({ services }) {
+    if (!services?.length) throw page.fieldError("services", "Choose at least one site or host.");
+    for (const service of services.filter((s) => s.on && !s.name)) service.name = (await page.find("nodes", service.on) ?? await page.find("scopes", service.on))?.name || service.on;
+  }
+  const wallWarning = () => Object.assign(note("poor",
+    t("A wall screen shows the overview in your own office. Anyone with its link sees, without signing in, your open alerts with host names, internal URLs and error messages. Do not give it to customers.")), { id: "reveals" });
+
+  // webhookChoices offers each known service as a type of its own, and then any other webhook.
+  const serviceNames = { teams: "Microsoft Teams", pagerduty: "PagerDuty", "google-chat": "Google Chat", ntfy: "ntfy" };
+  const presets = fields.find((f) => f.key === "webhook")?.fields?.find((f) => f.key === "preset")?.choices ?? [];
+  const webhookChoices = (webhook) => [...presets, undefined].map((preset) => ({
+    ...webhook, choice: preset, label: preset ? serviceNames[preset] ?? preset.replace(/^./, (c) => c.toUpperCase()) : t("Other webhook"), help: preset ? "" : webhook.help,
+    fields: webhook.fields.filter((f) => f.key !== "preset" && (f.key !== "routing_key" || preset === "pagerduty")),
+    matches: (stored) => (stored.preset || undefined) === preset, sets: { preset, routing_key: undefined },
+  }));
+
   async function edit(name) {
     const [stored, routes] = await Promise.all([name && call("GET", pathOf(name)), readRoutes()]);
     const unchanged = stored?.etag ? { "If-Match": stored.etag } : {}, field = (k) => fields.find((f) => f.key === k);
@@ -106,10 +135,15 @@
         if (target.name === "role") for (const box of page.root.querySelectorAll("[name=role]")) if (box !== target && (builtIn(box) || builtIn(target))) box.checked = false;
       });
     }
-    const view = views(name ? stored.reply : await proposed()), offer = writes && !stored?.reply?.heartbeat ? routeOffer(routes, name) : null;
+    const initial = name ? stored.reply : await proposed();
+    const isWall = plural === "displays" && (name || query.has("copy") ? !initial.services?.length : query.has("wall"));
+    if (plural === "displays") arrangeDisplay(field, isWall);
+    if (plural === "channels") fields.splice(fields.indexOf(field("webhook")), 1, ...webhookChoices(field("webhook")));
+    const view = views(initial), offer = writes && !stored?.reply?.heartbeat ? routeOffer(routes, name) : null;
     async function read() {
       const value = await view.read();
       page.checkName(key, value[key]);
+      if (plural === "displays" && !isWall) await completeServices(value);
       return value;
     }
     async function save() {
@@ -126,13 +160,14 @@
       await page.done(`${t("Saved {}.", value[key])} ${more ?? ""}`, plural === "displays" ? `${list}&name=${encodeURIComponent(value[key])}` : pageOf(value[key]));
     }
     async function remove() {
+      if (plural === "nodes") return removeNode(name).then(() => page.report());
       await call("DELETE", `${pathOf(name)}?dry_run=true`, null, unchanged);
       if (!await ui.confirm(t("Remove {}?", name), shared.concat((await page.messages(page.warnings)).map((w) => w.replace(/^this/, "This"))))) return page.report();
       await call("DELETE", pathOf(name), null, unchanged);
       page.warnings.length = 0;
       await page.done(t("Removed {}.", name), data.home || list);
     }
-    page.show([view.element, offer?.element], writes && t("Save"), save,
+    page.show([isWall && wallWarning(), view.element, offer?.element], writes && t("Save"), save,
       writes && tests[plural] && page.button("test", t("Test"), async () => page.report(...await tests[plural](await read()))),
       link(pageOf(name), t(writes ? "Cancel" : "Back"), "button quiet"), writes && name && page.button("remove", t("Remove"), remove, "quiet danger push"));
     if (!writes) page.report(note("", t("Your role may not change this.")));
@@ -147,7 +182,7 @@
   // The proposed name of a new channel follows its type.
   page.root.addEventListener("input", ({ target }) => {
     const name = page.root.querySelector("[name=name]");
-    if (data.flow === "mail" && target.name === "variant" && ["mail", "chat"].includes(name.value)) ui.changed(name, target.value === "webhook" ? "chat" : "mail");
+    if (data.flow === "mail" && target.name === "variant" && ["mail", "chat"].includes(name.value)) ui.changed(name, ["webhook", ...presets].includes(target.value) ? "chat" : "mail");
   });
 
   edit(query.get("name")).catch(page.fail);

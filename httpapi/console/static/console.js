@@ -48,7 +48,7 @@ const ui = (() => {
     const reply = r.headers.get("Content-Type")?.includes("json") && r.status !== 204 ? await r.json() : null;
     if (r.ok) return { reply, etag: r.headers.get("ETag"), warning: r.headers.get("Futago-Warning") };
     const message = [reply?.detail ?? `HTTP ${r.status}`, reply?.action].filter(Boolean).join("; ");
-    throw Object.assign(new Error(message), { status: r.status, errors: reply?.errors, fact: reply?.fact });
+    throw Object.assign(new Error(message), { status: r.status, detail: reply?.detail, errors: reply?.errors, fact: reply?.fact });
   }
 
   // temporarily sends a silence that apply does not prune. A cluster below version 6 refuses the field.
@@ -65,13 +65,18 @@ const ui = (() => {
   }
   const flash = (text) => sessionStorage.setItem("flash", text);
 
-  // confirm asks a question, with a list of consequences. It resolves to the answer.
-  const confirm = (question, details = []) => new Promise((resolve) => {
-    const dialog = h("dialog", { id: "confirm", ariaLabel: question, onclose: () => { dialog.remove(); resolve(dialog.returnValue === "yes"); } },
-      h("form", { method: "dialog", className: "stack" }, h("h2", {}, question), details.length > 0 && h("ul", {}, ...details.map((text) => h("li", {}, text))),
-        h("div", { className: "buttons" }, h("button", { value: "yes" }, t("Yes")), h("button", { className: "quiet", autofocus: true }, t("Cancel")))));
+  // ask shows a heading, a list and buttons. It resolves to whether the answer was yes.
+  const ask = (heading, details, ...buttons) => new Promise((resolve) => {
+    const dialog = h("dialog", { id: "confirm", ariaLabel: heading, onclose: () => { dialog.remove(); resolve(dialog.returnValue === "yes"); } },
+      h("form", { method: "dialog", className: "stack" }, h("h2", {}, heading), details.length > 0 && h("ul", {}, ...details.map((text) => h("li", {}, text))),
+        h("div", { className: "buttons" }, ...buttons)));
     document.body.appendChild(dialog).showModal();
   });
+  // confirm asks a question, with a list of consequences. inform has nothing to agree to.
+  const confirm = (question, details = []) => ask(question, details, h("button", { value: "yes" }, t("Yes")), h("button", { className: "quiet", autofocus: true }, t("Cancel")));
+  const inform = (heading, details) => ask(heading, details, h("button", { className: "quiet", autofocus: true }, t("Close")));
+  // warnings splits the warnings of a reply, whose headers fetch has joined.
+  const warnings = (header) => header.split(/, (?=this |node |monitor |and \d+ more$)/);
 
   // submits is the one way in which a form is sent. It runs work once at a time, and shows its error
   // in the form's alert or a toast, unless fail does that. The page and its text stay.
@@ -238,5 +243,5 @@ const ui = (() => {
   if (sessionStorage.getItem("flash")) toast(sessionStorage.getItem("flash"));
   sessionStorage.removeItem("flash");
 
-  return { h, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, exactQuantity, formatSecond, byteSteps };
+  return { h, icon, colour, api, temporarily, toast, flash, quantity, formatTime, parseTime, localTimes, timeInput, changed, now, submits, signedOut, confirm, inform, warnings, exactQuantity, formatSecond, byteSteps };
 })();

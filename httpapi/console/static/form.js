@@ -158,19 +158,21 @@ const buildForm = (() => {
   }
 
   // variant chooses one of several types. What was typed for another type is kept until the form is left.
+  // Types that share a key each have a choice, a test of whether a value matches, and the values that choosing it sets.
   function variant(list, value, context) {
     const built = new Map(), slot = h("div"), more = h("div"), about = h("p", { className: "sub" });
-    const input = h("select", { oninput: show }, ...list.map((x) => h("option", { value: x.key, selected: !!value[x.key] }, x.label)));
+    const isStored = (x) => !!value[x.key] && (x.matches?.(value[x.key]) ?? true);
+    const input = h("select", { oninput: show }, ...list.map((x) => h("option", { value: x.choice ?? x.key, selected: isStored(x) }, x.label)));
     const chosen = () => list[input.selectedIndex];
     function show() {
       const x = chosen(), proposed = x.key === "schedule" ? { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone } : {};
-      if (!built.has(x)) built.set(x, members(x, value[x.key] ?? proposed, context));
+      if (!built.has(x)) built.set(x, members(x, isStored(x) ? value[x.key] : { ...proposed, ...value[x.key], ...x.sets }, context));
       about.textContent = x.help ?? "";
       slot.replaceChildren(built.get(x).main);
       more.replaceChildren(built.get(x).more);
     }
     show();
-    const read = (at, around) => Object.fromEntries(list.map((x) => [x.key, x === chosen() ? built.get(x).read(at(x.key), around) : undefined]));
+    const read = (at, around) => ({ ...Object.fromEntries(list.map((x) => [x.key, undefined])), [chosen().key]: built.get(chosen()).read(at(chosen().key), around) });
     return { chooser: row({ key: "variant", label: t("Type") }, h("div", { className: "control" }, input, about), input), main: slot, more, chosen, read };
   }
 

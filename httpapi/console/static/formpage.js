@@ -6,7 +6,7 @@ const formPage = (() => {
 
   page.call = async (method, path, body, headers) => {
     const result = await ui.api(method, `/api/v1/${path}`, body, headers);
-    if (result.warning) warnings.push(...result.warning.split(/, (?=this |node |monitor |and \d+ more$)/)); // fetch joins the headers
+    if (result.warning) warnings.push(...ui.warnings(result.warning));
     return result;
   };
   page.get = async (path) => (await page.call("GET", path)).reply;
@@ -31,7 +31,7 @@ const formPage = (() => {
     [/expected (number|length) <= /, "the maximum is "], [/expected number >= /, "must be at least "],
     [/dial (tcp|udp)( \S+)?: (connect: )?|tls: failed to verify certificate: x509: /g, ""],
     [/json: cannot unmarshal number (\S+) into.*/, "$1 is out of range"],
-    [/insecure disables verification/, "to accept it, tick “Skip certificate check”"],
+    [/“Skip certificate check” \(insecure\) disables verification/, "to accept it, tick “Skip certificate check”"],
     [/the stored secret is kept only for the same target.*/, "enter it again, because the stored secret is never sent to a changed address"],
     [/name a node with --on/, "test it on one node"],
   ];

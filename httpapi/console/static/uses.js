@@ -29,22 +29,10 @@ const uses = (() => {
   const send = async (template, names, intent, call = direct, query = "") => (await call("POST", `template-uses${query}`, { template, names, ...intent })).reply;
   const preview = (template, names, intent) => send(template, names, intent, direct, "?dry_run=true");
 
-  // removal resolves to the warnings of removing a node that is only a name for its URL, or to null if something else uses it.
-  async function removal(path) {
-    const dry = await direct("DELETE", `${path}?dry_run=true`).catch((e) => { if (![403, 409].includes(e.status)) throw e; });
-    return dry ? [dry.warning && await errorText(dry.warning)].filter(Boolean) : null;
-  }
-  async function operate(node, use, action, last) {
-    const path = `nodes/${encodeURIComponent(node)}`, warnings = action === "drop" && last && await removal(path);
-    if (warnings) {
-      if (!await ui.confirm(t("Remove {} and stop its checks?", node), warnings)) return;
-      await direct("DELETE", path);
-      ui.flash(t("Removed {}.", node));
-      return location.assign("/nodes");
-    }
+  async function operate(node, use, action) {
     if (action === "drop") {
       await preview(use.template, [node], { action }); // a refusal comes before the question
-      if (!await ui.confirm(t("Stop monitoring {} as {}?", node, use.template), [t("No other node changes.")])) return;
+      if (!await ui.confirm(t("Stop the checks of {} on {}?", use.template, node), [t("It stays in the list of nodes, with its other checks. No other node changes.")])) return;
     }
     await send(use.template, [node], { action });
     ui.flash(t("Saved {}.", node));
@@ -52,17 +40,18 @@ const uses = (() => {
   }
 
   async function show(panel) {
-    const { node, writes, bare, site } = panel.dataset, list = await of(node);
+    const { node, writes, removes, site } = panel.dataset, list = await of(node);
     const value = ([name, text]) => h("div", {}, h("dt", {}, label(name)), h("dd", {}, name.endsWith("_ms") && !isNaN(text) ? `${text} ms` : text));
     const request = ({ user, status, headers } = {}) => Object.entries({ user, status: status?.join(", "), headers: Object.keys(headers ?? {}).join(", ") }).filter(([, text]) => text);
+    const isSite = (use) => site && use.template === "web-site"; // its Edit and Remove are in the heading
     const buttons = (use) => h("span", { className: "buttons push" },
-      !(site && use.template === "web-site") && h("a", { className: "button quiet small", href: `/add/use?${new URLSearchParams({ node, template: use.template })}` }, ui.icon("pencil"), t("Edit")),
+      !isSite(use) && h("a", { className: "button quiet small", href: `/add/use?${new URLSearchParams({ node, template: use.template })}` }, t("Adjust these checks")),
       h("button", { className: "quiet small", value: use.paused ? "resume" : "pause" }, use.paused ? t("Resume checks") : t("Pause checks")),
-      h("button", { className: "quiet small danger", value: "drop" }, t("Remove")));
+      !(isSite(use) && removes) && h("button", { className: "quiet small danger", value: "drop" }, t("Stop these checks")));
     const row = (use) => ui.submits(h("form", { className: "body use", ariaLabel: use.template },
-      h("b", {}, use.template), use.paused && h("span", { className: "is" }, t("Checks are paused")),
+      h("b", {}, isSite(use) ? t("Web site") : t("Template {}", use.template)), use.paused && h("span", { className: "is" }, t("Checks are paused")),
       h("dl", {}, ...Object.entries(use.values).sort(([a], [b]) => (b === "url") - (a === "url")).concat(request(use.http)).map(value)), writes && buttons(use)),
-    (_, action) => operate(node, use, action, bare && list.length === 1));
+    (_, action) => operate(node, use, action));
     panel.replaceChildren(...list.map(row));
     panel.hidden = !list.length;
   }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
@@ -35,7 +36,9 @@ func Departures(x *repository.Index, c futago.RepositoryChange) (list []resource
 				d.Through = removed
 			}
 		}
-		d.Emptied = len(d.Nodes)+len(members) == 0 && len(x.Nodes(id)) > 0
+		// The scope of a shipped template only lists the nodes that use it, so it may well be empty.
+		ofTemplate := slices.Contains(templates.ShippedNames(), string(id))
+		d.Emptied = !ofTemplate && len(d.Nodes)+len(members) == 0 && len(x.Nodes(id)) > 0
 		if d.Emptied || len(d.Nodes) > 0 {
 			list = append(list, d)
 		}

@@ -54,6 +54,14 @@ async function compareNumbers(pages) {
     if (got.length !== want.length || !want.every((at, i) => Date.parse(got[i].dateTime) === at && shows(got[i], at))) report(`times of ${selector}`, text, want.map(local));
   }
 
+  // A node's name is compared here, and then taken out, so that each page finds the node by its ID.
+  for (const id of all(".node-id")) {
+    const name = id.previousElementSibling;
+    same(`name of ${id.textContent}`, name.textContent, (await get("nodes")).find((n) => n.id === id.textContent)?.name);
+    name.nextSibling.remove(); // the space between them
+    name.remove();
+  }
+
   const routes = pages({ all, get, numbers, texts, times, same, seconds, local, plots, now, fixed: claim });
   for (const [route, check] of Object.entries(routes)) {
     const match = new RegExp(`^(?:${route.replaceAll("ID", "([^/]+)")})$`).exec(decodeURIComponent(location.pathname));

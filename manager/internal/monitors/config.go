@@ -192,7 +192,7 @@ func (e *Engine) reload(ctx context.Context, replica *task.Replica) error {
 			next.inheritDemand(in)
 			e.succeed(in, next)
 		} else {
-			e.retire(in)
+			e.retire(in, c.whyRetired(in.target))
 		}
 	}
 	for _, in := range added {

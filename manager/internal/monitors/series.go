@@ -150,7 +150,7 @@ func (e *Engine) succeed(in, next *instance) {
 	before, after := in.policy.PromQL, next.policy.PromQL
 	rekeyed := before.Alerting() != after.Alerting() || before.Alerting() && !maps.Equal(before.Labels, after.Labels)
 	if rekeyed || in.alertsOnOtherNodes() != next.alertsOnOtherNodes() {
-		e.retire(in)
+		e.retire(in, retired)
 		next.state = monitoring.State{}
 		next.stored = memory{}
 	}

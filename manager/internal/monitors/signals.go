@@ -31,6 +31,7 @@ const (
 
 	stalled = "no check has completed for more than two intervals; the leader may be overloaded"
 	retired = "the monitor no longer runs on this node"
+	onPause = "the checks of this node were paused"
 )
 
 // observe evaluates a result of the leader or an agent.
@@ -178,10 +179,19 @@ func (e *Engine) refresh(in *instance) {
 	}
 }
 
+// whyRetired says why a configuration has no instance for a target.
+func (c *config) whyRetired(t target) string {
+	d := c.monitors[t.monitor]
+	if d != nil && d.Policy != nil && d.UseOf(t.node).Paused {
+		return onPause
+	}
+	return retired
+}
+
 // retire closes the alerts of an instance that was removed. The caller holds mu.
-func (e *Engine) retire(in *instance) {
+func (e *Engine) retire(in *instance, why string) {
 	for _, key := range in.state.Retire() {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(key), Priority: alert.Removed, Message: retired, Fact: fact.Sentence(retired)})
+		e.signals = append(e.signals, alert.Signal{Subject: in.subject(key), Priority: alert.Removed, Message: why, Fact: fact.Sentence(why)})
 	}
 	e.storeMemory(in, memory{})
 	e.endSeries(in)
@@ -268,7 +278,8 @@ func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error 
 		if in := c.owner(t); in != nil {
 			in.state.Adopt(in.policy, a)
 		} else {
-			e.signals = append(e.signals, alert.Signal{Subject: a.SignalledAs(), Priority: alert.Removed, Message: retired, Fact: fact.Sentence(retired)})
+			why := c.whyRetired(t)
+			e.signals = append(e.signals, alert.Signal{Subject: a.SignalledAs(), Priority: alert.Removed, Message: why, Fact: fact.Sentence(why)})
 		}
 	}))
 }

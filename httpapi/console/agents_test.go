@@ -1,0 +1,22 @@
+package console
+
+import (
+	"testing"
+
+	"github.com/futago/futago"
+)
+
+func TestSilentAgentStaysWithItsNode(t *testing.T) {
+	r := roster{agents: make([]agentRow, 2), count: [4]int{agentAway: 2}}
+	r.agents[0].Name, r.agents[0].Facilities = "host-7", []futago.FacilityID{"web1"}
+	r.agents[1].Name = "DB1"
+	for node, want := range map[futago.FacilityID]string{"web1": "host-7", "db1": "DB1", "sw1": ""} {
+		got := ""
+		for _, a := range r.silentOf(&futago.Node{ID: node}) {
+			got += a.Name
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", node, got, want)
+		}
+	}
+}

@@ -1,0 +1,83 @@
+package manager_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/test/browsertest"
+)
+
+func (c *consoleSite) addSite(url, name string) {
+	c.t.Helper()
+	c.Open(c.base + "/add")
+	c.Type("#form [name=url]", url)
+	if name != "" {
+		c.Fill("#form [name=name]", name)
+	}
+	c.Fill("#form [name=every]", "1s")
+	c.Click("#save", "")
+}
+
+// TestConsoleNamesAndRemovals adds sites that differ only in their query, publishes them, and removes a site and a host.
+func TestConsoleNamesAndRemovals(t *testing.T) {
+	c := newSingleHost(t, browsertest.New(t))
+	const id = "127.0.0.1-9"
+	for i, name := range []string{"営業部", "総務部", ""} {
+		query := fmt.Sprint("?p=", i)
+		c.addSite("http://127.0.0.1:9/"+query, name)
+		c.See("#uses", query)
+	}
+	c.admin.stores("nodes/"+id, "営業部")
+	c.admin.stores("nodes/"+id+"-2", "総務部")
+	c.admin.do(200, "GET", "nodes/"+id+"-3", "")
+	for _, taken := range []string{"営業部", id + "-2"} {
+		c.addSite("http://127.0.0.1:9/other", taken)
+		c.See("#form p.warn", taken+" exists already")
+	}
+
+	down := c.admin.awaitAlerts("on="+id, 1, (*alert.Alert).Open)[0]
+	c.inspectAll("named-alerts", "/alerts")
+	c.See(".alerts td.node", "営業部")
+	c.inspectAll("named-nodes", "/nodes")
+	c.See(".nodes td.main", "総務部")
+	c.admin.do(200, "POST", "template-uses", `{"template":"web-site","names":["`+id+`"],"action":"pause"}`)
+	c.admin.await(fmt.Sprint("alerts/", down.ID), "the checks of this node were paused")
+
+	c.inspectAll("new-status-page", "/config?kind=displays&new")
+	c.wantNone("#reveals", "the warning of a wall screen")
+	c.inspectAll("new-wall", "/config?kind=displays&new&wall")
+	c.See("#reveals", "internal URLs")
+	c.Type("#form [name=name]", "office")
+	c.Click("#save", "")
+	c.See("#display-link", "/display/office")
+	c.admin.do(200, "PUT", "displays/public", fmt.Sprintf(`{"name":"public","services":[{"name":"A","on":"%s"},{"name":"B","on":"%[1]s-2"}]}`, id))
+	c.inspectAll("status-pages", "/config?kind=displays")
+	c.See("#objects tr:has(a[href$=office])", "Wall screen")
+	c.See("#objects tr:has(a[href$=public])", "Status page for customers")
+
+	c.Open(c.base + "/nodes/" + id + "-2")
+	c.Click("#remove-node", "")
+	c.seeExactly("#confirm li:last-child", "It is taken off this status page: public")
+	c.Click("#confirm button", "Yes")
+	c.See("#toasts", "Removed 総務部")
+
+	_, start := c.admin.s.enrolMonitored(t, c.admin.at)
+	start()
+	c.admin.await("agents", `"connected":true`)
+	c.admin.do(200, "POST", "template-uses", `{"template":"linux-host","names":["n1"]}`)
+	c.inspectAll("host", "/nodes/n1")
+	c.See("#uses button", "Stop these checks")
+	_, header := c.admin.do(204, "DELETE", "nodes/n1?dry_run=true", "")
+	warnings := strings.Join(header.Values("Futago-Warning"), ", ")
+	if strings.Contains(warnings, "without nodes") {
+		t.Errorf("a template's scope is warned about: %s", warnings)
+	}
+	c.Click("#remove-node", "")
+	c.See("#confirm", "futago agents remove n1")
+	c.Inspect("remove-host")
+	c.Click("#confirm button", "Yes")
+	c.See("#toasts", "Removed n1")
+	c.admin.do(404, "GET", "nodes/n1", "")
+}
