@@ -194,6 +194,10 @@ func (s *Sender) SendWithLinks(ctx context.Context, c *Channel, m alert.Message,
 	if m.RenewsToken {
 		return s.renewToken(ctx, c)
 	}
+	defaultWording := c.Subject == "" && c.Text == ""
+	if c.Webhook != nil && c.Webhook.isChat() && defaultWording {
+		m = underNodeNames(m)
+	}
 	if c.Webhook != nil && c.Webhook.Preset == slack {
 		m = escaped(m, slackEscaper.Replace)
 	}

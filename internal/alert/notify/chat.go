@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/alertfact"
 )
 
@@ -21,6 +22,25 @@ const (
 type chatPost struct {
 	text  string
 	parts []string
+}
+
+// isChat reports whether the webhook posts to a chat service.
+func (w *Webhook) isChat() bool {
+	_, isChatService := chatServices[w.Preset]
+	return isChatService || w.Preset == slack || w.Preset == "teams"
+}
+
+// underNodeNames returns a message that calls each node by its display name, with the ID as a detail.
+func underNodeNames(m alert.Message) alert.Message {
+	m.Alerts = slices.Clone(m.Alerts)
+	for i := range m.Alerts {
+		n := &m.Alerts[i]
+		if n.NodeName != "" {
+			n.Subject = n.Shown()
+			n.Node, n.NodeName = oneLine(n.NodeName), n.Node
+		}
+	}
+	return m
 }
 
 // chat sends a message to a service whose posts have a limit. One that is too long becomes a line for each alert.

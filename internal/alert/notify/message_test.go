@@ -131,6 +131,31 @@ func TestSlackKeepsTheTemplatesMarkup(t *testing.T) {
 	}
 }
 
+func TestChatCallsANodeByItsName(t *testing.T) {
+	bodies := make(chan []byte, 1)
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { bodies <- must(io.ReadAll(r.Body)) }))
+	defer server.Close()
+	m := recovery()
+	n := &m.Alerts[0]
+	n.Name, n.Key, n.Node, n.NodeName, n.Address = "web-page", "", "r-d", "R&D <社内>", ""
+	for wording, want := range map[string][]string{
+		"":                                 {"] web-page on R&amp;D &lt;社内&gt;\n", "Node: R&amp;D &lt;社内&gt; (r-d)\n"},
+		"subject: 'on {{.Alert.Node}}!', ": {"on r-d!\n"},
+	} {
+		c := channel(t, "{"+wording+"webhook: {preset: slack, url: '"+server.URL+"'}}")
+		if err := new(Sender).Send(t.Context(), c, m); err != nil {
+			t.Fatal(err)
+		}
+		var got struct{ Text string }
+		err := json.Unmarshal(<-bodies, &got)
+		for _, part := range want {
+			if err != nil || !strings.Contains(got.Text, part) {
+				t.Errorf("got %q, %v; want %q in it", got.Text, err, part)
+			}
+		}
+	}
+}
+
 func TestRefusalHasItsCause(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusGone)
