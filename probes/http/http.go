@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -191,6 +192,10 @@ func (p Probe) explain(at string, f *Failure, partial bool, took time.Duration) 
 		action := "check its certificate and expiry date; “Skip certificate check” (insecure) disables verification"
 		if p.Insecure {
 			action = "check that it offers TLS 1.0 or later with RSA or ECDHE, and whether it needs a client certificate"
+		}
+		_, withoutTLS := errors.AsType[tls.RecordHeaderError](f.Err)
+		if withoutTLS || errors.Is(f.Err, http.ErrSchemeMismatch) {
+			action = "that port does not use TLS, so try http:// in the URL"
 		}
 		return wrap(futago.CodeUnavailable, action, "the TLS handshake with %s failed", at)
 	case StageAnswer:

@@ -136,7 +136,7 @@ func TestLook_Impostors(t *testing.T) {
 		})
 	}
 	t.Run("no encryption", func(t *testing.T) {
-		expect(t, look(t, probe.Probe{URL: "https://" + probetest.Listen(t, say("HTTP/1.1 400 Bad\r\n\r\n")).String()}, patience), probe.StageTLS, "the TLS handshake with")
+		expect(t, look(t, probe.Probe{URL: "https://" + probetest.Listen(t, say("HTTP/1.1 400 Bad\r\n\r\n")).String()}, patience), probe.StageTLS, "the TLS handshake with", "try http://")
 		expect(t, look(t, probe.Probe{URL: "https://" + probetest.Listen(t, wait).String()}, hung), probe.StageTLS, "did not complete the TLS handshake within")
 	})
 }
