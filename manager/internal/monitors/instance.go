@@ -171,7 +171,7 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 		return calls.Checker(e.env, e.o.Outages, check.Call, in.monitor, in.node)
 	}
 	if check.Agent != nil {
-		return e.endingInstallation(in.node, e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection))
+		return e.endingInstallation(in.node, e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection, e.hasFailed(in)))
 	}
 	if check.PromQL != nil {
 		return e.queryChecker(check.PromQL, in)
@@ -202,8 +202,9 @@ func (e *Engine) networkChecker(c *monitoring.Check, n *futago.Node) monitoring.
 const quietAgent = 30 * time.Second
 
 // agentChecker checks a node's agent. With probe, it finds a hung one even if no results are overdue.
-func (e *Engine) agentChecker(node futago.FacilityID, probe bool) monitoring.Checker {
-	seen := false
+// It does not wait for an agent that an earlier leader has lost.
+func (e *Engine) agentChecker(node futago.FacilityID, probe, lost bool) monitoring.Checker {
+	seen := lost
 	return func(ctx context.Context) monitoring.Result {
 		p := e.o.Agents.Presence(node)
 		seen = seen || p.Connected

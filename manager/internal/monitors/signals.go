@@ -117,13 +117,17 @@ func (e *Engine) record(in *instance, at time.Time, r monitoring.Result) {
 // recordLostAgent adds to the history that a node's agent is lost, or has just returned. A connected one costs no sample.
 func (e *Engine) recordLostAgent(in *instance, at time.Time, r monitoring.Result) {
 	up, known := in.policy.Up(r)
-	e.mu.Lock()
-	was := in.state.Up(in.policy)
-	e.mu.Unlock()
-	wasLost := was != nil && !*was
-	if known && (up == 0 || wasLost) {
+	if known && (up == 0 || e.hasFailed(in)) {
 		e.o.History.Add(monitoring.Sample{Monitor: in.monitor, Type: monitoring.UpType, Node: in.node, Value: monitoring.Value{Metric: monitoring.AgentUpMetric, Value: up}, At: at})
 	}
+}
+
+// hasFailed reports whether a check's latest result is a confirmed failure.
+func (e *Engine) hasFailed(in *instance) bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	up := in.state.Up(in.policy)
+	return up != nil && !*up
 }
 
 // recordUp adds to the history whether the items of a node were up.

@@ -20,12 +20,14 @@ import (
 type agentHosts struct {
 	*tasktest.Sim
 	connected atomic.Bool
-	sent      uint64
+	// expected says that the leader is too new to miss them.
+	expected atomic.Bool
+	sent     uint64
 }
 
 func (h *agentHosts) Presence(futago.FacilityID) monitoring.Presence {
 	if !h.connected.Load() {
-		return monitoring.Presence{}
+		return monitoring.Presence{Expected: h.expected.Load()}
 	}
 	return monitoring.Presence{Connected: true, Capable: true, Polled: time.Now()}
 }
@@ -108,7 +110,14 @@ func TestSimHostWithALostAgentIsDownUnlessItAnswers(t *testing.T) {
 		h := newAgentHosts(s)
 		h.pass(5*time.Minute, true)
 		h.pass(5*time.Minute, false)
+		h.expected.Store(true)
 		s.Transfer()
+		h.pass(30*time.Second, false)
+		state := statusOf(s, "alone").State
+		if state != display.Outage {
+			s.Errorf("under a new leader, alone is %s", state)
+		}
+		h.expected.Store(false)
 		h.pass(5*time.Minute+30*time.Second, false)
 		alone, pinged := statusOf(s, "alone"), statusOf(s, "pinged")
 		if alone.State != display.Outage || *alone.Available > 50 || pinged.State == display.Outage || *pinged.Available != 100 {
@@ -117,7 +126,7 @@ func TestSimHostWithALostAgentIsDownUnlessItAnswers(t *testing.T) {
 		for _, length := range []time.Duration{5 * time.Minute, 70 * time.Minute} { // then the hour is stored
 			h.pass(length, true)
 			got, state := h.outages(), statusOf(s, "alone").State
-			if got != "alone 1 10;pinged 0 0;" || state != display.Operational {
+			if got != "alone 1 11;pinged 0 0;" || state != display.Operational {
 				s.Errorf("after %s, alone is %s, and the report has %s", length, state, got)
 			}
 		}
