@@ -60,8 +60,10 @@ func TestConsoleNamesAndRemovals(t *testing.T) {
 	c.Open(c.base + "/nodes/" + id + "-2")
 	c.Click("#remove-node", "")
 	c.seeExactly("#confirm li:last-child", "It is taken off this status page: public")
+	c.See("#confirm", "Its history stays. A new site or host with the ID "+id+"-2 continues it")
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed 総務部")
+	c.useDisplayNames()
 
 	_, start := c.admin.s.enrolMonitored(t, c.admin.at)
 	start()
@@ -80,4 +82,53 @@ func TestConsoleNamesAndRemovals(t *testing.T) {
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed n1")
 	c.admin.do(404, "GET", "nodes/n1", "")
+}
+
+// useDisplayNames adds a host under a name that is not a valid ID, and types that name into other forms.
+func (c *consoleSite) useDisplayNames() {
+	c.t.Helper()
+	const name, unknown = "倉庫 サーバー #1", `there is no node or scope "倉庫 2"`
+	c.Open(c.base + "/add/host")
+	c.Type("#form [name=id]", name)
+	c.Click("#save", "")
+	c.See(".steps h2", "Run this on "+name)
+	c.admin.stores("nodes/host", name)
+
+	c.Open(c.base + "/config?kind=displays&new")
+	c.Type("#form [name=name]", "お客様 status")
+	c.Fill(".entry [name=on]", "倉庫 2")
+	c.Click("#save", "")
+	c.See("#form p.warn", unknown)
+	c.Fill(".entry [name=on]", name)
+	c.Click("#save", "")
+	c.See("#display-link", "/display/status")
+	c.wantNone("#peer-link", "a link to a second manager")
+	c.admin.stores("displays/status", `"title":"お客様 status"`)
+	c.admin.stores("displays/status", `{"name":"`+name+`","on":"host"}`)
+
+	c.inspectAll("new-silence", "/silences?on=")
+	c.Fill("#silence-form [name=on]", "倉庫 2")
+	c.Click("#silence-form [name=save]", "")
+	c.seeExactly("#silence-form .note", unknown)
+	c.Fill("#silence-form [name=on]", name+", 営業部")
+	c.Click("#silence-form [name=save]", "")
+	c.See("#toasts", "Silenced from")
+	c.admin.stores("silences", `"on":["host","127.0.0.1-9"]`)
+
+	c.Open(c.base + "/timeline")
+	c.Fill("main [name=on]", name)
+	c.Eval(`document.querySelector("main [name=on]").form.requestSubmit()`)
+	c.Until(`new URLSearchParams(location.search).get("on") === "host"`)
+}
+
+// TestConsoleLinksOfAPair opens a display by its link on the other manager.
+func TestConsoleLinksOfAPair(t *testing.T) {
+	c := newConsoleSite(t)
+	c.admin.do(200, "PUT", "displays/noc", `{"name":"noc","title":"Osaka"}`)
+	remote{c.admin.s, c.admin.at.Peer(), c.admin.authorization}.await("displays", "Osaka")
+	c.inspectAll("pair-links", "/config?kind=displays&name=noc")
+	c.See("#peer-link", "/display/noc")
+	c.Until(`document.getElementById("peer-link").origin !== location.origin`)
+	c.Open(strings.Trim(c.Eval(`document.getElementById("peer-link").href`), `"`))
+	c.See("h1", "Osaka")
 }

@@ -138,7 +138,7 @@ func TestSetupGrows(t *testing.T) {
 		return found
 	}
 	const virtual = "mkdir /vm; ln -s /bin/true /vm/systemd-detect-virt; PATH=/vm:$PATH "
-	run("a", virtual+"futago setup create --name p --address 192.168.56.10 --floating 192.168.56.20/24 --admin-password-file -", "timing profile is vm")
+	run("a", virtual+"futago setup create --name p --address 192.168.56.10 --floating 192.168.56.20/24 --admin-password-file -", "(--profile vm)")
 	run("a", "futago status", "one host, with no redundancy")
 	invitation := run("b", "futago setup witness --name p --address 192.168.56.11", `fgw1\.\S+`)
 	run("a", "futago witness move --to "+invitation, "To add the second manager")

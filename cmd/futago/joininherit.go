@@ -67,7 +67,7 @@ func (c *setupCmd) withDefaults(e *env, cfg config.Config) (config.Config, error
 	}
 	if c.Profile == "" && !chosenIn(defaultConfig).timing && onVirtualMachine(e.ctx) {
 		cfg.Timing.Profile = config.VM
-		fmt.Fprintln(e.err, "This is a virtual machine, so the timing profile is vm. --profile chooses another.")
+		fmt.Fprintln(e.err, "This is a virtual machine, so Futago waits longer before it treats a host as failed (--profile vm).")
 	}
 	return cfg, nil
 }

@@ -24,10 +24,10 @@ var flows = []flow{
 	{"windows", "Windows host", "monitor", "nodes monitors dependencies", "nodes", "Windows is monitored over WinRM. After you save, you can also install an agent."},
 	{"switch", "SNMP device", "network", "nodes monitors dependencies", "nodes", "A switch, router or other device that answers SNMP."},
 	{"subnet", "Subnet", "radar", "discoveries", "discoveries", "Finds hosts and proposes what to monitor. You choose which of them to add."},
-	{"template", "Template", "copy", "monitors", "", "A template is a ready-made set of checks. Apply one to sites or hosts (nodes) that you have added, or to a group of them (a scope)."},
+	{"template", "Ready-made checks", "copy", "monitors", "", "A template is a ready-made set of checks. Apply one to sites or hosts (nodes) that you have added, or to a group of them (a scope)."},
 	{"check", "Other check", "activity", "monitors", "monitors", "One check at an interval, on a node or on each node of a scope."},
-	{"mail", "Mail or chat", "mail", "channels", "channels", "Where alerts are sent. Test sends a message without saving."},
-	{"use", "Edit", "", "monitors", "", "These values apply only to this node. An empty field has the shared value."},
+	{"mail", "Mail or chat", "mail", "channels", "channels", "A channel is where alerts are sent, and a route decides which alerts it gets. Test sends a message without saving."},
+	{"use", "Edit", "", "monitors", "", "An empty field uses the default."},
 	{"agent", "Install an agent", "", "agents", "", "The agent reports its host's values and runs jobs there."},
 }
 

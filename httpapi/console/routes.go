@@ -76,6 +76,7 @@ func (c *console) pages() []route {
 		{http.MethodGet, "/part/events", reads("events"), c.eventsPart},
 		{http.MethodGet, "/part/histogram", reads("events"), c.histogramPart},
 		{http.MethodGet, "/part/names", anyRole, c.namesPart},
+		{http.MethodGet, "/part/picked", anyRole, c.pickedPart},
 		{http.MethodGet, "/part/status", anyRole, c.statusPart},
 		{http.MethodPost, "/part/translate", anyRole, c.translatePart},
 		{http.MethodGet, "/part/unhandled", reads("alerts"), c.unhandledPart},

@@ -134,7 +134,19 @@ func (c *console) previewSilence(ctx context.Context, b *silencesBody) (p silenc
 	if err != nil {
 		return p, err
 	}
-	names, nodes, unregistered := strings.Fields(strings.ReplaceAll(b.On, ",", " ")), map[string]bool{}, false
+	var known []suggestion
+	for _, kind := range []string{"nodes", "scopes"} {
+		list, err := c.facilityNames(ctx, kind)
+		if err != nil {
+			return p, err
+		}
+		known = append(known, list...)
+	}
+	names, err := indexNames(known).resolve(b.On, true)
+	if err != nil {
+		return p, err
+	}
+	nodes, unregistered := map[string]bool{}, false
 	if len(names) > maxSilenced {
 		return p, futago.Errorf(futago.CodeInvalid, "a silence takes up to %d nodes and scopes", maxSilenced)
 	}

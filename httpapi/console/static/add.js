@@ -50,23 +50,20 @@
   const explain = (e) => {
     throw e.fact?.code === "variable-is-secret" ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
   };
-  const slug = (text) => text.replace(/(%..|[^A-Za-z0-9.])+/g, "-").slice(0, 64).replace(/^\W+|\W+$/g, "");
-  // freeID returns an ID that no node or scope has, with a number at its end if necessary.
-  async function freeID(wanted) {
-    for (let n = 1, id = wanted; n <= 100; id = `${wanted.slice(0, 60)}-${++n}`) {
-      if (!await page.find("nodes", id) && !await page.find("scopes", id)) return id;
-    }
-    return `${wanted.slice(0, 54)}-${Date.now().toString(36)}`;
-  }
-  // siteNode returns the ID and the display name of a new site. An ID that was not typed is made unique.
-  // A name without Latin letters takes its ID from the URL.
-  async function siteNode(name = "", url, suggested) {
-    if (!name) throw page.fieldError("name", "Fill in this field.");
-    if (page.isName(name)) return { id: name === suggested ? await freeID(name) : name };
+  const { slug } = page;
+  // newNode returns the ID and the display name of a new node, whose name was typed in field.
+  // A name that is not a valid ID gets a unique one, which is fallback unless the name is in Latin letters.
+  async function newNode(field, name, fallback) {
+    if (!name) throw page.fieldError(field, "Fill in this field.");
+    if (page.isName(name)) return { id: name };
     const { reply: similar } = await ui.api("GET", `/part/names?${new URLSearchParams({ kinds: "nodes", q: name })}`);
-    if (similar.some((node) => node.detail === name)) throw page.fieldError("name", "{} exists already. Choose another name.", name);
-    const latin = name.normalize("NFKD").replace(/\p{M}/gu, "");
-    return { id: await freeID((/^[ -~]+$/.test(latin) && slug(latin).toLowerCase()) || slug(url.host + url.pathname) || "site"), name };
+    if (similar.some((node) => node.detail === name)) throw page.fieldError(field, "{} exists already. Choose another name.", name);
+    return { id: await page.freeName(page.latinSlug(name) || fallback, "nodes", "scopes"), name };
+  }
+  // siteNode is newNode for a site. A name that the form has suggested is made unique.
+  async function siteNode(name, url, suggested) {
+    if (page.isName(name) && name === suggested) return { id: await page.freeName(name, "nodes", "scopes") };
+    return newNode("name", name, slug(url.host + url.pathname) || "site");
   }
   const parameterField = (p, defaults) => ({ key: p.name, type: "string", label: uses.label(p.name), help: t(p.description ?? ""), example: defaults[p.name] });
 
@@ -134,7 +131,7 @@
     const all = (await get("available-templates")).filter((x) => !x.parameters?.some((p) => p.variable)), names = all.map((x) => x.name);
     const choices = [...new Set([...chosen, ...offered, ...all.filter((x) => !x.shipped).map((x) => x.name)])].filter((x) => names.includes(x));
     page.form = buildForm({ fields: [
-      declared("id", { label: t("Name"), help: t("Such as the host name. Letters, digits and . _ @ -, without spaces.") }), declared("addresses", { label: t("Address"), required: platform !== "linux", help: t(platform === "linux" ? "Optional with an agent, which reports it." : "An IP address or a DNS name.") }),
+      declared("id", { label: t("Name"), help: t("Such as the host name. Lists and alerts show it under this name.") }), declared("addresses", { label: t("Address"), required: platform !== "linux", help: t(platform === "linux" ? "Optional with an agent, which reports it." : "An IP address or a DNS name.") }),
       declared("scopes", { help: t("Optional. A scope is a group of hosts or sites, such as an office.") }),
       { key: "templates", type: "list", label: t("What to monitor"), choices, details: Object.fromEntries(all.map((x) => [x.name, t(x.description ?? "")])) },
       ...access ? [declared(access)] : [], declared("description", { advanced: true }), declared("credentials"), declared("via"),
@@ -142,7 +139,7 @@
     page.show([page.form.element], t("Save"), async () => {
       const { templates = [], ...node } = { ...page.form.read(), platform };
       const needsAgent = all.some((x) => templates.includes(x.name) && x.down === "agent-connection");
-      page.checkName("id", node.id);
+      Object.assign(node, await newNode("id", node.id, slug(node.addresses?.[0] ?? "") || "host"));
       if (templates.length && !needsAgent && !node.addresses) throw page.fieldError("addresses", "Fill in this field.");
       if (templates.includes("windows-host") && !node.winrm) throw page.fieldError("winrm", "windows-host needs a WinRM account.");
       const isName = (a) => /[a-z]/i.test(a) && !a.includes(":");
@@ -158,7 +155,7 @@
       await (needsAgent ? enrolment.withSilence(node.id, add) : add()).catch((e) => {
         throw e.status === 412 ? page.fieldError("id", "{} exists already. Choose another name.", node.id) : e;
       });
-      await page.done(t("Saved {}.", node.id), needsAgent || platform === "windows" ? `/add/agent?node=${encodeURIComponent(node.id)}` : nodePage(node.id));
+      await page.done(t("Saved {}.", node.name ?? node.id), needsAgent || platform === "windows" ? `/add/agent?node=${encodeURIComponent(node.id)}` : nodePage(node.id));
     });
   }
 

@@ -95,7 +95,7 @@
     const member = (k, changes) => ({ ...services.item.fields.find((f) => f.key === k), ...changes });
     services.item.fields = [
       member("on", { required: true, pick: "nodes scopes", label: t("Site or host"), help: t("Or a scope, which is a group of them.") }),
-      member("name", { required: false, label: t("Shown as"), help: t("The name that customers see. Default: its own name.") }),
+      member("name", { required: false, label: t("Shown as"), help: t("The name that customers see. If it is empty, saving copies the current name. After that, it changes only on this form.") }),
       member("monitor", { advanced: true }),
     ];
   }
@@ -104,11 +104,17 @@
     if (!services?.length) throw page.fieldError("services", "Choose at least one site or host.");
     for (const service of services.filter((s) => s.on && !s.name)) service.name = (await page.find("nodes", service.on) ?? await page.find("scopes", service.on))?.name || service.on;
   }
+  // nameDisplay derives a valid name from any other text, which becomes the title if there is none.
+  async function nameDisplay(display, fallback) {
+    if (!display.name || page.isName(display.name)) return;
+    display.title ||= display.name;
+    display.name = await page.freeName(page.latinSlug(display.name) || fallback, "displays");
+  }
   const wallWarning = () => Object.assign(note("poor",
     t("A wall screen shows the overview in your own office. Anyone with its link sees, without signing in, your open alerts with host names, internal URLs and error messages. Do not give it to customers.")), { id: "reveals" });
 
   // webhookChoices offers each known service as a type of its own, and then any other webhook.
-  const serviceNames = { teams: "Microsoft Teams", pagerduty: "PagerDuty", "google-chat": "Google Chat", ntfy: "ntfy" };
+  const serviceNames = { teams: "Microsoft Teams", pagerduty: "PagerDuty", "google-chat": "Google Chat", ntfy: "ntfy", alertmanager: t("Webhook in Alertmanager's format") };
   const presets = fields.find((f) => f.key === "webhook")?.fields?.find((f) => f.key === "preset")?.choices ?? [];
   const webhookChoices = (webhook) => [...presets, undefined].map((preset) => ({
     ...webhook, choice: preset, label: preset ? serviceNames[preset] ?? preset.replace(/^./, (c) => c.toUpperCase()) : t("Other webhook"), help: preset ? "" : webhook.help,
@@ -142,6 +148,7 @@
     const view = views(initial), offer = writes && !stored?.reply?.heartbeat ? routeOffer(routes, name) : null;
     async function read() {
       const value = await view.read();
+      if (plural === "displays" && !name) await nameDisplay(value, isWall ? "wall" : "status");
       page.checkName(key, value[key]);
       if (plural === "displays" && !isWall) await completeServices(value);
       return value;
@@ -174,9 +181,20 @@
     else if (name && plural === "displays") await showLink(name);
   }
 
+  // managerOrigins returns the origins of the managers, or none if the role may not read the status.
+  async function managerOrigins() {
+    const { members = [] } = await get("status").catch(() => ({}));
+    return members.filter((m) => m.member !== "w" && m.address).map((m) => new URL(`https://${m.address}`).origin);
+  }
+  // showLink shows a display's link. At a manager's own address, it also shows the other manager's.
   async function showLink(name) {
-    const address = location.origin + (await get(`${pathOf(name)}/link`)).path;
-    page.root.prepend(note("", t("Anyone with this link can open it:"), " ", Object.assign(link(address, address), { id: "display-link" })));
+    const [{ path }, origins] = await Promise.all([get(`${pathOf(name)}/link`), managerOrigins()]);
+    const linkAt = (origin, id) => Object.assign(link(origin + path, origin + path), { id });
+    const peer = origins.includes(location.origin) && origins.find((origin) => origin !== location.origin);
+    page.root.prepend(note("", t("Anyone with this link can open it:"), " ", linkAt(location.origin, "display-link"),
+      peer && h("span", {}, h("br"), t("On the other manager:"), " ", linkAt(peer, "peer-link"), h("br"),
+        t("Each link works only while its manager runs. For one link that survives a failover, open this page at a floating address."), " ",
+        link("/docs/install#add-a-second-manager", t("Add a floating address")))));
   }
 
   // The proposed name of a new channel follows its type.

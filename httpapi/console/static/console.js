@@ -91,6 +91,7 @@ const ui = (() => {
     if (note) note.hidden = true;
     form.ariaBusy = true;
     try {
+      if (ui.hasUnresolved(form)) await ui.resolveTyped(form);
       await work(form.elements, e.submitter?.value);
     } catch (error) {
       if (error.status === 401) $("signed-out").hidden = false;
@@ -124,6 +125,9 @@ const ui = (() => {
   document.addEventListener("submit", (e) => {
     const changes = e.target.getAttribute("method") === "post" && e.target.elements.key && !e.submitter?.hasAttribute("formaction");
     if (changes && !e.defaultPrevented) send(e, () => post(e.target, e.submitter));
+    if (e.defaultPrevented || !ui.hasUnresolved(e.target)) return;
+    e.preventDefault(); // a filter is sent once its nodes have their IDs
+    ui.resolveTyped(e.target).then(() => e.target.requestSubmit(e.submitter));
   });
   // Enter in a comment comments. The manager disables Enter for all else in such forms.
   document.addEventListener("keydown", ({ key, target, isComposing }) => {

@@ -47,7 +47,7 @@ const enrolment = (() => {
     const state = h("p", { id: "connection", role: "status" }), values = h("div", { id: "values" });
     const step = (title, ...content) => h("li", {}, h("h2", {}, title), ...content), hint = (...text) => h("p", { className: "sub" }, t(...text));
     page.show([windows && page.note("", t("Monitoring over WinRM needs no agent. Install one to run jobs and read log files on this host.")), h("ol", { className: "steps" },
-      step(t(windows ? "Run this on {}, in PowerShell as an administrator" : "Run this on {}", id),
+      step(t(windows ? "Run this on {}, in PowerShell as an administrator" : "Run this on {}", node.name || id),
         commands("enrol", windows ? issued.install_powershell : issued.install_sh),
         hint("The token enrols one host, until {}. The host needs no open port.", ui.formatTime(new Date(issued.expires_at)))),
       step(t("Keep this page open until it connects"), state, values)),

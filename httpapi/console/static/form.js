@@ -82,6 +82,7 @@ const buildForm = (() => {
       if (!edited) return value;
       if (f.type === "boolean") return input.checked;
       if (input.value === shown) return value;
+      if (input.nodeProblem) throw new Error(input.nodeProblem);
       return input.value.trim() ? parse(f, crlf ? input.value.replaceAll("\n", "\r\n") : input.value, around) : undefined;
     }
     return { element: row(f, control, input), input, read };

@@ -17,6 +17,20 @@ const formPage = (() => {
   page.checkName = (key, name) => {
     if (!page.isName(name)) throw page.fieldError(key, "Use up to 64 ASCII letters, digits and . _ @ -, without spaces.");
   };
+  page.slug = (text) => text.replace(/(%..|[^A-Za-z0-9.])+/g, "-").slice(0, 64).replace(/^\W+|\W+$/g, "");
+  // latinSlug returns a valid name for a text in Latin letters, and "" for any other.
+  page.latinSlug = (text) => {
+    const latin = text.normalize("NFKD").replace(/\p{M}/gu, "");
+    return /^[ -~]+$/.test(latin) ? page.slug(latin).toLowerCase() : "";
+  };
+  // freeName returns a name that no object of these kinds has, with a number at its end if necessary.
+  page.freeName = async (wanted, ...plurals) => {
+    for (let n = 1, name = wanted; n <= 100; name = `${wanted.slice(0, 60)}-${++n}`) {
+      const owners = await Promise.all(plurals.map((plural) => page.find(plural, name)));
+      if (!owners.some(Boolean)) return name;
+    }
+    return `${wanted.slice(0, 54)}-${Date.now().toString(36)}`;
+  };
   page.create = (plural, key, value, field = key) => page.call("PUT", page.pathOf(plural, value[key]), value, { "If-None-Match": "*" })
     .catch((e) => { throw e.status === 412 ? page.fieldError(field, "{} exists already. Choose another name.", value[key]) : e; });
 
@@ -91,7 +105,14 @@ const formPage = (() => {
     root.ariaBusy = true;
     warnings.length = 0;
     page.report(h("span", { className: "is busy" }, t("Working…")));
-    try { await work(); } catch (e) { await page.fail(e); } finally { root.ariaBusy = null; }
+    try {
+      await ui.resolveTyped(root);
+      await work();
+    } catch (e) {
+      await page.fail(e);
+    } finally {
+      root.ariaBusy = null;
+    }
   };
   page.button = (id, text, work, className = "quiet") => h("button", { type: "button", id, className, onclick: page.action(work) }, text);
 

@@ -106,6 +106,8 @@
   silence?.addEventListener("input", previewSilence, true);
   if (silence) previewSilence();
   ui.submits(silence, async (f) => {
+    await ui.resolveNodes(f.on); // its text may come from the page's address
+    if (f.on.nodeProblem) throw new Error(f.on.nodeProblem);
     const [from, until] = period(f), on = f.on.value.split(/[\s,]+/).filter(Boolean), alerts = [f.name.value.trim()].filter(Boolean);
     if (!on.length && !alerts.length) throw new Error(t("Choose a node, a scope or an alert name."));
     const name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${crypto.randomUUID().slice(0, 4)}`;
@@ -141,7 +143,8 @@
   const nodes = $("#node-form");
   async function removeNodes() {
     const ids = await selected(nodes);
-    if (!await ui.confirm(t("Remove the selected nodes ({})?", ids.length), [ids.slice(0, 20).join(", ") + (ids.length > 20 ? ", …" : "")])) return;
+    if (!await ui.confirm(t("Remove the selected nodes ({})?", ids.length), [ids.slice(0, 20).join(", ") + (ids.length > 20 ? ", …" : ""),
+      t("Their history stays. A new site or host with one of these IDs continues it.")])) return;
     await ui.api("POST", "/api/v1/repository/removals", ids);
     done(t("Nodes removed: {}", ids.length));
   }

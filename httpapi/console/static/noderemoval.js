@@ -17,6 +17,7 @@ const removeNode = (() => {
     const needsDetails = warning && (!links || others.size > 0 || inOwnScope);
     return [
       t("Its checks stop, and their alerts close."),
+      t("Its history stays. A new site or host with the ID {} continues it, with its outages and availability.", node.id),
       ...pages.map((page) => withLink(t("It is taken off this status page:"), page)),
       ...(agents ?? []).filter(isOwn).map(ofAgent),
       others.size > 0 && t("Settings that name it are changed, or removed if they serve nothing else: {}", [...others].join(", ")),

@@ -55,6 +55,32 @@
     highlight(follows() && found.length ? 0 : -1);
   }
 
+  // A field that picks nodes also takes display names. They are replaced with IDs when it is left or its form is sent.
+  const unresolved = new WeakSet(), picksNodes = "[data-pick~=nodes]:not([data-follow])";
+  const unresolvedIn = (root) => [...root.querySelectorAll(picksNodes)].filter((field) => unresolved.has(field) && field.value.trim());
+  // resolveNodes sets the field's nodeProblem if its text is ambiguous, or cannot be a node.
+  ui.resolveNodes = async (field) => {
+    const q = field.value, query = new URLSearchParams({ kinds: field.dataset.pick, q, ..."many" in field.dataset && { many: "" } });
+    const { reply } = await ui.api("GET", `/part/picked?${query}`, null, { "Futago-Part": "picked" }).catch(() => ({}));
+    const problem = await errorText(reply?.problem);
+    if (field.value !== q) return;
+    if (reply?.ids && reply.ids.join(", ") !== q) {
+      choosing = true;
+      ui.changed(field, reply.ids.join(", "));
+      choosing = false;
+    }
+    unresolved.delete(field);
+    field.nodeProblem = problem;
+  };
+  ui.hasUnresolved = (root) => unresolvedIn(root).length > 0;
+  ui.resolveTyped = (root) => Promise.all(unresolvedIn(root).map(ui.resolveNodes));
+  document.addEventListener("input", ({ target }) => {
+    if (!target.matches(picksNodes)) return;
+    target.nodeProblem = undefined;
+    if (!choosing || "many" in target.dataset) unresolved.add(target);
+  }, true);
+  document.addEventListener("focusout", ({ target }) => { if (unresolved.has(target) && target.value.trim()) ui.resolveNodes(target); });
+
   for (const type of ["click", "input"]) {
     document.addEventListener(type, ({ target }) => {
       if (!target.dataset?.pick || choosing || target !== document.activeElement || target.readOnly) return;
