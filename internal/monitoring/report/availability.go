@@ -27,6 +27,8 @@ const (
 	maxRows    = 20_000
 	maxOutages = 100
 	timeLimit  = 14 * time.Second // below the CLI's timeout
+	// storeDelay covers an ordinary check, and the commit of its result.
+	storeDelay = 5 * time.Second
 )
 
 // Query selects what an availability report covers.
@@ -299,7 +301,7 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 		o.down = confirmed
 	}
 	period := b.parts[0]
-	end := period.to
+	end, lastResult := period.to, active.to
 	if c.configured {
 		active.to = end
 	} else if removed, known := b.past.removal(b.source.Nodes, node, c.monitor); known {
@@ -311,6 +313,9 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 	}
 	if !b.Until.IsZero() {
 		end = min(end, b.Until.UnixMilli())
+	}
+	if isUnderWay(span{lastResult, end}) {
+		end = lastResult
 	}
 	s.monitored = s.monitored.add(span{active.from, end}.within(period))
 	s.monitored = s.monitored.without(o.closed.without(o.up).without(o.down))
@@ -324,6 +329,13 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 	s.every, _ = b.past.paces[c.monitor].on(node).at(period.to - 1)
 	s.monitor, s.active, b.out.Estimated = c.monitor, active, b.out.Estimated || o.estimated
 	return s, nil
+}
+
+// isUnderWay reports whether the time since a result ran out reaches the present, and is so short that the
+// next one may not be stored yet. Counting it as no data would keep a new, healthy check below 100%.
+func isUnderWay(gap span) bool {
+	length := time.Duration(gap.to-gap.from) * time.Millisecond
+	return length > 0 && length <= storeDelay && time.Since(time.UnixMilli(gap.to)).Abs() <= storeDelay
 }
 
 func (b *builder) addNode(ctx context.Context, stored map[uint32]*outcome, node futago.FacilityID, all checks) error {

@@ -160,3 +160,26 @@ func TestSimStatusPageKeepsItsPast(t *testing.T) {
 		shows(100 * 4 / 6.0)
 	})
 }
+
+// A result is stored a moment after it is due.
+func TestSimHealthySiteIsAlwaysFullyAvailable(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("shop")
+		s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
+			time.Sleep(time.Second)
+			return monitoring.Result{up}
+		})
+		s.Set(monitoring.Monitors, `{"name":"port","on":"shop","every":"10s","tcp":{"port":80}}`)
+		time.Sleep(time.Minute)
+		history, err := s.Services().Monitors.MetricHistory(s.Context())
+		s.Must(err)
+		for range 40 {
+			time.Sleep(500 * time.Millisecond)
+			r, err := report.Available(s.Context(), history, report.Period{From: tasktest.Epoch, To: time.Now()}, report.Query{})
+			s.Must(err)
+			if *r.Total.Available != 100 {
+				s.Fatalf("at %s, it is %v%% available", time.Since(tasktest.Epoch), *r.Total.Available)
+			}
+		}
+	})
+}
