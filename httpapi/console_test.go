@@ -87,7 +87,7 @@ func TestStateOfTheCluster(t *testing.T) {
 	st.Equality.State = "different"
 	got := s.page(t, "/part/status")
 	wantContains(t, got, ">NO-SPARE</div>", "manager b does not answer: look at &lt;its&gt; host", "unreachable", "dial tcp: i/o timeout",
-		`<strong>standby</strong>`, `href="https://host-a:7700/"`, "<dt>Lost</dt><dd title=\"refused by the spool or dropped by the kernel, since the start\">12</dd>",
+		`<strong>standby</strong>`, `href="https://host-a:7700/"`, "<dt>Lost events</dt><dd title=\"refused by the queue or dropped by the kernel, since the start\">12</dd>",
 		"storage-full: <bdi>free some room</bdi>", "connection refused", "The leader acknowledges writes alone.", "eq-different")
 	wantContains(t, s.page(t, "/part/cluster"), ">NO-SPARE<", "manager b does not answer", `data-peer="https://host-a:7700/"`)
 
