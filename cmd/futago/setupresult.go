@@ -33,10 +33,11 @@ func (c *setupCmd) announce(e *env, cfg config.Config) error {
 	n := d.Node()
 	own := n.Members[n.Member]
 	c.result.Cluster, c.result.Member = n.ClusterName, n.Member
-	text := fmt.Sprintf("This host is the Futago server (manager) named %s.\n", n.Member)
+	role := "It is a manager: a server that runs Futago itself."
 	if n.Member == futago.MemberW {
-		text = "This host is Futago's third vote, which decides between the two managers.\n"
+		role = "It decides between the two managers if they lose contact."
 	}
+	text := fmt.Sprintf("This host is Futago member %s. %s\n", n.Member, role)
 	host, port, err := net.SplitHostPort(own.API)
 	if err == nil && n.Member != futago.MemberW {
 		if len(cfg.Floating.Addresses) > 0 {
