@@ -143,7 +143,7 @@ cross: ## check: go vet for the Windows agent, and a type check for arm64
 	$(COMPILE) integration/cross.sh
 
 test-sim: deps ## check: the simulated tests under the race detector
-	RUN='^TestSim' integration/race.sh $$(grep -rl --include='*_test.go' '^func TestSim' ./manager/internal | xargs dirname | sort -u)
+	RUN='^TestSim' THREADS=1 integration/race.sh $$(grep -rl --include='*_test.go' '^func TestSim' ./manager/internal | xargs dirname | sort -u)
 
 .PHONY: test-year
 test-year: ## faults: simulated stories under failovers and over years: SEEDS=200 FIRST=1

@@ -3,6 +3,9 @@
 # reports is a failure, also when the test in which it showed has passed. Only a test that
 # missed a deadline is rerun. RUN selects tests by a pattern.
 #
+# THREADS=1 is for tests in simulated time. Go 1.26 fires their timers in one context of the detector,
+# which aborts the process if two threads use it at once. It finds races without real parallelism too.
+#
 # The tests of the whole, which are run for all packages or for ./integration, have the product's own
 # processes built with the detector. Those run that together use each part of the product. Left out are
 # measurements, and tests in virtual machines, where the detector does not run.
@@ -21,7 +24,7 @@ machines='^(TestVirtualService|TestReset|TestNFS_Moves)$'
 late=0
 run() {
 	local left=$((limit > SECONDS ? limit - SECONDS : 1))
-	timeout "$left" go test -toolexec "$(integration/compiler.sh)" -vet=off -race "${plain[@]}" -json -timeout "${left}s" "$@" </dev/null
+	timeout "$left" go test -toolexec "$(integration/compiler.sh)" -vet=off -race "${plain[@]}" ${THREADS:+-cpu "$THREADS"} -json -timeout "${left}s" "$@" </dev/null
 	[ $? -ne 124 ] || late=1
 }
 mapfile -t packages < <(go list "${@:-./...}" | grep -Ev '/integration/(failover|monitors)$')
