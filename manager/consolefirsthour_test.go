@@ -46,6 +46,7 @@ func TestConsoleFirstHour(t *testing.T) {
 	c.Until(`document.querySelector("[name=variant]").value === "mattermost"`)
 
 	c.Click("#add-anything", "")
+	c.See("h1", "Add") // the channel's form has a URL too
 	c.Type("#form [name=url]", wiki.URL)
 	c.Type("#form [name=name]", "Team wiki")
 	c.Click("#form summary", "")

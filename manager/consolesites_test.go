@@ -139,7 +139,8 @@ func TestConsoleEditsOneSite(t *testing.T) {
 
 	c.Open(c.base + "/nodes/shop")
 	c.Click("#remove-node", "")
-	c.seeExactly("#confirm ul", "Its checks stop, and their alerts close.")
+	c.seeExactly("#confirm li", "Its checks stop, and their alerts close.",
+		"Its history stays. A new site or host with the ID shop continues it, with its outages and availability.")
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed shop")
 	othersStay("a removal")

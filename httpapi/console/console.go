@@ -223,6 +223,9 @@ func (c *console) member(h handler) http.HandlerFunc {
 			ctx, done := cpuqueue.AwaitReader(r.Context())
 			defer done()
 			err = h(w, r.WithContext(ctx), who)
+			if futago.CodeOf(err) == futago.CodeNotFound && c.catchesUp(ctx) { // a link may be newer than this replica
+				err = h(w, r.WithContext(ctx), who)
+			}
 		case err == nil:
 			err = h(w, r, who)
 		case futago.CodeOf(err) == futago.CodeUnauthorized && r.Header.Get(partHeader) == "" && r.URL.Path != "/live":
@@ -233,6 +236,15 @@ func (c *console) member(h handler) http.HandlerFunc {
 			c.problem(w, r, who, err)
 		}
 	}
+}
+
+// catchesUp reports whether this manager has all that the leader has confirmed, after a short wait.
+// A turn to change the configuration begins with that.
+func (c *console) catchesUp(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	objects := c.o.Services.Objects
+	return objects != nil && objects.InTurn(ctx, func(context.Context) error { return nil }) == nil
 }
 
 // statusOf are the codes that a page may meet.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/job/work"
@@ -20,13 +19,6 @@ import (
 type Alerts struct {
 	*Host
 	mibs *task.View[*mib.Table]
-}
-
-// catchesUp reports whether this replica has got all that the leader has confirmed, after a short wait.
-func (s Alerts) catchesUp(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
-	defer cancel()
-	return s.AwaitLeader != nil && s.AwaitLeader(ctx) == nil
 }
 
 // effectTimeout bounds how long a request waits for the leader's engine to act on it.
@@ -58,9 +50,6 @@ func (s Alerts) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 		return alert.Alert{}, err
 	}
 	a, err := alert.Explain(ctx, replica.Records(), id)
-	if futago.CodeOf(err) == futago.CodeNotFound && s.catchesUp(ctx) { // a link may be newer than this replica
-		a, err = alert.Explain(ctx, replica.Records(), id)
-	}
 	if err != nil {
 		return a, err
 	}
