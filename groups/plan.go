@@ -205,6 +205,10 @@ func (p *planner) place(g *futago.Group, s futago.GroupState) {
 		p.noteSilentHost(g, &s)
 		return
 	}
+	if p.awaitsLostPeer() {
+		p.problem(g, p.LostPeer(private.Key{}))
+		return
+	}
 	for _, h := range g.HostList() {
 		if o := p.on(h, g.Name); live(o) && p.well(h, p.now) {
 			p.problem(g, groupfact.RunsWithoutLease.New(h))
