@@ -8,10 +8,17 @@ const removeNode = (() => {
   const ofAgent = (agent) => h("span", {}, t("Its agent stays installed, and can still connect. Revoke it on a manager with this command, and then uninstall the agent's package on the host:"),
     " ", h("code", {}, `futago agents remove ${agent.name}`));
 
+  // isOnlyFor reports whether an agent has no other node to serve. Its token decides, then what it serves, then its host's names.
+  function isOnlyFor(agent, node) {
+    const nodes = agent.facilities ?? agent.serves;
+    if (nodes) return nodes.join() === node.id;
+    const names = (node.host_names ?? [node.id]).map((name) => name.toLowerCase());
+    return !agent.connected && (agent.known_as ?? []).some((name) => names.includes(name.toLowerCase()));
+  }
+
   // describe resolves to the sentences of the question. links are the references to the node, if they are known.
   async function describe(node, links, pages, warning) {
     const [agents, applied] = await Promise.all([read("/api/v1/agents"), read(`/api/v1/template-uses?${new URLSearchParams({ node: node.id })}`)]);
-    const isOwn = (a) => a.serves?.includes(node.id) || a.facilities?.join() === node.id || a.name === node.id;
     const others = new Set(links?.filter((l) => l.kind !== "display" && !(l.kind === "monitor" && l.field === "uses")).map((l) => l.object));
     const inOwnScope = node.scopes?.some((scope) => !applied?.some((use) => use.on === scope));
     const needsDetails = warning && (!links || others.size > 0 || inOwnScope);
@@ -19,7 +26,7 @@ const removeNode = (() => {
       t("Its checks stop, and their alerts close."),
       t("Its history stays. A new site or host with the ID {} continues it, with its outages and availability.", node.id),
       ...pages.map((page) => withLink(t("It is taken off this status page:"), page)),
-      ...(agents ?? []).filter(isOwn).map(ofAgent),
+      ...(agents ?? []).filter((agent) => isOnlyFor(agent, node)).map(ofAgent),
       others.size > 0 && t("Settings that name it are changed, or removed if they serve nothing else: {}", [...others].join(", ")),
       needsDetails && h("details", { open: !links }, h("summary", {}, t("Each change")), ...await Promise.all(ui.warnings(warning).map(async (w) => h("p", {}, await errorText(w))))),
     ].filter(Boolean);
