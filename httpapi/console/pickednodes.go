@@ -8,10 +8,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/text/lazy"
 )
-
-var idSyntax = lazy.MustCompile(`^[A-Za-z0-9][\w.@-]*$`)
 
 // pickedNodes is what the text of a field that picks nodes stands for.
 type pickedNodes struct {
@@ -71,7 +68,7 @@ func (index nameIndex) resolve(text string, many bool) (ids []string, _ error) {
 			return nil, futago.Errorf(futago.CodeInvalid, "several nodes or scopes are named %q; choose one from the suggestions", name)
 		case len(found) == 1:
 			ids = append(ids, found[0])
-		case idSyntax().MatchString(name):
+		case futago.FacilityID(name).Valid():
 			ids = append(ids, name)
 		default:
 			return nil, futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", name)
