@@ -36,12 +36,13 @@ func oneJob(id futago.JobID, node, command string) futago.JobUnit {
 // reported, and nothing has started twice.
 func TestAgents_Outage(t *testing.T) {
 	t.Parallel()
-	hosts := []string{"e1", "e2", "e3"}
+	hosts := []string{"e1", "e2", "e3", "idle"}
 	f := newFleet(t, rig.Options{}, hosts...)
-	f.staff(nil, "e1") // its polls are held for long
+	f.staff(nil, "e1", "idle") // their polls are held for long
 	f.staff(often, "e2", "e3")
-	// An agent's first long poll has a random length, and could end before its host is found silent.
-	warmUp := f.begin(twoJobs("e1"))
+	// Only TCP keepalive finds the idle host silent. For a running job, the leader ends the poll after the same minute.
+	// An agent's first long poll has a random length, and could end before that too.
+	warmUp := f.begin(twoJobs("idle"))
 	f.open(warmUp)
 	f.ended(warmUp, time.Minute)
 	earlier := len(f.starts())
@@ -63,7 +64,7 @@ func TestAgents_Outage(t *testing.T) {
 	f.Await(2*time.Minute, "the managers miss the agents", func() error {
 		for _, h := range hosts {
 			if a := f.agents()[h]; a.Connected || !strings.Contains(a.Problem, "stopped polling") ||
-				h == "e1" && !strings.Contains(a.Problem, "does not answer") {
+				h == "idle" && !strings.Contains(a.Problem, "does not answer") {
 				return fmt.Errorf("%s: %+v", h, a)
 			}
 		}
