@@ -73,3 +73,6 @@ func (calendarBackend) Horizons(context.Context) (retention.Horizons, error) { r
 func (calendarBackend) InTurn(ctx context.Context, f func(context.Context) error) error {
 	return f(ctx)
 }
+
+// CatchUp cannot ask such a Backend how current it is.
+func (calendarBackend) CatchUp(context.Context) error { return rest.ErrUnsupported }

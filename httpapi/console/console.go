@@ -239,12 +239,11 @@ func (c *console) member(h handler) http.HandlerFunc {
 }
 
 // catchesUp reports whether this manager has all that the leader has confirmed, after a short wait.
-// A turn to change the configuration begins with that.
 func (c *console) catchesUp(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	objects := c.o.Services.Objects
-	return objects != nil && objects.InTurn(ctx, func(context.Context) error { return nil }) == nil
+	return objects != nil && objects.CatchUp(ctx) == nil
 }
 
 // statusOf are the codes that a page may meet.

@@ -176,3 +176,6 @@ func (v limited) Horizons(ctx context.Context) (retention.Horizons, error) {
 func (v limited) InTurn(ctx context.Context, f func(context.Context) error) error {
 	return v.next.InTurn(ctx, f)
 }
+
+// CatchUp reads and changes nothing itself.
+func (v limited) CatchUp(ctx context.Context) error { return v.next.CatchUp(ctx) }

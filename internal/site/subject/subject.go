@@ -67,6 +67,8 @@ type Objects interface {
 	// InTurn runs f while no other change of this manager is in progress, so that it can read
 	// objects and write them back.
 	InTurn(ctx context.Context, f func(context.Context) error) error
+	// CatchUp returns once this manager has all that the leader has confirmed.
+	CatchUp(ctx context.Context) error
 	// References returns the references to an object, or without a kind those that lead nowhere.
 	References(ctx context.Context, k resource.Kind, name string) ([]resource.Link, error)
 	// Horizons says from when the retention policy has left each history complete.

@@ -57,6 +57,13 @@ func (s Objects) InTurn(ctx context.Context, f func(context.Context) error) erro
 	return e.InTurn(ctx, f)
 }
 
+func (s Objects) CatchUp(ctx context.Context) error {
+	if s.AwaitLeader == nil {
+		return nil
+	}
+	return s.AwaitLeader(ctx)
+}
+
 func (s Objects) Horizons(ctx context.Context) (retention.Horizons, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {
