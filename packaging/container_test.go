@@ -79,7 +79,9 @@ const upgradedContainer = `
 	logger -n 127.0.0.1 -P 5514 -d 'before the upgrade'
 	await says 'before the upgrade' inside events
 	podman cp m:/data/manager/pki/ca.crt ca.crt
-	stored() { inside monitor show web-page; inside channel show chat; inside monitor uses self -o json; }
+	# The reply of 0.5.0 lacks the field http, which is empty for a site without settings of its own.
+	uses() { inside monitor uses self -o json | sed '/"http": {}/d; s/,$//'; }
+	stored() { inside monitor show web-page; inside channel show chat; uses; }
 	stored >before
 	podman rm --force --time 30 m
 
