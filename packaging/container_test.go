@@ -90,6 +90,7 @@ const upgradedContainer = `
 	await says 'cluster version ([6-9]|[1-9][0-9])' inside status -v
 	whoami 'a long password'
 	stored | diff before -
+	says '"http": [{][}]' inside monitor uses self -o json
 	says 'before the upgrade' inside events
 	says unchanged inside channel set - <<<'{name: chat, webhook: {url: "http://127.0.0.1:9/s3cret"}}'
 	await says 'self +- +ok' inside monitor status web-page
