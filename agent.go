@@ -290,4 +290,6 @@ type AgentStatus struct {
 	Serves []FacilityID `json:"serves,omitempty"`
 	// Problem says why there are none, and what else is wrong.
 	Problem string `json:"problem,omitempty"`
+	// MayServe are the nodes that it is enrolled for, whether or not it is connected.
+	MayServe []FacilityID `json:"may_serve,omitempty"`
 }

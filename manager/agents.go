@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/rulesoff"
@@ -89,8 +90,17 @@ var agentsQuery = leaderQuery[agentsReply]{"/peer/v1/agents", "the status of age
 		if err != nil {
 			return agentsReply{}, err
 		}
+		nodes, err := ses.repository(ctx)
+		if err != nil {
+			return agentsReply{}, err
+		}
 		enrolled, err := ses.store.Agents(ctx)
-		return agentsReply{m.agents.Status(enrolled)}, err
+		list := m.agents.Status(enrolled)
+		for i := range list {
+			a := &list[i]
+			a.MayServe = nodes.MayServe(private.Key{}, &a.Agent, a.Addresses)
+		}
+		return agentsReply{list}, err
 	},
 }
 

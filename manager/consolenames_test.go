@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/agent/identity"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/test/browsertest"
 )
@@ -82,6 +84,24 @@ func TestConsoleNamesAndRemovals(t *testing.T) {
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed n1")
 	c.admin.do(404, "GET", "nodes/n1", "")
+	c.removeDisconnectedHost()
+}
+
+// removeDisconnectedHost finds an agent that is not running by its short host name, although its node has the FQDN.
+func (c *consoleSite) removeDisconnectedHost() {
+	c.t.Helper()
+	s := c.admin.s
+	c.admin.do(200, "PUT", "nodes/store", `{"id":"store","platform":"linux","host_names":["db7.example.com"]}`)
+	token := s.agentToken(c.admin.at, map[string][]futago.FacilityID{})
+	_, err := identity.Enrol(c.t.Context(), identity.Enrolment{Dir: c.t.TempDir(), Name: "stopped-agent", HostNames: []string{"db7"}, Token: token})
+	s.must(err)
+	c.admin.await("agents", `"may_serve":["store"]`)
+	c.Open(c.base + "/nodes/store")
+	c.See("main", "stopped-agent")
+	c.Click("#remove-node", "")
+	c.See("#confirm", "futago agents remove stopped-agent")
+	c.Click("#confirm button", "Yes")
+	c.See("#toasts", "Removed store")
 }
 
 // useDisplayNames adds a host under a name that is not a valid ID, and types that name into other forms.

@@ -60,28 +60,14 @@ func gradeOf(a *futago.AgentStatus) int {
 }
 
 // silentOf returns the agents that are not connected, and may serve a node.
-func (r *roster) silentOf(n *futago.Node) (silent []*agentRow) {
+func (r *roster) silentOf(node futago.FacilityID) (silent []*agentRow) {
 	for i := range r.agents[:r.count[agentAway]] {
 		a := &r.agents[i]
-		if isEnrolledFor(&a.Agent, n) {
+		if slices.Contains(a.MayServe, node) {
 			silent = append(silent, a)
 		}
 	}
 	return silent
-}
-
-// isEnrolledFor reports whether an agent's token named only this node, or named none and was used on the node's host.
-func isEnrolledFor(a *futago.Agent, n *futago.Node) bool {
-	if len(a.Facilities) > 0 {
-		return slices.Equal(a.Facilities, []futago.FacilityID{n.ID})
-	}
-	isOfHost := func(name string) bool {
-		return slices.ContainsFunc(a.KnownAs, func(known string) bool { return strings.EqualFold(known, name) })
-	}
-	if len(n.HostNames) == 0 {
-		return isOfHost(string(n.ID))
-	}
-	return slices.ContainsFunc(n.HostNames, isOfHost)
 }
 
 // callRoll returns what asks for all agents.

@@ -7,13 +7,13 @@ import (
 )
 
 func TestSilentAgentStaysWithItsNode(t *testing.T) {
-	r := roster{agents: make([]agentRow, 3), count: [4]int{agentAway: 3}}
-	r.agents[0].Name, r.agents[0].Facilities = "host-7", []futago.FacilityID{"web1"}
-	r.agents[1].Name, r.agents[1].KnownAs = "database", []string{"DB1"}
-	r.agents[2].Name, r.agents[2].KnownAs, r.agents[2].Facilities = "sw1", []string{"sw1"}, []futago.FacilityID{"other"}
+	r := roster{agents: make([]agentRow, 3), count: [4]int{agentAway: 2, agentIdle: 1}}
+	r.agents[0].Name, r.agents[0].MayServe = "host-7", []futago.FacilityID{"web1"}
+	r.agents[1].Name, r.agents[1].MayServe = "database", []futago.FacilityID{"db1", "db2"}
+	r.agents[2].Name, r.agents[2].MayServe = "connected", []futago.FacilityID{"sw1"}
 	for node, want := range map[futago.FacilityID]string{"web1": "host-7", "db1": "database", "database": "", "sw1": ""} {
 		got := ""
-		for _, a := range r.silentOf(&futago.Node{ID: node}) {
+		for _, a := range r.silentOf(node) {
 			got += a.Name
 		}
 		if got != want {

@@ -169,7 +169,7 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	} else {
 		b.Agents = agents.serving[id]
 		if b.Agents == nil && b.URL == "" {
-			b.Agents = agents.silentOf(&n)
+			b.Agents = agents.silentOf(id)
 		}
 	}
 	if part == "" || part == "timeline" {

@@ -375,6 +375,16 @@ components:
           type:
             - array
             - "null"
+        may_serve:
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
         name:
           type: string
         platform:

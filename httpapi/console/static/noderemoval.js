@@ -8,13 +8,8 @@ const removeNode = (() => {
   const ofAgent = (agent) => h("span", {}, t("Its agent stays installed, and can still connect. Revoke it on a manager with this command, and then uninstall the agent's package on the host:"),
     " ", h("code", {}, `futago agents remove ${agent.name}`));
 
-  // isOnlyFor reports whether an agent has no other node to serve. Its token decides, then what it serves, then its host's names.
-  function isOnlyFor(agent, node) {
-    const nodes = agent.facilities ?? agent.serves;
-    if (nodes) return nodes.join() === node.id;
-    const names = (node.host_names ?? [node.id]).map((name) => name.toLowerCase());
-    return !agent.connected && (agent.known_as ?? []).some((name) => names.includes(name.toLowerCase()));
-  }
+  // isOnlyFor reports whether an agent has no other node to serve.
+  const isOnlyFor = (agent, node) => agent.may_serve?.join() === node.id;
 
   // describe resolves to the sentences of the question. links are the references to the node, if they are known.
   async function describe(node, links, pages, warning) {
