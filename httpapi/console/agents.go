@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"net/http"
 	"slices"
 	"strings"
@@ -105,13 +106,21 @@ func agentColumns(r *http.Request) []column[*agentRow] {
 		{Key: "nodes", Title: "Nodes", Text: func(a *agentRow) string { return strings.Trim(fmt.Sprint(a.Serves), "[]") }},
 		timeColumn(r, "since", "Since", 1, func(a *agentRow) time.Time { return a.Since }),
 		{Key: "version", Title: "Version", Text: func(a *agentRow) string { return a.Version }},
-		{Key: "clock_offset", Title: "Clock", Class: "n", Number: func(a *agentRow) float64 { return a.ClockOffset.D().Seconds() }},
+		{Key: "clock_offset", Title: "Clock", Class: "n", Number: (*agentRow).clockOffset},
 		{Key: "from", Title: "Address", Text: (*agentRow).from},
 		{Key: "problem", Title: "Problem", Translated: true, Text: func(a *agentRow) string { return a.Problem }},
 		{Key: "platform", Text: func(a *agentRow) string { return string(a.Platform) }},
 		{Key: "host_names", Text: func(a *agentRow) string { return strings.Join(a.HostNames, " ") }},
 		{Key: "addresses", Text: func(a *agentRow) string { return strings.Trim(fmt.Sprint(a.Addresses), "[]") }},
 	}
+}
+
+// clockOffset is in seconds, or NaN if this leader has not measured it.
+func (a *agentRow) clockOffset() float64 {
+	if a.Since.IsZero() {
+		return math.NaN()
+	}
+	return a.ClockOffset.D().Seconds()
 }
 
 func (a *agentRow) from() string {

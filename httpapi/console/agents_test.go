@@ -1,7 +1,9 @@
 package console
 
 import (
+	"math"
 	"testing"
+	"time"
 
 	"github.com/futago/futago"
 )
@@ -19,5 +21,16 @@ func TestSilentAgentStaysWithItsNode(t *testing.T) {
 		if got != want {
 			t.Errorf("%s: got %q, want %q", node, got, want)
 		}
+	}
+}
+
+func TestClockOffsetNeedsAPoll(t *testing.T) {
+	var a agentRow
+	if !math.IsNaN(a.clockOffset()) {
+		t.Errorf("before the first poll: %v", a.clockOffset())
+	}
+	a.Since, a.ClockOffset = time.Now(), futago.Duration(-2*time.Second)
+	if a.clockOffset() != -2 {
+		t.Errorf("after it: %v", a.clockOffset())
 	}
 }

@@ -148,6 +148,9 @@ func (b *Browser) Until(script string) {
 // Open loads a page.
 func (b *Browser) Open(url string) {
 	b.t.Helper()
+	if strings.Contains(url, "#") {
+		b.Open("about:blank") // a fragment of the current page would load nothing
+	}
 	b.Eval("window.leaving = true")
 	b.Call("Page.navigate", fmt.Sprintf(`{"url":%q}`, url))
 	b.Until("true")
