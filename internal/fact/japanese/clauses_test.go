@@ -44,6 +44,8 @@ manager/halted.go
 manager/internal/serve/alertsilences.go
 manager/*.go SwitchLeader handOver standby notLeading ForwardChange hostFencing assess explain problem
 manager/forecast/*.go
+manager/agents/*.go status doubt wrongPlatform alsoServes Host mayServe
+repository/agent.go named
 manager/internal/clusteralerts/*.go
 manager/internal/jobalerts/failures.go
 manager/internal/backups/backups.go latest problem start finish
