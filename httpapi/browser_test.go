@@ -143,7 +143,7 @@ func (b *browser) until(expression, want string) {
 	}()
 	waitFor(b.t, "page with "+expression, func() bool {
 		got = b.eval(expression)
-		return got == want
+		return got == want && b.eval("document.readyState") == "complete" // a page has its title before its form
 	})
 }
 

@@ -130,7 +130,7 @@ func (c *consoleSite) inspectAll(name, path string) {
 		c.Call("Emulation.setEmulatedMedia", fmt.Sprintf(`{"features":[{"name":"prefers-color-scheme","value":%q}]}`, v.scheme))
 		c.Resize(v.width, v.height)
 		c.Open(c.base + path)
-		c.Until("!document.querySelector('#cluster-line:not(:has(.is)), #unhandled:empty, #graphs-note:empty, #form > #outcome:only-child:empty')")
+		c.Until("!document.querySelector('#cluster-line:not(:has(.is)), #unhandled:empty, #graphs-note:empty:not(#tab-monitors[hidden] *), #form > #outcome:only-child:empty')")
 		c.Inspect(v.prefix + name)
 	}
 }

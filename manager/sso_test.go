@@ -150,6 +150,7 @@ func (s *site) realProvider() (settings, dir string) {
 	cmd.Stderr = s.t.Output()
 	s.must(cmd.Start())
 	s.t.Cleanup(func() { _ = cmd.Wait() }) // the test's context has killed it
+
 	deadline := time.AfterFunc(time.Minute, func() { _ = cmd.Process.Kill() }) // which ends its output
 	defer deadline.Stop()
 	for lines := bufio.NewScanner(out); lines.Text() != "ready"; {
