@@ -1,12 +1,14 @@
 package repository_test
 
 import (
+	"fmt"
 	"net/netip"
 	"slices"
 	"testing"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/repository"
 )
 
 func TestIndex_MayServe(t *testing.T) {
@@ -30,6 +32,27 @@ func TestIndex_MayServe(t *testing.T) {
 		got := plant().MayServe(private.Key{}, &c.agent, c.addresses)
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+// Clones of one image share a host name. Listing each of their nodes for each of their agents would be quadratic.
+func TestIndex_MayServe_SharedName(t *testing.T) {
+	for clones, want := range map[int]int{100: 100, 101: 0, 10_000: 0} {
+		nodes := make([]futago.Node, clones)
+		for i := range nodes {
+			nodes[i] = node(futago.FacilityID(fmt.Sprint("shop", i)), futago.PlatformLinux, "till")
+		}
+		x := repository.New(nodes, nil)
+		agent := futago.Agent{KnownAs: []string{"till", "till.example.com"}}
+		got := x.MayServe(private.Key{}, &agent, nil)
+		if len(got) != want {
+			t.Errorf("%d clones: got %d nodes, want %d", clones, len(got), want)
+		}
+		agent.Facilities = ids{"shop7"}
+		got = x.MayServe(private.Key{}, &agent, nil)
+		if !slices.Equal(got, agent.Facilities) {
+			t.Errorf("%d clones, with a token for one: got %v", clones, got)
 		}
 	}
 }

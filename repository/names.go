@@ -31,11 +31,14 @@ func (c nameChanges) apply(x names) names {
 }
 
 // find returns the nodes of a name, which is in lower case.
-func (x names) find(name string) idList {
+func (x names) find(name string) idList { return union(x.lists(name)) }
+
+// lists returns the nodes that have exactly a name, and those that have its short or qualified form.
+func (x names) lists(name string) (exact, otherForm idList) {
 	if first, _, more := strings.Cut(name, "."); more {
-		return union(x.whole.get(name), x.whole.get(first))
+		return x.whole.get(name), x.whole.get(first)
 	}
-	return union(x.whole.get(name), x.first.get(name))
+	return x.whole.get(name), x.first.get(name)
 }
 
 // fold gives a host name the form in which names are compared.

@@ -2,11 +2,12 @@ package remote
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
 )
@@ -16,30 +17,45 @@ import (
 type enrolled struct {
 	count int
 	read  time.Time
-	index *repository.Index
 	nodes map[futago.FacilityID]bool
+	hosts map[string][]string // the domains of each first label
+}
+
+func splitHost(name string) (label, domain string) {
+	label, domain, _ = strings.Cut(strings.TrimSuffix(strings.ToLower(name), "."), ".")
+	return label, domain
 }
 
 // lack reports whether a managed node has credentials, and no agent that could serve it.
-func (e *enrolled) lack(ctx context.Context, replica *task.Replica, index *repository.Index, n *futago.Node) (bool, error) {
+func (e *enrolled) lack(ctx context.Context, replica *task.Replica, n *futago.Node) (bool, error) {
 	if n.Unmanaged || n.WinRM == nil && n.SSH == nil {
 		return false, nil
 	}
-	count := replica.Machine.Enrolled()
-	isStale := count != e.count || index != e.index || time.Since(e.read) > 5*time.Second
-	if isStale {
+	if count := replica.Machine.Enrolled(); count != e.count || time.Since(e.read) > 5*time.Second {
 		agents, err := replica.Store.Agents(ctx)
 		if err != nil {
 			return false, err
 		}
-		*e = enrolled{count, time.Now(), index, map[futago.FacilityID]bool{}}
-		for i := range agents {
-			for _, id := range index.MayServe(private.Key{}, &agents[i], nil) {
+		*e = enrolled{count, time.Now(), map[futago.FacilityID]bool{}, map[string][]string{}}
+		for _, a := range agents {
+			for _, id := range a.Facilities {
 				e.nodes[id] = true
+			}
+			for _, name := range a.KnownAs {
+				if label, domain := splitHost(name); len(a.Facilities) == 0 {
+					e.hosts[label] = append(e.hosts[label], domain)
+				}
 			}
 		}
 	}
-	return !e.nodes[n.ID], nil
+	names := n.HostNames
+	if len(names) == 0 {
+		names = []string{string(n.ID)}
+	}
+	return !e.nodes[n.ID] && !slices.ContainsFunc(names, func(name string) bool {
+		label, domain := splitHost(name)
+		return slices.ContainsFunc(e.hosts[label], func(d string) bool { return d == domain || d == "" || domain == "" })
+	}), nil
 }
 
 // Serves returns a function that reports whether the leader runs a node's commands, as far as that can be read.
@@ -51,7 +67,7 @@ func Serves(ctx context.Context, env task.Env, nodes *repository.Index) func(fut
 			return false
 		}
 		n, err := monitoring.RemoteNode(ctx, replica.Records(), nodes, id)
-		agentless, _ := agents.lack(ctx, replica, nodes, &n)
+		agentless, _ := agents.lack(ctx, replica, &n)
 		return err == nil && agentless
 	}
 }

@@ -160,7 +160,7 @@ func (d *dispatcher) scan(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if agentless, err := d.agents.lack(ctx, d.replica, nodes, &n); err != nil {
+		if agentless, err := d.agents.lack(ctx, d.replica, &n); err != nil {
 			return err
 		} else if !agentless {
 			d.waiting[id] = true
