@@ -52,7 +52,8 @@ type child struct {
 	killed            string          // why the controller killed it
 	drill             string          // who has ordered its end, to practise
 	hasLed            bool            // the current process
-	crash             string          // of the last process, if it had led
+	leaderExit        *supervise.Exit // of the last process, if it had led and no drill ended it
+	crashReport       time.Time       // the time of the crash report that existed at the last start
 	status            futago.ProcessStatus
 
 	held    bool               // a process runs, or what it holds is not free yet
@@ -190,8 +191,8 @@ func (m *child) ended(e supervise.Exit) ending {
 	if m.drill != "" {
 		end.how, end.severity = fmt.Sprintf("drill by %s: %s", m.drill, end.how), futago.SeverityNotice
 	}
-	if m.hasLed && m.killed == "" && m.drill == "" {
-		m.crash = crashOf(e)
+	if m.hasLed && m.drill == "" {
+		m.leaderExit = &e
 	}
 	m.conn, m.pulse, m.hasLed = nil, control.Pulse{}, false
 	m.status.State, m.status.PID, m.status.LastExit, m.status.LastCause = futago.ProcessWaiting, 0, end.how, end.cause

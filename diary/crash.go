@@ -7,9 +7,13 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"runtime/debug"
+	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/futago/futago/internal/private"
 )
 
 const crashSuffix = ".crash"
@@ -27,6 +31,16 @@ func (d *Diary) CatchCrash() error {
 	}
 	// The runtime keeps a duplicate of the file.
 	return errors.Join(debug.SetCrashOutput(f, debug.CrashOptions{}), f.Close())
+}
+
+// CrashedAt returns when the process called name last wrote to its crash report in the data
+// directory dir. It is the zero time if there is no report, or if [Open] has recorded it.
+func CrashedAt(_ private.Key, dir, name string) time.Time {
+	info, err := os.Lstat(filepath.Join(dir, folder, name+crashSuffix))
+	if err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
+		return time.Time{}
+	}
+	return info.ModTime()
 }
 
 // takeCrash records what the process before this one left when it crashed.

@@ -12,12 +12,34 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/diary"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/private"
 )
 
 // A monitor's target aborts whichever manager checks it, as a failed allocation would.
 func TestSafeMode(t *testing.T) {
 	t.Parallel()
+	testSafeMode(t, func(string, int) {})
+}
+
+// A manager with many goroutines, or on a busy host, prints its stack traces for longer than
+// the hang timeout. Here it is stopped once it has begun, so its controller has to kill it.
+func TestSafeMode_SlowCrash(t *testing.T) {
+	t.Parallel()
+	testSafeMode(t, func(dir string, pid int) {
+		for syscall.Kill(pid, 0) == nil {
+			if !diary.CrashedAt(private.Key{}, dir, "manager").IsZero() {
+				_ = syscall.Kill(pid, syscall.SIGSTOP) // it may have exited
+				return
+			}
+			time.Sleep(time.Millisecond)
+		}
+	})
+}
+
+// testSafeMode calls aborted with the data directory and process ID of each manager that it aborts.
+func testSafeMode(t *testing.T, aborted func(dir string, pid int)) {
 	s := newSite(t, rig.Options{})
 	s.AwaitFull(time.Minute)
 	var crashes, checks atomic.Int64
@@ -31,6 +53,7 @@ func TestSafeMode(t *testing.T) {
 			if pid, err := s.Manager(host); err == nil && deadly.Load() && netip.MustParseAddrPort(r.RemoteAddr).Addr() == s.Lab.Host(host).AddrPort(0).Addr() {
 				if syscall.Kill(pid, syscall.SIGABRT) == nil {
 					crashes.Add(1)
+					aborted(s.Path(host), pid)
 					<-r.Context().Done()
 				}
 			}
