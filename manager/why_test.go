@@ -80,9 +80,13 @@ func TestWhy_NamesTheRestartOfBoth(t *testing.T) {
 	l := s.leader(futago.MemberA)
 	s.mustStop(l.Peer())
 	s.awaitWord(l, futago.RedundancyNoSpare)
+	// With equal logs, either manager could win the next election.
+	s.must(s.custom(l, "alone"))
+	s.recorded(l, "k=alone")
 	before := s.newest(l).Term
 	s.mustStop(l)
 	s.start(l.Peer())
+	s.awaitWord(l.Peer(), futago.RedundancyStoppedSafe)
 	s.start(l)
 	s.leadsFor(l, before, futago.Switch{From: l, Cause: futago.CauseStarted})
 }
