@@ -12,7 +12,7 @@ const (
 	// confused is how many failures in a row may be the managers' own business: around a switch
 	// they name each other, and one that lags behind does not know this agent yet.
 	confused = 4
-	// spareRest is how long an address is left alone whose manager has a poll under another one, unless a manager fails.
+	// spareRest is how long an address is left alone whose manager has a poll under another one; see [loop.rest].
 	spareRest = time.Hour
 	// noHurry is over how many times the agents' spread they come back to a manager that does not lead: the one that
 	// does has time for its work then.

@@ -69,7 +69,7 @@ type keeper struct {
 	mu    sync.Mutex // guards what follows, and the state of each loop
 	all   map[string]*loop
 	leads *loop  // who gave the last orders, or is said to lead
-	gives *loop  // who gave the last orders, until it fails or stops leading
+	gives *loop  // who gave the last orders, until it fails, ends or stops leading
 	named string // as the leader, by another manager, when none of those that the agent knows gave orders
 }
 
@@ -146,7 +146,11 @@ type loop struct {
 
 func (l *loop) run(ctx context.Context) {
 	for ctx.Err() == nil && l.wanted() {
-		l.wait(ctx, l.poll(ctx))
+		if pause := l.poll(ctx); l.isSpare() {
+			l.rest(ctx, pause)
+		} else {
+			l.wait(ctx, pause)
+		}
 		if l.overtaken() {
 			l.wait(ctx, l.unhurried())
 		}
@@ -161,21 +165,26 @@ func (l *loop) wanted() bool {
 		return true
 	}
 	delete(l.all, l.manager)
+	l.stands = false
+	l.withdraw()
 	return false
 }
 
-func (l *loop) wait(ctx context.Context, pause time.Duration) {
+// wait reports whether the whole pause has passed.
+func (l *loop) wait(ctx context.Context, pause time.Duration) bool {
 	if pause <= 0 {
-		return
+		return true
 	}
 	t := time.NewTimer(pause)
 	defer t.Stop()
 	select {
 	case <-ctx.Done():
 	case <-t.C:
+		return true
 	case <-l.kick:
 	case <-l.Awake:
 	}
+	return false
 }
 
 // errChanged ends a poll that is held: what it said of the agent is not so any more.
@@ -290,8 +299,7 @@ func (l *loop) deposed(term uint64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.term = term
-	inContact := l.gives != nil && l.all[l.gives.manager] == l.gives
-	return inContact && term != 0 && term < l.gives.term
+	return l.gives != nil && term != 0 && term < l.gives.term
 }
 
 // ordered notes that a manager leads.
