@@ -95,13 +95,18 @@ func (x *services) move() {
 	x.host, x.other = x.other, x.host
 	x.arrive()
 	x.produce()
-	x.await("a", "sort -u loaded | wc -l", fmt.Sprintf("^%d$", len(x.written)))
+	x.await("a", "sort -u loaded", x.allWritten())
 }
 
 // audit wants one session for each file, and one event for each line.
 func (x *services) audit() {
 	x.produce()
-	want := "^" + strings.Join(slices.Sorted(slices.Values(x.written)), "\n") + "$"
+	want := x.allWritten()
 	x.await("a", "sort loaded", want)
 	x.await("a", "futago events --limit 1000 | grep -o 'line-X.-[0-9]*' | cut -c6- | sort", want)
+}
+
+// allWritten is the pattern of a sorted list that has each name once.
+func (x *services) allWritten() string {
+	return "^" + strings.Join(slices.Sorted(slices.Values(x.written)), "\n") + "$"
 }
