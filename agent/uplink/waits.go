@@ -10,5 +10,5 @@ import (
 // StartWaits reports whether the leader has postponed one run's start. That is no fault of the manager,
 // so other requests stay with it, and do not wait.
 func StartWaits(_ private.Key, err error) bool {
-	return fact.Is(fact.InError(err), finding.LostRun, owed.FileOpen, owed.FileUnchecked)
+	return fact.Is(fact.InError(err), finding.LostRun, owed.FileOpen, owed.FileAway, owed.FileUnchecked)
 }

@@ -14,7 +14,7 @@ func TestTry_StaysWithTheLeaderWhileAStartWaits(t *testing.T) {
 	}))
 	defer server.Close()
 	leader := server.Listener.Addr().String()
-	for code, stays := range map[string]bool{"lost-history-run": true, "work-file-open": true, "work-file-unchecked": true, "other": false} {
+	for code, stays := range map[string]bool{"lost-history-run": true, "work-file-open": true, "work-file-away": true, "work-file-unchecked": true, "other": false} {
 		u := New(Options{Managers: []string{leader, "standby"}})
 		u.http = server.Client()
 		err := u.Try(t.Context(), "/"+code, nil, nil, 0)

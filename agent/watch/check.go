@@ -53,6 +53,7 @@ func (w *Watches) takeCheck(t futago.Topic) bool {
 		if err := w.check(c); err != nil {
 			r.Verdict.Refusal = err.Error()
 			r.Verdict.Waits = awaitsWriter(err)
+			r.Verdict.Away = fact.Is(fact.InError(err), owed.FileAway)
 		}
 		_ = w.o.Managers.Send(w.ctx, consumed.ReportPath, r, &consumed.Holder{}) // the leader asks again
 		w.mu.Lock()
@@ -64,10 +65,11 @@ func (w *Watches) takeCheck(t futago.Topic) bool {
 
 func (w *Watches) check(c consumed.Check) error {
 	path := bytetext.Decode(c.Path)
+	directory := directoryOf(path)
 	info, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && c.Present:
-		return owed.FileGone.Error(futago.CodeConflict, c.Work)
+		return w.whyAbsent(&c, directory)
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
 	case err != nil:
@@ -85,6 +87,30 @@ func (w *Watches) check(c consumed.Check) error {
 		return owed.FileOpen.Error(futago.CodeUnavailable, c.Work)
 	}
 	return nil
+}
+
+// whyAbsent explains an empty path. As in a scan, a directory that has left has kept its files.
+func (w *Watches) whyAbsent(c *consumed.Check, searched Directory) error {
+	path := bytetext.Decode(c.Path)
+	_, err := os.Stat(filepath.Dir(path))
+	inPlace := err == nil && directoryOf(path) == searched
+	unmounted := func(x *watcher) bool { return x.sawOnAnotherMount(c.Path, searched) }
+	if !inPlace || slices.ContainsFunc(w.watchersOf(c), unmounted) {
+		return owed.FileAway.Error(futago.CodeUnavailable, c.Work)
+	}
+	return owed.FileGone.Error(futago.CodeConflict, c.Work)
+}
+
+// sawOnAnotherMount reports whether a file was last seen on a file system that is no longer at its path.
+func (x *watcher) sawOnAnotherMount(path string, now Directory) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if _, known := x.state.Known[path]; known {
+		return x.state.Directory.mounted(now)
+	}
+	_, left := x.state.Away[path]
+	_, recorded := x.shared.files[path] // until a scan has seen it deleted
+	return left && recorded
 }
 
 // firesOnChange reports whether the trigger has changed: true, whose files may always be open.

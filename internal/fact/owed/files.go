@@ -25,6 +25,8 @@ var (
 		"作業 {work} のファイルは到着後に変更されました", "追記や修正であれば futago job retry {work} --as-is を実行してください。別のファイルであれば、そのコピーで置き換え、以前のファイルが未取り込みの場合は未使用の名前で再度配置してから futago job waive {work} を実行してください")
 	FileGone = advise("file-gone", "work", "the file of work {work} is gone", "if the jobs that are left do not need it at its path, add --as-is to the retry; otherwise use futago job waive {work}, because a file that comes back is a new arrival, which runs every job",
 		"作業 {work} のファイルがありません", "残りのジョブが元のパスのファイルを必要としなければ、再試行に --as-is を付けてください。必要であれば、戻されたファイルは新しい到着としてすべてのジョブを実行するため、futago job waive {work} を実行してください")
+	FileAway = advise("file-away", "work", "the directory with the file of work {work} is missing or unmounted", "when it is back, use futago job retry {work}; if the jobs that are left do not need the file, add --as-is",
+		"作業 {work} のファイルがあるディレクトリが見つからないか、アンマウントされています", "ディレクトリが戻ってから futago job retry {work} を実行してください。残りのジョブがファイルを必要としなければ、--as-is を付けてください")
 	FileOvertaken = advise("file-overtaken", "work", "the file of work {work} is gone, and a later file of that name may have been moved over it", "if the moved file is still the earlier one, add --as-is to the retry; otherwise deliver the earlier one under an unused name if it has yet to be loaded, and use futago job waive {work}",
 		"作業 {work} のファイルがなく、同じ名前の後のファイルがその上に移動された可能性があります", "移動先が以前のファイルのままであれば、再試行に --as-is を付けてください。そうでなければ、以前のファイルが未取り込みの場合は未使用の名前で再度配置し、futago job waive {work} を実行してください")
 	OlderFileRead = advise("older-file-read", "jobs work from failed next", "the retry would keep {jobs}, which may have read the file before it changed",

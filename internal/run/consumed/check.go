@@ -29,6 +29,8 @@ type Verdict struct {
 	Refusal string `json:"refusal,omitempty"`
 	// Waits says that the refusal lasts only until the file's writer has finished.
 	Waits bool `json:"waits,omitempty"`
+	// Away says that it lasts only until the file's directory is back, perhaps on another host.
+	Away bool `json:"away,omitempty"`
 }
 
 // AddTo puts the check into an order.

@@ -74,10 +74,14 @@ func (g *Gate) Check(ctx context.Context, replica *task.Replica, node futago.Fac
 	left := run.Batch.StartBefore.Sub(g.env.Now())
 	select {
 	case <-c.done:
-		if !c.verdict.Waits || left < maxWait+lastTry {
+		temporary := c.verdict.Waits || c.verdict.Away
+		if !temporary || left < maxWait+lastTry {
 			return c.verdict.Refusal, nil
 		}
 		task.Sleep(ctx, time.Second)
+		if c.verdict.Away {
+			return "", owed.FileAway.Error(futago.CodeUnavailable, wanted.Work)
+		}
 		return "", owed.FileOpen.Error(futago.CodeUnavailable, wanted.Work)
 	case <-ctx.Done():
 		return "", ctx.Err()
