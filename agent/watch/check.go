@@ -1,6 +1,7 @@
 package watch
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -77,7 +78,7 @@ func (w *Watches) check(c consumed.Check) error {
 	}
 	now := sighting{Stamp{info.Size(), info.ModTime().UnixNano()}, fileIdentity(path), directoryOf(path)}
 	differs := !now.isOf(&c)
-	expected := func(x *watcher) bool { return x.expectsAnother(&c, now) }
+	expected := func(x *watcher) bool { return x.confirmsAnother(w.ctx, &c, now) }
 	switch {
 	case differs && replaced(c.Identity, now.identity), slices.ContainsFunc(w.watchersOf(&c), expected):
 		return owed.FileReplaced.Error(futago.CodeConflict, c.Work)
@@ -152,6 +153,16 @@ func (x *watcher) watch() (_ futago.FileWatch, active bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.state.Watch, x.looking != nil
+}
+
+// confirmsAnother is expectsAnother, checked with the leader. The node may have been on another
+// host meanwhile, and the files that arrived there are new only to this watcher.
+func (x *watcher) confirmsAnother(ctx context.Context, c *consumed.Check, now sighting) bool {
+	if !x.expectsAnother(c, now) {
+		return false
+	}
+	_ = x.commit(ctx, fileReport{}) // releases a record that another agent holds
+	return x.expectsAnother(c, now)
 }
 
 // expectsAnother reports whether the watcher is going to report the file at a path as another arrival.

@@ -213,7 +213,7 @@ func (x *watcher) commit(ctx context.Context, r fileReport) error {
 func (x *watcher) share(ctx context.Context) {
 	for {
 		r := x.changes()
-		if len(r.Files)+len(r.Gone)+len(r.Changed)+r.Skipped.Count == 0 {
+		if !r.HasChanges() {
 			return
 		}
 		if err := x.commit(ctx, fileReport{Report: r}); err != nil {

@@ -149,6 +149,11 @@ type Report struct {
 	Verdict *Verdict `json:"verdict,omitempty"`
 }
 
+// HasChanges reports whether there is anything to record. An empty report only asks for the holder.
+func (r *Report) HasChanges() bool {
+	return len(r.Files)+len(r.Gone)+len(r.Changed)+r.Skipped.Count > 0
+}
+
 // Writer names a file that has waited for its writer for [WriterGrace].
 type Writer struct {
 	// Path is empty once no such file is left.

@@ -2,9 +2,13 @@ package jobalerts_test
 
 import (
 	"os"
+	"path/filepath"
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/run/consumed"
 )
 
 // moveAway makes the watched directory disappear, as one below a mount point does.
@@ -57,6 +61,47 @@ func TestSimFileOnAnAbsentDiskIsNotGone(t *testing.T) {
 				time.Sleep(settling)
 				b.remove("remote.csv")
 				b.wantStop(mustPaste(b.Sim, "retry "+id).Session, "is gone")
+			})
+		})
+	}
+}
+
+// deliverElsewhere has another host of n1 take the record and report a file, unknown to the inbox's agent.
+func (b *inbox) deliverElsewhere(name string) {
+	const journal = "other-host"
+	triggers := b.Leader().Triggers
+	order, _ := triggers.Watches([]futago.FacilityID{"n1"})
+	watch := order.Watches[0]
+	_, err := triggers.ClaimFiles(b.Context(), consumed.Claim{Watch: watch, Journal: journal, Now: b.began})
+	b.Must(err)
+
+	b.put(name)
+	path := filepath.Join(b.dir, name)
+	info, err := os.Stat(path)
+	b.Must(err)
+	_, err = triggers.ReportFiles(b.Context(), journal, consumed.Report{
+		Watch:   watch,
+		Journal: journal,
+		Found:   &futago.FileFound{Trigger: watch.Trigger, Facility: "n1", Journal: journal, Number: uint64(b.size), Path: path, Size: info.Size(), ModTime: info.ModTime().UTC()},
+		Files:   map[string]consumed.File{path: {Size: info.Size(), ModTime: info.ModTime().UnixNano()}},
+	})
+	b.Must(err)
+}
+
+func TestSimReturningHostChecksAnotherHostsFile(t *testing.T) {
+	for _, node := range []string{"n1", "n2"} {
+		t.Run(node, func(t *testing.T) {
+			runInbox(t, "", "", func(b *inbox) {
+				setUnit(b.Sim, "{id: u, jobs: [{id: load, on: "+node+", run: {command: 'load {{trigger.path}}'}}]}")
+				b.deliverElsewhere("a.csv")
+				b.wantStart(openSession(b.Sim, "u"))
+				b.play()
+				time.Sleep(settling)
+				b.has("a", "")
+
+				b.deliverElsewhere("b.csv")
+				b.put("b.csv")
+				b.wantStop(openSession(b.Sim, "u"), "has changed")
 			})
 		})
 	}

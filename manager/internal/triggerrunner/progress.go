@@ -107,7 +107,7 @@ func (r *Runner) ReportFiles(ctx context.Context, agent string, in consumed.Repo
 		}
 		return holder, r.takeFile(ctx, f)
 	}
-	if !recorded {
+	if !recorded || !in.HasChanges() {
 		return holder, nil
 	}
 	var b record.Batch
