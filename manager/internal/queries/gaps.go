@@ -117,7 +117,28 @@ func (q *query) ofSources(ctx context.Context) ([]gap.Gap, error) {
 		gaps = append(gaps, g)
 	}
 	q.troubled = troubled
-	return gaps, nil
+	return append(gaps, q.ofSecondRound(feeds)...), nil
+}
+
+// ofSecondRound returns a gap for each scrape that an outage has interrupted, until its second sample is due.
+// With only one new sample, a rate loses its value when the last old one leaves its range. So unlike
+// the others, these gaps also hold the alerts that were raised after the outage.
+func (q *query) ofSecondRound(feeds []Feed) (gaps []gap.Gap) {
+	resumed, missed := q.o.Outages.Resumed(), q.o.Outages.Missed()
+	for _, f := range feeds {
+		interrupted := f.Policy.Scrape != nil && !f.Resting && !negligible(missed, f.Policy.Interval())
+		if !interrupted {
+			continue
+		}
+		twoScrapes := 2*f.Policy.Interval() + f.Policy.TimeLimit()
+		recordingLag := q.Policy.Interval()
+		until := resumed.Add(min(twoScrapes+recordingLag, gap.Wait))
+		if time.Now().Before(until) {
+			rest := futago.Period{From: time.Now(), Until: until}
+			gaps = append(gaps, gap.Gap{Source: f.source(), Kind: gap.Resumed, Period: rest, Reported: true, Why: alertfact.LeaderResumed.New()})
+		}
+	}
+	return gaps
 }
 
 // ofScrapes returns the gaps of the scrapes that do not run, as behind a lost relay.
