@@ -75,7 +75,8 @@ func TestSessionInABrowser(t *testing.T) {
 	b.until(`document.querySelector('button[value="start"]').checkVisibility()`, "true")
 
 	// Nor one key: Enter in a field would press the first button.
-	b.eval(`document.addEventListener("submit", (e) => { e.preventDefault(); window.sent = e.submitter?.value }); document.getElementById("why-dump").focus()`)
+	// The listener captures, or the console would send the form first, and reload the page.
+	b.eval(`document.addEventListener("submit", (e) => { e.preventDefault(); window.sent = e.submitter?.value }, { capture: true }); document.getElementById("why-dump").focus()`)
 	for _, kind := range []string{"keyDown", "keyUp"} {
 		b.call("Input.dispatchKeyEvent", map[string]any{"type": kind, "key": "Enter", "code": "Enter", "text": "\r", "windowsVirtualKeyCode": 13})
 	}
