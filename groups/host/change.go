@@ -2,7 +2,7 @@ package host
 
 import (
 	"context"
-	"errors"
+	"reflect"
 	"slices"
 	"time"
 
@@ -12,7 +12,7 @@ import (
 	"github.com/futago/futago/internal/failover/groupdef"
 )
 
-// changeTime bounds a change of a resource that runs. A stop has to wait for it.
+// changeTime is how long one step waits for a change of a resource that runs. A stop has to wait for it.
 const changeTime = time.Second
 
 // replace changes the stale members in place where it can, and stops the rest. The next step starts them.
@@ -29,23 +29,47 @@ func (g *group) replace(ctx context.Context, to *futago.Group) bool {
 }
 
 // change makes members that run into those of another definition, where they can become that.
-// It returns what is stale then.
+// It returns what must be restarted, which is nothing while a change or a later order is outstanding.
 func (g *group) change(ctx context.Context, to *futago.Group) []*member {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, m := range slices.Clone(g.members) {
 		i := slices.IndexFunc(to.Resources, func(r futago.GroupResource) bool { return r.Name == m.def.Name })
-		if i < 0 || m.on.Phase != futago.GroupRunning || groupdef.Same(m.def, to.Resources[i]) {
+		if i < 0 || m.on.Phase != futago.GroupRunning || m.runsAs(to.Resources[i]) {
 			continue
 		}
+		r, changeable := m.r.(resource.Changeable)
+		if !changeable {
+			continue
+		}
+		if m.change == nil {
+			limit, _ := m.timeouts(ctx)
+			m.change = beginChange(ctx, r, to.Resources[i], limit)
+		}
+		c := m.change
 		g.mu.Unlock()
-		err := become(ctx, m.r, to.Resources[i])
+		ended := c.await()
 		g.mu.Lock()
-		if err == nil {
-			m.def = to.Resources[i]
+		if !ended {
+			return nil
+		}
+		if c.err != nil { // it stays stale until it has been restarted
+			continue
+		}
+		m.def, m.change = c.to, nil
+		if !m.runsAs(to.Resources[i]) {
+			return nil
 		}
 	}
+	if !reflect.DeepEqual(g.order.Group.Resources, to.Resources) {
+		return nil
+	}
 	return g.stale()
+}
+
+// runsAs reports whether a member is known to have a definition. The caller holds the group's mu.
+func (m *member) runsAs(def futago.GroupResource) bool {
+	return m.change == nil && groupdef.Same(m.def, def)
 }
 
 // stale returns the members that are not as the order has them, with all that depend on
@@ -54,22 +78,39 @@ func (g *group) stale() (all []*member) {
 	changed := map[string]bool{}
 	for _, m := range g.members {
 		i := slices.IndexFunc(g.order.Group.Resources, func(r futago.GroupResource) bool { return r.Name == m.def.Name })
-		if m.on.Phase == futago.GroupStopping || i < 0 || m.on.Phase != futago.GroupStopped && !groupdef.Same(m.def, g.order.Group.Resources[i]) {
+		if m.on.Phase == futago.GroupStopping || i < 0 || m.on.Phase != futago.GroupStopped && !m.runsAs(g.order.Group.Resources[i]) {
 			changed[m.def.Name] = true
 		}
 	}
 	return g.dependent(changed)
 }
 
-// become gives a resource another definition while it runs.
-func become(ctx context.Context, r resource.Resource, def futago.GroupResource) error {
-	c, ok := r.(resource.Changeable)
-	if !ok {
-		return errors.ErrUnsupported
+// liveChange is a change of a resource that runs. A slow one has not failed, and a restart would end its connections.
+type liveChange struct {
+	to   futago.GroupResource
+	done chan struct{}
+	err  error // set before done is closed
+}
+
+func beginChange(ctx context.Context, r resource.Changeable, to futago.GroupResource, limit time.Duration) *liveChange {
+	c := &liveChange{to: to, done: make(chan struct{})}
+	go func() {
+		defer close(c.done)
+		ctx, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		c.err = call(ctx, func(ctx context.Context) error { return r.Change(ctx, to) })
+	}()
+	return c
+}
+
+// await reports whether the change ends within changeTime.
+func (c *liveChange) await() bool {
+	select {
+	case <-c.done:
+		return true
+	case <-time.After(changeTime):
+		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, changeTime)
-	defer cancel()
-	return call(ctx, func(ctx context.Context) error { return c.Change(ctx, def) })
 }
 
 // adjust gives a resource the settings of a definition that need no restart.

@@ -28,6 +28,8 @@ type member struct {
 	// exclusive means that the latest order does not let it overlap, whatever def says.
 	exclusive bool
 	seen      observation
+	// change is one that is in progress or has failed, or nil.
+	change *liveChange
 }
 
 // mayOverlap reports whether the resource may briefly run on both hosts.

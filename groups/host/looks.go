@@ -147,13 +147,18 @@ func (g *group) observe(def *futago.Group, s futago.CheckStatus) {
 		g.failing = s.Name
 	case g.state.mode == broken && g.on.Monitor == s.Name: // it is well again before the leader has done anything
 		g.state = state{}
-		for _, o := range g.monitors { // another one may have failed meanwhile
-			if o.State == futago.CheckFailing && !g.warm.excuses(o) {
-				g.failing = o.Name
-			}
-		}
+		g.findFailing()
 	}
 	g.mu.Unlock()
 	g.h.changed()
 	g.poke()
+}
+
+// findFailing follows one monitor's recovery, because another may have failed meanwhile. The caller holds mu.
+func (g *group) findFailing() {
+	for _, o := range g.monitors {
+		if o.State == futago.CheckFailing && !g.warm.excuses(o) {
+			g.failing = o.Name
+		}
+	}
 }

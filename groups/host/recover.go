@@ -38,11 +38,17 @@ func (g *group) recoverMonitor(ctx context.Context, a *action) bool {
 		g.mu.Unlock()
 		return true
 	}
-	detail := ""
+	detail, recovered := "", false
 	for _, s := range g.monitors {
 		if s.Name == m.Name {
 			detail = s.Detail
+			recovered = s.State == futago.CheckOK
 		}
+	}
+	if recovered && a.verb == doGiveUp { // no later result would end the state broken
+		g.findFailing()
+		g.mu.Unlock()
+		return true
 	}
 	names := map[string]bool{}
 	for _, r := range g.members {
@@ -56,6 +62,7 @@ func (g *group) recoverMonitor(ctx context.Context, a *action) bool {
 	g.warm.suspect = a.verb == doRestart && !g.on.Ended
 	if a.verb == doGiveUp {
 		g.breakDown()
+		g.on.Monitor = m.Name // so that its recovery counts from now on
 		g.mu.Unlock()
 		g.phase(futago.GroupBroken, m.Name, detail)
 		return true

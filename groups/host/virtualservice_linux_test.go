@@ -172,8 +172,17 @@ func TestVirtualService(t *testing.T) {
 	}
 
 	// A monitor finds what somebody changes.
-	a.table(func(h *ipvs.Handle) error { return h.DelService(web) })
-	if on := a.phase("files", 1, futago.GroupBroken); on.Monitor != "table" || !strings.Contains(on.Problem, "tcp 10.77.0.100:80 is no longer in the IPVS table") {
+	a.until("the group is broken", func() bool {
+		a.table(func(h *ipvs.Handle) error { // each time, because the service is soon restored
+			if !h.IsServicePresent(web) {
+				return nil
+			}
+			return h.DelService(web)
+		})
+		on = a.on("files")
+		return on.Phase == futago.GroupBroken && on.Grant == 1
+	})
+	if on.Monitor != "table" || !strings.Contains(on.Problem, "tcp 10.77.0.100:80 is no longer in the IPVS table") {
 		t.Errorf("it says %+v", on)
 	}
 
