@@ -132,7 +132,9 @@ func Sweep() error {
 			continue
 		}
 		for _, m := range mountsBelow(dir) {
-			if err := unix.Unmount(m, unix.MNT_DETACH); err != nil {
+			err := unix.Unmount(m, unix.MNT_DETACH)
+			sweptByAnother := errors.Is(err, unix.EINVAL) || errors.Is(err, unix.ENOENT)
+			if err != nil && !sweptByAnother {
 				errs = append(errs, fmt.Errorf("unmount %s: %w", m, err))
 			}
 		}
