@@ -1,7 +1,6 @@
 package watch
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -64,7 +63,20 @@ func (w *Watches) takeCheck(t futago.Topic) bool {
 	return true
 }
 
+// check inspects a file, and confirms with the leader that one has been replaced. The node may have
+// been on another host meanwhile, and the files that arrived there are new only to this agent.
 func (w *Watches) check(c consumed.Check) error {
+	err := w.inspect(c)
+	if err == nil || !fact.Is(fact.InError(err), owed.FileReplaced) {
+		return err
+	}
+	for _, x := range w.watchersOf(&c) {
+		_ = x.commit(w.ctx, fileReport{}) // releases a record that another agent holds
+	}
+	return w.inspect(c)
+}
+
+func (w *Watches) inspect(c consumed.Check) error {
 	path := bytetext.Decode(c.Path)
 	directory := directoryOf(path)
 	info, err := os.Stat(path)
@@ -78,7 +90,7 @@ func (w *Watches) check(c consumed.Check) error {
 	}
 	now := sighting{Stamp{info.Size(), info.ModTime().UnixNano()}, fileIdentity(path), directoryOf(path)}
 	differs := !now.isOf(&c)
-	expected := func(x *watcher) bool { return x.confirmsAnother(w.ctx, &c, now) }
+	expected := func(x *watcher) bool { return x.expectsAnother(&c, now) }
 	switch {
 	case differs && replaced(c.Identity, now.identity), slices.ContainsFunc(w.watchersOf(&c), expected):
 		return owed.FileReplaced.Error(futago.CodeConflict, c.Work)
@@ -153,16 +165,6 @@ func (x *watcher) watch() (_ futago.FileWatch, active bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.state.Watch, x.looking != nil
-}
-
-// confirmsAnother is expectsAnother, checked with the leader. The node may have been on another
-// host meanwhile, and the files that arrived there are new only to this watcher.
-func (x *watcher) confirmsAnother(ctx context.Context, c *consumed.Check, now sighting) bool {
-	if !x.expectsAnother(c, now) {
-		return false
-	}
-	_ = x.commit(ctx, fileReport{}) // releases a record that another agent holds
-	return x.expectsAnother(c, now)
 }
 
 // expectsAnother reports whether the watcher is going to report the file at a path as another arrival.

@@ -106,3 +106,15 @@ func TestSimReturningHostChecksAnotherHostsFile(t *testing.T) {
 		})
 	}
 }
+
+func TestSimFileChangesWhileItsCheckAsksTheLeader(t *testing.T) {
+	runInbox(t, "", "", func(b *inbox) {
+		b.deliverElsewhere("a.csv")
+		b.cutOff.Store(true)
+		time.AfterFunc(200*time.Millisecond, func() {
+			b.write(filepath.Join(b.dir, "a.csv"))
+			b.cutOff.Store(false)
+		})
+		b.wantStop(openSession(b.Sim, "u"), "has changed")
+	})
+}
