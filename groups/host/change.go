@@ -30,6 +30,7 @@ func (g *group) replace(ctx context.Context, to *futago.Group) bool {
 
 // change makes members that run into those of another definition, where they can become that.
 // It returns what must be restarted, which is nothing while a change or a later order is outstanding.
+// A failure in the group does not wait for a slow change.
 func (g *group) change(ctx context.Context, to *futago.Group) []*member {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -50,10 +51,10 @@ func (g *group) change(ctx context.Context, to *futago.Group) []*member {
 		g.mu.Unlock()
 		ended := c.await()
 		g.mu.Lock()
-		if !ended {
+		if !ended && !g.needsRecovery() {
 			return nil
 		}
-		if c.err != nil { // it stays stale until it has been restarted
+		if !ended || c.err != nil { // it stays stale until it has been restarted
 			continue
 		}
 		m.def, m.change = c.to, nil
@@ -65,6 +66,12 @@ func (g *group) change(ctx context.Context, to *futago.Group) []*member {
 		return nil
 	}
 	return g.stale()
+}
+
+// needsRecovery reports whether a monitor has failed or a watched resource has ended. The caller holds mu.
+func (g *group) needsRecovery() bool {
+	failed := func(m *member) bool { return m.ended() && !slices.Contains(g.order.Unwatched, m.def.Name) }
+	return g.failing != "" || slices.ContainsFunc(g.members, failed)
 }
 
 // runsAs reports whether a member is known to have a definition. The caller holds the group's mu.

@@ -67,6 +67,23 @@ func TestSlowChangeRestartsNothing(t *testing.T) {
 	}
 }
 
+func TestFailureDoesNotWaitForASlowChange(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r := &slowResource{takes: 30 * time.Second}
+		to := balancerOn(2)
+		g := &group{order: run(1, to)}
+		g.members = []*member{{def: balancerOn(1).Resources[0], r: r, on: futago.ResourceOnHost{Phase: futago.GroupRunning}}}
+		if len(g.change(t.Context(), &to)) != 0 {
+			t.Error("a healthy group is restarted")
+		}
+		g.failing = "table"
+		if len(g.change(t.Context(), &to)) != 1 {
+			t.Error("a failed monitor waits for the change")
+		}
+		<-g.members[0].change.done
+	})
+}
+
 // The monitor fails and recovers before the group's worker has acted.
 func TestRecoveredMonitorBreaksNoGroup(t *testing.T) {
 	def := files(0)
