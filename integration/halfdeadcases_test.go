@@ -74,6 +74,7 @@ func TestHalfDead_LossWithTCPTargets(t *testing.T) {
 	port(lab.Link{}, lab.Link{Loss: 0.4})(s, "a")
 	s.require(4*servesWithin, "b serves", func() error { return s.servedBy(w, "b") })
 	took := time.Since(began)
+	t.Logf("the loss began at %s, and b served after %s", began.Format(time.StampMilli), took)
 	if took > servesWithin {
 		tier.Latef(t, "b served after %s", took)
 	}

@@ -144,7 +144,7 @@ func New(tb testing.TB, o Options) *Rig {
 	}
 	r := &Rig{TB: tb, Lab: lab.New(tb, o.Lab), o: o, procs: map[string]*lab.Process{}, agents: map[string]bool{}, dirs: map[string]string{}}
 	tb.Cleanup(func() {
-		if tb.Failed() || tb.Skipped() { // a missed deadline skips the first attempt
+		if tier.FailedOrLate(tb) {
 			r.dump()
 		}
 	})

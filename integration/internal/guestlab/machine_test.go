@@ -110,7 +110,7 @@ func boot(t testing.TB, host *lab.Host, image vmimage.Image, dir, name, channel 
 	}, extra)})
 	must(t, err)
 	t.Cleanup(func() {
-		if log := m.process.Log(); t.Failed() || t.Skipped() { // a missed deadline skips
+		if log := m.process.Log(); tier.FailedOrLate(t) {
 			t.Logf("console of %s:\n%s", name, log[max(0, len(log)-20_000):])
 		}
 	})

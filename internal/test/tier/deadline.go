@@ -3,8 +3,18 @@ package tier
 import (
 	"errors"
 	"fmt"
+	"sync"
 	"testing"
 )
+
+// lateTests is the set of tests that have called [Latef].
+var lateTests sync.Map
+
+// FailedOrLate reports whether a test failed or missed a deadline, so that its logs are needed.
+func FailedOrLate(tb testing.TB) bool {
+	_, late := lateTests.Load(tb)
+	return late || tb.Failed()
+}
 
 // Latef is Errorf for a correct result that took too long.
 //
@@ -12,6 +22,7 @@ import (
 // therefore shows whether anything else failed, earlier, later or in a cleanup.
 func Latef(tb testing.TB, format string, args ...any) {
 	tb.Helper()
+	lateTests.Store(tb, struct{}{})
 	tb.Log(DeadlineMarker, fmt.Sprintf(format, args...))
 	if !willRerun() {
 		tb.Fail()
