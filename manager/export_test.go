@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/replica/record"
@@ -18,6 +19,11 @@ import (
 
 // RecordSwitch is recordSwitch, for tests of whole members.
 func (m *Manager) RecordSwitch(s futago.Switch) { m.recordSwitch(s) }
+
+// ShowSwitches sends a controller the failovers that it counts, until ctx ends.
+func (m *Manager) ShowSwitches(ctx context.Context, controller *control.Conn) {
+	newTether(m, controller).showSwitches(ctx)
+}
 
 // Abandoned is what a manager does while its controller hangs.
 func (m *Manager) Abandoned(ctx context.Context, lives <-chan struct{}) { m.abandoned(ctx, lives) }

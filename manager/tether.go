@@ -217,7 +217,9 @@ func (t *tether) showSwitches(ctx context.Context) {
 		}
 		for _, w := range slices.Backward(list) {
 			ago := t.m.now().Sub(w.At)
-			if w.Term <= shown || ago > memory {
+			// After a start or a re-election, an unhealthy leader may hand over at once.
+			moved := w.From != "" && w.From != w.To
+			if !moved || w.Term <= shown || ago > memory {
 				continue
 			}
 			if err := t.conn.Send(control.Message{Switched: &control.Switched{At: control.Now().Before(ago), Cause: w.Cause}}); err != nil {
