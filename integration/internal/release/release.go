@@ -29,13 +29,14 @@ var (
 	Third  = Release{"f5aa50a2", "0.3.0", clusterversion.V3}
 	Fourth = Release{"9a576699", "0.4.0", clusterversion.V4}
 	Fifth  = Release{"be66d99d", "0.5.0", clusterversion.V5}
+	Sixth  = Release{"9c1f68a8", "0.6.0", clusterversion.V6}
 
-	Latest = Fifth
+	Latest = Sixth
 )
 
 // Each runs a subtest for each release, oldest first.
 func Each(t *testing.T, test func(*testing.T, Release)) {
-	for _, r := range []Release{First, Second, Third, Fourth, Fifth} {
+	for _, r := range []Release{First, Second, Third, Fourth, Fifth, Sixth} {
 		t.Run(r.Commit, func(t *testing.T) { test(t, r) })
 	}
 }

@@ -23,10 +23,12 @@ const (
 	V4 Version = 4
 	// V5 is release 0.5.0, commit be66d99d.
 	V5 Version = 5
-	// V6 is release 0.6.0.
+	// V6 is release 0.6.0, commit 9c1f68a8.
 	V6 Version = 6
+	// V7 is release 0.7.0.
+	V7 Version = 7
 	// Supported is the highest version that this build can apply.
-	Supported = V6
+	Supported = V7
 )
 
 // StateName is the database's state row that holds the version.
