@@ -72,25 +72,22 @@ const upgradedContainer = `
 	old --rm $image init --single --name plant1 --cluster 127.0.0.1:7701 --address "$ADDRESS:7700"
 	old -d --name m $image controller
 	inside() { podman exec -i m futago "$@"; }
-	await says 'cluster version 5' inside status -v
+	await says 'cluster version 6' inside status -v
 	await inside monitor add web-site self --url "https://$ADDRESS:7700/healthz" --set insecure=true
 	inside user add admin --role admin <<<'a long password'
 	inside channel set - <<<'{name: chat, webhook: {url: "http://127.0.0.1:9/s3cret"}}'
 	logger -n 127.0.0.1 -P 5514 -d 'before the upgrade'
 	await says 'before the upgrade' inside events
 	podman cp m:/data/manager/pki/ca.crt ca.crt
-	# The reply of 0.5.0 lacks the field http, which is empty for a site without settings of its own.
-	uses() { inside monitor uses self -o json | sed '/"http": {}/d; s/,$//'; }
-	stored() { inside monitor show web-page; inside channel show chat; uses; }
+	stored() { inside monitor show web-page; inside channel show chat; inside monitor uses self -o json; }
 	stored >before
 	podman rm --force --time 30 m
 
 	run -d --name m -v old:/data $image
 	await podman healthcheck run m
-	await says 'cluster version ([6-9]|[1-9][0-9])' inside status -v
+	await says 'cluster version ([7-9]|[1-9][0-9])' inside status -v
 	whoami 'a long password'
 	stored | diff before -
-	says '"http": [{][}]' inside monitor uses self -o json
 	says 'before the upgrade' inside events
 	says unchanged inside channel set - <<<'{name: chat, webhook: {url: "http://127.0.0.1:9/s3cret"}}'
 	await says 'self +- +ok' inside monitor status web-page
@@ -98,14 +95,14 @@ const upgradedContainer = `
 	run --rm -v old:/data $image verify
 `
 
-// lastRelease returns the program of release 0.5.0. FUTAGO_RELEASE_BIN replaces the build.
+// lastRelease returns the program of release 0.6.0. FUTAGO_RELEASE_BIN replaces the build.
 func lastRelease(t *testing.T) string {
 	t.Helper()
 	program := filepath.Join(t.TempDir(), "futago")
 	shell(t, `[ -z "${FUTAGO_RELEASE_BIN:-}" ] || exec install "$FUTAGO_RELEASE_BIN" "$OUT"
 		# The upgrade test builds from this path, so Go's build cache applies.
-		source=${XDG_CACHE_HOME:-$HOME/.cache}/futago-be66d99d
-		[ -d "$source" ] || { source=$OUT.source && mkdir "$source" && git archive be66d99d | tar -x -C "$source"; }
+		source=${XDG_CACHE_HOME:-$HOME/.cache}/futago-9c1f68a8
+		[ -d "$source" ] || { source=$OUT.source && mkdir "$source" && git archive 9c1f68a8 | tar -x -C "$source"; }
 		CGO_ENABLED=0 go build -C "$source" -buildvcs=false -pgo=off -o "$OUT" ./cmd/futago`, "OUT="+program)
 	return program
 }

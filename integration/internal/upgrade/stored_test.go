@@ -126,7 +126,11 @@ func TestStoreCluster(t *testing.T) {
 	s.giveOwnValues(bin, receiver.URL)
 	callSecret := s.issueCallURL(bin)
 	s.leaveFilesWaiting(bin)
+	s.editTemplates(bin)
+	s.openAlerts(bin, receiver.URL)
+	s.holdSession(bin)
 	s.recordMirror(bin)
+	s.definePair(bin)
 	s.env = append(s.env, "PATH=/usr/bin:/bin") // without modprobe, so that the mirror loads no kernel module
 	set("trigger", "{name: missed, start: {unit: half}, limit: {sessions: 1, within: 24h}, event: {pattern: STORED}}")
 	runDir, err := os.MkdirTemp("/dev/shm", "futago-groups-") //nolint:usetesting // it must be in memory
@@ -147,7 +151,7 @@ func TestStoreCluster(t *testing.T) {
 		s.until(want, bin, "alerts --dir a")
 	}
 	s.eventually(func() error {
-		if s.number("b", `SELECT count(*) FROM docs WHERE class = 'alert' AND (instr(doc, '"job-') OR instr(doc, '"group-')) AND NOT instr(doc, '"notified"')`) > 0 {
+		if s.number("b", `SELECT count(*) FROM docs WHERE class = 'alert' AND (instr(doc, '"job-') OR instr(doc, '"group-') OR instr(doc, '"app1"') OR instr(doc, '"slot"')) AND NOT instr(doc, '"notified"')`) > 0 {
 			return errors.New("an alert is not notified yet")
 		}
 		return nil

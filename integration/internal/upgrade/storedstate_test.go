@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path"
@@ -38,7 +39,7 @@ func (s *site) issueCallURL(bin string) string {
 // leaveFilesWaiting gives three files to a trigger that may start one session a day.
 func (s *site) leaveFilesWaiting(bin string) {
 	s.must(os.Mkdir(s.path("orders"), 0o700))
-	s.write("order.yaml", "{id: order, jobs: [{id: a, on: web1, run: {command: 'true'}}]}")
+	s.write("order.yaml", "{id: order, jobs: [{id: a, on: web1, run: {command: 'echo {{trigger.path}}'}}]}")
 	s.write("orders.yaml", fmt.Sprintf("{name: orders, start: {unit: order}, limit: {sessions: 1, within: 24h}, file: {on: web1, path: %q, settled: 1s}}", s.path("orders/*")))
 	s.run(bin, "jobs set order.yaml --dir a")
 	s.run(bin, "trigger set orders.yaml --dir a")
@@ -82,4 +83,71 @@ func (s *site) recordMirror(bin string) {
 		}
 		return nil
 	})
+}
+
+// editJSON changes an object as someone would in an editor.
+func (s *site) editJSON(bin, kind, name string, edit func(object map[string]any)) {
+	var object map[string]any
+	s.must(json.Unmarshal([]byte(s.run(bin, kind+" show "+name+" -o json --dir a")), &object))
+	edit(object)
+	text, err := json.Marshal(object)
+	s.must(err)
+	s.write("edited.json", string(text))
+	s.run(bin, kind+" set edited.json --dir a")
+}
+
+// editTemplates copies a shipped template, and edits monitors that templates have created.
+func (s *site) editTemplates(bin string) {
+	s.run(bin, "node set h1 --platform linux --address 127.0.0.21 --dir a")
+	s.run(bin, "node set h2 --platform linux --address 127.0.0.22 --dir a")
+	s.run(bin, "monitor add ssh h1 --dir a")
+	s.editJSON(bin, "template", "ssh", func(t map[string]any) {
+		t["name"] = "our-ssh"
+		monitor := t["monitors"].([]any)[0].(map[string]any)
+		monitor["tcp"].(map[string]any)["port"] = 2222
+	})
+	s.run(bin, "monitor add our-ssh h2 --dir a")
+	s.editJSON(bin, "monitor", "linux-cpu", func(m map[string]any) { m["every"] = "5m" })
+	s.editJSON(bin, "monitor", "linux-disk", func(m map[string]any) {
+		m["overrides"] = []any{map[string]any{"key": "/backup", "thresholds": map[string]any{"used_percent": map[string]any{"warning": 97, "critical": 99}}}}
+	})
+	s.run(bin, "monitor disable linux-network --dir a")
+}
+
+// openAlerts raises an outage, a threshold's alert and two alerts of an event rule.
+func (s *site) openAlerts(bin, url string) {
+	s.run(bin, "node set app1 --platform linux --address 127.0.0.31 --dir a")
+	s.write("checks.yaml", fmt.Sprintf(`
+{name: closed, on: app1, every: 2s, tcp: {port: 9}}
+---
+{name: slow, on: app1, every: 2s, http: {url: %q}, thresholds: {latency_ms: {warning: 0.001}}}`, url))
+	s.run(bin, "monitor set checks.yaml --dir a")
+	s.write("rule.yaml", `{name: slot, priority: critical, event: {pattern: 'slot (?P<key>\d+) down'}, clear: {pattern: 'slot (?P<key>\d+) up'}}`)
+	s.run(bin, "rule set rule.yaml --dir a")
+	s.until("closed", bin, "alerts --dir a")
+	s.until("slow", bin, "alerts --dir a")
+	for _, slot := range []string{"1", "2"} {
+		s.run("logger", "-n "+s.hosts["a"]+" -P 5514 -d -t chassis slot "+slot+" down")
+		s.until("slot "+slot+" down", bin, "alerts --dir a")
+	}
+}
+
+// definePair adds a pair with a group that has never been started.
+func (s *site) definePair(bin string) {
+	s.run(bin, "node set fs1 --platform linux --address 127.0.0.41 --dir a")
+	s.run(bin, "node set fs2 --platform linux --address 127.0.0.42 --dir a")
+	s.write("pair.yaml", "{name: fs, nodes: [fs1, fs2]}")
+	s.run(bin, "pair set pair.yaml --dir a")
+	s.write("share.yaml", "{name: share, pair: fs, manual: true, resources: [{name: app, exec: {start: 'true', stop: 'true'}}]}")
+	s.run(bin, "groups set share.yaml --dir a")
+}
+
+// holdSession holds a session whose first job waits for an approval.
+func (s *site) holdSession(bin string) {
+	s.write("paused.yaml", "{id: paused, jobs: [{id: ask, approval: {question: 'Continue?'}}, {id: b, on: web1, when: {job: ask}, run: {command: 'true'}}]}")
+	s.run(bin, "jobs set paused.yaml --dir a")
+	s.run(bin, "jobs run paused --dir a")
+	page, err := s.client("a").Sessions(s.t.Context(), futago.SessionQuery{Unit: "paused"})
+	s.must(err)
+	s.run(bin, "session hold "+page.Sessions[0].ID+" --dir a")
 }

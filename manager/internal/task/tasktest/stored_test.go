@@ -17,10 +17,10 @@ import (
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 )
 
-// content lists the open alerts of jobs and groups, the sessions and the groups' states.
+// content lists the open alerts of jobs, groups, checks and rules, the sessions and the groups' states.
 func content(s *tasktest.Sim) (lines []string) {
 	for _, a := range s.Alerts(alert.Query{}) {
-		if a.Unit != "" || a.Key == "broken" || a.Key == "sick" {
+		if a.Unit != "" || a.Key == "broken" || a.Key == "sick" || isOfCheckOrRule(a.Subject) {
 			lines = append(lines, fmt.Sprint("alert ", a.ID, a.Title(), a.Priority, a.Since, len(a.Notified)))
 		}
 	}
@@ -41,10 +41,12 @@ func TestSimStoredClusterUpgradesWhole(t *testing.T) {
 	t.Run("0.3.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV3, clusterversion.V3) })
 	t.Run("0.4.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV4, clusterversion.V4) })
 	t.Run("0.5.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV5, clusterversion.V5) })
+	t.Run("0.6.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV6, clusterversion.V6) })
 }
 
 func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversion.Version) {
 	tasktest.RunStoredFrom(t, stored, func(s *tasktest.Sim) {
+		s.OnCheck(answerAsStored)
 		before := content(s)
 		ops := s.Channel("ops")
 		if v := s.Replica().Machine.Version(private.Key{}); v != version || len(before) < 8+4+2 {
@@ -63,12 +65,19 @@ func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversio
 		}
 		if version >= clusterversion.V5 {
 			wantOwnValues(s)
-			wantCallURL(s)
-			wantWaitingFile(s)
+			wantCallURL(s, stored)
+			wantWaitingFiles(s, stored)
 			wantHoldAndMirror(s)
 		}
+		if version >= clusterversion.V6 {
+			wantAlertsOfChecksAndRules(s)
+			wantEditedTemplates(s)
+			wantPairAndHeldSession(s)
+		}
 		for _, m := range ops.Accepted() {
-			if n := m.Alerts[0]; n.Unit != "" || (n.Priority.Closes() && strings.HasPrefix(n.Name, "group-")) {
+			n := m.Alerts[0]
+			groupRecovered := n.Priority.Closes() && strings.HasPrefix(n.Name, "group-")
+			if n.Unit != "" || groupRecovered || isOfCheckOrRule(n.Subject) {
 				s.Errorf("the upgrade has sent %+v", m)
 			}
 		}

@@ -1,16 +1,19 @@
 package tasktest_test
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"path"
 	"slices"
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/calls"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
@@ -46,8 +49,8 @@ func wantOwnValues(s *tasktest.Sim) {
 }
 
 // wantCallURL checks that the URL still works, and that its earlier call is remembered.
-func wantCallURL(s *tasktest.Sim) {
-	call := monitoring.CallRequest{Monitor: "backup", Node: "db1", Secret: replicatest.StoredV5CallSecret, Signal: "start"}
+func wantCallURL(s *tasktest.Sim, stored replicatest.Stored) {
+	call := monitoring.CallRequest{Monitor: "backup", Node: "db1", Secret: stored.CallSecret(), Signal: "start"}
 	log, err := calls.Admit(s.Context(), s.Replica(), call, time.Now())
 	if err != nil || log.Ended.IsZero() {
 		s.Errorf("got %+v and %v, want the earlier call", log, err)
@@ -60,14 +63,19 @@ func wantCallURL(s *tasktest.Sim) {
 	}
 }
 
-func wantWaitingFile(s *tasktest.Sim) {
+func wantWaitingFiles(s *tasktest.Sim, stored replicatest.Stored) {
 	owed, err := s.Services().Jobs.UnfinishedWork(s.Context(), "order")
 	s.Must(err)
-	waits := func(w work.UnfinishedWork) bool {
-		return w.State == "waiting" && path.Base(w.Inputs["trigger.path"]) == "2.txt"
+	var got []string
+	for _, w := range owed {
+		got = append(got, fmt.Sprint(path.Base(w.Inputs["trigger.path"]), " ", w.State))
 	}
-	if len(owed) != 1 || !waits(owed[0]) {
-		s.Errorf("got %+v, want only 2.txt waiting", owed)
+	want := []string{"2.txt waiting", "3.txt waiting"}
+	if stored == replicatest.StoredV5 { // it has left the third file to the agent
+		want = want[:1]
+	}
+	if !slices.Equal(got, want) {
+		s.Errorf("got %q, want %q", got, want)
 	}
 }
 
@@ -81,5 +89,70 @@ func wantHoldAndMirror(s *tasktest.Sim) {
 	s.Must(err)
 	if files.Mirror.Resource != "data" || files.Mirror.Outdated != futago.MemberB {
 		s.Errorf("got %+v, want b's copy of data outdated", files.Mirror)
+	}
+}
+
+// answerAsStored gives the checks of app1 the results that they had when the cluster was stored.
+func answerAsStored(_ context.Context, c *monitoring.Check, _ *futago.Node) monitoring.Result {
+	if c.TCP != nil {
+		return monitoring.Failure(errors.New("connection refused"))
+	}
+	return monitoring.Result{monitoring.Item{}.With("latency_ms", 1)}
+}
+
+// isOfCheckOrRule selects the alerts that the stored clusters have from 0.6.0 on.
+func isOfCheckOrRule(subject alert.Subject) bool {
+	return subject.Node == "app1" || subject.Name == "slot"
+}
+
+func wantAlertsOfChecksAndRules(s *tasktest.Sim) {
+	var got []string
+	for _, a := range s.Alerts(alert.Query{}) {
+		if isOfCheckOrRule(a.Subject) {
+			got = append(got, fmt.Sprint(a.Name, "[", a.Key, "] ", a.Priority))
+		}
+	}
+	slices.Sort(got)
+	want := []string{"closed[] critical", "slot[1] critical", "slot[2] critical", "slow[] warning"}
+	if !slices.Equal(got, want) {
+		s.Errorf("got the alerts %q, want %q", got, want)
+	}
+}
+
+func wantEditedTemplates(s *tasktest.Sim) {
+	get := func(name string) monitoring.Monitor {
+		m, _, err := monitoring.Monitors.Records().Get(s.Context(), s.Records(), name)
+		s.Must(err)
+		return m
+	}
+	cpu, disk, network := get("linux-cpu"), get("linux-disk"), get("linux-network")
+	if cpu.Interval() != 5*time.Minute || len(disk.Overrides) != 1 || !network.Disabled {
+		s.Errorf("the edits are lost: %+v, %+v, %+v", cpu, disk, network)
+	}
+	monitors, err := monitoring.Monitors.All(s.Context(), s.Records())
+	s.Must(err)
+	ports := map[futago.FacilityID][]uint16{}
+	for _, m := range monitors {
+		for _, node := range s.Replica().Machine.Index(private.Key{}).Nodes(m.On) {
+			if m.TCP != nil {
+				ports[node] = append(ports[node], m.TCP.Port)
+			}
+		}
+	}
+	if !slices.Equal(ports["h1"], []uint16{22}) || !slices.Equal(ports["h2"], []uint16{2222}) {
+		s.Errorf("the checked ports are %v, want 22 on h1 and 2222 on h2", ports)
+	}
+}
+
+func wantPairAndHeldSession(s *tasktest.Sim) {
+	pair, _, err := kinds.Pairs.Records().Get(s.Context(), s.Records(), "fs")
+	s.Must(err)
+	if fmt.Sprint(pair.Nodes) != "[fs1 fs2]" {
+		s.Errorf("got the pair %+v", pair)
+	}
+	page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{Unit: "paused"})
+	s.Must(err)
+	if len(page.Sessions) != 1 || !page.Sessions[0].Whole.Held {
+		s.Errorf("got %+v, want one held session", page.Sessions)
 	}
 }

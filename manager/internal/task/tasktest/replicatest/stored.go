@@ -8,7 +8,7 @@ import (
 	"os"
 )
 
-//go:embed testdata/*.db.gz
+//go:embed testdata/*.db.gz testdata/*.call
 var databases embed.FS
 
 // Stored is a cluster's database that a release has written. Each has:
@@ -40,17 +40,30 @@ const (
 	// shared monitors. It also has:
 	//
 	//   - the template web-site on wiki, on store with contains=Checkout and every=10s, and paused on blog with contains=Posts;
-	//   - the call monitor "backup" on db1, which was called once with [StoredV5CallSecret];
+	//   - the call monitor "backup" on db1, which was called once with [Stored.CallSecret];
 	//   - the file trigger "orders", which has consumed 1.txt on web1, and whose limit keeps 2.txt waiting;
 	//   - the group "kept", which is held on host a;
 	//   - the stopped group "files", whose mirror "data" is outdated on host b.
 	StoredV5 Stored = "0.5.0"
+	// StoredV6 is at cluster version 6. It has all that, and:
+	//
+	//   - a second waiting file of "orders", 3.txt;
+	//   - the template ssh on h1, and its copy "our-ssh" with port 2222, which was then added to h2;
+	//   - three edits of linux-host's monitors: linux-cpu runs every 5 minutes, linux-disk has an
+	//     override for /backup, and linux-network is disabled;
+	//   - on app1, the critical alert of the TCP check "closed", and the warning of the HTTP check "slow" about latency_ms;
+	//   - the alerts of the event rule "slot" with the keys 1 and 2, which "slot N up" clears;
+	//   - the pair "fs" of fs1 and fs2, with the stopped group "share";
+	//   - a session of unit paused (ask, b) that an operator has held.
+	StoredV6 Stored = "0.6.0"
 )
 
-// StoredV5CallSecret is the last part of the call URL in [StoredV5], which stores only its hash.
-//
-//go:embed testdata/0.5.0.call
-var StoredV5CallSecret string
+// CallSecret returns the last part of the call URL, of which the database has only a hash.
+// It is empty before [StoredV5].
+func (s Stored) CallSecret() string {
+	secret, _ := databases.ReadFile("testdata/" + string(s) + ".call")
+	return string(secret)
+}
 
 // Write writes the database to a file.
 func (s Stored) Write(path string) error {
