@@ -2,12 +2,10 @@ package configdir
 
 import (
 	"bytes"
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"path"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -92,25 +90,6 @@ func (w *referenceWriter) markObjects(s section, objects []object) error {
 	return nil
 }
 
-var notInVariableName = regexp.MustCompile(`[^A-Z0-9]+`)
-
-// variables returns those of a place. With unique, the names also have a hash of the place.
-func (p secretPlace) variables(unique bool) (list []Variable) {
-	name := "SECRET_" + strings.Trim(notInVariableName.ReplaceAllString(strings.ToUpper(p.object+"/"+p.field), "_"), "_")
-	if unique {
-		sum := sha256.Sum256([]byte(p.object + "/" + p.field))
-		name += fmt.Sprintf("_%X", sum[:3])
-	}
-	for i := range p.secrets {
-		v := Variable{name, p.object, p.field}
-		if p.secrets > 1 {
-			v.Env += fmt.Sprint("_", i+1)
-		}
-		list = append(list, v)
-	}
-	return list
-}
-
 // reference returns the YAML of a place.
 func (p secretPlace) reference(variables []Variable) string {
 	var names []string
@@ -127,24 +106,16 @@ func (p secretPlace) reference(variables []Variable) string {
 	return "{env: " + env + ", in: " + strconv.Quote(p.text) + "}"
 }
 
-// finish replaces the tokens in the files, and returns the variables. Places whose names would
-// be equal all get a hash, so that a new object never takes over the variable of another.
-func (w *referenceWriter) finish(files map[string]*bytes.Buffer) []Variable {
+// finish replaces the tokens in the files that will be written to dir, and returns the variables.
+func (w *referenceWriter) finish(files map[string]*bytes.Buffer, dir string) []Variable {
 	all := []Variable{}
 	if w == nil {
 		return all
 	}
-	uses := map[string]int{}
-	for _, p := range w.places {
-		for _, v := range p.variables(false) {
-			uses[v.Env]++
-		}
-	}
 	var references []string
-	for _, p := range w.places {
-		shared := slices.ContainsFunc(p.variables(false), func(v Variable) bool { return uses[v.Env] > 1 })
-		variables := p.variables(shared)
-		all, references = append(all, variables...), append(references, p.reference(variables))
+	for i, variables := range nameVariables(w.places, earlierVariables(dir)) {
+		all = append(all, variables...)
+		references = append(references, w.places[i].reference(variables))
 	}
 	token := regexp.MustCompile(w.prefix + `x(\d+)x`)
 	for name, content := range files {

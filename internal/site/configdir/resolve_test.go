@@ -135,7 +135,7 @@ jobs:
 	if err := errors.Join(w.markObjects(s, objects), yamljson.Write(files[""], docsOf(objects))); err != nil {
 		t.Fatal(err)
 	}
-	for i, v := range w.finish(files) {
+	for i, v := range w.finish(files, t.TempDir()) {
 		t.Setenv(v.Env, fmt.Sprint("value", i))
 	}
 	got := load(t, writeSite(t, "jobs.yaml", files[""].String()), false)
