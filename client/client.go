@@ -260,13 +260,13 @@ func (c *Client) once(ctx context.Context, method, base, path string, body conte
 	if method != http.MethodGet {
 		receiver = effect.ReceiverOf(ctx)
 	}
-	receiver.Ask(req)
+	receiver.Ask(req.Header)
 	res, err := c.sendWithRevision(req)
 	if err != nil {
 		return err
 	}
 	defer res.Body.Close()
-	isReport := receiver.Receive(res)
+	isReport := receiver.Receive(res.StatusCode, res.Header)
 	if res.StatusCode >= 300 {
 		return problem(res)
 	}

@@ -35,8 +35,19 @@ func (r kindRoutes) addLenience(op *huma.Operation, t reflect.Type) {
 	})
 }
 
-// convertBody replaces a request's body. One that is too long, cut off or no JSON object stays, for the framework to refuse.
+// convertBody converts a request's body. One that is not a JSON object stays, for the framework to refuse.
 func convertBody(ctx huma.Context, c converter, schema *huma.Schema) {
+	rewriteBody(ctx, func(doc []byte) []byte {
+		object, err := mergepatch.Decode(doc)
+		if err == nil && json.Valid(doc) {
+			doc, _ = json.Marshal(c.convert(object, schema)) // it was decoded from JSON
+		}
+		return doc
+	})
+}
+
+// rewriteBody replaces a request's body. One that is too long or cut off stays, for the framework to refuse.
+func rewriteBody(ctx huma.Context, rewrite func([]byte) []byte) {
 	request, _ := humachi.Unwrap(ctx)
 	op := ctx.Operation()
 	_ = ctx.SetReadDeadline(time.Now().Add(cmp.Or(op.BodyReadTimeout, requestTimeout))) // not every connection has deadlines
@@ -45,11 +56,7 @@ func convertBody(ctx huma.Context, c converter, schema *huma.Schema) {
 		request.Body = io.NopCloser(io.MultiReader(bytes.NewReader(doc), request.Body))
 		return
 	}
-	object, err := mergepatch.Decode(doc)
-	if err == nil && json.Valid(doc) {
-		doc, _ = json.Marshal(c.convert(object, schema)) // it was decoded from JSON
-	}
-	request.Body = io.NopCloser(bytes.NewReader(doc))
+	request.Body = io.NopCloser(bytes.NewReader(rewrite(doc)))
 }
 
 // converter gives decoded JSON the types of a schema. It leaves what it cannot convert for validation to report.

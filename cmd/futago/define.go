@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -21,6 +22,22 @@ func define[T any](e *env, cl *client.Client, f dryRunFlag, path, first string, 
 	}
 	err := cl.Do(e.ctx, http.MethodPut, path+"/"+url.PathEscape(first), newKey(), list[0], &done)
 	return done.Doubts, err
+}
+
+// defined returns what "set -o json" prints after [define]: a single object as it is now stored,
+// and otherwise an empty one.
+func defined(e *env, cl *client.Client, f dryRunFlag, path, first string, count int) json.RawMessage {
+	empty := json.RawMessage("{}")
+	if e.global.Output != "json" || f.DryRun || count > 1 {
+		return empty
+	}
+	var stored json.RawMessage
+	err := cl.Get(e.ctx, path+"/"+url.PathEscape(first), url.Values{"consistency": {"strong"}}, &stored)
+	if err != nil {
+		fmt.Fprintf(e.err, "Warning: %s was set, but cannot be shown: %s\n", first, printable(err.Error()))
+		return empty
+	}
+	return stored
 }
 
 // noteSchedules prints the warnings about triggers that were just set.

@@ -58,9 +58,9 @@ func withEffect(v any, report effect.Report) any {
 	if err != nil || json.Unmarshal(doc, &own) != nil || own == nil {
 		return v
 	}
-	added := map[string]any{"effect": report.Effect}
+	added := map[string]any{effect.FieldEffect: report.Effect}
 	if len(report.Changes) > 0 {
-		added["changes"] = report.Changes
+		added[effect.FieldChanges] = report.Changes
 	}
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(added))) {
 		if own[name] != nil {

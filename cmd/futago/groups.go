@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -355,10 +356,13 @@ func (c *groupsSetCmd) Run(e *env) error {
 	if len(all) == 0 {
 		return futago.Errorf(futago.CodeInvalid, "no group is defined in %s", strings.Join(c.Files, ", ")).WithAction("see futago groups set --help")
 	}
-	return call(e, func(cl *client.Client, _ *struct{}) error {
+	return call(e, func(cl *client.Client, out *json.RawMessage) error {
 		_, err := define(e, cl, c.dryRunFlag, client.GroupsPath, all[0].Name, all)
+		if err == nil {
+			*out = defined(e, cl, c.dryRunFlag, client.GroupsPath, all[0].Name, len(all))
+		}
 		return err
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *tabwriter.Writer, _ json.RawMessage) {
 		for _, g := range all {
 			row(t, fmt.Sprintf("Group %s %s.%s", g.Name, c.outcome("is set"), effectWord(e.effectOn(kinds.Groups.Info, g.Name, len(all)))))
 		}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -101,10 +102,13 @@ func (c *jobsSetCmd) Run(e *env) error {
 		return futago.Errorf(futago.CodeInvalid, "no job unit is defined in %s", strings.Join(c.Files, ", "))
 	}
 	var warnings []string
-	err = call(e, func(cl *client.Client, _ *struct{}) (err error) {
+	err = call(e, func(cl *client.Client, out *json.RawMessage) (err error) {
 		warnings, err = define(e, cl, c.dryRunFlag, client.JobsPath, string(units[0].ID), units)
+		if err == nil {
+			*out = defined(e, cl, c.dryRunFlag, client.JobsPath, string(units[0].ID), len(units))
+		}
 		return err
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *tabwriter.Writer, _ json.RawMessage) {
 		for _, u := range units {
 			did := e.effectOn(kinds.JobUnits.Info, string(u.ID), len(units))
 			row(t, fmt.Sprintf("Unit %s %s.%s", u.ID, c.outcome("set"), effectWord(did)))

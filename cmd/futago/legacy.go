@@ -1,10 +1,36 @@
 package main
 
 import (
+	"errors"
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/version"
 )
+
+// unknownRouteAdvice is how earlier releases mark the reply to a route that they lack. It has no fact.
+const unknownRouteAdvice = "see /openapi.yaml for the available paths"
+
+// explainOldManager advises an upgrade if a request has failed because the manager is older than its route.
+// The error keeps its code.
+func explainOldManager(e *env, err error) error {
+	refusal, ok := errors.AsType[*futago.Error](err)
+	if !ok || refusal.Code != futago.CodeNotFound || refusal.Action != unknownRouteAdvice {
+		return err
+	}
+	cl, failure := e.client()
+	if failure != nil {
+		return err
+	}
+	defer cl.Close()
+	status, failure := cl.Status(e.ctx)
+	if failure != nil || status.ClusterVersion >= clusterversion.Supported {
+		return err
+	}
+	return futago.Errorf(futago.CodeNotFound, "the manager is too old for this request (%s)", refusal.Message).
+		WithAction("upgrade both managers to %s", version.Number)
+}
 
 // voteProblem returns why the third vote does not answer, without the prefix that earlier releases send.
 func voteProblem(v futago.ThirdVoteStatus) string {

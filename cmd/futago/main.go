@@ -55,6 +55,7 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 		e.useLogin(k.Command())
 		defer showElapsed(e, program.Path(k.Selected()))()
 		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
+		err = explainOldManager(e, err)
 		// Exit code 5 promises that nothing was changed.
 		if code := futago.CodeOf(err); (code == futago.CodeUnavailable || code == futago.CodeNotLeader) && slices.ContainsFunc(e.clients, cutOff) {
 			err = futago.Errorf(futago.CodeUnknown, "the command partially took effect").Wrap(err)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/url"
 	"slices"
@@ -139,13 +140,14 @@ func (c *triggerSetCmd) Run(e *env) error {
 	if len(all) == 0 {
 		return futago.Errorf(futago.CodeInvalid, "no trigger is defined in these files").WithAction("see futago trigger set --help")
 	}
-	return call(e, func(cl *client.Client, _ *struct{}) error {
+	return call(e, func(cl *client.Client, out *json.RawMessage) error {
 		_, err := define(e, cl, c.dryRunFlag, client.TriggersPath, all[0].Name, all)
 		if err == nil {
 			noteSchedules(e, cl, all, c.DryRun)
+			*out = defined(e, cl, c.dryRunFlag, client.TriggersPath, all[0].Name, len(all))
 		}
 		return err
-	}, func(t *tabwriter.Writer, _ struct{}) {
+	}, func(t *tabwriter.Writer, _ json.RawMessage) {
 		for _, x := range all {
 			row(t, fmt.Sprintf("Trigger %s %s.%s", x.Name, c.outcome("is set"), effectWord(e.effectOn(kinds.Triggers.Info, x.Name, len(all)))))
 		}

@@ -24,7 +24,7 @@ func writeLog(e *env, cl *client.Client, run *futago.Run, to *pen) error {
 		if futago.CodeOf(err) != futago.CodeNotFound {
 			return err
 		}
-		to.paper.note("%s[the whole log is not available, so this is only its end: %s]", to.prefix, printable(err.Error()))
+		to.paper.note("%s[the whole log is not available, so this is only its end: %s]", to.prefix, printable(explainOldManager(e, err).Error()))
 	}
 	for _, p := range run.Result.Kept() {
 		to.write(p)

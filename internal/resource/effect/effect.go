@@ -26,6 +26,17 @@ const (
 	Removed   Effect = "removed"
 )
 
+// The fields that the command line adds to an object which it has set. Input may have them too.
+const (
+	FieldEffect  = "effect"
+	FieldChanges = "changes"
+)
+
+// Valid reports whether e is one of the effects.
+func (e Effect) Valid() bool {
+	return e == Created || e == Changed || e == Unchanged || e == Removed
+}
+
 // Report is the reply to a write in the same form for every operation.
 type Report struct {
 	Effect   Effect          `json:"effect" enum:"created,changed,unchanged,removed" doc:"The same as the header Futago-Effect."`

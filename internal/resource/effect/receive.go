@@ -3,7 +3,6 @@ package effect
 import (
 	"context"
 	"encoding/json"
-	"net/http"
 	"slices"
 	"sync"
 )
@@ -39,20 +38,26 @@ func ReceiverOf(ctx context.Context) *Receiver {
 	return r
 }
 
-// Ask prepares a write.
-func (r *Receiver) Ask(req *http.Request) {
+// Headers is an http.Header. Pure packages import this one, so it does not import net/http.
+type Headers interface {
+	Get(name string) string
+	Set(name, value string)
+}
+
+// Ask prepares the request of a write.
+func (r *Receiver) Ask(request Headers) {
 	if r.WantsChanges {
-		req.Header.Set("Accept", MediaType)
+		request.Set("Accept", MediaType)
 	}
 }
 
-// Receive reads the header of the response to a write. It reports whether the body is a [Report].
-func (r *Receiver) Receive(res *http.Response) bool {
+// Receive reads the status and headers of the response to a write. It reports whether the body is a [Report].
+func (r *Receiver) Receive(status int, response Headers) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.Status = res.StatusCode
-	r.Report = Report{Effect: Effect(res.Header.Get(Header))}
-	return res.Header.Get("Content-Type") == MediaType
+	r.Status = status
+	r.Report = Report{Effect: Effect(response.Get(Header))}
+	return response.Get("Content-Type") == MediaType
 }
 
 // Unwrap reads a [Report], and returns the operation's own body. That is nil if it has none.
