@@ -82,6 +82,7 @@ type Manager struct {
 	editing       chan struct{} // held during a change of configuration
 	dangling      catalog.Dangling
 	inverted      catalog.InvertedLimits
+	listedTargets catalog.ListedTargets
 	budget        *catalog.Budget
 	secrets       catalog.Secrets
 	contact       atomic.Pointer[time.Time] // when a leader was last known

@@ -153,6 +153,15 @@ var (
 	})
 )
 
+// TargetsMissed names an object that looks for a scrape's listed targets on the monitor's node.
+var TargetsMissed = fact.Declare(fact.Kind{
+	Code: "targets-missed", Params: "kind name monitor node",
+	English:        "{kind} {name} looks for the targets of monitor {monitor} on node {node}, and so misses each target that has a node of its own",
+	Advice:         "name those nodes or a scope of them instead; in a query, select monitor_up by the label monitor",
+	Japanese:       "{kind} {name} は監視 {monitor} のターゲットをノード {node} で探すため、自分のノードを持つターゲットを見落とします",
+	JapaneseAdvice: "代わりにそれらのノードまたはスコープを指定してください。クエリでは monitor_up をラベル monitor で選択してください",
+})
+
 // A threshold that was stored before metrics had directions.
 var (
 	InvertedLimit = fact.Declare(fact.Kind{
