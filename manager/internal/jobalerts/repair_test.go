@@ -178,7 +178,6 @@ func TestSimRetryAndAccept(t *testing.T) {
 						}
 					}
 					set()
-					time.Sleep(2 * time.Second) // until the new cluster follows its events
 					ids := map[string]string{}
 					for step := range strings.SplitSeq(script, "; ") {
 						if edits && (strings.HasPrefix(step, "retry") || strings.HasPrefix(step, "accept")) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strconv"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
@@ -11,6 +12,10 @@ import (
 
 // maxRescan bounds the events that a new leader reads again.
 const maxRescan = 100_000
+
+// firstReach is how far back a reader without a cursor begins. A new cluster runs jobs and groups a
+// moment before its readers start, while one from the first release has years of failures that are over.
+const firstReach = time.Minute
 
 // classReportCursor holds, for each reader, the ID of the last event that it has dealt with.
 const classReportCursor record.Class[uint64] = "report cursor"
@@ -31,7 +36,7 @@ type Reports struct {
 	unsaved bool // the cursor must be stored although nothing was decided
 }
 
-// Reports returns a reader's position. History from before its first start is not read.
+// Reports returns a reader's position. At its first start, it reads no more history than [firstReach].
 func (r *Replica) Reports(ctx context.Context, reader string) (*Reports, error) {
 	own, found, err := classReportCursor.Get(ctx, r.Records(), reader)
 	if err != nil {
@@ -39,10 +44,23 @@ func (r *Replica) Reports(ctx context.Context, reader string) (*Reports, error) 
 	}
 	shared, foundShared, err := sharedCursor(ctx, r)
 	c := &Reports{replica: r, reader: reader, at: max(own, shared), stored: own, unsaved: !found}
-	if !found && !foundShared {
-		c.at = max(r.Machine.Applied().NextEvent, 1) - 1
+	if err == nil && !found && !foundShared {
+		c.at, err = r.beforeRecentReports(ctx)
 	}
 	return c, err
+}
+
+// beforeRecentReports returns the ID that precedes the internal events of the log's last [firstReach].
+func (r *Replica) beforeRecentReports(ctx context.Context) (uint64, error) {
+	applied := r.Machine.Applied()
+	page, err := r.Store.Events(ctx, futago.EventQuery{
+		Kinds: []futago.Kind{futago.KindInternal}, From: time.Unix(0, applied.LogTime).Add(-firstReach), Ascending: true, Limit: 1,
+	})
+	first := max(applied.NextEvent, 1)
+	if len(page.Events) > 0 {
+		first = min(first, page.Events[0].ID)
+	}
+	return first - 1, err
 }
 
 // Read calls handle for the next page of internal events, except replayed ones, until that
