@@ -315,7 +315,7 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 		end = min(end, b.Until.UnixMilli())
 	}
 	if isUnderWay(span{lastResult, end}) {
-		end = lastResult
+		o.prolong(span{lastResult, end})
 	}
 	s.monitored = s.monitored.add(span{active.from, end}.within(period))
 	s.monitored = s.monitored.without(o.closed.without(o.up).without(o.down))
@@ -332,10 +332,20 @@ func (b *builder) readCheck(ctx context.Context, o *outcome, node futago.Facilit
 }
 
 // isUnderWay reports whether the time since a result ran out reaches the present, and is so short that the
-// next one may not be stored yet. Counting it as no data would keep a new, healthy check below 100%.
+// next one may not be stored yet. The last one stands for that time, as it will once the next has arrived.
 func isUnderWay(gap span) bool {
 	length := time.Duration(gap.to-gap.from) * time.Millisecond
 	return length > 0 && length <= storeDelay && time.Since(time.UnixMilli(gap.to)).Abs() <= storeDelay
+}
+
+// prolong lets the result that ends where a gap begins stand for that gap.
+func (o *outcome) prolong(gap span) {
+	for _, list := range [...]*spans{&o.up, &o.down} {
+		last := len(*list) - 1
+		if last >= 0 && (*list)[last].to == gap.from {
+			*list = list.add(gap)
+		}
+	}
 }
 
 func (b *builder) addNode(ctx context.Context, stored map[uint32]*outcome, node futago.FacilityID, all checks) error {

@@ -183,3 +183,31 @@ func TestSimHealthySiteIsAlwaysFullyAvailable(t *testing.T) {
 		}
 	})
 }
+
+// Two checks are due at different moments, so each is awaited while the other's time goes on.
+func TestSimMeanAvailabilityHasNoDips(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		s.AddNodes("shop", "blog")
+		s.OnCheck(func(_ context.Context, _ *monitoring.Check, n *futago.Node) monitoring.Result {
+			time.Sleep(2 * time.Second)
+			if n.ID == "blog" {
+				return monitoring.Result{down}
+			}
+			return monitoring.Result{up}
+		})
+		s.Set(monitoring.Monitors, `{"name":"shop","on":"shop","every":"10s","tcp":{"port":80}}`)
+		s.Set(monitoring.Monitors, `{"name":"blog","on":"blog","every":"7s","tcp":{"port":80}}`)
+		time.Sleep(time.Minute)
+		history, err := s.Services().Monitors.MetricHistory(s.Context())
+		s.Must(err)
+		from := time.Now().Add(-20 * time.Second)
+		for range 40 {
+			time.Sleep(500 * time.Millisecond)
+			r, err := report.Available(s.Context(), history, report.Period{From: from, To: time.Now()}, report.Query{})
+			s.Must(err)
+			if *r.Total.Available != 50 {
+				s.Fatalf("at %s, the two are %v%% available", time.Since(tasktest.Epoch), *r.Total.Available)
+			}
+		}
+	})
+}
