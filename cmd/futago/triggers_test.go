@@ -21,8 +21,15 @@ func TestTriggerExamples(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	file := regexp.MustCompile("(?s)<<end\n(.*?)\nend\n").FindSubmatch(page)
-	list, err := yamljson.Read[futago.Trigger](file[1])
+	reference, err := os.ReadFile("../../docs/reference-jobs.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var file []byte
+	for _, example := range regexp.MustCompile("(?s)# futago trigger set\n(.*?)```").FindAllSubmatch(page, -1) {
+		file = append(append(file, example[1]...), "---\n"...)
+	}
+	list, err := yamljson.Read[futago.Trigger](file)
 	if err != nil || len(list) != 3 {
 		t.Fatalf("%d triggers, %v", len(list), err)
 	}
@@ -33,8 +40,8 @@ func TestTriggerExamples(t *testing.T) {
 			continue
 		}
 		for _, name := range ready.Knows() {
-			if !regexp.MustCompile("`" + name + "`").Match(page) {
-				t.Errorf("the page does not name trigger.%s", name)
+			if !regexp.MustCompile("`"+name+"`").Match(reference) && name != "device" { // the example's own group
+				t.Errorf("the reference does not name trigger.%s", name)
 			}
 		}
 	}
