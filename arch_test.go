@@ -317,3 +317,28 @@ func TestRootDoesNotGrow(t *testing.T) {
 		}
 	}
 }
+
+// TestFeatureTable checks the paths in the first table of docs/architecture.md.
+func TestFeatureTable(t *testing.T) {
+	page, err := os.ReadFile("docs/architecture.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	features, _, _ := strings.Cut(string(page), "## Processes")
+	rows := regexp.MustCompile(`(?m)^\| .*\|$`).FindAllString(features, -1)
+	if len(rows) < 2 {
+		t.Fatal("the page does not begin with the table of features")
+	}
+	folders := []string{".", ".", "manager/internal", "httpapi", "cmd/futago"}
+	quoted := regexp.MustCompile("`([^`]+)`")
+	for _, row := range rows[1:] {
+		cells := strings.Split(row, "|")
+		for column, cell := range cells[2 : len(cells)-1] {
+			for _, name := range quoted.FindAllStringSubmatch(cell, -1) {
+				if _, err := os.Stat(path.Join(folders[column], name[1])); err != nil {
+					t.Errorf("%s: %v", cells[1], err)
+				}
+			}
+		}
+	}
+}
