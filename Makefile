@@ -100,6 +100,13 @@ deps: ## upkeep: the Debian packages that the lab tier uses
 test: ## start: the quick tier, which needs only Go and no root: PKGS="./manager ./store"
 	integration/test.sh quick $(PKGS)
 
+.PHONY: test-long test-flakes
+test-long: ## check: the long simulations, model checks and property tests, which also need only Go: PKGS="./store"
+	integration/test.sh long $(PKGS)
+
+test-flakes: ## faults: make test repeated, as root, unprivileged and beside a busy core: ROUNDS=10 FIRST=1
+	integration/flakes.sh $(or $(ROUNDS),10) $(or $(FIRST),1)
+
 test-lab: deps build ## lab: all other tests, as root: namespaces, real servers, virtual machines, model checks: MINUTES=20
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh lab $(PKGS)
 	$(if $(PKGS),,$(MAKE) test-peers)
@@ -119,8 +126,8 @@ test-features: deps build ## lab: the part of test-lab that CI runs: at least on
 compat: ## check: compare the Go API, REST API and command line with each release
 	$(COMPILE) integration/compat.sh
 
-# The release that bench-site and bench-reads compare with: 0.5.0.
-BASELINE ?= build/release/be66d99d/bin/futago
+# The release that bench-site and bench-reads compare with: 0.6.0.
+BASELINE ?= build/release/9c1f68a8/bin/futago
 
 build/release/%/bin/futago:
 	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && git archive $* | tar -x -C "$$source" && \

@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func schedule(t testing.TB, s futago.Schedule, calendars ...futago.Calendar) *Schedule {
@@ -82,6 +83,7 @@ func TestDue(t *testing.T) {
 
 // TestDue_Random compares with all minutes of some days on which clocks are changed.
 func TestDue_Random(t *testing.T) {
+	tier.Long(t)
 	rapid.Check(t, func(t *rapid.T) {
 		z, middle := changing(t)
 		pick := func(name string, from ...string) string { return rapid.SampledFrom(from).Draw(t, name) }

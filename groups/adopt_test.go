@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // heldThroughLoss holds a group, perhaps after a move, and continues from a log that knows of neither.
@@ -39,6 +40,7 @@ func heldThroughLoss(seed uint64, gap lost.Gap, v clusterversion.Version) (*unat
 }
 
 func TestLostHistory_RunningGroupIsAdopted(t *testing.T) {
+	tier.Long(t)
 	for seed := range *pairSeeds {
 		gap := lost.Gap{Takeover: []string{"", "1"}[seed%2]}
 		m, holder := heldThroughLoss(seed, gap, clusterversion.V6)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // fenceSim adds moves of the third vote to and from "fence". With a device, it also adds slow
@@ -50,6 +51,7 @@ func (m *fenceSim) step() {
 }
 
 func TestPlan_NeverTwoHostsWithFencing(t *testing.T) {
+	tier.Long(t)
 	for _, without := range []string{"", "longest lease", "confirmed off"} {
 		wrong, fences, seed := "", 0, uint64(0)
 		for ; seed < 400 && wrong == ""; seed++ {

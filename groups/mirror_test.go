@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/mirror"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var mirrorSeeds = flag.Uint64("mirrorseeds", 1000, "seeds of the simulation of a mirror")
@@ -77,6 +78,7 @@ func runMirror(seed uint64, without string) (m *mirrorSim, violation string) {
 }
 
 func TestMirror_NoAcknowledgedWriteIsLost(t *testing.T) {
+	tier.Long(t)
 	var writes, alone, grants, attended int
 	for seed := range *mirrorSeeds {
 		m, violation := runMirror(seed, "")
@@ -201,6 +203,7 @@ func TestMirror_ReplacingTheOnlyCurrentDiskEndsNoMark(t *testing.T) {
 
 // A group that is removed and defined again has no record, whatever state its mirror is in.
 func TestMirror_NewRecordLosesNoWrite(t *testing.T) {
+	tier.Long(t)
 	degraded := 0
 	for seed := range *mirrorSeeds / 4 {
 		m := newMirrorSim(seed, "")

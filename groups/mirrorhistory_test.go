@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/failover/mirror"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 const staysDegraded = "the mirror does not recover"
@@ -163,6 +164,7 @@ func lastCopyReverted(seed uint64, without string) (*mirrorSim, string) {
 }
 
 func TestMirror_HistoryGoesBack(t *testing.T) {
+	tier.Long(t)
 	for name, play := range map[string]func(uint64, string) (*mirrorSim, string){
 		"reverted host": revertedHost, "reverted last copy": lastCopyReverted, "unnoticed loss": unnoticedLoss,
 		"takeover and return": takeoverThenReturn, "takeover and accept-loss": takeoverThenAccept,

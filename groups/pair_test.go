@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/internal/failover/grant"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var pairSeeds = flag.Uint64("pairseeds", 100, "seeds of each simulation of promises and availability")
@@ -250,6 +251,7 @@ func TestPair_Invariants(t *testing.T) {
 var firstSeed = map[string]uint64{"no renewal after a lapse": 1140, "forgotten promise": 890, "confirmed overlap": 155, "no renewal after an overlapping lease": 295}
 
 func TestPair_EachRuleIsNeeded(t *testing.T) {
+	tier.Long(t)
 	for rule, c := range map[string]struct {
 		simulate simulation
 		want     string

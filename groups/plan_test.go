@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // story is a log with one leader whose steps are all taken, and hosts that do at once what
@@ -256,6 +257,7 @@ func TestPlan_FinalOnce(t *testing.T) {
 // However hosts and monitors come and go, a group does not go to and fro: an hour has a few
 // moves by itself, beside one for each loss of a host.
 func TestPlan_NoPingPong(t *testing.T) {
+	tier.Long(t)
 	rapid.Check(t, func(t *rapid.T) {
 		moves := rapid.IntRange(0, 100).Draw(t, "moves")
 		s := newStory(futago.Group{Name: "files", Failback: true, Monitors: []futago.GroupMonitor{{Name: "m", Moves: &moves}}}, futago.Group{Name: "web", Apart: []string{"files"}})

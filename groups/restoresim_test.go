@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/lost"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 const stoppedByRestore = "a restore stops a group that runs on one host"
@@ -75,6 +76,7 @@ func restoreAndMistake(seed uint64, without string) (*pairSim, string) {
 }
 
 func TestPair_Restore(t *testing.T) {
+	tier.Long(t)
 	for name, simulate := range map[string]simulation{"join": restoreAndJoin, "mistake": restoreAndMistake} {
 		for seed := range *pairSeeds {
 			m, violation := simulate(seed, "")

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 const (
@@ -27,6 +28,7 @@ func run(seed uint64, without string) (m *sim, wrong string, at, ran int) {
 }
 
 func TestPlan_NeverTwoHosts(t *testing.T) {
+	tier.Long(t)
 	ran, grants := 0, 0
 	for seed := range uint64(seeds) {
 		m, wrong, at, n := run(seed, "")
@@ -43,6 +45,7 @@ func TestPlan_NeverTwoHosts(t *testing.T) {
 
 // Each rule is needed: without it the same simulation finds a group on two hosts.
 func TestPlan_EachRuleIsNeeded(t *testing.T) {
+	tier.Long(t)
 	for _, rule := range []string{
 		"lease from sending", "verify after receipt", "wait after election", "within", "term of the step", "step order",
 		"seen orders", "no run while leaving", "newest answer", "fence",
@@ -62,6 +65,7 @@ func TestPlan_EachRuleIsNeeded(t *testing.T) {
 
 // After the last fault, and with nothing left that a person has to allow, all groups run.
 func TestPlan_RunsAgain(t *testing.T) {
+	tier.Long(t)
 	for seed := range uint64(seeds / 3) {
 		m, _, _, _ := run(seed, "")
 		m.quiet = true

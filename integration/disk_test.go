@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/integration/lab"
 	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // Disks that fill up, fail, slow down and hang, under a manager that works.
@@ -56,7 +57,7 @@ func faultyDisks(t *testing.T) (*site, map[string]*lab.FaultyDisk) {
 		}
 		d, err := h.FaultyDisk()
 		if errors.Is(err, lab.ErrUnsupported) {
-			t.Skip(err)
+			tier.Lacks(t, "%v", err)
 		}
 		if err != nil {
 			t.Fatal(err)

@@ -93,7 +93,7 @@ func newHalfDeadSite(t *testing.T, o halfDeadOptions) *halfDeadSite {
 		var err error
 		s.disk, err = h.FaultyDisk()
 		if errors.Is(err, lab.ErrUnsupported) {
-			t.Skip(err)
+			tier.Lacks(t, "%v", err)
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -101,7 +101,7 @@ func newHalfDeadSite(t *testing.T, o halfDeadOptions) *halfDeadSite {
 		return s.disk.Path() + "/data"
 	}
 	s.fencedSite = &fencedSite{site: newSite(t, rig.Options{
-		Heartbeat: cmp.Or(o.heartbeat, 500*time.Millisecond), Floating: floating[:1], Names: true, Gateway: true, Place: place,
+		Heartbeat: cmp.Or(o.heartbeat, standardHeartbeat), Floating: floating[:1], Names: true, Gateway: true, Place: place,
 		Lab:       lab.Config{Fabric: o.fabric, Second: []string{"a", "b", "w"}},
 		Configure: func(_ string, c *config.Config) { c.Health.Targets = o.targets },
 	})}

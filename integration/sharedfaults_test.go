@@ -1,9 +1,11 @@
 package integration_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -106,7 +108,7 @@ func TestHalfDead_SharedFinding(t *testing.T) {
 			t.Parallel()
 			s := newHalfDeadSite(t, halfDeadOptions{})
 			s.lead("a")
-			term := s.term("a")
+			term, stalls := s.term("a"), tier.WatchStalls(t)
 			repair := s.share(fault)
 			rate := s.pingRate()
 			t.Logf("each host sends %.1f pings a second", rate)
@@ -126,11 +128,31 @@ func TestHalfDead_SharedFinding(t *testing.T) {
 			}
 			repair()
 			s.whole()
-			if s.term("a") != term {
-				tier.Latef(t, "the term is %d, want still %d", s.term("a"), term)
-			}
+			s.wantNoElection(term, stalls)
 		})
 	}
+}
+
+// standardHeartbeat is that of the standard profile.
+const standardHeartbeat = 500 * time.Millisecond
+
+// wantNoElection fails if the term has advanced, unless a stall of the machine has caused that.
+func (s *halfDeadSite) wantNoElection(term uint64, stalls *tier.Stalls) {
+	s.t.Helper()
+	if s.term("a") == term {
+		return
+	}
+	out, err := s.Run("a", "why", "-n", "100", "-o", "json", "--dir", s.Path("a"))
+	s.must(err)
+	var changes []futago.Switch
+	s.must(json.Unmarshal([]byte(out), &changes))
+	for _, change := range slices.Backward(changes) { // the oldest first
+		timedOut := change.Cause == futago.CauseSilent || change.Cause == futago.CauseStepped || change.Cause == futago.CauseHung
+		if change.Term > term && timedOut {
+			stalls.BlameElection(s.t, change, standardHeartbeat)
+		}
+	}
+	s.t.Errorf("the term is %d, want still %d; the changes of leader are %v", s.term("a"), term, changes)
 }
 
 func (s *halfDeadSite) share(fault sharedFault) (repair func()) {
@@ -177,7 +199,7 @@ func TestHalfDead_SharedFailover(t *testing.T) {
 			lines, err := os.ReadFile(starts)
 			s.must(err)
 			if len(lines) != 1 {
-				tier.Latef(t, "the group started %d times, want once", len(lines))
+				t.Errorf("the group started %d times, want once", len(lines))
 			}
 		})
 	}

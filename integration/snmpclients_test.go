@@ -38,7 +38,7 @@ func TestClients_SNMPLevels(t *testing.T) {
 				r.User = u
 				if err := realclient.Notify(t.Context(), s.Lab.Host("d1"), r, realclient.Notification{Version: "3", Level: level, Inform: inform}, text); err != nil {
 					if strings.Contains(err.Error(), "Invalid") {
-						t.Skipf("net-snmp is built without it: %v", err)
+						tier.Lacks(t, "a net-snmp with this algorithm: %v", err)
 					}
 					t.Fatal(err)
 				}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/jobs"
 )
 
@@ -107,6 +108,7 @@ func (r *wideRig) finish() (results int) {
 }
 
 func TestFanOut_RunsEachNodeOnce(t *testing.T) {
+	tier.Long(t)
 	for slots := range 2 {
 		r := newWideRig(t, 2, slots)
 		if n := r.finish(); n != 3*wideNodes || r.root("s").Status != futago.JobNormal {
@@ -158,6 +160,7 @@ func TestFanOut_HoldStartsNothing(t *testing.T) {
 }
 
 func TestFanOut_AnyOperations(t *testing.T) {
+	tier.Long(t)
 	ids := []futago.JobID{"a", "b", "u"}
 	verbs := []futago.JobVerb{futago.JobVerbHold, futago.JobVerbRelease, futago.JobVerbStart, futago.JobVerbStop, futago.JobVerbEnd}
 	for seed := range uint64(12) {

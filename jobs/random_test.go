@@ -79,6 +79,7 @@ func TestEngine_OrderOfEndsDoesNotMatter(t *testing.T) {
 // Whatever happens in whatever order, the rules hold: see check. In the end each session
 // can be brought to its end.
 func TestEngine_AnyInputs(t *testing.T) {
+	tier.Long(t)
 	rapid.Check(t, func(t *rapid.T) {
 		seed := rapid.Uint64().Draw(t, "seed")
 		m := &maker{Rand: rand.New(rand.NewPCG(seed, 0)), wild: true}

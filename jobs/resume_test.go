@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // nestedUnits returns units u0 to u2, each of which may start the next, and how many runs u0 needs.
@@ -48,6 +49,7 @@ func nestedUnits(m *maker) (units map[futago.JobID]futago.JobUnit, runs int) {
 
 // However sessions fail, stop and resume, each command succeeds exactly once on each node.
 func TestResumeRepeatsNoSuccess(t *testing.T) {
+	tier.Long(t)
 	for seed := range uint64(40) {
 		r, m := randomRig(t), &maker{Rand: rand.New(rand.NewPCG(seed, 1))}
 		r.version, r.queues = 3, map[string]int{"level0": 1, "level1": 1, "level2": 1}

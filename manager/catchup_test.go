@@ -9,10 +9,12 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // A standby has not applied the leader's latest change yet. What undoes that change is a change there too.
 func TestStandbyNeverFindsNothingToChange(t *testing.T) {
+	tier.Long(t)
 	leader := newAdmin(t)
 	s, standby := leader.s, leader.at.Peer()
 	undo := map[futago.FacilityID]func(futago.Node) error{
@@ -52,6 +54,7 @@ func TestStandbyNeverFindsNothingToChange(t *testing.T) {
 
 // The CLI of 0.5.0 resumes a node by leaving its entry out. Any other client must name it.
 func TestEarlierCLIListsAllUses(t *testing.T) {
+	tier.Long(t)
 	admin := newAdmin(t)
 	admin.do(200, "PUT", "nodes/shop", `{"id":"shop","platform":"other","templates":{"web-site":{"url":"http://127.0.0.1:1/","paused":true}}}`)
 	const page = `[{"name":"web-page","on":"web-site","http":{"url":"{{node.url}}"}}]`

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/capability"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // usageAgent connects one agent for up to 100 nodes. The function that it returns
@@ -103,6 +104,7 @@ func (r remote) awaitAlerts(query string, want int, meets func(*alert.Alert) boo
 func isAcknowledged(a *alert.Alert) bool { return a.Ack != nil }
 
 func TestHealthPages(t *testing.T) {
+	tier.Long(t)
 	admin := newAdmin(t)
 	admin.importNodes(threeDataCentres())
 	admin.monitorServers(func(monitor string, node int) float64 {

@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/monitoring/device/simulator"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestCredentialsAndInventory(t *testing.T) {
+	tier.Long(t)
 	admin := newAdmin(t)
 	c, err := new(net.ListenConfig).ListenPacket(t.Context(), "udp4", "127.0.0.1:0")
 	admin.s.must(err)

@@ -46,6 +46,7 @@ func scar(t *testing.T, path, text string) {
 // b finds it, names it in its status, takes no part, and keeps receiving; a
 // goes on and says what b says; and the advice in the message works.
 func TestManager_Damage(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	for _, test := range []struct {
 		name   string

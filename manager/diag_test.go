@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/diary"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/witness"
 )
 
@@ -97,6 +98,7 @@ func (s *site) secrets() map[string]string {
 }
 
 func TestManager_Diag(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	s := newPair(t)
 	secrets := s.secrets()

@@ -11,11 +11,13 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/replica/applyfault"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/manager/recovery"
 	"github.com/futago/futago/manager/repair"
 )
 
 func TestManager_PanicInApply(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	const poison = "injected-panic"
 	applyfault.Hook.Store(new(func(data []byte) {

@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestMistakesInJapanese(t *testing.T) {
+	tier.Long(t)
 	admin := newAdmin(t)
 	english := regexp.MustCompile(`[a-z]{2,} [a-z]+ [a-z]{2,}|expected`)
 	for _, c := range []struct{ path, body, want string }{

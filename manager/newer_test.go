@@ -13,10 +13,12 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // TestManager_NewerDatabase starts b on a database that a newer version wrote.
 func TestManager_NewerDatabase(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	s := newPair(t)
 	s.mustStop(futago.MemberB)
@@ -34,6 +36,7 @@ func TestManager_NewerDatabase(t *testing.T) {
 // TestManager_NewerEntry puts an entry into both logs that only a newer version
 // knows. Both stop and name that version; what they receive waits in the spools.
 func TestManager_NewerEntry(t *testing.T) {
+	tier.Long(t)
 	t.Parallel()
 	s := newPair(t)
 	s.send("before", futago.MemberA)

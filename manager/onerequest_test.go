@@ -9,12 +9,14 @@ import (
 
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/machine"
 )
 
 // TestOneRequest covers the writes that span several objects and that TestEveryWriteIsSafe leaves out.
 func TestOneRequest(t *testing.T) {
+	tier.Long(t)
 	admin := newAdmin(t)
 	admin.checkNodeAddition()
 	admin.checkProbeConditions()

@@ -24,7 +24,7 @@ import (
 func needRealPeers(t *testing.T) {
 	tier.Lab(t)
 	if os.Getenv(monitoringtest.CurrentPeers) == "" {
-		t.Skip("make test-peers runs it")
+		tier.Elsewhere(t, "make test-peers")
 	}
 }
 

@@ -340,6 +340,7 @@ func (s *site) sendAs(host, text string, to futago.MemberID) {
 }
 
 func TestSeveralRoles(t *testing.T) {
+	tier.Long(t)
 	admin := newAdmin(t)
 	unit := func(id, on, user string) string {
 		return fmt.Sprintf(`{"id":%q,"jobs":[{"id":"j","on":%q,"run":{"command":"true","user":%q}}]}`, id, on, user)

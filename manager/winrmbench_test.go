@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/internal/run/winrm/winrmtest"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var winrmHosts = flag.Int("winrmhosts", 0, "simulated hosts of make bench-winrm")
@@ -56,7 +57,7 @@ func cpuSeconds(f func()) float64 {
 // TestWinRMCost runs one command on each host with encrypted NTLM.
 func TestWinRMCost(t *testing.T) {
 	if *winrmHosts == 0 {
-		t.Skip("run make bench-winrm")
+		tier.Elsewhere(t, "make bench-winrm")
 	}
 	nodes, order := simulateHosts(t), httpapi.NewRuns{Command: "hostname"}
 	var urls []string

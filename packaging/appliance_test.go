@@ -35,7 +35,7 @@ func applianceImage(t *testing.T) string {
 	tier.Lab(t)
 	image := os.Getenv("FUTAGO_TEST_IMAGE")
 	if image == "" {
-		t.Skip("takes minutes without KVM; make test-appliance runs it")
+		tier.Elsewhere(t, "make test-appliance")
 	}
 	if os.Getppid() != 1 {
 		t.Fatal("this test needs the namespaces of packaging/test-appliance.sh")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
@@ -12,6 +13,7 @@ import (
 // A member that missed far more than one request may carry, or its state
 // machine may queue, catches up from the log.
 func TestCatchUp(t *testing.T) {
+	tier.Long(t)
 	r := newRig(t, registertest.New())
 	a := r.start(futago.MemberA)
 	r.start(futago.MemberB)

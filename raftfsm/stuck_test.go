@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
 
@@ -20,12 +21,13 @@ func TestNode_StuckVote(t *testing.T) {
 			wait(t, "no spare is missing", func() bool { return reg.Current().Holders.Has("b") })
 			l := r.leader()
 			r.propose(l, user(0, "before"))
+			stalls := tier.WatchStalls(t)
 			reg.SetDown(true)
 			for i := range byte(30) {
 				r.propose(l, user(i+1, string([]byte{'a' + i/26, 'a' + i%26})))
 			}
 			if r.leader() != l {
-				t.Skip("another leader on a loaded machine")
+				stalls.Blame(t, heartbeat/5, "the leader has changed")
 			}
 			need := l.node.LogNeededForTest()
 			if need == 0 || need+20 > l.mach.Applied().Index {

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/intake/spool"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )
@@ -161,6 +162,7 @@ func TestReplay(t *testing.T) {
 // The command is killed at any step, before the cluster took it and after, and
 // run again.
 func TestReplay_Interrupted(t *testing.T) {
+	tier.Long(t)
 	killed := errors.New("killed")
 	total := 1
 	for at := 1; at <= total; at++ {

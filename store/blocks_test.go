@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store/internal/litedb"
@@ -128,6 +129,7 @@ func takeReadings(t *testing.T, s *Store) (r readings) {
 }
 
 func TestPack_ChangesNothingForReaders(t *testing.T) {
+	tier.Long(t)
 	plain, packed := open(t, t.TempDir()), open(t, t.TempDir())
 	both := func(what string, change func(*Store)) {
 		change(plain)

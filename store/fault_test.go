@@ -125,6 +125,7 @@ func TestMigrate_EachStepKeepsTheData(t *testing.T) {
 // TestStore_DamageIsNotServed flips bytes all over the file. Whatever is read
 // afterwards is what was written, or an error that says damage.
 func TestStore_DamageIsNotServed(t *testing.T) {
+	tier.Long(t)
 	dir := t.TempDir()
 	s := open(t, dir)
 	const n = 600 // most pages have some of them

@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -313,6 +314,7 @@ func sorted[K ~string | ~uint64, V any](m map[K]V) (list []V) {
 }
 
 func TestStore_Model(t *testing.T) {
+	tier.Long(t)
 	top, runs := t.TempDir(), 0
 	rapid.Check(t, func(t *rapid.T) {
 		runs++

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func terms(list []futago.Switch) (out []uint64) {
@@ -17,6 +18,7 @@ func terms(list []futago.Switch) (out []uint64) {
 // TestStore_SwitchesAreKeptInNumber: the newest by term stay, in whatever order
 // they were written.
 func TestStore_SwitchesAreKeptInNumber(t *testing.T) {
+	tier.Long(t)
 	s := open(t, t.TempDir())
 	write(t, s, Applied{Index: 1, NextEvent: 1}, func(tx *Tx) error {
 		for term := uint64(2); term <= keptSwitches+1; term++ {

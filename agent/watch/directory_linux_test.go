@@ -21,7 +21,7 @@ func TestTracker_Unmounted(t *testing.T) {
 	tier.Lab(t)
 	below, err := os.MkdirTemp("/dev/shm", "futago") //nolint:usetesting // it must be on another file system
 	if err != nil {
-		t.Skip("there is no other file system: ", err)
+		tier.Lacks(t, "a second file system: %v", err)
 	}
 	defer os.RemoveAll(below)
 	share, bare := folder{t, t.TempDir()}, folder{t, below}

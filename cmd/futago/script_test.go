@@ -43,6 +43,9 @@ func TestScripts(t *testing.T) {
 			if _, err := os.Stat(filepath.Join(e.WorkDir, "lab-tier")); err == nil {
 				tier.Lab(e.T().(testing.TB))
 			}
+			if _, err := os.Stat(filepath.Join(e.WorkDir, "long-tier")); err == nil {
+				tier.Long(e.T().(testing.TB))
+			}
 			var r [2]byte
 			_, _ = rand.Read(r[:])
 			for i, name := range []string{"A", "B", "W", "X"} {

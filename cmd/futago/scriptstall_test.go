@@ -74,10 +74,8 @@ func (s *scriptTest) blameStall() {
 	for ; len(managers) > 0 && ctx.Err() == nil; time.Sleep(scriptHeartbeat) {
 		for _, dir := range managers {
 			for _, change := range switchesOf(ctx, dir) {
-				// A leader is already unavailable before the others can detect that.
-				fault := change.At.Add(-change.Writes().D() - 2*scriptHeartbeat)
-				if s.timedOut(change) && fault.Before(failed) {
-					s.stalls.Blame(s.T, scriptHeartbeat/5, change.String())
+				if s.timedOut(change) && tier.Silence(change, scriptHeartbeat).From.Before(failed) {
+					s.stalls.BlameElection(s.T, change, scriptHeartbeat)
 				}
 			}
 		}

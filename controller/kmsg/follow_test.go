@@ -64,7 +64,7 @@ func TestFollow(t *testing.T) {
 	defer cancel()
 	f, err := open()
 	if err != nil {
-		t.Skipf("the kernel's log cannot be read here: %v", err)
+		tier.Lacks(t, "a readable kernel log: %v", err)
 	}
 	events, done := make(chan Event, 1000), make(chan error, 1)
 	go func() { done <- follow(ctx, f, newLimiter(period), func(e Event) { events <- e }) }()
@@ -113,12 +113,12 @@ func memoryGroup(t *testing.T) string {
 	if _, err := os.Stat(root); err != nil {
 		root, limit = "/sys/fs/cgroup", "memory.max"
 		if err := os.WriteFile(root+"/cgroup.subtree_control", []byte("+memory"), 0); err != nil {
-			t.Skipf("no control groups for memory here: %v", err)
+			tier.Lacks(t, "the memory controller: %v", err)
 		}
 	}
 	dir := fmt.Sprintf("%s/futago-kmsg-%d", root, os.Getpid())
 	if err := os.Mkdir(dir, 0o755); err != nil {
-		t.Skipf("no control group can be made here: %v", err)
+		tier.Lacks(t, "writable control groups: %v", err)
 	}
 	t.Cleanup(func() {
 		for range 10000 {

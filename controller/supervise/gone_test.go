@@ -22,7 +22,7 @@ func TestGone_HangingDisk(t *testing.T) {
 	l := lab.New(t, lab.Config{Hosts: []string{"a"}})
 	d, err := l.Host("a").FaultyDisk()
 	if errors.Is(err, lab.ErrUnsupported) {
-		t.Skip(err)
+		tier.Lacks(t, "%v", err)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -154,7 +154,7 @@ func grantedCopy(t *testing.T) string {
 	binary.LittleEndian.PutUint32(v[0:], 0x02000001)
 	binary.LittleEndian.PutUint32(v[4:], 1<<unix.CAP_NET_BIND_SERVICE)
 	if err := unix.Setxattr(path, "security.capability", v[:], 0); err != nil {
-		t.Skipf("files here cannot have capabilities: %v", err)
+		tier.Lacks(t, "file capabilities: %v", err)
 	}
 	return path
 }
@@ -227,12 +227,12 @@ func memoryGroup(t *testing.T) string {
 	if _, err := os.Stat(root); err != nil {
 		root, limit = "/sys/fs/cgroup", "memory.max"
 		if err := os.WriteFile(root+"/cgroup.subtree_control", []byte("+memory"), 0); err != nil {
-			t.Skipf("no control groups for memory here: %v", err)
+			tier.Lacks(t, "the memory controller: %v", err)
 		}
 	}
 	dir := fmt.Sprintf("%s/futago-test-%d", root, os.Getpid())
 	if err := os.Mkdir(dir, 0o755); err != nil {
-		t.Skipf("no control group can be made here: %v", err)
+		tier.Lacks(t, "writable control groups: %v", err)
 	}
 	t.Cleanup(func() {
 		until(t, "the control group is empty", func() bool { return os.Remove(dir) == nil })
@@ -276,11 +276,11 @@ func unified(t *testing.T) string {
 		return err == nil
 	})
 	if i < 0 {
-		t.Skip("no control groups of version 2 here")
+		tier.Lacks(t, "control groups of version 2")
 	}
 	dir := fmt.Sprintf("%s/futago-test-%d", []string{"/sys/fs/cgroup/unified", "/sys/fs/cgroup"}[i], os.Getpid())
 	if err := os.Mkdir(dir, 0o755); err != nil {
-		t.Skipf("no control group can be made here: %v", err)
+		tier.Lacks(t, "writable control groups: %v", err)
 	}
 	t.Cleanup(func() {
 		until(t, "the control group is empty", func() bool { return os.Remove(dir) == nil })
@@ -352,7 +352,7 @@ func TestDelegatedCgroup(t *testing.T) {
 		t.Errorf("not delegated: %s", got)
 	}
 	if err := unix.Setxattr(dir, "trusted.delegate", []byte("1"), 0); err != nil {
-		t.Skipf("control groups here have no attributes: %v", err)
+		tier.Lacks(t, "extended attributes on control groups: %v", err)
 	}
 	if got, want := ask(), fmt.Sprintf("cgroup %q", dir+"/manager"); got != want {
 		t.Errorf("delegated: %s, not %s", got, want)

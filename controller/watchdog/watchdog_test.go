@@ -28,7 +28,7 @@ func TestDevice(t *testing.T) {
 	tier.Lab(t)
 	path := os.Getenv(deviceVar)
 	if path == "" {
-		t.Skipf("%s names no watchdog for this test", deviceVar)
+		tier.Lacks(t, "a watchdog device, which %s would name", deviceVar)
 	}
 	const timeout = 3 * time.Second
 	d, err := Open(path, timeout)

@@ -52,7 +52,7 @@ func cgroups(t *testing.T) string {
 		}
 		dir := fmt.Sprintf("%s/futago-resource-%d", root, os.Getpid())
 		if err := os.MkdirAll(dir, 0o755); err != nil {
-			t.Skipf("no control groups: %v", err)
+			tier.Lacks(t, "writable control groups: %v", err)
 		}
 		t.Cleanup(func() {
 			groups, err := filepath.Glob(dir + "/group*")
@@ -65,7 +65,7 @@ func cgroups(t *testing.T) string {
 		})
 		return dir + "/group"
 	}
-	t.Skip("no control groups of version 2")
+	tier.Lacks(t, "control groups of version 2")
 	return ""
 }
 

@@ -195,7 +195,7 @@ func TestMount_Btrfs(t *testing.T) {
 	}
 	r := open(t, futago.GroupResource{Mount: &futago.GroupMount{Device: name, Path: filepath.Join(t.TempDir(), "mnt")}}, nil)
 	if err := r.Start(patient(t, 20*time.Second)); err != nil {
-		t.Skip(err) // this kernel has none
+		tier.Lacks(t, "this file system: %v", err)
 	}
 	if !r.Find(t.Context()) {
 		t.Error("it is not found")
@@ -228,12 +228,12 @@ func TestMount_ServerHangs(t *testing.T) {
 	}
 	server, err := os.OpenFile("/dev/fuse", os.O_RDWR, 0)
 	if err != nil {
-		t.Skip(err)
+		tier.Lacks(t, "FUSE: %v", err)
 	}
 	defer server.Close()
 	path := t.TempDir()
 	if err := unix.Mount("futago-test", path, "fuse", 0, fmt.Sprintf("fd=%d,rootmode=40000,user_id=0,group_id=0", server.Fd())); err != nil {
-		t.Skip(err)
+		tier.Lacks(t, "FUSE: %v", err)
 	}
 	r := open(t, futago.GroupResource{Mount: &futago.GroupMount{Device: "futago-test", Type: "fuse", Path: path}}, nil)
 	if err := r.Start(patient(t, 20*time.Second)); err != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // serve defines a virtual service with real servers by their last byte.
@@ -85,7 +86,7 @@ func TestVirtualService_Difference(t *testing.T) {
 // Without IPVS in the kernel a start says what to do, and a stop has nothing to do.
 func TestVirtualService_NoIPVS(t *testing.T) {
 	if _, err := netlink.GenlFamilyGet("IPVS"); err == nil {
-		t.Skip("this kernel has IPVS")
+		tier.Lacks(t, "a kernel without IPVS")
 	}
 	t.Setenv("PATH", t.TempDir()) // nothing is loaded here
 	l := lab.New(t, lab.Config{Hosts: []string{"a"}})

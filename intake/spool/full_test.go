@@ -472,7 +472,7 @@ func TestReservation(t *testing.T) {
 		return st.Blocks * 512
 	}
 	if blocks() < 8<<20 {
-		t.Skip("the file system reserves nothing")
+		tier.Lacks(t, "a file system that reserves space")
 	}
 	closeSpool(t, s)
 	if n := blocks(); n > 1<<20 {

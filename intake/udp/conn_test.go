@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func TestMain(m *testing.M) {
@@ -329,7 +330,7 @@ func TestListen_DualStack(t *testing.T) {
 	for i, host := range []string{"127.0.0.1", "::1"} {
 		from, err := new(net.Dialer).DialContext(t.Context(), "udp", net.JoinHostPort(host, fmt.Sprint(port)))
 		if err != nil {
-			t.Skipf("no %s here: %v", host, err)
+			tier.Lacks(t, "the address %s: %v", host, err)
 		}
 		defer func() { _ = from.Close() }()
 		if _, err := from.Write([]byte(host)); err != nil {

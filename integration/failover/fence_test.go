@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago/integration/internal/bmc"
 	"github.com/futago/futago/internal/failover/fence"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // fencedPair has no witness, and a simulated BMC for each host.
@@ -50,7 +51,7 @@ func (p fencedPair) deviceTimes(t *testing.T) (rows []row) {
 
 func TestFenced(t *testing.T) {
 	if *out == "" {
-		t.Skip("a measurement: make bench-failover")
+		tier.Elsewhere(t, "make bench-failover")
 	}
 	p := fencedPair{pair: newPair(t, timing(), netip.MustParsePrefix(*floating))}
 	p.bmc = bmc.Attach(p.Rig, func(d *fence.Device) { d.StayOff = true })

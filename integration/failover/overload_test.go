@@ -7,13 +7,14 @@ import (
 	"time"
 
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // TestOverload requires that busy processors cause no failover. Each manager's host runs
 // two busy loops for each core, while clients write and send traps.
 func TestOverload(t *testing.T) {
 	if *overload == 0 {
-		t.Skip("needs -overload, because it slows every other test on the machine")
+		tier.Elsewhere(t, "go test -overload, alone, because it slows every other test on the machine")
 	}
 	p := newPair(t, timing(), netip.MustParsePrefix(*floating))
 	w := p.begin(t)

@@ -138,7 +138,7 @@ func TestKilledRunIsSwept(t *testing.T) {
 // TestVictim is the run that TestKilledRunIsSwept kills.
 func TestVictim(t *testing.T) {
 	if os.Getenv("LAB_TEST_VICTIM") == "" {
-		t.Skip("only a victim of another test")
+		tier.Elsewhere(t, "TestKilledRunIsSwept")
 	}
 	l, err := lab.Open(lab.Config{})
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 	_ "modernc.org/sqlite"
 
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 func faulty(t *testing.T) (*lab.Lab, *lab.FaultyDisk) {
@@ -21,7 +22,7 @@ func faulty(t *testing.T) (*lab.Lab, *lab.FaultyDisk) {
 	l := lab.New(t, lab.Config{Hosts: []string{"a"}})
 	d, err := l.Host("a").FaultyDisk()
 	if errors.Is(err, lab.ErrUnsupported) {
-		t.Skip(err)
+		tier.Lacks(t, "%v", err)
 	}
 	if err != nil {
 		t.Fatal(err)

@@ -199,7 +199,7 @@ func TestIPv6(t *testing.T) {
 		l := lab.New(t, lab.Config{Fabric: fab, Hosts: []string{"a", "b"}})
 		ln, err := l.Host("b").Listen(t.Context(), "tcp6", ":80")
 		if err != nil {
-			t.Skipf("no IPv6 here: %v", err)
+			tier.Lacks(t, "IPv6: %v", err)
 		}
 		defer ln.Close()
 		c, err := l.Host("a").DialContext(t.Context(), "tcp6", net.JoinHostPort(l.Host("b").Addr6().String(), "80"))

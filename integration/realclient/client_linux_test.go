@@ -184,7 +184,7 @@ func TestClients(t *testing.T) {
 				t.Skip(err)
 			}
 			if c.Name == "snmpinform-v3" {
-				t.Skip("needs an engine, see TestInformV3")
+				tier.Elsewhere(t, "TestInformV3, which has an engine")
 			}
 			// rsyslog delivers at least once, so a shared receiver could pass its repeat to the next client.
 			r, got := receiver(t, l)

@@ -258,6 +258,7 @@ func runBothPaths(t *testing.T, seed uint64, messages, largest, restartIn int) {
 }
 
 func TestBlocks_SameEventsAsRows(t *testing.T) {
+	tier.Long(t)
 	for seed := range uint64(3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { runBothPaths(t, seed, 6000, 400, 1) })
 	}

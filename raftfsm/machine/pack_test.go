@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
 	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -76,6 +77,7 @@ func TestPack_RefusesOtherTypes(t *testing.T) {
 
 // Packing all neighbours that may share an entry changes no proposal's result.
 func TestPack_Random(t *testing.T) {
+	tier.Long(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		g := &generator{testLog: testLog{t: rt}, rt: rt}
 		g.devices = [2]*device{{member: futago.MemberA, now: 1e12}, {member: futago.MemberB, now: 1e12}}

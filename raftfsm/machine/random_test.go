@@ -13,6 +13,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/triggers"
 )
@@ -246,6 +247,7 @@ func plain(t tester, l []Entry, results []Result) (copies [2]uint64, reports int
 // with room for everything; one with hardly any, that is restarted all the time;
 // one that begins with a copy of another's database, or gets one in between.
 func TestMachine_Random(t *testing.T) {
+	tier.Long(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		g := &generator{testLog: testLog{t: rt}, rt: rt}
 		g.devices = [2]*device{{member: futago.MemberA, now: 1e12}, {member: futago.MemberB, now: 1e12}}
@@ -347,6 +349,7 @@ func (m *member) install(from *member, path string) {
 // counting and no folding, whatever is lost on the way and comes again, each
 // true occurrence is one event, received once by each manager that was there.
 func TestMachine_EveryTrapOnce(t *testing.T) {
+	tier.Long(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		m := newMemberIn(rt, t.TempDir(), rapid.SampledFrom([]int{3, 20, 0}).Draw(rt, "limit"))
 		l := &testLog{t: rt}

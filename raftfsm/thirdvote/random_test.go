@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/raftfsm/thirdvote/register"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 	"github.com/futago/futago/raftfsm/thirdvote/rules"
@@ -20,6 +21,7 @@ import (
 // hand-overs. Nothing acknowledged may be lost, and no two managers may apply
 // different entries at one index.
 func TestCluster_RandomFaults(t *testing.T) {
+	tier.Long(t)
 	seconds := 5
 	if s, err := strconv.Atoi(os.Getenv("THIRDVOTE_SECONDS")); err == nil {
 		seconds = s

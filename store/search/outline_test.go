@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/internal/trap/outline"
 	"github.com/futago/futago/internal/trap/trapblock"
 	"github.com/futago/futago/raftfsm/command"
@@ -152,6 +153,7 @@ func matchingPoints(docs []doc, q futago.EventQuery) (list []point) {
 }
 
 func TestOutlines_EqualReadingEveryEvent(t *testing.T) {
+	tier.Long(t)
 	x, docs := mixedHistory(t)
 	compare := func(t rapid.TB, q futago.EventQuery) (read int) {
 		got, read := outlinesOf(context.Background(), t, x, q)

@@ -292,6 +292,7 @@ func genQuery(newest uint64) *rapid.Generator[func() (futago.EventQuery, func(do
 // TestIndex_FindsWhatAPlainFilterFinds compares pages with a filter over a
 // slice: by way of two stored segments, one in memory, and events not indexed.
 func TestIndex_FindsWhatAPlainFilterFinds(t *testing.T) {
+	tier.Long(t)
 	s := openStore(t, t.TempDir())
 	newest := at(2*segSize + 4000)
 	docs := fill(t, s, 1, newest)

@@ -35,7 +35,7 @@ func use(t *testing.T, h *Host) {
 		}
 	})
 	if err != nil {
-		t.Skip(err)
+		tier.Lacks(t, "the kernel's process events: %v", err)
 	}
 }
 
@@ -210,7 +210,7 @@ func TestAwait_TooManyEvents(t *testing.T) {
 	tier.Lab(t)
 	f, err := connect(1)
 	if err != nil {
-		t.Skip(err)
+		tier.Lacks(t, "the kernel's process events: %v", err)
 	}
 	var h Host
 	started := make(chan struct{}, 10000)
@@ -271,12 +271,12 @@ func TestFollow_NumberComesAgain(t *testing.T) {
 	end()
 	wait(t, ended, "it has ended")
 	if err := os.WriteFile("/proc/sys/kernel/ns_last_pid", []byte(strconv.Itoa(pid-1)), 0); err != nil {
-		t.Skip(err)
+		tier.Lacks(t, "ns_last_pid: %v", err)
 	}
 	again, end := start()
 	defer end()
 	if again != pid {
-		t.Skipf("the number is %d, not %d again", again, pid)
+		tier.Missedf(t, "the number is %d, not %d again", again, pid)
 	}
 	if !p.Ended() || p.End().Known {
 		t.Error("the old process lives on in the new one")

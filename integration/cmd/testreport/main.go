@@ -1,8 +1,8 @@
 // Command testreport reads logs of go test -json for integration/test.sh.
 //
 // Given a log, and optionally the log of its reruns, it lists failures, reruns and
-// skips, and closes with a count. It also fails when a test was skipped that this
-// machine could have run.
+// skips, and closes with a count. It also fails when a test was skipped that no tier
+// would run.
 package main
 
 import (
@@ -14,16 +14,21 @@ import (
 )
 
 type options struct {
-	follow, again, lab bool
-	quick, only        string
+	follow, again, plan bool
+	long, strict        bool
+	stalls              int
+	quick, only         string
 }
 
 func main() {
 	var o options
 	flag.BoolVar(&o.follow, "follow", false, "print failures and package times from standard input as they arrive")
 	flag.BoolVar(&o.again, "again", false, "print the package and pattern of each test to rerun")
-	flag.BoolVar(&o.lab, "lab", false, "print the packages and patterns of the tests that the -quick log left to the lab tier")
-	flag.StringVar(&o.quick, "quick", "", "require a result for every test that this `log` left to the lab tier")
+	flag.IntVar(&o.stalls, "stalls", 0, "print the machine's stalls as a log, while the process with this `ID` exists")
+	flag.BoolVar(&o.strict, "strict", false, "fail a test that needed a rerun, unless stalls explain that")
+	flag.BoolVar(&o.plan, "plan", false, "print the packages and patterns of the tests that the -quick log left to this tier")
+	flag.BoolVar(&o.long, "long", false, "this is the long tier, and not the lab tier")
+	flag.StringVar(&o.quick, "quick", "", "require a result for every test that this `log` left to this tier")
 	flag.StringVar(&o.only, "only", "", "keep only the lab tests that this `file` lists")
 	flag.Parse()
 	code, err := run(o, flag.Args(), os.Stdout)
@@ -39,7 +44,10 @@ func run(o options, files []string, out io.Writer) (int, error) {
 		_, err := read(os.Stdin, out)
 		return 0, err
 	}
-	if (len(files) == 0 && !o.lab) || len(files) > 2 {
+	if o.stalls != 0 {
+		return 0, logStalls(o.stalls, out)
+	}
+	if (len(files) == 0 && !o.plan) || len(files) > 2 {
 		return 1, errors.New("usage: testreport [flags] LOG [RERUN-LOG]")
 	}
 	files = append(files, "", "")
@@ -61,11 +69,17 @@ func run(o options, files []string, out io.Writer) (int, error) {
 	switch {
 	case o.again:
 		r.planReruns(out)
-	case o.lab:
+	case o.plan && o.long:
+		quick.planLong(out)
+	case o.plan:
 		quick.planLab(out)
 	default:
-		r.expect(quick.deferred, out)
-		r.settle(rerun, out)
+		expected := quick.deferred
+		if o.long {
+			expected = quick.long
+		}
+		r.expect(expected, out)
+		r.settle(rerun, o.strict, out)
 		return r.report(out), nil
 	}
 	return 0, nil

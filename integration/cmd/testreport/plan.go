@@ -29,10 +29,15 @@ func (r *results) planReruns(out io.Writer) {
 
 // planLab prints each package that has lab tests, with a pattern for all of them.
 // Skipped tests are among them, because the lab may have what they missed.
-func (r *results) planLab(out io.Writer) {
+func (r *results) planLab(out io.Writer) { plan(slices.Concat(r.deferred, r.skipped), out) }
+
+// planLong is planLab for the long tier.
+func (r *results) planLong(out io.Writer) { plan(r.long, out) }
+
+func plan(tests []name, out io.Writer) {
 	var packages []string // in the order of the log, which starts with the slow ones
 	patterns := map[string][]string{}
-	for _, n := range slices.Concat(r.deferred, r.skipped) {
+	for _, n := range tests {
 		if patterns[n.Package] == nil {
 			packages = append(packages, n.Package)
 		}
@@ -44,12 +49,18 @@ func (r *results) planLab(out io.Writer) {
 }
 
 // settle passes the late tests that passed their rerun, and fails the others.
-func (r *results) settle(rerun *results, out io.Writer) {
+// With strict, it also fails those that no stall explains.
+func (r *results) settle(rerun *results, strict bool, out io.Writer) {
 	r.failed = append(r.failed, rerun.failed...)
 	for _, n := range r.late {
+		stalls, explained := r.explain(n)
+		passedAlone := slices.Contains(rerun.passed, n)
+		if passedAlone {
+			fmt.Fprintf(out, "RERUN %s missed a deadline, then passed alone; %s\n", n, stalls)
+		}
+		forgiven := explained || !strict
 		switch {
-		case slices.Contains(rerun.passed, n):
-			fmt.Fprintf(out, "RERUN %s missed a deadline, then passed alone\n", n)
+		case passedAlone && forgiven:
 			r.passed = append(r.passed, n)
 		case !slices.Contains(r.failed, n):
 			r.failed = append(r.failed, n)
@@ -59,10 +70,10 @@ func (r *results) settle(rerun *results, out io.Writer) {
 
 // expect fails each of the tests that has no result.
 func (r *results) expect(tests []name, out io.Writer) {
-	ran := slices.Concat(r.passed, r.failed, r.skipped, r.late)
+	ran := slices.Concat(r.passed, r.failed, r.skipped, r.late, r.deferred)
 	for _, n := range tests {
 		if !slices.Contains(ran, n) {
-			fmt.Fprintf(out, "%s ran in neither tier\n", n)
+			fmt.Fprintf(out, "%s ran in no tier\n", n)
 			r.failed = append(r.failed, n)
 		}
 	}

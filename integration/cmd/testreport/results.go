@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago/internal/test/tier"
 )
@@ -15,6 +16,7 @@ import (
 // event is one line of go test -json (see go doc test2json).
 type event struct {
 	Action, Package, Test, Output string
+	Time                          time.Time
 	Elapsed                       float64
 }
 
@@ -28,13 +30,17 @@ type results struct {
 	output                  map[name]*strings.Builder
 	passed, failed, skipped []name
 	late                    []name  // missed a deadline, and failed in no other way
+	long                    []name  // left to the long tier
 	deferred                []name  // left to the lab tier
 	packages                []event // that finished
+	// waits has the time from each test's start to its first missed deadline.
+	waits  map[name]tier.Period
+	stalls []tier.Period
 }
 
 // read parses a log. It prints failures and package times to out as they arrive.
 func read(in io.Reader, out io.Writer) (*results, error) {
-	r := &results{output: map[name]*strings.Builder{}}
+	r := &results{output: map[name]*strings.Builder{}, waits: map[name]tier.Period{}}
 	var running []name
 	sc := bufio.NewScanner(in)
 	sc.Buffer(nil, 16<<20)
@@ -45,6 +51,7 @@ func read(in io.Reader, out io.Writer) (*results, error) {
 			continue
 		}
 		n := name{e.Package, e.Test}
+		r.noteTime(e)
 		switch e.Action {
 		case "start", "run":
 			running = append(running, n)
@@ -87,6 +94,8 @@ func (r *results) finish(e event, out io.Writer) {
 		}
 	case e.Action == "pass":
 		r.passed = append(r.passed, n)
+	case marked(tier.LongMarker):
+		r.long = append(r.long, n)
 	case marked(tier.LabMarker):
 		r.deferred = append(r.deferred, n)
 	default:
@@ -111,16 +120,7 @@ func (r *results) report(out io.Writer) int {
 	for _, p := range r.packages[:min(5, len(r.packages))] {
 		fmt.Fprintf(out, "slowest: %s %.1fs\n", p.Package, p.Elapsed)
 	}
-	could := 0
-	slices.SortFunc(r.skipped, func(a, b name) int { return strings.Compare(a.String(), b.String()) })
-	for _, n := range r.skipped {
-		reason := skipReason(r.text(n))
-		fmt.Fprintf(out, "SKIP  %s: %s\n", n, reason)
-		if word := couldRun(reason); word != "" {
-			fmt.Fprintf(out, "FAIL  this machine could have run it: %q is there\n", word)
-			could++
-		}
-	}
+	r.reportSkips(out)
 	// Failures come last, where a truncated log still has them.
 	failed := 0
 	for _, n := range r.failed {
@@ -129,9 +129,9 @@ func (r *results) report(out io.Writer) int {
 			failed++
 		}
 	}
-	fmt.Fprintf(out, "\n%d passed, %d failed, %d skipped, %d late, %d left to make test-lab\n",
-		len(r.passed), failed+could, len(r.skipped), len(r.late), len(r.deferred))
-	if len(r.failed) > 0 || could > 0 || len(r.passed)+len(r.deferred)+len(r.skipped) == 0 {
+	fmt.Fprintf(out, "\n%d passed, %d failed, %d skipped, %d late, %d left to make test-long, %d to make test-lab\n",
+		len(r.passed), failed, len(r.skipped), len(r.late), len(r.long), len(r.deferred))
+	if len(r.failed) > 0 || len(r.passed)+len(r.long)+len(r.deferred)+len(r.skipped) == 0 {
 		return 1
 	}
 	return 0

@@ -2,11 +2,13 @@ package main
 
 import (
 	"cmp"
-	"os"
-	"os/exec"
+	"fmt"
+	"io"
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // logged matches a message of t.Log or t.Skip: its first line, and the indent of a second.
@@ -25,40 +27,20 @@ func skipReason(output string) string {
 	return cmp.Or(single, last, "no reason given")
 }
 
-// needs maps a word in a skip's reason to what proves that the test could have run.
-var needs = []struct {
-	word  string
-	there func() bool
-}{
-	{"root", func() bool { return os.Geteuid() == 0 }},
-	{"snmptrap", inPath("snmptrap")},
-	{"rsyslog", inPath("rsyslogd")},
-	{"rsyslogd", inPath("rsyslogd")},
-	{"logger", inPath("logger")},
-	{"curl", inPath("curl")},
-	{"nft", inPath("nft")},
-	{"smbd", inPath("smbd")},
-	{"mkfs.btrfs", inPath("mkfs.btrfs")},
-	{"keepalived", inPath("keepalived")},
-}
-
-func inPath(program string) func() bool {
-	return func() bool { _, err := exec.LookPath(program); return err == nil }
-}
-
-// couldRun names what a skipped test missed although it is there; "" for nothing.
-// Only whole words count, so that a path such as /root/bin names no need.
-func couldRun(reason string) string {
-	words := strings.FieldsFunc(reason, func(r rune) bool { return strings.ContainsRune(` ,;:"'()`, r) })
-	found := ""
-	for _, n := range needs {
-		if !slices.Contains(words, n.word) {
+// reportSkips lists the skipped tests. It fails each one that names neither what this machine
+// lacks nor the command that runs it, because no tier would run that test.
+func (r *results) reportSkips(out io.Writer) {
+	slices.SortFunc(r.skipped, func(a, b name) int { return strings.Compare(a.String(), b.String()) })
+	var excused []name
+	for _, n := range r.skipped {
+		output := r.text(n)
+		fmt.Fprintf(out, "SKIP  %s: %s\n", n, skipReason(output))
+		if strings.Contains(output, tier.LacksMarker) || strings.Contains(output, tier.ElsewhereMarker) {
+			excused = append(excused, n)
 			continue
 		}
-		if !n.there() {
-			return "" // one missing need explains the skip
-		}
-		found = n.word
+		fmt.Fprintln(out, "      no tier runs it: see tier.Lab, tier.Lacks and tier.Elsewhere in docs/testing.md")
+		r.failed = append(r.failed, n)
 	}
-	return found
+	r.skipped = excused
 }

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/integration/internal/release"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // apidiff is the path of the apidiff program.
@@ -22,7 +23,7 @@ var apidiff = os.Getenv("FUTAGO_APIDIFF")
 func needScript(t *testing.T) {
 	t.Helper()
 	if apidiff == "" {
-		t.Skip("run by make compat")
+		tier.Elsewhere(t, "make compat")
 	}
 }
 

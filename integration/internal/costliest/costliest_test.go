@@ -29,7 +29,7 @@ func TestAllKinds(t *testing.T) {
 func TestEachKind(t *testing.T) {
 	tier.Lab(t)
 	if !*alone {
-		t.Skip("needs -alone")
+		tier.Elsewhere(t, "go test -alone")
 	}
 	for _, k := range kinds.All {
 		t.Run(k.Describe().Plural, func(t *testing.T) { survive(t, k) })

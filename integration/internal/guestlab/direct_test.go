@@ -112,7 +112,7 @@ func startLibvirt(t *testing.T, dir string) (uri string) {
 	t.Helper()
 	tier.Lab(t)
 	if !*long {
-		t.Skip("make test-guests runs it")
+		tier.Elsewhere(t, "make test-guests")
 	}
 	must(t, write(dir+"/libvirtd.conf", fmt.Sprintf("unix_sock_dir=%q\nauth_unix_rw=\"none\"\n", dir)))
 	must(t, write(dir+"/qemu.conf", `user="root"

@@ -9,12 +9,13 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/failover/guest/qemu"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // probedHost runs futago-guest on this machine as the guest node, beside a service with a unique name.
 func probedHost(t *testing.T, bin, sockets, node string) (service *exec.Cmd, name string) {
 	if os.Geteuid() != 0 || !strings.Contains(read("/proc/filesystems"), "tracefs") {
-		t.Skip("needs root and a kernel with tracefs")
+		tier.Lacks(t, "root on a kernel with tracefs")
 	}
 	dir, name := t.TempDir(), fmt.Sprint("svc", node[len(node)-1:], os.Getpid())
 	must(t, os.MkdirAll(sockets, 0o755))

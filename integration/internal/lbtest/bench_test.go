@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 var rounds = flag.Int("rounds", 0, "how often TestRemovalTime kills the real server")
@@ -38,7 +39,7 @@ func TestRemovalTime(t *testing.T) {
 	n, _ := strconv.Atoi(os.Getenv("ROUNDS_INSIDE"))
 	n = max(n, *rounds)
 	if n == 0 {
-		t.Skip("a measurement: make bench-lb")
+		tier.Elsewhere(t, "make bench-lb")
 	}
 	if outside(t, []string{fmt.Sprint("ROUNDS_INSIDE=", n)}, "keepalived") {
 		return

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/vm"
 	"github.com/futago/futago/internal/failover/lb"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -71,7 +72,7 @@ var frugalGuest = []string{"highres=off", "norandmaps", "init_on_alloc=0", "GOMA
 
 func TestLoadBalancer(t *testing.T) {
 	if !*whole && !vm.Inside() {
-		t.Skip("it takes several minutes: make lb-test")
+		tier.Elsewhere(t, "make lb-test")
 	}
 	if outside(t, append(frugalGuest, pairVar+"="+*pair), "nft") {
 		return

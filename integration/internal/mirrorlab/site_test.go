@@ -82,7 +82,7 @@ func (s *site) path(relative string) string {
 func newSite(t *testing.T) *site {
 	tier.Lab(t)
 	if !*enabled {
-		t.Skip("run make test-mirror")
+		tier.Elsewhere(t, "make test-mirror")
 	}
 	binary := rig.Binary(t)
 	cluster := rig.New(t, rig.Options{Binary: binary, Heartbeat: 1500 * time.Millisecond, Settings: rig.Settings(nil)})

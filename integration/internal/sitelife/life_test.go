@@ -80,7 +80,7 @@ func (s *site) grow() {
 	s.await("b", "futago join --config b.toml --cluster $B:7701 "+token, "profile vm.*172.31.0.10/32")
 	s.start("b", "controller", "futago controller --config b.toml")
 	s.await("b", "futago status", "FULL")
-	s.await("b", "futago node list", "first")
+	s.require("b", "futago node list", "first")
 
 	s.run("a", `echo '{name: default, addresses: ["$ROUTER:7700", "futago.example:7700"]}' | futago endpoint set -`)
 	s.await("h2", curl+"--connect-to ::$ROUTER: https://futago.example:7700/leaderz", "^ok")
@@ -105,7 +105,7 @@ id: long
 jobs: [{id: step, on: W, run: {command: "echo $FUTAGO_RUN >>run; seq 500; while [ -e run -a ! -e go ]; do sleep 1; done; seq 501 900", directory: $DIR}}]
 `)
 	s.run("a", "futago repository import w.yaml; futago jobs set units.yaml; futago job run secret; futago job run long")
-	s.await("w", "cat starts", "^secret$")
+	s.require("w", "cat starts", "^secret$")
 	run := s.await("w", "cat run", `^\S+$`)
 	s.await("b", "futago status", "FULL")
 	for _, command := range []string{"futago maintenance on --dry-run", "futago switch --dry-run", "futago switch"} {

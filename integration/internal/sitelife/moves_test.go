@@ -95,15 +95,15 @@ func (x *services) move() {
 	x.host, x.other = x.other, x.host
 	x.arrive()
 	x.produce()
-	x.await("a", "sort -u loaded", x.allWritten())
+	x.require("a", "sort -u loaded", x.allWritten())
 }
 
 // audit wants one session for each file, and one event for each line.
 func (x *services) audit() {
 	x.produce()
 	want := x.allWritten()
-	x.await("a", "sort loaded", want)
-	x.await("a", "futago events --limit 1000 | grep -o 'line-X.-[0-9]*' | cut -c6- | sort", want)
+	x.require("a", "sort loaded", want)
+	x.require("a", "futago events --limit 1000 | grep -o 'line-X.-[0-9]*' | cut -c6- | sort", want)
 }
 
 // allWritten is the pattern of a sorted list that has each name once.

@@ -113,3 +113,9 @@ func (s *site) await(host, script, pattern string) string {
 		}
 	}
 }
+
+// require is await for data. A timeout means that something is lost or doubled, so the test is not rerun.
+func (s *site) require(host, script, pattern string) {
+	s.t.Helper()
+	tier.Strict(s.t, func() { s.await(host, script, pattern) })
+}

@@ -35,7 +35,7 @@ func TestPrioritize(t *testing.T) {
 	}
 	startAt := func(value uintptr) {
 		if _, _, errno := syscall.AllThreadsSyscall(syscall.SYS_SETPRIORITY, syscall.PRIO_PROCESS, 0, value); errno == syscall.ENOTSUP {
-			t.Skip("a build with cgo cannot reach all threads")
+			tier.Lacks(t, "a build without cgo, which can reach all threads")
 		} else if errno != 0 {
 			t.Fatal(errno)
 		}

@@ -127,6 +127,7 @@ func TestKerberosWithMIT(t *testing.T) {
 }
 
 func TestUploadWithPowerShell(t *testing.T) {
+	tier.Lab(t)
 	pwsh := os.Getenv("FUTAGO_TEST_PWSH")
 	if pwsh == "" {
 		t.Skip("set FUTAGO_TEST_PWSH to the path of pwsh")

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/run/wincmd"
+	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -17,7 +18,7 @@ import (
 func TestRealWindows(t *testing.T) {
 	path := os.Getenv("FUTAGO_TEST_WINRM")
 	if path == "" {
-		t.Skip("set FUTAGO_TEST_WINRM to a file with a Windows node; see docs/tested.md")
+		tier.Lacks(t, "a Windows host: set FUTAGO_TEST_WINRM to a file with its node; see docs/tested.md")
 	}
 	doc, err := os.ReadFile(path)
 	must(t, err)

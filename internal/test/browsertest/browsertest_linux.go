@@ -50,7 +50,7 @@ func poll(done func() bool) bool {
 func New(t *testing.T) *Browser {
 	t.Helper()
 	if os.Getenv("FUTAGO_SCREENSHOTS") == "" {
-		t.Skip("make test-console runs this test")
+		tier.Elsewhere(t, "make test-console")
 	}
 	return Start(t)
 }

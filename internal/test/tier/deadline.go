@@ -3,6 +3,7 @@ package tier
 import (
 	"errors"
 	"fmt"
+	"os"
 	"sync"
 	"testing"
 )
@@ -23,6 +24,7 @@ func FailedOrLate(tb testing.TB) bool {
 func Latef(tb testing.TB, format string, args ...any) {
 	tb.Helper()
 	lateTests.Store(tb, struct{}{})
+	_ = os.TempDir() // it differs in each run of make test, so go test does not reuse this result
 	tb.Log(DeadlineMarker, fmt.Sprintf(format, args...))
 	if !willRerun() {
 		tb.Fail()

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 const acmeRoot = `ACME-SMI { iso 3 } DEFINITIONS ::= BEGIN
@@ -67,6 +68,7 @@ func TestCompile_Refusals(t *testing.T) {
 }
 
 func TestCompile_Debian(t *testing.T) {
+	tier.Lab(t)
 	paths, _ := filepath.Glob("/usr/share/snmp/mibs/[NU][EC][TD]-*.txt")
 	if paths == nil {
 		t.Skip("libsnmp-base is not installed")

@@ -3,8 +3,11 @@ package remote
 import (
 	"os"
 	"os/exec"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // stopScene stops a job whose children leave its session and environment, and ignore SIGTERM.
@@ -29,6 +32,7 @@ echo "$(count child) $(count sshd) $(count other)"
 `
 
 func TestStopFinishesOnTheHost(t *testing.T) {
+	tier.Lab(t)
 	t.Parallel()
 	isolated := func(script string) *exec.Cmd {
 		return exec.CommandContext(t.Context(), "unshare", "-pf", "--mount-proc", "--kill-child", "timeout", "50", "sh", "-c", script)
@@ -41,8 +45,10 @@ func TestStopFinishesOnTheHost(t *testing.T) {
 	h := &sshHost{runName: "r", grace: time.Second}
 	// With an hour of grace, the check itself kills nothing.
 	cmd.Env = append(os.Environ(), "STOP="+h.stopLine(false), "FAMILY="+familyOf("r"), "END="+familyOf("r")+endLine(time.Hour))
-	out, err := cmd.CombinedOutput()
+	var stderr strings.Builder // a shell may report its killed child there
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
 	if err != nil || string(out) != "0 1 1\n" {
-		t.Errorf("got %q, %v; want no child, and the SSH server and the other run alive", out, err)
+		t.Errorf("got %q, %v; want no child, and the SSH server and the other run alive\n%s", out, err, &stderr)
 	}
 }

@@ -84,7 +84,7 @@ func TestModel_Restored_BeforeSeen_Loses(t *testing.T) {
 func TestModel_Rules_Large(t *testing.T) {
 	tier.Lab(t)
 	if os.Getenv("FUTAGO_MODEL") != "large" {
-		t.Skip("FUTAGO_MODEL is not large")
+		tier.Elsewhere(t, "FUTAGO_MODEL=large go test -run Large -timeout 10h")
 	}
 	for name, b := range map[string]Bounds{
 		"four terms, two crashes": {Terms: 4, Log: 3, Messages: 1, Writes: 1, Crashes: 2},

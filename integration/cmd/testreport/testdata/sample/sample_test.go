@@ -17,6 +17,16 @@ func TestTiers(t *testing.T) {
 
 func TestTiers_Lab(t *testing.T) { tier.Lab(t) }
 
+func TestLong(t *testing.T) {
+	tier.Long(t)
+	t.Run("long", func(*testing.T) {})
+	t.Run("lab", func(t *testing.T) { tier.Lab(t) })
+}
+
+func TestSkipsPlainly(t *testing.T) { t.Skip("needs root") }
+func TestLacks(t *testing.T)        { tier.Lacks(t, "a watchdog device") }
+func TestElsewhere(t *testing.T)    { tier.Elsewhere(t, "make bench") }
+
 func TestLateOnce(t *testing.T) {
 	if os.Getenv("FUTAGO_TEST_RERUN") != "" {
 		tier.Expired(t, "leader", errors.New("none"))
