@@ -84,6 +84,10 @@ func (a *API) followRun(hc huma.Context, s *sender, name string, from futago.Out
 			}
 			select {
 			case n := <-news:
+				why := s.recheck(ctx)
+				if why != "" {
+					return ending{"credentials", why}
+				}
 				err = s.news(n)
 			case err = <-done:
 				if err == nil {

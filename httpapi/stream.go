@@ -216,9 +216,12 @@ func (f *follower) judge(ctx context.Context, err error) ending {
 
 // failed tells whether an error, if there is one, ends a stream.
 func (s *sender) failed(ctx context.Context, err error) ending {
+	revoked, isRevoked := errors.AsType[revokedError](err)
 	switch {
 	case ctx.Err() != nil:
 		return ending{"client", ""}
+	case isRevoked:
+		return ending{"credentials", string(revoked)}
 	case errors.Is(err, errReader):
 		return ending{"slow", "the client disconnected or stopped reading"}
 	case err != nil:
@@ -301,6 +304,12 @@ func (f *follower) page(ctx context.Context) (more bool, err error) {
 	if err != nil {
 		return false, err
 	}
+	if len(p.Events) > 0 {
+		why := f.recheck(ctx)
+		if why != "" {
+			return false, revokedError(why)
+		}
+	}
 	for i := range p.Events {
 		e := &p.Events[i]
 		data, err := json.Marshal(community.Event(f.role, *e))
@@ -325,6 +334,11 @@ func (f *follower) page(ctx context.Context) (more bool, err error) {
 	}
 	return true, nil
 }
+
+// revokedError says why a reader's credentials are no longer valid.
+type revokedError string
+
+func (e revokedError) Error() string { return string(e) }
 
 // errReader is a reader that cannot be written to.
 var errReader = errors.New("write to the reader")
