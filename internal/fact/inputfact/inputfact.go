@@ -128,6 +128,13 @@ var (
 		Japanese:       "次のノードには、ファイルに記述のないテンプレートがそのまま残ります: {nodes}",
 		JapaneseAdvice: "外すには futago monitor drop を実行するか、残すものをノードの templates に記述して --prune を指定してください",
 	})
+	PartialExport = fact.Declare(fact.Kind{
+		Code: "partial-export", Params: "files",
+		English:        "the export has only what your role may read[, and lacks {files}]",
+		Advice:         "do not apply it with --prune under a wider role",
+		Japanese:       "エクスポートには、このロールで参照できるものだけが含まれます[（{files} は含まれません）]",
+		JapaneseAdvice: "より広い権限のロールで --prune を付けて適用しないでください",
+	})
 	TemplatesUnreadable = fact.Declare(fact.Kind{
 		Code:           "templates-unreadable",
 		English:        "your role cannot read monitors and templates, so the templates of nodes are neither exported nor compared",

@@ -11,10 +11,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource/warning"
@@ -80,8 +83,12 @@ func export(ctx context.Context, c *client.Client, dir string, references *refer
 
 func exportFiles(ctx context.Context, c *client.Client, references *referenceWriter) (map[string]*bytes.Buffer, error) {
 	var r inventory
-	if err := c.Get(ctx, repositoryRoute, nil, &r); err != nil {
-		return nil, err
+	var forbidden []string // the files that the role may not read
+	refusal := c.Get(ctx, repositoryRoute, nil, &r)
+	if futago.CodeOf(refusal) == futago.CodeForbidden {
+		forbidden = append(forbidden, repositoryFile)
+	} else if refusal != nil {
+		return nil, refusal
 	}
 	owned, err := exportTemplates(ctx, c, &r)
 	if err != nil {
@@ -97,11 +104,24 @@ func exportFiles(ctx context.Context, c *client.Client, references *referenceWri
 	}
 	for _, s := range sections() {
 		files[s.file()] = &bytes.Buffer{}
-		if err := s.export(ctx, c, references, owned, files[s.file()]); err != nil {
+		err := s.export(ctx, c, references, owned, files[s.file()])
+		if futago.CodeOf(err) == futago.CodeForbidden {
+			forbidden, refusal = append(forbidden, s.file()), err
+		} else if err != nil {
 			return nil, fmt.Errorf("%s: %w", s.name(), err)
 		}
 	}
+	for _, name := range forbidden { // an empty file would tell apply --prune to remove the objects
+		delete(files, name)
+	}
+	if len(files) == 0 {
+		return nil, refusal
+	}
 	missing, err := missingTargets(ctx, c)
+	if futago.CodeOf(err) == futago.CodeForbidden { // as for every custom role
+		warn(ctx, fact.Text(inputfact.PartialExport.New(strings.Join(forbidden, ", "))))
+		return files, nil
+	}
 	if err == nil && len(missing) > 0 {
 		files[missingFile] = bytes.NewBufferString("# The other files name these objects, which do not exist. futago apply accepts that.\n")
 		err = yamljson.Write(files[missingFile], missing)

@@ -29,6 +29,8 @@ type Resolver struct {
 	values []string
 	// problems has a line for each reference that cannot be used.
 	problems []string
+	// padded has a warning for each secret file whose text begins or ends with a space.
+	padded []string
 	// unchecked are the files that Check has yet to see.
 	unchecked []resolvedFile
 	// units has the names of each known unit's secret variables.
@@ -114,6 +116,9 @@ func (r *Resolver) resolve(path string, ref secretref.Reference) string {
 		if err != nil {
 			r.problems = append(r.problems, fmt.Sprintf("%s: line %d: %v", path, ref.Line, err))
 		}
+		if len(ref.File) > 0 && value != strings.Trim(value, " \t") {
+			r.padded = append(r.padded, fmt.Sprintf("%s: line %d: the spaces at the start or end of %s are part of the secret", path, ref.Line, source))
+		}
 		r.values = append(r.values, value)
 		text.WriteString(value + around[i+1])
 	}
@@ -121,7 +126,7 @@ func (r *Resolver) resolve(path string, ref secretref.Reference) string {
 }
 
 // Check returns one error for all references that are missing, or else for all whose value
-// the cluster would not seal. It warns of placeholders in secrets.
+// the cluster would not seal. It warns of placeholders and spaces in secrets.
 func (r *Resolver) Check(ctx context.Context) error {
 	files := r.unchecked
 	r.unchecked = nil
@@ -129,6 +134,10 @@ func (r *Resolver) Check(ctx context.Context) error {
 	if len(r.problems) > 0 {
 		return listError("secrets are missing, so nothing was changed", r.problems)
 	}
+	for _, text := range r.padded {
+		warning.Add(ctx, text)
+	}
+	r.padded = nil
 	for _, f := range files {
 		if err := r.checkFile(ctx, f); err != nil {
 			return fmt.Errorf("%s: %w", f.name, err)
