@@ -120,7 +120,7 @@ func (a *API) runOperations(api huma.API) {
 	}
 	change(a, api, huma.Operation{
 		OperationID: "order-runs", Method: http.MethodPost, Path: runsPath, Tags: tags, Summary: "Run a command on nodes", DefaultStatus: http.StatusCreated,
-		Description: "Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output.",
+		Description: "Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output. Secrets in the environment are sealed, and masked in both.",
 	}, rest.Operates("runs"), func(ctx context.Context, who Actor, in *struct{ Body NewRuns }) (*created, error) {
 		b, err := in.Body.batch(who, a.o.Now())
 		if err != nil {

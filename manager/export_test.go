@@ -124,3 +124,14 @@ func (m *Manager) Stored(ctx context.Context, class, name string) ([]byte, error
 	}
 	return ses.replica.Records().Get(ctx, class, name)
 }
+
+// OrderInClear orders a run as a release before 0.7.0 did, without sealing its secrets.
+func (m *Manager) OrderInClear(ctx context.Context, b futago.RunBatch, node futago.FacilityID) error {
+	return service{m}.propose(ctx, &command.OrderRuns{Batch: b, Nodes: []futago.FacilityID{node}}, httpapi.Actor{Name: "test", Proposal: newProposalID()})
+}
+
+// EndWithOutput stores output that no agent has masked.
+func (m *Manager) EndWithOutput(ctx context.Context, batch string, node futago.FacilityID, text string) error {
+	result := futago.RunResult{Run: batch + ":" + string(node), Facility: node, End: futago.RunNotStarted, Stdout: futago.Output{Size: uint64(len(text)), Tail: []byte(text)}}
+	return m.Orders().EndRun(ctx, futago.Agent{Name: string(node)}, result)
+}

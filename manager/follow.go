@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster/link"
+	"github.com/futago/futago/internal/run/runlog"
 )
 
 // peerOutput is where the leader has the standby follow a run.
@@ -43,7 +44,11 @@ func (s service) FollowRun(ctx context.Context, name string, from futago.OutputP
 			"run": {name}, "stdout": {strconv.FormatUint(from.Stdout, 10)}, "stderr": {strconv.FormatUint(from.Stderr, 10)},
 		}.Encode(), take)
 	}
-	f := runFollower{service: s, name: name, place: from, take: take}
+	stored, err := ses.store.Run(ctx, name)
+	if err != nil && futago.CodeOf(err) != futago.CodeNotFound { // the follower reports that
+		return err
+	}
+	f := runFollower{service: s, name: name, place: from, take: take, unsealed: runlog.UnsealedOf(&stored.Batch.Order)}
 	return s.ofLeader(f.run(ctx))
 }
 
@@ -54,6 +59,8 @@ type runFollower struct {
 	place futago.OutputPlace // what take has had
 	told  futago.RunState
 	take  func(futago.RunNews) error
+
+	unsealed runlog.Unsealed
 }
 
 func (f *runFollower) run(ctx context.Context) error {
@@ -143,6 +150,7 @@ func (f *runFollower) pass(p futago.OutputPart) error {
 	if f.place.Pass(&p); len(p.Data) == 0 {
 		return nil
 	}
+	p.Data = f.unsealed.Mask(p.Data)
 	return f.take(futago.RunNews{Part: &p})
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/limits"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/repository"
 )
@@ -27,6 +28,9 @@ func (s service) OrderRuns(ctx context.Context, a httpapi.Actor, b futago.RunBat
 	}
 	if len(nodes) > limits.CommandNodes {
 		return o, futago.Errorf(futago.CodeInvalid, "the command is for %d nodes, and the limit is %d", len(nodes), limits.CommandNodes).WithAction("run it as a job, or on smaller scopes")
+	}
+	if err := s.m.sealOrder(&b.Order); err != nil {
+		return o, err
 	}
 	b.StartBefore = b.StartBefore.UTC()
 	return httpapi.OrderedRuns{Runs: len(nodes), Unmanaged: unmanaged}, s.propose(ctx, &command.OrderRuns{Batch: b, Nodes: nodes}, a)
@@ -108,6 +112,7 @@ func (s service) Run(ctx context.Context, name string) (futago.Run, error) {
 		return futago.Run{}, err
 	}
 	run, err := ses.store.Run(ctx, name)
+	runlog.UnsealedOf(&run.Batch.Order).MaskRun(&run)
 	maskOrder(&run.Batch.Order)
 	return run, err
 }

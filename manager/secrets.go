@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/text/bytetext"
@@ -91,7 +92,7 @@ func (m *Manager) openForJobs(text string, inJSON bool) string {
 // openOrder puts secrets into an order that is on its way to an agent. A script has none.
 // The agent is told to mask them in the output.
 func (m *Manager) openOrder(o *futago.RunOrder) {
-	var secrets []string
+	secrets := []string(runlog.UnsealedOf(o))
 	open := func(text string, inJSON bool) string {
 		for _, sealed := range sealedText.FindAllString(text, -1) {
 			secrets = append(secrets, m.openForJobs(sealed, false))
