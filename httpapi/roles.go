@@ -113,7 +113,8 @@ func (a *API) newRoleView(roles []*access.Role) *roleView {
 
 func (a *API) viewOfRole(role *access.Role) *roleView {
 	limits := rest.LimitsOf(role, a.o.Backend, a.o.Services.Objects)
-	v := &roleView{Backend: a.o.Backend, Limits: limits, services: limitServices(a.o.Services, limits), allJobs: a.o.Services.Jobs}
+	v := &roleView{Backend: a.o.Backend, Limits: limits, allJobs: a.o.Services.Jobs}
+	v.services = limitServices(a.o.Services, limits, v.jobRights())
 	v.console = sync.OnceValue(func() http.Handler {
 		r := chi.NewRouter()
 		a.mountPages(r, v.consoleOptions())

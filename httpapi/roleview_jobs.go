@@ -13,6 +13,11 @@ import (
 	"github.com/futago/futago/internal/site/subject"
 )
 
+// jobRights returns what the account may do to jobs, whichever permission its request has needed.
+func (v *roleView) jobRights() jobapi.Rights {
+	return jobapi.Rights{All: v.allJobs, Operating: func() rest.Limits { return v.needing(rest.Operates("jobs").Permission).Limits }}
+}
+
 func (v *roleView) JobUnits(ctx context.Context) ([]futago.JobUnitHead, error) {
 	all, err := v.Backend.JobUnits(ctx)
 	return access.Filter(all, func(u futago.JobUnitHead) bool { return v.Reads("jobs") && v.Role.HasUnit(u.ID) }), err
@@ -39,6 +44,9 @@ func (v *roleView) PutJobUnit(ctx context.Context, a Actor, u futago.JobUnit) ([
 
 func (v *roleView) DeleteJobUnit(ctx context.Context, a Actor, id futago.JobID) error {
 	if err := v.CheckStored(ctx, id); err != nil {
+		return err
+	}
+	if err := v.jobRights().MayRedefine(ctx, id, nil); err != nil {
 		return err
 	}
 	return v.Backend.DeleteJobUnit(ctx, a, id)

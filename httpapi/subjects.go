@@ -27,10 +27,10 @@ func registerSubjects(r rest.Router) {
 }
 
 // limitServices returns the services of a custom role. A subject without limits of its own is nil.
-func limitServices(all subject.Services, limits rest.Limits) subject.Services {
+func limitServices(all subject.Services, limits rest.Limits, jobs jobapi.Rights) subject.Services {
 	return subject.Services{
-		Objects:  objectapi.Limited(all.Objects, limits),
-		Alerts:   alertapi.Limited(all.Alerts, limits),
+		Objects:  objectapi.Limited(all.Objects, limits, jobs),
+		Alerts:   alertapi.Limited(all.Alerts, limits, jobs),
 		Monitors: monitorapi.Limited(all.Monitors, limits),
 		Jobs:     jobapi.Limited(all.Jobs, limits),
 		Groups:   groupapi.Limited(all.Groups, limits),

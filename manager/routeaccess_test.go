@@ -140,10 +140,16 @@ func describeStatuses(roles map[int][]string) string {
 }
 
 // TestRouteAccess requests every route and page with every role. A role for one kind sees no text of
-// another kind, and each recorded route keeps its status for each role.
+// another kind, each recorded route keeps its status for each role, and no request has an effect
+// that the role could not ask for directly.
 func TestRouteAccess(t *testing.T) {
 	tier.Lab(t)
-	admin := newAdmin(t)
+	t.Parallel()
+	t.Run("direct", func(t *testing.T) { checkDirectAccess(t, newAdmin(t)) })
+	t.Run("indirect", func(t *testing.T) { checkIndirectAccess(t, newAdmin(t)) })
+}
+
+func checkDirectAccess(t *testing.T, admin remote) {
 	words := plantWords(t, admin)
 	routes, roles := routesAndRoles(admin)
 	got := map[string]string{}

@@ -18,6 +18,14 @@ func (r *Role) HasUnit(id futago.JobID) bool {
 	})
 }
 
+// ReadsUnit reports whether the role, or one of a union, may read a job unit and its work.
+func (r *Role) ReadsUnit(id futago.JobID) bool {
+	return slices.ContainsFunc(r.Parts(), func(p *Role) bool {
+		readsJobs := r.Grants("jobs", Read) || p.Grants("jobs", Read)
+		return readsJobs && p.HasUnit(id)
+	})
+}
+
 // CheckUnitName refuses a job unit outside the role's limits.
 func (r *Role) CheckUnitName(id futago.JobID) error {
 	if !r.HasUnit(id) {

@@ -3,15 +3,19 @@ package alertapi
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/jobapi"
+	"github.com/futago/futago/httpapi/internal/redact"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventnote"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/trap/mib"
@@ -21,17 +25,29 @@ import (
 type limited struct {
 	rest.Limits
 	next subject.Alerts // not embedded: a new method must state its limits to compile
+	jobs jobapi.Rights
 }
 
 // Limited returns the service within the limits of a custom role.
-func Limited(next subject.Alerts, limits rest.Limits) subject.Alerts { return limited{limits, next} }
+func Limited(next subject.Alerts, limits rest.Limits, jobs jobapi.Rights) subject.Alerts {
+	return limited{limits, next, jobs}
+}
 
 func seesAlert(r access.Reach, a alert.Alert) bool {
 	id := futago.FacilityID(a.Node)
 	if _, registered := r.Index.Node(id); !registered {
 		id = futago.ScopeUnregistered
 	}
-	return r.SeesCluster() || a.Node != "" && r.Covers(id)
+	onOwnNode := a.Node != "" && r.Covers(id)
+	return r.SeesCluster() || onOwnNode || aboutReadableWork(r.Role, &a)
+}
+
+// aboutReadableWork reports whether a role reads the unit of a job alert, or one that has failed because of it.
+func aboutReadableWork(role *access.Role, a *alert.Alert) bool {
+	if a.Source != alert.FromSystem || a.Unit == "" {
+		return false
+	}
+	return role.ReadsUnit(futago.JobID(a.Unit)) || slices.ContainsFunc(a.Affects.Units, role.ReadsUnit)
 }
 
 func (v limited) Alerts(ctx context.Context, q alert.Query) (page alert.Page, err error) {
@@ -49,8 +65,7 @@ func (v limited) Alerts(ctx context.Context, q alert.Query) (page alert.Page, er
 		return p.Alerts, p.Next, err
 	}, func(a alert.Alert) bool { return seesAlert(r, a) })
 	for i := range list {
-		list[i].HideParents(r.Covers)
-		list[i] = v.withoutOutput(list[i])
+		list[i] = readablePart(r, list[i])
 	}
 	page.Alerts, page.Next = list, q.Cursor
 	return page, err
@@ -65,17 +80,23 @@ func (v limited) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 	if err == nil && !seesAlert(r, a) {
 		return alert.Alert{}, r.Deny("access alert %d", id)
 	}
-	a.HideParents(r.Covers)
-	return v.withoutOutput(a), err
+	return readablePart(r, a), err
 }
 
-// withoutOutput removes a job's last lines, unless the role could read them in its session, and
-// the labels that may be a node's variables, unless it reads nodes.
-func (v limited) withoutOutput(a alert.Alert) alert.Alert {
-	if a.Source != alert.FromPrometheus && !v.Reads("nodes") {
+// readablePart removes from an alert what the role could not read at its source.
+func readablePart(r access.Reach, a alert.Alert) alert.Alert {
+	a.HideParents(r.Covers)
+	if a.Source != alert.FromPrometheus && !r.Grants("nodes", access.Read) { // they may be a node's variables
 		a.HideLabels()
 	}
-	if a.Unit == "" && a.Source != alert.FromSystem || v.Reads("jobs") && v.Reads("runs") && v.Role.HasUnit(futago.JobID(a.Unit)) && len(v.Role.Scopes) == 0 {
+	if a.Unit == "" && a.Source != alert.FromSystem {
+		return a
+	}
+	if !r.SeesCluster() && a.Affects.Units != nil {
+		a.Affects.Units = access.Filter(a.Affects.Units, r.HasUnit)
+	}
+	a = redact.AlertInputs(r.Role, a)
+	if readsOutput(r, futago.JobID(a.Unit)) {
 		return a
 	}
 	a.Detail, a.Earlier = "", slices.Clone(a.Earlier)
@@ -85,12 +106,27 @@ func (v limited) withoutOutput(a alert.Alert) alert.Alert {
 	return a
 }
 
+// readsOutput reports whether a role may read a unit's last lines, which can come from any of its nodes
+// and from any unit that it starts.
+func readsOutput(r access.Reach, unit futago.JobID) bool {
+	if !r.Grants("jobs", access.Read) || !r.Grants("runs", access.Read) || r.Scopes != nil {
+		return false
+	}
+	r.Role = &access.Role{Units: r.Units} // run_as limits no reading
+	return r.Units == nil || r.CheckStored(unit) == nil
+}
+
 func (v limited) OperateAlerts(ctx context.Context, a subject.Actor, op alert.Operation) error {
 	if err := op.Validate(); err != nil {
 		return err
 	}
 	for _, id := range op.IDs {
 		if _, err := v.Alert(ctx, id); err != nil {
+			return err
+		}
+	}
+	if op.Action == alert.ActionResolve {
+		if err := v.jobs.MayResolve(ctx, op.IDs); err != nil {
 			return err
 		}
 	}
@@ -121,12 +157,28 @@ func (v limited) EventNotes(ctx context.Context, events []futago.Event) ([]event
 	return v.next.EventNotes(ctx, events)
 }
 
-// Channels and MIBs are granted whole or not at all.
-
+// TestChannel starts the unit of a job channel. A role that writes channels can start any unit through them.
 func (v limited) TestChannel(ctx context.Context, name string, draft json.RawMessage) error {
+	if v.Role.Grants("channels", access.Write) {
+		return v.next.TestChannel(ctx, name, draft)
+	}
+	stored, err := v.Object(ctx, notify.Channels, name)
+	if err != nil {
+		return err
+	}
+	var c notify.Channel
+	if err := json.Unmarshal(stored.Value, &c); err != nil {
+		return err
+	}
+	if c.Job != nil {
+		if err := v.jobs.MayStart(ctx, c.Job.Unit); err != nil {
+			return fmt.Errorf("this would start a job: %w", err)
+		}
+	}
 	return v.next.TestChannel(ctx, name, draft)
 }
 
+// UploadMIBs needs no limit, because MIBs are granted whole or not at all.
 func (v limited) UploadMIBs(ctx context.Context, a subject.Actor, files []mib.File, dryRun bool) ([]mib.Report, error) {
 	return v.next.UploadMIBs(ctx, a, files, dryRun)
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/jobapi"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
@@ -22,10 +23,13 @@ import (
 type limited struct {
 	rest.Limits
 	next subject.Objects // not embedded: a new method must state its limits to compile
+	jobs jobapi.Rights
 }
 
 // Limited returns the service within the limits of a custom role.
-func Limited(next subject.Objects, limits rest.Limits) subject.Objects { return limited{limits, next} }
+func Limited(next subject.Objects, limits rest.Limits, jobs jobapi.Rights) subject.Objects {
+	return limited{limits, next, jobs}
+}
 
 // Sees hides the monitors that check none of the role's nodes, and the silences of others.
 func Sees(r access.Reach, k resource.Kind, o resource.Object) bool {
@@ -144,6 +148,9 @@ func (v limited) SetJobUnits(ctx context.Context, a subject.Actor, list []futago
 		if err := v.Check(ctx, func(r access.Reach) error {
 			return cmp.Or(r.CheckStored(u.ID), u.Validate(), r.CheckUnit(u), r.CheckConditions(u))
 		}); err != nil {
+			return nil, fmt.Errorf("unit %s: %w", u.ID, err)
+		}
+		if err := v.jobs.MayRedefine(ctx, u.ID, &u); err != nil {
 			return nil, fmt.Errorf("unit %s: %w", u.ID, err)
 		}
 	}

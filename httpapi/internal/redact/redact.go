@@ -1,4 +1,4 @@
-// Package redact removes from a job session the values that a custom role may not read.
+// Package redact removes from job sessions and their alerts the values that a custom role may not read.
 package redact
 
 import (
@@ -23,8 +23,7 @@ func Inputs(role *access.Role, s futago.SessionStart, whole futago.JobID) futago
 	case s.Trigger.Kind == "manual" && s.Work != "" && s.Work != s.ID && whole != s.Unit:
 		sources = []string{"runs"} // a part is given what the other jobs of its work have found
 	}
-	hidden := func(source string) bool { return !role.Grants(source, access.Read) || len(role.Scopes) > 0 }
-	if !slices.ContainsFunc(sources, hidden) {
+	if readsAll(role, sources...) {
 		return s
 	}
 	s.Trigger.Values, s.Given = nil, maps.Clone(s.Given)
@@ -32,6 +31,11 @@ func Inputs(role *access.Role, s futago.SessionStart, whole futago.JobID) futago
 		s.Given[name] = futago.Masked
 	}
 	return s
+}
+
+// readsAll reports whether a role reads every object of some kinds, on whichever node.
+func readsAll(role *access.Role, kinds ...string) bool {
+	return !slices.ContainsFunc(kinds, func(kind string) bool { return !role.Grants(kind, access.Read) || len(role.Scopes) > 0 })
 }
 
 // Captures leaves out the values that were taken from the output of runs on other nodes than the visible ones.

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/trap/community"
 )
@@ -31,6 +32,11 @@ func (v Limits) Closed(method string) error {
 
 // Reads reports whether the role may read a kind.
 func (v Limits) Reads(kind string) bool { return v.Role.Grants(kind, access.Read) }
+
+// Object returns a stored object, whatever the role may read.
+func (v Limits) Object(ctx context.Context, k resource.Kind, name string) (resource.Object, error) {
+	return v.objects.GetObject(ctx, k, name)
+}
 
 // Reach returns what the role covers now.
 func (v Limits) Reach(ctx context.Context) (access.Reach, error) {

@@ -1,0 +1,83 @@
+package jobapi
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+// Rights checks the requests of other subjects that start a job or give work up. They need the
+// same right as the request that does so directly.
+type Rights struct {
+	// All is the service without limits.
+	All subject.Jobs
+	// Operating returns the limits that the account has when it operates jobs.
+	Operating func() rest.Limits
+}
+
+// MayStart refuses a unit that the account could not start itself.
+func (r Rights) MayStart(ctx context.Context, unit futago.JobID) error {
+	limits := r.Operating()
+	if !limits.Role.Grants("jobs", access.Operate) {
+		return limits.Role.Deny("operate jobs")
+	}
+	return limits.CheckStored(ctx, unit)
+}
+
+// MayResolve refuses alerts that stand for work which the account could not waive.
+func (r Rights) MayResolve(ctx context.Context, alerts []uint64) error {
+	list, err := r.All.AlertWork(ctx, alerts)
+	if err != nil {
+		return err
+	}
+	return r.mayWaive(ctx, list)
+}
+
+// MayRedefine refuses a definition that drops owed jobs of work which the account could not waive.
+// next is nil for the removal of the unit.
+func (r Rights) MayRedefine(ctx context.Context, unit futago.JobID, next *futago.JobUnit) error {
+	limits := r.Operating()
+	if !limits.Role.Limited() {
+		return nil
+	}
+	list, err := r.All.UnfinishedWork(ctx, unit)
+	if err != nil {
+		return err
+	}
+	isKept := func(w work.UnfinishedWork) bool { return next != nil && !dropsOwedJob(next, w.Jobs) }
+	return r.mayWaive(ctx, slices.DeleteFunc(list, func(w work.UnfinishedWork) bool { return w.Unit != unit || isKept(w) }))
+}
+
+func dropsOwedJob(next *futago.JobUnit, jobs []work.JobRecord) bool {
+	return slices.ContainsFunc(jobs, func(j work.JobRecord) bool {
+		isOwed := j.State == work.Owed || j.State == work.Unknown
+		return isOwed && !hasJob(&next.Job, j.Job)
+	})
+}
+
+func hasJob(net *futago.Job, id futago.JobID) bool {
+	return net.ID == id || slices.ContainsFunc(net.Jobs, func(j futago.Job) bool { return hasJob(&j, id) })
+}
+
+func (r Rights) mayWaive(ctx context.Context, list []work.UnfinishedWork) error {
+	limits := r.Operating()
+	for i := range list {
+		var err error
+		switch {
+		case !limits.Role.Grants("jobs", access.Operate):
+			err = limits.Role.Deny("operate jobs")
+		case list[i].ID != "": // a file that is still being written has no record yet
+			err = CheckWork(ctx, r.All, limits, list[i].ID)
+		}
+		if err != nil {
+			return fmt.Errorf("this would give up unfinished work: %w", err)
+		}
+	}
+	return nil
+}

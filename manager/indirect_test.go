@@ -1,0 +1,145 @@
+package manager_test
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/site/configdir"
+)
+
+// failingUnit prints the word "salary" and fails, as the OS user that the agent is.
+func failingUnit(id, node string) string {
+	return `{"id":"` + id + `","variables":[{"name":"V","ask":"?"}],"jobs":[{"id":"j","on":"` + node + `","start_within":"1s","run":{"command":"echo sal''ary {{V}}; exit 9"}}]}`
+}
+
+// fail starts such a unit, and returns the ID of its alert.
+func (r remote) fail(unit string) string {
+	r.s.t.Helper()
+	r.do(201, "POST", "sessions", `{"unit":"`+unit+`","variables":{"V":"an-input"}}`)
+	ofUnit := `,"source":"system","name":"job-failed","node":"","key":"` + unit + `"`
+	return regexp.MustCompile(`"id":(\d+)` + ofUnit).FindStringSubmatch(r.await("alerts?name=job-failed", ofUnit))[1]
+}
+
+func operation(action, id string) string { return `{"action":"` + action + `","ids":[` + id + `]}` }
+
+// checkIndirectAccess is the part of TestRouteAccess for requests whose effect belongs to another permission.
+func checkIndirectAccess(t *testing.T, admin remote) {
+	_, start := admin.s.enrolMonitored(t, admin.at)
+	start()
+	for _, unit := range []string{"web-deploy", "payroll"} {
+		admin.do(200, "PUT", "jobs/"+unit, failingUnit(unit, "n1"))
+	}
+	own, foreign := admin.fail("web-deploy"), admin.fail("payroll")
+	const limits = `,"scopes":["n1"],"units":["web-*"]`
+	team := admin.withRole("web-team", `"permissions":{"events":"read","alerts":"operate","nodes":"read","runs":"operate","jobs":"write"}`+limits)
+	watcher := admin.withRole("web-watcher", `"permissions":{"alerts":"operate","jobs":"read"}`+limits)
+	noJobs := admin.withRole("web-alerts", `"permissions":{"alerts":"operate"}`+limits)
+	desk := admin.withRole("desk", `"permissions":{"alerts":"operate","nodes":"read"}`)
+	admin.withRole("web-jobs", `"permissions":{"jobs":"operate"}`+limits)
+	both := admin.s.withToken(admin.at, "desk,web-jobs")
+
+	admin.await("alerts/"+own, "an-input")
+	for _, c := range []remote{team, watcher} {
+		for _, path := range []string{"alerts", "alerts/" + own, "/alerts", "/alerts/" + own} {
+			got := c.await(path, "web-deploy")
+			listsWork := path == "/alerts/"+own // whose inputs were given by hand, and so are readable
+			showsInputs := strings.Contains(got, "an-input") && !listsWork
+			if showsInputs || strings.Contains(got, "payroll") || strings.Contains(got, "salary") {
+				t.Errorf("%s shows too much: %s", path, got)
+			}
+		}
+		c.do(204, "POST", "alerts/operations", operation("acknowledge", own))
+		c.do(403, "GET", "alerts/"+foreign, "")
+		c.do(403, "POST", "alerts/operations", operation("acknowledge", foreign))
+	}
+	noJobs.do(403, "GET", "alerts/"+own, "")
+
+	for _, c := range []remote{desk, watcher} {
+		c.do(403, "POST", "work/web-deploy/operate", `{"verb":"waive"}`)
+		c.do(403, "POST", "alerts/operations", operation("resolve", own))
+		c.do(403, "POST", "/alerts", url.Values{"verb": {"resolve"}, "alert": {own}, "confirmed": {"1"}}.Encode(), "Content-Type", formType)
+	}
+	both.do(403, "POST", "alerts/operations", operation("resolve", own+","+foreign))
+	admin.await("work?unit=web-deploy", "failed")
+	admin.await("work?unit=payroll", "failed")
+	both.do(204, "POST", "alerts/operations", operation("resolve", own))
+	admin.await("work?unit=web-deploy", "[]")
+	team.do(204, "POST", "alerts/operations", operation("resolve", admin.fail("web-deploy")))
+
+	// This work has failed on a node outside the limits. Then its unit has moved inside.
+	admin.do(200, "PUT", "nodes/n3", `{"id":"n3","platform":"linux"}`)
+	admin.do(200, "PUT", "jobs/web-moved", failingUnit("web-moved", "n3"))
+	moved := admin.fail("web-moved")
+	inside := failingUnit("web-moved", "n1")
+	admin.do(200, "PUT", "jobs/web-moved", inside)
+	team.do(403, "POST", "work/web-moved/operate", `{"verb":"waive"}`)
+	team.do(403, "POST", "alerts/operations", operation("resolve", moved))
+	team.do(403, "DELETE", "jobs/web-moved", "")
+	team.do(403, "PUT", "jobs/web-moved", strings.Replace(inside, `"id":"j"`, `"id":"other"`, 1))
+	team.do(200, "PUT", "jobs/web-moved", strings.Replace(inside, "exit 9", "exit 0", 1))
+
+	admin.do(200, "PUT", "jobs/repair", `{"id":"repair","jobs":[{"id":"j","on":"n1","run":{"command":"true"}}]}`)
+	admin.do(200, "PUT", "channels/repair", `{"name":"repair","job":{"unit":"repair"}}`)
+	admin.withRole("tester", `"permissions":{"channels":"operate"}`).do(403, "POST", "channels/repair/test", "")
+	admin.withRole("starter", `"permissions":{"channels":"operate","jobs":"operate"}`).do(204, "POST", "channels/repair/test", "")
+}
+
+func TestRemovedTokenGetsNoMoreOutput(t *testing.T) {
+	admin := newAdmin(t)
+	_, start := admin.s.enrolMonitored(t, admin.at)
+	start()
+	gate := t.TempDir() + "/gate"
+	var ordered struct{ Batch string }
+	reply, _ := admin.do(201, "POST", "runs", fmt.Sprintf(`{"nodes":["n1"],"command":"echo before; until test -e %s; do sleep 0.1; done; echo after"}`, gate))
+	admin.s.must(json.Unmarshal([]byte(reply), &ordered))
+	var token struct{ ID, Token string }
+	reply, _ = admin.do(201, "POST", "tokens", `{"name":"follower","role":"viewer"}`)
+	admin.s.must(json.Unmarshal([]byte(reply), &token))
+	follower := admin
+	follower.authorization = "Bearer " + token.Token
+	res := follower.open("GET", "runs/"+ordered.Batch+":n1/output", "")
+	defer res.Body.Close()
+	stream := bufio.NewReader(res.Body)
+	for line := ""; !strings.Contains(line, futago.Stdout); {
+		var err error
+		line, err = stream.ReadString('\n')
+		admin.s.must(err)
+	}
+	admin.do(204, "DELETE", "tokens/"+token.ID, "")
+	admin.do(201, "POST", "runs", `{"nodes":["n1"],"command":"touch `+gate+`"}`)
+	rest, err := io.ReadAll(stream)
+	if err != nil || strings.Contains(string(rest), "data:") {
+		t.Errorf("after the removal: %s, %v", rest, err)
+	}
+}
+
+func TestLimitedRoleExports(t *testing.T) {
+	admin := newAdmin(t)
+	admin.do(200, "PUT", "nodes/n1", `{"id":"n1","platform":"linux"}`)
+	for _, unit := range []string{"web-deploy", "payroll"} {
+		admin.do(200, "PUT", "jobs/"+unit, failingUnit(unit, "n1"))
+	}
+	team := admin.withRole("web-team", `"permissions":{"nodes":"read","jobs":"write"},"scopes":["n1"],"units":["web-*"]`)
+	dir := t.TempDir()
+	ctx, warnings := warning.Collect(t.Context())
+	names, err := configdir.Export(ctx, team.client(), dir)
+	admin.s.must(err)
+	units, err := os.ReadFile(filepath.Join(dir, "jobs.yaml"))
+	admin.s.must(err)
+	if len(names) != 2 || !strings.Contains(string(units), "web-deploy") || strings.Contains(string(units), "payroll") {
+		t.Errorf("got %q with %s", names, units)
+	}
+	if said := fmt.Sprint(warnings.List()); !strings.Contains(said, "credentials.yaml") {
+		t.Errorf("the warnings are %s", said)
+	}
+}
