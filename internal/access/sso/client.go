@@ -37,6 +37,8 @@ type client struct {
 	transport *transport
 	// takesForm says that the provider offers client_secret_post.
 	takesForm bool
+	// offersOffline says that the provider has the scope offline_access.
+	offersOffline bool
 }
 
 // connect reads the provider's discovery document. The secret must be in plain text.
@@ -59,11 +61,12 @@ func connect(ctx context.Context, p *Provider, now func() time.Time) (*client, e
 	if err := c.remote.Claims(&offers); err != nil {
 		return nil, err
 	}
+	endpoint := c.remote.Endpoint()
 	scopes := p.Scopes
 	if scopes == nil {
-		scopes = slices.DeleteFunc([]string{"profile", "email", "groups", oidc.ScopeOfflineAccess}, func(s string) bool { return !slices.Contains(offers.Scopes, s) })
+		scopes = defaultScopes(offers.Scopes, endpoint.TokenURL)
 	}
-	endpoint := c.remote.Endpoint()
+	c.offersOffline = slices.Contains(offers.Scopes, oidc.ScopeOfflineAccess)
 	if !strings.HasPrefix(endpoint.AuthURL, "https://") {
 		return nil, errors.New("the authorization endpoint is not an https URL")
 	}
@@ -76,6 +79,63 @@ func connect(ctx context.Context, p *Provider, now func() time.Time) (*client, e
 	c.oauth = oauth2.Config{ClientID: p.ClientID, ClientSecret: string(p.ClientSecret), Endpoint: endpoint, Scopes: append([]string{oidc.ScopeOpenID}, scopes...)}
 	c.verifier, c.keysURL = c.remote.Verifier(&oidc.Config{ClientID: p.ClientID, Now: now}), offers.KeysURL
 	return c, nil
+}
+
+// keycloakTokenPath ends the token endpoint of every realm of Keycloak.
+const keycloakTokenPath = "/protocol/openid-connect/token" //nolint:gosec // a path, not a credential
+
+// defaultScopes returns the useful ones of those that a provider offers. Keycloak issues a refresh token
+// without offline_access. With it, the user needs a role of that name, and the token outlives a sign-out.
+func defaultScopes(offered []string, tokenURL string) []string {
+	wanted := []string{"profile", "email", "groups"}
+	if !strings.HasSuffix(tokenURL, keycloakTokenPath) {
+		wanted = append(wanted, oidc.ScopeOfflineAccess)
+	}
+	return slices.DeleteFunc(wanted, func(s string) bool { return !slices.Contains(offered, s) })
+}
+
+// withoutSecret returns the settings of a public client with the same ID.
+func (c *client) withoutSecret() *oauth2.Config {
+	public := c.oauth
+	public.ClientSecret = ""
+	public.Endpoint.AuthStyle = oauth2.AuthStyleInParams
+	return &public
+}
+
+// redeem asks for tokens for a grant. Entra ID gives the grants of the device flow to a public client,
+// and refuses the secret with those. So a refused secret is followed by a request without it.
+func (c *client) redeem(ctx context.Context, ask func(*oauth2.Config) (*oauth2.Token, error)) (*oauth2.Token, error) {
+	t, err := ask(&c.oauth)
+	if c.ClientSecret == "" || errorCode(err) != "invalid_client" {
+		return t, err
+	}
+	t, publicErr := ask(c.withoutSecret())
+	switch errorCode(publicErr) {
+	case "authorization_pending", "slow_down":
+		return nil, publicErr
+	case "invalid_request": // which is how Google reports the missing secret
+		return nil, err
+	}
+	// If the secret itself is wrong, a refusal without it says nothing about the user.
+	refusesUser := peer.OfOAuth(errorCode(publicErr)) == peer.ItemRefused && c.checkClient(ctx) == nil
+	if publicErr == nil || refusesUser {
+		return t, publicErr
+	}
+	return nil, err
+}
+
+// refresh redeems a refresh token.
+func (c *client) refresh(ctx context.Context, token string) (*oauth2.Token, error) {
+	return c.redeem(ctx, func(as *oauth2.Config) (*oauth2.Token, error) {
+		return as.TokenSource(c.context(ctx), &oauth2.Token{RefreshToken: token}).Token()
+	})
+}
+
+// forbidsDevice reports whether an error of the device flow means that this client is not registered for it.
+func (c *client) forbidsDevice(ctx context.Context, err error) bool {
+	code := errorCode(err)
+	aboutClient := peer.OfOAuth(code) == peer.CredentialRefused || code == "unsupported_grant_type"
+	return aboutClient && c.checkClient(ctx) == nil
 }
 
 func (c *client) context(ctx context.Context) context.Context { return oidc.ClientContext(ctx, c.http) }
@@ -100,8 +160,10 @@ func (c *client) startDevice(ctx context.Context, verifier string) (*oauth2.Devi
 
 // pollDevice asks once. The library's own method waits until the user has answered.
 func (c *client) pollDevice(ctx context.Context, code, verifier string) (*oauth2.Token, error) {
-	return c.oauth.Exchange(c.context(ctx), "", oauth2.VerifierOption(verifier),
-		oauth2.SetAuthURLParam("grant_type", "urn:ietf:params:oauth:grant-type:device_code"), oauth2.SetAuthURLParam("device_code", code))
+	return c.redeem(ctx, func(as *oauth2.Config) (*oauth2.Token, error) {
+		return as.Exchange(c.context(ctx), "", oauth2.VerifierOption(verifier),
+			oauth2.SetAuthURLParam("grant_type", "urn:ietf:params:oauth:grant-type:device_code"), oauth2.SetAuthURLParam("device_code", code))
+	})
 }
 
 // transport makes bounded requests over TLS, each on its own connection.

@@ -62,6 +62,8 @@ func (p *Provider) Diagnose(ctx context.Context) []Step {
 	offer := "scopes " + strings.Join(c.oauth.Scopes, " ")
 	if c.oauth.Endpoint.DeviceAuthURL == "" {
 		offer += "; no device flow, so futago login --sso cannot work"
+	} else if _, err := c.startDevice(ctx, oauth2.GenerateVerifier()); err != nil && c.forbidsDevice(ctx, err) {
+		offer += "; this client may not use the device flow, so futago login --sso cannot work"
 	}
 	return []Step{step("discovery", offer, nil), step("keys", c.keysURL, c.checkKeys(ctx)), step("credentials", "the token endpoint does not refuse "+p.ClientID, c.checkClient(ctx))}
 }
@@ -88,8 +90,9 @@ func (c *client) checkKeys(ctx context.Context) error {
 // checkClient redeems a code that does not exist. A provider that authenticates the client
 // first refuses a wrong ID or secret with another error than the code.
 func (c *client) checkClient(ctx context.Context) error {
-	c.oauth.RedirectURL = "https://futago.invalid" + CallbackPath
-	_, err := c.oauth.Exchange(c.context(ctx), rand.Text(), oauth2.VerifierOption(oauth2.GenerateVerifier()))
+	trial := c.oauth
+	trial.RedirectURL = "https://futago.invalid" + CallbackPath
+	_, err := trial.Exchange(c.context(ctx), rand.Text(), oauth2.VerifierOption(oauth2.GenerateVerifier()))
 	switch {
 	case err == nil:
 		return errors.New("the provider accepted a code that it never issued")

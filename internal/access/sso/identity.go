@@ -1,6 +1,7 @@
 package sso
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -21,6 +22,8 @@ type identity struct {
 	user string
 	// groups has only those that give a role.
 	groups []string
+	// groupsInToken says that the ID token had the claim of groups.
+	groupsInToken bool
 	// arrived describes the whole claim of groups, for the audit trail.
 	arrived string
 }
@@ -50,9 +53,11 @@ func (c claims) values(name string) []string {
 	return nil
 }
 
-// identify verifies the provider's tokens. subject is that of the session that they renew, or ""
+// identify verifies the provider's tokens. renewed is the session that they renew, or nil
 // at a sign-in. Only a renewal may lack an ID token.
-func (c *client) identify(ctx context.Context, t *oauth2.Token, subject string) (identity, error) {
+func (c *client) identify(ctx context.Context, t *oauth2.Token, renewed *session) (identity, error) {
+	renewed = cmp.Or(renewed, &session{})
+	subject := renewed.Subject
 	who, said := identity{subject: subject}, claims{}
 	raw, _ := t.Extra("id_token").(string)
 	if raw != "" || subject == "" {
@@ -72,8 +77,16 @@ func (c *client) identify(ctx context.Context, t *oauth2.Token, subject string) 
 	case party != nil && !slices.Contains(party, c.ClientID):
 		return who, errors.New("the ID token was issued to another client")
 	}
-	if said.values(c.userClaim()) == nil || said.values(c.groupsClaim()) == nil {
-		if err := c.addUserInfo(ctx, t, who.subject, said); err != nil {
+	who.groupsInToken = said.values(c.groupsClaim()) != nil
+	// A provider omits the claim for a user without groups. Only UserInfo can then still say otherwise.
+	lostGroups := raw != "" && renewed.GroupsInToken && !who.groupsInToken
+	if said.values(c.userClaim()) == nil || !who.groupsInToken {
+		err := c.addUserInfo(ctx, t, who.subject, said)
+		if err != nil && lostGroups {
+			who.arrived = "the ID token no longer has the claim " + c.groupsClaim()
+			return who, nil
+		}
+		if err != nil {
 			return who, err
 		}
 	}

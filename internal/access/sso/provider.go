@@ -30,7 +30,7 @@ type Provider struct {
 	CA             string          `json:"ca,omitempty" doc:"PEM. Default: the system's CAs."`
 	ClientID       string          `json:"client_id" doc:"Register it with the redirect URI https://HOST:PORT/sign-in/oidc/callback for each address of the console."`
 	ClientSecret   resource.Secret `json:"client_secret,omitempty" doc:"Omit it for a public client."`
-	Scopes         []string        `json:"oauth_scopes,omitzero" doc:"Besides openid. Default: those of profile, email, groups and offline_access that the provider offers."`
+	Scopes         []string        `json:"oauth_scopes,omitzero" doc:"Besides openid. Default: those of profile, email, groups and offline_access that the provider offers, but no offline_access with Keycloak."`
 	UserClaim      string          `json:"user_claim,omitempty" doc:"Default preferred_username. Users must not be able to change it."`
 	GroupsClaim    string          `json:"groups_claim,omitempty" doc:"Default groups. Dots select a nested claim, such as realm_access.roles."`
 	Groups         []GroupRole     `json:"groups" doc:"The first group that has the user decides the role."`

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/oauth2"
-
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/replica/record"
@@ -118,7 +116,7 @@ func (r *Reviewer) renew(ctx context.Context, c *client, s session) (session, er
 	if err != nil {
 		return session{}, err
 	}
-	t, err := c.oauth.TokenSource(c.context(ctx), &oauth2.Token{RefreshToken: old}).Token()
+	t, err := c.refresh(ctx, old)
 	if peer.OfOAuth(errorCode(err)) == peer.ItemRefused {
 		r.report(s, strings.ReplaceAll(c.cause(err), old, futago.Masked))
 		return session{}, nil
@@ -131,9 +129,9 @@ func (r *Reviewer) renew(ctx context.Context, c *client, s session) (session, er
 			return session{}, err
 		}
 	}
-	who, err := c.identify(ctx, t, s.Subject)
+	who, err := c.identify(ctx, t, &s)
 	if err == nil {
-		s.Groups = who.groups
+		r.setGroups(&s, who)
 	}
 	if len(s.Groups) == 0 {
 		r.report(s, who.arrived)
@@ -154,7 +152,7 @@ func (r *Reviewer) store(ctx context.Context, old, next session) error {
 	if len(next.Groups) == 0 {
 		return r.End(ctx, old.ID)
 	}
-	if next.RefreshToken == old.RefreshToken && slices.Equal(next.Groups, old.Groups) {
+	if next.RefreshToken == old.RefreshToken && slices.Equal(next.Groups, old.Groups) && next.GroupsInToken == old.GroupsInToken {
 		return nil
 	}
 	err := r.Write(ctx, func(b *record.Batch) error {

@@ -36,6 +36,8 @@ type session struct {
 	Groups   []string  `json:"groups"`
 	Started  time.Time `json:"started"`
 	Expires  time.Time `json:"expires"`
+	// GroupsInToken says that the latest ID token had the groups, so a token without them is an answer.
+	GroupsInToken bool `json:"groups_in_token,omitzero" since:"7"`
 	// RefreshToken is sealed.
 	RefreshToken resource.Secret `json:"refresh_token,omitempty"`
 }
@@ -56,6 +58,8 @@ type Service struct {
 	Write func(ctx context.Context, fill func(*record.Batch) error) error
 	Keys  resource.Keys
 	Now   func() time.Time
+	// Version returns the cluster's.
+	Version func() clusterversion.Version
 	// Warn records why a sign-in failed.
 	Warn func(cause string)
 }
@@ -131,9 +135,10 @@ func (s Service) userOf(ctx context.Context, p *Provider, stored session) (User,
 func (s Service) begin(ctx context.Context, id string, p *Provider, who identity, refreshToken string) (User, error) {
 	now := s.Now().UTC().Truncate(time.Second)
 	next := session{
-		ID: id, Provider: p.fingerprint(), Subject: who.subject, User: who.user + "@" + p.Name, Groups: who.groups,
+		ID: id, Provider: p.fingerprint(), Subject: who.subject, User: who.user + "@" + p.Name,
 		Started: now, Expires: now.Add(uncheckedLife),
 	}
+	s.setGroups(&next, who)
 	if len(who.groups) == 0 {
 		s.Warn(who.arrived)
 		return User{Name: next.User}, futago.Errorf(futago.CodeForbidden, "%s is in none of the groups that have a role", next.User).WithAction("ask an admin")
@@ -163,6 +168,11 @@ func (s Service) begin(ctx context.Context, id string, p *Provider, who identity
 		b.Require(clusterversion.V4)
 		return sessions.Put(b, id, next)
 	})
+}
+
+func (s Service) setGroups(into *session, who identity) {
+	into.Groups = who.groups
+	into.GroupsInToken = who.groupsInToken && s.Version() >= clusterversion.V7
 }
 
 func usable(refreshToken string) bool {

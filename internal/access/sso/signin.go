@@ -14,6 +14,7 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/host/peer"
 )
 
 // The routes of a sign-in. They need no credentials.
@@ -110,10 +111,19 @@ func (s Service) failed(p *Provider, err error) error {
 		return ErrSlowDown
 	case "expired_token":
 		return ErrExpired
-	case "invalid_grant", "access_denied":
+	case "access_denied", "authorization_declined":
+		s.Warn(p.cause(err))
+		return futago.Errorf(futago.CodeUnauthorized, "the sign-in was declined at the identity provider").WithAction("try again; the manager's log has the cause")
+	}
+	if peer.OfOAuth(errorCode(err)) == peer.ItemRefused {
 		return s.refused(p, err)
 	}
 	return s.unavailable(p, err)
+}
+
+func (s Service) deviceForbidden(p *Provider, err error) error {
+	s.Warn(p.cause(err))
+	return futago.Errorf(futago.CodeConflict, "this client may not use the device flow").WithAction("allow that at the identity provider, or use an API token")
 }
 
 // ErrExpired is the error of a sign-in that took too long, or that another browser began.
@@ -127,6 +137,9 @@ func (s Service) AuthURL(ctx context.Context, a Attempt) (string, error) {
 	}
 	c.oauth.RedirectURL = a.RedirectURL
 	options := []oauth2.AuthCodeOption{oidc.Nonce(a.derive("nonce")), oauth2.S256ChallengeOption(a.derive("verifier"))}
+	if !c.offersOffline { // Google has this parameter instead, and other providers ignore it
+		options = append(options, oauth2.AccessTypeOffline)
+	}
 	if c.AskConsent {
 		options = append(options, oauth2.SetAuthURLParam("prompt", "consent"))
 	}
@@ -144,7 +157,7 @@ func (s Service) Finish(ctx context.Context, a Attempt, code, id string) (User, 
 	if err != nil {
 		return User{}, s.failed(c.Provider, err)
 	}
-	who, err := c.identify(ctx, t, "")
+	who, err := c.identify(ctx, t, nil)
 	if err != nil {
 		return User{}, s.refused(c.Provider, err)
 	}
@@ -168,6 +181,9 @@ func (s Service) StartDevice(ctx context.Context) (DeviceCode, error) {
 	}
 	verifier := oauth2.GenerateVerifier()
 	d, err := c.startDevice(ctx, verifier)
+	if c.forbidsDevice(ctx, err) {
+		return DeviceCode{}, s.deviceForbidden(c.Provider, err)
+	}
 	if err != nil {
 		return DeviceCode{}, s.unavailable(c.Provider, err)
 	}
@@ -184,10 +200,13 @@ func (s Service) PollDevice(ctx context.Context, code, id string) (User, error) 
 	}
 	code, verifier, _ := strings.Cut(code, verifierMark)
 	t, err := c.pollDevice(ctx, code, verifier)
+	if c.forbidsDevice(ctx, err) {
+		return User{}, s.deviceForbidden(c.Provider, err)
+	}
 	if err != nil {
 		return User{}, s.failed(c.Provider, err)
 	}
-	who, err := c.identify(ctx, t, "")
+	who, err := c.identify(ctx, t, nil)
 	if err != nil {
 		return User{}, s.refused(c.Provider, err)
 	}

@@ -23,9 +23,14 @@ const (
 // providers differ in their HTTP statuses. It is empty if the provider has sent none.
 func OfOAuth(code string) Outcome {
 	switch code {
-	case "invalid_client", "unauthorized_client":
+	case "invalid_client", "unauthorized_client",
+		"deleted_client", "disabled_client": // Google
 		return CredentialRefused
-	case "invalid_grant", "invalid_request", "access_denied", "interaction_required", "login_required", "consent_required":
+	case "invalid_grant", "invalid_request", "invalid_scope", "access_denied", "expired_token",
+		"interaction_required", "login_required", "consent_required", "account_selection_required",
+		"authorization_declined", "bad_verification_code", // Entra ID
+		"not_allowed",                           // Keycloak
+		"admin_policy_enforced", "org_internal": // Google
 		return ItemRefused
 	}
 	return Silent

@@ -26,6 +26,7 @@ func (s Accounts) SingleSignOn() (sso.Service, error) {
 	}
 	return sso.Service{
 		Records: replica.Records(), Keys: s.Keys, Now: s.Env.Now,
+		Version: func() clusterversion.Version { return replica.Machine.Version(private.Key{}) },
 		Write: func(ctx context.Context, fill func(*record.Batch) error) error {
 			return s.WriteRecords(ctx, subject.Actor{Name: string(s.Env.Member), Proposal: task.NewID(), Local: true}, sso.Sequence, fill)
 		},

@@ -8,6 +8,7 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -49,6 +50,12 @@ type State struct {
 	NoRefreshToken, Down bool
 	// Refusal, if set, is the error code for a user who does not exist, with the status 500 as in Dex.
 	Refusal string
+	// Discovery has further members of the discovery document, which replace the usual ones.
+	Discovery map[string]json.RawMessage
+	// Intercept, if set, answers a request instead of the provider, unless it returns the status 0.
+	Intercept func(*http.Request) (status int, body string)
+	// PublicDevice refuses the client's secret with the grants of the device flow, as Entra ID does.
+	PublicDevice bool
 }
 
 // Provider serves until its test ends. Codes and refresh tokens are valid for one use.
@@ -60,7 +67,10 @@ type Provider struct {
 	grants map[string]grant
 }
 
-type grant struct{ user, nonce, challenge string }
+type grant struct {
+	user, nonce, challenge string
+	ofDevice               bool
+}
 
 // NewKey returns a signing key.
 func NewKey() ed25519.PrivateKey {
@@ -99,7 +109,7 @@ func (p *Provider) Authorize(t *testing.T, address, user string) *url.URL {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.grants[code] = grant{user, q.Get("nonce"), q.Get("code_challenge")}
+	p.grants[code] = grant{user: user, nonce: q.Get("nonce"), challenge: q.Get("code_challenge")}
 	to.RawQuery = url.Values{"code": {code}, "state": {q.Get("state")}}.Encode()
 	return to
 }
@@ -119,23 +129,43 @@ func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 }
 
 func (p *Provider) answer(r *http.Request) (status int, body string) {
+	if p.state.Intercept != nil {
+		status, body = p.state.Intercept(r)
+		if status != 0 {
+			return status, body
+		}
+	}
 	id, secret, _ := r.BasicAuth()
+	isPublic := p.state.PublicDevice && p.grants[r.PostFormValue("refresh_token")].ofDevice
 	switch {
 	case p.state.Down:
 		return http.StatusBadGateway, "{}"
 	case r.URL.Path == "/.well-known/openid-configuration":
-		return http.StatusOK, `{"issuer":"` + p.URL + `","authorization_endpoint":"` + p.URL + `/auth","token_endpoint":"` + p.URL + `/token",
-			"device_authorization_endpoint":"` + p.URL + `/device","jwks_uri":"` + p.URL + `/keys","id_token_signing_alg_values_supported":["EdDSA"]}`
+		return http.StatusOK, p.discovery()
 	case r.URL.Path == "/keys":
 		return http.StatusOK, `{"keys":[{"kty":"OKP","crv":"Ed25519","x":"` + base64.RawURLEncoding.EncodeToString(p.state.Key[ed25519.SeedSize:]) + `"}]}`
+	case isPublic && secret != "":
+		return http.StatusUnauthorized, `{"error":"invalid_client","error_description":"AADSTS700025"}`
+	case isPublic:
 	case id != ClientID || secret != url.QueryEscape(ClientSecret):
 		return http.StatusUnauthorized, encode(map[string]string{"error": "invalid_client", "error_description": "wrong secret " + secret})
 	case r.URL.Path == "/device":
 		code := rand.Text()
-		p.grants[code] = grant{challenge: cmp.Or(r.PostFormValue("code_challenge"), "is required")}
+		p.grants[code] = grant{challenge: cmp.Or(r.PostFormValue("code_challenge"), "is required"), ofDevice: true}
 		return http.StatusOK, `{"device_code":"` + code + `","user_code":"ABCD-EFGH","verification_uri":"` + p.URL + `/approve","interval":1}`
 	}
 	return p.token(r)
+}
+
+func (p *Provider) discovery() string {
+	doc := map[string]json.RawMessage{"id_token_signing_alg_values_supported": json.RawMessage(`["EdDSA"]`)}
+	for name, path := range map[string]string{
+		"issuer": "", "authorization_endpoint": "/auth", "token_endpoint": "/token", "device_authorization_endpoint": "/device", "jwks_uri": "/keys",
+	} {
+		doc[name] = json.RawMessage(encode(p.URL + path))
+	}
+	maps.Copy(doc, p.state.Discovery)
+	return encode(doc)
 }
 
 func (p *Provider) token(r *http.Request) (status int, body string) {
@@ -165,7 +195,7 @@ func (p *Provider) token(r *http.Request) (status int, body string) {
 	reply := map[string]string{"access_token": rand.Text(), "token_type": "Bearer", "id_token": p.sign(claims)}
 	if !p.state.NoRefreshToken {
 		reply["refresh_token"] = rand.Text()
-		p.grants[reply["refresh_token"]] = grant{user: g.user}
+		p.grants[reply["refresh_token"]] = grant{user: g.user, ofDevice: g.ofDevice}
 	}
 	return http.StatusOK, encode(reply)
 }
