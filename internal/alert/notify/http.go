@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -83,17 +82,12 @@ func postBody(ctx context.Context, e Endpoint, l *letter, contentType string, bo
 		return proxyerr.Wrap(client, req, errors.Unwrap(err)) // the *url.Error quotes the URL
 	}
 	defer res.Body.Close()
-	code := res.StatusCode
-	if code/100 == 2 {
+	failure := judgeReply(l.channel, res)
+	if failure == nil {
 		return nil
 	}
-	reply, _ := io.ReadAll(io.LimitReader(res.Body, maxReply)) // the status decides
-	return &Failure{
-		Err:        proxyerr.Wrap(client, req, fmt.Errorf("the receiver replied %d %s%s", code, http.StatusText(code), causeOf(string(reply), l.channel.masker()))),
-		Permanent:  code == http.StatusBadRequest || code == http.StatusRequestEntityTooLarge || code == http.StatusUnprocessableEntity,
-		Status:     code,
-		RetryAfter: retryAfter(res.Header.Get("Retry-After")),
-	}
+	failure.Err = proxyerr.Wrap(client, req, failure.Err)
+	return failure
 }
 
 const (

@@ -1,0 +1,36 @@
+package peer
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+)
+
+// IsPage reports whether a reply is a web page, such as a proxy's sign-in form. The content type cannot
+// decide, because Slack labels its "ok" as HTML.
+func IsPage(body []byte) bool {
+	text := bytes.ToLower(bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff"))))
+	has := func(tag string) bool { return bytes.Contains(text, []byte(tag)) }
+	return bytes.HasPrefix(text, []byte("<")) && slices.ContainsFunc([]string{"<!doctype html", "<html", "<head", "<body", "<form"}, has)
+}
+
+// ReportsError reports whether a reply is a JSON object that says that the request has failed,
+// in one of the ways that chat services and metric stores use.
+func ReportsError(body []byte) bool {
+	var reply map[string]json.RawMessage
+	if json.Unmarshal(body, &reply) != nil {
+		return false
+	}
+	for _, verdict := range []string{"ok", "success"} {
+		value := string(reply[verdict])
+		if value == "true" || value == "false" {
+			return value == "false"
+		}
+	}
+	return string(reply["status"]) == `"error"` || isSet(reply["error"]) || isSet(reply["errors"])
+}
+
+func isSet(value json.RawMessage) bool {
+	compact := string(bytes.Join(bytes.Fields(value), nil))
+	return !slices.Contains([]string{"", "null", "false", "0", `""`, "[]", "{}"}, compact)
+}
