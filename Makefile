@@ -113,10 +113,10 @@ test-lab: deps build ## lab: all other tests, as root: namespaces, real servers,
 
 .PHONY: test-peers
 CURRENT := $(CURDIR)/build/current/usr/bin
-test-peers: deps ## lab: Active Directory, LemonLDAP::NG, Prometheus 3 and a current Alertmanager; part of test-lab
+test-peers: deps ## lab: Active Directory, LemonLDAP::NG, Prometheus 3, and a current Alertmanager and VictoriaMetrics; part of test-lab
 	integration/peers.sh
 	FUTAGO_TEST_PEERS=$(CURRENT) PATH="$(CURRENT):$$PATH" go test -vet=off -count=1 -p 1 \
-		./manager ./manager/internal/history ./internal/alert/notify ./internal/site/importer/alertmanager \
+		./manager ./manager/internal/history ./internal/alert/notify ./internal/monitoring/destination ./internal/site/importer/alertmanager \
 		-run '^Test(RealPeer_.*|BesidePrometheus|SameAsPrometheus|Alertmanager|RoutesAgreeWithAmtool)$$'
 
 .PHONY: test-features

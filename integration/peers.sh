@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Gets what make test-peers talks to. It installs Samba's domain controller and LemonLDAP::NG, and
-# unpacks the Prometheus and Alertmanager of Debian's next release in build/current. Those versions
+# unpacks the Prometheus, Alertmanager and VictoriaMetrics of Debian's next release in build/current. Those versions
 # move; remove that directory to get newer ones.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -14,7 +14,8 @@ if ! dpkg -s "${packages[@]}" >/dev/null 2>&1; then
 	DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -qq --no-install-recommends "${packages[@]}" >/dev/null
 fi
 
-[ ! -d build/current ] || exit 0
+[ ! -x build/current/usr/bin/vmauth ] || exit 0
+rm -rf build/current
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir -p build "$work"/{lists/partial,parts,cache}
@@ -25,7 +26,7 @@ private=(
 	-o "Dir::State::lists=$work/lists" -o "Dir::State::status=$work/status" -o "Dir::Cache=$work/cache"
 )
 apt-get "${private[@]}" update
-(cd "$work" && apt-get "${private[@]}" download prometheus promtool prometheus-alertmanager)
+(cd "$work" && apt-get "${private[@]}" download prometheus promtool prometheus-alertmanager victoria-metrics)
 for package in "$work"/*.deb; do
 	dpkg-deb -x "$package" "$work/root"
 done

@@ -34,6 +34,25 @@ func appendMessage(b []byte, field protowire.Number, message []byte) []byte {
 	return protowire.AppendBytes(protowire.AppendTag(b, field, protowire.BytesType), message)
 }
 
+func appendLabels(b []byte, all labels.Labels) []byte {
+	all.Range(func(l labels.Label) {
+		b = appendMessage(b, 1, appendMessage(appendMessage(nil, 1, []byte(l.Name)), 2, []byte(l.Value)))
+	})
+	return b
+}
+
+func appendPoint(b []byte, p Point) []byte {
+	b = protowire.AppendFixed64(protowire.AppendTag(b, 1, protowire.Fixed64Type), math.Float64bits(p.V))
+	return protowire.AppendVarint(protowire.AppendTag(b, 2, protowire.VarintType), uint64(p.T))
+}
+
+// EncodeOne returns the compressed body of a request with one sample, whose series need not be stored.
+func EncodeOne(name string, with map[string]string, p Point) []byte {
+	all := labels.NewBuilder(labels.FromMap(with)).Set(labelName, name).Labels()
+	series := appendMessage(appendLabels(nil, all), 2, appendPoint(nil, p))
+	return snappy.Encode(nil, appendMessage(nil, 1, series))
+}
+
 // labelFields returns the labels as fields of a TimeSeries, or nil for a series that has expired.
 func (w *RemoteWriter) labelFields(ctx context.Context, id uint32) (b []byte, err error) {
 	if b, found := w.encoded[id]; found {
@@ -46,9 +65,7 @@ func (w *RemoteWriter) labelFields(ctx context.Context, id uint32) (b []byte, er
 				all.Set(name, value)
 			}
 		}
-		all.Labels().Range(func(l labels.Label) {
-			b = appendMessage(b, 1, appendMessage(appendMessage(nil, 1, []byte(l.Name)), 2, []byte(l.Value)))
-		})
+		b = appendLabels(b, all.Labels())
 		return nil
 	})
 	if w.encoded == nil || len(w.encoded) >= maxCachedSeries {
@@ -76,8 +93,7 @@ func (w *RemoteWriter) Encode(ctx context.Context, list []Sample) ([]byte, error
 		}
 		series = append(series[:0], fields...)
 		for _, p := range normalise(bySeries[id]) {
-			sample = protowire.AppendFixed64(protowire.AppendTag(sample[:0], 1, protowire.Fixed64Type), math.Float64bits(p.V))
-			sample = protowire.AppendVarint(protowire.AppendTag(sample, 2, protowire.VarintType), uint64(p.T))
+			sample = appendPoint(sample[:0], p)
 			series = appendMessage(series, 2, sample)
 		}
 		request = appendMessage(request, 1, series)

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/trap/trapview"
@@ -30,12 +31,16 @@ const separatesSites = `SELECT count() FROM system.tables WHERE database = %[1]s
   AND (match(sorting_key, '\\bsite\\b') OR sorting_key = '' OR match(engine, '^(Replicated|Shared)?MergeTree$'))
   FORMAT TabSeparated`
 
+// hasDateOnly returns 1 if the column at of a table has a type such as Date or Date32.
+const hasDateOnly = `SELECT count() FROM system.columns WHERE database = %s AND table = '%s' AND name = 'at'
+  AND match(type, '\\bDate(32)?\\b') FORMAT TabSeparated`
+
 // siteColumns makes an insert fail without the column. A server may otherwise skip the unknown field.
 const siteColumns = " (id, at, at_ns, kind, severity, source, host, nodes, message, site)"
 
 type eventRow struct {
 	ID       uint64              `json:"id"`
-	At       int64               `json:"at"`
+	At       string              `json:"at"`
 	AtNS     int64               `json:"at_ns"`
 	Kind     futago.Kind         `json:"kind"`
 	Severity futago.Severity     `json:"severity"`
@@ -59,15 +64,36 @@ func (c *Client) execute(ctx context.Context, statement []byte) (reply []byte, e
 	return reply, err
 }
 
-// requireSite makes sure that a table keeps the events of different sites apart.
-func (c *Client) requireSite(ctx context.Context, table string) error {
+// isException reports whether a reply is ClickHouse's error. One that occurs after the server has begun
+// to answer has the status 200.
+func isException(header http.Header, reply []byte) bool {
+	return header.Get("X-Clickhouse-Exception-Code") != "" || bytes.Contains(reply, []byte("DB::Exception"))
+}
+
+// ask runs a query about a table that returns 0 or 1.
+func (c *Client) ask(ctx context.Context, query, table string) (bool, error) {
 	database, name := "currentDatabase()", table
 	before, after, qualified := strings.Cut(table, ".")
 	if qualified {
 		database, name = "'"+before+"'", after
 	}
-	reply, err := c.execute(ctx, fmt.Appendf(nil, separatesSites, database, name))
-	if err != nil || string(reply) == "1\n" {
+	reply, err := c.execute(ctx, fmt.Appendf(nil, query, database, name))
+	return string(reply) == "1\n", err
+}
+
+// formatTime returns seconds as a string, which DateTime and DateTime64 read alike and in any time zone.
+// DateTime64 would take a bare number for its own ticks.
+func (c *Client) formatTime(at time.Time) string {
+	if c.dateOnly {
+		return at.UTC().Format(time.DateOnly)
+	}
+	return fmt.Sprintf("%010d", at.Unix())
+}
+
+// requireSite makes sure that a table keeps the events of different sites apart.
+func (c *Client) requireSite(ctx context.Context, table string) error {
+	separates, err := c.ask(ctx, separatesSites, table)
+	if err != nil || separates {
 		return err
 	}
 	_, err = c.execute(ctx, fmt.Appendf(nil, addSite, table))
@@ -82,6 +108,7 @@ func (c *Client) insert(ctx context.Context, events []futago.Event) error {
 	var createErr error
 	if !c.created { // a user may be allowed to insert, but not to create
 		_, createErr = c.execute(ctx, fmt.Appendf(nil, createTable, table))
+		c.dateOnly, _ = c.ask(ctx, hasDateOnly, table) // nor to read system tables
 	}
 	site, columns := c.d.ClickHouse.Site, ""
 	if site != "" {
@@ -95,7 +122,7 @@ func (c *Client) insert(ctx context.Context, events []futago.Event) error {
 	body := bytes.NewBufferString("INSERT INTO " + table + columns + " FORMAT JSONEachRow\n")
 	for i := range events {
 		e, t := &events[i], &events[i].Trap
-		row := eventRow{e.ID, e.At.Unix(), e.At.UnixNano(), t.Kind, t.Severity, sourceOf(t), t.Host, e.Facilities, trapview.Line(t), site}
+		row := eventRow{e.ID, c.formatTime(e.At), e.At.UnixNano(), t.Kind, t.Severity, sourceOf(t), t.Host, e.Facilities, trapview.Line(t), site}
 		if err := json.NewEncoder(body).Encode(row); err != nil {
 			return err
 		}

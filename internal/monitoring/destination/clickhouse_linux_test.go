@@ -62,3 +62,31 @@ func TestClickHouseKeepsSitesApart(t *testing.T) {
 		}
 	}
 }
+
+func TestClickHouseReadsTimes(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	p.ClickHouse("s3cret")
+	query := func(sql string) string {
+		return p.Run(`curl -sf http://127.0.0.1:$PORT -u default:s3cret --data-binary "` + sql + `"`)
+	}
+	server := destination.Server{URL: fmt.Sprintf("http://127.0.0.1:%d/", p.Port), User: "default", Password: "s3cret"}
+	events := []futago.Event{{ID: 1, At: time.Unix(1798761599, 5e8), Trap: futago.Trap{Kind: futago.KindSyslog}}}
+	for i, c := range [][2]string{
+		{"DateTime('UTC')", "2026-12-31 23:59:59"},
+		{"DateTime('Asia/Tokyo')", "2027-01-01 08:59:59"},
+		{"Date", "2026-12-31"},
+		{"Nullable(Date)", "2026-12-31"},
+		{"Int64", "1798761599"},
+	} {
+		table := fmt.Sprint("t", i)
+		query("CREATE TABLE " + table + " (id UInt64, at " + c[0] +
+			", at_ns Int64, kind String, severity String, source String, host String, nodes Array(String), message String) ENGINE = Memory")
+		client := destination.NewClient(&destination.Destination{ClickHouse: &destination.ClickHouse{Server: server, Table: table}}, nil)
+		err := client.SendEvents(t.Context(), events)
+		client.Close()
+		got := query("SELECT at FROM " + table)
+		if err != nil || got != c[1]+"\n" {
+			t.Errorf("%s: got %q, %v, want %s", c[0], got, err, c[1])
+		}
+	}
+}

@@ -14,15 +14,26 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/host/peer"
 	"github.com/futago/futago/internal/host/proxyerr"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/version"
 )
 
-// sendTimeout bounds one request or connection.
-const sendTimeout = 30 * time.Second
+const (
+	// sendTimeout bounds one request or connection.
+	sendTimeout = 30 * time.Second
+	// maxReply is how much of a reply is judged, and maxQuoted how much of it an error has.
+	maxReply  = 16 << 10
+	maxQuoted = 300
 
-// ErrRejected marks samples that the receiver will never accept.
+	// probeSeries is the series of the sample that shows whether a receiver takes any.
+	probeSeries = "futago_destination_probe"
+	// backlogAge is the age from which samples count as a backlog.
+	backlogAge = 10 * time.Minute
+)
+
+// ErrRejected marks a status that may be about the samples. [Client.Probe] tells whether it is.
 var ErrRejected = errors.New("the receiver rejected samples")
 
 // CredentialFields are the fields of a [Server] that a receiver can refuse.
@@ -40,6 +51,8 @@ type Client struct {
 	dial    Dial
 	http    *http.Client
 	created bool // the ClickHouse table
+	// dateOnly says that the table's column at has no time of day.
+	dateOnly bool
 }
 
 // NewClient does not connect. Redirects are errors, because they would turn a POST into a GET.
@@ -89,23 +102,50 @@ func (c *Client) post(ctx context.Context, s *Server, header http.Header, body [
 		return 0, nil, proxyerr.Wrap(c.http, req, err)
 	}
 	defer res.Body.Close()
-	reply, _ = io.ReadAll(io.LimitReader(res.Body, 300)) // the status decides
-	if res.StatusCode/100 != 2 {
-		err = fmt.Errorf("status %d: %s", res.StatusCode, strings.Join(strings.Fields(strings.ToValidUTF8(masker().Cut(string(reply)), "")), " "))
+	reply, _ = io.ReadAll(io.LimitReader(res.Body, maxReply)) // what has arrived is judged
+	isSuccess := res.StatusCode/100 == 2
+	switch {
+	case isSuccess && peer.IsPage(reply):
+		err = errors.New("the receiver replied with a web page; check the URL, and whether a proxy asks for a sign-in")
+	case !isSuccess, peer.ReportsError(reply), isException(res.Header, reply):
+		quoted := masker().Cut(string(reply[:min(len(reply), maxQuoted)]))
+		err = fmt.Errorf("status %d: %s", res.StatusCode, strings.Join(strings.Fields(strings.ToValidUTF8(quoted, "")), " "))
 	}
 	return res.StatusCode, reply, proxyerr.Wrap(c.http, req, err)
 }
 
-// SendSamples posts a remote write request. Unlike Prometheus, it treats only the replies
-// about the samples as final, so that a wrong password or path loses nothing.
+// SendSamples posts a remote write request.
 func (c *Client) SendSamples(ctx context.Context, body []byte) error {
-	status, _, err := c.post(ctx, &c.d.RemoteWrite.Server, http.Header{
-		"Content-Encoding": {"snappy"}, "Content-Type": {"application/x-protobuf"}, "X-Prometheus-Remote-Write-Version": {"0.1.0"},
-	}, body)
-	// VictoriaMetrics answers an unknown path with 400.
-	if peer.OfStatus(status) == peer.ItemRefused && !strings.Contains(err.Error(), "unsupported path") {
+	status, err := c.write(ctx, body)
+	if peer.OfStatus(status) == peer.ItemRefused {
 		return fmt.Errorf("%w: %w", ErrRejected, err)
 	}
+	return err
+}
+
+func (c *Client) write(ctx context.Context, body []byte) (status int, err error) {
+	status, _, err = c.post(ctx, &c.d.RemoteWrite.Server, http.Header{
+		"Content-Encoding": {"snappy"}, "Content-Type": {"application/x-protobuf"}, "X-Prometheus-Remote-Write-Version": {"0.1.0"},
+	}, body)
+	return status, err
+}
+
+// Probe returns nil if the receiver accepts a sample of Futago's own. Only then was [ErrRejected] about
+// the samples, because proxies answer a wrong path or protocol with the same status.
+//
+// rejected is the time of the newest rejected sample. During a backlog the probe first has that time,
+// because a current sample would make Prometheus reject the rest of the backlog as too late.
+func (c *Client) Probe(ctx context.Context, rejected, now time.Time) error {
+	probe := func(at time.Time) (int, error) {
+		return c.write(ctx, timeseries.EncodeOne(probeSeries, c.d.RemoteWrite.Labels, timeseries.Point{T: at.UnixMilli(), V: 1}))
+	}
+	if now.Sub(rejected) > backlogAge {
+		status, err := probe(rejected)
+		if peer.OfStatus(status) != peer.ItemRefused {
+			return err
+		}
+	}
+	_, err := probe(now)
 	return err
 }
 

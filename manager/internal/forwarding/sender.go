@@ -180,7 +180,8 @@ func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, err e
 }
 
 // sendRequest sends samples. Prometheus rejects a whole request for one late sample, so a rejected
-// one is sent again as the two halves of its time span, up to splits times.
+// one is sent again as the two halves of its time span, up to splits times. What is still rejected
+// is dropped, but only if the receiver takes other samples.
 func (s *sender) sendRequest(ctx context.Context, list []timeseries.Sample, splits int) error {
 	body, err := s.encoder.Encode(ctx, list)
 	if err == nil {
@@ -192,6 +193,9 @@ func (s *sender) sendRequest(ctx context.Context, list []timeseries.Sample, spli
 	slices.SortStableFunc(list, func(a, b timeseries.Sample) int { return cmp.Compare(a.T, b.T) })
 	first, last := list[0].T, list[len(list)-1].T
 	if splits == 0 || last-first < time.Minute.Milliseconds() {
+		if err := s.client.Probe(ctx, time.UnixMilli(last), s.Env.Now()); err != nil {
+			return err
+		}
 		s.lost(ctx, err.Error())
 		return nil
 	}

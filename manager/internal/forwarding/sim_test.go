@@ -172,3 +172,29 @@ func TestSimOnlyLateSamplesAreLost(t *testing.T) {
 		}
 	})
 }
+
+func TestSimWrongPathLosesNothing(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops, taken := s.RouteAll(), &sink{}
+		s.Serve("proxy.test", func(w http.ResponseWriter, r *http.Request) {
+			body, _ := io.ReadAll(r.Body)
+			if r.URL.Path != "/api/v1/write" {
+				http.Error(w, "missing route", http.StatusBadRequest)
+				return
+			}
+			taken.take(snappy.Decode(nil, body))
+		})
+		s.AddNodes("n1")
+		s.Set(destination.Destinations, `{"name":"p","remote_write":{"url":"http://proxy.test/write"}}`)
+		time.Sleep(2 * time.Second)
+		s.Measure("n1", "queue", 17)
+		if n := ops.Await("destination-failed", alert.Warning); !strings.Contains(n.Message, "missing route") {
+			s.Errorf("got %+v", n)
+		}
+		s.Set(destination.Destinations, `{"name":"p","remote_write":{"url":"http://proxy.test/api/v1/write"}}`)
+		ops.Await("destination-failed", alert.OK)
+		if gaps := s.Alerts(alert.Query{Name: "destination-gap"}); len(gaps) > 0 || !taken.has(sampleField(17)) || taken.has("probe") {
+			s.Errorf("got %+v and %q", gaps, taken.data)
+		}
+	})
+}
