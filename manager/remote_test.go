@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/run/winrm/winrmtest"
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // windowsSite has the simulated host as node web1.
@@ -231,5 +232,28 @@ func TestWinRM_InvokesOnce(t *testing.T) {
 	s.awaitReply(at, "/events", `requested \\"Reboot`)
 	if host.Count("Reboot") != 1 {
 		t.Errorf("%d calls", host.Count("Reboot"))
+	}
+}
+
+func TestWinRM_RunOutlastsRejections(t *testing.T) {
+	tier.Lab(t) // a rejected password rests for a minute
+	finish := make(chan struct{})
+	host := &winrmtest.Server{Run: func(p *winrmtest.Process) uint32 {
+		fmt.Fprint(p.Stdout, "one\n")
+		<-finish
+		return 7
+	}}
+	s, at, _ := windowsSite(t, host)
+	run := s.remoteRun(at, httpapi.NewRuns{Command: "work"})
+	s.prints(at, run, 0, "one\n")
+	host.Rejects.Store(true)
+	host.HTTP.CloseClientConnections()
+	time.Sleep(6 * time.Second)
+	host.Rejects.Store(false)
+	close(finish)
+	time.Sleep(time.Minute)
+	s.ends(at, run, futago.RunStateEnded, "7|one\n|")
+	if n := host.Count("Rejection"); n < 1 || n > 2 {
+		t.Errorf("the password was rejected %d times", n)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+
+	"github.com/futago/futago/internal/run/signin"
 )
 
 // The steps at which a request can fail.
@@ -81,6 +83,12 @@ func Temporary(err error) bool {
 		return true
 	}
 	return Uncertain(err) || faultOf(err).code == codeKeyDeleted
+}
+
+// Rejected reports whether the host has rejected the credentials, or they rest after a rejection.
+func Rejected(err error) bool {
+	_, rests := errors.AsType[*signin.Error](err)
+	return rests || faultOf(err).step == stepCredentials
 }
 
 func faultError(fault *element) error {

@@ -85,7 +85,7 @@ func (h *winrmHost) wait(ctx context.Context, out *output) (r futago.RunResult) 
 			r = futago.RunResult{End: futago.RunExited, ExitCode: int(code)}
 		case err == nil:
 			failures, contact = 0, time.Now()
-		case ctx.Err() != nil || failures > 0 && !winrm.Temporary(err) || time.Since(contact) > maxOutage:
+		case ctx.Err() != nil || failures > 0 && !mayRecover(err) || time.Since(contact) > maxOutage:
 			r = indeterminate(err)
 		default:
 			task.Sleep(ctx, time.Duration(min(failures, 10))*time.Second)
@@ -99,6 +99,10 @@ func (h *winrmHost) wait(ctx context.Context, out *output) (r futago.RunResult) 
 	}
 	return r
 }
+
+// mayRecover reports whether to keep waiting for a command that has started. The host has accepted the
+// password for it, so a rejection may be its domain controller's outage. The gate spaces the sign-ins.
+func mayRecover(err error) bool { return winrm.Temporary(err) || winrm.Rejected(err) }
 
 func (h *winrmHost) signal(ctx context.Context, kill bool) error {
 	if kill {

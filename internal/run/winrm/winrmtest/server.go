@@ -18,6 +18,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/futago/futago"
@@ -55,6 +56,8 @@ type Server struct {
 	TLS, Filtered, OwnIDs bool
 	// RealUploads passes the upload script to Run instead of imitating it.
 	RealUploads bool
+	// Rejects refuses every sign-in, as while the domain controller is unreachable.
+	Rejects atomic.Bool
 
 	HTTP *httptest.Server
 
@@ -117,7 +120,7 @@ func (s *Server) authenticate(w http.ResponseWriter, r *http.Request, p *peer) b
 	token, _ := base64.StdEncoding.DecodeString(encoded)
 	var reply []byte
 	switch {
-	case !s.enabled("service/auth/" + scheme):
+	case !s.enabled("service/auth/" + scheme), s.Rejects.Load() && scheme != "":
 	case scheme == "Basic":
 		return string(token) == User+":"+Password
 	case scheme == "Negotiate":
