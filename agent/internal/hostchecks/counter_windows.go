@@ -24,8 +24,14 @@ const (
 	pdhNoInstance pdhStatus = 0x800007D1
 	pdhMoreData   pdhStatus = 0x800007D2
 	pdhNoData     pdhStatus = 0x800007D5
-	pdhNoObject   pdhStatus = 0xC0000BB8
-	pdhNoCounter  pdhStatus = 0xC0000BB9
+	// A counter has wrapped around or was reset between two samples, which the next ones repair.
+	pdhNegativeDenominator pdhStatus = 0x800007D6
+	pdhNegativeTimeBase    pdhStatus = 0x800007D7
+	pdhNegativeValue       pdhStatus = 0x800007D8
+	pdhInvalidValue        pdhStatus = 0xC0000BBA
+
+	pdhNoObject  pdhStatus = 0xC0000BB8
+	pdhNoCounter pdhStatus = 0xC0000BB9
 
 	pdhFormat = 0x200 | 0x1000 | 0x8000 // a double, neither scaled nor capped at 100
 )
@@ -39,6 +45,11 @@ func (s pdhStatus) Error() string {
 	default:
 		return fmt.Sprintf("PDH error 0x%08X", uint32(s))
 	}
+}
+
+// passes reports whether a status is about one pair of samples, and not about the counter.
+func (s pdhStatus) passes() bool {
+	return s == pdhNegativeDenominator || s == pdhNegativeTimeBase || s == pdhNegativeValue || s == pdhInvalidValue
 }
 
 //go:uintptrescapes
@@ -100,7 +111,15 @@ func sampleCounter(ctx context.Context, path string) ([]pdhItem, error) {
 	}
 	if !strings.Contains(path, "*") {
 		items := make([]pdhItem, 1)
-		return items, pdh("PdhGetFormattedCounterValue", handle, pdhFormat, 0, uintptr(unsafe.Pointer(&items[0].status)))
+		err := pdh("PdhGetFormattedCounterValue", handle, pdhFormat, 0, uintptr(unsafe.Pointer(&items[0].status)))
+		returned, _ := errors.AsType[pdhStatus](err)
+		if returned.passes() {
+			items[0].status = returned
+		}
+		if items[0].status.passes() { // the item waits, as one of several does
+			return items, nil
+		}
+		return items, err
 	}
 	var size, count uint32
 	if err := pdh("PdhGetFormattedCounterArrayW", handle, pdhFormat, uintptr(unsafe.Pointer(&size)), uintptr(unsafe.Pointer(&count)), 0); !errors.Is(err, pdhMoreData) {

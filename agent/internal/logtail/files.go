@@ -41,7 +41,7 @@ func (f *file) compressed() bool { return strings.HasSuffix(f.name, ".gz") }
 
 // read returns up to n bytes of content. The error is fs.ErrNotExist if another file has the name now.
 func (f *file) read(offset int64, n int) ([]byte, error) {
-	in, err := os.Open(f.path)
+	in, err := open(f.path)
 	if err != nil {
 		return nil, err
 	}
