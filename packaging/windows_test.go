@@ -6,6 +6,16 @@ const windowsInstall = `
 	m node set win1 --host win1 --address $ADDRESS
 	echo none >notices && "$SOURCE/packaging/msi.sh" new.exe notices 0.3.0 agent.msi
 	not wine msiexec /i agent.msi /qn TOKEN=fga1.wrong
+
+	: files of another user are refused
+	folder=$C/ProgramData/Futago
+	for planted in "$folder" "$folder/agent.toml" "$folder/agent"; do
+		chown nobody "$planted"
+		says 'not to the administrators' wine new.exe agent enrol fga1.wrong
+		says 'not to the administrators' wine new.exe agent install
+		chown "$(id -un)" "$planted"
+	done
+
 	wine msiexec /i agent.msi /qn "TOKEN=$(m token agent)"
 	await says win1 m nodes windows
 `

@@ -60,6 +60,16 @@ type configFlag struct {
 	Config string `help:"Configuration file." default:"${agent_config}" type:"path"`
 }
 
+// loadProtected reads the configuration for a command that acts on it with an administrator's rights.
+// As [config.LoadAgent], it returns the defaults together with the error for a missing file.
+func (c configFlag) loadProtected() (config.Agent, error) {
+	if err := protectFolder(c.Config); err != nil {
+		return config.Agent{}, err
+	}
+	cfg, err := config.LoadAgent(c.Config)
+	return cfg, cmp.Or(protectFolder(cfg.DataDir), err)
+}
+
 type enrolCmd struct {
 	configFlag
 	Token string `arg:"" help:"The line that futago token agent printed on a manager's host; - reads it from standard input, where no other user of this host sees it."`
@@ -76,7 +86,11 @@ func (*enrolCmd) Help() string {
 
 // Run enrols the host, writing a configuration first where there is none.
 func (c *enrolCmd) Run(e *Env) error {
-	cfg, err := config.LoadAgent(c.Config)
+	load := c.loadProtected
+	if c.DryRun { // protecting the folder is a change
+		load = func() (config.Agent, error) { return config.LoadAgent(c.Config) }
+	}
+	cfg, err := load()
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil
 		if !c.DryRun {
@@ -183,13 +197,13 @@ func (*runCmd) Help() string {
 
 // Run serves until a signal or the service manager ends it.
 func (c *runCmd) Run(e *Env) error {
-	cfg, err := config.LoadAgent(c.Config)
-	if err != nil {
-		return err
-	}
-	memlimit.Set(memlimit.Agent)
-	releaseStartupPages()
 	return service.Run(e.Ctx, func(ctx context.Context) error {
+		cfg, err := c.loadProtected() // here, a service's error reaches the event log
+		if err != nil {
+			return err
+		}
+		memlimit.Set(memlimit.Agent)
+		releaseStartupPages()
 		return agent.Run(ctx, agent.Options{Config: cfg, Shim: shimFor(c.Config), Logger: e.Logger(service.Log())})
 	})
 }
@@ -260,7 +274,7 @@ func (c *installCmd) Run(e *Env) error {
 		}
 		return service.Remove(e.Ctx)
 	}
-	cfg, err := config.LoadAgent(c.Config)
+	cfg, err := c.loadProtected()
 	if err != nil {
 		return err
 	}
