@@ -17,7 +17,8 @@ import (
 )
 
 const (
-	maxDates = 2000 // as many as a calendar can have
+	// maxParts is a calendar's limit. Each name becomes a rule, which counts like a date.
+	maxParts = 2000
 	// yearsAhead is how far recurring events are expanded.
 	yearsAhead = 10
 )
@@ -58,9 +59,6 @@ func (l *list) add(name string, first time.Time, length int) error {
 		return nil // calendars start after 1970-01-01
 	}
 	l.dates++
-	if l.dates > maxDates {
-		return fmt.Errorf("the file has more than %d dates", maxDates)
-	}
 	days := first.Format(time.DateOnly)
 	if length > 1 {
 		days += ".." + first.AddDate(0, 0, length-1).Format(time.DateOnly)
@@ -68,6 +66,9 @@ func (l *list) add(name string, first time.Time, length int) error {
 	i := slices.IndexFunc(l.Rules, func(r futago.CalendarRule) bool { return r.Note == name })
 	if i < 0 {
 		i, l.Rules = len(l.Rules), append(l.Rules, futago.CalendarRule{Note: name})
+	}
+	if l.dates+len(l.Rules) > maxParts {
+		return fmt.Errorf("the file has more than %d dates and different names together; divide it among several calendars", maxParts)
 	}
 	l.Rules[i].Days, l.lastYear = append(l.Rules[i].Days, days), max(l.lastYear, first.AddDate(0, 0, length-1).Year())
 	return nil

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/text/encoding/japanese"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/job/holidays"
 )
 
@@ -46,6 +47,25 @@ func TestRead(t *testing.T) {
 		if !strings.HasPrefix(got, c[1]) {
 			t.Errorf("got %s, want %s", got, c[1])
 		}
+	}
+}
+
+func TestLargestListCompiles(t *testing.T) {
+	file := ""
+	for i := range 1000 {
+		file += fmt.Sprintf("%s,Holiday %d\n", now.AddDate(0, 0, i).Format(time.DateOnly), i)
+	}
+	c, err := holidays.Read([]byte(file), now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.TimeZone = "UTC"
+	if _, err := calendar.Compile([]futago.Calendar{c}); err != nil {
+		t.Error(err)
+	}
+	_, err = holidays.Read([]byte(file+"2031-01-01,Holiday 0\n"), now)
+	if !strings.Contains(fmt.Sprint(err), "more than 2000 dates and different names") {
+		t.Errorf("one more date: got %v", err)
 	}
 }
 
