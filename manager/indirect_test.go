@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/configdir"
 )
@@ -131,15 +132,20 @@ func TestLimitedRoleExports(t *testing.T) {
 	}
 	team := admin.withRole("web-team", `"permissions":{"nodes":"read","jobs":"write"},"scopes":["n1"],"units":["web-*"]`)
 	dir := t.TempDir()
-	ctx, warnings := warning.Collect(t.Context())
-	names, err := configdir.Export(ctx, team.client(), dir)
+	ca, err := os.ReadFile(filepath.Join(admin.s.dir(admin.at), "pki", "ca.crt"))
+	admin.s.must(err)
+	c, err := client.New(client.Config{Addresses: []string{admin.s.addresses(admin.at).API}, CA: ca, Token: strings.TrimPrefix(team.authorization, "Bearer ")})
+	admin.s.must(err)
+	defer c.Close()
+	said := ""
+	names, err := configdir.Export(warning.WithReceiver(t.Context(), func(text string) { said += text }), c, dir)
 	admin.s.must(err)
 	units, err := os.ReadFile(filepath.Join(dir, "jobs.yaml"))
 	admin.s.must(err)
 	if len(names) != 2 || !strings.Contains(string(units), "web-deploy") || strings.Contains(string(units), "payroll") {
 		t.Errorf("got %q with %s", names, units)
 	}
-	if said := fmt.Sprint(warnings.List()); !strings.Contains(said, "credentials.yaml") {
+	if !strings.Contains(said, "credentials.yaml") {
 		t.Errorf("the warnings are %s", said)
 	}
 }

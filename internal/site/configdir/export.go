@@ -118,8 +118,11 @@ func exportFiles(ctx context.Context, c *client.Client, references *referenceWri
 		return nil, refusal
 	}
 	missing, err := missingTargets(ctx, c)
-	if futago.CodeOf(err) == futago.CodeForbidden { // as for every custom role
+	hasCustomRole := futago.CodeOf(err) == futago.CodeForbidden
+	if hasCustomRole || forbidden != nil {
 		warn(ctx, fact.Text(inputfact.PartialExport.New(strings.Join(forbidden, ", "))))
+	}
+	if hasCustomRole {
 		return files, nil
 	}
 	if err == nil && len(missing) > 0 {

@@ -83,6 +83,7 @@ func TestLoad(t *testing.T) {
 		"no mask":         {[]string{"monitors.yaml", monitor("password: {env: PW, in: text}")}, []string{"one name for each mask"}},
 		"nested":          {[]string{"monitors.yaml", monitor("password: {file: {env: PW}}")}, []string{"error: monitors.yaml: line 1"}},
 		"placeholder":     {[]string{"monitors.yaml", monitor(`headers: {Authorization: "Bearer ${CHAT}"}`)}, []string{"Warning:", "m.http.headers.Authorization: ${CHAT} is stored"}},
+		"padded file":     {[]string{"monitors/m.yaml", monitor("password: {file: pw}"), "monitors/pw", "secret \n"}, []string{"Warning:", "are part of the secret"}},
 		"split kind":      {[]string{"monitors.yml", "name: a", "monitors/web/b.yaml", "name: b"}, []string{`"name":"a"`, `"name":"b"`}},
 		"split nodes":     {[]string{"repository/a.yaml", "nodes: [{id: a}]", "repository/b.yaml", "nodes: [{id: b}]"}, []string{`"id":"a"`, `"id":"b"`}},
 		"in two files":    {[]string{"monitors.yaml", "name: a", "monitors/b.yaml", "name: a"}, []string{`the name "a" is also defined in`}},
