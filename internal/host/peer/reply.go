@@ -6,12 +6,15 @@ import (
 	"slices"
 )
 
+// pageTags tell HTML from other XML, also where a page has no html or body element.
+var pageTags = []string{"<!doctype html", "<html", "<head", "<body", "<form", "<meta", "<script", "<h1", "<h2"}
+
 // IsPage reports whether a reply is a web page, such as a proxy's sign-in form. The content type cannot
 // decide, because Slack labels its "ok" as HTML.
 func IsPage(body []byte) bool {
 	text := bytes.ToLower(bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff"))))
 	has := func(tag string) bool { return bytes.Contains(text, []byte(tag)) }
-	return bytes.HasPrefix(text, []byte("<")) && slices.ContainsFunc([]string{"<!doctype html", "<html", "<head", "<body", "<form"}, has)
+	return bytes.HasPrefix(text, []byte("<")) && slices.ContainsFunc(pageTags, has)
 }
 
 // ReportsError reports whether a reply is a JSON object that says that the request has failed,

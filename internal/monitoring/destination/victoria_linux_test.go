@@ -38,7 +38,6 @@ func sampleAt(at time.Time, value float64) []byte {
 
 func TestRealPeer_VictoriaMetrics(t *testing.T) {
 	victoria, proxy := monitoringtest.NewPeer(t), monitoringtest.NewPeer(t)
-	t.Log(victoria.Run("victoria-metrics -version; vmauth -version"))
 	victoria.Serve("starting", "victoria-metrics -storageDataPath data -httpListenAddr 127.0.0.1:$PORT")
 	direct, proxied := fmt.Sprint("http://127.0.0.1:", victoria.Port), fmt.Sprint("http://127.0.0.1:", proxy.Port)
 	closed := httptest.NewServer(nil)
@@ -62,7 +61,7 @@ func TestRealPeer_VictoriaMetrics(t *testing.T) {
 	}{
 		{direct + "/api/v1/write", "", good, "delivered"},
 		{direct + "/api/v1/write", "", garbled, "dropped"},
-		{direct + "/api/v2/write", "", good, "kept"},
+		{direct + "/v1/write", "", good, "kept"},
 		{direct + "/", "", good, "kept"},
 		{direct + "/vmui/", "", good, "kept"},
 		{proxied + "/api/v1/write", "pw", good, "delivered"},

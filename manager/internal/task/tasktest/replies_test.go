@@ -82,12 +82,10 @@ func TestSimDocumentedReplies(t *testing.T) {
 		}
 	}
 	t.Run("channels", func(t *testing.T) { playChannels(t, channels) })
-	t.Run("destinations", func(t *testing.T) {
-		const limit = 16 // of a cluster
-		for part := range slices.Chunk(destinations, limit) {
-			playDestinations(t, part)
-		}
-	})
+	const limit = 16 // of a cluster
+	for part := range slices.Chunk(destinations, limit) {
+		t.Run("destinations", func(t *testing.T) { playDestinations(t, part) })
+	}
 	t.Run("providers", func(t *testing.T) {
 		for _, r := range providers {
 			r.expect(t, playProvider(t, r))
