@@ -51,7 +51,7 @@ func checkIndirectAccess(t *testing.T, admin remote) {
 
 	admin.await("alerts/"+own, "an-input")
 	for _, c := range []remote{team, watcher} {
-		for _, path := range []string{"alerts", "alerts/" + own, "/alerts", "/alerts/" + own} {
+		for _, path := range []string{"alerts", "alerts/" + own, "/alerts?show=all", "/alerts/" + own} {
 			got := c.await(path, "web-deploy")
 			listsWork := path == "/alerts/"+own // whose inputs were given by hand, and so are readable
 			showsInputs := strings.Contains(got, "an-input") && !listsWork
@@ -68,7 +68,7 @@ func checkIndirectAccess(t *testing.T, admin remote) {
 	for _, c := range []remote{desk, watcher} {
 		c.do(403, "POST", "work/web-deploy/operate", `{"verb":"waive"}`)
 		c.do(403, "POST", "alerts/operations", operation("resolve", own))
-		c.do(403, "POST", "/alerts", url.Values{"verb": {"resolve"}, "alert": {own}, "confirmed": {"1"}}.Encode(), "Content-Type", formType)
+		c.do(403, "POST", "/alerts", url.Values{"verb": {"resolve"}, "alert": {own}, "confirmed": {"1"}, "key": {newKey()}}.Encode(), "Content-Type", formType)
 	}
 	both.do(403, "POST", "alerts/operations", operation("resolve", own+","+foreign))
 	admin.await("work?unit=web-deploy", "failed")

@@ -1,6 +1,7 @@
 package manager_test
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -25,7 +26,7 @@ import (
 // its status, method, path and body. $S and $ECHO are as in planted.
 const plantedRequests = `201 POST runs {"nodes":["n1"],"command":"echo $DB_PASSWORD; echo $DSN >&2","env":{"DB_PASSWORD":"$S","DSN":"postgres://u:$S@db/shop"}}
 201 POST sessions {"unit":"asks","variables":{"V":"$S"}}
-200 POST work/asks/operate {"verb":"retry","variables":{"V":"$S"}}
+422 POST work/asks/operate {"verb":"retry","variables":{"V":"$S"}}
 200 POST business-days {"unit":"daily","day":"2020-01-06","variables":{"V":"$S"}}
 409 POST channel-tests {"name":"draft","webhook":{"url":"http://$ECHO/$S","headers":{"A":"$S"}}}
 200 POST monitor-tests {"name":"draft","on":"n1","command":{"run":["sh","-c","echo CRITICAL: $A; exit 2"],"env":{"A":"$S"}}}
@@ -33,13 +34,13 @@ const plantedRequests = `201 POST runs {"nodes":["n1"],"command":"echo $DB_PASSW
 200 POST directories/d/test {"user":"ann","password":"$S"}
 200 POST oidc-tests {"name":"o","issuer":"https://$ECHO","client_id":"i","client_secret":"$S","groups":[{"name":"g","role":"viewer"}]}
 201 POST users {"name":"ann","role":"viewer","password":"$S"}
-200 PUT users/ann {"password":"$S"}
-403 PUT password {"current":"$S","password":"$S"}
+200 PUT users/ann {"password":"plAnted for ann"}
+204 PUT password {"current":"plAnted for ann","password":"$S"}
 200 PUT repository {"nodes":[{"id":"n1","platform":"linux"},{"id":"imported","platform":"other","snmp":{"community":"$S"}}]}
 200 POST repository/additions {"node":{"id":"added","platform":"other","snmp":{"community":"$S"}}}
-200 POST template-uses {"template":"web-site","names":["site"],"create":true,"http":{"server":"http://$ECHO","user":"u","password":"$S","headers":{"X-Api-Key":"$S"}}}
-201 POST scans {"ranges":["127.0.0.1"],"snmp_port":$PORT,"no_tcp":true,"no_dns":true,"community":"$S"}
-422 PUT third-vote {"register":"smb://u@$ECHO/share/dir","password":"$S"}`
+200 POST template-uses {"template":"web-site","names":["added"],"values":{"url":"http://$ECHO/"},"http":{"user":"u","password":"$S","headers":{"X-Api-Key":"$S"}}}
+200 POST scans {"ranges":["127.0.0.1"],"snmp_port":$PORT,"no_tcp":true,"no_dns":true,"community":"$S"}
+503 PUT third-vote {"register":"smb://u@$ECHO/share/dir","password":"$S"}`
 
 // requestSchema is the part of a JSON schema that leads to its fields.
 type requestSchema struct {
@@ -121,17 +122,21 @@ func TestPlantedRequests(t *testing.T) {
 		var status int
 		_, err := fmt.Sscan(request[0], &status)
 		s.must(err)
-		key := newKey()
-		shown["the reply to "+request[2]], _ = admin.do(status, request[1], request[2], request[3], "Idempotency-Key", key)
+		caller := admin
+		if request[2] == "password" {
+			caller.authorization = "Basic " + base64.StdEncoding.EncodeToString([]byte("ann:plAnted for ann"))
+		}
+		headers := []string{"Idempotency-Key", newKey(), "Content-Type", "application/json"}
+		shown[fmt.Sprint("the reply to ", request[2], " ", count)], _ = caller.do(status, request[1], request[2], request[3], headers...)
 		if request[2] == "runs" { // sealing gives another text each time
-			admin.do(status, request[1], request[2], request[3], "Idempotency-Key", key)
+			admin.do(status, request[1], request[2], request[3], headers...)
 		}
 	}
 
 	var page futago.RunPage
 	s.require("the end of all runs", func() error {
 		s.must(json.Unmarshal([]byte(admin.await("runs", "runs")), &page))
-		if len(page.Runs) != 4 || slices.ContainsFunc(page.Runs, func(r futago.Run) bool { return r.State != futago.RunStateEnded }) {
+		if len(page.Runs) != 3 || slices.ContainsFunc(page.Runs, func(r futago.Run) bool { return r.State != futago.RunStateEnded }) {
 			return fmt.Errorf("got %+v", page)
 		}
 		return nil
@@ -140,7 +145,7 @@ func TestPlantedRequests(t *testing.T) {
 		name := page.Runs[i].Name
 		shown[name] = admin.await("runs/"+name, "result") + admin.await("/runs/"+name, futago.Masked) + admin.await("runs/"+name+"/log", futago.Masked)
 	}
-	admin.await("runs/"+page.Runs[3].Name+"/log", "postgres://u:********@db/shop")
+	admin.await("runs/"+page.Runs[2].Name+"/log", "postgres://u:********@db/shop")
 	admin.await("audit?limit=1000", "third-vote")
 	for path := range strings.FieldsSeq("audit?limit=1000 alerts events sessions work scans nodes monitors users timeline") {
 		shown[path], _ = admin.do(200, "GET", path, "")
