@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/futago/futago/internal/test/tier"
 )
 
 // The columns of the table in docs/replies.md that have replies.
@@ -81,7 +83,10 @@ func TestSimDocumentedReplies(t *testing.T) {
 			channels = append(channels, list...)
 		}
 	}
-	t.Run("channels", func(t *testing.T) { playChannels(t, channels) })
+	t.Run("channels", func(t *testing.T) {
+		tier.Long(t)
+		playChannels(t, channels)
+	})
 	const limit = 16 // of a cluster
 	for part := range slices.Chunk(destinations, limit) {
 		t.Run("destinations", func(t *testing.T) { playDestinations(t, part) })
