@@ -11551,7 +11551,7 @@ components:
           description: Its users are called USER@NAME.
           type: string
         oauth_scopes:
-          description: "Besides openid. Default: those of profile, email, groups and offline_access that the provider offers."
+          description: "Besides openid. Default: those of profile, email, groups and offline_access that the provider offers, but no offline_access with Keycloak."
           items:
             type: string
           type:
@@ -33900,7 +33900,7 @@ paths:
       x-futago-permission: runs:read
       x-futago-role: viewer
     post:
-      description: Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output. Requires the role operator.
+      description: Each node runs it at most once, when its agent fetches it. Every user with read access can read the command, its environment and its output. Secrets in the environment are sealed, and masked in both. Requires the role operator.
       operationId: order-runs
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
