@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"context"
 	"net/http"
 	"strconv"
 	"strings"
@@ -31,6 +32,17 @@ func wantsForwarding(r *http.Request) bool {
 	}
 	// The first release's client finds the leader by 421, and can only be recognised by this.
 	return !strings.HasPrefix(r.UserAgent(), "Go-http-client/") || r.Header.Get("Accept") != ""
+}
+
+// forwardsUnasked reports whether the request is a change whose client leaves it to the managers to
+// find the leader. If leadership moves while it is served, that client would not repeat it after a 421.
+func forwardsUnasked(ctx context.Context) bool {
+	x := exchangeOf(ctx)
+	if x == nil {
+		return false
+	}
+	r, _ := humachi.Unwrap(x)
+	return r.Method != http.MethodGet && r.Header.Get(forwardHeader) == "" && wantsForwarding(r)
 }
 
 // needsLeader reports whether even the local operator's change must be relayed. Raft forwards

@@ -117,6 +117,10 @@ func (a *API) problem(ctx context.Context, err error) *Problem {
 		code = futago.CodeUnavailable
 		err = futago.Errorf(code, "the request timed out after %s", requestTimeout).WithAction("try again, with a narrower search").Wrap(err)
 	}
+	if code == futago.CodeNotLeader && forwardsUnasked(ctx) {
+		code = futago.CodeUnavailable
+		err = futago.Errorf(code, "leadership is changing").WithAction("try again")
+	}
 	p := &Problem{Code: code, Status: http.StatusInternalServerError}
 	if s, ok := statusOf[code]; ok {
 		p.Status = s

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
@@ -31,13 +32,13 @@ func configures(op *huma.Operation) bool {
 	return op.Method != http.MethodGet && (ofKind || strings.HasPrefix(op.Path, repositoryPath) || changesPart(op.Path))
 }
 
-// changesPart reports whether a route or path is below a node or scope, or that of the uses of templates.
+// changesPart reports whether a route or path is below a node or scope, or one of the uses of templates.
 func changesPart(path string) bool {
 	below := func(collection string) bool {
 		rest, found := strings.CutPrefix(path, collection+"/")
 		return found && strings.Contains(rest, "/")
 	}
-	return below(nodesPath) || below(scopesPath) || path == "/api/v1/template-uses"
+	return below(nodesPath) || below(scopesPath) || path == templates.UsesPath || path == templates.UpdatesPath
 }
 
 // withRequest gives every change of configuration its options and warnings. The handler
@@ -110,11 +111,11 @@ func (a *API) addOptions(op *huma.Operation) {
 	if collectionOf(op.Path) == nodesPath && op.Method != http.MethodDelete {
 		query("create_scopes", &huma.Schema{Type: huma.TypeBoolean}, "Create the missing scopes that a node lists.")
 	}
-	if ofKind || op.Method == http.MethodDelete || strings.HasPrefix(op.Path, repositoryPath) {
+	if ofKind || op.Method == http.MethodDelete || op.Path == templates.UpdatesPath || strings.HasPrefix(op.Path, repositoryPath) {
 		query("force", &huma.Schema{Type: huma.TypeBoolean}, "Remove what is in use. The "+warning.Header+" headers say what that does to its users.")
 	}
 	if op.Method != http.MethodDelete && op.Path != repositoryPath {
-		query("assume", &huma.Schema{Type: huma.TypeArray, Items: text("")}, "CLASS:NAME of an object that the body may refer to although it does not exist.")
+		query("assume", &huma.Schema{Type: huma.TypeArray, Items: text("")}, "CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.")
 	}
 }
 
@@ -140,6 +141,9 @@ func requestOf(q url.Values) (*resource.Request, error) {
 			return nil, futago.Errorf(futago.CodeInvalid, "query.assume: %.64q is not CLASS:NAME", value)
 		}
 		r.Assumed = append(r.Assumed, resource.Target{Class: class, Name: name})
+	}
+	if slices.Contains(r.Assumed, resource.Anything) && !r.DryRun {
+		return nil, futago.Errorf(futago.CodeInvalid, "query.assume: *:* needs dry_run")
 	}
 	return r, nil
 }

@@ -83,6 +83,7 @@ type Manager struct {
 	dangling      catalog.Dangling
 	inverted      catalog.InvertedLimits
 	listedTargets catalog.ListedTargets
+	origins       catalog.DoubtfulOrigins
 	budget        *catalog.Budget
 	secrets       catalog.Secrets
 	contact       atomic.Pointer[time.Time] // when a leader was last known

@@ -93,6 +93,7 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	finding.AdviseText(st, m.dangling.Report(ctx, s.replica)...)
 	m.inverted.Report(ctx, s.replica, st)
 	m.listedTargets.Report(ctx, s.replica, st)
+	m.origins.Report(ctx, s.replica, st)
 	st.Budget = m.budget.Use(ctx, s.replica)
 	finding.AdviseText(st, catalog.Exceeded(st.Budget)...)
 	m.secrets.Report(ctx, s.replica, m.dir.Keys(), st)

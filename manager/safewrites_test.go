@@ -34,6 +34,7 @@ var unrepeatedWrites = map[string]string{
 	"it refuses an existing node; TestOneRequest covers it":                     "add-node",
 	"its ID is random; TestEveryKindConforms removes one":                       "delete-token",
 	"it is a compare-and-swap of a revision; its PATCH is covered":              "put-intake-settings put-registration",
+	"it needs an outdated template; TestRandomEditsOfTemplates covers it":       "update-template",
 	"it needs a finished scan":                                                  "accept-scan",
 	"it stores nothing":                                                         "test-channel test-draft-channel test-directory test-monitor test-oidc test-rules walk-snmp",
 	"it issues or revokes a credential": `create-agent-token delete-agent-token delete-agent create-join-token create-login

@@ -91,6 +91,9 @@ type reader struct {
 }
 
 func wrong(n *yaml.Node, format string, args ...any) *futago.Error {
+	if n.Line == 0 { // it is not from a file
+		return futago.Errorf(futago.CodeInvalid, format, args...)
+	}
 	return futago.Errorf(futago.CodeInvalid, "line %d: "+format, append([]any{n.Line}, args...)...)
 }
 

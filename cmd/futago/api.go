@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -45,11 +46,28 @@ func (e *env) client() (*client.Client, error) {
 	return c, err
 }
 
+// withPorts completes the addresses of managers. One without a port means that of a manager, as in
+// the other tools, and then 443 for a proxy.
+func withPorts(addresses []string) (complete []string) {
+	var proxies []string
+	for _, a := range addresses {
+		a = strings.TrimRight(strings.TrimPrefix(strings.TrimSpace(a), "https://"), "/")
+		_, _, err := net.SplitHostPort(a)
+		if err == nil || strings.Contains(a, "/") {
+			complete = append(complete, a)
+			continue
+		}
+		complete = append(complete, net.JoinHostPort(strings.Trim(a, "[]"), "7700"))
+		proxies = append(proxies, a)
+	}
+	return append(complete, proxies...)
+}
+
 // clientConfig is what flags say of the managers.
 func (e *env) clientConfig() (client.Config, error) {
 	g := e.global
 	token := strings.TrimSpace(textfile.TrimBOM([]byte(g.APIToken))) // usually from $(cat FILE)
-	cfg := client.Config{Addresses: g.API, Token: token, Timeout: e.timeout}
+	cfg := client.Config{Addresses: withPorts(g.API), Token: token, Timeout: e.timeout}
 	if e.login != nil {
 		cfg.CA = []byte(e.login.CA)
 	}

@@ -117,6 +117,7 @@ func (c *applyCmd) Run(e *env) error {
 		fmt.Fprintln(e.err, "No changes.")
 	case c.DryRun:
 		plan.WarnOfWork(e.ctx)
+		plan.WarnOfAlerts(e.ctx)
 		for _, file := range plan.Unchecked {
 			fmt.Fprintf(e.err, "%s depends on pending changes, so it is not fully validated.\n", file)
 		}

@@ -76,6 +76,8 @@ func argumentNames(n *kong.Node) string {
 	switch arg, k := n.Positional[0].Name, kindNamed(n.Parent.Name); {
 	case arg == "template":
 		return "@available-templates " + facilityNames
+	case n.Name == "update" && n.Parent.Name == "template":
+		return "@available-templates"
 	case arg == "session" && (n.Name == "show" || n.Name == "log"):
 		return "@jobs"
 	case k != nil && slices.Contains([]string{"name", "names", "id", n.Parent.Name}, arg) && n.Name != "add" && n.Name != "create":

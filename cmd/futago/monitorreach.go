@@ -140,6 +140,7 @@ func (c *monitorChange) reach(nodes *repository.Index) (reached []string) {
 func sharedSettings(m *monitoring.Monitor) []byte {
 	shared := *m
 	shared.On = ""
+	shared.From = nil
 	shared.Uses = nil
 	shared.Overrides = nil
 	doc, _ := json.Marshal(shared) // it was decoded from JSON

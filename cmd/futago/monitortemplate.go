@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/repository"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -20,6 +21,7 @@ type templatesCmd struct {
 	List   templateListCmd                   `cmd:"" default:"1" help:"List the site's and the shipped templates."`
 	Show   templateShowCmd                   `cmd:"" help:"Show one template as YAML, with its parameters."`
 	Set    kindSetCmd[templates.Template]    `cmd:"" help:"Create or replace each template in a YAML or JSON file."`
+	Update templateUpdateCmd                 `cmd:"" help:"Bring a template's monitors to its newest version, and show what that changes."`
 	Remove kindRemoveCmd[templates.Template] `cmd:"" help:"Remove one of the site's templates. Monitors made from it stay."`
 }
 
@@ -32,7 +34,11 @@ func (*templateListCmd) Run(e *env) error {
 	}, func(t *tabwriter.Writer, all []templates.Available) {
 		row(t, "TEMPLATE", "FROM", "DESCRIPTION")
 		for _, a := range all {
-			row(t, a.Name, map[bool]string{true: "shipped", false: "site"}[a.Shipped], printable(a.Description))
+			description := printable(a.Description)
+			if a.Update != "" {
+				description = strings.TrimSpace(description + " (update available: futago template update " + a.Name + ")")
+			}
+			row(t, a.Name, map[bool]string{true: "shipped", false: "site"}[a.Shipped], description)
 		}
 	})
 }
@@ -48,9 +54,11 @@ func (c *templateShowCmd) Run(e *env) error {
 		if err = cl.Get(e.ctx, templates.AvailablePath, nil, &all); err != nil {
 			return err
 		}
-		if *out, err = templates.Find(all, c.Name); err != nil {
+		found, err := templates.Find(all, c.Name)
+		if err != nil {
 			return futago.Errorf(futago.CodeNotFound, "template %q does not exist", c.Name).WithAction("see futago template list")
 		}
+		*out = &found.Template
 		return nil
 	}, func(t *tabwriter.Writer, v *templates.Template) {
 		_ = yamljson.Write(t, []*templates.Template{v}) // Flush reports write errors
@@ -69,36 +77,39 @@ func (c *monitorTemplateCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	site, stored, failure := templatesAndMonitors(e)
+	all, stored, failure := templatesAndMonitors(e)
 	if failure != nil {
 		fmt.Fprintf(e.err, "Warning: no manager was asked, so these names may replace other monitors: %s\n", printable(failure.Error()))
 	}
-	template, err := templates.Find(templates.All(site), c.Template)
+	template, err := templates.Find(all, c.Template)
 	if err != nil {
 		return err
 	}
-	on := cmp.Or(c.On, futago.FacilityID(c.Template))
-	list, err := template.Render(on, values)
+	site := templates.Site{Index: repository.Of(futago.Repository{}), Monitors: stored}
+	list, err := template.Print(site.WithOrigins(all), cmp.Or(c.On, futago.FacilityID(c.Template)), values)
 	if err != nil {
-		return err
-	}
-	if err := templates.Rename(list, stored); err != nil {
 		return err
 	}
 	return e.print(list, func(t *tabwriter.Writer) { _ = yamljson.Write(t, list) }) // Flush reports write errors
 }
 
-func templatesAndMonitors(e *env) (site []templates.Template, stored []monitoring.Monitor, _ error) {
+// templatesAndMonitors returns the shipped templates if the cluster's cannot be read.
+func templatesAndMonitors(e *env) (all []templates.Available, stored []monitoring.Monitor, _ error) {
 	cl, err := e.client()
 	if err != nil {
-		return nil, nil, err
+		return templates.Library{Recorded: true}.Available(nil), nil, err
 	}
 	defer cl.Close()
 	ctx, cancel := context.WithTimeout(e.ctx, 5*time.Second)
 	defer cancel()
-	_ = cl.Get(ctx, templates.Templates.Path(), nil, &site) // an older manager has none, and a role may not read them
 	err = cl.Get(ctx, monitoring.Monitors.Path(), nil, &stored)
-	return site, stored, err
+	if cl.Get(ctx, templates.AvailablePath, nil, &all) == nil {
+		return all, stored, err
+	}
+	// An older manager has no such list, and a role may not read it.
+	library := templates.Library{Recorded: err != nil || slices.ContainsFunc(stored, func(m monitoring.Monitor) bool { return m.From != nil })}
+	_ = cl.Get(ctx, templates.Templates.Path(), nil, &library.Own)
+	return library.Available(stored), stored, err
 }
 
 type monitorAddCmd struct {

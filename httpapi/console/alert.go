@@ -90,7 +90,7 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		return err
 	}
 	part := r.Header.Get(partHeader)
-	aboutSite := registered && a.Source == alert.FromMonitor && a.Name == c.siteMonitor(r.Context(), x, host.ID)
+	aboutSite := registered && a.Source == alert.FromMonitor && a.Name == c.siteMonitor(r.Context(), host.ID)
 	if aboutSite && (part == "" || part == "bars") {
 		b.Bars = c.availabilityBars(r, host.ID)
 	}

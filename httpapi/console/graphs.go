@@ -234,7 +234,7 @@ func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) e
 		return err
 	}
 	g := graphs{From: from.Unix(), To: to.Unix(), Charts: []*chart{}, Alerts: []marker{}}
-	shown, lines := g.arrange(chooseSeries(all, r.URL.Query(), c.siteMonitor(ctx, source.Nodes, node)))
+	shown, lines := g.arrange(chooseSeries(all, r.URL.Query(), c.siteMonitor(ctx, node)))
 	summaries, period, err := source.Graph(ctx, shown, from, to)
 	if err = cmp.Or(err, c.markers(ctx, node, &g)); err != nil {
 		return err

@@ -151,7 +151,7 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	headsSite := b.URL != "" && (part == "health" || part == "readings")
 	if part == "" || part == "monitors" || part == "agent" || headsSite {
 		b.Monitors = c.monitorsOf(r.Context(), id)
-		b.SiteMonitor = c.siteMonitor(r.Context(), x, id)
+		b.SiteMonitor = c.siteMonitor(r.Context(), id)
 	}
 	if b.URL != "" && (part == "" || part == "bars") {
 		b.Bars = c.availabilityBars(r, id)

@@ -2,7 +2,6 @@ package console
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"time"
@@ -11,26 +10,17 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
-	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/samples"
-	"github.com/futago/futago/repository"
 )
 
 // siteMonitor returns the name of the monitor that checks a node as a web site. It is empty for
-// any other node, and if the reader may not see that monitor.
-func (c *console) siteMonitor(ctx context.Context, x *repository.Index, node futago.FacilityID) string {
-	reader := c.o.Services.Objects
-	if reader == nil || !c.reads("monitors") {
+// any other node, and if the reader may not see monitors.
+func (c *console) siteMonitor(ctx context.Context, node futago.FacilityID) string {
+	if c.o.Services.Monitors == nil || !c.reads("monitors") {
 		return ""
 	}
-	return templates.SiteMonitor(x, node, func(name string) *monitoring.Monitor {
-		var m monitoring.Monitor
-		o, err := reader.GetObject(ctx, monitoring.Monitors, name)
-		if err != nil || json.Unmarshal(o.Value, &m) != nil {
-			return nil
-		}
-		return &m
-	})
+	survey, _ := c.o.Services.Monitors.TemplateOwners(ctx) // without it, the page is that of any node
+	return survey.SiteMonitor(node)
 }
 
 // availabilityBar is the availability of one node over a period that ends now.

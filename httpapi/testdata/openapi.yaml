@@ -761,6 +761,9 @@ components:
           type:
             - array
             - "null"
+        from:
+          $ref: "#/components/schemas/OriginTemplateOrigin"
+          description: The template that it belongs to. A write without it keeps it, and {} makes it the site's own.
         inhibit:
           description: "As in Alertmanager: applies only to Prometheus's alerts, withholds from all channels, and takes missing labels as equal."
           type: boolean
@@ -7269,6 +7272,9 @@ components:
             - warning
             - unknown
           type: string
+        from:
+          $ref: "#/components/schemas/OriginTemplateOrigin"
+          description: The template that it belongs to. A write without it keeps it, and {} makes it the site's own.
         http:
           $ref: "#/components/schemas/MonitoringHTTP"
           description: Sends HTTP requests.
@@ -9046,6 +9052,29 @@ components:
       required:
         - batch
         - runs
+      type: object
+    OriginTemplateOrigin:
+      additionalProperties: false
+      properties:
+        candidates:
+          description: "Instead of template: the templates that may have created it in an earlier release."
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        member:
+          description: The monitor's name in the template.
+          type: string
+        name:
+          description: The name that the template gave it. A copy under another name is the site's own.
+          type: string
+        template:
+          description: The template that created it.
+          type: string
+        version:
+          description: The version of the template that the monitor was made from.
+          type: string
       type: object
     Outcome:
       properties:
@@ -11742,6 +11771,9 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
+        outdated:
+          description: The template has an update for its monitors.
+          type: boolean
         paused:
           type: boolean
         template:
@@ -11793,12 +11825,26 @@ components:
           type:
             - array
             - "null"
+        recorded:
+          description: Monitors record their template in from. Otherwise it is inferred from their names.
+          type: boolean
         service:
           description: down withholds only the alerts of this template's monitors.
           type: boolean
         shipped:
           description: It comes with Futago, and the site has none of this name.
           type: boolean
+        update:
+          description: The version that an update would give its monitors. It is missing if they have it.
+          type: string
+        version:
+          description: A number for a shipped template, and a hash for one of the site's.
+          type: string
+        versions:
+          additionalProperties:
+            $ref: "#/components/schemas/TemplatesTemplate"
+          description: "Other definitions, by version: those that its monitors come from, and that of update."
+          type: object
       required:
         - shipped
         - defaults
@@ -11866,6 +11912,9 @@ components:
             - warning
             - unknown
           type: string
+        from:
+          $ref: "#/components/schemas/OriginTemplateOrigin"
+          description: The template that it belongs to. A write without it keeps it, and {} makes it the site's own.
         http:
           $ref: "#/components/schemas/MonitoringHTTP"
           description: Sends HTTP requests.
@@ -12188,6 +12237,52 @@ components:
             - "null"
       required:
         - uses
+      type: object
+    TemplatesTemplateUpdate:
+      additionalProperties: false
+      properties:
+        template:
+          examples:
+            - ping
+          maxLength: 64
+          type: string
+      required:
+        - template
+      type: object
+    TemplatesUpdateOutcome:
+      properties:
+        added:
+          description: The new monitors and dependencies, as paths below /api/v1/.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        changed:
+          description: Those that differ in more than their version.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        removed:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        version:
+          description: The version that the monitors have afterwards.
+          type: string
+        warnings:
+          description: What becomes of the site's edits.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - version
       type: object
     TemplatesUse:
       properties:
@@ -14233,7 +14328,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -14488,7 +14583,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -14520,7 +14615,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -14613,7 +14708,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -14645,7 +14740,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -14887,7 +14982,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -15145,7 +15240,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -15177,7 +15272,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -15271,7 +15366,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -15303,7 +15398,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -15553,7 +15648,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -15808,7 +15903,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -15840,7 +15935,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -15933,7 +16028,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -15965,7 +16060,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -16203,7 +16298,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -16461,7 +16556,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -16493,7 +16588,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -16587,7 +16682,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -16619,7 +16714,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -16916,7 +17011,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -17174,7 +17269,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -17206,7 +17301,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -17300,7 +17395,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -17332,7 +17427,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -17510,7 +17605,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -17768,7 +17863,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -17800,7 +17895,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -17894,7 +17989,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -17926,7 +18021,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -18104,7 +18199,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -18362,7 +18457,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -18394,7 +18489,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -18488,7 +18583,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -18520,7 +18615,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -18697,7 +18792,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -18952,7 +19047,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -18984,7 +19079,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -19077,7 +19172,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -19109,7 +19204,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -19367,7 +19462,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -19622,7 +19717,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -19654,7 +19749,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -19747,7 +19842,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -19779,7 +19874,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -20011,7 +20106,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -20266,7 +20361,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -20298,7 +20393,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -20391,7 +20486,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -20423,7 +20518,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -20599,7 +20694,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -20854,7 +20949,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -20886,7 +20981,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -20979,7 +21074,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -21011,7 +21106,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -21307,7 +21402,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -21562,7 +21657,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -21594,7 +21689,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -21687,7 +21782,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -21719,7 +21814,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -22445,7 +22540,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -22700,7 +22795,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -22732,7 +22827,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -22825,7 +22920,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -22857,7 +22952,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -23292,7 +23387,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -23544,7 +23639,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -23576,7 +23671,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -23671,7 +23766,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -23703,7 +23798,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -24027,7 +24122,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -24282,7 +24377,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -24314,7 +24409,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -24407,7 +24502,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -24439,7 +24534,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -24956,7 +25051,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -24988,7 +25083,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -25084,7 +25179,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -25116,7 +25211,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -25291,7 +25386,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -25548,7 +25643,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -25580,7 +25675,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -25675,7 +25770,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
             x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -25707,7 +25802,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -26264,7 +26359,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -26522,7 +26617,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -26554,7 +26649,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -26648,7 +26743,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -26680,7 +26775,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -27057,7 +27152,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -27171,7 +27266,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -27429,7 +27524,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -27461,7 +27556,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -27555,7 +27650,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -27587,7 +27682,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -27844,7 +27939,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -28099,7 +28194,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -28136,7 +28231,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -28228,7 +28323,7 @@ paths:
           schema:
             maxLength: 64
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -28265,7 +28360,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -28442,7 +28537,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -28697,7 +28792,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -28729,7 +28824,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -28822,7 +28917,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -28854,7 +28949,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -29202,7 +29297,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -29457,7 +29552,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -29489,7 +29584,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -29582,7 +29677,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -29614,7 +29709,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -29851,7 +29946,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -30109,7 +30204,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -30141,7 +30236,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -30235,7 +30330,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -30267,7 +30362,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -31209,7 +31304,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -31299,7 +31394,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -31480,7 +31575,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -31735,7 +31830,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -31767,7 +31862,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -31860,7 +31955,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -31892,7 +31987,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -32068,7 +32163,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -32323,7 +32418,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -32355,7 +32450,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -32448,7 +32543,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -32480,7 +32575,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -32657,7 +32752,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -32915,7 +33010,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -32947,7 +33042,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -33041,7 +33136,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -33073,7 +33168,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -33316,7 +33411,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -33574,7 +33669,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -33606,7 +33701,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -33700,7 +33795,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -33732,7 +33827,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -34928,7 +35023,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -34960,7 +35055,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -35078,7 +35173,7 @@ paths:
           schema:
             maxLength: 64
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -35110,7 +35205,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -35277,7 +35372,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -36017,7 +36112,7 @@ paths:
           name: If-None-Match
           schema:
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -36049,7 +36144,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -36135,7 +36230,7 @@ paths:
           name: If-None-Match
           schema:
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -36167,7 +36262,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -36307,7 +36402,7 @@ paths:
           name: If-None-Match
           schema:
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -36339,7 +36434,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -36425,7 +36520,7 @@ paths:
           name: If-None-Match
           schema:
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -36457,7 +36552,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -36635,7 +36730,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -36728,7 +36823,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -36982,7 +37077,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -37014,7 +37109,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -37108,7 +37203,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -37140,7 +37235,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -37589,6 +37684,94 @@ paths:
         - monitoring
       x-futago-permission: monitors:write
       x-futago-role: operator
+  /api/v1/template-updates:
+    post:
+      description: They follow its newest version, together or not at all. The nodes' values, overrides, pauses and the site's edits stay. Requires the role operator.
+      operationId: update-template
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: Validate without changing anything.
+          in: query
+          name: dry_run
+          schema:
+            type: boolean
+        - description: Remove what is in use. The Futago-Warning headers say what that does to its users.
+          in: query
+          name: force
+          schema:
+            type: boolean
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
+          in: query
+          name: assume
+          schema:
+            items:
+              type: string
+            type: array
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TemplatesTemplateUpdate"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TemplatesUpdateOutcome"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Update a template's monitors
+      tags:
+        - monitoring
+      x-futago-permission: monitors:write
+      x-futago-role: operator
   /api/v1/template-uses:
     get:
       description: Sorted by template. Requires the role viewer.
@@ -37670,7 +37853,7 @@ paths:
           name: dry_run
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -37844,7 +38027,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -38102,7 +38285,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -38134,7 +38317,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -38228,7 +38411,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -38260,7 +38443,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -38589,7 +38772,7 @@ paths:
           name: keep_existing
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -38621,7 +38804,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -39008,7 +39191,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -39262,7 +39445,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -39294,7 +39477,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -39390,7 +39573,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -39422,7 +39605,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -39674,7 +39857,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -39929,7 +40112,7 @@ paths:
           name: create
           schema:
             type: boolean
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -39961,7 +40144,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -40054,7 +40237,7 @@ paths:
             pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
             x-pattern-description: letters, digits and . _ @ -, a letter or digit first
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -40086,7 +40269,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -40230,7 +40413,7 @@ paths:
       description: The name must be new. Requires the role admin.
       operationId: create-user
       parameters:
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -40262,7 +40445,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -40505,7 +40688,7 @@ paths:
           schema:
             maxLength: 64
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -40537,7 +40720,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:
@@ -40628,7 +40811,7 @@ paths:
           schema:
             maxLength: 64
             type: string
-        - description: Accept a string for a number or boolean and the reverse, one value for a list, and durations as in files.
+        - description: "Accept the spellings of files: a string for a number or boolean and the reverse, one value for a list, durations, units and any letter case."
           in: query
           name: lenient
           schema:
@@ -40660,7 +40843,7 @@ paths:
           name: force
           schema:
             type: boolean
-        - description: CLASS:NAME of an object that the body may refer to although it does not exist.
+        - description: CLASS:NAME of an object that the body may refer to although it does not exist. In a dry run, *:* stands for any.
           in: query
           name: assume
           schema:

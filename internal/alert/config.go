@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/origin"
 )
 
 func cell[S ~string](list []S) string {
@@ -202,6 +203,8 @@ type Dependency struct {
 	Cause   Matchers `json:"cause,omitzero" since:"4" doc:"Instead of parents: the labels of the alerts that are the cause."`
 	Equal   []string `json:"equal,omitzero" since:"4" doc:"Labels that the cause and the withheld alert must both have, with the same values."`
 	Inhibit bool     `json:"inhibit,omitzero" since:"4" doc:"As in Alertmanager: applies only to Prometheus's alerts, withholds from all channels, and takes missing labels as equal."`
+
+	From *origin.TemplateOrigin `json:"from,omitzero" since:"7" doc:"The template that it belongs to. A write without it keeps it, and {} makes it the site's own."`
 }
 
 func (d *Dependency) wait() time.Duration { return durationOr(d.Wait, time.Minute) }
@@ -234,7 +237,8 @@ var Dependencies = resource.Declare(resource.Declaration[Dependency]{
 		Doc:     "A dependency withholds the notifications of nodes while all their parents are down.",
 		Example: "name: osaka\non: [osaka-office]\nparents: [osaka-router]\nalerts: [ping]",
 	},
-	Validate: (*Dependency).check,
+	Validate: func(d *Dependency) error { return cmp.Or(d.check(), d.From.Validate()) },
+	Complete: func(next, old *Dependency, _ string) { next.From = origin.Settle(next.Name, next.From, old.From) },
 	Estimate: func(d *Dependency) resource.Cost {
 		steps := comparisons(d.Alerts) + comparisons(d.Only) + comparisons(d.Equal) + 2*(d.Labels.comparisons()+d.Cause.comparisons())
 		return resource.Cost{AlertSteps: steps, Bytes: indexBytes * int64(len(d.On)+len(d.Parents))}

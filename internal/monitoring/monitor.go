@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/origin"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/text/human"
 )
@@ -50,6 +51,8 @@ type Monitor struct {
 	Thresholds Thresholds `json:"thresholds,omitempty" doc:"By metric name."`
 	Overrides  []Override `json:"overrides,omitempty" doc:"Exceptions for nodes and items. Later ones win."`
 	Uses       []NodeUse  `json:"uses,omitzero" since:"5" doc:"The values and pauses of single nodes."`
+
+	From *origin.TemplateOrigin `json:"from,omitzero" since:"7" doc:"The template that it belongs to. A write without it keeps it, and {} makes it the site's own."`
 }
 
 // Override changes a monitor for some nodes or items.
@@ -76,6 +79,12 @@ func (m *Monitor) TimeLimit() time.Duration { return cmp.Or(m.Timeout.D(), 10*ti
 
 // Validate names the first invalid field.
 func (m *Monitor) Validate() error {
+	if err := m.From.Validate(); err != nil {
+		return err
+	}
+	if m.From.Owner() != "" && m.From.Member == "" {
+		return futago.Errorf(futago.CodeInvalid, "from.member: is required")
+	}
 	types := m.types()
 	switch {
 	case m.Name == AgentConnection:
@@ -120,6 +129,7 @@ var Monitors = resource.Declare(resource.Declaration[Monitor]{
 	},
 	Infer:       (*Monitor).infer,
 	Validate:    (*Monitor).Validate,
+	Complete:    func(next, old *Monitor, _ string) { next.From = origin.Settle(next.Name, next.From, old.From) },
 	Warn:        func(m *Monitor) string { return cmp.Or(m.Command.warning(), m.swappedLimits()) },
 	Estimate:    (*Monitor).estimate,
 	Patterns:    (*Monitor).patternsOfUses,

@@ -132,13 +132,13 @@ type dueQueue []waiting
 
 // waiting repeats a schedule's due time, because reading that for each comparison would miss the cache.
 type waiting struct {
-	due      time.Duration // since origin
+	due      time.Duration // since epoch
 	schedule *Schedule
 }
 
-var origin = time.Now()
+var epoch = time.Now()
 
-func waitingOf(s *Schedule) waiting { return waiting{s.due.Sub(origin), s} }
+func waitingOf(s *Schedule) waiting { return waiting{s.due.Sub(epoch), s} }
 
 func (q dueQueue) Len() int           { return len(q) }
 func (q dueQueue) Less(i, j int) bool { return q[i].due < q[j].due }

@@ -302,7 +302,7 @@ func (v *view) checkReferences(ctx context.Context, k Kind, d record.Doc, old js
 		case err != nil:
 			return nil, err
 		case found || r.Quiet:
-		case r.Optional || slices.ContainsFunc(stored, func(s Ref) bool { return s.Target() == t }):
+		case r.Optional, slices.Contains(v.assumed, Anything), slices.ContainsFunc(stored, func(s Ref) bool { return s.Target() == t }):
 			warnings = append(warnings, Link{Kind: k.Describe().Name, Object: d.Name, Field: r.Field, To: t, Pattern: r.Pattern}.Missing())
 		default:
 			return nil, v.refuseMissing(ctx, r)

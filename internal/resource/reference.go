@@ -27,6 +27,10 @@ type Target struct {
 	Name  string `json:"name"`
 }
 
+// Anything, as an assumed target, turns each missing target of a dry run into a warning. It is for
+// a client that plans several changes, of which earlier ones create what later ones name.
+var Anything = Target{"*", "*"}
+
 func (t Target) String() string { return fmt.Sprintf("%s %q", t.Class, t.Name) }
 
 // Ref is a reference from a field. Its target cannot be removed without force while the

@@ -74,6 +74,10 @@ func (v limited) UseTemplate(ctx context.Context, a subject.Actor, in templates.
 	return v.next.UseTemplate(ctx, a, in)
 }
 
+func (v limited) UpdateTemplate(ctx context.Context, a subject.Actor, name string) (templates.UpdateOutcome, error) {
+	return v.next.UpdateTemplate(ctx, a, name)
+}
+
 func (v limited) IssueCallURL(ctx context.Context, name string, req monitoring.CallURLRequest) (string, error) {
 	return v.next.IssueCallURL(ctx, name, req)
 }

@@ -37,8 +37,7 @@ func templateRoutes(r routes) {
 		OperationID: "list-available-templates", Path: templates.AvailablePath, Tags: tags, Summary: "List the site's and the shipped templates",
 		Description: "Sorted by name.",
 	}, rest.Writes("monitors").As(futago.RoleViewer), func(ctx context.Context, _ subject.Monitors, in *struct{ rest.Consistent }) ([]templates.Available, error) {
-		site, err := subject.All(ctx, r.Caller(ctx).Objects, templates.Templates)
-		return templates.All(site), err
+		return availableTemplates(ctx, r.Caller(ctx))
 	})
 	plan := huma.Operation{
 		OperationID: "plan-template", Path: templates.PlanPath, Tags: tags, Summary: "Plan the use of a template",
@@ -69,6 +68,19 @@ func templateRoutes(r routes) {
 		}
 		return done, err
 	})
+	update := huma.Operation{
+		OperationID: "update-template", Method: http.MethodPost, Path: templates.UpdatesPath, Tags: tags, Summary: "Update a template's monitors",
+		Description: "They follow its newest version, together or not at all. The nodes' values, overrides, pauses and the site's edits stay.",
+	}
+	rest.Errors(&update, http.StatusNotFound)
+	rest.Handle(r, update, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[templates.TemplateUpdate]) (templates.UpdateOutcome, error) {
+		return monitors.UpdateTemplate(ctx, r.Actor(ctx), in.Body.Template)
+	})
+}
+
+func availableTemplates(ctx context.Context, c rest.Caller) ([]templates.Available, error) {
+	survey, err := c.Monitors.TemplateOwners(ctx)
+	return survey.Available(), err
 }
 
 func templateUses(ctx context.Context, c rest.Caller, node futago.FacilityID) ([]templates.AppliedTemplate, error) {
@@ -76,7 +88,7 @@ func templateUses(ctx context.Context, c rest.Caller, node futago.FacilityID) ([
 	if err != nil {
 		return nil, err
 	}
-	own, err := subject.All(ctx, c.Objects, templates.Templates)
+	all, err := availableTemplates(ctx, c)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +96,7 @@ func templateUses(ctx context.Context, c rest.Caller, node futago.FacilityID) ([
 	if err != nil {
 		return nil, err
 	}
-	return templates.UsesOf(templates.All(own), templates.Site{Index: nodes, Monitors: monitors}, node)
+	return templates.UsesOf(all, templates.Site{Index: nodes, Monitors: monitors}, node)
 }
 
 func planTemplate(ctx context.Context, c rest.Caller, in *templatePlanInput) (none templates.Plan, err error) {
@@ -114,10 +126,10 @@ func templateSite(ctx context.Context, c rest.Caller) (site templates.Site, _ []
 		return site, nil, err
 	}
 	var errs [4]error
-	var own []templates.Template
-	own, errs[0] = subject.All(ctx, c.Objects, templates.Templates)
+	var all []templates.Available
+	all, errs[0] = availableTemplates(ctx, c)
 	site.Monitors, errs[1] = subject.All(ctx, c.Objects, monitoring.Monitors)
 	site.Dependencies, errs[2] = subject.All(ctx, c.Objects, alert.Dependencies)
 	site.Agents, errs[3] = c.Site.Agents(ctx)
-	return site, templates.All(own), cmp.Or(errs[:]...)
+	return site.WithOrigins(all), all, cmp.Or(errs[:]...)
 }

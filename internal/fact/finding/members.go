@@ -162,6 +162,17 @@ var TargetsMissed = fact.Declare(fact.Kind{
 	JapaneseAdvice: "代わりにそれらのノードまたはスコープを指定してください。クエリでは monitor_up をラベル monitor で選択してください",
 })
 
+// A monitor that was stored before monitors recorded their templates.
+var (
+	OriginUnknown = fact.Declare(fact.Kind{
+		Code: "origin-unknown", Params: "monitor templates",
+		English:        "monitor {monitor} fits several templates, so it follows none of them: {templates}",
+		Advice:         "run futago monitor edit {monitor}, and give from its template and member, or leave it empty to keep the monitor as your own",
+		Japanese:       "監視 {monitor} は複数のテンプレートに該当するため、どれにも追従しません: {templates}",
+		JapaneseAdvice: "futago monitor edit {monitor} で from に template と member を指定するか、from の内容を空にして独自の監視にしてください",
+	})
+)
+
 // A threshold that was stored before metrics had directions.
 var (
 	InvertedLimit = fact.Declare(fact.Kind{

@@ -78,6 +78,34 @@ var (
 		Japanese:       "テンプレート {template}: 次の監視はすでに存在し、変更されません: {monitors}",
 		JapaneseAdvice: "編集または削除するか、テンプレートを適用し直して書き換えてください",
 	})
+	MonitorsOutdated = fact.Declare(fact.Kind{
+		Code: "monitors-outdated", Params: "template monitors",
+		English:        "template {template}: these monitors exist, and stay as they are: {monitors}",
+		Advice:         "to update them, run futago template update {template}",
+		Japanese:       "テンプレート {template}: 次の監視はすでに存在し、変更されません: {monitors}",
+		JapaneseAdvice: "更新するには futago template update {template} を実行してください",
+	})
+	ParameterNeedsUpdate = fact.Declare(fact.Kind{
+		Code: "parameter-needs-update", Params: "template parameter",
+		English:        "the monitors of template {template} come from an earlier version, which has no parameter {parameter}",
+		Advice:         "run futago template update {template} first",
+		Japanese:       "テンプレート {template} の監視は以前のバージョンから作成されており、パラメーター {parameter} がありません",
+		JapaneseAdvice: "先に futago template update {template} を実行してください",
+	})
+	FileOverridesTemplate = fact.Declare(fact.Kind{
+		Code: "file-overrides-template", Params: "template objects",
+		English:        "these objects do not follow template {template}, because the files define them: {objects}",
+		Advice:         "change them there too, or delete them from the files",
+		Japanese:       "次のオブジェクトはファイルで定義されているため、テンプレート {template} に追従しません: {objects}",
+		JapaneseAdvice: "ファイル側も変更するか、ファイルから削除してください",
+	})
+	ChecksPaused = fact.Declare(fact.Kind{
+		Code: "checks-paused", Params: "template nodes",
+		English:        "the checks of template {template} stay paused on {nodes}",
+		Advice:         "to resume them, run futago monitor resume {template} NODE",
+		Japanese:       "テンプレート {template} のチェックは {nodes} で一時停止されたままです",
+		JapaneseAdvice: "再開するには futago monitor resume {template} NODE を実行してください",
+	})
 	TemplateInUse = fact.Declare(fact.Kind{
 		Code: "template-in-use", Params: "template users",
 		English:        "template {template} still monitors {users}",
@@ -218,6 +246,24 @@ var (
 		Advice:         "apply the template to a scope of the nodes with the same values",
 		Japanese:       "この大きさの監視に対して、ノード個別の値が多すぎます",
 		JapaneseAdvice: "同じ値のノードをスコープにまとめてテンプレートを適用してください",
+	})
+)
+
+// A change that keeps messages from arriving.
+var (
+	ChannelHasAlerts = fact.Declare(fact.Kind{
+		Code: "channel-has-alerts", Params: "channel alerts",
+		English:        "channel {channel} was told of these open alerts, and will not be told of their end: {alerts}",
+		Advice:         "close their incidents at the receiver",
+		Japanese:       "チャネル {channel} には次の未解決のアラートが通知済みですが、その終了は通知されません: {alerts}",
+		JapaneseAdvice: "受信側でインシデントをクローズしてください",
+	})
+	SilencesEverything = fact.Declare(fact.Kind{
+		Code: "silences-everything", Params: "silence",
+		English:        "silence {silence} has only empty selectors, so it withholds every alert",
+		Advice:         "if that is not meant, remove it",
+		Japanese:       "サイレンス {silence} の条件はすべて空のため、すべてのアラートの通知が止まります",
+		JapaneseAdvice: "意図しない場合は削除してください",
 	})
 )
 

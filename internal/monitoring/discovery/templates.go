@@ -81,7 +81,7 @@ func (p *proposer) addTemplates(skip []string) {
 				nodes = append(nodes, id)
 			}
 		}
-		if len(nodes) > 0 && p.apply(&t.Template, nodes) {
+		if len(nodes) > 0 && p.apply(&t, nodes) {
 			w.add(nodes, subjects...)
 		}
 	}
@@ -101,7 +101,7 @@ func (p *proposer) traits() map[futago.FacilityID][]string {
 	return traits
 }
 
-func (p *proposer) apply(t *templates.Template, nodes []futago.FacilityID) bool {
+func (p *proposer) apply(t *templates.Available, nodes []futago.FacilityID) bool {
 	var request templates.Request
 	for _, id := range nodes {
 		request.Names = append(request.Names, string(id))

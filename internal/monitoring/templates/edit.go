@@ -32,29 +32,51 @@ const (
 func (p *planner) current(member string, on futago.FacilityID) *monitoring.Monitor {
 	for i := range p.Plan.Monitors {
 		m := &p.Plan.Monitors[i]
-		if m.On == on && (m.Name == member || m.Name == nameOn(member, on)) {
+		if m.On == on && m.From.Member == member {
 			return m
 		}
 	}
 	return p.installed[on][member]
 }
 
+// currentOn returns the monitors of a node or scope as the plan leaves them.
+func (p *planner) currentOn(on futago.FacilityID) (list []*monitoring.Monitor) {
+	members := slices.Collect(maps.Keys(p.installed[on]))
+	for i := range p.Template.Monitors {
+		members = append(members, p.Template.Monitors[i].Name)
+	}
+	slices.Sort(members)
+	for _, member := range slices.Compact(members) {
+		m := p.current(member, on)
+		if m != nil && !slices.Contains(p.Removals, monitorPath(m.Name)) {
+			list = append(list, new(*m))
+		}
+	}
+	return list
+}
+
+// store plans a monitor, in place of a planned one of its name.
+func (p *planner) store(m *monitoring.Monitor) {
+	i := slices.IndexFunc(p.Plan.Monitors, func(planned monitoring.Monitor) bool { return planned.Name == m.Name })
+	if i < 0 {
+		p.Plan.Monitors = append(p.Plan.Monitors, *m)
+	} else {
+		p.Plan.Monitors[i] = *m
+	}
+}
+
 // put plans a monitor in place of a current one, if they differ.
 func (p *planner) put(old, next *monitoring.Monitor) {
-	switch {
-	case reflect.DeepEqual(old, next):
-	case old == p.stored[old.Name]:
-		p.Plan.Monitors = append(p.Plan.Monitors, *next)
-	default:
-		*old = *next
+	if !reflect.DeepEqual(old, next) {
+		p.store(next)
 	}
 }
 
 // sharable reports whether the shared monitors can hold the request's values for one node.
-func (p *planner) sharable(rendered []monitoring.Monitor) bool {
+func (p *planner) sharable(t *Template, rendered []monitoring.Monitor) bool {
 	for i := range rendered {
 		stored := p.installed[p.shared()][rendered[i].Name]
-		for path := range p.valuesOf(i, p.Values) {
+		for path := range t.valuesOf(i, p.Values) {
 			if !rendered[i].Varies(path) || stored != nil && !stored.Varies(path) {
 				return false
 			}
@@ -68,20 +90,24 @@ func (p *planner) record(node, on futago.FacilityID) error {
 	if err := p.install(Use{ID: node, On: on}, false); err != nil {
 		return err
 	}
+	t := p.definitionOn(on)
+	if err := p.checkSettable(t, p.Values); err != nil {
+		return err
+	}
 	unset := map[string]string{}
 	for _, name := range p.Unset {
 		unset[name] = ""
 	}
-	for i := range p.Template.Monitors {
-		member := &p.Template.Monitors[i]
-		old, values := p.current(member.Name, on), p.valuesOf(i, p.Values)
+	for i := range t.Monitors {
+		member := &t.Monitors[i]
+		old, values := p.current(member.Name, on), t.valuesOf(i, p.Values)
 		if old == nil {
 			if len(values) > 0 {
 				p.warnf("monitor %q does not exist", member.Name)
 			}
 			continue
 		}
-		next, err := p.edited(old, member, node, values, slices.Collect(maps.Keys(p.valuesOf(i, unset))))
+		next, err := p.edited(old, member, node, values, slices.Collect(maps.Keys(t.valuesOf(i, unset))))
 		if err != nil {
 			return err
 		}
@@ -176,8 +202,7 @@ func (p *planner) operate(node futago.FacilityID) error {
 				return err
 			}
 		}
-		for _, member := range slices.Sorted(maps.Keys(p.installed[on])) {
-			m := p.current(member, on)
+		for _, m := range p.currentOn(on) {
 			u.Monitors = append(u.Monitors, m.Name)
 			p.operateOn(m, node)
 		}
@@ -207,10 +232,9 @@ func (p *planner) operateOn(m *monitoring.Monitor, node futago.FacilityID) {
 // leave removes the dependency of a node's copies. It refuses if a scope of the site's own gives the node the template.
 func (p *planner) leave(node, on futago.FacilityID) error {
 	if on == node {
-		for _, d := range p.Site.Dependencies {
-			if slices.Contains(p.dependencyNames(node), d.Name) && slices.Equal(d.On, []futago.FacilityID{node}) {
-				p.Removals = append(p.Removals, "dependencies/"+d.Name)
-			}
+		d := p.dependencyIn(p.Site.Dependencies, node)
+		if d != nil && len(d.On) == 1 {
+			p.Removals = append(p.Removals, dependencyPath(d.Name))
 		}
 		return nil
 	}
@@ -228,9 +252,7 @@ func (p *planner) leave(node, on futago.FacilityID) error {
 
 // finish completes the plan. It validates the edited monitors, counts the new ones, and notes which uses are paused.
 func (p *planner) finish() error {
-	if err := p.planExemptions(); err != nil {
-		return err
-	}
+	p.planExemptions()
 	p.planRepository()
 	p.Bases = map[string]monitoring.Monitor{}
 	for i := range p.Plan.Monitors {
@@ -257,8 +279,9 @@ func (p *planner) finish() error {
 // planTests lists the monitors as they will check one node, with the variables that are not stored yet.
 func (p *planner) planTests(u Use) error {
 	_, exists := p.Index.Node(u.ID)
-	for i := range p.Template.Monitors {
-		m := p.current(p.Template.Monitors[i].Name, u.On)
+	t := p.definitionOn(u.On)
+	for i := range t.Monitors {
+		m := p.current(t.Monitors[i].Name, u.On)
 		if m == nil {
 			continue
 		}
@@ -269,7 +292,7 @@ func (p *planner) planTests(u Use) error {
 			return err
 		}
 		own.SetUse(monitoring.NodeUse{Node: u.ID, HTTP: use.HTTP}) // only there does a mask stand for the stored secret
-		own.On = u.ID
+		own.On, own.From = u.ID, nil
 		if !exists {
 			own.On = futago.ScopeUnregistered
 			own.Overrides = slices.DeleteFunc(slices.Clone(own.Overrides), func(o monitoring.Override) bool { return o.On != "" })

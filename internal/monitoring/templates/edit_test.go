@@ -71,7 +71,7 @@ func TestEditsConcernOneNode(t *testing.T) {
 					want = []string{w.url + " " + w.contains}
 				}
 				var shown wish
-				uses, _ := UsesOf([]Available{{Template: *web}}, s.Site, id) // the node may not exist yet
+				uses, _ := UsesOf([]Available{*web}, s.Site, id) // the node may not exist yet
 				for _, u := range uses {
 					shown = wish{u.Values["url"], u.Values["contains"], u.Paused}
 				}

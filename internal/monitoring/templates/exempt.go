@@ -1,7 +1,6 @@
 package templates
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/futago/futago"
@@ -26,26 +25,16 @@ func (p *planner) exempt(node futago.FacilityID) bool {
 }
 
 // planExemptions updates the overrides of the shared monitors, whether they are stored or planned.
-func (p *planner) planExemptions() error {
-	for _, member := range p.Template.Monitors {
-		stored := p.installed[p.shared()][member.Name]
-		planned := slices.IndexFunc(p.Plan.Monitors, func(m monitoring.Monitor) bool {
-			return m.On == p.shared() && (m.Name == member.Name || m.Name == nameOn(member.Name, m.On))
-		})
-		if planned >= 0 {
-			p.exemptFrom(&p.Plan.Monitors[planned], slices.Concat(p.Index.Nodes(p.shared()), p.joining.sorted()))
-		} else if stored != nil {
-			m := *stored
-			if !p.exemptFrom(&m, p.joining.sorted()) {
-				continue
-			}
-			if err := m.Validate(); err != nil { // too many overrides
-				return fmt.Errorf("monitor %s: %w", m.Name, err)
-			}
-			p.Plan.Monitors = append(p.Plan.Monitors, m)
+func (p *planner) planExemptions() {
+	for _, m := range p.currentOn(p.shared()) {
+		nodes := p.joining.sorted()
+		if p.current(m.From.Member, m.On) != p.installed[m.On][m.From.Member] { // it is planned
+			nodes = slices.Concat(p.Index.Nodes(p.shared()), nodes)
+		}
+		if p.exemptFrom(m, nodes) {
+			p.store(m)
 		}
 	}
-	return nil
 }
 
 // exemptFrom exempts the nodes that have their own monitors, and covers those that join without any.

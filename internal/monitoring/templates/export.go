@@ -23,14 +23,15 @@ func (p *planner) moves(node futago.FacilityID) bool {
 			return false
 		}
 	}
-	for i := range p.Template.Monitors {
-		m := p.installed[p.shared()][p.Template.Monitors[i].Name]
+	t := p.definitionOn(p.shared())
+	for i := range t.Monitors {
+		m := p.installed[p.shared()][t.Monitors[i].Name]
 		if m == nil {
 			continue
 		}
 		exempt := slices.ContainsFunc(m.Overrides, exempts(node)) // joining would end that
 		use := m.UseOf(node)
-		if exempt || use.HTTP != nil || !maps.Equal(use.Values, p.valuesOf(i, values)) {
+		if exempt || use.HTTP != nil || !maps.Equal(use.Values, t.valuesOf(i, values)) {
 			return false
 		}
 	}

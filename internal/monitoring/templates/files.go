@@ -24,12 +24,17 @@ type Files struct {
 	Available []Available
 	// Repository is empty if the directory has no such file.
 	Repository futago.Repository
-	// Monitors are those of the files.
-	Monitors []monitoring.Monitor
-	Prune    bool
+	// Monitors and Dependencies are those of the files. Dependencies is nil if they have no file.
+	Monitors     []monitoring.Monitor
+	Dependencies []alert.Dependency
+	Prune        bool
+	// MonitorsElsewhere says that the directory has files of monitors that are not applied.
+	MonitorsElsewhere bool
 
-	wishes map[futago.FacilityID]futago.NodeTemplates
-	inFile nodeSet
+	// followed has the templates that the files define, and kept those whose scope stays without nodes.
+	followed, kept map[string]bool
+	wishes         map[futago.FacilityID]futago.NodeTemplates
+	inFile         nodeSet
 	// listed has the members of each scope whose file has a list.
 	listed map[futago.FacilityID]nodeSet
 	// defined finds the templates' monitors in the files.
@@ -42,6 +47,7 @@ func (f *Files) Read() (futago.Repository, error) {
 	r := f.Repository
 	r.Nodes, r.Scopes = slices.Clone(r.Nodes), slices.Clone(r.Scopes)
 	f.wishes, f.inFile, f.listed = map[futago.FacilityID]futago.NodeTemplates{}, nodeSet{}, map[futago.FacilityID]nodeSet{}
+	f.kept = map[string]bool{}
 	f.defined = NewSurvey(f.Available, Site{Index: f.Index, Monitors: f.Monitors})
 	for _, s := range r.Scopes {
 		if s.Nodes != nil {
@@ -173,7 +179,8 @@ func (f *Files) withScope(scopes []futago.Scope, template string) []futago.Scope
 	id := futago.FacilityID(template)
 	scope, stored := f.Index.Scope(id)
 	_, isNode := f.Index.Node(id)
-	needed := len(f.byNodes(template)) > 0 && !isNode && !f.inFile[id]
+	inUse := f.kept[template] || len(f.byNodes(template)) > 0
+	needed := inUse && !isNode && !f.inFile[id]
 	members := slices.DeleteFunc(slices.Clone(scope.Nodes), func(n futago.FacilityID) bool { return !f.stays(n) || f.unlisted(template, n) })
 	i := slices.IndexFunc(scopes, func(s futago.Scope) bool { return s.ID == id })
 	switch {
@@ -230,24 +237,32 @@ func (f *Files) Wishes(then Survey) map[futago.FacilityID]futago.NodeTemplates {
 func (f *Files) Spared() map[resource.Target]bool {
 	spared := map[resource.Target]bool{}
 	for _, p := range f.Stored.inUse {
-		targets := nodeSet{}
-		for _, id := range f.byNodes(p.Name) {
-			on := cmp.Or(p.through(id), p.shared())
-			targets[on] = on == id || on == p.shared()
-		}
-		for on, needed := range targets {
-			if !needed || f.defines(p.Name, on) {
-				continue
-			}
-			for _, m := range p.installed[on] {
-				spared[resource.Target{Class: monitoring.Monitors.Class, Name: m.Name}] = true
-			}
-			for _, name := range p.dependencyNames(on) {
-				spared[resource.Target{Class: alert.Dependencies.Class, Name: name}] = true
+		for on := range f.sparedTargets(p) {
+			for _, target := range p.objectsOn(on) {
+				spared[target] = true
 			}
 		}
 	}
 	return spared
+}
+
+// sparedTargets returns the nodes and scopes whose objects from a stored template pruning leaves. p may be nil.
+func (f *Files) sparedTargets(p *planner) nodeSet {
+	targets := nodeSet{}
+	if p == nil {
+		return targets
+	}
+	if f.kept[p.Name] {
+		targets[p.shared()] = true
+	}
+	for _, id := range f.byNodes(p.Name) {
+		on := cmp.Or(p.through(id), p.shared())
+		if on == id || on == p.shared() {
+			targets[on] = true
+		}
+	}
+	maps.DeleteFunc(targets, func(on futago.FacilityID, _ bool) bool { return f.defines(p.Name, on) })
+	return targets
 }
 
 // Revise completes a monitor of the files with what the stored one records for its nodes. A pause ends

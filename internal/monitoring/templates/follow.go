@@ -13,161 +13,107 @@ import (
 	"github.com/futago/futago/internal/text/human"
 )
 
-// Revision is one template before and after a write. A version that does not exist has only the name.
-type Revision struct{ Old, Next *Template }
-
-// RevisionOf compares a template in two lists from [All].
-func RevisionOf(name string, before, after []Available) Revision {
-	in := func(all []Available) *Template {
-		i := slices.IndexFunc(all, func(a Available) bool { return a.Name == name })
-		if i < 0 {
-			return &Template{Name: name}
-		}
-		return &all[i].Template
-	}
-	return Revision{in(before), in(after)}
-}
-
-// Versions returns both versions, for [ReadMonitors].
-func (r Revision) Versions() []Available {
-	return []Available{{Template: *r.Old}, {Template: *r.Next}}
-}
-
 // member returns the place of a monitor in the template, or -1.
 func (t *Template) member(name string) int {
 	return slices.IndexFunc(t.Monitors, func(m Member) bool { return m.Name == name })
 }
 
-func (r Revision) changes(member string) bool {
-	i, j := r.Old.member(member), r.Next.member(member)
-	return i < 0 || j < 0 || !reflect.DeepEqual(r.Old.Monitors[i], r.Next.Monitors[j])
-}
-
-// follower plans what a revision does to the template's monitors.
-type follower struct {
-	Revision
-	Writes
-	old, next *planner
-	// reached has the stored monitors that the plan has dealt with.
-	reached map[string]bool
-}
-
-func (r Revision) follower(s Site) *follower {
-	return &follower{Revision: r, old: r.Old.planner(s), next: r.Next.planner(s), reached: map[string]bool{}}
-}
-
-// Leave returns the warnings for a write that changes no monitor.
-func (r Revision) Leave(s Site) []string {
-	f := r.follower(s)
-	f.warnOfUnreached()
-	return f.Warnings
-}
-
-// Follow carries the revision over to the template's monitors and dependencies.
-func (r Revision) Follow(s Site) (Writes, error) {
-	f := r.follower(s)
-	for _, on := range f.targets() {
-		if err := f.follow(on); err != nil {
-			return Writes{}, fmt.Errorf("template %s on %s: %w", r.Next.Name, on, err)
+// Outdated returns the names of the monitors that come from another definition.
+func (a *Available) Outdated(s Site) (names []string) {
+	for i := range s.Monitors {
+		m := &s.Monitors[i]
+		if m.From.Owner() == a.Name && a.baseOf(m) != &a.Template {
+			names = append(names, m.Name)
 		}
 	}
-	f.warnOfUnreached()
-	return f.Writes, nil
+	return names
 }
 
-// Users returns the nodes and scopes that the old version monitors.
-func (r Revision) Users(s Site) []futago.FacilityID {
-	f, users := r.follower(s), nodeSet{}
-	for _, on := range f.targets() {
+// Targets returns the nodes that use the template by themselves, and the site's scopes that use it.
+func (a *Available) Targets(s Site) []futago.FacilityID {
+	found := nodeSet{}
+	for on := range a.monitorsIn(s.Monitors) {
 		ids := []futago.FacilityID{on}
-		if on == f.old.shared() {
+		if on == a.shared() {
 			ids = s.Index.Nodes(on)
 		}
-		maps.Copy(users, setOf(ids))
-	}
-	return users.sorted()
-}
-
-// targets returns the nodes and scopes that have monitors from the template. A monitor that only has a
-// member's plain name, outside the template's scope, may be the site's own.
-func (f *follower) targets() []futago.FacilityID {
-	found, shared := nodeSet{}, f.old.shared()
-	for on, monitors := range f.old.installed {
-		for member, m := range monitors {
-			if on == shared || m.Name != member {
-				found[on] = true
-			}
-		}
-	}
-	if f.next.installed[shared] != nil { // an earlier template of this name may have left them
-		found[shared] = true
+		maps.Copy(found, setOf(ids))
 	}
 	return found.sorted()
 }
 
-func (f *follower) warnOfUnreached() {
-	kept := map[string]bool{}
-	for _, p := range []*planner{f.old, f.next} {
-		for _, monitors := range p.installed {
-			for member, m := range monitors {
-				if f.changes(member) && !f.reached[m.Name] {
-					kept[m.Name] = true
-				}
-			}
+// baseOn returns the definition that a node or scope has. That is the current one if any of its monitors has it.
+func (p *planner) baseOn(on futago.FacilityID) *Template {
+	base := &p.Template
+	if len(p.Versions) == 0 || p.followed[on] {
+		return base
+	}
+	for _, member := range slices.Sorted(maps.Keys(p.installed[on])) {
+		base = p.baseOf(p.installed[on][member])
+		if base == &p.Template {
+			break
 		}
 	}
-	if len(kept) > 0 {
-		f.warn(inputfact.MonitorsStay.New(f.Old.Name, human.Few(slices.Sorted(maps.Keys(kept)))))
-	}
+	return base
 }
 
-// follow plans the monitors of one node or scope.
-func (f *follower) follow(on futago.FacilityID) error {
-	values := f.valuesOn(on)
-	bases, err := f.Old.fill(on, values)
+// definitionOn returns the template in the terms of a node's or scope's monitors. It has their
+// members, and the current parameters with the fields that those set in them.
+func (p *planner) definitionOn(on futago.FacilityID) *Template {
+	base := p.baseOn(on)
+	if base == &p.Template {
+		return base
+	}
+	t := *base
+	t.Parameters = slices.Clone(p.Parameters)
+	for i, parameter := range t.Parameters {
+		j := slices.Index(base.parameterNames(), parameter.Name)
+		if j >= 0 && base.Parameters[j].Variable == parameter.Variable {
+			t.Parameters[i] = base.Parameters[j]
+		}
+	}
+	return &t
+}
+
+// follow plans the monitors and the dependency of one node or scope from the current definition.
+func (p *planner) follow(on futago.FacilityID) error {
+	old := p.baseOn(on)
+	values, uses := p.valuesOn(old, on), p.usesOn(old, on)
+	wanted, err := p.fill(on, p.known(values))
 	if err != nil {
 		return err
 	}
-	wanted, err := f.Next.fill(on, f.Next.known(values))
-	if err != nil {
-		return err
-	}
-	uses, names := f.usesOn(on), map[string]string{}
+	names := map[string]string{}
 	for i := range wanted {
 		m, member := &wanted[i], wanted[i].Name
-		var base *monitoring.Monitor
-		stored := f.next.installed[on][member]
-		j := f.Old.member(member)
-		if j >= 0 {
-			base, stored = &bases[j], f.old.installed[on][member]
-		}
-		if base != nil && stored == nil {
-			f.warn(inputfact.MemberMissing.New(on, member, f.Next.Name))
+		if old.has(member) && p.installed[on][member] == nil {
+			p.warn(inputfact.MemberMissing.New(on, member, p.Name))
 			continue
 		}
-		if err := f.rewrite(i, base, stored, m, uses); err != nil {
+		if err := p.rewrite(i, m, values, uses); err != nil {
 			return fmt.Errorf("monitor %s: %w", member, err)
 		}
 		names[member] = m.Name
 	}
-	f.followDependency(on, names)
-	for _, member := range slices.Sorted(maps.Keys(f.old.installed[on])) {
-		if !f.Next.has(member) {
-			f.remove(&bases[f.Old.member(member)], f.old.installed[on][member])
+	p.followDependency(old, on, names)
+	for _, member := range slices.Sorted(maps.Keys(p.installed[on])) {
+		if !p.has(member) {
+			p.removeMember(p.installed[on][member], values)
 		}
 	}
+	p.followed[on] = true
 	return nil
 }
 
-// valuesOn returns the parameters with which a node or scope was given monitors of its own.
-func (f *follower) valuesOn(on futago.FacilityID) map[string]string {
+// valuesOn returns the parameters of t with which a node or scope was given monitors of its own.
+func (p *planner) valuesOn(t *Template, on futago.FacilityID) map[string]string {
 	values := map[string]string{}
-	if on == f.old.shared() {
+	if on == p.shared() {
 		return values
 	}
-	for _, parameter := range f.Old.Parameters {
-		m, path := f.old.firstField(parameter, on)
-		if m != nil && m.Field(path) != "" && m.Field(path) != f.Old.Default(parameter) {
+	for _, parameter := range t.Parameters {
+		m, path := p.firstField(t, parameter, on)
+		if m != nil && m.Field(path) != "" && m.Field(path) != t.Default(parameter) {
 			values[parameter.Name] = m.Field(path)
 		}
 	}
@@ -181,16 +127,16 @@ func (t *Template) known(values map[string]string) map[string]string {
 	return values
 }
 
-// usesOn returns what the monitors of a node or scope record for single nodes, with the values by parameter.
-func (f *follower) usesOn(on futago.FacilityID) map[futago.FacilityID]monitoring.NodeUse {
+// usesOn returns what the monitors of a node or scope record for single nodes, with the values by parameter of t.
+func (p *planner) usesOn(t *Template, on futago.FacilityID) map[futago.FacilityID]monitoring.NodeUse {
 	uses := map[futago.FacilityID]monitoring.NodeUse{}
-	for _, m := range f.old.installed[on] {
+	for _, m := range p.installed[on] {
 		for _, u := range m.Uses {
 			uses[u.Node] = monitoring.NodeUse{Node: u.Node, Paused: u.Paused || uses[u.Node].Paused, Values: map[string]string{}}
 		}
 	}
-	for _, parameter := range f.Old.Parameters {
-		m, path := f.old.firstField(parameter, on)
+	for _, parameter := range t.Parameters {
+		m, path := p.firstField(t, parameter, on)
 		for i := 0; m != nil && i < len(m.Uses); i++ {
 			value, own := m.Uses[i].Values[path]
 			if own {
@@ -201,56 +147,64 @@ func (f *follower) usesOn(on futago.FacilityID) map[futago.FacilityID]monitoring
 	return uses
 }
 
-// rewrite completes and plans m, the new version's member i. base is what the old version made of
-// that member, and stored is the monitor. Either may be nil.
-func (f *follower) rewrite(i int, base, stored, m *monitoring.Monitor, uses map[futago.FacilityID]monitoring.NodeUse) (err error) {
+// unedited returns what a stored monitor's own version of the template made of it, or nil if that is not known.
+func (p *planner) unedited(stored *monitoring.Monitor, values map[string]string) *monitoring.Monitor {
+	base := p.baseOf(stored)
+	i := base.member(stored.From.Member)
+	list, err := base.fill(stored.On, base.known(values))
+	if i < 0 || err != nil {
+		return nil
+	}
+	return &list[i]
+}
+
+// rewrite completes and plans m, the current definition's member i.
+func (p *planner) rewrite(i int, m *monitoring.Monitor, values map[string]string, uses map[futago.FacilityID]monitoring.NodeUse) (err error) {
 	member := m.Name
+	stored := p.installed[m.On][member]
 	if stored == nil {
-		m.Name, err = f.next.nameFor(member, m.On)
-		f.exemptCopies(m)
+		m.Name, err = p.nameFor(member, m.On)
 	} else {
-		err = f.keepEdits(base, stored, m)
+		err = p.keepEdits(p.unedited(stored, values), stored, m)
 	}
 	if err != nil {
 		return err
 	}
+	m.From = p.originOf(member, m.Name)
 	for _, node := range slices.Sorted(maps.Keys(uses)) {
-		f.moveValues(i, m, uses[node], stored == nil)
+		p.moveValues(i, stored, m, uses[node])
 	}
 	if stored == nil || !sameJSON(stored, m) {
-		f.Monitors = append(f.Monitors, *m)
+		p.store(m)
 	}
 	return nil
 }
 
-// exemptCopies keeps a new shared monitor from checking the nodes that have copies.
-func (f *follower) exemptCopies(m *monitoring.Monitor) {
-	if m.On == f.old.shared() {
-		f.old.exemptFrom(m, f.old.Index.Nodes(m.On))
-	}
-}
-
 // keepEdits gives m what the site has added to the stored monitor, and reports the differences.
-func (f *follower) keepEdits(base, stored, m *monitoring.Monitor) error {
-	f.reached[stored.Name] = true
+func (p *planner) keepEdits(base, stored, m *monitoring.Monitor) error {
 	var e edits
 	merged, err := e.mergeMonitors(base, stored, m)
 	*m = merged
 	if len(e.kept) > 0 {
-		f.warn(inputfact.EditsKept.New(m.Name, human.Few(e.kept), f.Next.Name))
+		p.warn(inputfact.EditsKept.New(m.Name, human.Few(e.kept), p.Name))
 	}
 	if len(e.replaced) > 0 {
-		f.warn(inputfact.EditsReplaced.New(f.Next.Name, human.Few(e.replaced), m.Name))
+		p.warn(inputfact.EditsReplaced.New(p.Name, human.Few(e.replaced), m.Name))
 	}
 	return err
 }
 
-// moveValues puts a node's values into the fields that their parameters now set in m, the new version's member i.
-func (f *follower) moveValues(i int, m *monitoring.Monitor, byParameter monitoring.NodeUse, isNew bool) {
-	before := f.Old.valuesOf(f.Old.member(f.Next.Monitors[i].Name), byParameter.Values)
-	after := f.Next.valuesOf(i, byParameter.Values)
-	if !isNew && maps.Equal(before, after) {
-		return
+// moveValues puts a node's values into the fields that their parameters now set in m, the current
+// definition's member i. stored is nil if m is new.
+func (p *planner) moveValues(i int, stored, m *monitoring.Monitor, byParameter monitoring.NodeUse) {
+	var before map[string]string
+	after := p.valuesOf(i, byParameter.Values)
+	if stored != nil {
+		base := p.baseOf(stored)
+		before = base.valuesOf(base.member(stored.From.Member), byParameter.Values)
+		if maps.Equal(before, after) {
+			return
+		}
 	}
 	use := m.UseOf(byParameter.Node)
 	for path, value := range use.Values {
@@ -260,21 +214,33 @@ func (f *follower) moveValues(i int, m *monitoring.Monitor, byParameter monitori
 		}
 	}
 	use.Values = after
-	use.Paused = use.Paused || isNew && byParameter.Paused
+	if stored == nil {
+		use.Paused = byParameter.Paused
+	}
 	m.SetUse(use)
 }
 
-func (f *follower) remove(base, stored *monitoring.Monitor) {
-	f.reached[stored.Name] = true
-	f.Removals = append(f.Removals, monitorPath(stored.Name))
-	var e edits
-	_, _ = e.mergeMonitors(base, stored, base) // only the differences are needed
-	if len(e.kept) > 0 {
-		f.warn(inputfact.EditsReplaced.New(f.Next.Name, human.Few(e.kept), stored.Name))
+func (p *planner) removeMember(stored *monitoring.Monitor, values map[string]string) {
+	p.Removals = append(p.Removals, monitorPath(stored.Name))
+	edited := p.editsOf(stored, values)
+	if len(edited) > 0 {
+		p.warn(inputfact.EditsReplaced.New(p.Name, human.Few(edited), stored.Name))
 	}
 }
 
+// editsOf returns the fields in which a stored monitor differs from its own version of the template.
+func (p *planner) editsOf(stored *monitoring.Monitor, values map[string]string) []string {
+	base := p.unedited(stored, values)
+	if base == nil {
+		return nil
+	}
+	var e edits
+	_, _ = e.mergeMonitors(base, stored, base) // only the differences are needed
+	return e.kept
+}
+
 // dependencyOn returns the template's dependency without its name. names has the monitors' names by member.
+// It has no alerts if the template has no dependency.
 func (t *Template) dependencyOn(on futago.FacilityID, names map[string]string) alert.Dependency {
 	hosts := []futago.FacilityID{on}
 	d := alert.Dependency{On: hosts, Parents: hosts}
@@ -293,43 +259,45 @@ func (t *Template) dependencyOn(on futago.FacilityID, names map[string]string) a
 	return d
 }
 
-// followDependency creates, changes or removes the dependency of a node or scope. names has its new monitors by member.
-func (f *follower) followDependency(on futago.FacilityID, names map[string]string) {
-	oldNames := map[string]string{}
-	for member, m := range f.old.installed[on] {
-		oldNames[member] = m.Name
-	}
-	base, wanted := f.Old.dependencyOn(on, oldNames), f.Next.dependencyOn(on, names)
-	if reflect.DeepEqual(base, wanted) {
+// addDependency plans the dependency by which a host or service that is down withholds its other
+// alerts, if the template has one and the node or scope lacks it.
+func (p *planner) addDependency(on futago.FacilityID, names map[string]string) {
+	d := p.dependencyOn(on, names)
+	exists := p.dependencyIn(p.Site.Dependencies, on) != nil || p.dependencyIn(p.Plan.Dependencies, on) != nil
+	if d.Alerts == nil || exists {
 		return
 	}
-	for _, name := range f.next.dependencyNames(on) {
-		i := slices.IndexFunc(f.next.Site.Dependencies, func(d alert.Dependency) bool { return d.Name == name })
-		if i >= 0 && slices.Equal(f.next.Site.Dependencies[i].On, wanted.On) {
-			f.rewriteDependency(base, f.next.Site.Dependencies[i], wanted)
-			return
-		}
-		if i < 0 && wanted.Name == "" {
-			wanted.Name = name
-		}
-	}
-	if base.Alerts == nil && wanted.Alerts != nil && wanted.Name != "" { // otherwise the site has removed it
-		f.Dependencies = append(f.Dependencies, wanted)
-	}
+	d.Name, _ = freeName(p.Name, on, on == p.shared(), func(name string) bool {
+		return slices.ContainsFunc(p.Site.Dependencies, func(d alert.Dependency) bool { return d.Name == name })
+	})
+	d.From = p.originOf("", d.Name)
+	p.Plan.Dependencies = append(p.Plan.Dependencies, d)
 }
 
-func (f *follower) rewriteDependency(base, stored, wanted alert.Dependency) {
-	same := func(a, b alert.Dependency) bool {
+// followDependency creates, changes or removes the dependency of a node or scope that has the definition old.
+func (p *planner) followDependency(old *Template, on futago.FacilityID, names map[string]string) {
+	oldNames := map[string]string{}
+	for member, m := range p.installed[on] {
+		oldNames[member] = m.Name
+	}
+	base, wanted := old.dependencyOn(on, oldNames), p.dependencyOn(on, names)
+	stored := p.dependencyIn(p.Site.Dependencies, on)
+	same := func(a, b *alert.Dependency) bool {
 		return slices.Equal(a.Alerts, b.Alerts) && slices.Equal(a.Only, b.Only)
 	}
 	switch {
-	case same(stored, wanted):
-	case !same(stored, base):
-		f.warn(inputfact.DependencyStays.New(stored.Name, f.Next.Name))
+	case reflect.DeepEqual(base, wanted):
+	case stored == nil && base.Alerts == nil:
+		p.addDependency(on, names)
+	case stored == nil: // the site has removed it
+	case same(stored, &wanted):
+	case !same(stored, &base):
+		p.warn(inputfact.DependencyStays.New(stored.Name, p.Name))
 	case wanted.Alerts == nil:
-		f.Removals = append(f.Removals, "dependencies/"+stored.Name)
+		p.Removals = append(p.Removals, dependencyPath(stored.Name))
 	default:
-		stored.Alerts, stored.Only = wanted.Alerts, wanted.Only
-		f.Dependencies = append(f.Dependencies, stored)
+		next := *stored
+		next.Alerts, next.Only = wanted.Alerts, wanted.Only
+		p.Plan.Dependencies = append(p.Plan.Dependencies, next)
 	}
 }

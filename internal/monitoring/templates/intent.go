@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/repository"
 )
@@ -61,4 +62,45 @@ func (p *Plan) Outcome() TemplateOutcome {
 		}
 	}
 	return out
+}
+
+// TemplateUpdate asks that a template's monitors follow its newest version.
+type TemplateUpdate struct {
+	Template string `json:"template" maxLength:"64" example:"ping"`
+}
+
+// UpdateOutcome is what an update did. Its lists have paths below /api/v1/.
+type UpdateOutcome struct {
+	Version  string   `json:"version" doc:"The version that the monitors have afterwards."`
+	Added    []string `json:"added,omitempty" doc:"The new monitors and dependencies, as paths below /api/v1/."`
+	Changed  []string `json:"changed,omitempty" doc:"Those that differ in more than their version."`
+	Removed  []string `json:"removed,omitempty"`
+	Warnings []string `json:"warnings,omitempty" doc:"What becomes of the site's edits."`
+}
+
+// UpdateOutcome summarises the plan of an update of the site s.
+func (p *Plan) UpdateOutcome(s Site, version string) UpdateOutcome {
+	out := UpdateOutcome{Version: version, Removed: p.Removals, Warnings: p.Warnings}
+	for i := range p.Monitors {
+		m := &p.Monitors[i]
+		j := slices.IndexFunc(s.Monitors, func(stored monitoring.Monitor) bool { return stored.Name == m.Name })
+		if j < 0 {
+			out.Added = append(out.Added, monitorPath(m.Name))
+		} else if !sameButOrigin(*m, s.Monitors[j]) {
+			out.Changed = append(out.Changed, monitorPath(m.Name))
+		}
+	}
+	for _, d := range p.Dependencies {
+		if slices.ContainsFunc(s.Dependencies, func(stored alert.Dependency) bool { return stored.Name == d.Name }) {
+			out.Changed = append(out.Changed, dependencyPath(d.Name))
+		} else {
+			out.Added = append(out.Added, dependencyPath(d.Name))
+		}
+	}
+	return out
+}
+
+func sameButOrigin(a, b monitoring.Monitor) bool {
+	a.From, b.From = nil, nil
+	return sameJSON(a, b)
 }

@@ -38,7 +38,7 @@ func (e *edits) mergeMonitors(base, stored, next *monitoring.Monitor) (merged mo
 // fieldsJSON returns a monitor without its name and its exceptions.
 func fieldsJSON(m *monitoring.Monitor) json.RawMessage {
 	c := *m
-	c.Name, c.Uses, c.Overrides = "", nil, nil
+	c.Name, c.From, c.Uses, c.Overrides = "", nil, nil, nil
 	doc, _ := json.Marshal(&c) // it came from JSON
 	return doc
 }

@@ -72,6 +72,7 @@ func NamesAgentTemplate(all []Available, nodes []futago.Node) bool {
 // Complete turns the templates of an edit's nodes into their stored form, and gives the other nodes
 // back the variables that their templates need. s is the site before the edit.
 func Complete(e *repository.Edit, all []Available, s Site) (Writes, error) {
+	s = s.WithOrigins(all)
 	c := completion{
 		edit: e, all: all, site: s, before: NewSurvey(all, s),
 		wishes: map[futago.FacilityID]futago.NodeTemplates{}, keeping: nodeSet{},
@@ -131,6 +132,10 @@ func (c *completion) setVariables(n *futago.Node) error {
 	old, _ := c.site.Index.Node(n.ID)
 	for _, name := range slices.Sorted(maps.Keys(n.Templates)) {
 		t, err := Find(c.all, name)
+		if err != nil && c.site.AssumesTemplates {
+			c.Warnings = append(c.Warnings, err.Error())
+			continue
+		}
 		if err != nil {
 			return err
 		}
@@ -241,7 +246,11 @@ func (c *completion) planTemplates() (err error) {
 		return err
 	}
 	for i := range c.all {
-		plan, err := c.all[i].planWishes(s, c.wishes)
+		goal, err := c.all[i].goalOf(s.Index, c.wishes)
+		if err != nil {
+			return err
+		}
+		plan, err := Reconcile(s, &c.all[i], goal)
 		if err != nil {
 			return err
 		}
@@ -262,7 +271,8 @@ func (c *completion) planTemplates() (err error) {
 	return nil
 }
 
-// monitorsAfter returns a site's monitors as the plan leaves them.
+// monitorsAfter returns a site's monitors as the plan leaves them. A removed one leaves its name
+// behind, because the same change cannot give that to another.
 func (p *Plan) monitorsAfter(stored []monitoring.Monitor) []monitoring.Monitor {
 	if len(p.Monitors)+len(p.Removals) == 0 {
 		return stored
@@ -271,107 +281,57 @@ func (p *Plan) monitorsAfter(stored []monitoring.Monitor) []monitoring.Monitor {
 	for i := range p.Monitors {
 		gone[monitorPath(p.Monitors[i].Name)] = true
 	}
-	for _, path := range p.Removals {
-		gone[path] = true
-	}
 	kept := slices.DeleteFunc(slices.Clone(stored), func(m monitoring.Monitor) bool { return gone[monitorPath(m.Name)] })
+	for i := range kept {
+		if slices.Contains(p.Removals, monitorPath(kept[i].Name)) {
+			kept[i] = monitoring.Monitor{Name: kept[i].Name}
+		}
+	}
 	return append(kept, p.Monitors...)
 }
 
-func monitorPath(name string) string { return monitoring.Monitors.Plural + "/" + name }
-
-// planWishes gives the template to the nodes that name it, and takes it from the other nodes of the list.
-func (t *Template) planWishes(s Site, wishes map[futago.FacilityID]futago.NodeTemplates) (Plan, error) {
-	p := t.planner(s)
-	p.wished = true
+// goalOf gives the template to the nodes that name it, and takes it from the other nodes of the list.
+func (t *Template) goalOf(x *repository.Index, wishes map[futago.FacilityID]futago.NodeTemplates) (Goal, error) {
+	goal := Goal{Nodes: map[futago.FacilityID]*Usage{}}
 	for _, id := range slices.Sorted(maps.Keys(wishes)) {
-		var err error
-		values, named := wishes[id][t.Name]
-		switch {
-		case named:
-			err = p.wish(id, values)
-		case p.owns(id):
-			p.Request = Request{Action: Drop}
-			err = p.operate(id)
+		goal.Nodes[id] = nil
+		wanted, named := wishes[id][t.Name]
+		if !named {
+			continue
 		}
+		n, _ := x.Node(id)
+		u, err := t.usageOf(&n, wanted)
 		if err != nil {
-			return Plan{}, fmt.Errorf("node %s: templates.%s: %w", id, t.Name, err)
+			return goal, fmt.Errorf("node %s: templates.%s: %w", id, t.Name, err)
 		}
+		goal.Nodes[id] = &u
 	}
-	err := p.finish()
-	return p.Plan, err
+	return goal, nil
 }
 
-// wish makes a node use the template with exactly these values. Without the entry "paused", a pause stays.
-func (p *planner) wish(node futago.FacilityID, wanted futago.TemplateValues) error {
-	n, _ := p.Index.Node(node)
-	values := map[string]string{}
+// usageOf reads an entry of a node's list. The node has the template's variables already.
+func (t *Template) usageOf(n *futago.Node, wanted futago.TemplateValues) (Usage, error) {
+	u := Usage{Values: map[string]string{}}
 	for name, value := range wanted {
-		values[name] = string(value)
+		u.Values[name] = string(value)
 	}
-	for _, name := range p.variables() {
-		delete(values, name)
+	for _, name := range t.variables() {
+		delete(u.Values, name)
 		if n.Variables[name] != "" {
-			values[name] = n.Variables[name]
+			u.Values[name] = n.Variables[name]
 		}
 	}
-	pause, setsPause := values[pausedKey]
-	setsPause = setsPause && !p.hasParameter(pausedKey)
-	if setsPause {
-		delete(values, pausedKey)
+	value, setsPause := u.Values[pausedKey]
+	if !setsPause || t.hasParameter(pausedKey) {
+		return u, nil
 	}
-	on, err := p.setValues(n, values)
-	if err != nil || !setsPause {
-		return err
-	}
-	return p.setPause(node, on, pause)
-}
-
-// setValues returns the node or scope whose monitors check the node afterwards.
-func (p *planner) setValues(n futago.Node, values map[string]string) (futago.FacilityID, error) {
-	on := p.through(n.ID)
-	if on == n.ID && !p.lists(n.ID) && p.canHaveScope() { // its copies came first, from files
-		p.joining[n.ID] = true
-	}
-	r := Request{Action: Set, Values: values}
-	if on != "" {
-		current, _ := p.valuesOfNode(n.ID)
-		if maps.Equal(current, values) {
-			return on, nil
-		}
-		for _, name := range slices.Sorted(maps.Keys(current)) {
-			_, given := values[name]
-			if !given {
-				r.Unset = append(r.Unset, name)
-			}
-		}
-	}
-	if err := p.begin(r); err != nil {
-		return "", err
-	}
-	p.warnOfAgent(n)
-	if err := p.addNode(n); err != nil {
-		return "", err
-	}
-	return p.Uses[len(p.Uses)-1].On, nil
-}
-
-func (p *planner) setPause(node, on futago.FacilityID, value string) error {
 	paused, valid := textfile.Bool(value)
 	if !valid {
-		return invalidf("paused: %.64q is neither true nor false", value)
+		return u, invalidf("paused: %.64q is neither true nor false", value)
 	}
-	p.Request = Request{Action: Resume}
-	if paused {
-		p.Action = Pause
-	}
-	for i := range p.Template.Monitors {
-		m := p.current(p.Template.Monitors[i].Name, on)
-		if m != nil {
-			p.operateOn(m, node)
-		}
-	}
-	return nil
+	delete(u.Values, pausedKey)
+	u.Paused = &paused
+	return u, nil
 }
 
 // Differences is [repository.Index.Differences] with the changes of the nodes' templates.

@@ -3,7 +3,6 @@ package templates
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
@@ -28,6 +28,7 @@ const (
 	AvailablePath = "/api/v1/available-templates"
 	PlanPath      = "/api/v1/template-plan"
 	UsesPath      = "/api/v1/template-uses"
+	UpdatesPath   = "/api/v1/template-updates"
 )
 
 // Site is the configuration that a plan builds on.
@@ -40,6 +41,11 @@ type Site struct {
 	ExpectedAgents []futago.FacilityID
 	// Declarative says that the client leaves out a node's templates on purpose, and needs no warning.
 	Declarative bool
+	// AssumesTemplates says that a node may list a template which the client is yet to create.
+	AssumesTemplates bool
+
+	// inferred says that the cluster records no origins, and that those above come from names.
+	inferred bool
 }
 
 // Request asks to monitor nodes, enrolled agents or scopes with a template.
@@ -84,8 +90,9 @@ type Use struct {
 	Reach    int               `json:"reach,omitempty" doc:"How many nodes a scope has."`
 }
 
+// planner reads a template's uses in a site, and collects the plan of [Reconcile].
 type planner struct {
-	*Template
+	*Available
 	Site
 	Request
 	Plan
@@ -98,11 +105,13 @@ type planner struct {
 	copies bool
 	stored map[string]*monitoring.Monitor
 	// installed has the template's stored monitors by their node or scope, then by their name in the template.
-	installed map[futago.FacilityID]map[string]*monitoring.Monitor
+	installed byTarget
 	// nodes are new or changed.
 	nodes []futago.Node
 	// joining and leaving are the changes of the shared scope. The joining nodes in copied get copies.
 	joining, leaving, copied nodeSet
+	// followed has the nodes and scopes whose planned monitors are from the current definition.
+	followed nodeSet
 	// served has the nodes with an agent. It is filled on demand.
 	served nodeSet
 }
@@ -111,39 +120,10 @@ type nodeSet map[futago.FacilityID]bool
 
 func (s nodeSet) sorted() []futago.FacilityID { return slices.Sorted(maps.Keys(s)) }
 
-func (t *Template) planner(s Site) *planner {
-	p := &planner{Template: t, Site: s, joining: nodeSet{}, leaving: nodeSet{}, copied: nodeSet{}}
+func (a *Available) planner(s Site) *planner {
+	p := &planner{Available: a, Site: s, joining: nodeSet{}, leaving: nodeSet{}, copied: nodeSet{}, followed: nodeSet{}}
 	p.findInstalled()
 	return p
-}
-
-// Plan applies the template. Nodes join a scope with the template's name and share its monitors,
-// which record each node's own values. A scope gets monitors of its own.
-func (t *Template) Plan(s Site, r Request) (Plan, error) {
-	p := t.planner(s)
-	if err := p.begin(r); err != nil {
-		return Plan{}, err
-	}
-	for _, name := range p.scopesFirst() {
-		if err := p.add(name); err != nil {
-			return Plan{}, err
-		}
-	}
-	if p.HTTP != nil {
-		if err := p.planHTTP(p.Uses[0]); err != nil {
-			return Plan{}, err
-		}
-	}
-	if err := p.finish(); err != nil {
-		return Plan{}, err
-	}
-	testsOneNode := len(p.Uses) == 1 && !p.Uses[0].Scope && p.Applies()
-	if testsOneNode {
-		if err := p.planTests(p.Uses[0]); err != nil {
-			return Plan{}, err
-		}
-	}
-	return p.Plan, nil
 }
 
 // begin validates a request, and makes it the current one.
@@ -160,8 +140,9 @@ func (p *planner) begin(r Request) error {
 	if !p.own {
 		return nil
 	}
-	rendered, err := p.fill(p.shared(), r.Values)
-	p.copies = r.Action != Set || !p.sharable(rendered)
+	shared := p.definitionOn(p.shared())
+	rendered, err := shared.fill(p.shared(), r.Values)
+	p.copies = r.Action != Set || !p.sharable(shared, rendered)
 	return err
 }
 
@@ -215,61 +196,16 @@ func (p *planner) checkUnset() error {
 	return nil
 }
 
-func (p *planner) shared() futago.FacilityID { return futago.FacilityID(p.Name) }
-
-// A name that is longer than maxName keeps its first keptOfName bytes, and ends in a hash.
-const (
-	maxName    = 64
-	keptOfName = maxName - 9
-)
-
-// nameOn returns the name of a monitor or dependency for a target that does not have the plain one.
-func nameOn(name string, on futago.FacilityID) string {
-	name += "-" + string(on)
-	if len(name) > maxName {
-		return fmt.Sprintf("%s-%.4x", name[:keptOfName], sha256.Sum256([]byte(name)))
-	}
-	return name
-}
-
-// Rename changes the names of rendered monitors if they would replace those of another node or scope.
-func Rename(list, stored []monitoring.Monitor) error {
-	on := map[string]futago.FacilityID{}
-	for _, s := range stored {
-		on[s.Name] = s.On
-	}
-	taken := func(m monitoring.Monitor) bool { return on[m.Name] != "" && on[m.Name] != m.On }
-	if !slices.ContainsFunc(list, func(m monitoring.Monitor) bool { return taken(m) || on[nameOn(m.Name, m.On)] == m.On }) {
-		return nil
-	}
-	for i, m := range list {
-		if on[m.Name] != m.On {
-			list[i].Name = nameOn(m.Name, m.On)
-		}
-		if taken(list[i]) {
-			return errTaken(list[i].Name, on[list[i].Name])
-		}
-	}
-	return nil
-}
-
 func errTaken(monitor string, on futago.FacilityID) error {
 	return futago.Errorf(futago.CodeConflict, "monitor %q already runs on %s", monitor, on).WithAction("rename that monitor")
 }
 
 func (p *planner) findInstalled() {
-	p.stored, p.installed = map[string]*monitoring.Monitor{}, map[futago.FacilityID]map[string]*monitoring.Monitor{}
+	p.stored, p.installed = map[string]*monitoring.Monitor{}, p.monitorsIn(p.Site.Monitors)
 	for i := range p.Site.Monitors {
 		s := &p.Site.Monitors[i]
-		p.stored[s.Name] = s
-		for _, m := range p.Template.Monitors {
-			if s.Name != m.Name && s.Name != nameOn(m.Name, s.On) || s.Type().Name != m.Type().Name {
-				continue
-			}
-			if p.installed[s.On] == nil {
-				p.installed[s.On] = map[string]*monitoring.Monitor{}
-			}
-			p.installed[s.On][m.Name] = s
+		if p.stored[s.Name] == nil {
+			p.stored[s.Name] = s
 		}
 	}
 }
@@ -398,6 +334,8 @@ func (p *planner) warnf(format string, args ...any) {
 	p.Warnings = append(p.Warnings, fmt.Sprintf(format, args...))
 }
 
+func (p *planner) warn(f *futago.Fact) { p.Warnings = append(p.Warnings, fact.Text(f)) }
+
 // warnOf names the first few of the managed nodes that have a problem.
 func (p *planner) warnOf(ids []futago.FacilityID, problem string, has func(futago.Node) bool) {
 	var list []futago.FacilityID
@@ -498,54 +436,94 @@ func plainURL(text string) bool {
 // install plans the monitors of a use's target, once. Those that it has stay as they are,
 // with the site's edits and removals, unless the request replaces them. The request's values and
 // Replace apply only with whole, which says that they are meant for all nodes of the target.
-func (p *planner) install(u Use, whole bool) error {
+func (p *planner) install(u Use, whole bool) (err error) {
 	var values map[string]string
 	if whole {
 		values = p.Values
 	}
-	replace := whole && p.Replace
-	if i := slices.IndexFunc(p.Uses, func(o Use) bool { return o.On == u.On }); i >= 0 {
-		u.Monitors = p.Uses[i].Monitors
-		p.Uses = append(p.Uses, u)
-		return nil
-	}
-	list, err := p.Render(u.On, values)
-	if err != nil {
-		return err
-	}
-	have, down := p.installed[u.On], p.Down
-	for _, m := range list {
-		old, plain := have[m.Name], m.Name
-		if m.Name, err = p.nameFor(plain, u.On); err != nil {
-			return err
-		}
-		if plain == p.Down {
-			down = m.Name
-		}
-		if old != nil {
-			m.Overrides, m.Disabled = keep(old.Overrides, m.Overrides), old.Disabled
-			m.Uses = old.Uses
-		}
-		switch {
-		case have == nil || replace:
-			p.Plan.Monitors = append(p.Plan.Monitors, m)
-			if old != nil {
-				resource.EachSecret(&old.Check, func(field, _ string) { p.warnf("monitor %s loses its secret %s", m.Name, field) })
-			}
-		case whole && p.own && (old == nil || !reflect.DeepEqual(*old, m)):
-			return inputfact.TemplateDiffers.Error(futago.CodeConflict, u.On, p.Name)
-		case old == nil:
-			continue
-		default:
-			if err := p.checkVariables(&m, old); err != nil {
-				return err
-			}
-		}
-		u.Monitors = append(u.Monitors, m.Name)
+	planned := slices.IndexFunc(p.Uses, func(o Use) bool { return o.On == u.On })
+	switch {
+	case planned >= 0:
+		u.Monitors = p.Uses[planned].Monitors
+	case p.installed[u.On] == nil, whole && p.Replace:
+		u.Monitors, err = p.writeMonitors(u.On, values)
+	default:
+		u.Monitors, err = p.checkMonitors(u.On, values, whole && p.own)
 	}
 	p.Uses = append(p.Uses, u)
-	if down != "" && (have == nil || replace) {
-		p.depend(u, down)
+	return err
+}
+
+// writeMonitors plans a node's or scope's monitors from the template, and returns their names.
+func (p *planner) writeMonitors(on futago.FacilityID, values map[string]string) (written []string, _ error) {
+	if p.baseOn(on) != &p.Template { // the nodes' values and the dependency move to the current members
+		warnings := p.Warnings
+		if err := p.follow(on); err != nil {
+			return nil, err
+		}
+		p.Warnings = warnings // they are about edits, which are now replaced
+	}
+	list, err := p.Render(on, values)
+	if err != nil {
+		return nil, err
+	}
+	names := map[string]string{}
+	for _, m := range list {
+		member := m.Name
+		if m.Name, err = p.nameFor(member, on); err != nil {
+			return nil, err
+		}
+		m.From = p.originOf(member, m.Name)
+		old := p.current(member, on)
+		if old != nil {
+			keepExceptions(&m, old)
+			resource.EachSecret(&old.Check, func(field, _ string) { p.warnf("monitor %s loses its secret %s", m.Name, field) })
+		}
+		p.store(&m)
+		names[member], written = m.Name, append(written, m.Name)
+	}
+	p.addDependency(on, names)
+	return written, nil
+}
+
+// checkMonitors returns the names of a node's or scope's monitors, if they suit the request.
+// With exact, they must be what these values make of the template.
+func (p *planner) checkMonitors(on futago.FacilityID, values map[string]string, exact bool) (names []string, _ error) {
+	t := p.definitionOn(on)
+	if err := p.checkSettable(t, values); err != nil {
+		return nil, err
+	}
+	list, err := t.Render(on, values)
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range list {
+		old := p.current(m.Name, on)
+		if old != nil {
+			m.Name, m.From = old.Name, old.From
+			keepExceptions(&m, old)
+		}
+		if exact && !reflect.DeepEqual(old, &m) {
+			return nil, inputfact.TemplateDiffers.Error(futago.CodeConflict, on, p.Name)
+		}
+		if old == nil {
+			continue
+		}
+		if err := p.checkVariables(&m, old); err != nil {
+			return nil, err
+		}
+		names = append(names, m.Name)
+	}
+	return names, nil
+}
+
+// checkSettable refuses a value that would have no effect on monitors from the definition t.
+func (p *planner) checkSettable(t *Template, values map[string]string) error {
+	for _, parameter := range t.Parameters {
+		_, given := values[parameter.Name]
+		if given && !parameter.Variable && len(t.fieldsOf(parameter)) == 0 {
+			return inputfact.ParameterNeedsUpdate.Error(futago.CodeConflict, p.Name, parameter.Name)
+		}
 	}
 	return nil
 }
@@ -566,51 +544,25 @@ func (p *planner) checkVariables(rendered, stored *monitoring.Monitor) error {
 	return nil
 }
 
-func keep(site, template []monitoring.Override) []monitoring.Override {
-	if len(site) > 0 {
-		return site
+// keepExceptions gives a monitor from the template what the site has recorded for single nodes and items.
+func keepExceptions(m, old *monitoring.Monitor) {
+	m.Disabled, m.Uses = old.Disabled, old.Uses
+	if len(old.Overrides) > 0 {
+		m.Overrides = old.Overrides
 	}
-	return template
 }
 
 // nameFor keeps the plain names for the shared scope.
 func (p *planner) nameFor(plain string, on futago.FacilityID) (string, error) {
-	if old := p.installed[on][plain]; old != nil {
+	if old := p.current(plain, on); old != nil {
 		return old.Name, nil
-	} else if on == p.shared() && p.stored[plain] == nil {
-		return plain, nil
 	}
-	name := nameOn(plain, on)
-	if other := p.stored[name]; other != nil {
-		return "", errTaken(name, other.On)
+	name, numbered := freeName(plain, on, on == p.shared(), func(name string) bool {
+		return p.stored[name] != nil || slices.ContainsFunc(p.Plan.Monitors, func(m monitoring.Monitor) bool { return m.Name == name })
+	})
+	other := p.stored[nameOn(plain, on)]
+	if numbered && p.inferred && other != nil { // it would not be found again
+		return "", errTaken(other.Name, other.On)
 	}
 	return name, nil
-}
-
-// dependencyNames returns the names that the template's dependency for a node or scope may have, the preferred one first.
-func (p *planner) dependencyNames(on futago.FacilityID) []string {
-	if on == p.shared() {
-		return []string{p.Name, nameOn(p.Name, on)}
-	}
-	return []string{nameOn(p.Name, on)}
-}
-
-// depend adds the dependency by which a host or service that is down withholds its other alerts.
-func (p *planner) depend(u Use, down string) {
-	on, hosts := u.On, []futago.FacilityID{u.On}
-	var only []string
-	if p.Service {
-		only = u.Monitors
-	}
-	names := p.dependencyNames(on)
-	for _, name := range names {
-		i := slices.IndexFunc(p.Site.Dependencies, func(d alert.Dependency) bool { return d.Name == name })
-		if i < 0 {
-			p.Plan.Dependencies = append(p.Plan.Dependencies, alert.Dependency{Name: name, On: hosts, Parents: hosts, Alerts: []string{down}, Only: only})
-		}
-		if i < 0 || slices.Contains(p.Site.Dependencies[i].On, on) {
-			return
-		}
-	}
-	p.warnf("dependency %s is for other nodes, so a host of %s that is down sends all its alerts", names[len(names)-1], on)
 }

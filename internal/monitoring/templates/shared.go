@@ -13,20 +13,20 @@ import (
 
 // A template's monitor on a scope is shared: it holds the values and pauses of the scope's nodes.
 
-// CouldName reports whether the template gives one of its monitors this name on a node or scope.
-func (t *Template) CouldName(name string, on futago.FacilityID) bool {
-	return slices.ContainsFunc(t.Monitors, func(m Member) bool { return name == m.Name || name == nameOn(m.Name, on) })
-}
-
 // memberOf returns the template and the member that a stored monitor comes from, or nil.
 func (s Survey) memberOf(name string, on futago.FacilityID) (*planner, *Member) {
 	for _, p := range s.inUse {
-		for i := range p.Template.Monitors {
-			member := &p.Template.Monitors[i]
-			stored := p.installed[on][member.Name]
-			if stored != nil && stored.Name == name {
-				return p, member
+		for member, stored := range p.installed[on] {
+			if stored.Name != name {
+				continue
 			}
+			base := p.baseOf(stored)
+			if i := base.member(member); i >= 0 {
+				return p, &base.Monitors[i]
+			}
+			unknown := &Member{Monitor: *stored}
+			unknown.Name = member
+			return p, unknown
 		}
 	}
 	return nil, nil

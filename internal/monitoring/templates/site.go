@@ -26,28 +26,15 @@ func SiteURL(x *repository.Index, n *futago.Node) string {
 }
 
 // SiteMonitor returns the name of the monitor that checks a node as a web site, or "". That is the shared one,
-// unless the node or one of its scopes has a copy. stored returns a monitor, or nil.
-func SiteMonitor(x *repository.Index, id futago.FacilityID, stored func(name string) *monitoring.Monitor) string {
-	n, found := x.Node(id)
-	if !found || SiteURL(x, &n) == "" {
+// unless the node or one of its scopes has a copy.
+func (s Survey) SiteMonitor(id futago.FacilityID) string {
+	p := s.find(webSite)
+	if p == nil {
 		return ""
 	}
-	names := []string{webPage, nameOn(webPage, id)}
-	for _, scope := range x.ScopesOf(id) {
-		names = append(names, nameOn(webPage, scope))
-	}
-	s := Site{Index: x}
-	for _, name := range names {
-		m := stored(name)
-		if m != nil {
-			s.Monitors = append(s.Monitors, *m)
-		}
-	}
-	page := monitoring.Monitor{Name: webPage, Check: monitoring.Check{HTTP: &monitoring.HTTP{}}}
-	t := Template{Name: webSite, Monitors: []Member{{Monitor: page}}}
-	p := t.planner(s)
+	n, _ := p.Index.Node(id)
 	m := p.installed[p.through(id)][webPage]
-	if m == nil {
+	if m == nil || m.HTTP == nil || SiteURL(p.Index, &n) == "" {
 		return ""
 	}
 	return m.Name
@@ -55,10 +42,11 @@ func SiteMonitor(x *repository.Index, id futago.FacilityID, stored func(name str
 
 // pageMonitor returns the template's monitor on a node or scope, if the template is one HTTP request. Otherwise it is nil.
 func (p *planner) pageMonitor(on futago.FacilityID) *monitoring.Monitor {
-	if len(p.Template.Monitors) != 1 || p.Down != "" {
+	t := p.baseOn(on)
+	if len(t.Monitors) != 1 || t.Down != "" {
 		return nil
 	}
-	m := p.current(p.Template.Monitors[0].Name, on)
+	m := p.current(t.Monitors[0].Name, on)
 	if m == nil || m.HTTP == nil || len(m.HTTP.Steps) > 0 {
 		return nil
 	}

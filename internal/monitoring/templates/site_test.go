@@ -26,7 +26,7 @@ func TestSiteMonitor(t *testing.T) {
 		monitoring.Monitor{Name: "web-page-b", On: "b", Check: monitoring.Check{Ping: &monitoring.Ping{}}},
 		monitoring.Monitor{Name: "web-page-c", On: "d", Check: monitoring.Check{HTTP: &monitoring.HTTP{}}})
 	for node, want := range map[futago.FacilityID]string{"a": "web-page-a", "b": "web-page", "c": "web-page", "d": "", "gone": ""} {
-		got := SiteMonitor(s.Index, node, s.monitor)
+		got := NewSurvey(Library{Recorded: true}.Available(s.Monitors), s.Site).SiteMonitor(node)
 		if got != want {
 			t.Errorf("node %s has %q, want %q", node, got, want)
 		}
@@ -37,7 +37,7 @@ func TestSiteSettingsInFilesAndAfterAMove(t *testing.T) {
 	s := newSite(t)
 	settings := &monitoring.HTTPSettings{User: "u", Password: futago.Masked}
 	s.add("web-site", Request{Names: []string{"a"}, Values: map[string]string{"url": "https://a/"}, Action: Set, HTTP: settings})
-	survey := NewSurvey([]Available{{Template: *find(t, "web-site")}}, s.Site)
+	survey := NewSurvey([]Available{*find(t, "web-site")}, s.Site)
 
 	exported := *s.monitor("web-page")
 	Export{survey}.Monitor(&exported)

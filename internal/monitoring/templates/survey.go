@@ -1,15 +1,10 @@
 package templates
 
 import (
-	"context"
-	"encoding/json"
 	"maps"
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -18,13 +13,15 @@ const pausedKey = "paused"
 
 // Survey says which templates nodes have. The zero value knows no template.
 type Survey struct {
+	all []Available
 	// inUse has a planner for each template that has monitors.
 	inUse []*planner
 }
 
 // NewSurvey finds the templates' monitors in a site.
 func NewSurvey(all []Available, s Site) Survey {
-	var survey Survey
+	s = s.WithOrigins(all)
+	survey := Survey{all: all}
 	for i := range all {
 		p := all[i].planner(s)
 		if len(p.installed) > 0 {
@@ -34,42 +31,8 @@ func NewSurvey(all []Available, s Site) Survey {
 	return survey
 }
 
-// ReadMonitors returns the stored monitors whose names the templates could have given, with masked secrets.
-func ReadMonitors(ctx context.Context, r record.Reader, all []Available) ([]monitoring.Monitor, error) {
-	docs := map[string]json.RawMessage{}
-	for i := range all {
-		for j := range all[i].Monitors {
-			if err := readNamed(ctx, r, all[i].Monitors[j].Name, docs); err != nil {
-				return nil, err
-			}
-		}
-	}
-	list := make([]monitoring.Monitor, len(docs))
-	for i, name := range slices.Sorted(maps.Keys(docs)) {
-		if err := json.Unmarshal(docs[name], &list[i]); err != nil {
-			return nil, err
-		}
-		resource.Mask(&list[i])
-	}
-	return list, nil
-}
-
-// readNamed adds the monitors with a member's name, and with any name that nameOn derives from it.
-func readNamed(ctx context.Context, r record.Reader, member string, into map[string]json.RawMessage) error {
-	plain, err := r.Get(ctx, monitoring.Monitors.Class, member)
-	if err != nil {
-		return err
-	}
-	if plain != nil {
-		into[member] = plain
-	}
-	prefix := member + "-"
-	derived, err := r.Scan(ctx, monitoring.Monitors.Class, record.Prefix(prefix[:min(len(prefix), keptOfName)]))
-	for _, d := range derived {
-		into[d.Name] = d.Value
-	}
-	return err
-}
+// Available returns the templates. The caller must not change them.
+func (s Survey) Available() []Available { return s.all }
 
 // Of returns the templates that a node owns, or nil. Those that it has through a scope of the
 // site's own belong to that scope.
@@ -170,14 +133,8 @@ func (t *Template) variables() (names []string) {
 // Copies returns the monitors and dependencies that a node's templates have made for only that node.
 func (s Survey) Copies(node futago.FacilityID) (list []resource.Target) {
 	for _, p := range s.inUse {
-		if !p.owns(node) || p.installed[node] == nil {
-			continue
-		}
-		for _, m := range p.installed[node] {
-			list = append(list, resource.Target{Class: monitoring.Monitors.Class, Name: m.Name})
-		}
-		for _, name := range p.dependencyNames(node) {
-			list = append(list, resource.Target{Class: alert.Dependencies.Class, Name: name})
+		if p.owns(node) && p.installed[node] != nil {
+			list = append(list, p.objectsOn(node)...)
 		}
 	}
 	return list

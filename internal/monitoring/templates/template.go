@@ -109,6 +109,8 @@ func (m Member) validate(earlier []Member) (err error) {
 		return invalidf("name: %q is used twice", m.Name)
 	case m.On != "":
 		return invalidf("on: is chosen when the template is applied").WithAction("remove it")
+	case m.From != nil:
+		return invalidf("from: is chosen when the template is applied").WithAction("remove it")
 	}
 	for _, r := range monitoring.Monitors.References(&m.Monitor) {
 		if r.Name != "" {

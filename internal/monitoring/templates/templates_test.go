@@ -66,7 +66,7 @@ func TestValidate(t *testing.T) {
 
 var shippedOnce = sync.OnceValue(func() []Available { return All(nil) })
 
-func find(t *testing.T, name string) *Template {
+func find(t *testing.T, name string) *Available {
 	t.Helper()
 	v, err := Find(shippedOnce(), name)
 	if err != nil {
@@ -121,8 +121,10 @@ func newSite(t *testing.T) *site {
 }
 
 // add returns what the plan stores, or its error.
-func (s *site) add(template string, r Request) string {
-	p, err := find(s.t, template).Plan(s.Site, r)
+func (s *site) add(template string, r Request) string { return s.plan(find(s.t, template), r) }
+
+func (s *site) plan(a *Available, r Request) string {
+	p, err := a.Plan(s.Site, r)
 	if err != nil {
 		return err.Error()
 	}
@@ -188,6 +190,7 @@ func TestPlan_KeepsWhatTheSiteHas(t *testing.T) {
 	}
 	s.Monitors, _ = template.Render("osaka", nil)
 	s.Monitors[1].Overrides = []monitoring.Override{{Key: "Gi1", Disabled: true}}
+	s.Site = s.WithOrigins(All(nil))
 	if got := s.add("snmp-switch", Request{Names: []string{"a"}}); !strings.Contains(got, "switch-ping-snmp-switch@snmp-switch") {
 		t.Errorf("the plain names belong to osaka: %s", got)
 	}
@@ -196,8 +199,8 @@ func TestPlan_KeepsWhatTheSiteHas(t *testing.T) {
 		t.Errorf("%s: %+v", got, last)
 	}
 	for on, want := range map[futago.FacilityID]string{"osaka": "switch-ping", "tokyo": "switch-ping-tokyo", futago.FacilityID(strings.Repeat("x", 64)): "switch-ping-xxx"} {
-		list, _ := template.Render(on, nil)
-		if err := Rename(list, s.Monitors); err != nil || !strings.HasPrefix(list[0].Name, want) || on == "osaka" && list[0].Name != want || !futago.FacilityID(list[0].Name).Valid() {
+		list, err := template.Print(s.Site, on, nil)
+		if err != nil || !strings.HasPrefix(list[0].Name, want) || on == "osaka" && list[0].Name != want || !futago.FacilityID(list[0].Name).Valid() {
 			t.Errorf("%s: %s, %v", on, list[0].Name, err)
 		}
 	}
@@ -262,7 +265,7 @@ func TestPlan_OwnValuesInTheScope(t *testing.T) {
 func TestSiteNeedsAMonitorThatChecksItsURL(t *testing.T) {
 	web := find(t, "web-site")
 	for url, accepted := range map[string]bool{"{{node.url}}/health": true, "http://other.test/": false} {
-		shared := monitoring.Monitor{Name: "web-page", On: "web-site", Check: monitoring.Check{HTTP: &monitoring.HTTP{}}}
+		shared := monitoring.Monitor{Name: "web-page", On: "web-site", From: web.originOf("web-page", "web-page"), Check: monitoring.Check{HTTP: &monitoring.HTTP{}}}
 		shared.HTTP.URL = url
 		site := Site{Index: repository.New(nil, []futago.Scope{{ID: "web-site"}}), Monitors: []monitoring.Monitor{shared}}
 		_, err := web.Plan(site, Request{Names: []string{"shop"}, Values: map[string]string{"url": "http://shop.test/"}})

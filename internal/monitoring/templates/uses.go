@@ -15,6 +15,7 @@ type AppliedTemplate struct {
 	On       futago.FacilityID        `json:"on" doc:"The node or scope that the monitors are on."`
 	Monitors []string                 `json:"monitors"`
 	Paused   bool                     `json:"paused,omitempty"`
+	Outdated bool                     `json:"outdated,omitempty" doc:"The template has an update for its monitors."`
 	Values   map[string]string        `json:"values" doc:"The node's own values, by parameter."`
 	Defaults map[string]string        `json:"defaults" doc:"What applies without a value of its own."`
 	HTTP     *monitoring.HTTPSettings `json:"http,omitempty" doc:"The node's own settings, if the template is one HTTP request. Secrets are masked."`
@@ -26,6 +27,7 @@ func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, e
 	if !found {
 		return nil, futago.Errorf(futago.CodeNotFound, "there is no node %q", id)
 	}
+	s = s.WithOrigins(all)
 	places := append(slices.Clone(s.Index.ScopesOf(id)), id, futago.ScopeAll)
 	s.Monitors = slices.DeleteFunc(slices.Clone(s.Monitors), func(m monitoring.Monitor) bool { return !slices.Contains(places, m.On) })
 	list := []AppliedTemplate{}
@@ -51,12 +53,14 @@ func (p *planner) applied(n *futago.Node, on futago.FacilityID) AppliedTemplate 
 		a.Monitors = append(a.Monitors, m.Name)
 		a.Paused = a.Paused || m.UseOf(n.ID).Paused
 	}
-	for _, parameter := range p.Parameters {
+	t := p.definitionOn(on)
+	a.Outdated = p.Update != "" && (p.Update != p.Version || t != &p.Template)
+	for _, parameter := range t.Parameters {
 		if parameter.Variable {
 			a.Values[parameter.Name] = n.Variables[parameter.Name]
 			continue
 		}
-		m, path := p.firstField(parameter, on)
+		m, path := p.firstField(t, parameter, on)
 		if m == nil {
 			continue
 		}
@@ -64,7 +68,7 @@ func (p *planner) applied(n *futago.Node, on futago.FacilityID) AppliedTemplate 
 		inherited := m.Field(path)
 		if on == n.ID && !own { // its copy of the monitor holds its values
 			value = inherited
-			inherited = p.Default(parameter)
+			inherited = t.Default(parameter)
 			own = value != inherited
 		}
 		a.Defaults[parameter.Name] = inherited
@@ -75,10 +79,10 @@ func (p *planner) applied(n *futago.Node, on futago.FacilityID) AppliedTemplate 
 	return a
 }
 
-// firstField returns the first stored monitor that a parameter sets, or nil, and the path in it.
-func (p *planner) firstField(parameter Parameter, on futago.FacilityID) (*monitoring.Monitor, string) {
-	for _, f := range p.fieldsOf(parameter) {
-		m := p.installed[on][p.Template.Monitors[f.monitor].Name]
+// firstField returns the first stored monitor that a parameter of t sets, or nil, and the path in it.
+func (p *planner) firstField(t *Template, parameter Parameter, on futago.FacilityID) (*monitoring.Monitor, string) {
+	for _, f := range t.fieldsOf(parameter) {
+		m := p.installed[on][t.Monitors[f.monitor].Name]
 		if m != nil {
 			return m, f.path
 		}

@@ -82,7 +82,21 @@ func readFiles(ctx context.Context, path string, prune bool) (map[string][]sourc
 
 // checkWholeKind refuses to prune by one file if its kind has others.
 func checkWholeKind(dir, name string) error {
-	standard := standardFile(name)
+	other := otherFile(dir, standardFile(name), name)
+	if other != "" {
+		return futago.Errorf(futago.CodeInvalid, "--prune would remove the objects of %s", other).WithAction("apply the whole directory")
+	}
+	return nil
+}
+
+// leavesOut reports whether path is a single file, in a directory that has another one of a kind.
+func leavesOut(path, standard string) bool {
+	dir, names, err := listFiles(path)
+	return err == nil && dir != path && otherFile(dir, standard, names[0]) != ""
+}
+
+// otherFile returns a file of a kind besides name, or "".
+func otherFile(dir, standard, name string) string {
 	kind := strings.TrimSuffix(standard, ".yaml")
 	others, _ := listBelow(dir, kind) // the folder is optional
 	for _, other := range []string{kind + ".yaml", kind + ".yml"} {
@@ -92,10 +106,10 @@ func checkWholeKind(dir, name string) error {
 	}
 	for _, other := range others {
 		if other != name && standardFile(other) == standard {
-			return futago.Errorf(futago.CodeInvalid, "--prune would remove the objects of %s", other).WithAction("apply the whole directory")
+			return other
 		}
 	}
-	return nil
+	return ""
 }
 
 // listFiles names the files in and below a directory, or a single file, relative to dir.

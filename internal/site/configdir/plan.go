@@ -14,8 +14,11 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/repository"
@@ -83,7 +86,9 @@ func (r *Resolver) NewPlan(ctx context.Context, c *client.Client, dir string, pr
 	if err != nil {
 		return nil, err
 	}
-	return (&Plan{client: c, prune: prune, sources: namesOf(sources)}).build(ctx, files)
+	p := &Plan{client: c, prune: prune, sources: namesOf(sources)}
+	p.templates.MonitorsElsewhere = leavesOut(dir, fileOf(monitoring.Monitors))
+	return p.build(ctx, files)
 }
 
 // source names the files that have the objects of a standard file.
@@ -117,8 +122,8 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 	// Objects may name those of later files, so all are compared before any is validated.
 	var all []comparison
 	for _, s := range sections() {
-		if text, ok := files[s.file()]; ok {
-			all = append(all, comparison{section: s})
+		if text, ok := files[s.file()]; ok || p.templates.changes(s.kind) {
+			all = append(all, comparison{section: s, hasFile: ok})
 			err = p.compareSection(ctx, &all[len(all)-1], text)
 		} else if s.kind == kinds.JobUnits { // for the names of its secrets
 			var units []object
@@ -183,9 +188,11 @@ func (s section) parse(text []byte) (wanted []object, _ error) {
 // comparison is a file beside the stored objects of its kind.
 type comparison struct {
 	section
-	wanted []object
-	stored map[string]object
-	extra  []string // to prune
+	// hasFile is false if only templates change objects of the kind.
+	hasFile bool
+	wanted  []object
+	stored  map[string]object
+	extra   []string // to prune
 }
 
 func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (err error) {
@@ -193,6 +200,10 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 		return err
 	}
 	if err := c.editMonitors(c.wanted, p.templates.revise); err != nil {
+		return err
+	}
+	c.wanted = append(c.wanted, p.templates.derived[c.kind]...)
+	if err := p.templates.setOrigins(c.section, c.wanted); err != nil {
 		return err
 	}
 	list, err := c.fetch(ctx, p.client)
@@ -233,9 +244,8 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 			p.pending[t] = true
 		}
 	}
-	if p.prune && !c.singleton() {
-		c.extra = slices.DeleteFunc(slices.Sorted(maps.Keys(extra)), func(name string) bool { return p.templates.spares(c.kind, name) })
-	}
+	byFile := p.prune && c.hasFile && !c.singleton()
+	c.extra = slices.DeleteFunc(slices.Sorted(maps.Keys(extra)), func(name string) bool { return !p.templates.prunes(c.kind, name, byFile) })
 	for i := 0; err == nil && i < len(c.extra); i++ {
 		err = p.pruned.add(c.kind, extra[c.extra[i]])
 	}
@@ -283,6 +293,9 @@ func (p *Plan) learnSecrets(s section, objects []object) {
 
 // validate returns the objects that would change.
 func (p *Plan) validate(ctx context.Context, s section, b batch) (changed []object, err error) {
+	if s.kind == templates.Templates { // the manager would say that their monitors stay
+		ctx = warning.Ignore(ctx)
+	}
 	changed, err = s.send(ctx, p.client, newKey(), b, true)
 	if futago.CodeOf(err) != futago.CodeInvalid || !p.needsPendingContent(s, b) {
 		return changed, err

@@ -87,6 +87,7 @@ func (p *Plan) checkStored(ctx context.Context, s section) error {
 	}
 	for i := 0; err == nil && i < len(stored); i++ {
 		if stored[i].refs, err = s.kind.JSON().Refs(stored[i].doc); err == nil {
+			stored[i].refs = p.templates.storedRefs(s, stored[i])
 			err = p.checkPruned(ctx, s, stored[i])
 		}
 	}

@@ -12,12 +12,14 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/origin"
 	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/yamljson"
@@ -76,11 +78,17 @@ type templatePlan struct {
 	templates.Files
 	// wanted is the repository of the files, in its stored form.
 	wanted futago.Repository
-	// monitors are all monitors as the files leave them.
-	monitors []monitoring.Monitor
+	// site has all monitors and dependencies as the files leave them.
+	site templates.Site
 	// resumed has the nodes with an explicit "paused: false", by monitor.
 	resumed map[string][]futago.FacilityID
 	spared  map[resource.Target]bool
+	// derived are the objects that templates write, and removed those that they take away.
+	derived map[resource.Kind][]object
+	removed targets
+	// origins are those of the files' objects, and owned has the stored monitors that have one.
+	origins map[resource.Target]*origin.TemplateOrigin
+	owned   targets
 }
 
 // writtenMonitor is a monitor in which a missing "paused" differs from false.
@@ -96,29 +104,73 @@ type writtenUse struct {
 
 // readTemplates reads the stored repository and the files that say something about templates.
 func (p *Plan) readTemplates(ctx context.Context, files map[string][]byte) error {
-	_, hasNodes := files[repositoryFile]
-	_, hasMonitors := files[fileOf(monitoring.Monitors)]
-	t := &p.templates
-	if !hasNodes && !hasMonitors && !p.prune {
+	has := func(file string) bool {
+		_, given := files[file]
+		return given
+	}
+	concerned := []string{repositoryFile, fileOf(monitoring.Monitors), fileOf(templates.Templates), fileOf(alert.Dependencies)}
+	if !slices.ContainsFunc(concerned, has) && !p.prune {
 		return nil
 	}
-	var err error
-	if t.Index, err = p.fetchRepository(ctx, hasNodes); err != nil {
-		return err
-	}
-	all, stored, err := fetchTemplates(ctx, p.client)
+	t := &p.templates
+	t.Prune, t.derived, t.removed = p.prune, map[resource.Kind][]object{}, targets{}
+	stored, err := p.fetchSite(ctx, has(repositoryFile))
 	if err != nil {
 		return err
 	}
-	t.Stored, t.Prune = templates.NewSurvey(all, templates.Site{Index: t.Index, Monitors: stored}), p.prune
-	if t.Available, err = p.availableAfter(files, all); err != nil {
-		return fmt.Errorf("%s: %w", p.source(fileOf(templates.Templates)), err)
+	if err := p.readTemplateFiles(files, stored); err != nil {
+		return err
+	}
+	if has(repositoryFile) {
+		if err := p.retireTemplates(ctx, files); err != nil {
+			return err
+		}
+	}
+	t.spared = t.Spared()
+	t.leaveMonitors(stored, has(fileOf(monitoring.Monitors)) && p.prune)
+	return t.derive(ctx)
+}
+
+// fetchSite surveys the cluster's templates, and returns the objects that they belong with.
+func (p *Plan) fetchSite(ctx context.Context, needsNodes bool) (s templates.Site, err error) {
+	if s.Index, err = p.fetchRepository(ctx, needsNodes); err != nil {
+		return s, err
+	}
+	all, monitors, err := fetchTemplates(ctx, p.client)
+	if err != nil {
+		return s, err
+	}
+	s.Monitors = monitors
+	err = p.client.Get(ctx, alert.Dependencies.Path(), nil, &s.Dependencies)
+	if code := futago.CodeOf(err); err != nil && code != futago.CodeForbidden && code != futago.CodeNotFound {
+		return s, err
+	}
+	s = s.WithOrigins(all)
+	t := &p.templates
+	t.Index, t.Stored, t.Available = s.Index, templates.NewSurvey(all, s), all
+	return s, nil
+}
+
+// readTemplateFiles reads the templates, the monitors, the dependencies and the repository.
+func (p *Plan) readTemplateFiles(files map[string][]byte, stored templates.Site) (err error) {
+	t := &p.templates
+	if text, given := files[fileOf(templates.Templates)]; given {
+		own, err := yamljson.Read[templates.Template](text)
+		if err != nil {
+			return fmt.Errorf("%s: %w", p.source(fileOf(templates.Templates)), err)
+		}
+		t.SetTemplates(own, stored)
 	}
 	if err := t.readMonitors(files[fileOf(monitoring.Monitors)]); err != nil {
 		return fmt.Errorf("%s: %w", p.source(fileOf(monitoring.Monitors)), err)
 	}
-	if hasNodes {
-		t.Repository, err = yamljson.ReadOne[futago.Repository](files[repositoryFile])
+	if text, given := files[fileOf(alert.Dependencies)]; given {
+		list, _ := yamljson.Read[alert.Dependency](text) // the comparison reports a mistake
+		t.Dependencies = append([]alert.Dependency{}, list...)
+	}
+	t.settleOrigins(stored)
+	if text, given := files[repositoryFile]; given {
+		t.Repository, err = yamljson.ReadOne[futago.Repository](text)
 	}
 	if err == nil {
 		t.wanted, err = t.Read()
@@ -126,8 +178,6 @@ func (p *Plan) readTemplates(ctx context.Context, files map[string][]byte) error
 	if err != nil {
 		return fmt.Errorf("%s: %w", p.source(repositoryFile), err)
 	}
-	t.spared = t.Spared()
-	t.leaveMonitors(stored, hasMonitors && p.prune)
 	return nil
 }
 
@@ -142,22 +192,6 @@ func (p *Plan) fetchRepository(ctx context.Context, required bool) (*repository.
 		stored.Nodes[i], _ = n.WithSecrets(func(string, futago.Secret) (futago.Secret, error) { return futago.SealedPrefix, nil })
 	}
 	return repository.Of(stored), nil
-}
-
-// availableAfter returns the templates that exist once the files are applied.
-func (p *Plan) availableAfter(files map[string][]byte, stored []templates.Available) ([]templates.Available, error) {
-	text, given := files[fileOf(templates.Templates)]
-	if !given {
-		return stored, nil
-	}
-	own, err := yamljson.Read[templates.Template](text)
-	for i := range stored {
-		replaced := slices.ContainsFunc(own, func(t templates.Template) bool { return t.Name == stored[i].Name })
-		if !stored[i].Shipped && !replaced && !p.prune {
-			own = append(own, stored[i].Template)
-		}
-	}
-	return templates.All(own), err
 }
 
 func (t *templatePlan) readMonitors(text []byte) error {
@@ -180,26 +214,29 @@ func (t *templatePlan) readMonitors(text []byte) error {
 	return err
 }
 
-// leaveMonitors works out the monitors that the nodes' templates will find.
-func (t *templatePlan) leaveMonitors(stored []monitoring.Monitor, pruned bool) {
+// leaveMonitors works out the monitors and dependencies that the nodes' templates will find.
+func (t *templatePlan) leaveMonitors(stored templates.Site, pruned bool) {
 	written := map[string]bool{}
-	t.monitors = slices.Clone(t.Monitors)
-	for i := range t.monitors {
-		t.revise(&t.monitors[i])
-		written[t.monitors[i].Name] = true
+	t.site = stored
+	t.site.Monitors, t.site.Dependencies = slices.Clone(t.Monitors), slices.Concat(t.Dependencies, stored.Dependencies)
+	for i := range t.site.Monitors {
+		t.revise(&t.site.Monitors[i])
+		written[t.site.Monitors[i].Name] = true
 	}
-	for i := range stored {
-		stays := !pruned || t.spares(monitoring.Monitors, stored[i].Name)
-		if stays && !written[stored[i].Name] {
-			t.monitors = append(t.monitors, stored[i])
+	for i := range stored.Monitors {
+		name := stored.Monitors[i].Name
+		if !written[name] && !t.prunes(monitoring.Monitors, name, pruned) {
+			t.site.Monitors = append(t.site.Monitors, stored.Monitors[i])
 		}
 	}
 }
 
 func (t *templatePlan) revise(m *monitoring.Monitor) { t.Revise(m, t.resumed[m.Name]) }
 
-func (t *templatePlan) spares(k resource.Kind, name string) bool {
-	return t.spared[resource.Target{Class: k.Describe().Class, Name: name}]
+// prunes reports whether a stored object that no file defines is removed. byFile says that its kind's file is pruned.
+func (t *templatePlan) prunes(k resource.Kind, name string, byFile bool) bool {
+	target := resource.Target{Class: k.Describe().Class, Name: name}
+	return t.removed[target] || byFile && !t.spared[target]
 }
 
 // addOwners plans the nodes whose templates change, and returns the other changes. Those nodes are written after
@@ -210,7 +247,7 @@ func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago
 	if len(unnamed) > 0 {
 		warn(ctx, fact.Text(inputfact.TemplatesUnnamed.New(human.Few(unnamed))))
 	}
-	then := templates.Site{Index: t.Index.Updated(private.Key{}, changeOf(t.Index, changed), 0, time.Time{}), Monitors: t.monitors}
+	then := templates.Site{Index: t.Index.Updated(private.Key{}, changeOf(t.Index, changed), 0, time.Time{}), Monitors: t.site.Monitors}
 	wishes := t.Wishes(templates.NewSurvey(t.Available, then))
 	var candidates []futago.Node
 	for _, n := range t.wanted.Nodes {

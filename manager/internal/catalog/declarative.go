@@ -1,15 +1,17 @@
 package catalog
 
 import (
-	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
@@ -21,7 +23,7 @@ import (
 // partsOf returns the test for what a declarative removal of nodes may take along: their silences,
 // and the monitors and dependencies that their templates have made for them.
 func (e Editor) partsOf(ctx context.Context, x *repository.Index, nodes []futago.FacilityID) (func(resource.Target) bool, error) {
-	s, err := readSite(ctx, e.Replica.Records(), x, nil)
+	s, err := readSite(ctx, e.Replica.Records(), x, e.version())
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +40,8 @@ func (e Editor) partsOf(ctx context.Context, x *repository.Index, nodes []futago
 type templateChange struct {
 	Editor
 	overlay *overlay
-	index   *repository.Index
+	// before is the site without the change.
+	before  templateSite
 	options resource.Change
 	// repository removes the scope of a removed template, or is nil.
 	repository *command.ChangeRepository
@@ -46,71 +49,157 @@ type templateChange struct {
 
 // followTemplates completes the plan of a change of templates. A declarative one reaches their
 // monitors, and any other names those that it leaves.
-func (e Editor) followTemplates(ctx context.Context, c resource.Change, p *plan) error {
-	x := e.Replica.Machine.Index(private.Key{})
-	t := templateChange{
-		Editor: e, overlay: e.newOverlay(x, futago.RepositoryChange{}), index: x,
-		options: resource.Change{Force: c.Force, MayWrite: c.MayWrite, By: e.By},
+func (e Editor) followTemplates(ctx context.Context, p *plan) error {
+	t, err := e.newTemplateChange(ctx)
+	if err != nil {
+		return err
 	}
 	if err := t.overlay.add(p.batch, resource.Outcome{}, nil); err != nil {
 		return err
 	}
-	before, errBefore := availableTemplates(ctx, e.Replica.Records())
-	after, errAfter := availableTemplates(ctx, t.overlay)
-	if err := cmp.Or(errBefore, errAfter); err != nil {
+	library := t.before.library
+	if library.Own, err = templates.Templates.All(ctx, t.overlay); err != nil {
 		return err
 	}
+	after := library.Available(t.before.Monitors)
 	for _, w := range p.batch.Writes {
 		if w.Class != templates.Templates.Class {
 			continue
 		}
-		if err := t.follow(ctx, templates.RevisionOf(w.Name, before, after), w.Value == nil); err != nil {
+		next := templates.Lookup(t.before.all, w.Name).Becomes(*templates.Lookup(after, w.Name), t.before.Monitors)
+		if resource.RequestOf(ctx).Declarative {
+			err = t.declare(ctx, next, w.Value == nil)
+		} else {
+			err = t.leave(next)
+		}
+		if err != nil {
 			return err
 		}
 	}
 	p.batch, p.repository, p.notes = t.overlay.batch, t.repository, append(p.notes, t.overlay.notes...)
-	p.removal = !slices.ContainsFunc(p.batch.Writes, func(d record.Doc) bool { return d.Value != nil })
+	p.removal = !slices.ContainsFunc(p.batch.Writes, func(d record.Doc) bool { return d.Value != nil && d.Class != string(earlierTemplates) })
 	return nil
 }
 
-func (t *templateChange) follow(ctx context.Context, r templates.Revision, removed bool) (err error) {
-	s := templates.Site{Index: t.index}
-	if s.Monitors, err = templates.ReadMonitors(ctx, t.overlay, r.Versions()); err != nil {
-		return err
+func (e Editor) newTemplateChange(ctx context.Context) (t templateChange, err error) {
+	x, request := e.Replica.Machine.Index(private.Key{}), resource.RequestOf(ctx)
+	t = templateChange{
+		Editor: e, overlay: e.newOverlay(x, futago.RepositoryChange{}),
+		options: resource.Change{Force: request.Force, MayWrite: request.MayWrite, By: e.By},
 	}
-	if !resource.RequestOf(ctx).Declarative {
-		t.overlay.notes = append(t.overlay.notes, r.Leave(s)...)
+	t.before, err = readSite(ctx, e.Replica.Records(), x, e.version())
+	return t, err
+}
+
+// UpdateTemplate has a template's monitors follow its newest version, in one entry.
+func (e Editor) UpdateTemplate(ctx context.Context, name string) (out templates.UpdateOutcome, _ error) {
+	if e.version() < clusterversion.V7 {
+		if err := e.Require(ctx, clusterversion.V7); err != nil {
+			return out, err
+		}
+	}
+	err := e.edit(ctx, func(ctx context.Context, _ bool) (plan, error) {
+		t, err := e.newTemplateChange(ctx)
+		if err != nil {
+			return plan{}, err
+		}
+		if !t.before.library.Recorded {
+			return plan{}, futago.Errorf(futago.CodeUnavailable, "the leader is still recording the templates of monitors").WithAction("try again")
+		}
+		installed := templates.Lookup(t.before.all, name)
+		if !installed.Exists() {
+			return plan{}, futago.Errorf(futago.CodeNotFound, "template %q does not exist", name).WithAction("see futago template list")
+		}
+		next := installed.Updated(t.before.Monitors)
+		planned, err := t.follow(ctx, next)
+		if err != nil {
+			return plan{}, err
+		}
+		out = planned.UpdateOutcome(t.before.Site, next.Version)
+		writes := t.overlay.batch.Writes
+		if err := checkRelayedMonitors(writes, t.options.MayWrite); err != nil {
+			return plan{}, err
+		}
+		return plan{batch: t.overlay.batch, notes: t.overlay.notes}, e.checkCredentialUsers(ctx, writes)
+	})
+	return out, err
+}
+
+// leave names the monitors that stay as they are, and keeps the definitions that they come from.
+func (t *templateChange) leave(next *templates.Available) error {
+	outdated := next.Outdated(t.before.Site)
+	if len(outdated) > 0 {
+		warning := inputfact.MonitorsStay
+		if next.Exists() && next.Recorded {
+			warning = inputfact.MonitorsOutdated
+		}
+		t.overlay.notes = append(t.overlay.notes, fact.Text(warning.New(next.Name, human.Few(outdated))))
+	}
+	return t.keepVersions(next.Name, next.EarlierVersions())
+}
+
+// keepVersions stores exactly these earlier definitions of a template.
+func (t *templateChange) keepVersions(template string, versions map[string]*templates.Template) error {
+	if t.version() < clusterversion.V7 {
 		return nil
 	}
-	if s.Dependencies, err = alert.Dependencies.All(ctx, t.overlay); err != nil {
+	var b record.Batch
+	stored := t.before.library.Earlier
+	for _, name := range slices.Sorted(maps.Keys(stored)) {
+		if stored[name].Name == template && versions[name] == nil {
+			b.Writes = append(b.Writes, record.Doc{Class: string(earlierTemplates), Name: name})
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(versions)) {
+		if stored[name] != nil {
+			continue
+		}
+		if err := earlierTemplates.Put(&b, name, *versions[name]); err != nil {
+			return err
+		}
+	}
+	return t.overlay.add(b, resource.Outcome{}, nil)
+}
+
+// declare has the monitors follow a template that was set or removed. After a removal, next is the shipped one if there is any.
+func (t *templateChange) declare(ctx context.Context, next *templates.Available, removed bool) error {
+	users := next.Targets(t.before.Site)
+	shippedTakesOver := len(users) > 0 && next.Exists()
+	if !removed || shippedTakesOver {
+		_, err := t.follow(ctx, next)
 		return err
 	}
-	users := r.Users(s)
-	shippedTakesOver := len(users) > 0 && len(r.Next.Monitors) > 0
-	retires := removed && !shippedTakesOver
-	if retires && len(users) > 0 && !t.options.Force {
-		return inputfact.TemplateInUse.Error(futago.CodeConflict, r.Old.Name, human.Few(users))
+	if len(users) > 0 && !t.options.Force {
+		return inputfact.TemplateInUse.Error(futago.CodeConflict, next.Name, human.Few(users))
 	}
-	if retires {
-		r.Next = &templates.Template{Name: r.Old.Name}
+	if _, err := t.follow(ctx, next.Becomes(*templates.Removed(next.Name), t.before.Monitors)); err != nil {
+		return err
 	}
-	writes, err := r.Follow(s)
+	return t.removeScope(ctx, futago.FacilityID(next.Name), users)
+}
+
+// follow plans the monitors and dependencies of a template from its next definition.
+func (t *templateChange) follow(ctx context.Context, next *templates.Available) (templates.Plan, error) {
+	s := t.before.Site
+	s.Monitors, s.Dependencies = t.overlay.planned(s)
+	planned, err := next.Follow(s)
 	if err != nil {
-		return err
+		return planned, err
 	}
-	if err := t.overlay.addWrites(ctx, &writes, t.options); err != nil || !retires {
-		return err
+	writes := templates.Writes{Monitors: planned.Monitors, Dependencies: planned.Dependencies, Removals: planned.Removals, Warnings: planned.Warnings}
+	if err := t.overlay.addWrites(ctx, &writes, t.options); err != nil {
+		return planned, err
 	}
-	return t.removeScope(ctx, futago.FacilityID(r.Old.Name), users)
+	return planned, t.keepVersions(next.Name, nil)
 }
 
 // removeScope removes the scope of a removed template, unless the site has made it its own: by
 // giving it fields or other members, or by using it.
 func (t *templateChange) removeScope(ctx context.Context, id futago.FacilityID, users []futago.FacilityID) error {
-	scope, exists := t.index.Scope(id)
+	scope, exists := t.before.Index.Scope(id)
 	hasFields := scope.Name != "" || scope.Description != "" || scope.Parent != "" || scope.Via != "" || len(scope.Credentials) > 0
 	hasOthers := slices.ContainsFunc(scope.Nodes, func(n futago.FacilityID) bool { return !slices.Contains(users, n) })
-	hasChildren := slices.ContainsFunc(t.index.Scopes(), func(s futago.Scope) bool { return s.Parent == id })
+	hasChildren := slices.ContainsFunc(t.before.Index.Scopes(), func(s futago.Scope) bool { return s.Parent == id })
 	forbidden := t.options.MayWrite != nil && t.options.MayWrite(kinds.Nodes.Info) != nil
 	if !exists || repository.BuiltIn(id) || hasFields || hasOthers || hasChildren || forbidden {
 		return nil
@@ -120,7 +209,7 @@ func (t *templateChange) removeScope(ctx context.Context, id futago.FacilityID, 
 		return nil
 	}
 	t.repository = &command.ChangeRepository{
-		Revision: t.index.Revision(private.Key{}), Change: futago.RepositoryChange{Remove: []futago.FacilityID{id}},
+		Revision: t.before.Index.Revision(private.Key{}), Change: futago.RepositoryChange{Remove: []futago.FacilityID{id}},
 	}
 	return err
 }

@@ -122,15 +122,16 @@ func TestEditsOfATemplatesMonitor(t *testing.T) {
 func TestReleasedWritesOfATemplateChangeNoMonitor(t *testing.T) {
 	d := newDeclared(t)
 	d.released = true
-	d.warned(d.set(fmt.Sprintf(ownTemplate, 90)), "stay as they are: own-port, own-port-copied")
+	d.warned(d.set(fmt.Sprintf(ownTemplate, 90)), "stay as they are: own-port, own-port-copied; to update them, run futago template update own")
 	warnings, err := d.template(resource.Change{Remove: "own"})
 	d.Must(err)
 	d.warned(warnings, "stay as they are: own-port, own-port-copied")
 	d.stores(monitoring.Monitors, "own-port", `"port":80`)
 
 	d.released = false
-	d.warned(d.set(fmt.Sprintf(ownTemplate, 91)), "discards the edits of tcp.port")
+	d.warned(d.set(fmt.Sprintf(ownTemplate, 91)), "")
 	d.stores(monitoring.Monitors, "own-port", `"port":91`)
+	d.stores(monitoring.Monitors, "own-port-copied", `"port":91`)
 }
 
 func TestRemovedTemplateLeavesNothing(t *testing.T) {
@@ -182,7 +183,7 @@ func TestShippedTemplateTakesOver(t *testing.T) {
 // Every shipped template recognises its own monitors as unedited.
 func TestShippedMonitorsHaveNoEdits(t *testing.T) {
 	d := declared{owners: newOwners(t)}
-	d.edit(importing(`scopes: [{id: S}]`, false))
+	d.edit(importing(`{nodes: [{id: n}], scopes: [{id: S, nodes: [n]}]}`, false))
 	for _, a := range templates.All(nil) {
 		d.use(a.Name, "S", "", nil)
 		doc, _ := json.Marshal(a.Template)

@@ -93,6 +93,10 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		if err != nil {
 			return p, err
 		}
+		if err := e.adoptDependencies(ctx, k, &c); err != nil {
+			return p, err
+		}
+		c.Set = withoutOrigins(k, e.version(), c.Set)
 		catalog := Of(e.Replica, e.Keys)
 		catalog.Now = e.Now()
 		p.batch, out, err = catalog.Plan(ctx, k, c)
@@ -101,7 +105,7 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 			p.batch.Writes = append(p.batch.Writes, record.Doc{Class: t.Class, Name: t.Name})
 		}
 		if err == nil && k == templates.Templates && !repeated {
-			err = e.followTemplates(ctx, c, &p)
+			err = e.followTemplates(ctx, &p)
 		}
 		if err == nil && !p.removal {
 			err = cmp.Or(checkRelayedMonitors(p.batch.Writes, request.MayWrite), e.checkCredentialUsers(ctx, p.batch.Writes))
@@ -113,6 +117,11 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 			var notes []string
 			notes, err = e.effectsOnWork(ctx, p.batch.Writes)
 			p.notes = append(notes, p.notes...)
+		}
+		if err == nil {
+			var notes []string
+			notes, err = e.effectsOnAlerting(ctx, k, c)
+			p.notes = append(p.notes, notes...)
 		}
 		return p, err
 	})
@@ -248,6 +257,9 @@ func (e Editor) complete(ctx context.Context, b *record.Batch, nodes *command.Ch
 		return err
 	}
 	if err := destination.Start(ctx, e.Replica.Records(), b, max(start.Event, 1)-1); err != nil {
+		return err
+	}
+	if err := e.markNewSite(ctx, b); err != nil {
 		return err
 	}
 	var removed []futago.FacilityID

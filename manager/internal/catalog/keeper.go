@@ -102,10 +102,7 @@ func (k SecretKeeper) seal(ctx context.Context, r *task.Replica) (done bool, fai
 			docs, err = Of(r, k.Keys).SealStored(ctx, kind)
 		}
 		for done = done && len(docs) == 0; err == nil && len(docs) > 0; {
-			n, size := 1, len(docs[0].Value)
-			for ; n < min(len(docs), record.MaxWrites) && size+len(docs[n].Value) < sealBatchBytes; n++ {
-				size += len(docs[n].Value)
-			}
+			n := batchLength(docs)
 			b.Writes, docs = docs[:n], docs[n:]
 			err = Editor{Replica: r, Keys: k.Keys, ID: task.NewID(), Propose: func(ctx context.Context, id command.ID, p command.Proposal) error {
 				return k.Env.Propose(ctx, r, id, p)
@@ -116,4 +113,13 @@ func (k SecretKeeper) seal(ctx context.Context, r *task.Replica) (done bool, fai
 		}
 	}
 	return done, failed
+}
+
+// batchLength returns how many of the documents the next log entry takes.
+func batchLength(docs []record.Doc) int {
+	n, size := 1, len(docs[0].Value)
+	for ; n < min(len(docs), record.MaxWrites) && size+len(docs[n].Value) < sealBatchBytes; n++ {
+		size += len(docs[n].Value)
+	}
+	return n
 }

@@ -128,6 +128,7 @@ func (o *overlay) plan(ctx context.Context, k resource.Kind, c resource.Change) 
 			return err
 		}
 	}
+	c.Set = withoutOrigins(k, o.catalog.Version, c.Set)
 	return o.add(o.catalog.Plan(ctx, k, c))
 }
 
@@ -143,4 +144,19 @@ func setAll[T any](ctx context.Context, o *overlay, k *resource.Declaration[T], 
 		c.Set = append(c.Set, doc)
 	}
 	return o.plan(ctx, k, c)
+}
+
+// planned returns a site's monitors and dependencies with those that the steps so far have added,
+// so that a further template chooses other names. The added ones have only their names.
+func (o *overlay) planned(s templates.Site) ([]monitoring.Monitor, []alert.Dependency) {
+	monitors, dependencies := slices.Clip(s.Monitors), slices.Clip(s.Dependencies)
+	for _, w := range o.batch.Writes {
+		switch w.Class {
+		case monitoring.Monitors.Class:
+			monitors = append(monitors, monitoring.Monitor{Name: w.Name})
+		case alert.Dependencies.Class:
+			dependencies = append(dependencies, alert.Dependency{Name: w.Name})
+		}
+	}
+	return monitors, dependencies
 }

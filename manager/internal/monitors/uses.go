@@ -48,7 +48,9 @@ func (d *definition) usedBy(node futago.FacilityID) *definition {
 }
 
 // sharedRevision leaves out the nodes' uses, so that an edit for one node restarts no other's check.
+// The origin changes no check either.
 func sharedRevision(m monitoring.Monitor) string {
+	m.From = nil
 	m.Uses = nil
 	return digest(m)
 }

@@ -15,6 +15,14 @@ func (s Monitors) UseTemplate(ctx context.Context, a subject.Actor, in templates
 	return e.UseTemplate(ctx, in)
 }
 
+func (s Monitors) UpdateTemplate(ctx context.Context, a subject.Actor, name string) (templates.UpdateOutcome, error) {
+	e, err := s.Editor(a)
+	if err != nil {
+		return templates.UpdateOutcome{}, err
+	}
+	return e.UpdateTemplate(ctx, name)
+}
+
 func (s Monitors) TemplateOwners(ctx context.Context) (templates.Survey, error) {
 	replica, err := s.Env.Replica()
 	if err != nil {

@@ -190,7 +190,8 @@ func (d *document) field(s *schema, within []string) (f Field, recurs bool, err 
 func (d *document) properties(s *schema, within []string) (list []Field, recurs bool, _ error) {
 	topLevel := len(within) == 1
 	for _, key := range slices.Sorted(maps.Keys(s.Properties)) {
-		if s.Properties[key].ReadOnly {
+		isOrigin := strings.HasSuffix(s.Properties[key].Ref, "/TemplateOrigin") // the managers keep it
+		if s.Properties[key].ReadOnly || isOrigin {
 			continue
 		}
 		f, again, err := d.field(s.Properties[key], within)

@@ -87,6 +87,9 @@ type Solo struct {
 	Clock time.Time
 	// Entries is the log.
 	Entries []machine.Entry
+
+	// index and term are those of the last entry of a stored cluster.
+	index, term uint64
 }
 
 // NewSolo returns an empty replica at the newest cluster version.
@@ -103,15 +106,30 @@ func NewSoloAt(tb testing.TB, clock time.Time, v clusterversion.Version) *Solo {
 	return s
 }
 
-func (s *Solo) open() *task.Replica {
-	r, err := Open(s.Context(), filepath.Join(s.TempDir(), "state.db"))
+// NewSoloFrom returns the replica of a stored cluster, at its release's cluster version. It cannot be verified.
+func NewSoloFrom(tb testing.TB, stored Stored) *Solo {
+	s := &Solo{Client: &Client{TB: tb}}
+	path := filepath.Join(MemoryDir(tb), "state.db")
+	s.Must(stored.Write(path))
+	r := s.openAt(path)
+	last, err := r.Store.Applied(s.Context())
+	s.Must(err)
+	s.index, s.term, s.Clock = last.Index, last.Term, time.Unix(0, last.LogTime)
+	s.Replica, s.Now, s.Commit = func() *task.Replica { return r }, func() time.Time { return s.Clock }, s.apply
+	return s
+}
+
+func (s *Solo) open() *task.Replica { return s.openAt(filepath.Join(s.TempDir(), "state.db")) }
+
+func (s *Solo) openAt(path string) *task.Replica {
+	r, err := Open(s.Context(), path)
 	s.Must(err)
 	s.Cleanup(func() { s.Must(r.Store.Close()) })
 	return r
 }
 
 func (s *Solo) apply(data []byte) error {
-	s.Entries = append(s.Entries, machine.Entry{Index: uint64(len(s.Entries) + 1), Term: 1, Data: data})
+	s.Entries = append(s.Entries, machine.Entry{Index: s.index + uint64(len(s.Entries)+1), Term: s.term + 1, Data: data})
 	results, err := s.Replica().Machine.Apply(s.Context(), s.Entries[len(s.Entries)-1:])
 	s.Must(err)
 	return results[0].Err()

@@ -1,0 +1,262 @@
+package templates
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/origin"
+	"github.com/futago/futago/internal/text/human"
+)
+
+// The monitors and dependencies that no file defines are derived from the files' templates and nodes.
+
+// SetTemplates sets Available to the cluster's templates as the files' own leave them.
+// With Prune, those are all of the site's. stored has the cluster's monitors.
+func (f *Files) SetTemplates(own []Template, stored Site) {
+	before := f.Stored.all
+	f.Available, f.followed = nil, map[string]bool{}
+	for _, next := range (Library{Own: own, Recorded: Recorded(before)}).Available(stored.Monitors) {
+		old := Lookup(before, next.Name)
+		replacesPruned := f.Prune && old.Exists() && !old.Shipped
+		if !next.Shipped || replacesPruned {
+			f.followed[next.Name] = true
+			f.Available = append(f.Available, *old.Becomes(next, stored.Monitors))
+		}
+	}
+	for i := range before {
+		stays := before[i].Shipped || !f.Prune
+		if stays && !f.followed[before[i].Name] {
+			f.Available = append(f.Available, before[i])
+		}
+	}
+	slices.SortFunc(f.Available, func(a, b Available) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+// SettleOrigins gives the files' monitors and dependencies the origins that they will be stored with.
+func (f *Files) SettleOrigins(stored Site) {
+	before := map[string]*origin.TemplateOrigin{}
+	for i := range stored.Monitors {
+		before[monitorPath(stored.Monitors[i].Name)] = stored.Monitors[i].From
+	}
+	for i := range stored.Dependencies {
+		before[dependencyPath(stored.Dependencies[i].Name)] = stored.Dependencies[i].From
+	}
+	stored.Index = f.Index
+	Adopt(f.Available, stored, f.Monitors)
+	for i := range f.Monitors {
+		m := &f.Monitors[i]
+		m.From = origin.Settle(m.Name, m.From, before[monitorPath(m.Name)])
+	}
+	stored.Monitors = slices.Concat(f.Monitors, stored.Monitors)
+	AdoptDependencies(stored, f.Dependencies)
+	for i := range f.Dependencies {
+		d := &f.Dependencies[i]
+		d.From = origin.Settle(d.Name, d.From, before[dependencyPath(d.Name)])
+	}
+}
+
+// objectsOn returns the template's monitors and its dependency on a node or scope.
+func (p *planner) objectsOn(on futago.FacilityID) (list []resource.Target) {
+	for _, member := range slices.Sorted(maps.Keys(p.installed[on])) {
+		list = append(list, resource.Target{Class: monitoring.Monitors.Class, Name: p.installed[on][member].Name})
+	}
+	d := p.dependencyIn(p.Site.Dependencies, on)
+	if d != nil {
+		list = append(list, resource.Target{Class: alert.Dependencies.Class, Name: d.Name})
+	}
+	return list
+}
+
+// Unused returns the objects on the scope of each template that pruning leaves without nodes, by
+// template. wanted is the repository from [Files.Read].
+func (f *Files) Unused(wanted futago.Repository) map[string][]resource.Target {
+	unused := map[string][]resource.Target{}
+	for _, p := range f.Stored.inUse {
+		_, stored := f.Index.Scope(p.shared())
+		listed := slices.ContainsFunc(wanted.Scopes, func(s futago.Scope) bool { return s.ID == p.shared() })
+		if f.Prune && stored && !listed && len(f.byNodes(p.Name)) == 0 {
+			unused[p.Name] = p.objectsOn(p.shared())
+		}
+	}
+	return unused
+}
+
+// Keep adds the scope of an unused template to the repository, because something else uses it or its monitors.
+func (f *Files) Keep(wanted *futago.Repository, template string) {
+	f.kept[template] = true
+	wanted.Scopes = f.withScope(wanted.Scopes, template)
+}
+
+// CopiesOfPruned returns the objects that templates have made for the nodes that the files prune.
+func (f *Files) CopiesOfPruned() (list []resource.Target) {
+	for _, p := range f.Stored.inUse {
+		for on := range p.installed {
+			_, isNode := f.Index.Node(on)
+			if isNode && !f.stays(on) {
+				list = append(list, p.objectsOn(on)...)
+			}
+		}
+	}
+	return list
+}
+
+// Derive returns what the files mean for the monitors and dependencies that they do not define, and
+// the warnings about what stays. s has all those objects as the files' own leave them, and receives the changes.
+func (f *Files) Derive(s *Site) (Writes, error) {
+	d := derivation{Files: f, site: s, inFiles: map[string]bool{}, changed: map[string]bool{}}
+	for i := range f.Monitors {
+		d.inFiles[monitorPath(f.Monitors[i].Name)] = true
+	}
+	for i := range f.Dependencies {
+		d.inFiles[dependencyPath(f.Dependencies[i].Name)] = true
+	}
+	for i := range f.Available {
+		if err := d.derive(&f.Available[i]); err != nil {
+			return Writes{}, err
+		}
+	}
+	for i := range s.Monitors {
+		name := s.Monitors[i].Name
+		if d.changed[name] && !slices.Contains(d.out.Removals, monitorPath(name)) {
+			d.out.Monitors = append(d.out.Monitors, s.Monitors[i])
+		}
+	}
+	return d.out, nil
+}
+
+type derivation struct {
+	*Files
+	site *Site
+	// inFiles has the paths of the objects that the files define, and changed the names of the derived monitors.
+	inFiles, changed map[string]bool
+	out              Writes
+}
+
+func (d *derivation) derive(a *Available) error {
+	p := a.planner(*d.site)
+	given := d.givenTo(p)
+	d.warnOfPauses(p)
+	for on := range given {
+		if !d.MonitorsElsewhere {
+			d.enable(p, on)
+		}
+	}
+	var overridden []string
+	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
+		outdated := slices.ContainsFunc(p.currentOn(on), func(m *monitoring.Monitor) bool { return p.baseOf(m) != &p.Template })
+		if d.followed[a.Name] && outdated {
+			kept, err := d.follow(a, on)
+			if err != nil {
+				return err
+			}
+			overridden = append(overridden, kept...)
+		} else if given[on] || d.followed[a.Name] {
+			d.warnOfEdits(p, on)
+		}
+	}
+	if len(overridden) > 0 {
+		d.out.warn(inputfact.FileOverridesTemplate.New(a.Name, human.Few(overridden)))
+	}
+	return nil
+}
+
+// givenTo returns the nodes and scopes whose monitors check the nodes to which the files give a template.
+func (d *derivation) givenTo(p *planner) nodeSet {
+	targets := nodeSet{}
+	for id := range d.inFile {
+		if len(p.installed) > 0 && (d.wished(p.Name, id) || d.listed[p.shared()][id]) {
+			targets[cmp.Or(p.through(id), p.shared())] = true
+		}
+	}
+	return targets
+}
+
+// enable undoes the disabling of monitors that no file asks for. It changes the site's monitors in place.
+func (d *derivation) enable(p *planner, on futago.FacilityID) {
+	for member, m := range p.installed[on] {
+		base := p.baseOf(m)
+		i := base.member(member)
+		meant := d.inFiles[monitorPath(m.Name)] || i >= 0 && base.Monitors[i].Disabled
+		if m.Disabled && !meant {
+			m.Disabled, d.changed[m.Name] = false, true
+		}
+	}
+}
+
+// follow has a node's or scope's objects follow the template, and returns those that the files keep from it.
+func (d *derivation) follow(a *Available, on futago.FacilityID) (kept []string, _ error) {
+	plan, err := Reconcile(*d.site, a, Goal{Follow: []futago.FacilityID{on}})
+	if err != nil {
+		return nil, err
+	}
+	plan.NameClearedUses()
+	outcome := plan.UpdateOutcome(*d.site, a.Version)
+	definesSome := d.defines(a.Name, on)
+	wins := func(path string) bool { return d.inFiles[path] || definesSome && d.Prune } // pruning leaves only the files' own
+	kept = slices.DeleteFunc(slices.Concat(outcome.Added, outcome.Changed, outcome.Removed), func(path string) bool { return !wins(path) })
+	plan.Monitors = slices.DeleteFunc(plan.Monitors, func(m monitoring.Monitor) bool { return wins(monitorPath(m.Name)) })
+	plan.Removals = slices.DeleteFunc(plan.Removals, wins)
+	prunesDependency := d.Prune && d.Dependencies != nil && !d.sparedTargets(d.Stored.find(a.Name))[on]
+	plan.Dependencies = slices.DeleteFunc(plan.Dependencies, func(next alert.Dependency) bool { return prunesDependency || wins(dependencyPath(next.Name)) })
+	for i := range plan.Monitors {
+		d.changed[plan.Monitors[i].Name] = true
+	}
+	d.site.Monitors = plan.monitorsAfter(d.site.Monitors)
+	d.site.Dependencies = slices.Concat(plan.Dependencies, d.site.Dependencies)
+	d.out.Dependencies = append(d.out.Dependencies, plan.Dependencies...)
+	d.out.Removals = append(d.out.Removals, plan.Removals...)
+	if !definesSome {
+		d.out.Warnings = append(d.out.Warnings, plan.Warnings...)
+	}
+	return kept, nil
+}
+
+// warnOfEdits names what was changed by hand in the monitors of a node or scope, and stays.
+func (d *derivation) warnOfEdits(p *planner, on futago.FacilityID) {
+	base := p.baseOn(on)
+	values := p.valuesOn(base, on)
+	for i := range base.Monitors {
+		member := &base.Monitors[i]
+		m := p.installed[on][member.Name]
+		if m == nil && !d.defines(p.Name, on) {
+			d.out.warn(inputfact.MemberMissing.New(on, member.Name, p.Name))
+		}
+		if m == nil || d.inFiles[monitorPath(m.Name)] {
+			continue
+		}
+		edited := p.editsOf(m, values)
+		added := slices.DeleteFunc(slices.Clone(m.Overrides), func(o monitoring.Override) bool { return p.installed[o.On] != nil && exempts(o.On)(o) })
+		if len(added) != len(member.Overrides) {
+			edited = append(edited, "overrides")
+		}
+		if len(edited) > 0 {
+			d.out.warn(inputfact.EditsKept.New(m.Name, human.Few(edited), p.Name))
+		}
+	}
+}
+
+// warnOfPauses names the nodes that list the template, and stay paused although their entry does not say so.
+func (d *derivation) warnOfPauses(p *planner) {
+	paused := nodeSet{}
+	for on, monitors := range p.installed {
+		for _, m := range monitors {
+			for _, u := range m.Uses {
+				values, listed := d.wishes[u.Node][p.Name]
+				_, stated := values[pausedKey]
+				if u.Paused && listed && !stated && p.through(u.Node) == on {
+					paused[u.Node] = true
+				}
+			}
+		}
+	}
+	if len(paused) > 0 {
+		d.out.Warnings = append(d.out.Warnings, fact.Text(inputfact.ChecksPaused.New(p.Name, human.Few(paused.sorted()))))
+	}
+}

@@ -1,0 +1,203 @@
+package configdir
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/url"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/origin"
+	"github.com/futago/futago/internal/site/kinds"
+)
+
+// Templates derive monitors and dependencies from the files. A plan compares, validates and writes
+// them like those that the files define.
+
+// derive records the objects that follow from the files' templates and nodes.
+func (t *templatePlan) derive(ctx context.Context) error {
+	writes, err := t.Derive(&t.site)
+	if err != nil {
+		return err
+	}
+	for _, text := range writes.Warnings {
+		warn(ctx, text)
+	}
+	for _, path := range writes.Removals {
+		plural, name, _ := strings.Cut(path, "/")
+		t.removed[resource.Target{Class: kinds.At("/api/v1/" + plural).Describe().Class, Name: name}] = true
+	}
+	for i := range writes.Monitors {
+		if err := addDerived(t, monitoring.Monitors, &writes.Monitors[i]); err != nil {
+			return err
+		}
+	}
+	for i := range writes.Dependencies {
+		if err := addDerived(t, alert.Dependencies, &writes.Dependencies[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func addDerived[T any](t *templatePlan, k *resource.Declaration[T], v *T) error {
+	doc, err := Encode(v)
+	if err != nil {
+		return err
+	}
+	o := object{name: nameOf(doc), doc: doc}
+	o.refs, err = k.JSON().Refs(doc)
+	o.refs = withoutExceptions(o.refs)
+	t.derived[k] = append(t.derived[k], o)
+	return err
+}
+
+// withoutExceptions leaves out a monitor's references to single nodes, which the manager drops with the node.
+func withoutExceptions(refs []resource.Ref) []resource.Ref {
+	return slices.DeleteFunc(refs, func(r resource.Ref) bool { return r.Field == "uses" || r.Field == "overrides" })
+}
+
+// changes reports whether templates write or remove objects of a kind.
+func (t *templatePlan) changes(k resource.Kind) bool {
+	for target := range t.removed {
+		if target.Class == k.Describe().Class {
+			return true
+		}
+	}
+	return len(t.derived[k]) > 0
+}
+
+// storedRefs returns those references of a stored object without a file that pruning must respect.
+func (t *templatePlan) storedRefs(s section, o object) []resource.Ref {
+	target := resource.Target{Class: s.info.Class, Name: o.name}
+	rewritten := slices.ContainsFunc(t.derived[s.kind], func(next object) bool { return next.name == o.name })
+	switch {
+	case rewritten || t.removed[target]:
+		return nil
+	case t.owned[target]:
+		return withoutExceptions(o.refs)
+	}
+	return o.refs
+}
+
+// setOrigins gives the monitors or dependencies of a section the origins that the cluster will store.
+func (t *templatePlan) setOrigins(s section, objects []object) (err error) {
+	hasOrigins := s.kind == monitoring.Monitors || s.kind == alert.Dependencies
+	for i := 0; hasOrigins && err == nil && i < len(objects); i++ {
+		settled := t.origins[resource.Target{Class: s.info.Class, Name: objects[i].name}]
+		objects[i].doc, err = s.edit(objects[i].doc, func(v reflect.Value) {
+			from := v.FieldByName("From")
+			if !templates.Recorded(t.Available) {
+				from.SetZero()
+			} else if settled != nil {
+				from.Set(reflect.ValueOf(settled))
+			}
+		})
+	}
+	return err
+}
+
+// settleOrigins records the origins of the files' objects, and which stored monitors have one.
+func (t *templatePlan) settleOrigins(stored templates.Site) {
+	t.SettleOrigins(stored)
+	t.origins, t.owned = map[resource.Target]*origin.TemplateOrigin{}, targets{}
+	for i := range t.Monitors {
+		t.origins[resource.Target{Class: monitoring.Monitors.Class, Name: t.Monitors[i].Name}] = t.Monitors[i].From
+	}
+	for i := range t.Dependencies {
+		t.origins[resource.Target{Class: alert.Dependencies.Class, Name: t.Dependencies[i].Name}] = t.Dependencies[i].From
+	}
+	for i := range stored.Monitors {
+		t.owned[resource.Target{Class: monitoring.Monitors.Class, Name: stored.Monitors[i].Name}] = stored.Monitors[i].From.Owner() != ""
+	}
+}
+
+// retireTemplates prunes the scope and the objects of each template that loses its last node,
+// unless something else uses them. It also prunes the copies of the nodes that go.
+func (p *Plan) retireTemplates(ctx context.Context, files map[string][]byte) error {
+	t := &p.templates
+	for _, target := range t.CopiesOfPruned() {
+		t.removed[target] = true
+	}
+	unused := t.Unused(t.wanted)
+	if len(unused) == 0 {
+		return nil
+	}
+	named := namedIn(files)
+	for _, template := range slices.Sorted(maps.Keys(unused)) {
+		used, err := p.hasOtherUsers(ctx, files, named, template, unused[template])
+		if err != nil {
+			return err
+		}
+		if used {
+			t.Keep(&t.wanted, template)
+			continue
+		}
+		for _, target := range unused[template] {
+			t.removed[target] = true
+		}
+	}
+	return nil
+}
+
+// namedIn returns what the objects of the files refer to.
+func namedIn(files map[string][]byte) targets {
+	named := targets{}
+	for _, s := range sections() {
+		objects, _ := s.parse(files[s.file()]) // the comparison reports a mistake
+		for _, o := range objects {
+			for _, r := range o.refs {
+				named[r.Target()] = true
+			}
+		}
+	}
+	return named
+}
+
+// hasOtherUsers reports whether anything that stays uses a template's scope, or one of its objects there.
+func (p *Plan) hasOtherUsers(ctx context.Context, files map[string][]byte, named targets, template string, own []resource.Target) (bool, error) {
+	isParent := slices.ContainsFunc(p.templates.wanted.Scopes, func(s futago.Scope) bool { return string(s.Parent) == template })
+	used := isParent || named[resource.Target{Class: resource.ClassFacility, Name: template}]
+	paths := []string{kinds.Scopes.Plural + "/" + template}
+	for _, target := range own {
+		if target.Class == monitoring.Monitors.Class {
+			used = used || named[target] || named[resource.Target{Class: resource.ClassAlert, Name: target.Name}]
+			paths = append(paths, monitoring.Monitors.Plural+"/"+target.Name)
+		}
+	}
+	for i := 0; !used && i < len(paths); i++ {
+		var links []resource.Link
+		err := p.client.Get(ctx, resource.ReferencesPath, url.Values{"to": {paths[i]}}, &links)
+		if err != nil && futago.CodeOf(err) != futago.CodeNotFound {
+			return false, fmt.Errorf("the users of %s: %w", paths[i], err)
+		}
+		used = slices.ContainsFunc(links, func(l resource.Link) bool { return !l.Pattern && p.stays(ctx, files, l, own) })
+	}
+	return used, nil
+}
+
+// stays reports whether the object of a stored link is neither one of own, nor replaced or pruned by a file.
+func (p *Plan) stays(ctx context.Context, files map[string][]byte, l resource.Link, own []resource.Target) bool {
+	all := sections()
+	i := slices.IndexFunc(all, func(s section) bool { return s.info.Name == l.Kind })
+	if i < 0 {
+		return false // the repository's file has all nodes and scopes
+	}
+	s := all[i]
+	target := resource.Target{Class: s.info.Class, Name: l.Object}
+	if slices.Contains(own, target) || p.templates.removed[target] {
+		return false
+	}
+	if _, given := files[s.file()]; !given {
+		return true
+	}
+	configured, _ := s.fetch(ctx, p.client) // the comparison reports a failure
+	return !slices.ContainsFunc(configured, func(o object) bool { return o.name == l.Object })
+}

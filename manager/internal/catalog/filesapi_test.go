@@ -1,0 +1,111 @@
+package catalog_test
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/manager/internal/catalog"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/repository"
+)
+
+// connect returns a client of the routes that futago apply uses. They call the replica's own editor.
+func (o *owners) connect() *client.Client {
+	socket := filepath.Join(replicatest.MemoryDir(o.TB), "api")
+	listener, err := new(net.ListenConfig).Listen(o.Context(), "unix", socket)
+	o.Must(err)
+	server := &httptest.Server{Listener: listener, Config: &http.Server{Handler: http.HandlerFunc(o.serve)}} //nolint:gosec // only the test connects
+	server.Start()
+	o.Cleanup(server.Close)
+	c, err := client.New(client.Config{Socket: socket})
+	o.Must(err)
+	return c
+}
+
+func (o *owners) serve(w http.ResponseWriter, r *http.Request) {
+	request := &resource.Request{DryRun: r.URL.Query().Has("dry_run")}
+	for _, value := range r.URL.Query()["assume"] {
+		class, name, _ := strings.Cut(value, ":")
+		request.Assumed = append(request.Assumed, resource.Target{Class: class, Name: name})
+	}
+	reply, err := o.answer(resource.WithRequest(r.Context(), request), r)
+	if err != nil {
+		w.Header().Set("Content-Type", "application/problem+json")
+		w.WriteHeader(http.StatusConflict)
+		reply, _ = json.Marshal(map[string]string{"code": string(futago.CodeOf(err)), "detail": err.Error()})
+	}
+	_, _ = w.Write(reply)
+}
+
+func replyWith[T any](v T, err error) ([]byte, error) {
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(v)
+}
+
+func (o *owners) answer(ctx context.Context, r *http.Request) ([]byte, error) {
+	body, _ := io.ReadAll(r.Body)
+	switch r.Method + " " + r.URL.Path {
+	case "GET /api/v1/repository":
+		return json.Marshal(o.Replica().Machine.Index(private.Key{}).Repository())
+	case "PUT /api/v1/repository":
+		return replyWith(o.Editor().ChangeRepository(ctx, importing(string(body), false)))
+	case "POST /api/v1/repository/removals":
+		var ids []futago.FacilityID
+		_ = json.Unmarshal(body, &ids)
+		return replyWith(o.Editor().ChangeRepository(ctx, func(e *repository.Edit) (err error) {
+			for i := 0; err == nil && i < len(ids); i++ {
+				err = e.Remove(ids[i])
+			}
+			return err
+		}))
+	case "GET " + templates.AvailablePath:
+		survey, err := o.surveys.Survey(ctx, o.Replica())
+		return replyWith(survey.Available(), err)
+	case "GET " + resource.ReferencesPath:
+		plural, name, _ := strings.Cut(r.URL.Query().Get("to"), "/")
+		return replyWith(catalog.Of(o.Replica(), replicatest.Keys{}).Users(ctx, kinds.At("/api/v1/"+plural), name))
+	}
+	var change resource.Change
+	path := r.URL.Path
+	switch r.Method {
+	case http.MethodGet:
+		return o.list(ctx, kinds.At(path))
+	case http.MethodDelete:
+		path, change.Remove = filepath.Dir(path), filepath.Base(path)
+	default:
+		_ = json.Unmarshal(body, &change.Set)
+	}
+	out, err := o.Editor().Change(ctx, kinds.At(path), func(context.Context) (resource.Change, error) { return change, nil })
+	return replyWith(out.Objects, err)
+}
+
+// list leaves out the kinds that have routes of their own.
+func (o *owners) list(ctx context.Context, k resource.Kind) ([]byte, error) {
+	if k.Describe().Only != "" {
+		return []byte("{}"), nil
+	}
+	docs := []json.RawMessage{}
+	if k.Describe().OwnRoutes {
+		return json.Marshal(docs)
+	}
+	objects, err := catalog.Of(o.Replica(), replicatest.Keys{}).List(ctx, k, record.Range{})
+	for _, object := range objects {
+		docs = append(docs, object.Value)
+	}
+	return replyWith(docs, err)
+}

@@ -1,0 +1,317 @@
+package catalog_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/internal/test/tier"
+	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
+	"github.com/futago/futago/raftfsm/command"
+	"github.com/futago/futago/repository"
+)
+
+// running returns the checks that the stored monitors run, as the model writes them.
+func (o *owners) running() (list []string) {
+	x := o.Replica().Machine.Index(private.Key{})
+	for _, m := range o.monitors() {
+		for _, node := range x.Nodes(m.On) {
+			_, enabled := monitoring.NewPolicy(&m).ForNode(x, node)
+			own, err := m.UsedBy(node)
+			o.Must(err)
+			switch {
+			case !enabled || m.Disabled:
+			case own.TCP != nil:
+				list = append(list, check(node, int(own.TCP.Port)))
+			default:
+				own.From, own.Uses = nil, nil
+				doc, _ := json.Marshal(own)
+				list = append(list, fmt.Sprint(node, " ", string(doc)))
+			}
+		}
+	}
+	slices.Sort(list)
+	return list
+}
+
+func (o *owners) monitors() []monitoring.Monitor {
+	list, err := monitoring.Monitors.All(o.Context(), o.Records())
+	o.Must(err)
+	return list
+}
+
+// editing makes random edits in a site and in its model.
+type editing struct {
+	*owners
+	model
+	rand *rand.Rand
+	api  *client.Client
+	// prunes says that the model has the whole site, so that files can be pruned.
+	prunes bool
+	ports  int
+}
+
+func pick[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] }
+
+func (e *editing) newPort() int {
+	e.ports++
+	return 1000 + e.ports
+}
+
+// The templates share the names of their members, and so do the monitors that are written by hand.
+func (e *editing) memberName() string { return pick(e.rand, "port", "service", "ssh-port") }
+
+func (e *editing) revised(d definition) definition {
+	switch e.rand.IntN(4) {
+	case 0:
+		d.member = e.memberName()
+	case 1:
+		d.second = pick(e.rand, 0, e.newPort())
+	default:
+		d.port = e.newPort()
+	}
+	return d
+}
+
+func valuesOf(node futago.FacilityID, u modelUse) futago.TemplateValues {
+	values := futago.TemplateValues{}
+	if node == copiedNode {
+		values["confirm"] = "3"
+	}
+	if u.port != 0 {
+		values["port"] = futago.TemplateValue(fmt.Sprint(u.port))
+	}
+	return values
+}
+
+// listOf returns a node with the list of templates that the model has for it.
+func (e *editing) listOf(node futago.FacilityID) futago.Node {
+	n := futago.Node{ID: node, Templates: futago.NodeTemplates{}}
+	for name, t := range e.templates {
+		if u, uses := t.uses[node]; uses {
+			n.Templates[name] = valuesOf(node, u)
+		}
+	}
+	return n
+}
+
+// swap changes in the model which templates a node has, and with which values. Pauses stay.
+func (e *editing) swap(node futago.FacilityID, mayDrop bool) {
+	for _, name := range slices.Sorted(maps.Keys(e.templates)) {
+		t := e.templates[name]
+		switch choice := e.rand.IntN(4); {
+		case choice == 0:
+			t.use(node, modelUse{pick(e.rand, 0, e.newPort()), t.uses[node].paused})
+		case choice == 1 && mayDrop:
+			t.drop(node)
+		}
+	}
+}
+
+func (e *editing) command(name string, node futago.FacilityID) string {
+	t := e.templates[name]
+	u, uses := t.uses[node]
+	action := templates.Set
+	if uses {
+		action = pick(e.rand, templates.Set, templates.Pause, templates.Resume, templates.Drop)
+	}
+	var values futago.TemplateValues
+	switch action {
+	case templates.Set:
+		u.port = pick(e.rand, u.port, e.newPort())
+		values = valuesOf(node, u)
+	case templates.Pause, templates.Resume:
+		u.paused = action == templates.Pause
+	case templates.Drop:
+	}
+	e.use(name, string(node), action, values)
+	t.use(node, u)
+	if action == templates.Drop {
+		t.drop(node)
+	}
+	return fmt.Sprint(action, values)
+}
+
+// writeByHand adds a monitor whose name a template could want. It may be a copy of a template's, with its origin.
+func (e *editing) writeByHand(node futago.FacilityID) string {
+	stored := e.monitors()
+	name := pick(e.rand, e.memberName(), "second") + pick(e.rand, "", "-"+string(node), "-S")
+	if slices.ContainsFunc(stored, func(m monitoring.Monitor) bool { return m.Name == name }) {
+		return name + " is taken"
+	}
+	port := e.newPort()
+	m := monitoring.Monitor{Name: name, On: node}
+	e.Must(json.Unmarshal(fmt.Appendf(nil, `{"tcp":{"port":%d}}`, port), &m))
+	if len(stored) > 0 && e.rand.IntN(2) == 0 {
+		m.From = pick(e.rand, stored...).From
+	}
+	if m.From != nil {
+		m.Confirm = 2
+	}
+	doc, _ := json.Marshal(&m)
+	e.setMonitor(string(doc), "")
+	e.others = append(e.others, check(node, port))
+	return string(doc)
+}
+
+func (e *editing) disable(name string) {
+	t := e.templates[name]
+	for _, m := range e.monitors() {
+		if t.shared != nil && string(m.On) == name && m.TCP.Port == uint16(t.shared.port) { //nolint:gosec // it is small
+			m.Disabled, t.disabled = true, true
+			doc, _ := json.Marshal(&m)
+			e.setMonitor(string(doc), "*")
+		}
+	}
+}
+
+// apply edits files that say what the model does, and applies them twice.
+func (e *editing) apply(edited string, node futago.FacilityID) string {
+	prune := e.prunes && e.rand.IntN(2) == 0
+	e.templates[edited].definition = pick(e.rand, e.templates[edited].definition, e.revised(e.templates[edited].definition))
+	for _, t := range e.templates {
+		t.follow()
+	}
+	e.swap(node, prune)
+	r := futago.Repository{Nodes: []futago.Node{{ID: scopedNode}}, Scopes: []futago.Scope{{ID: "S", Nodes: []futago.FacilityID{scopedNode}}}}
+	for _, id := range modelNodes {
+		r.Nodes = append(r.Nodes, e.listOf(id))
+	}
+	var docs []string
+	for name, t := range e.templates {
+		docs = append(docs, t.json(name))
+		t.disabled = t.disabled && !t.hasSharingNodes()
+		if prune && len(t.uses) == 0 {
+			t.shared, t.disabled = nil, false
+		}
+	}
+	nodes, _ := json.Marshal(r)
+	files := map[string][]byte{"repository.yaml": nodes, "templates.yaml": []byte(strings.Join(docs, "\n"))}
+	plan, err := configdir.PlanFiles(e.Context(), e.api, files, prune)
+	e.Must(err)
+	e.Must(plan.Apply(e.Context()))
+	again, err := configdir.PlanFiles(e.Context(), e.api, files, prune)
+	e.Must(err)
+	for _, c := range again.Changes {
+		e.Errorf("a second apply changes %s from %s to %s", c.Object, c.Before, c.After)
+	}
+	return fmt.Sprint("prune=", prune, " ", string(nodes), docs)
+}
+
+// step makes one edit, and describes it.
+func (e *editing) step() string {
+	name, node := pick(e.rand, slices.Sorted(maps.Keys(e.templates))...), pick(e.rand, modelNodes...)
+	t, site := e.templates[name], declared{owners: e.owners}
+	what := pick(e.rand, "command", "command", "command", "list", "list", "set", "set", "declare", "update", "copy", "scope", "by hand", "by hand", "disable", "apply", "apply", "apply")
+	var detail string
+	switch what {
+	case "command":
+		detail = e.command(name, node)
+	case "list":
+		e.swap(node, true)
+		detail = fmt.Sprint(e.listOf(node).Templates)
+		e.edit(func(r *repository.Edit) error {
+			return r.Import(futago.Repository{Nodes: []futago.Node{e.listOf(node)}}, false)
+		})
+	case "set", "declare":
+		t.definition, site.released = e.revised(t.definition), what == "set"
+		detail = t.json(name)
+		site.set(detail)
+		if what == "declare" {
+			t.follow()
+		}
+	case "update":
+		_, err := e.request(func(ctx context.Context) error {
+			_, err := e.Editor().UpdateTemplate(ctx, name)
+			return err
+		})
+		e.Must(err)
+		t.follow()
+	case "copy":
+		if len(e.templates) < 3 {
+			e.addTemplate(name+"-copy"+fmt.Sprint(len(e.templates)), t.definition)
+		}
+	case "scope":
+		_, err := e.Editor().UseTemplate(e.Context(), templates.TemplateIntent{Template: name, Names: []string{"S"}, Replace: true})
+		e.Must(err)
+		t.scoped = new(t.definition)
+	case "by hand":
+		detail = e.writeByHand(node)
+	case "disable":
+		e.disable(name)
+	case "apply":
+		detail = e.apply(name, node)
+	}
+	return fmt.Sprint(what, " ", name, " ", node, " ", detail)
+}
+
+func (e *editing) addTemplate(name string, d definition) {
+	e.templates[name] = &modelTemplate{definition: d, uses: map[futago.FacilityID]modelUse{}}
+	declared{owners: e.owners, released: true}.set(d.json(name))
+}
+
+func editAtRandom(o *owners, seed uint64, steps int, prunes bool) {
+	e := editing{owners: o, rand: rand.New(rand.NewPCG(seed, 7)), api: o.connect(), prunes: prunes}
+	e.model = model{templates: map[string]*modelTemplate{}, others: o.running()}
+	o.edit(importing(`{nodes: [{id: a}, {id: b}, {id: k}, {id: c}], scopes: [{id: S, nodes: [c]}]}`, false))
+	e.addTemplate("own", definition{member: "port", port: e.newPort()})
+	for i := range steps {
+		o.Logf("step %d: %s", i, e.step())
+		got, want := o.running(), e.checks()
+		if !slices.Equal(got, want) || o.Failed() {
+			o.Fatalf("seed %d: these checks run:\n%q\nthe model expects:\n%q", seed, got, want)
+		}
+	}
+}
+
+// After each edit through any entry point, exactly the checks run that the model expects.
+func TestRandomEditsOfTemplates(t *testing.T) {
+	for seed := range uint64(12) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			if seed > 0 {
+				tier.Long(t)
+			}
+			editAtRandom(newOwners(t), seed, 60, true)
+		})
+	}
+}
+
+// The same holds in the cluster of an earlier release, whose upgrade changes no check.
+func TestRandomEditsOfTemplatesAfterAnUpgrade(t *testing.T) {
+	for seed, stored := range []replicatest.Stored{replicatest.StoredV3, replicatest.StoredV4, replicatest.StoredV5, replicatest.StoredV6} {
+		t.Run(string(stored), func(t *testing.T) {
+			o := &owners{Solo: replicatest.NewSoloFrom(t, stored)}
+			before := o.running()
+			uses := func() string {
+				return fmt.Sprint(o.of("db1"), o.of("db2"), o.of("store"), o.of("blog"), o.of("h1"), o.of("h2"))
+			}
+			usesBefore := uses()
+			o.Must(o.Propose(command.Of(entry.RaiseVersion{To: clusterversion.Supported})))
+			_, err := o.Editor().RecordOrigins(t.Context())
+			o.Must(err)
+			if after := o.running(); !slices.Equal(after, before) || uses() != usesBefore {
+				t.Fatalf("before the upgrade: %q with %s\nafter it: %q with %s", before, usesBefore, after, uses())
+			}
+			for _, m := range o.monitors() {
+				byHand := slices.Contains([]string{"app", "backup", "closed", "slow"}, m.Name)
+				if byHand != (m.From == nil) {
+					t.Errorf("monitor %s has the origin %+v", m.Name, m.From)
+				}
+			}
+			editAtRandom(o, uint64(seed)+100, 20, false) //nolint:gosec // it is an index
+		})
+	}
+}

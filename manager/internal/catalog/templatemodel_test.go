@@ -1,0 +1,125 @@
+package catalog_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/futago/futago"
+)
+
+// The model says which checks should run. It knows nothing of origins, scopes or monitors' names.
+
+// The nodes that use templates. One always has a value that needs copies, and one is in the site's scope.
+const (
+	copiedNode futago.FacilityID = "k"
+	scopedNode futago.FacilityID = "c"
+)
+
+var modelNodes = []futago.FacilityID{"a", "b", copiedNode}
+
+// definition is a template with one or two TCP checks. The parameter port sets that of the first.
+type definition struct {
+	member string
+	port   int
+	// second is the port of the other check, or 0.
+	second int
+}
+
+func (d definition) json(name string) string {
+	monitors := fmt.Sprintf(`{"name":%q,"confirm":2,"tcp":{"port":%d}}`, d.member, d.port)
+	if d.second != 0 {
+		monitors += fmt.Sprintf(`,{"name":"second","confirm":2,"tcp":{"port":%d}}`, d.second)
+	}
+	return fmt.Sprintf(`{"name":%q,"down":%q,"monitors":[%s],"parameters":[{"name":"port","sets":["%[2]s.tcp.port"]},{"name":"confirm","sets":["%[2]s.confirm"]}]}`,
+		name, d.member, monitors)
+}
+
+type modelUse struct {
+	port   int // 0 without a value of its own
+	paused bool
+}
+
+type modelTemplate struct {
+	definition
+	uses map[futago.FacilityID]modelUse
+	// shared, copied and scoped are the definitions that run for each sort of node, or nil.
+	shared, copied, scoped *definition
+	// disabled says that the first shared check was disabled by hand.
+	disabled bool
+}
+
+type model struct {
+	templates map[string]*modelTemplate
+	// others are the checks that no edit of a template may touch.
+	others []string
+}
+
+func check(node futago.FacilityID, port int) string { return fmt.Sprint(node, " tcp ", port) }
+
+func (t *modelTemplate) use(node futago.FacilityID, u modelUse) {
+	t.uses[node] = u
+	running := &t.shared
+	if node == copiedNode {
+		running = &t.copied
+	}
+	if *running == nil {
+		*running = new(t.definition)
+	}
+}
+
+func (t *modelTemplate) drop(node futago.FacilityID) {
+	delete(t.uses, node)
+	if node == copiedNode {
+		t.copied = nil
+	}
+}
+
+func (t *modelTemplate) follow() {
+	if t.shared != nil && t.shared.member != t.member {
+		t.disabled = false
+	}
+	for _, running := range []*definition{t.shared, t.copied, t.scoped} {
+		if running != nil {
+			*running = t.definition
+		}
+	}
+}
+
+// hasSharingNodes reports whether a node uses the shared checks.
+func (t *modelTemplate) hasSharingNodes() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(t.uses)), func(id futago.FacilityID) bool { return id != copiedNode })
+}
+
+func (d *definition) checks(node futago.FacilityID, ownPort int, firstDisabled bool) (list []string) {
+	if ownPort == 0 {
+		ownPort = d.port
+	}
+	if !firstDisabled {
+		list = append(list, check(node, ownPort))
+	}
+	if d.second != 0 {
+		list = append(list, check(node, d.second))
+	}
+	return list
+}
+
+func (m *model) checks() []string {
+	list := slices.Clone(m.others)
+	for _, t := range m.templates {
+		if t.scoped != nil {
+			list = append(list, t.scoped.checks(scopedNode, 0, false)...)
+		}
+		for node, u := range t.uses {
+			switch {
+			case u.paused:
+			case node == copiedNode:
+				list = append(list, t.copied.checks(node, u.port, false)...)
+			default:
+				list = append(list, t.shared.checks(node, u.port, t.disabled)...)
+			}
+		}
+	}
+	slices.Sort(list)
+	return list
+}

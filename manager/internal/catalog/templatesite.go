@@ -1,0 +1,117 @@
+package catalog
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"sync/atomic"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/task"
+	"github.com/futago/futago/repository"
+)
+
+// earlierTemplates has the replaced definitions of the site's templates, while monitors come from them.
+const earlierTemplates record.Class[templates.Template] = "template version"
+
+// templateSite is the stored configuration that the templates' plans build on.
+type templateSite struct {
+	templates.Site
+	all     []templates.Available
+	library templates.Library
+}
+
+func (e Editor) version() clusterversion.Version { return e.Replica.Machine.Version(private.Key{}) }
+
+// readSite reads the templates with their monitors and dependencies. Secrets are masked.
+func readSite(ctx context.Context, r record.Reader, x *repository.Index, v clusterversion.Version) (s templateSite, err error) {
+	if s.library, err = readLibrary(ctx, r, v); err != nil {
+		return s, err
+	}
+	s.Index = x
+	if s.Monitors, err = readMonitors(ctx, r, s.library.Recorded); err != nil {
+		return s, err
+	}
+	if s.Dependencies, err = alert.Dependencies.All(ctx, r); err != nil {
+		return s, err
+	}
+	s.all = s.library.Available(s.Monitors)
+	s.Site = s.WithOrigins(s.all)
+	return s, nil
+}
+
+func readLibrary(ctx context.Context, r record.Reader, v clusterversion.Version) (l templates.Library, err error) {
+	if l.Own, err = templates.Templates.All(ctx, r); err != nil {
+		return l, err
+	}
+	docs, err := r.Scan(ctx, string(earlierTemplates), record.Range{})
+	if err != nil {
+		return l, err
+	}
+	l.Earlier = map[string]*templates.Template{}
+	for _, d := range docs {
+		l.Earlier[d.Name] = new(templates.Template)
+		if err := json.Unmarshal(d.Value, l.Earlier[d.Name]); err != nil {
+			return l, err
+		}
+	}
+	l.Recorded, err = recordsOrigins(ctx, r, v)
+	return l, err
+}
+
+// readMonitors returns all monitors. Where origins are recorded, it spares decoding the site's own,
+// which then have only their names.
+func readMonitors(ctx context.Context, r record.Reader, recorded bool) ([]monitoring.Monitor, error) {
+	docs, err := r.Scan(ctx, monitoring.Monitors.Class, record.Range{})
+	if err != nil {
+		return nil, err
+	}
+	list := make([]monitoring.Monitor, len(docs))
+	for i, d := range docs {
+		list[i].Name = d.Name
+		if recorded && !bytes.Contains(d.Value, []byte(`"from":{`)) {
+			continue
+		}
+		if err := json.Unmarshal(d.Value, &list[i]); err != nil {
+			return nil, err
+		}
+		resource.Mask(&list[i])
+	}
+	return list, nil
+}
+
+// Owners surveys the templates and their nodes, and keeps the survey until the configuration changes.
+// The zero value is ready for use.
+type Owners struct{ last atomic.Pointer[ownersAt] }
+
+type ownersAt struct {
+	templates.Survey
+	index   *repository.Index
+	step    uint64
+	version clusterversion.Version
+}
+
+// Survey returns the survey as of the last commit.
+func (o *Owners) Survey(ctx context.Context, r *task.Replica) (none templates.Survey, _ error) {
+	b, err := record.Begin(ctx, r.Records(), record.Configuration)
+	if err != nil {
+		return none, err
+	}
+	x, version, last := r.Machine.Index(private.Key{}), r.Machine.Version(private.Key{}), o.last.Load()
+	if last != nil && last.index == x && last.step == b.Step && last.version == version {
+		return last.Survey, nil
+	}
+	s, err := readSite(ctx, r.Records(), x, version)
+	if err != nil {
+		return none, err
+	}
+	last = &ownersAt{templates.NewSurvey(s.all, s.Site), x, b.Step, version}
+	o.last.Store(last)
+	return last.Survey, nil
+}
