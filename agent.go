@@ -62,6 +62,8 @@ type AgentPoll struct {
 	// Trial asks for nothing but what the agent would serve. It is answered at once, and
 	// neither ends nor begins anything, whether the agent runs or not.
 	Trial bool `json:"trial,omitempty"`
+	// Stopping accompanies Trial, and says that this process is being stopped in order.
+	Stopping bool `json:"stopping,omitempty"`
 }
 
 // AgentOrders answers an [AgentPoll].

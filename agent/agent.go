@@ -84,6 +84,7 @@ func serve(ctx context.Context, o Options, j *journal.Journal) (err error) {
 		a.log.Warn("cannot listen for wake-up datagrams; orders wait for the next poll", "err", err)
 	}
 	defer a.awake.close()
+	process := ctx
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	limits := policy.Policy(o.Config.Runs)
@@ -115,6 +116,9 @@ func serve(ctx context.Context, o Options, j *journal.Journal) (err error) {
 		cancel()
 	})
 	polls.Run(ctx, polls.Options{Agent: a, Managers: a.up, Hold: a.cfg.Hold.D(), Interval: a.cfg.Interval.D(), Awake: a.awake.C()})
+	if process.Err() != nil {
+		a.announceStop(ctx)
+	}
 	monitoring.Wait()
 	a.files.Wait()
 	a.runs.Wait()

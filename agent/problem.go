@@ -24,6 +24,16 @@ func trial(ctx context.Context, c config.Agent, up *uplink.Uplink) (o futago.Age
 	return o, err
 }
 
+// announceStop tells the leader that the agent is being stopped, so that an alert can tell that from a crash.
+// It makes one short attempt, because a shutdown must not wait for a manager.
+func (a *agent) announceStop(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 500*time.Millisecond)
+	defer cancel()
+	p := introduce(a.cfg, &a.status, lookAtHost(a.cfg.HostName))
+	p.Trial, p.Stopping = true, true
+	_ = a.up.Try(ctx, polls.Path, p, new(futago.AgentOrders), 0) // the alert then says that there was no notice
+}
+
 // Problem returns what the leader finds wrong with the agent's nodes, if it replies promptly.
 func Problem(ctx context.Context, _ private.Key, c config.Agent) string {
 	_, up, err := connect(c)

@@ -29,7 +29,7 @@ func sampleResult(a *monitoring.Assignment, at, started time.Time) monitoring.Re
 		return math.Round(10*(v+swing*noise/2)) / 10
 	}
 	usage := func(key, rest string, percent, size float64) monitoring.Item {
-		return monitoring.Item{Key: key}.With("used_percent", percent).With(rest, math.Round(size*(1-percent/100)))
+		return monitoring.Item{Key: key, SizeBytes: uint64(size)}.With("used_percent", percent).With(rest, math.Round(size*(1-percent/100)))
 	}
 	switch {
 	case a.Check.CPU != nil:

@@ -22,6 +22,8 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/test/tier"
 )
@@ -193,7 +195,10 @@ func TestMonitors_Agent(t *testing.T) {
 	// A lost agent is one alert. It recovers even if its outbox was damaged meanwhile.
 	s.awaitReply(at, "/monitor-status?monitor=agent-connection", `"ok"`)
 	stop()
-	s.monitorAlerts(at, false, monitoring.AgentConnection)
+	lost := s.monitorAlerts(at, false, monitoring.AgentConnection)[0]
+	if fact.Find(lost.Fact, alertfact.AgentStopped) == nil {
+		t.Errorf("the alert does not say that the agent was stopped: %s", lost.Message)
+	}
 	s.must(os.WriteFile(filepath.Join(cfg.DataDir, "monitors.db"), []byte(strings.Repeat("x", 1<<16)), 0o600))
 	write("marker", "")
 	start()

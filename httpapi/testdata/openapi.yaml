@@ -480,6 +480,9 @@ components:
         answered:
           description: Its check gets an answer, so the alert does not mean that its node is down.
           type: boolean
+        beside:
+          description: It opened beside the item's other problem, so it has the label concern and its own fingerprint.
+          type: boolean
         blocked:
           type: boolean
         changed_at:
@@ -498,6 +501,12 @@ components:
           type:
             - array
             - "null"
+        concern:
+          description: Which problem of a monitor's item it is. In a silence, the default is both.
+          enum:
+            - failure
+            - threshold
+          type: string
         count:
           format: int64
           minimum: 0
@@ -1474,6 +1483,12 @@ components:
     AlertSubject:
       additionalProperties: false
       properties:
+        concern:
+          description: Which problem of a monitor's item it is. In a silence, the default is both.
+          enum:
+            - failure
+            - threshold
+          type: string
         host:
           description: The host name in a syslog message, if it is not one of the node's.
           type: string
@@ -3249,6 +3264,12 @@ components:
       properties:
         at:
           format: date-time
+          type: string
+        concern:
+          description: Which problem of a monitor's item it is. In a silence, the default is both.
+          enum:
+            - failure
+            - threshold
           type: string
         effect:
           description: A priority, counted, ignored, or the rule that shadows the draft.

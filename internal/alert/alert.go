@@ -81,6 +81,8 @@ type Subject struct {
 	Work string `json:"work,omitzero" since:"4" doc:"The piece of work that has opened a job alert. While the alert is open, the API names the oldest that is still owed instead."`
 	// Host tells apart the unregistered hosts whose syslog messages one node relays.
 	Host string `json:"host,omitzero" since:"6" doc:"The host name in a syslog message, if it is not one of the node's."`
+	// Concern tells apart the failure of a check from its thresholds.
+	Concern Concern `json:"concern,omitzero" since:"7" enum:"failure,threshold" doc:"Which problem of a monitor's item it is. In a silence, the default is both."`
 }
 
 // Title names the subject for people.
@@ -160,6 +162,8 @@ const (
 	Confirm
 	// Answer only says whether the check gets an answer now; see [Alert.Answered].
 	Answer
+	// Claim only says that the item's alert, which has not known its [Concern], is that of the signal's.
+	Claim
 )
 
 // System returns the signal of a built-in alert.
@@ -247,6 +251,7 @@ type Alert struct {
 	Answered bool    `json:"answered,omitzero" since:"6" doc:"Its check gets an answer, so the alert does not mean that its node is down."`
 	OwnHost  bool    `json:"own_host,omitzero" since:"6" doc:"Its syslog message had one of the node's own names, so no relayed host can clear it."`
 	Scrape   *Scrape `json:"scrape,omitzero" since:"6" doc:"Where the alert of a scrape comes from."`
+	Beside   bool    `json:"beside,omitzero" since:"7" doc:"It opened beside the item's other problem, so it has the label concern and its own fingerprint."`
 	Easing   *Easing `json:"easing,omitzero" since:"6" doc:"The lower priority that the subject of a flapping alert has now."`
 	// Forwarded never changes, because labels are an alert's identity at an Alertmanager.
 	Forwarded map[string]string `json:"forwarded,omitzero" since:"6" doc:"The variables and series labels that Alertmanager channels got with it."`
@@ -504,6 +509,7 @@ type Notice struct {
 	Annotations map[string]string `json:"annotations,omitzero" since:"5"`
 	// MoreLabels are those of a scrape's series. For an Alertmanager, they are [Alert.Forwarded].
 	MoreLabels map[string]string `json:"more_labels,omitzero" since:"6"`
+	Beside     bool              `json:"beside,omitzero" since:"7" doc:"It opened beside the item's other problem, so it has the label concern and its own fingerprint."`
 	// Reopens says that the receiver's incident may be acknowledged, although the alert no longer is.
 	Reopens bool `json:"reopens,omitzero" since:"6"`
 	// Group is that of [Notified].

@@ -1,5 +1,11 @@
 package alert
 
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
+)
+
 // CalendarExpiry is the alert of a calendar that is in use and ends. Its key is the calendar.
 const CalendarExpiry = "calendar-expiry"
 
@@ -67,4 +73,12 @@ var BuiltIn = []string{
 	"traps-dropped",
 	"virtual-service-down",
 	"virtual-service-warning",
+}
+
+// BuiltInAdvice returns what to check first about a built-in alert, or nil if its message says that.
+func BuiltInAdvice(name string, said *futago.Fact) *futago.Fact {
+	if fact.Advice(said) != "" {
+		return nil
+	}
+	return alertfact.Advice("for-" + name)
 }

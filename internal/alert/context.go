@@ -4,6 +4,10 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 )
 
 // Context is what a person needs besides the alert to act on it. It is looked up when a
@@ -19,6 +23,13 @@ type Context struct {
 	// Description and Runbook are those of the monitor or rule.
 	Description string `json:"description,omitempty"`
 	Runbook     string `json:"runbook,omitempty"`
+	// Advice says what to check first, unless the site has a runbook. Was is the problem that an ended alert reported.
+	Advice *futago.Fact `json:"-"`
+	Was    *futago.Fact `json:"-"`
+	// Summary replaces the message in the default texts, which then show that as a detail.
+	Summary *futago.Fact `json:"-"`
+	// ShippedRunbook says that the runbook is not the site's, and that Advice stands for it in the default texts.
+	ShippedRunbook bool `json:"-"`
 	// FirstMessage is the ID of the channel's first message about the alert, if this is a later one.
 	FirstMessage string `json:"-"`
 }
@@ -38,5 +49,26 @@ func (n Notice) Where() string {
 // Over reports whether the notice tells of a problem that has already ended.
 func (n Notice) Over() bool { return !n.EndedAt.IsZero() && n.Priority.Rank() > 0 }
 
+// Recovered reports whether the notice tells of a recovery, and when it took place.
+func (n Notice) Recovered() bool { return n.Label() == OK && !n.EndedAt.IsZero() }
+
+// NeedsAction reports whether the notice tells of a problem that somebody has yet to act on.
+func (n Notice) NeedsAction() bool {
+	return n.Priority.Rank() > 0 && !n.Over() && n.Reason != Acknowledged
+}
+
 // Lasted is the duration of an alert that has ended.
 func (n Notice) Lasted() time.Duration { return max(0, n.EndedAt.Sub(n.Since)) }
+
+// WorstProblem returns what an alert reported when it last had its highest priority.
+func (a *Alert) WorstProblem() *futago.Fact {
+	last := a.LastProblem()
+	worst, said := OK, Said(a.Source, last.Message, last.Fact)
+	for _, e := range a.History {
+		reportsProblem := fact.Is(e.Fact, alertfact.Line) && e.Priority.Rank() > 0
+		if reportsProblem && e.Priority.Rank() >= max(worst.Rank(), last.Priority.Rank()) && fact.Known(e.Fact.Cause) {
+			worst, said = e.Priority, e.Fact.Cause
+		}
+	}
+	return said
+}

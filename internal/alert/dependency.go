@@ -141,9 +141,11 @@ func (p *policy) downAlerts(node string, d *Dependency) (list []*Alert) {
 	if len(d.Alerts) == 0 {
 		return p.unreachable(node)
 	}
-	for s, a := range p.dependencies.critical[node] {
+	critical := p.dependencies.critical[node]
+	for s, a := range critical {
 		p.work += int64(1 + len(d.Alerts))
-		if matchesName(d.Alerts, s.Name) {
+		superseded := s.Concern == Threshold && critical[s.Of(Failure)] != nil
+		if matchesName(d.Alerts, s.Name) && !superseded {
 			list = append(list, a)
 		}
 	}
@@ -215,8 +217,9 @@ func (p *policy) ownCause(i int, a *Alert) (c *cause, waits bool) {
 		}
 		return &cause{hold: holdNodeDown, reason: reason, parts: [][]*Alert{alerts}}
 	})
+	ofOtherItem := func(cause *Alert) bool { return cause != a && (a.Concern == "" || cause.Of("") != a.Of("")) }
 	switch {
-	case c != nil && slices.Equal(c.parts[0], []*Alert{a}), ofService && matchesName(d.Alerts, a.Name):
+	case c != nil && !slices.ContainsFunc(c.parts[0], ofOtherItem), ofService && matchesName(d.Alerts, a.Name):
 		return nil, false
 	case p.marksHostDown(a): // it would wait for itself
 		return c, false

@@ -126,7 +126,7 @@ func (a *Alert) AllLabels(nodes *repository.Index) map[string]string {
 	if a.Labels != nil {
 		return a.Labels
 	}
-	return nodeLabels(nodes, a.Subject, a.LastProblem().Priority, a.scrapeLabels(nodes))
+	return nodeLabels(nodes, a.Subject, a.LastProblem().Priority, withConcern(a.scrapeLabels(nodes), a.identity(a.Beside)))
 }
 
 // AllLabels is [Alert.AllLabels] for a notice. An end has the severity that its channel last heard.
@@ -135,9 +135,9 @@ func (n Notice) AllLabels(nodes *repository.Index) map[string]string {
 	case n.Labels != nil:
 		return n.Labels
 	case n.Priority.Closes():
-		return nodeLabels(nodes, n.Subject, n.Previous, n.MoreLabels)
+		return nodeLabels(nodes, n.Subject, n.Previous, withConcern(n.MoreLabels, n.Identity()))
 	}
-	return nodeLabels(nodes, n.Subject, n.Priority, n.MoreLabels)
+	return nodeLabels(nodes, n.Subject, n.Priority, withConcern(n.MoreLabels, n.Identity()))
 }
 
 // labelsOf is [Alert.AllLabels]. Many selectors ask for the same alert in a row, so it keeps the last answer.
@@ -146,8 +146,9 @@ func (p *policy) labelsOf(a *Alert) map[string]string {
 		return a.Labels
 	}
 	last, priority := &p.lastLabels, a.LastProblem().Priority
-	if last.labels == nil || last.subject != a.Subject || last.priority != priority || last.scrape != a.Scrape {
-		*last = derivedLabels{a.Subject, priority, a.Scrape, a.AllLabels(p.Nodes)}
+	identity := a.identity(a.Beside)
+	if last.labels == nil || last.subject != identity || last.priority != priority || last.scrape != a.Scrape {
+		*last = derivedLabels{identity, priority, a.Scrape, a.AllLabels(p.Nodes)}
 		p.work += 8 * int64(len(last.labels))
 	}
 	return last.labels

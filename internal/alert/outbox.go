@@ -102,8 +102,9 @@ func (s *State) store(class record.Class[Delivery], d *Delivery) {
 
 const jobStarted = "job-started"
 
-// strand is the subject, except that the start, end and failure of a job share one.
+// strand is the subject, except that the start, end and failure of a job share one, and so do the problems of an item.
 func (s Subject) strand() Subject {
+	s.Concern = ""
 	if s.Source == FromSystem && (s.Name == "job-ended" || s.Name == "job-result") {
 		s.Name, s.Work = jobStarted, ""
 	}

@@ -64,7 +64,7 @@ func (s *State) Plan(now time.Time, c *Config) (more bool) {
 		s.notePending(a, list)
 		for _, d := range s.unlimitedFirst(now, list) {
 			// A channel hears of one incident's end before the next one's start.
-			if t := (turn{a.Subject, d.channel}); !taken[t] {
+			if t := (turn{a.identity(a.Beside), d.channel}); !taken[t] {
 				lane := d.lane()
 				if a.Name == jobStarted && d.route.wait() == 0 {
 					lane = " " + lane // it sorts first, so a short job's start precedes its end
@@ -273,10 +273,11 @@ func (s *State) followUps(p *policy, a *Alert, n Notified, routes []*Route, with
 	if (traits.Job || last.Strict && a.Peak == nil) && reason != "" && len(routes) == 0 && p.operates(last.Calendar) {
 		s.passOver(p, a, n)
 	}
+	reminds := a.Open() && !withheld && a.Ack == nil && !traits.Job && !s.behindFailure(a)
 	for _, r := range routes {
 		if reason != "" {
 			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: reason, at: p.owedSince(a, n, r).Add(r.wait())})
-		} else if a.Open() && !withheld && a.Ack == nil && r.Repeat > 0 && p.now.Sub(n.At).Abs() >= r.Repeat.D() && !traits.Job && !s.owes(n.Channel, a.Subject) {
+		} else if reminds && r.Repeat > 0 && p.now.Sub(n.At).Abs() >= r.Repeat.D() && !s.owes(n.Channel, a.Subject) {
 			list = append(list, due{alert: a, route: r, channel: n.Channel, reason: "reminder", at: p.now})
 		}
 	}

@@ -240,6 +240,9 @@ func (p *policy) silence(a *Alert) string {
 		if a.Host != "" { // a subject without a host stands for all hosts that its node relays
 			exact = slices.Concat(exact, x.bySubject[Subject{Source: a.Source, Name: a.Name, Node: a.Node, Key: a.Key}])
 		}
+		if a.Concern != "" { // a subject without a concern stands for both problems of its item
+			exact = slices.Concat(exact, x.bySubject[a.Of("")])
+		}
 		if a.monitorNode() != "" {
 			exact = p.candidates(x.index, a.monitorNode(), slices.Concat(exact, x.bySubject[a.SignalledAs()]))
 		}

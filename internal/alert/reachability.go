@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -29,7 +30,7 @@ func (x *dependencies) useChecks(checks Checks) {
 
 // unanswered reports whether the alert says that a whole check fails now.
 func (a *Alert) unanswered() bool {
-	ofWholeCheck := a.Source == FromMonitor && a.Key == ""
+	ofWholeCheck := a.Source == FromMonitor && a.Key == "" && a.Concern != Threshold
 	return ofWholeCheck && a.Open() && !a.Answered && !a.NoData && !a.Quiet()
 }
 
@@ -63,7 +64,8 @@ func (p *policy) unreachable(node string) (list []*Alert) {
 		return nil
 	}
 	for _, c := range p.reachabilityChecks(node) {
-		a := x.open[Subject{Source: FromMonitor, Name: c.Name, Node: node}]
+		check := Subject{Source: FromMonitor, Name: c.Name, Node: node}
+		a := cmp.Or(x.open[check.Of(Failure)], x.open[check])
 		if a == nil || !a.unanswered() {
 			return nil
 		}
@@ -75,7 +77,7 @@ func (p *policy) unreachable(node string) (list []*Alert) {
 	return list
 }
 
-// noteAnswer processes a signal of the kind [Answer]. A parent that was critical only by a threshold
+// noteAnswer processes a signal of the kind [Answer]. A parent that was critical while it answered
 // is notified again when it stops answering, because its alert now stands for those behind it.
 func (s *State) noteAnswer(a *Alert, now time.Time, sig Signal) {
 	if a.Answered == sig.Answered {

@@ -148,7 +148,7 @@ func (s *State) routineMessage(now time.Time, channel string) (d Delivery, due b
 				d.Alerts = append(d.Alerts, Notice{
 					ID: a.ID, Subject: a.Subject, Priority: a.Notified[a.notified(channel)].Priority, Message: a.Message, Since: a.Since,
 					Reason: "reminder", NoData: a.NoData, Flapping: a.Flapping, Detail: a.Detail, Unit: a.Unit, Fact: a.Fact, Session: a.Session,
-					Labels: a.Labels, Annotations: a.Annotations, MoreLabels: a.Forwarded,
+					Labels: a.Labels, Annotations: a.Annotations, MoreLabels: a.Forwarded, Beside: a.Beside,
 				})
 			}
 		}

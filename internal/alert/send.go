@@ -175,6 +175,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		n.Unit, n.Fact, n.Session, n.Labels = a.Unit, a.Fact, a.Session, a.Labels
 		n.Annotations = a.Annotations
 		n.Onset = a.onset
+		n.Beside = a.Beside
 		n.Group = s.groupKey(d)
 		n.MoreLabels = s.moreLabels(a, m.Channel)
 		if a.Ack != nil && a.Open() {

@@ -11,6 +11,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 )
@@ -27,6 +28,8 @@ type Kind struct {
 	// English is the statement, in lower case and without a full stop. Advice says what to do, if anything.
 	English, Advice          string
 	Japanese, JapaneseAdvice string
+	// Brief, if set, replaces the statement in the subject of a message, which names the node and the item itself.
+	Brief, JapaneseBrief string
 }
 
 // kinds is written only by package initialisers.
@@ -49,7 +52,7 @@ func Kinds() []*Kind {
 const causeParam = "cause"
 
 // New makes a fact from one value for each of the kind's Params. A value is a *futago.Fact, a
-// slice of them, or else an argument, which is printed as by [fmt.Sprint] and cut at [MaxArg].
+// slice of them, or else an argument, which is printed as by [fmt.Sprint] and cut at [MaxArg]. A time has [TimeLayout].
 func (k *Kind) New(values ...any) *futago.Fact {
 	f := &futago.Fact{Code: k.Code}
 	for i, name := range strings.Fields(k.Params) {
@@ -66,6 +69,8 @@ func (k *Kind) New(values ...any) *futago.Fact {
 			}
 		case []*futago.Fact:
 			setParts(f, name, v)
+		case time.Time:
+			setTime(f, name, v)
 		default:
 			setArg(f, name, fmt.Sprint(v))
 		}

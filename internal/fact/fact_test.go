@@ -119,7 +119,10 @@ func TestBothLanguagesUseEveryParameter(t *testing.T) {
 		if !slices.Equal(english, translated) || k.Japanese == "" || (k.Advice == "") != (k.JapaneseAdvice == "") {
 			t.Errorf("%s: the Japanese has %q, want %q, and advice in both or neither", k.Code, translated, english)
 		}
-		for _, name := range english {
+		if !slices.Equal(names(k.Brief), names(k.JapaneseBrief)) || (k.Brief == "") != (k.JapaneseBrief == "") {
+			t.Errorf("%s: the brief statements differ: %q and %q", k.Code, k.Brief, k.JapaneseBrief)
+		}
+		for _, name := range slices.Concat(english, names(k.Brief)) {
 			if !slices.Contains(strings.Fields(k.Params), name) {
 				t.Errorf("%s: {%s} is not among its Params", k.Code, name)
 			}

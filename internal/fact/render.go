@@ -3,6 +3,7 @@ package fact
 import (
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 	"unicode/utf8"
 
@@ -13,17 +14,22 @@ import (
 type Language struct {
 	// Texts selects a kind's statement and advice.
 	Texts func(*Kind) (statement, advice string)
+	// Brief selects a kind's brief statement.
+	Brief func(*Kind) string
 	// Sentence translates the text of a [Sentence].
 	Sentence func(string) string
 	// Member names a member of the cluster.
 	Member func(futago.MemberID) string
 	// Comma joins the items of a list, and Semicolon statements.
 	Comma, Semicolon string
+
+	zone *time.Location // see [Language.In]
 }
 
 // English is the language of every text field.
 var English = &Language{
 	Texts:    func(k *Kind) (string, string) { return k.English, k.Advice },
+	Brief:    func(k *Kind) string { return k.Brief },
 	Sentence: func(text string) string { return text },
 	Member: func(m futago.MemberID) string {
 		if m == futago.MemberW {
@@ -83,6 +89,24 @@ func (l *Language) Statement(f *futago.Fact) string {
 	return statement
 }
 
+// Headline renders the first thing that a fact says, in one line and without advice.
+func (l *Language) Headline(f *futago.Fact) string {
+	if Is(f, all) {
+		return l.Headline(Part(f, "items"))
+	}
+	text, _, _ := strings.Cut(l.Statement(f), "\n")
+	switch {
+	case !Known(f) || Is(f, output):
+		return text
+	case l.Brief(kinds[f.Code]) != "" && f.Args[asWritten] == "":
+		e := expansion{Language: l, fact: f}
+		return e.expand(l.Brief(kinds[f.Code]))
+	}
+	text, _, _ = strings.Cut(text, l.Semicolon)
+	text, _, _ = strings.Cut(text, English.Semicolon) // a translated sentence keeps it
+	return text
+}
+
 func (l *Language) render(f *futago.Fact) (statement, advice string) {
 	switch {
 	case f == nil:
@@ -90,7 +114,7 @@ func (l *Language) render(f *futago.Fact) (statement, advice string) {
 	case f.Args[asWritten] != "":
 		return f.Args[asWritten], ""
 	case Is(f, sentence):
-		return l.Sentence(f.Args["text"]), ""
+		return l.convertTimes(l.Sentence(f.Args["text"])), ""
 	case kinds[f.Code] == nil:
 		return f.Code, ""
 	}
@@ -139,6 +163,9 @@ func (e *expansion) fill(text string) (_ string, complete bool) {
 		}
 		placeholder, after, _ := strings.Cut(rest, "}")
 		value := e.value(placeholder)
+		if e.zone != nil && value != "" && strings.HasPrefix(after, " UTC") { // the text has the zone, and not the argument
+			value, after = e.convertTimes(value+" UTC"), strings.TrimPrefix(after, " UTC")
+		}
 		out.WriteString(value)
 		complete = complete && value != ""
 		text = withoutGap(value, after)
@@ -168,7 +195,7 @@ func (e *expansion) value(placeholder string) string {
 		parts = []*futago.Fact{e.fact.Cause}
 	}
 	if len(parts) == 0 || slices.Contains(e.used, name) {
-		return e.fact.Args[name]
+		return e.arg(e.fact, name)
 	}
 	e.used = append(e.used, name)
 	texts := make([]string, len(parts))

@@ -156,27 +156,26 @@ func (x Expectation) deadline(due time.Time, outages []futago.Period) (deadline 
 // Judge compares the calls with what is expected. outages are the times without a leader, the
 // oldest first. They extend a call's grace, and never cancel its due time.
 func (x Expectation) Judge(l *CallLog, outages []futago.Period, now time.Time) Item {
-	stamp := func(t time.Time) string { return t.Format("2006-01-02 15:04:05 MST") }
 	due := cmp.Or(l.Started, x.next(cmp.Or(l.Ended, l.Since)))
 	deadline, outage := x.deadline(due, outages)
 	var mayBeLost *futago.Fact
 	if outage != nil {
-		mayBeLost = jobfact.CallMayBeLost.New(stamp(outage.From.In(due.Location())), stamp(outage.Until.In(due.Location())))
+		mayBeLost = jobfact.CallMayBeLost.New(outage.From.In(due.Location()), outage.Until.In(due.Location()))
 	}
 	overdue := now.After(deadline)
 	switch {
 	case l.Failed:
-		return CallItem(Failed, jobfact.CallFailed.New(stamp(l.Ended), l.Code))
+		return CallItem(Failed, jobfact.CallFailed.New(l.Ended, l.Code))
 	case overdue && due.Equal(l.Started):
-		return CallItem(Failed, fact.All(jobfact.CallUnended.New(stamp(due), human.Duration(x.grace)), mayBeLost))
+		return CallItem(Failed, fact.All(jobfact.CallUnended.New(due, human.Duration(x.grace)), mayBeLost))
 	case overdue:
-		return CallItem(Failed, fact.All(jobfact.CallMissing.New(stamp(due), human.Duration(x.grace)), mayBeLost))
+		return CallItem(Failed, fact.All(jobfact.CallMissing.New(due, human.Duration(x.grace)), mayBeLost))
 	case now.After(due.Add(x.grace)):
-		return CallItem(Pending, jobfact.CallExtended.New(stamp(due), stamp(deadline)))
+		return CallItem(Pending, jobfact.CallExtended.New(due, deadline))
 	case l.Ended.IsZero() || now.After(x.next(l.Ended).Add(x.grace)): // a start is no success
-		return CallItem(Pending, jobfact.CallAwaited.New(stamp(due)))
+		return CallItem(Pending, jobfact.CallAwaited.New(due))
 	case l.Took > 0:
-		return CallItem("", jobfact.CallOK.New(stamp(l.Ended))).With("duration_seconds", l.Took.Seconds())
+		return CallItem("", jobfact.CallOK.New(l.Ended)).With("duration_seconds", l.Took.Seconds())
 	}
-	return CallItem("", jobfact.CallOK.New(stamp(l.Ended)))
+	return CallItem("", jobfact.CallOK.New(l.Ended))
 }

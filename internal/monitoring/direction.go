@@ -15,8 +15,7 @@ var lowIsBad = []string{
 
 // LowIsBad reports whether low values of a metric are the problem, unless its threshold says otherwise.
 func (t Type) LowIsBad(metric string) bool {
-	builtIn := slices.Contains(t.Metrics, metric) && !slices.Contains(t.reported, metric)
-	return builtIn && slices.Contains(lowIsBad, metric)
+	return t.defines(metric) && slices.Contains(lowIsBad, metric)
 }
 
 // statesDirection reports whether a threshold has below, or limits in an order that only fits upper ones.

@@ -1,6 +1,7 @@
 package monitoring
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/futago/futago"
@@ -26,4 +27,23 @@ func adoptedFact(a *alert.Alert) *futago.Fact {
 		return alertfact.SensorVanished.Recorded(a.Message)
 	}
 	return alert.Said(a.Source, a.Message, a.Fact)
+}
+
+// isReleasedRunbook reports whether a stored runbook is one that a shipped monitor came with. [Monitor.Advice] says the same, in both languages.
+func isReleasedRunbook(text string) bool {
+	return slices.Contains([]string{
+		"No data for oldest_seconds means that the user cannot see other sessions: GRANT pg_monitor TO the user.",
+		"No data on a standby means that it does not stream from its primary, or that the user lacks pg_monitor.",
+		"No data means that the user sees no database: GRANT REFERENCES ON *.* TO the user, which gives no access to rows.",
+	}, text)
+}
+
+// concernOfUndivided returns the problem that an alert from below cluster version 7 continues as.
+// That is the one with its priority, so that the upgrade sends no message.
+func (x *problem) concernOfUndivided(f finding) alert.Concern {
+	ofThreshold := x.priority == f.limits.Priority || len(x.exceeded) > 0
+	if ofThreshold && x.priority != f.outcome.Priority {
+		return alert.Threshold
+	}
+	return alert.Failure
 }

@@ -51,7 +51,7 @@ func (s *State) Memory(p *Policy) Memory {
 	for i := range s.items {
 		item := &s.items[i]
 		key := item.last.Key
-		if item.noData {
+		if item.lostData() {
 			m.NoData = append(m.NoData, key)
 		}
 		if disks && item.writable && key != "" {
@@ -83,8 +83,6 @@ func (s *State) Remember(m Memory) {
 	for _, key := range m.NoData {
 		i := s.item(key)
 		i.last = Verdict{Key: key, Priority: alert.Unknown, NoData: true}
-		i.priority = alert.Unknown
-		i.noData = true
-		i.resend = true // unless its alert is adopted
+		i.setProblem(problem{last: i.last, priority: alert.Unknown, noData: true, resend: true}) // unless its alert is adopted
 	}
 }

@@ -2,8 +2,10 @@ package monitoring_test
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/futago/futago/internal/alert"
@@ -15,7 +17,7 @@ import (
 // continues from only the memory and the alerts.
 func alertsAfter(p *monitoring.Policy, results []monitoring.Result, handOver func() bool) (history []string) {
 	var s monitoring.State
-	open := map[string]*alert.Alert{}
+	open := map[alert.Subject]*alert.Alert{}
 	for _, r := range results {
 		if handOver() {
 			memory := s.Memory(p)
@@ -26,22 +28,37 @@ func alertsAfter(p *monitoring.Policy, results []monitoring.Result, handOver fun
 			}
 		}
 		for _, v := range s.Observe(p, slices.Clone(r)) {
-			a := &alert.Alert{Subject: alert.Subject{Key: v.Key}, Priority: v.Priority, NoData: v.NoData, Exceeded: v.Exceeded, Exact: v.Exact}
-			if v.NoData && open[v.Key] != nil {
-				a.Priority = open[v.Key].Priority
-			}
-			open[v.Key] = a
-			if v.Priority.Closes() {
-				delete(open, v.Key)
-			}
+			applyVerdict(open, v)
 		}
 		states := map[string]string{}
-		for key, a := range open {
-			states[key] = fmt.Sprint(a.Priority, " ", a.NoData)
+		for subject, a := range open {
+			states[subject.Key+" "+string(subject.Concern)] = fmt.Sprint(a.Priority, " ", a.NoData)
 		}
 		history = append(history, fmt.Sprint(states))
 	}
 	return history
+}
+
+// applyVerdict does to the open alerts what the alert engine does.
+func applyVerdict(open map[alert.Subject]*alert.Alert, v monitoring.Verdict) {
+	subject := alert.Subject{Key: v.Key, Concern: v.Concern}
+	switch {
+	case v.Claims:
+		for old, a := range maps.Clone(open) {
+			if old.Key == v.Key {
+				delete(open, old)
+				a.Subject, open[subject] = subject, a
+			}
+		}
+	case v.Priority.Closes():
+		delete(open, subject)
+	default:
+		a := &alert.Alert{Subject: subject, Priority: v.Priority, NoData: v.NoData, Exceeded: v.Exceeded, Exact: v.Exact}
+		if v.NoData && open[subject] != nil {
+			a.Priority = open[subject].Priority
+		}
+		open[subject] = a
+	}
 }
 
 func TestAlertsDoNotDependOnTheLeader(t *testing.T) {
@@ -53,13 +70,17 @@ func TestAlertsDoNotDependOnTheLeader(t *testing.T) {
 		"snmp: {table: memory}":     {"Processor", "I/O"},
 		"snmp: {table: interfaces}": {"eth0", "eth1"},
 	} {
-		p := monitoring.NewPolicy(monitoringtest.Parse(t, "confirm: 1, "+check))
+		metric := "used_percent"
+		if strings.Contains(check, "sensors") {
+			metric = "celsius"
+		}
+		p := monitoring.NewPolicy(monitoringtest.Parse(t, "confirm: 1, thresholds: {"+metric+": {warning: 80, critical: 90, recover: 70}}, "+check))
 		for seed := range uint64(200) {
 			dice := rand.New(rand.NewPCG(seed, 0))
 			results := make([]monitoring.Result, 10)
 			for i := range results {
 				for _, key := range keys {
-					item := monitoring.Item{Key: key, MountPoint: new(dice.IntN(4) > 0)}
+					item := monitoring.Item{Key: key, MountPoint: new(dice.IntN(4) > 0)}.With(metric, float64(65+10*dice.IntN(4)))
 					item.Outcome = []monitoring.Outcome{"", "", monitoring.Failed, monitoring.NoData}[dice.IntN(4)]
 					if dice.IntN(3) == 0 && p.DiskSource() != "" {
 						item.ReadOnly = true

@@ -3,7 +3,7 @@ package monitoring
 import (
 	"cmp"
 	"slices"
-	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -39,57 +39,146 @@ func (p *Policy) itemFact(item Item) *futago.Fact {
 }
 
 // resource returns what the check's used_percent is a share of: "cpu", "memory", "disk" or "link".
-func (p *Policy) resource() string {
+func (m *Monitor) resource() string {
 	switch {
-	case p.WindowsResource != nil:
-		return p.WindowsResource.Type
-	case p.SNMP != nil && p.SNMP.Table == "storage":
+	case m.WindowsResource != nil:
+		return m.WindowsResource.Type
+	case m.SNMP != nil && m.SNMP.Table == "storage":
 		return "disk"
-	case p.SNMP != nil && p.SNMP.Table == "interfaces":
+	case m.SNMP != nil && m.SNMP.Table == "interfaces":
 		return "link"
-	case p.SNMP != nil:
-		return p.SNMP.Table
+	case m.SNMP != nil:
+		return m.SNMP.Table
 	}
-	return p.Kind.Name
+	return m.Type().Name
 }
 
-// describe says that an item's value is beyond a limit. The metrics of plugins and queries keep their names.
-func (p *Policy) describe(item string, b breach) *futago.Fact {
-	metric, name := b.Metric, fact.Output(b.Metric)
-	builtIn := slices.Contains(p.Kind.Metrics, metric) && !slices.Contains(p.Kind.reported, metric)
-	value, limit := b.quantity(b.Value.Value), b.side().New(b.quantity(b.limit))
-	switch disk := p.resource() == "disk"; {
-	case !builtIn:
-	case disk && metric == "used_percent":
-		return alertfact.DiskFull.New(metric, item, value, limit)
-	case disk && metric == "free_bytes":
-		return alertfact.DiskFree.New(metric, item, value, limit)
-	case metric == "certificate_days" && b.Value.Value >= 0:
-		return alertfact.CertificateLeft.New(metric, item, number(b.Value.Value), b.side().New(number(b.limit)))
+// defines reports whether Futago gives a metric its meaning, rather than a plugin, a query or the target.
+func (t Type) defines(metric string) bool {
+	return slices.Contains(t.Metrics, metric) && !slices.Contains(t.reported, metric)
+}
+
+// measureOf returns the name of a metric for people, or nil if it has no other.
+func (m *Monitor) measureOf(metric string) *futago.Fact {
+	switch {
+	case metric == m.shippedQuery().metric:
+		return alertfact.Measure(m.shippedQuery().measure)
+	case !m.Type().defines(metric):
+		return nil
 	case metric == "used_percent":
-		name = cmp.Or(alertfact.Measure(p.resource()), name)
-	default:
-		name = cmp.Or(alertfact.Measure(metric), name)
-		value, limit = b.withUnit(b.Value.Value), b.side().New(b.withUnit(b.limit))
+		return alertfact.Measure(m.resource())
 	}
-	return alertfact.Beyond.New(metric, item, name, value, limit)
+	return alertfact.Measure(metric)
 }
 
-// namedUnits are those that only the name of a built-in metric gives.
-var namedUnits = map[string]string{
-	"celsius": " °C", "rpm": " rpm", "volts": " V", "amperes": " A", "watts": " W", "hertz": " Hz", "dbm": " dBm",
-	"runtime_minutes": " min", "uptime_seconds": " s",
+// Measure names a metric for people. Those of plugins and queries keep their names.
+func (m *Monitor) Measure(metric string) *futago.Fact {
+	return cmp.Or(m.measureOf(metric), fact.Output(metric))
 }
 
-// withUnit is quantity for a message that does not name the metric.
-func (v Value) withUnit(n float64) string {
-	if bytes, rate := strings.CutSuffix(v.Metric, "_bytes_per_second"); rate {
-		return Value{Metric: bytes + "_bytes"}.quantity(n) + "/s"
+// describe says that an item's value is beyond a limit.
+func (p *Policy) describe(item Item, b breach) *futago.Fact {
+	metric, measure := b.Metric, p.measureOf(b.Metric)
+	if measure == nil {
+		return alertfact.Beyond.New(metric, item.Key, fact.Output(metric), b.quantity(b.Value.Value), b.side().New(b.quantity(b.limit)))
 	}
-	if v.Unit != "" {
-		return v.quantity(n)
+	value, limit := b.shownValue(), b.side().New(b.shownLimit())
+	switch {
+	case p.resource() == "disk" && metric == "used_percent":
+		return alertfact.DiskFull.New(metric, item.Key, value, limit, item.space())
+	case p.resource() == "disk" && metric == "free_bytes":
+		return alertfact.DiskFree.New(metric, item.Key, value, limit, item.size())
+	case metric == "certificate_days" && b.Value.Value < 0:
+		return alertfact.CertificateExpired.New(metric, item.Key, item.certificateEnd())
+	case metric == "certificate_days":
+		return alertfact.CertificateLeft.New(metric, item.Key, daysLeft(b.Value.Value), b.side().New(number(b.limit)), item.certificateEnd())
 	}
-	return v.quantity(n) + namedUnits[v.Metric]
+	return alertfact.Beyond.New(metric, item.Key, measure, value, limit)
+}
+
+// describeMissing says that a metric with a threshold has no value, or lacks one of several.
+func (p *Policy) describeMissing(metric string, hasOthers bool) *futago.Fact {
+	measure := p.measureOf(metric)
+	switch {
+	case hasOthers:
+		return alertfact.BadValue.New(metric)
+	case measure != nil:
+		return alertfact.NotMeasured.New(metric, measure)
+	}
+	return alertfact.NoValue.New(metric)
+}
+
+// describeRecovery says that a problem is over, with the values that had been wrong.
+func (p *Policy) describeRecovery(item Item, before problem) (statements []*futago.Fact) {
+	for _, metric := range before.exceeded {
+		v, _ := p.ThresholdsOf(item.Key)[metric].worst(item.Values, metric)
+		statements = append(statements, p.describeWithin(item, v, slices.Contains(before.changed, metric)))
+	}
+	var own *futago.Fact
+	if item.Outcome == "" || item.Outcome == Absent || item.Outcome == Down { // otherwise it is about the other alert
+		own = p.judgeOutcome(item, false).Said()
+	}
+	switch {
+	case statements != nil:
+	case before.noData && before.priority == alert.Unknown && own == nil:
+		statements = append(statements, fact.Sentence("the check has data again"))
+	case p.Agent != nil:
+		statements = append(statements, alertfact.AgentBack.New())
+	case p.asksTarget() && item.Key == "" && !before.noData:
+		statements = append(statements, alertfact.AnswersAgain.New())
+	case own == nil:
+		statements = append(statements, alertfact.HealthyAgain.New())
+	}
+	return append(statements, own)
+}
+
+// asksTarget reports whether the check sends a request to its node, and waits for the answer.
+func (p *Policy) asksTarget() bool {
+	return !p.Kind.OnAgent && p.Agent == nil && p.PromQL == nil && p.Call == nil
+}
+
+// describeWithin says that a value is no longer beyond its threshold, which may have changed.
+func (p *Policy) describeWithin(item Item, v Value, changed bool) *futago.Fact {
+	measure, value := p.measureOf(v.Metric), rounded(v.Metric, v.Value)
+	known := measure != nil
+	if !known {
+		measure, value = fact.Output(v.Metric), v.quantity(v.Value)
+	}
+	switch {
+	case changed:
+		return alertfact.WithinChanged.New(v.Metric, item.Key, measure, value)
+	case known && p.resource() == "disk" && v.Metric == "used_percent":
+		return alertfact.DiskWithin.New(v.Metric, item.Key, value, item.space())
+	case known && v.Metric == "certificate_days":
+		return alertfact.CertificateRenewed.New(v.Metric, item.Key, daysLeft(v.Value), item.certificateEnd())
+	}
+	return alertfact.Within.New(v.Metric, item.Key, measure, value)
+}
+
+// space says how much of a disk is free, or returns nil.
+func (i *Item) space() *futago.Fact {
+	for _, v := range i.Values {
+		if v.Metric == "free_bytes" {
+			return alertfact.DiskSpace.New(rounded(v.Metric, v.Value), i.size())
+		}
+	}
+	return nil
+}
+
+// size is empty if the check has not reported it.
+func (i *Item) size() string {
+	if i.SizeBytes == 0 {
+		return ""
+	}
+	return rounded("size_bytes", float64(i.SizeBytes))
+}
+
+// certificateEnd is zero if the check has not reported it.
+func (i *Item) certificateEnd() time.Time {
+	if i.CertificateEnd == 0 {
+		return time.Time{}
+	}
+	return time.Unix(i.CertificateEnd, 0).UTC()
 }
 
 func (b breach) side() *fact.Kind {

@@ -69,7 +69,9 @@ func observe(s *monitoring.State, p *monitoring.Policy, results string) string {
 		}
 		changes := "-"
 		for _, v := range s.Observe(p, p.Select(r)) {
-			changes += "," + v.Key + string(v.Priority)
+			if !v.Claims {
+				changes += "," + v.Key + string(v.Priority)
+			}
 		}
 		out = append(out, strings.TrimPrefix(changes, "-,"))
 	}
@@ -86,7 +88,7 @@ func TestStateChanges(t *testing.T) {
 	for name, c := range map[string]struct{ fields, results, want string }{
 		"recovery threshold":          {"", "80 81 85 91 75 70 75", "- warning - critical warning ok -"},
 		"a failure has no hysteresis": {"", "failed 75", "critical ok"},
-		"a failure is not a recovery": {"", "95 failed failed 75 70", "critical - - warning ok"},
+		"a failure is not a recovery": {"", "95 failed failed 75 70", "critical critical - ok,warning ok"},
 		"confirmation":                {"confirm: 3", "95 95 75 95 85 95 10", "- - - - - critical ok"},
 		"confirmation across gaps":    {"confirm: 3", "95 95 no-data no-data 95 75 1", "- - unknown - critical warning ok"},
 		"confirmation after a gap":    {"confirm: 2", "no-data no-data 95 no-data 95 1", "- unknown - - critical ok"},
@@ -111,7 +113,7 @@ func TestNewLeaderContinues(t *testing.T) {
 	if got := observe(s, p, "pending 75 85"); got != "- - -" {
 		t.Errorf("after the failover: %s", got)
 	}
-	s.Reconcile(func(string) bool { return false })
+	s.Reconcile(func(string, alert.Concern) bool { return false })
 	if got := observe(s, p, "85 85 1"); got != "warning - ok" {
 		t.Errorf("after a manual resolution: %s", got)
 	}
@@ -156,7 +158,7 @@ func TestSecondMetricReachesTheAlert(t *testing.T) {
 		t.Fatalf("got %+v", changes)
 	}
 	s = new(monitoring.State)
-	s.Adopt(p, &alert.Alert{Priority: changes[0].Priority, Exceeded: changes[0].Exceeded})
+	s.Adopt(p, &alert.Alert{Subject: alert.Subject{Concern: changes[0].Concern}, Priority: changes[0].Priority, Exceeded: changes[0].Exceeded})
 	if got := see(0, 75); len(got) != 1 || got[0].Priority != alert.Warning {
 		t.Errorf("b has not recovered, but the new leader signals %+v", got)
 	}

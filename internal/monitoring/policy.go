@@ -8,7 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/repository"
 )
 
@@ -79,9 +79,13 @@ type Verdict struct {
 	Message  string         `json:"message,omitempty"`
 	Fact     *futago.Fact   `json:"fact,omitzero" doc:"What the message says, if it reports a threshold or quotes a plugin."`
 	Values   []Value        `json:"values,omitempty"`
-	// Exceeded and Exact are for the alert. They are set in the changes that [State.Observe] returns.
-	Exceeded []string `json:"-"`
-	Exact    bool     `json:"-"`
+	// Concern, Exceeded, Exact and Detail are for the alert. They are set in the changes that [State.Observe] returns.
+	Concern  alert.Concern `json:"-"`
+	Exceeded []string      `json:"-"`
+	Exact    bool          `json:"-"`
+	Detail   string        `json:"-"`
+	// Claims says that the verdict only gives the item's alert its concern; see [alert.Claim].
+	Claims bool `json:"-"`
 	// Returned says that the problem was gone while its alert was held, and is back.
 	Returned bool `json:"-"`
 	// Labels and Annotations are the item's, for the alert.
@@ -98,28 +102,68 @@ func (v *Verdict) Measurements() string {
 	return strings.Join(parts, " ")
 }
 
-// judge also returns the metrics that exceed their thresholds.
-func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []string) {
+// finding is the verdict on one item of a result.
+type finding struct {
+	// outcome is what the check itself says, limits what the thresholds say, and whole the worse of the two.
+	outcome, limits, whole Verdict
+	// exceeded has the metrics that are beyond their thresholds, or have yet to recover.
+	exceeded []string
+}
+
+// judge compares an item with its thresholds.
+func (p *Policy) judge(item Item, before *itemState) finding {
 	if p.Command.printsNumber() && item.Outcome == "" && len(item.Values) == 0 { // it was run as a Nagios plugin
 		item.Outcome, item.Message, item.Author = NoData, "the agent does not know this check; upgrade it", ByFutago
 	}
-	v = Verdict{Key: item.Key, Priority: alert.OK, Message: item.Message, Fact: p.itemFact(item), Values: item.Values, Labels: item.Labels, Annotations: item.Annotations}
-	thresholds := p.ThresholdsOf(item.Key)
+	v, open := p.judgeOutcome(item, before.used), before.thresholdProblem()
+	if v.NoData {
+		return finding{v, v, v, open.exceeded}
+	}
+	f := finding{outcome: v, limits: v, whole: v}
+	priority, reasons := p.judgeThresholds(item, &open, &f.exceeded)
+	unproven := item.Estimated && open.exact && !open.resend && p.unjudged(item, open.exceeded) == ""
+	if unproven && priority.Rank() < open.priority.Rank() {
+		priority, f.exceeded = alert.Unknown, open.exceeded
+		reasons = slices.Insert(reasons, 0, fact.Sentence("the exact value is no longer reported, so check df and resolve the alert if it is over"))
+	}
+	if reasons != nil {
+		f.whole.say(append(reasons, v.Said())...)
+		f.limits = f.whole
+	}
+	f.limits.Priority, f.limits.NoData = priority, priority == alert.Unknown
+	if priority.Rank() > v.Priority.Rank() {
+		f.whole = f.limits
+	}
+	return f
+}
+
+// judgeOutcome returns the verdict that an item has without thresholds.
+func (p *Policy) judgeOutcome(item Item, used bool) Verdict {
+	v := Verdict{
+		Key: item.Key, Priority: alert.OK, Message: item.Message, Fact: p.itemFact(item), Detail: item.Detail,
+		Values: item.Values, Labels: item.Labels, Annotations: item.Annotations,
+	}
 	switch o := item.Outcome; {
 	case o == NoData || o == Pending:
 		v.Priority, v.NoData, v.Message = alert.Unknown, true, cmp.Or(v.Message, "waiting for the next sample")
-		return v, before.exceeded
-	case o == Failed, o == Absent && !p.allowsZero(item), o == Down && before.used:
+	case o == Failed, o == Absent && !p.allowsZero(item), o == Down && used:
 		v.Priority = cmp.Or(p.Failure, alert.Critical)
 	case o == Down:
 		v.Message, v.Fact = "not in use, and not monitored until it is: "+v.Message, nil
 	case o == Degraded:
 		v.Priority = alert.Warning
 	}
+	return v
+}
+
+// judgeThresholds returns the worst priority of an item's values, and the reasons, with the worst first.
+// It adds the metrics that keep an alert open to exceeded.
+func (p *Policy) judgeThresholds(item Item, open *problem, exceeded *[]string) (worst alert.Priority, reasons []*futago.Fact) {
+	worst = alert.OK
+	thresholds := p.ThresholdsOf(item.Key)
 	if len(thresholds) == 0 || item.Empty {
-		return v, nil
+		return worst, nil
 	}
-	var reasons []*futago.Fact
 	unreadable := false             // a metric that was beyond its threshold
 	metrics := make([]string, 0, 8) // on the stack, because every result passes here
 	for metric := range thresholds {
@@ -127,47 +171,31 @@ func (p *Policy) judge(item Item, before *itemState) (v Verdict, exceeded []stri
 	}
 	slices.Sort(metrics)
 	for _, metric := range metrics {
-		t, priority := thresholds[metric], alert.OK
+		t, found, wasExceeded := thresholds[metric], item.has(metric), slices.Contains(open.exceeded, metric)
+		priority, b := t.judgeAll(item.Values, metric, open.awaitsRecovery(metric))
+		missing := !found && !p.optional(metric, thresholds) || slices.Contains(item.Incomplete, metric)
 		var reason *futago.Fact
-		worst, found := t.worst(item.Values, metric)
-		if found {
-			var b breach
-			priority, b = t.judge(worst, slices.Contains(before.exceeded, metric))
-			lowest, _ := t.lowSide().worst(item.Values, metric)
-			if low, why := t.lowSide().judge(lowest, false); low.Rank() > priority.Rank() {
-				priority, b = low, why
-			}
-			if priority != alert.OK {
-				reason = p.describe(item.Key, b)
-			}
-		}
-		// A failed check has not measured a recovery.
-		awaited := item.Outcome != "" && !found && t.Recover != nil && slices.Contains(before.exceeded, metric)
-		if priority != alert.OK || awaited {
-			exceeded = append(exceeded, metric)
-		} else if item.Outcome == "" && !t.empty() && (!found && !p.optional(metric, thresholds) || slices.Contains(item.Incomplete, metric)) {
-			priority, reason = alert.Unknown, alertfact.NoValue.New(metric)
-			if found {
-				reason = alertfact.BadValue.New(metric)
-			}
-			if slices.Contains(before.exceeded, metric) {
-				exceeded, unreadable = append(exceeded, metric), true
+		switch {
+		case priority != alert.OK:
+			*exceeded, reason = append(*exceeded, metric), p.describe(item, b)
+		case item.Outcome != "" && !found && t.Recover != nil && wasExceeded: // a failed check has not measured a recovery
+			*exceeded = append(*exceeded, metric)
+		case item.Outcome == "" && !t.empty() && missing:
+			priority, reason = alert.Unknown, p.describeMissing(metric, found)
+			if wasExceeded {
+				*exceeded, unreadable = append(*exceeded, metric), true
 			}
 		}
-		if priority.Rank() > v.Priority.Rank() {
-			v.Priority, v.NoData = priority, priority == alert.Unknown
-		}
-		if reason != nil {
+		if priority.Rank() > worst.Rank() {
+			worst, reasons = priority, slices.Insert(reasons, 0, reason)
+		} else if reason != nil {
 			reasons = append(reasons, reason)
 		}
 	}
-	if unreadable && v.Priority.Rank() < before.priority.Rank() { // a lesser problem of another metric is no improvement
-		v.Priority, v.NoData = alert.Unknown, true
+	if unreadable && worst.Rank() < open.priority.Rank() { // a lesser problem of another metric is no improvement
+		worst = alert.Unknown
 	}
-	if reasons != nil {
-		v.say(append(reasons, v.Said())...)
-	}
-	return v, exceeded
+	return worst, reasons
 }
 
 // allowsZero reports whether the monitor says what an [Absent] item means.
@@ -223,7 +251,8 @@ func (p *Policy) Up(r Result) (up float64, known bool) {
 			return 0, true
 		}
 		if item.Outcome == Absent {
-			if v, _ := p.judge(item, &itemState{}); v.Priority != alert.OK {
+			f := p.judge(item, &itemState{})
+			if f.whole.Priority != alert.OK {
 				return 0, true
 			}
 		}

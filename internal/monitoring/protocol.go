@@ -129,7 +129,21 @@ type Presence struct {
 	Mismatch, Unmatched string
 	// Since is when the agent connected, and Polled when its latest poll arrived.
 	Since, Polled time.Time
+	// Without an agent, Departure says how the last one went, and Heard when. For [Unseen], it is when this manager became leader.
+	Departure Departure
+	Heard     time.Time
 }
+
+// Departure is how an agent has gone.
+type Departure uint8
+
+// The departures.
+const (
+	Unseen  Departure = iota // none has connected to this leader
+	Stopped                  // it announced its stop
+	Closed                   // its connection was closed without that
+	Silent                   // its host stopped answering
+)
 
 // Agents is the leader's list of agents.
 type Agents interface {

@@ -106,6 +106,12 @@ type Item struct {
 	Outcome Outcome `json:"outcome,omitempty"`
 	Message string  `json:"message,omitempty"`
 	Values  []Value `json:"values,omitempty"`
+	// Detail is the whole error that Message sums up.
+	Detail string `json:"detail,omitempty"`
+	// SizeBytes is the size of a disk. An older agent omits it.
+	SizeBytes uint64 `json:"size_bytes,omitempty"`
+	// CertificateEnd is the Unix time to which certificate_days counts. An older relay omits it.
+	CertificateEnd int64 `json:"certificate_end,omitempty"`
 	// LongName is the name that Key abbreviates, for include and exclude. An older agent omits it.
 	LongName string `json:"long_name,omitempty"`
 	// Empty says that the check ran and has no data because it found no items.
@@ -150,6 +156,12 @@ type Item struct {
 func (i Item) With(metric string, v float64) Item {
 	i.Values = append(i.Values, Value{Metric: metric, Value: v})
 	return i
+}
+
+// WithCertificate returns the item with the end of a certificate's validity.
+func (i Item) WithCertificate(end time.Time) Item {
+	i.CertificateEnd = end.Unix()
+	return i.With("certificate_days", time.Until(end).Hours()/24)
 }
 
 // Result is the outcome of one check. If the whole check failed, it is one item without a key.
@@ -208,6 +220,7 @@ func (r Result) Bounded() Result {
 		item.boundValues()
 		item.Inventory = BoundedInventory(item.Inventory)
 		item.Message = Clip(item.Message, maxMessage)
+		item.Detail = Clip(item.Detail, maxMessage)
 	}
 	return r
 }

@@ -100,16 +100,21 @@ func (m *Mask) Result(r Result) Result {
 		item := &r[i]
 		item.LongName = m.names.Text(item.LongName)
 		item.Key = m.names.Text(item.Key)
-		if len(item.Message) > maxMessage-utf8Slack {
-			item.Message = m.messages.Cut(item.Message)
-		} else {
-			item.Message = m.messages.Text(item.Message)
-		}
+		item.Message = m.clipped(item.Message)
+		item.Detail = m.clipped(item.Detail)
 		for j, v := range item.Values {
 			item.Values[j].Metric, item.Values[j].Unit = m.names.Text(v.Metric), m.names.Text(v.Unit)
 		}
 	}
 	return r
+}
+
+// clipped masks a message that may have been cut in the middle of a secret.
+func (m *Mask) clipped(message string) string {
+	if len(message) > maxMessage-utf8Slack {
+		return m.messages.Cut(message)
+	}
+	return m.messages.Text(message)
 }
 
 // utf8Slack is how much shorter than its limit a clipped text can be.

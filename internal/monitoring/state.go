@@ -2,7 +2,6 @@ package monitoring
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -14,6 +13,9 @@ import (
 
 // State is what the leader remembers about one monitor on one node. The zero value is healthy.
 type State struct {
+	// Undivided gives each item one alert for its failure and its thresholds, as a cluster below version 7 needs.
+	Undivided bool
+
 	items []itemState // sorted by key
 	// hadUsage says that a device has reported its CPU or memory usage.
 	hadUsage bool
@@ -30,32 +32,26 @@ type State struct {
 
 type itemState struct {
 	last     Verdict
-	longName string            // see [Item.LongName]
-	priority alert.Priority    // as signalled
-	message  string            // as signalled
-	labels   map[string]string // as signalled
-	exceeded []string          // metrics that keep the alert open until they recover
-	streak   int               // consecutive results that were worse than signalled
-	bad      uint8             // those of them that had data
-	noData   bool              // as signalled
-	resend   bool
-	pending  bool // the last result
-	held     bool // the last result only kept the alert open, and says why
-	missed   bool // the latest check failed before it reached this item
-	used     bool // it has been seen other than Down; a path, as a mount point
-	idle     bool // it is Down, and has never been used; or it stands for an empty table of a device
-	writable bool // a file system has been seen so
-	readOnly bool // a file system was so in the last result
-	exact    bool // see [alert.Alert.Exact]
-	listed   bool // by the current result
-	heldFor  int  // consecutive results that only kept the alert open
-	gone     bool // one of them knew that the problem had ended
+	longName string // see [Item.LongName]
+	problems []problem
+	streak   int   // consecutive results that were worse than signalled
+	bad      uint8 // those of them that had data
+	pending  bool  // the last result
+	held     bool  // the last result only kept the alert open, and says why
+	missed   bool  // the latest check failed before it reached this item
+	used     bool  // it has been seen other than Down; a path, as a mount point
+	idle     bool  // it is Down, and has never been used; or it stands for an empty table of a device
+	writable bool  // a file system has been seen so
+	readOnly bool  // a file system was so in the last result
+	listed   bool  // by the current result
+	heldFor  int   // consecutive results that only kept the alert open
+	gone     bool  // one of them knew that the problem had ended
 }
 
 func (s *State) item(key string) *itemState {
 	i, found := slices.BinarySearchFunc(s.items, key, func(i itemState, key string) int { return cmp.Compare(i.last.Key, key) })
 	if !found {
-		s.items = slices.Insert(s.items, i, itemState{last: Verdict{Key: key, Priority: alert.OK}, priority: alert.OK})
+		s.items = slices.Insert(s.items, i, itemState{last: Verdict{Key: key, Priority: alert.OK}})
 	}
 	return &s.items[i]
 }
@@ -63,21 +59,26 @@ func (s *State) item(key string) *itemState {
 // Len returns the number of items.
 func (s *State) Len() int { return len(s.items) }
 
-// Adopt continues from an alert that an earlier leader raised.
-func (s *State) Adopt(p *Policy, a *alert.Alert) {
-	i := s.item(a.Key)
-	i.last = Verdict{Key: a.Key, Priority: a.Priority, NoData: a.NoData, Message: a.Message, Fact: adoptedFact(a)}
-	i.priority, i.message, i.noData = a.Priority, a.Message, a.NoData
+// Adopt continues from an alert that an earlier leader raised. It reports false if the check cannot have such an alert.
+func (s *State) Adopt(p *Policy, a *alert.Alert) bool {
+	if a.Concern != "" && p.hasOneProblem() {
+		return false
+	}
+	x := problem{concern: a.Concern, priority: a.Priority, message: a.Message, noData: a.NoData, exceeded: a.Exceeded, exact: a.Exact, labels: a.Labels}
+	x.last = Verdict{Key: a.Key, Concern: a.Concern, Priority: a.Priority, NoData: a.NoData, Message: a.Message, Fact: adoptedFact(a)}
 	if a.Easing != nil { // it was signalled last
-		i.priority = a.Easing.Priority
+		x.priority = a.Easing.Priority
 	}
-	i.exceeded = a.Exceeded
 	if a.Exceeded == nil {
-		i.exceeded = exceededInMessage(p, a)
+		x.exceeded = exceededInMessage(p, a)
 	}
-	i.exact, i.labels = a.Exact, a.Labels
-	i.resend = false
-	if !a.NoData && len(i.exceeded) == 0 && a.Priority == cmp.Or(p.Failure, alert.Critical) {
+	i := s.item(a.Key)
+	i.setProblem(problem{priority: alert.OK}) // what [State.Remember] has assumed
+	if !i.alerts() || a.Priority.Rank() > i.last.Priority.Rank() {
+		i.last = x.last
+	}
+	i.setProblem(x)
+	if !a.NoData && len(x.exceeded) == 0 && a.Priority == cmp.Or(p.Failure, alert.Critical) {
 		s.measured = true
 		s.failures = max(p.Confirm, 1) // an earlier leader has confirmed it
 	}
@@ -85,6 +86,7 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) {
 		i.used = i.used || !p.measuresPath()
 		i.writable = a.NoData
 	}
+	return true
 }
 
 // Used returns the keys of the items that have been seen other than Down. The empty key
@@ -114,10 +116,12 @@ func (s *State) SetUsed(keys []string) {
 }
 
 // Reconcile has the next result signal each problem again that has no open alert.
-func (s *State) Reconcile(open func(key string) bool) {
-	for i := range s.items {
-		item := &s.items[i]
-		item.resend = item.priority != alert.OK && !open(item.last.Key)
+func (s *State) Reconcile(open func(key string, c alert.Concern) bool) {
+	for k := range s.items {
+		i := &s.items[k]
+		for n := range i.problems {
+			i.problems[n].resend = !open(i.last.Key, i.problems[n].concern)
+		}
 	}
 }
 
@@ -127,50 +131,50 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	renumbered := s.renumbered(r)
 	r = s.withUnmounted(p, s.withVanishedParts(p, s.withVanishedUsage(p, r)))
 	r = p.orEmpty(s.withRemounted(r))
-	complete := r.complete()
+	divides := !s.Undivided && !p.hasOneProblem()
 	for _, item := range r {
 		i := s.item(item.Key)
 		i.longName = cmp.Or(item.LongName, i.longName)
-		if exceeded, noData := i.exceeded, i.noData; i.observe(p, item) {
-			v := i.last
-			v.Exact = i.exact
-			if v.Labels != nil {
-				i.labels = v.Labels
-			}
-			v.Exceeded, i.message = append([]string{}, i.exceeded...), v.Message // never nil
-			switch metric := p.unjudged(item, exceeded); {
-			case v.Priority != alert.OK:
-			case slices.Contains(renumbered, unnumbered(item.Key)):
+		for _, v := range i.observe(p, item, divides) {
+			if v.Priority.Closes() && slices.Contains(renumbered, unnumbered(item.Key)) {
 				v.replace(alert.Removed, "one of several items of this name no longer exists")
-			case noData && item.Empty && p.profiled():
-				v.replace(alert.Removed, "the device has no such values, as allow_empty permits")
-			case metric != "":
-				v.replace(alert.Removed, metric+" is no longer measured, or has no threshold")
 			}
 			changes = append(changes, v)
 		}
 	}
-	recovery := Verdict{Priority: alert.OK, Message: "the check has data again"}
-	if slices.ContainsFunc(s.items, func(i itemState) bool { return i.listed && (i.priority != alert.OK || i.streak > 0) }) {
-		recovery.say(alertfact.PartlyOK.New())
-	}
+	return append(changes, s.dropUnlisted(p, r.complete())...)
+}
+
+// dropUnlisted forgets the items that no longer exist, and returns the ends of their alerts.
+func (s *State) dropUnlisted(p *Policy, complete bool) (ends []Verdict) {
+	partly := slices.ContainsFunc(s.items, func(i itemState) bool { return i.listed && (i.alerts() || i.streak > 0) })
 	kept, brief := s.items[:0], compiled.Brief()
 	for _, i := range s.items {
-		switch key := i.last.Key; {
-		case i.listed || !complete && p.keeps(brief, &i):
+		if i.listed || !complete && p.keeps(brief, &i) {
 			i.missed, i.listed = !i.listed, false
 			kept = append(kept, i)
-		case i.priority == alert.OK:
-		case key == "" && len(i.exceeded) == 0: // the whole check had failed, and works again
-			changes = append(changes, recovery)
-		case key != "" && p.lists(&i):
-			changes = append(changes, Verdict{Key: key, Priority: alert.OK, Message: "the query no longer matches"})
-		default:
-			changes = append(changes, Verdict{Key: key, Priority: alert.Removed, Message: "the item no longer exists or is excluded"})
+			continue
+		}
+		for _, x := range i.problems {
+			end := Verdict{Key: i.last.Key, Concern: x.concern, Priority: alert.OK}
+			wholeCheckFailed := end.Key == "" && len(x.exceeded) == 0
+			switch {
+			case wholeCheckFailed && partly:
+				end.say(alertfact.PartlyOK.New())
+			case wholeCheckFailed && !x.noData && p.asksTarget():
+				end.say(alertfact.AnswersAgain.New())
+			case wholeCheckFailed:
+				end.Message = "the check has data again"
+			case end.Key != "" && p.lists(&i):
+				end.Message = "the query no longer matches"
+			default:
+				end.replace(alert.Removed, "the item no longer exists or is excluded")
+			}
+			ends = append(ends, end)
 		}
 	}
 	s.items = kept
-	return changes
+	return ends
 }
 
 func (s *State) countFailure(p *Policy, r Result) {
@@ -195,6 +199,9 @@ func (s *State) Up(p *Policy) *bool {
 	return &up
 }
 
+// LastUp is [Policy.Up] of the last result, confirmed or not.
+func (s *State) LastUp() (up, known bool) { return s.failures == 0, s.measured }
+
 // Answers is [State.Up], except that a target which responds with an error answers too.
 func (s *State) Answers(p *Policy) *bool {
 	if s.responded {
@@ -212,7 +219,7 @@ func (i *Item) responded(p *Policy) bool {
 // unjudged returns one of the metrics that was not compared with a threshold, if any.
 func (p *Policy) unjudged(item Item, metrics []string) string {
 	for _, metric := range metrics {
-		if p.ThresholdsOf(item.Key)[metric].empty() || !slices.ContainsFunc(item.Values, func(v Value) bool { return v.Metric == metric }) {
+		if p.ThresholdsOf(item.Key)[metric].empty() || !item.has(metric) {
 			return metric
 		}
 	}
@@ -225,11 +232,13 @@ func (p *Policy) lists(i *itemState) bool {
 	return p.PromQL != nil && len(p.ThresholdsOf(i.last.Key)) == 0 && p.keeps(compiled.Brief(), i)
 }
 
-// Open returns the items whose alerts are open, with their latest messages. It omits those that an operator has resolved.
+// Open returns the problems whose alerts are open, with their latest messages. It omits those that an operator has resolved.
 func (s *State) Open() (list []Verdict) {
 	for _, i := range s.items {
-		if i.priority != alert.OK && !i.resend {
-			list = append(list, Verdict{Key: i.last.Key, Priority: i.priority, NoData: i.noData, Message: i.last.Message, Fact: i.last.Fact, Labels: i.labels})
+		for _, x := range i.problems {
+			if !x.resend {
+				list = append(list, Verdict{Key: i.last.Key, Concern: x.concern, Priority: x.priority, NoData: x.noData, Message: x.last.Message, Fact: x.last.Fact, Labels: x.labels})
+			}
 		}
 	}
 	return list
@@ -245,39 +254,77 @@ func (s *State) Forget(key string) {
 	s.items = slices.DeleteFunc(s.items, func(i itemState) bool { return i.last.Key == key })
 }
 
-// Retire forgets all items, and returns the keys of those that had a problem.
-func (s *State) Retire() (keys []string) {
-	for i := range s.items {
-		if s.items[i].priority != alert.OK {
-			keys = append(keys, s.items[i].last.Key)
+// Retire forgets all items, and returns their problems without messages.
+func (s *State) Retire() (ended []Verdict) {
+	for _, i := range s.items {
+		for _, x := range i.problems {
+			ended = append(ended, Verdict{Key: i.last.Key, Concern: x.concern, Priority: alert.Removed})
 		}
 	}
 	s.items = nil
-	return keys
+	return ended
 }
 
 // Refresh returns the open problems whose messages or labels have changed since they were signalled.
 func (s *State) Refresh() (changed []Verdict) {
 	for k := range s.items {
 		i := &s.items[k]
-		relabelled := i.last.Labels != nil && !maps.Equal(i.last.Labels, i.labels)
-		unchanged := i.last.Priority != alert.OK && i.last.NoData == i.noData && !i.pending
-		if i.priority != alert.OK && (unchanged || i.held) && (i.last.Message != i.message || relabelled) {
-			i.message, changed = i.last.Message, append(changed, i.last)
-			if relabelled {
-				i.labels = i.last.Labels
+		for n := range i.problems {
+			x := &i.problems[n]
+			sameState := x.last.Priority != alert.OK && x.last.NoData == x.noData && !i.pending
+			if (sameState || i.held) && x.outdated() {
+				changed = append(changed, x.signal())
 			}
 		}
 	}
 	return changed
 }
 
-func (i *itemState) observe(p *Policy, item Item) (changed bool) {
-	v, exceeded := p.judge(item, i)
-	if item.Estimated && i.exact && !i.resend && p.unjudged(item, i.exceeded) == "" && v.Priority.Rank() < i.priority.Rank() {
-		v.Priority, v.NoData, exceeded = alert.Unknown, true, i.exceeded
-		v.say(fact.Sentence("the exact value is no longer reported, so check df and resolve the alert if it is over"), v.Said())
+// observe takes an item of a result, and returns the confirmed changes of its problems.
+func (i *itemState) observe(p *Policy, item Item, divides bool) (changes []Verdict) {
+	f := p.judge(item, i)
+	i.note(p, item, f.whole)
+	f.whole.Returned = i.countHold(p, item)
+	list := []assessment{{f.whole, f.exceeded}}
+	if divides {
+		changes = i.claim(p, f)
 	}
+	if divides && i.problem("").priority == alert.OK {
+		list = i.divide(item, f)
+	}
+	for n := range i.problems {
+		k := slices.IndexFunc(list, func(a assessment) bool { return a.Concern == i.problems[n].concern })
+		if k >= 0 {
+			i.problems[n].last = list[k].Verdict
+		}
+	}
+	resolved := slices.ContainsFunc(i.problems, func(x problem) bool { return x.resend })
+	i.pending = item.Outcome == Pending || item.Unmeasured && resolved // an alert that was resolved by hand is not held
+	if i.pending {
+		return changes
+	}
+	confirmed := i.confirm(p, list)
+	for _, a := range list {
+		before := i.problem(a.Concern)
+		if before.worsenedBy(a) && !confirmed {
+			continue
+		}
+		x := before
+		x.last = a.Verdict
+		changed := x.follow(p, item, a)
+		switch {
+		case x.priority == alert.OK && changed:
+			changes = append(changes, p.endOf(item, before, x.signal()))
+		case changed || a.Returned:
+			changes = append(changes, x.signal())
+		}
+		i.setProblem(x)
+	}
+	return changes
+}
+
+// note records what a result shows of an item, whatever its alerts are.
+func (i *itemState) note(p *Policy, item Item, v Verdict) {
 	inUse := item.Outcome != Down && item.Outcome != NoData
 	if p.measuresPath() {
 		inUse = item.MountPoint != nil && *item.MountPoint
@@ -287,13 +334,15 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 	i.writable = i.writable || (!item.ReadOnly && item.Outcome == "")
 	i.readOnly = item.ReadOnly
 	i.held = item.Unmeasured && item.Outcome == Pending
-	returned := i.countHold(p, item)
-	i.pending = item.Outcome == Pending || (item.Unmeasured && i.resend) // an alert that was resolved by hand is not held
-	if i.pending {
-		return false
-	}
-	if v.Priority.Rank() > i.priority.Rank() || v.NoData && !i.noData {
-		if !v.NoData {
+}
+
+// confirm counts a result, and reports whether enough consecutive ones were worse than signalled.
+// Both problems count together, so that a check which is by turns slow and down is reported.
+func (i *itemState) confirm(p *Policy, list []assessment) bool {
+	hasData := !slices.ContainsFunc(list, func(a assessment) bool { return a.NoData })
+	worse := slices.ContainsFunc(list, func(a assessment) bool { return i.problem(a.Concern).worsenedBy(a) })
+	if worse {
+		if hasData {
 			i.bad++
 		}
 		i.streak++
@@ -301,18 +350,25 @@ func (i *itemState) observe(p *Policy, item Item) (changed bool) {
 			return false
 		}
 	}
-	if v.NoData && i.priority != alert.OK && !i.resend {
-		v.Priority = i.priority // as in the alert, no data lowers nothing
-	}
-	measured := !v.NoData && !item.Estimated && p.SNMP != nil && p.SNMP.Table == "storage"
-	exact := len(exceeded) > 0 && (measured || i.exact && !i.resend)
-	changed = v.Priority != i.priority || v.NoData != i.noData || i.resend || i.otherRecovery(p, exceeded) || exact != i.exact || returned
-	i.exact = exact
-	if !v.NoData { // missing data does not refute the bad results before it
+	if hasData { // missing data does not refute the bad results before it
 		i.bad = 0
 	}
-	i.priority, i.noData, i.exceeded, i.streak, i.resend = v.Priority, v.NoData, exceeded, int(i.bad), false
-	return changed
+	i.streak = int(i.bad)
+	return true
+}
+
+// endOf explains why a problem is over. It is no recovery if the value was not judged.
+func (p *Policy) endOf(item Item, before problem, v Verdict) Verdict {
+	switch metric := p.unjudged(item, before.exceeded); {
+	case before.noData && item.Empty && p.profiled():
+		v.replace(alert.Removed, "the device has no such values, as allow_empty permits")
+	case metric != "":
+		v.Priority = alert.Removed
+		v.say(alertfact.Unjudged.New(metric, p.Measure(metric)))
+	default:
+		v.say(p.describeRecovery(item, before)...)
+	}
+	return v
 }
 
 // minAbsence is how long a held problem must have been missing after a gap for its return to be a new fault.
@@ -331,22 +387,8 @@ func (i *itemState) countHold(p *Policy, item Item) (returned bool) {
 	longMissing := i.heldFor > 1 && time.Duration(i.heldFor)*p.Interval() >= minAbsence
 	wasGone := i.gone || longMissing
 	i.heldFor, i.gone = 0, false
-	i.last.Returned = wasGone && i.priority != alert.OK && i.last.Priority != alert.OK && !i.last.NoData
+	i.last.Returned = wasGone && i.alerts() && i.last.Priority != alert.OK && !i.last.NoData
 	return i.last.Returned
-}
-
-// otherRecovery reports whether the alert now waits for other metrics to recover. A new
-// leader must know that even if the priority has not changed.
-func (i *itemState) otherRecovery(p *Policy, exceeded []string) bool {
-	if slices.Equal(i.exceeded, exceeded) {
-		return false
-	}
-	for metric, t := range p.ThresholdsOf(i.last.Key) {
-		if t.Recover != nil && slices.Contains(i.exceeded, metric) != slices.Contains(exceeded, metric) {
-			return true
-		}
-	}
-	return false
 }
 
 // Verdicts returns the latest verdict of each item, confirmed or not.

@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/inputfact"
 )
 
 // Thresholds are by metric name.
@@ -60,7 +63,7 @@ func (all Thresholds) validate(metrics []string) error {
 		case len(metrics) > 0 && !slices.Contains(metrics, name):
 			return invalidf("thresholds: this check has no metric %q, only %s", name, strings.Join(metrics, ", "))
 		case t.Warning != nil && t.exceeds(*t.Warning, t.Critical):
-			return invalidf("thresholds.%s: warning is beyond critical; below says whether low values are the problem", name)
+			return t.warningBeyondCritical(name)
 		case low != nil && (t.Lower() || t.violates(*low, cmp.Or(t.Recover, first))):
 			return invalidf("thresholds.%s: low must be under the upper limits, and cannot be combined with below", name)
 		case low != nil && t.lowSide().exceeds(*low, t.Low.Critical):
@@ -70,6 +73,14 @@ func (all Thresholds) validate(metrics []string) error {
 		}
 	}
 	return require(len(all) <= MaxValues, fmt.Sprintf("thresholds: has more than %d entries", MaxValues))
+}
+
+func (t Threshold) warningBeyondCritical(metric string) error {
+	kind := inputfact.WarningAboveCritical
+	if t.Lower() {
+		kind = inputfact.WarningBelowCritical
+	}
+	return fmt.Errorf("thresholds.%s: %w", metric, kind.Error(futago.CodeInvalid, number(*t.Critical)))
 }
 
 // worst returns the value of a metric that is furthest in the direction of the limits.
@@ -111,3 +122,20 @@ func (t Threshold) judge(v Value, exceeded bool) (p alert.Priority, _ breach) {
 func (t Threshold) empty() bool {
 	return cmp.Or(t.Warning, t.Critical, t.Low.Warning, t.Low.Critical) == nil
 }
+
+// judgeAll judges the values of a metric by the limits on both sides.
+func (t Threshold) judgeAll(values []Value, metric string, exceeded bool) (alert.Priority, breach) {
+	worst, found := t.worst(values, metric)
+	if !found {
+		return alert.OK, breach{}
+	}
+	priority, b := t.judge(worst, exceeded)
+	lowest, _ := t.lowSide().worst(values, metric)
+	low, why := t.lowSide().judge(lowest, false)
+	if low.Rank() > priority.Rank() {
+		return low, why
+	}
+	return priority, b
+}
+
+func (t Threshold) equal(other Threshold) bool { return reflect.DeepEqual(t, other) }

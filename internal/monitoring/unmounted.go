@@ -73,7 +73,7 @@ func (s *State) withUnmountedPath(r Result) Result {
 }
 
 // unmountAccepted reports whether a person has resolved a disk's alert, unless that said it was read-only.
-func (i *itemState) unmountAccepted() bool { return i.noData && i.resend && !i.readOnly }
+func (i *itemState) unmountAccepted() bool { return i.lossAccepted() && !i.readOnly }
 
 func unmountedItem(key string) Item {
 	return Item{Key: key, Outcome: NoData, Message: "file system " + key + unmounted}
@@ -87,7 +87,7 @@ func (s *State) withRemounted(r Result) Result {
 			continue
 		}
 		i := s.item(item.Key)
-		if i.noData && i.resend {
+		if i.lossAccepted() {
 			i.writable = false
 		}
 		if i.writable {

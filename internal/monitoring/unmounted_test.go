@@ -34,10 +34,10 @@ func TestUnmounted(t *testing.T) {
 			var r monitoring.Result
 			switch step {
 			case "resolve":
-				s.Reconcile(func(string) bool { return false })
+				s.Reconcile(func(string, alert.Concern) bool { return false })
 				continue
 			case "adopt":
-				s.Adopt(p, &alert.Alert{Subject: alert.Subject{Key: "/d"}, Priority: alert.Warning})
+				s.Adopt(p, &alert.Alert{Subject: alert.Subject{Key: "/d", Concern: alert.Failure}, Priority: alert.Warning})
 				continue
 			case "mount", "read-only", "directory":
 				r = monitoring.Result{{Key: "/d", MountPoint: new(step != "directory"), ReadOnly: step == "read-only"}}

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/text/compiled"
@@ -47,7 +46,7 @@ func (s *State) withVanishedParts(p *Policy, r Result) Result {
 	}
 	for _, i := range s.items {
 		switch n, listed := at[i.last.Key]; {
-		case i.last.Key == "" || i.noData && i.resend:
+		case i.last.Key == "" || i.lossAccepted():
 		case !listed && i.used && p.keeps(brief, &i):
 			if !i.last.NoData {
 				room--
@@ -56,7 +55,7 @@ func (s *State) withVanishedParts(p *Policy, r Result) Result {
 				}
 			}
 			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: fact.Text(part.New()), said: part.New()})
-		case listed && i.priority != alert.OK && all[n].Outcome == "" && len(all[n].Values) == 0 && (all[n].Unread || len(i.exceeded) > 0):
+		case listed && i.alerts() && all[n].Outcome == "" && len(all[n].Values) == 0 && (all[n].Unread || len(i.thresholdProblem().exceeded) > 0):
 			all[n].Outcome, all[n].Message = NoData, "the sensor has no reading"
 		}
 	}
@@ -75,7 +74,7 @@ func (s *State) withVanishedUsage(p *Policy, r Result) Result {
 	case r.complete():
 		s.hadUsage = len(r) > 0
 	case r[0].Empty && s.hadUsage:
-		if i := s.item(""); !i.noData || !i.resend {
+		if i := s.item(""); !i.lossAccepted() {
 			return Unknown("the device no longer reports usable " + p.SNMP.Table + " values; resolve the alert if that is intended")
 		}
 		s.hadUsage = false

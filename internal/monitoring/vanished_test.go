@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 )
@@ -36,7 +37,7 @@ func TestVanishedItems(t *testing.T) {
 			var r monitoring.Result
 			switch step {
 			case "resolve":
-				s.Reconcile(func(string) bool { return false })
+				s.Reconcile(func(string, alert.Concern) bool { return false })
 				continue
 			case "failover":
 				used := s.Used()

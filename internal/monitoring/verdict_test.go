@@ -36,11 +36,11 @@ func TestOKNeedsEvidence(t *testing.T) {
 		{"network: {}", monitoring.Result{{Key: "lo", Outcome: monitoring.Pending}}, "^lo unknown", "1 true"},
 		{"network: {}", monitoring.Result{{Key: "spare", Outcome: monitoring.Down}}, "^spare not monitored", "1 true"},
 		{"ping: {}", failed, "^critical", "0 true"},
-		{"tcp: {port: 1}, thresholds: {certificate_days: {below: true, warning: 9}}", monitoring.Result{{}}, "^unknown .*certificate_days", "1 true"},
+		{"tcp: {port: 1}, thresholds: {certificate_days: {below: true, warning: 9}}", monitoring.Result{{}}, "^unknown .*certificate's remaining validity cannot be measured", "1 true"},
 		{
 			"disk: {}, thresholds: {free_bytes: {below: true, warning: 1073741824}, used_percent: {warning: 80}, inodes_percent: {warning: 80}}",
 			monitoring.Result{monitoring.Item{}.With("free_bytes", 3<<20).With("used_percent", 85)},
-			`^warning .*Disk has 3 MiB free \(below 1 GiB\); Disk is 85% full \(above 80%\)$`, "1 true",
+			`^warning .*Disk has 3 MiB free \(below 1 GiB\); Disk is 85% full \(above 80%\), with 3 MiB free$`, "1 true",
 		},
 	} {
 		m := monitoringtest.Parse(t, c.fields)

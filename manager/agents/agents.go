@@ -109,9 +109,10 @@ type List struct {
 	flow    flow
 	ways    []string // to the managers, as agents are told; never changed in place
 
-	departed   map[string]departure       // by agent; it outlasts a failover
-	lost       map[futago.FacilityID]bool // the nodes of departed agents that are no longer expected
-	mismatches *mismatches                // nil until needed
+	departed   map[string]departure          // by agent; it outlasts a failover
+	lost       map[futago.FacilityID]bool    // the nodes of departed agents that are no longer expected
+	absences   map[futago.FacilityID]absence // of the nodes whose agent is missed
+	mismatches *mismatches                   // nil until needed
 }
 
 // New returns a List that takes no agents yet, see [List.Begin].
@@ -125,6 +126,7 @@ func (l *List) clear() {
 	l.all, l.serving, l.doubled = map[string]*session{}, map[futago.FacilityID][]*session{}, map[futago.FacilityID]bool{}
 	l.follows, l.back, l.told = map[string]*follow{}, nil, map[string]time.Time{}
 	l.lost, l.mismatches = map[futago.FacilityID]bool{}, nil
+	l.absences = map[futago.FacilityID]absence{}
 	l.flow = flow{aloft: map[string]struct{}{}}
 }
 
@@ -201,6 +203,7 @@ type session struct {
 	queued  bool                 // it waits for its turn, see flow
 	woken   time.Time            // by a datagram, since its last poll
 	former  string               // the instance before this one
+	stopped string               // the instance that has announced its stop
 	twin    netip.Addr           // where that one still comes from, although there is a newer one
 }
 
@@ -259,6 +262,9 @@ func (l *List) try(a futago.Agent, p futago.AgentPoll) (o futago.AgentOrders, er
 	defer l.mu.Unlock()
 	if !l.leads {
 		return o, ErrNotLeading
+	}
+	if p.Stopping && l.all[a.ID] != nil {
+		l.all[a.ID].stopped = p.Instance
 	}
 	o.Now, o.Managers = time.Now().UTC(), l.ways
 	o.Facilities, o.Problem = l.mayServe(a, p)

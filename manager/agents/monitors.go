@@ -1,7 +1,9 @@
 package agents
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/finding"
@@ -47,7 +49,34 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 			ChecksFiles: slices.Contains(list[0].poll.Capabilities, capability.FileCheck),
 		}
 	}
-	return monitoring.Presence{Expected: !l.counted && !l.lost[node], Mismatch: l.mismatch(node), Unmatched: l.mismatched().idle}
+	gone := l.absences[node]
+	return monitoring.Presence{
+		Expected: !l.counted && !l.lost[node], Mismatch: l.mismatch(node), Unmatched: l.mismatched().idle,
+		Departure: gone.departure, Heard: cmp.Or(gone.heard, l.began),
+	}
+}
+
+// absence is how and when the agent of a node has gone.
+type absence struct {
+	departure monitoring.Departure
+	heard     time.Time
+}
+
+// noteAbsence is called when an agent is missed, before it loses its nodes. The caller holds mu.
+func (l *List) noteAbsence(s *session) {
+	gone := absence{monitoring.Silent, s.last}
+	if s.replied.After(s.last) {
+		gone.heard = s.replied
+	}
+	switch {
+	case s.stopped == s.poll.Instance:
+		gone.departure = monitoring.Stopped
+	case s.left == leftClosed:
+		gone.departure = monitoring.Closed
+	}
+	for _, n := range s.serves {
+		l.absences[n] = gone
+	}
 }
 
 func (l monitored) Prod(nodes ...futago.FacilityID) {

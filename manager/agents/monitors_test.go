@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -29,6 +30,10 @@ func TestProd_FindsAHungAgent(t *testing.T) {
 			if agents.Presence(node).Connected != connected {
 				t.Errorf("after %s, connected is %t", time.Since(start), !connected)
 			}
+		}
+		gone := agents.Presence(node)
+		if gone.Departure != monitoring.Silent || !gone.Heard.Equal(start) {
+			t.Errorf("got %+v, want an agent that has been silent since %s", gone, start)
 		}
 	})
 }

@@ -93,6 +93,7 @@ func (l *List) changes() (gone, back []string, count bool) {
 	for id, s := range l.all {
 		if s.here == nil && !s.missed && now.After(s.due) {
 			s.missed = true
+			l.noteAbsence(s)
 			l.assign(s, nil, "")
 			gone = append(gone, id)
 		}

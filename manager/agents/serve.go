@@ -87,6 +87,7 @@ func (l *List) assign(s *session, nodes []futago.FacilityID, problem string) {
 			l.serving[n][0].askAgain() // its claim may be as old as its long poll
 		}
 		l.serving[n] = append(l.serving[n], s)
+		delete(l.absences, n)
 	}
 	if s.problem != "" || problem != "" {
 		l.mismatches = nil

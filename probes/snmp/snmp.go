@@ -86,8 +86,12 @@ func (p Probe) run(ctx context.Context, decode func(oid string, b []byte) (strin
 	if err == nil || futago.CodeOf(err) == futago.CodeInvalid { // the caller's own refusal
 		return err
 	}
-	return futago.Errorf(futago.CodeUnavailable, "SNMP request to %s failed", netip.AddrPortFrom(p.Address, c.Port)).
-		Wrap(cmp.Or(ctx.Err(), network.Cause(err))).WithAction("check the agent and the node's SNMP settings")
+	const action = "check the agent and the node's SNMP settings"
+	to, cause := netip.AddrPortFrom(p.Address, c.Port), cmp.Or(ctx.Err(), network.Cause(err))
+	if errors.Is(cause, context.DeadlineExceeded) || strings.HasPrefix(cause.Error(), "request timeout") { // gosnmp's has no type
+		return network.Refusedf(private.Key{}, cause, action, "SNMP request to %s failed: no answer within the timeout", to)
+	}
+	return futago.Errorf(futago.CodeUnavailable, "SNMP request to %s failed", to).Wrap(cause).WithAction(action)
 }
 
 var (

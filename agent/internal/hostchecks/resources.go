@@ -121,7 +121,7 @@ func usage(ctx context.Context, path string) monitoring.Item {
 	if u.Total == 0 {
 		return monitoring.Item{Key: path, Outcome: monitoring.NoData, Message: path + " is on a file system without a size"}
 	}
-	return monitoring.Item{Key: path, ReadOnly: readOnly(path)}.With("used_percent", u.UsedPercent).With("free_bytes", float64(u.Free)).With("inodes_percent", percent(u.InodesUsed, u.InodesTotal))
+	return monitoring.Item{Key: path, ReadOnly: readOnly(path), SizeBytes: u.Total}.With("used_percent", u.UsedPercent).With("free_bytes", float64(u.Free)).With("inodes_percent", percent(u.InodesUsed, u.InodesTotal))
 }
 
 func blockDevices() measurement {

@@ -65,6 +65,9 @@ func amLabels(n alert.Notice, p alert.Priority) map[string]string {
 	if n.Work != "" {
 		labels["work"] = n.Work
 	}
+	if n.Beside {
+		labels[alert.LabelConcern] = string(n.Concern)
+	}
 	if n.Annotations != nil {
 		copyEscaped(labels, n.Labels)
 	}

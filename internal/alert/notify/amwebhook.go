@@ -61,7 +61,7 @@ func amMessageOf(m *alert.Message, group []alert.Notice) amMessage {
 	for i, n := range group {
 		a := amAlert{
 			Status: alert.Firing, Labels: map[string]string{alert.LabelName: n.Name}, StartsAt: n.Since, GeneratorURL: n.Link,
-			Annotations: map[string]string{"summary": n.Title(), "description": n.Message}, Fingerprint: dedupKey(n.Subject)[:16],
+			Annotations: map[string]string{"summary": n.Title(), "description": n.Message}, Fingerprint: dedupKey(n.Identity())[:16],
 		}
 		maps.Copy(a.Labels, n.Labels)
 		if n.Runbook != "" {

@@ -71,7 +71,7 @@ func (l *letter) chatPosts(limit int) []chatPost {
 	space := limit - len(l.Subject) - maxChatLine // the last line may count the rest
 	posts := []chatPost{{}}
 	unnamed := 0
-	for _, n := range l.language().translated(l.Alerts) {
+	for _, n := range l.reworded(l.language().translated(l.Alerts)) {
 		name := fmt.Sprintf("[%s] %s", strings.ToUpper(l.language().word(string(n.Label()))), oneLine(n.Title()))
 		line := cut(name+": "+oneLine(n.Message), max(maxChatLine, len(name)+len(": …"))) + "\n"
 		if len(posts[len(posts)-1].text)+len(line) > space && len(posts) < maxChatPosts {

@@ -18,40 +18,48 @@ type language struct {
 	// words translates priorities, reasons and the label of a link. Others stay as they are.
 	words map[string]string
 	facts *fact.Language
-	units [4]string // of days, hours, minutes and seconds
+	// units are those of days, hours, minutes and seconds in duration, and spokenUnits those in span.
+	units, spokenUnits [4]string
 }
 
 var languages = map[string]language{
 	"en": {
-		subject: `[{{upper .Alert.Label}}{{if .Alert.Over}}, OVER{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}, NO DATA{{end}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more{{end}}`,
+		subject: `[{{upper .Alert.Label}}{{if .Alert.Over}}, OVER{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}, NO DATA{{end}}] {{.Alert.Title}}{{with slice .Alerts 1}} and {{len .}} more` +
+			`{{else}}{{with brief .Alert}}: {{.}}{{end}}{{if .Alert.Recovered}}, after {{span .Alert.Lasted}}{{end}}{{end}}`,
 		text: `{{range .Alerts}}{{upper .Label}}{{if .Over}} (already over){{end}}: {{.Title}}{{if .Flapping}} (flapping){{end}}{{if .NoData}} (no data){{end}}
 {{.Message}}
-{{with .Detail}}{{.}}
+{{with .Was}}The problem was: {{statement .}}
+{{end}}{{with .Advice}}Advice: {{statement .}}
+{{end}}{{with .Detail}}{{.}}
 {{end}}{{with .Where}}Node: {{.}}
 {{end}}Since: {{time .Since}}
 {{if eq .Reason "again"}}Again: {{time .At}}
-{{end}}{{if not .EndedAt.IsZero}}Ended: {{time .EndedAt}}, after {{duration .Lasted}}
+{{end}}{{if not .EndedAt.IsZero}}Ended: {{time .EndedAt}}, after {{span .Lasted}}
 {{end}}{{with .Description}}About: {{.}}
-{{end}}{{with .Runbook}}Runbook: {{.}}
+{{end}}{{if and .Runbook (not .ShippedRunbook)}}Runbook: {{.Runbook}}
 {{end}}{{with .Owner}}Acknowledged by: {{.}}
 {{end}}{{with .AckLink}}Acknowledge: {{.}}
 {{end}}{{if .ID}}Alert {{.ID}}, {{.Reason}}{{else if .Link}}Console{{end}}{{with .Link}}: {{.}}{{end}}
 
 {{end}}`,
-		facts: fact.English,
-		units: [4]string{"d ", "h ", "m ", "s "},
+		facts:       fact.English,
+		units:       [4]string{"d ", "h ", "m ", "s "},
+		spokenUnits: [4]string{" d ", " h ", " min ", " s "},
 	},
 	"ja": {
-		subject: `【{{word .Alert.Label}}{{if .Alert.Over}}・終了済み{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}・データなし{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Shown.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件{{end}}`,
+		subject: `【{{word .Alert.Label}}{{if .Alert.Over}}・終了済み{{else if and .Alert.NoData (ne .Alert.Priority "unknown")}}・データなし{{end}}】{{with .Alert.Node}}{{.}}: {{end}}{{.Alert.Name}}{{with .Alert.Shown.Key}} [{{.}}]{{end}}{{with slice .Alerts 1}} ほか{{len .}}件` +
+			`{{else}}{{with brief .Alert}}: {{.}}{{end}}{{if .Alert.Recovered}}（継続時間 {{span .Alert.Lasted}}）{{end}}{{end}}`,
 		text: `{{range .Alerts}}{{word .Label}}{{if .Over}}（すでに終了）{{end}}: {{.Name}}{{with .Shown.Key}} [{{.}}]{{end}}{{if .Flapping}}（状態が不安定）{{end}}{{if .NoData}}（データなし）{{end}}
 {{.Message}}
-{{with .Detail}}{{.}}
+{{with .Was}}発生していた問題: {{statement .}}
+{{end}}{{with .Advice}}対処: {{statement .}}
+{{end}}{{with .Detail}}{{.}}
 {{end}}{{with .Where}}ノード: {{.}}
 {{end}}発生: {{time .Since}}
 {{if eq .Reason "again"}}再発: {{time .At}}
-{{end}}{{if not .EndedAt.IsZero}}終了: {{time .EndedAt}}（継続時間 {{duration .Lasted}}）
+{{end}}{{if not .EndedAt.IsZero}}終了: {{time .EndedAt}}（継続時間 {{span .Lasted}}）
 {{end}}{{with .Description}}説明: {{.}}
-{{end}}{{with .Runbook}}対応手順: {{.}}
+{{end}}{{if and .Runbook (not .ShippedRunbook)}}対応手順: {{.Runbook}}
 {{end}}{{with .Owner}}対応者: {{.}}
 {{end}}{{with .AckLink}}対応を引き受ける: {{.}}
 {{end}}{{if .ID}}アラート {{.ID}}、{{word .Reason}}{{else if .Link}}コンソール{{end}}{{with .Link}}: {{.}}{{end}}
@@ -63,8 +71,9 @@ var languages = map[string]language{
 			"expired": "期限切れ", "closed": "手動で終了", "partly ok": "一部復旧", "failed again": "復旧後に再発",
 			"acknowledged": "対応中", openLink: "Futago で開く", ackLink: "対応を引き受ける",
 		},
-		facts: japanese.Language,
-		units: [4]string{"日", "時間", "分", "秒"},
+		facts:       japanese.Language,
+		units:       [4]string{"日", "時間", "分", "秒"},
+		spokenUnits: [4]string{"日", "時間", "分", "秒"},
 	},
 }
 
@@ -116,6 +125,8 @@ func escaped(m alert.Message, escape func(string) string) alert.Message {
 			n.Annotations[name] = escape(value)
 		}
 		n.Fact = fact.EditArgs(n.Fact, escape)
+		n.Summary = fact.EditArgs(n.Summary, escape)
+		n.Was = fact.EditArgs(n.Was, escape)
 		list[i] = n
 	}
 	m.Alerts = list

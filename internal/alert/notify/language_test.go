@@ -11,7 +11,7 @@ import (
 )
 
 func TestJapaneseMessageIsJapaneseThroughout(t *testing.T) {
-	full := alertfact.DiskFull.New("used_percent", "/data", "94%", alertfact.Above.New("90%"))
+	full := alertfact.DiskFull.New("used_percent", "/data", "94%", alertfact.Above.New("90%"), nil)
 	for _, c := range []struct {
 		source  alert.Source
 		message string

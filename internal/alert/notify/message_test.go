@@ -28,16 +28,16 @@ func recovery() alert.Message {
 
 func TestDefaultText(t *testing.T) {
 	for settings, want := range map[string]string{
-		"time_zone: UTC": `[OK] disk [/var] on db1
+		"time_zone: UTC": `[OK] disk [/var] on db1: used_percent is 40%, after 1 h 35 min
 OK: disk [/var] on db1
 used_percent is 40%
 Node: db1 (Orders, 192.0.2.5)
 Since: 2027-01-04 08:00:00 UTC
-Ended: 2027-01-04 09:35:00 UTC, after 1h 35m
+Ended: 2027-01-04 09:35:00 UTC, after 1 h 35 min
 About: Data disk
 Runbook: https://wiki.example/disk
 Alert 12, resolved: https://futago.example/alerts/12`,
-		"time_zone: Asia/Tokyo, language: ja": `【復旧】db1: disk [/var]
+		"time_zone: Asia/Tokyo, language: ja": `【復旧】db1: disk [/var]: used_percent is 40%（継続時間 1時間35分）
 復旧: disk [/var]
 used_percent is 40%
 ノード: db1 (Orders, 192.0.2.5)
@@ -54,7 +54,7 @@ used_percent is 40%
 	}
 	over := recovery()
 	over.Alerts[0].Priority, over.Alerts[0].Reason = alert.Critical, "new"
-	if l := must(new(Channel).compose(over)); l.Subject != "[CRITICAL, OVER] disk [/var] on db1" || !strings.HasPrefix(l.Text, "CRITICAL (already over)") {
+	if l := must(new(Channel).compose(over)); l.Subject != "[CRITICAL, OVER] disk [/var] on db1: used_percent is 40%" || !strings.HasPrefix(l.Text, "CRITICAL (already over)") {
 		t.Errorf("a problem that is over: %s\n%s", l.Subject, l.Text)
 	}
 }
@@ -110,7 +110,7 @@ func TestFoldedSubjectKeepsItsNode(t *testing.T) {
 	m.Alerts[0].Name, m.Alerts[0].Key, m.Alerts[0].Node = "Mem", key, "web1"
 	var out strings.Builder
 	must(must(c.Mail.message(must(c.compose(m)))).WriteTo(&out))
-	if got := must(mail.ReadMessage(strings.NewReader(out.String()))).Header.Get("Subject"); !strings.HasSuffix(got, "] Mem ["+key+"] on web1") {
+	if got := must(mail.ReadMessage(strings.NewReader(out.String()))).Header.Get("Subject"); !strings.Contains(got, "] Mem ["+key+"] on web1: ") {
 		t.Errorf("got %q", got)
 	}
 }
@@ -139,7 +139,7 @@ func TestChatCallsANodeByItsName(t *testing.T) {
 	n := &m.Alerts[0]
 	n.Name, n.Key, n.Node, n.NodeName, n.Address = "web-page", "", "r-d", "R&D <社内>", ""
 	for wording, want := range map[string][]string{
-		"":                                 {"] web-page on R&amp;D &lt;社内&gt;\n", "Node: R&amp;D &lt;社内&gt; (r-d)\n"},
+		"":                                 {"] web-page on R&amp;D &lt;社内&gt;: ", "Node: R&amp;D &lt;社内&gt; (r-d)\n"},
 		"subject: 'on {{.Alert.Node}}!', ": {"on r-d!\n"},
 	} {
 		c := channel(t, "{"+wording+"webhook: {preset: slack, url: '"+server.URL+"'}}")

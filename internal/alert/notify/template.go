@@ -44,7 +44,8 @@ func (c *Channel) compose(m alert.Message) (*letter, error) {
 		v, i := *l, headline(list)
 		v.Alert, v.Alerts = list[0], list
 		if own == "" {
-			v.Alert, v.Alerts = list[i], slices.Concat(list[i:i+1], list[:i], list[i+1:])
+			v.Alerts = l.reworded(slices.Concat(list[i:i+1], list[:i], list[i+1:]))
+			v.Alert = v.Alerts[0]
 		}
 		return &v
 	}
@@ -146,6 +147,7 @@ func (l *letter) render(name, text string) (string, error) {
 	in, words := l.zone(), l.language()
 	t, err := template.New(name).Option("missingkey=zero").Funcs(templateFuncs()).Funcs(template.FuncMap{
 		"time": func(t time.Time) string { return t.In(in).Format("2006-01-02 15:04:05 MST") }, "duration": words.duration, "word": words.word,
+		"span": words.span, "brief": l.brief, "statement": words.facts.In(in).Statement,
 		"local": func(t time.Time) time.Time { return t.In(in) },
 	}).Parse(text)
 	if err != nil {

@@ -151,7 +151,7 @@ func (w *Webhook) page(ctx context.Context, l *letter) error {
 		Links      []link   `json:"links,omitempty"`
 	}
 	return l.eachAlert(func(n alert.Notice) error {
-		e := event{RoutingKey: string(w.RoutingKey), Action: "resolve", DedupKey: dedupKey(n.Subject)}
+		e := event{RoutingKey: string(w.RoutingKey), Action: "resolve", DedupKey: dedupKey(n.Identity())}
 		to, summary := w.Endpoint, n.Title()+": "+n.Message
 		if n.Reason == alert.Acknowledged {
 			e.Action = "acknowledge"
@@ -189,5 +189,5 @@ func pagesAgain(n alert.Notice) bool {
 
 // dedupKey identifies a subject at PagerDuty. It must not change, or open incidents would never resolve.
 func dedupKey(s alert.Subject) string {
-	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "{%q %q %q %q}%s%s", s.Source, s.Name, s.Node, s.Key, s.Work, s.Host)))
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "{%q %q %q %q}%s%s%s", s.Source, s.Name, s.Node, s.Key, s.Work, s.Host, s.Concern)))
 }

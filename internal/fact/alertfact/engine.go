@@ -26,6 +26,12 @@ var (
 		Code:     "expired",
 		English:  "expired: no further occurrence was reported",
 		Japanese: "期限切れ: その後の発生は報告されていません",
+		Brief:    "no further occurrence was reported", JapaneseBrief: "その後の発生は報告されていません",
+	})
+	Cleared = fact.Declare(fact.Kind{
+		Code: "cleared", Params: "cause",
+		English:  "cleared: {cause}",
+		Japanese: "解消しました: {cause}",
 	})
 	ClosedByHand = fact.Declare(fact.Kind{
 		Code:     "closed-by-hand",

@@ -28,22 +28,40 @@ var (
 		Code: "beyond-threshold", Params: "metric item measure value limit",
 		English:  "{measure} is {value} ({limit})",
 		Japanese: "{measure}: {value}（{limit}）",
+		Brief:    "{measure} is {value}", JapaneseBrief: "{measure} {value}",
 	})
 	DiskFull = fact.Declare(fact.Kind{
-		Code: "disk-full", Params: "metric item value limit",
-		English:  "Disk[ {item}] is {value} full ({limit})",
-		Japanese: "ディスク[ {item} ]の使用率が {value} です（{limit}）",
+		Code: "disk-full", Params: "metric item value limit space",
+		English:  "Disk[ {item}] is {value} full ({limit})[, with {space}]",
+		Japanese: "ディスク[ {item} ]の使用率が {value} です（{limit}）[。{space}]",
+		Brief:    "{value} full[, {space}]", JapaneseBrief: "使用率 {value}[、{space}]",
+	})
+	DiskSpace = fact.Declare(fact.Kind{
+		Code: "free-disk-space", Params: "free size",
+		English:  "{free}[ of {size}] free",
+		Japanese: "空き {free}[ / {size}]",
 	})
 	DiskFree = fact.Declare(fact.Kind{
-		Code: "disk-free", Params: "metric item value limit",
-		English:  "Disk[ {item}] has {value} free ({limit})",
-		Japanese: "ディスク[ {item} ]の空きが {value} です（{limit}）",
+		Code: "disk-free", Params: "metric item value limit size",
+		English:  "Disk[ {item}] has {value}[ of {size}] free ({limit})",
+		Japanese: "ディスク[ {item} ]の空きが {value}[ / {size}] です（{limit}）",
+		Brief:    "{value}[ of {size}] free", JapaneseBrief: "空き {value}[ / {size}]",
 	})
 	CertificateLeft = fact.Declare(fact.Kind{
-		Code: "certificate-days-left", Params: "metric item value limit",
-		English:  "The certificate expires in {value} days ({limit})",
-		Japanese: "証明書の有効期限まであと {value} 日です（{limit}）",
+		Code: "certificate-days-left", Params: "metric item value limit end",
+		English:  "The certificate expires in {value} days ({limit})[, on {end}]",
+		Japanese: "証明書の有効期限まであと {value} 日です（{limit}）[。期限は {end} です]",
+		Brief:    "the certificate expires in {value} days", JapaneseBrief: "証明書の有効期限まであと {value} 日",
 	})
+	CertificateExpired = fact.Declare(fact.Kind{
+		Code: "certificate-has-expired", Params: "metric item end",
+		English:  "The certificate has expired[, on {end}]",
+		Japanese: "証明書の有効期限が切れています[。期限は {end} でした]",
+		Brief:    "the certificate has expired", JapaneseBrief: "証明書の有効期限切れ",
+	})
+	// Breaches are the kinds that report a value beyond its threshold.
+	Breaches = []*fact.Kind{Beyond, DiskFull, DiskFree, CertificateLeft, CertificateExpired}
+
 	Above = fact.Declare(fact.Kind{
 		Code: "above", Params: "limit",
 		English:  "above {limit}",
@@ -69,10 +87,56 @@ var (
 		English:  "there is no numeric value for {metric}",
 		Japanese: "{metric} の数値がありません",
 	})
+	NotMeasured = fact.Declare(fact.Kind{
+		Code: "not-measured", Params: "metric measure",
+		English:  "{measure} cannot be measured",
+		Japanese: "{measure} を測定できません",
+	})
 	BadValue = fact.Declare(fact.Kind{
 		Code: "bad-value", Params: "metric",
 		English:  "a value of {metric} is not numeric or was cut off",
 		Japanese: "{metric} の値が数値でないか、途中で切れています",
+	})
+)
+
+// How the alert of a monitor ends.
+var (
+	Within = fact.Declare(fact.Kind{
+		Code: "within-threshold", Params: "metric item measure value",
+		English:  "{measure} is back at {value}",
+		Japanese: "{measure} が {value} に戻りました",
+	})
+	WithinChanged = fact.Declare(fact.Kind{
+		Code: "within-changed-threshold", Params: "metric item measure value",
+		English:  "{measure} is {value}, which its changed threshold allows",
+		Japanese: "{measure} は {value} で、変更後のしきい値の範囲内です",
+	})
+	DiskWithin = fact.Declare(fact.Kind{
+		Code: "disk-within-threshold", Params: "metric item value space",
+		English:  "Disk[ {item}] is {value} full again[, with {space}]",
+		Japanese: "ディスク[ {item} ]の使用率が {value} に戻りました[。{space}]",
+		Brief:    "{value} full again", JapaneseBrief: "使用率 {value} に復旧",
+	})
+	CertificateRenewed = fact.Declare(fact.Kind{
+		Code: "certificate-renewed", Params: "metric item value end",
+		English:  "The certificate is now valid for {value} days[, until {end}]",
+		Japanese: "証明書の有効期限まで {value} 日になりました[。期限は {end} です]",
+		Brief:    "the certificate is now valid for {value} days", JapaneseBrief: "証明書の有効期限まで {value} 日に復旧",
+	})
+	Unjudged = fact.Declare(fact.Kind{
+		Code: "no-longer-judged", Params: "metric measure",
+		English:  "{measure} is no longer measured, or has no threshold",
+		Japanese: "{measure} は測定されなくなったか、しきい値がありません",
+	})
+	AnswersAgain = fact.Declare(fact.Kind{
+		Code:     "answers-again",
+		English:  "it answers correctly again",
+		Japanese: "正常な応答に戻りました",
+	})
+	HealthyAgain = fact.Declare(fact.Kind{
+		Code:     "healthy-again",
+		English:  "it is healthy again",
+		Japanese: "正常に戻りました",
 	})
 )
 

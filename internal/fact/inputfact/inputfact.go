@@ -53,6 +53,24 @@ var (
 	})
 )
 
+// Thresholds in the wrong order.
+var (
+	WarningAboveCritical = fact.Declare(fact.Kind{
+		Code: "warning-above-critical", Params: "critical",
+		English:        "warning is beyond critical, which is {critical}",
+		Advice:         "raise critical too, or set below if low values are the problem",
+		Japanese:       "警告のしきい値が、危険のしきい値 {critical} を越えています",
+		JapaneseAdvice: "危険のしきい値も引き上げてください。低い値が問題の場合は below を設定してください",
+	})
+	WarningBelowCritical = fact.Declare(fact.Kind{
+		Code: "warning-below-critical", Params: "critical",
+		English:        "warning is beyond critical, which is {critical}",
+		Advice:         "lower critical too",
+		Japanese:       "警告のしきい値が、危険のしきい値 {critical} を越えています",
+		JapaneseAdvice: "危険のしきい値も引き下げてください",
+	})
+)
+
 // Monitors that several nodes share.
 var (
 	SharedMonitor = fact.Declare(fact.Kind{

@@ -14,6 +14,7 @@ import (
 // Language renders facts in Japanese.
 var Language = &fact.Language{
 	Texts:    func(k *fact.Kind) (string, string) { return k.Japanese, k.JapaneseAdvice },
+	Brief:    func(k *fact.Kind) string { return k.JapaneseBrief },
 	Sentence: Sentence,
 	Member: func(m futago.MemberID) string {
 		if m == futago.MemberW {

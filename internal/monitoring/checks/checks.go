@@ -5,7 +5,9 @@ package checks
 import (
 	"cmp"
 	"crypto/tls"
+	"crypto/x509"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -59,17 +61,13 @@ func latency(start time.Time) monitoring.Item {
 	return monitoring.Item{}.With("latency_ms", milliseconds(time.Since(start)))
 }
 
-// certificateDays returns the days until the first certificate of the chain expires.
-func certificateDays(s *tls.ConnectionState) float64 {
+// certificateEnd returns when the first certificate of the chain expires.
+func certificateEnd(s *tls.ConnectionState) time.Time {
 	chain := s.PeerCertificates
 	if len(s.VerifiedChains) > 0 {
 		chain = s.VerifiedChains[0]
 	}
-	left := time.Until(chain[0].NotAfter)
-	for _, c := range chain {
-		left = min(left, time.Until(c.NotAfter))
-	}
-	return left.Hours() / 24
+	return slices.MinFunc(chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
 }
 
 // textItem shows a value that is not a number, and fails if the value does not match.

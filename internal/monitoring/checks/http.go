@@ -7,10 +7,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"math"
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
@@ -72,7 +72,8 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 		for name, secret := range c.Secrets {
 			vars.Extra[name] = string(secret)
 		}
-		start, status, days := time.Now(), 0, math.Inf(1) // an infinite value is dropped
+		start, status := time.Now(), 0
+		var ends []time.Time // of the certificates
 		note := ""
 		var numbers []monitoring.Value
 		var unread []string
@@ -98,10 +99,13 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 			}
 			status = res.Status
 			if res.TLS != nil {
-				days = min(days, certificateDays(res.TLS))
+				ends = append(ends, certificateEnd(res.TLS))
 			}
 		}
-		item := latency(start).With("status", float64(status)).With("certificate_days", days)
+		item := latency(start).With("status", float64(status))
+		if ends != nil {
+			item = item.WithCertificate(slices.MinFunc(ends, time.Time.Compare))
+		}
 		item.Message, item.Values = note, append(item.Values, numbers...)
 		if len(unread) > 0 {
 			item.Outcome, item.Message = monitoring.Failed, strings.Join(unread, "; ")

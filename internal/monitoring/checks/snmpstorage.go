@@ -91,6 +91,7 @@ func (s *snmpCheck) appendStorage(r monitoring.Result, row snmpRow, available ma
 		}
 		size = max(used, math.Ceil(size*(100-reserve)/100))
 	}
+	item.SizeBytes = uint64(size * unit)
 	return append(r, item.With("used_percent", 100*used/size).With("free_bytes", (size-used)*unit))
 }
 

@@ -6,7 +6,6 @@ import (
 	"crypto/tls"
 	"fmt"
 	"io"
-	"math"
 	"net"
 	"net/netip"
 	"strings"
@@ -32,7 +31,7 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 		if !encrypted && c.CA != "" {
 			return monitoring.Unknown("no certificate was verified: ca needs tls or starttls"), nil
 		}
-		start, days := time.Now(), math.NaN()
+		start, expires := time.Now(), time.Time{}
 		talk := func(conn net.Conn) error {
 			greeting, err := startTLS(conn, c.StartTLS)
 			if err != nil {
@@ -43,7 +42,7 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 				if err := secure.HandshakeContext(ctx); err != nil {
 					return fmt.Errorf("the TLS handshake with %s failed: %w", to, err)
 				}
-				conn, days = secure, certificateDays(new(secure.ConnectionState()))
+				conn, expires = secure, certificateEnd(new(secure.ConnectionState()))
 			}
 			var reply io.Reader = conn
 			if c.StartTLS != "" && c.Send == "" {
@@ -61,7 +60,7 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 		err := tcp.Probe{Address: to}.Converse(ctx, talk)
 		item := latency(start)
 		if encrypted {
-			item = item.With("certificate_days", days)
+			item = item.WithCertificate(expires)
 		}
 		return monitoring.Result{item}, err
 	}

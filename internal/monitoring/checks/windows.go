@@ -92,7 +92,7 @@ func capacity(sizeName, freeName, metric string, unit float64) func([]winrm.Obje
 		for _, o := range objects {
 			size, _ := monitoring.ParseNumber(property(o, sizeName))
 			if free, ok := monitoring.ParseNumber(property(o, freeName)); ok && size > 0 { // not an unformatted volume
-				r = append(r, monitoring.Item{Key: property(o, "DeviceID")}.With("used_percent", 100-100*free/size).With(metric, free*unit))
+				r = append(r, monitoring.Item{Key: property(o, "DeviceID"), SizeBytes: uint64(size * unit)}.With("used_percent", 100-100*free/size).With(metric, free*unit))
 			}
 		}
 		if len(r) == 0 {

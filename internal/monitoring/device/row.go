@@ -77,7 +77,7 @@ func (s *source) item(table string, r row) (item monitoring.Item, ok bool) {
 			item.Message = "the device reports the state " + l.text
 		}
 		if len(item.Values) > 0 && (l.outcome == monitoring.Failed || l.outcome == monitoring.Degraded) { // a notification has only the message
-			item.Message += "; " + item.Values[0].String()
+			item.Message += "; the reading is " + monitoring.WithUnit(item.Values[0].Metric, item.Values[0].Value)
 		}
 	}
 	if item.Outcome == monitoring.Down {
@@ -110,7 +110,8 @@ func (s *source) limited(item monitoring.Item, r row) monitoring.Item {
 			side = "below"
 		}
 		if at != 0 && (l.below && v.Value < at || !l.below && v.Value > at) {
-			item.Outcome, item.Message = l.outcome, fmt.Sprintf("%s is %g, %s the device's limit of %g", v.Metric, v.Value, side, math.Round(at*1e6)/1e6)
+			item.Outcome = l.outcome
+			item.Message = fmt.Sprintf("the reading is %s, %s the device's limit of %s", monitoring.WithUnit(v.Metric, v.Value), side, monitoring.WithUnit(v.Metric, at))
 			break
 		}
 	}

@@ -13,9 +13,13 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/acklink"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule/packs"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -84,23 +88,18 @@ func (c Courier) ackLink(channel *notify.Channel, n *alert.Notice, recipient str
 }
 
 func describe(ctx context.Context, replica *task.Replica, m *alert.Message, threads bool) {
-	type help struct{ description, runbook string }
-	r, nodes, known := replica.Records(), replica.Machine.Index(private.Key{}), map[alert.Subject]help{}
+	r, nodes, known := replica.Records(), replica.Machine.Index(private.Key{}), map[alert.Subject]origin{}
 	for i := range m.Alerts {
 		n := &m.Alerts[i]
 		source := alert.Subject{Source: n.Source, Name: n.Name, Key: n.Unit}
-		if _, read := known[source]; !read && n.Source == alert.FromMonitor {
-			v, _, _ := monitoring.Monitors.Records().Get(ctx, r, n.Name)
-			known[source] = help{v.Description, v.Runbook}
-		} else if !read && n.Source == alert.FromRule {
-			v, _, _ := eventrule.Rules.Records().Get(ctx, r, n.Name)
-			known[source] = help{v.Description, v.Runbook}
-		} else if !read && n.Source == alert.FromSystem && n.Unit != "" {
-			u, _ := replica.Store.JobUnit(ctx, futago.JobID(n.Unit))
-			known[source] = help{runbook: shorten(u.Runbook)}
+		if known[source] == nil {
+			known[source] = originOf(ctx, replica, n)
 		}
-		n.Description, n.Runbook = shorten(known[source].description), known[source].runbook
 		n.Labels = n.AllLabels(nodes)
+		if n.Priority.Closes() {
+			n.Was = endedProblem(ctx, r, n.ID)
+		}
+		known[source](n)
 		if node, found := nodes.Node(futago.FacilityID(n.Node)); found {
 			n.NodeName = node.Name
 			if len(node.Addresses) > 0 {
@@ -113,6 +112,61 @@ func describe(ctx context.Context, replica *task.Replica, m *alert.Message, thre
 			n.FirstMessage = alert.FirstMessage(ctx, r, n.ID, m)
 		}
 	}
+}
+
+// origin adds to a notice what its monitor, rule or job unit says about it.
+type origin func(*alert.Notice)
+
+// originOf reads what has raised a notice's alert. What cannot be read adds nothing.
+func originOf(ctx context.Context, replica *task.Replica, of *alert.Notice) origin {
+	switch of.Source {
+	case alert.FromMonitor:
+		m, _, _ := monitoring.Monitors.Records().Get(ctx, replica.Records(), of.Name)
+		if of.Name == monitoring.AgentConnection {
+			m.Agent = &monitoring.NoOptions{}
+		}
+		return func(n *alert.Notice) {
+			n.Description, n.Runbook = shorten(m.Description), m.Runbook
+			m.Advise(n)
+		}
+	case alert.FromRule:
+		rule, _, _ := eventrule.Rules.Records().Get(ctx, replica.Records(), of.Name)
+		return func(n *alert.Notice) { describeByRule(n, &rule) }
+	case alert.FromSystem:
+		var unit futago.JobUnit
+		if of.Unit != "" {
+			unit, _ = replica.Store.JobUnit(ctx, futago.JobID(of.Unit))
+		}
+		return func(n *alert.Notice) {
+			n.Runbook = shorten(unit.Runbook)
+			if n.NeedsAction() && n.Runbook == "" {
+				n.Advice = alert.BuiltInAdvice(n.Name, n.Fact)
+			}
+		}
+	default:
+		return func(*alert.Notice) {}
+	}
+}
+
+// describeByRule also sums up a clearing event if the rule words its problem, because such events are unreadable as they come.
+func describeByRule(n *alert.Notice, rule *eventrule.Rule) {
+	n.Description, n.Runbook = shorten(rule.Description), rule.Runbook
+	if n.NeedsAction() {
+		n.Advice = packs.Advice(rule)
+	}
+	clearedByEvent := n.Recovered() && rule.Clear != nil && !fact.Known(n.Fact)
+	if clearedByEvent && rule.Message != "" && n.Was != nil {
+		n.Summary = alertfact.Cleared.New(n.Was)
+	}
+}
+
+// endedProblem returns what an alert had reported, or nil if it cannot be read.
+func endedProblem(ctx context.Context, r record.Reader, id uint64) *futago.Fact {
+	a, err := alert.Get(ctx, r, id)
+	if err != nil || a.Open() {
+		return nil
+	}
+	return a.WorstProblem()
 }
 
 // shorten bounds a description, which a monitor does not limit, for messages of 200 alerts.

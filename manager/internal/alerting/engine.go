@@ -139,6 +139,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		case <-resume:
 		case in := <-e.inputs:
 			e.waiting = in.done
+			state.Version = replica.Machine.Version(private.Key{}) // the source may already use a new one
 			clock.follow(state)
 			state.Accept(e.now(), in.Input)
 		case a := <-e.results:

@@ -196,7 +196,7 @@ func follow(list []incident, faults []*fault, n alert.Notice, at time.Time) (_ [
 	}
 	format, number := "down in fault %d", 0
 	if n.Priority == alert.OK {
-		format = "up after fault %d"
+		format = "it answers correctly again; up after fault %d"
 	}
 	_, recovery, relapse := strings.Cut(n.Message, "; before that: ")
 	if relapse {

@@ -41,6 +41,8 @@ type config struct {
 	// alerting has the pairs with open alerts. Only the config before a leader's first has it.
 	alerting map[target]bool
 
+	contacts func() map[futago.FacilityID][]*instance // see findContacts, which runs on first use
+
 	keys     resource.Keys
 	devices  func() (*deviceData, error)               // loads them on first use
 	vias     map[futago.FacilityID]futago.FacilityID   // what nodes inherit
@@ -158,6 +160,7 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	c.devices = sync.OnceValues(func() (*deviceData, error) { return v.devices.Get(ctx, replica) })
 	c.setCredentials(credentials, old)
 	c.expand(list, old, monitoring.MaxPairs)
+	c.contacts = sync.OnceValue(c.findContacts)
 	c.planAgents()
 	c.planRelays()
 	return c, nil

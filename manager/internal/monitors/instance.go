@@ -171,7 +171,7 @@ func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
 		return calls.Checker(e.env, e.o.Outages, check.Call, in.monitor, in.node)
 	}
 	if check.Agent != nil {
-		return e.endingInstallation(in.node, e.agentChecker(in.node, in.policy.Name != monitoring.AgentConnection, e.hasFailed(in)))
+		return e.endingInstallation(in.node, e.agentChecker(in, in.policy.Name != monitoring.AgentConnection, e.hasFailed(in)))
 	}
 	if check.PromQL != nil {
 		return e.queryChecker(check.PromQL, in)
@@ -203,8 +203,8 @@ const quietAgent = 30 * time.Second
 
 // agentChecker checks a node's agent. With probe, it finds a hung one even if no results are overdue.
 // It does not wait for an agent that an earlier leader has lost.
-func (e *Engine) agentChecker(node futago.FacilityID, probe, lost bool) monitoring.Checker {
-	seen := lost
+func (e *Engine) agentChecker(in *instance, probe, lost bool) monitoring.Checker {
+	node, seen := in.node, lost
 	return func(ctx context.Context) monitoring.Result {
 		p := e.o.Agents.Presence(node)
 		seen = seen || p.Connected
@@ -225,7 +225,10 @@ func (e *Engine) agentChecker(node futago.FacilityID, probe, lost bool) monitori
 		case p.Expected && !seen:
 			return monitoring.Result{{Outcome: monitoring.Pending, Message: "waiting for the agent to connect to this leader"}}
 		}
-		message := cmp.Or(p.Mismatch, "no agent is connected: it is down, hung, unreachable or not enrolled; see futago agents")
-		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed, Message: message}.With("connected", 0)}
+		missing := monitoring.Item{Outcome: monitoring.Failed, Message: p.Mismatch}.With("connected", 0)
+		if p.Mismatch == "" {
+			missing = missing.Saying(e.lostAgent(in, p))
+		}
+		return monitoring.Result{missing}
 	}
 }

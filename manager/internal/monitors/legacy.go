@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 // Below cluster version 5, a stored memory is only the list of used items.
@@ -21,4 +23,13 @@ func encodeUsed(keys []string) []byte {
 func decodeUsed(value []byte) (m memory) {
 	_ = json.Unmarshal(value, &m.Used) // the next result replaces a damaged one
 	return m
+}
+
+// dividesAlerts reports whether the cluster can store an alert's concern. Once it could, it always can. The caller holds mu.
+func (e *Engine) dividesAlerts() bool {
+	if !e.divides {
+		replica, err := e.env.Replica()
+		e.divides = err == nil && replica.Machine.Version(private.Key{}) >= clusterversion.V7
+	}
+	return e.divides
 }

@@ -154,4 +154,5 @@ func (e *Engine) succeed(in, next *instance) {
 		next.state = monitoring.State{}
 		next.stored = memory{}
 	}
+	e.remove(in, next.state.ChangePolicy(in.policy, next.policy), retired)
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -69,15 +68,16 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		in.at, in.awaited, in.inquiry = at, time.Now(), inquiry{}
 	}
 	wasUp := in.state.Answers(in.policy)
+	in.state.Undivided = !e.dividesAlerts()
 	changes := in.state.Observe(in.policy, r)
 	targetOf := in.targetsOf(r, changes)
 	for _, v := range changes {
-		v.Message = cmp.Or(v.Message, strings.TrimSuffix("healthy: "+v.Measurements(), ": "))
-		e.signals = append(e.signals, alert.Signal{
-			Subject: in.subject(v.Key), Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(),
-			Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels, Annotations: v.Annotations,
-			Renews: v.Returned, Answered: in.answers(), Target: targetOf[v.Key], Onset: in.settled,
-		})
+		s := in.signal(v, alert.Current)
+		if v.Claims {
+			s.Kind = alert.Claim
+		}
+		s.Answered, s.Target, s.Onset = in.answers(), targetOf[v.Key], in.settled
+		e.signals = append(e.signals, s)
 		e.notify()
 	}
 	if showsAll && in.state.Settled() {
@@ -89,6 +89,14 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	e.refresh(in)
 	e.remember(in)
 	return len(changes) > 0
+}
+
+// signal returns what tells an alert of a verdict.
+func (in *instance) signal(v monitoring.Verdict, kind alert.SignalKind) alert.Signal {
+	return alert.Signal{
+		Subject: in.subject(v.Key).Of(v.Concern), Kind: kind, Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(),
+		Detail: v.Detail, Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels, Annotations: v.Annotations, Renews: v.Returned && kind == alert.Current,
+	}
 }
 
 // record adds the selected items to the history.
@@ -152,11 +160,12 @@ func (e *Engine) tellAnswer(in *instance, wasUp *bool) {
 		return
 	}
 	problems := in.state.Open()
-	if len(problems) == 0 || problems[0].Key != "" {
+	i := slices.IndexFunc(problems, func(v monitoring.Verdict) bool { return v.Key == "" && v.Concern != alert.Threshold })
+	if i < 0 {
 		return
 	}
-	v := problems[0]
-	e.signals = append(e.signals, alert.Signal{Subject: in.subject(""), Kind: alert.Answer, Answered: *up, Message: v.Message, Fact: v.Said()})
+	v := problems[i]
+	e.signals = append(e.signals, alert.Signal{Subject: in.subject("").Of(v.Concern), Kind: alert.Answer, Answered: *up, Message: v.Message, Fact: v.Said()})
 	e.notify()
 }
 
@@ -178,7 +187,7 @@ func (e *Engine) refresh(in *instance) {
 		return
 	}
 	for _, v := range in.state.Refresh() {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Fact: v.Said(), Kind: alert.Refresh, Labels: v.Labels, Annotations: v.Annotations})
+		e.signals = append(e.signals, in.signal(v, alert.Refresh))
 		in.refreshed = time.Now()
 	}
 }
@@ -194,12 +203,18 @@ func (c *config) whyRetired(t target) string {
 
 // retire closes the alerts of an instance that was removed. The caller holds mu.
 func (e *Engine) retire(in *instance, why string) {
-	for _, key := range in.state.Retire() {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(key), Priority: alert.Removed, Message: why, Fact: fact.Sentence(why)})
-	}
+	e.remove(in, in.state.Retire(), why)
 	e.storeMemory(in, memory{})
 	e.endSeries(in)
 	e.forgetWaits(in)
+}
+
+// remove ends the alerts of some problems without a recovery. The caller holds mu.
+func (e *Engine) remove(in *instance, problems []monitoring.Verdict, why string) {
+	for _, v := range problems {
+		v.Message = why
+		e.signals = append(e.signals, in.signal(v, alert.Current))
+	}
 }
 
 // flush commits the changes that are queued now. After an error they stay queued.
@@ -277,11 +292,11 @@ func eachProblem(ctx context.Context, r record.Reader, visit func(target, *alert
 func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	e.dividesAlerts() // while the replica is known to be open
 	err := e.restoreMemories(ctx, r, c)
 	return cmp.Or(err, e.restoreStrangers(ctx, r), e.pruneWaits(ctx, r, c), eachProblem(ctx, r, func(t target, a *alert.Alert) {
-		if in := c.owner(t); in != nil {
-			in.state.Adopt(in.policy, a)
-		} else {
+		in := c.owner(t)
+		if in == nil || !in.state.Adopt(in.policy, a) {
 			why := c.whyRetired(t)
 			e.signals = append(e.signals, alert.Signal{Subject: a.SignalledAs(), Priority: alert.Removed, Message: why, Fact: fact.Sentence(why)})
 		}
@@ -313,7 +328,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	now, prod, relayed := time.Now(), map[futago.FacilityID]bool{}, map[futago.FacilityID]int{}
 	e.mu.Lock()
 	for _, s := range e.signals {
-		if s.Kind == alert.Current {
+		if s.Kind == alert.Current || s.Kind == alert.Claim {
 			open[s.Subject] = true
 		}
 	}
@@ -321,7 +336,9 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	e.items, e.problems = 0, len(open)
 	for _, in := range c.instances {
 		e.items += in.state.Len()
-		in.state.Reconcile(func(key string) bool { return open[in.subject(key)] })
+		in.state.Reconcile(func(key string, concern alert.Concern) bool {
+			return open[in.subject(key).Of(concern)] || open[in.subject(key)] // an alert may have yet to learn its concern
+		})
 		switch {
 		case !e.overdue(c, in, now, resumed, prod):
 		case in.via != "" && in.assignment != nil: // the relay has one alert for all of them
@@ -352,7 +369,7 @@ func (e *Engine) tellNewCause(in *instance) {
 	}
 	in.newCause = false
 	for _, v := range in.state.Refresh() {
-		e.signals = append(e.signals, alert.Signal{Subject: in.subject(v.Key), Priority: v.Priority, Message: v.Message, Fact: v.Said(), Kind: alert.Again})
+		e.signals = append(e.signals, in.signal(v, alert.Again))
 		e.notify()
 	}
 }

@@ -47,7 +47,7 @@ func endAlertSilences(ctx context.Context, s Alerts, a subject.Actor, records re
 	now := s.Env.Now().UTC()
 	for _, v := range all {
 		active := strings.HasPrefix(v.Name, alert.OwnSilence) && v.Subject != nil && v.From.Before(now) && v.Until.After(now)
-		if active && slices.ContainsFunc(targets, func(t alert.Alert) bool { return t.Subject == *v.Subject }) {
+		if active && slices.ContainsFunc(targets, func(t alert.Alert) bool { return t.Subject == *v.Subject || t.Of("") == *v.Subject }) {
 			v.Until = now
 			ended = append(ended, v)
 		}

@@ -118,6 +118,16 @@ func (c *story) pages(r *tasktest.Receiver, title string, p alert.Priority, dead
 	})
 }
 
+// pagesOf says that the story's own check sends one of its problems at once, and nothing about the other.
+func (c *story) pagesOf(concern alert.Concern, p alert.Priority) {
+	c.expect(c.ops, own, nextCheck+c.slack(), func(got []alert.Notice) {
+		other := func(n alert.Notice) bool { return n.Concern != concern || n.Priority != p || !n.Beside }
+		if len(got) == 0 || slices.ContainsFunc(got, other) {
+			c.Errorf("%s: got %+v, want only a %s of the %s, beside the other problem", c.named(own), got, p, concern)
+		}
+	})
+}
+
 // withholds says that nothing is sent about an alert for a time.
 func (c *story) withholds(r *tasktest.Receiver, title string, d time.Duration) {
 	c.expect(r, title, d, func(got []alert.Notice) {
@@ -151,6 +161,12 @@ func (c *story) why(name, rule string, within time.Duration) {
 func (c *story) acknowledges(name string, d time.Duration) {
 	c.then(func() {
 		c.Operate(alert.Operation{Action: alert.ActionAck, IDs: []uint64{c.openAlert(name).ID}, For: futago.Duration(d)})
+	})
+}
+
+func (c *story) silences(name string) {
+	c.then(func() {
+		c.Operate(alert.Operation{Action: alert.ActionSilence, IDs: []uint64{c.openAlert(name).ID}, For: futago.Duration(time.Hour)})
 	})
 }
 

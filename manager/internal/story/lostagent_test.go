@@ -10,6 +10,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/report"
 	"github.com/futago/futago/internal/site/display"
@@ -129,6 +131,28 @@ func TestSimHostWithALostAgentIsDownUnlessItAnswers(t *testing.T) {
 			if got != "alone 1 11;pinged 0 0;" || state != display.Operational {
 				s.Errorf("after %s, alone is %s, and the report has %s", length, state, got)
 			}
+		}
+	})
+}
+
+func TestSimLostAgentSaysWhetherItsHostAnswers(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		h := newAgentHosts(s)
+		h.pass(time.Minute, true)
+		h.pass(2*time.Minute, false)
+		says := func(node string, kinds ...*fact.Kind) bool {
+			open := s.Alerts(alert.Query{Name: monitoring.AgentConnection, On: node})
+			return len(open) == 1 && fact.Find(open[0].Fact, kinds...) != nil
+		}
+		if !says("pinged", alertfact.HostAnswers) || says("alone", alertfact.HostAnswers, alertfact.HostFailsToo) {
+			s.Errorf("while ping succeeds: %+v", s.Alerts(alert.Query{}))
+		}
+		s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
+			return monitoring.Result{down}
+		})
+		h.pass(3*time.Minute, false)
+		if !says("pinged", alertfact.HostFailsToo) {
+			s.Errorf("after ping has failed: %+v", s.Alerts(alert.Query{}))
 		}
 	})
 }

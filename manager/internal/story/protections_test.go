@@ -57,7 +57,7 @@ var protections = map[string]func(*story){
 		c.pages(c.ops, own, alert.Warning, nextCheck)
 		c.acknowledges("$", time.Hour)
 		c.why("$", "acknowledgement", time.Hour)
-		c.finds("$", "ping", down)
+		c.finds("$", "ping", latency(900))
 		c.pages(c.ops, own, alert.Critical, nextCheck)
 		c.acknowledges("$", 0)
 		c.finds("$", "ping", latency(1))
@@ -75,7 +75,7 @@ var protections = map[string]func(*story){
 		c.incident(service, nextCheck, "trigger", true)
 		c.acknowledges("$", 0)
 		c.incident(service, nextCheck, "acknowledge", false)
-		c.finds("$", "ping", down)
+		c.finds("$", "ping", latency(900))
 		c.incident(service, nextCheck, "trigger", true)
 		c.acknowledges("$", 90*time.Second)
 		c.incident(service, nextCheck, "acknowledge", false)
@@ -85,18 +85,70 @@ var protections = map[string]func(*story){
 	},
 	"flapping": func(c *story) {
 		c.pinged("$", "")
-		c.flaps()
+		c.flapsWith(latency(900))
 		c.acknowledges("$", 0)
 		c.finds("$", "ping", latency(200))
 		c.pause(beat)
 		c.why("$", "flapping", 5*time.Minute)
 		c.pages(c.ops, own, alert.Warning, 5*time.Minute-beat+nextCheck)
-		c.finds("$", "ping", down)
+		c.finds("$", "ping", latency(900))
 		c.pages(c.ops, own, alert.Critical, nextCheck)
+	},
+	"flapping-outage": func(c *story) {
+		c.pinged("$", "")
+		c.flapsWith(down)
+		c.acknowledges("$", 0)
+		c.finds("$", "ping", latency(200))
+		c.hitsManagers()
+		c.pagesOf(alert.Threshold, alert.Warning)
+	},
+	"silenced-threshold": func(c *story) {
+		c.pinged("$", "")
+		c.finds("$", "ping", latency(200))
+		c.pages(c.ops, own, alert.Warning, nextCheck)
+		c.silences("$")
+		c.outageBesideThreshold()
+		c.why("$", "silence", time.Hour)
+	},
+	"acknowledged-threshold": func(c *story) {
+		c.pinged("$", "")
+		c.finds("$", "ping", latency(900))
+		c.pages(c.ops, own, alert.Critical, nextCheck)
+		c.acknowledges("$", 0)
+		c.outageBesideThreshold()
+		c.why("$", "acknowledgement", 0)
+	},
+	"flapping-threshold": func(c *story) {
+		c.pinged("$", "")
+		c.flapsWith(latency(900))
+		c.outageBesideThreshold()
+		c.why("$", "flapping", 0)
+	},
+	"silenced-threshold-of-a-host": func(c *story) { // as a template makes it, whose down is the ping
+		c.pinged("$", "")
+		c.set(alert.Dependencies, `{"name":"$-own","on":["$"],"parents":["$"],"alerts":["$"]}`)
+		c.finds("$", "ping", latency(900))
+		c.pages(c.ops, own, alert.Critical, nextCheck)
+		c.silences("$")
+		c.outageBesideThreshold()
+	},
+	"silenced-outage": func(c *story) {
+		c.thresholdBesideOutage(func() { c.silences("$") })
+	},
+	"acknowledged-outage": func(c *story) {
+		c.thresholdBesideOutage(func() { c.acknowledges("$", 0) })
+	},
+	"silenced-monitor": func(c *story) { // a silence without a concern covers both problems
+		c.pinged("$", "")
+		c.set(alert.Silences, `{"name":"$","subject":{"source":"monitor","name":"$","node":"$","key":""},"until":"2040-01-01T00:00:00Z"}`)
+		c.finds("$", "ping", latency(200))
+		c.withholds(c.ops, own, beat)
+		c.finds("$", "ping", down)
+		c.withholds(c.ops, own, beat)
 	},
 	"flapping-parent": func(c *story) {
 		c.pinged("$", "")
-		c.flaps()
+		c.flapsWith(down)
 		c.pinged("$-2", "")
 		c.set(alert.Dependencies, behind)
 		c.finds("$", "ping", latency(1))
@@ -375,12 +427,40 @@ var protections = map[string]func(*story){
 	},
 }
 
-// flaps has the story's node fail often enough to flap, and leaves it down.
-func (c *story) flaps() {
+// outageBesideThreshold has the story's node fail and recover while its threshold's alert is open. Only the outage is sent.
+func (c *story) outageBesideThreshold() {
+	var before monitoring.Item
+	c.then(func() {
+		stored, _ := c.results.Load(c.named("$ ping"))
+		before = stored.(monitoring.Item)
+	})
+	c.pause(beat)
+	c.finds("$", "ping", down)
+	c.hitsManagers()
+	c.pagesOf(alert.Failure, alert.Critical)
+	c.then(func() { c.results.Store(c.named("$ ping"), before) })
+	c.hitsManagers()
+	c.pagesOf(alert.Failure, alert.OK)
+}
+
+// thresholdBesideOutage has a value become critical while an operator keeps the check's failure, a warning, quiet.
+func (c *story) thresholdBesideOutage(quieten func()) {
+	c.pinged("$", `"failure":"warning",`)
+	c.finds("$", "ping", down)
+	c.pages(c.ops, own, alert.Warning, nextCheck)
+	quieten()
+	c.pause(beat)
+	c.finds("$", "ping", down.With("latency_ms", 900))
+	c.hitsManagers()
+	c.pagesOf(alert.Threshold, alert.Critical)
+}
+
+// flapsWith has the story's node have a problem often enough to flap, and leaves it so.
+func (c *story) flapsWith(problem monitoring.Item) {
 	for range 9 {
 		c.finds("$", "ping", latency(1))
 		c.pause(12 * time.Second)
-		c.finds("$", "ping", down)
+		c.finds("$", "ping", problem)
 		c.pause(12 * time.Second)
 	}
 	c.pause(beat)

@@ -5,6 +5,8 @@ rules:
 - name: standard-link
   event: {trap: linkDown, exclude: 'ifAdminStatus[.\d]*=down|=administratively down'}
   clear: {trap: linkUp}
+  message: "the link of interface ${ifIndex} is down"
+  detail: "${line}"
 - name: standard-cold-start
   event: {trap: coldStart}
   message: "the device or its SNMP agent restarted"
@@ -157,21 +159,31 @@ rules:
 - name: cisco-link
   event: {kinds: [syslog], pattern: 'LINK-3-UPDOWN ?: Interface (?P<key>[^ ,]+), changed state to [Dd]own'}
   clear: {kinds: [syslog], pattern: 'LINK-[35]-UPDOWN ?: Interface (?P<key>[^ ,]+), changed state to [Uu]p'}
+  message: "the link of interface ${key} is down"
+  detail: "${message}"
 - name: cisco-nexus-link
   event: {kinds: [syslog], pattern: '%ETHPORT-\d-IF_DOWN_(LINK_FAILURE|ERROR_DISABLED): Interface (?P<key>\S+) '}
   clear: {kinds: [syslog], pattern: '%ETHPORT-\d-IF_UP: Interface (?P<key>\S+) '}
+  message: "the link of interface ${key} is down"
+  detail: "${message}"
 - name: cisco-bgp
   priority: critical
   event: {kinds: [syslog], pattern: 'BGP-5-ADJCHANGE ?: .*neighbor (?P<key>\S+( vpn vrf \S+)?) Down'}
   clear: {kinds: [syslog], pattern: 'BGP-5-ADJCHANGE ?: .*neighbor (?P<key>\S+( vpn vrf \S+)?) Up'}
+  message: "the BGP session with ${key} is down"
+  detail: "${message}"
 - name: cisco-ospf
   priority: critical
   event: {kinds: [syslog], pattern: 'OSPF(v3)?-5-ADJCHG ?: .*Nbr (?P<key>\S+ on \S+) .*from FULL to (DOWN|INIT)'}
   clear: {kinds: [syslog], pattern: 'OSPF(v3)?-5-ADJCHG ?: .*Nbr (?P<key>\S+ on \S+) .*from \S+ to FULL'}
+  message: "OSPF neighbour ${key} is down"
+  detail: "${message}"
 - name: cisco-eigrp
   priority: critical
   event: {kinds: [syslog], pattern: '%DUAL-5-NBRCHANGE: .*Neighbor (?P<key>\S+ \S+) is down'}
   clear: {kinds: [syslog], pattern: '%DUAL-5-NBRCHANGE: .*Neighbor (?P<key>\S+ \S+) is up'}
+  message: "EIGRP neighbour ${key} is down"
+  detail: "${message}"
 ---
 name: juniper
 description: Fans, power, temperature and failed units by trap; links, BGP and OSPF by syslog
@@ -204,14 +216,20 @@ rules:
 - name: juniper-link
   event: {kinds: [syslog], pattern: 'ifAdminStatus up\(1\), ifOperStatus down\(\d\), ifName (?P<key>[^\s.]+)$'}
   clear: {kinds: [syslog], pattern: 'ifAdminStatus up\(1\), ifOperStatus up\(\d\), ifName (?P<key>[^\s.]+)$'}
+  message: "the link of interface ${key} is down"
+  detail: "${message}"
 - name: juniper-bgp
   priority: critical
   event: {kinds: [syslog], pattern: 'BGP peer (?P<key>\S+) .*changed state from Established'}
   clear: {kinds: [syslog], pattern: 'BGP peer (?P<key>\S+) .*changed state from \S+ to Established'}
+  message: "the BGP session with ${key} is down"
+  detail: "${message}"
 - name: juniper-ospf
   priority: critical
   event: {kinds: [syslog], pattern: 'OSPF neighbor (?P<key>\S+) .*state changed from Full to (Down|Init)'}
   clear: {kinds: [syslog], pattern: 'OSPF neighbor (?P<key>\S+) .*state changed from \S+ to Full'}
+  message: "OSPF neighbour ${key} is down"
+  detail: "${message}"
 ---
 name: fortinet
 description: VPN tunnels, cluster members and hardware of a FortiGate, by trap
@@ -313,6 +331,8 @@ rules:
 - name: allied-link
   event: {kinds: [syslog], pattern: 'Port down notification received for (port )?(?P<key>\S+)'}
   clear: {kinds: [syslog], pattern: 'Port up notification received for (port )?(?P<key>\S+)'}
+  message: "the link of interface ${key} is down"
+  detail: "${message}"
 ---
 name: yamaha
 description: Links, tunnels and PPPoE sessions of Yamaha routers, by syslog
@@ -320,14 +340,20 @@ rules:
 - name: yamaha-link
   event: {kinds: [syslog], pattern: '\b(?P<key>LAN\d+): link down'}
   clear: {kinds: [syslog], pattern: '\b(?P<key>LAN\d+): link up'}
+  message: "the link of interface ${key} is down"
+  detail: "${message}"
 - name: yamaha-tunnel
   priority: critical
   event: {kinds: [syslog], pattern: 'Tunnel\[(?P<key>\d+)\]:? Down'}
   clear: {kinds: [syslog], pattern: 'Tunnel\[(?P<key>\d+)\]:? Up'}
+  message: "tunnel ${key} is down"
+  detail: "${message}"
 - name: yamaha-pppoe
   priority: critical
   event: {kinds: [syslog], pattern: 'PPPOE\[(?P<key>\d+)\]:? Disconnected'}
   clear: {kinds: [syslog], pattern: 'PP\[(?P<key>\d+)\]:? PPP/IP(V6)?CP up'}
+  message: "PPPoE session ${key} is down"
+  detail: "${message}"
 ---
 name: nec-ix
 description: Links of NEC UNIVERGE IX routers, by syslog
@@ -336,3 +362,5 @@ rules:
   event: {kinds: [syslog], pattern: 'Link status down for port (?P<port>\d+),.* (?P<device>\w+Ethernet\d+)'}
   clear: {kinds: [syslog], pattern: 'Link status up for port (?P<port>\d+),.* (?P<device>\w+Ethernet\d+)'}
   key: "${device} port ${port}"
+  message: "the link of ${device} port ${port} is down"
+  detail: "${message}"

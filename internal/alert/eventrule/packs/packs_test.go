@@ -2,19 +2,14 @@ package packs
 
 import (
 	"cmp"
-	"net/netip"
 	"os"
-	"strconv"
 	"strings"
 	"testing"
 
-	"github.com/gosnmp/gosnmp"
-
 	"github.com/futago/futago"
-	"github.com/futago/futago/intake/snmptrap"
-	"github.com/futago/futago/intake/syslog"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule/packs/packstest"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/repository"
@@ -27,37 +22,15 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-// receive passes an event of testdata/events.txt through the real decoder.
-func receive(text string) *futago.Trap {
-	r := &futago.Received{Source: netip.MustParseAddrPort("192.0.2.1:1024"), Raw: []byte(text)}
-	if text[0] == '<' {
-		trap, _ := syslog.Decode(r, nil)
-		return &trap
-	}
-	p := gosnmp.SnmpPacket{Version: gosnmp.Version2c, Community: "public", PDUType: gosnmp.SNMPv2Trap}
-	p.Variables = []gosnmp.SnmpPDU{{Name: "1.3.6.1.2.1.1.3.0", Type: gosnmp.TimeTicks, Value: uint32(1)}}
-	text = strings.NewReplacer("E.", "1.3.6.1.4.1.", "M.", "1.3.6.1.2.1.", "S.", "1.3.6.1.6.3.1.1.5.").Replace(text)
-	for binding := range strings.FieldsSeq("1.3.6.1.6.3.1.1.4.1.0=" + text) {
-		oid, value, _ := strings.Cut(binding, "=")
-		v := gosnmp.SnmpPDU{Name: oid, Type: gosnmp.OctetString, Value: value}
-		if n, err := strconv.Atoi(value); err == nil {
-			v.Type, v.Value = gosnmp.Integer, n
-		} else if strings.HasPrefix(value, "1.3.6.") {
-			v.Type = gosnmp.ObjectIdentifier
-		}
-		p.Variables = append(p.Variables, v)
-	}
-	r.Raw = must(p.MarshalMsg())
-	trap, _ := snmptrap.New(snmptrap.Options{}).Decode(r, &futago.IntakeSettings{})
-	return &trap
-}
-
 func TestEachRuleRaisesAndClears(t *testing.T) {
 	config, untested := eventrule.Config{Names: mib.NewTable(nil), Nodes: repository.New(nil, nil)}, map[string]int{}
 	for _, p := range All() {
 		for _, r := range p.Rules {
 			if err := eventrule.Check(r, config.Names); err != nil {
 				t.Fatal(err)
+			}
+			if Advice(&r) == nil {
+				t.Errorf("%s has no advice", r.Name)
 			}
 			config.Rules, untested[r.Name] = append(config.Rules, must(eventrule.Compile(r))), 1
 			if r.Clear != nil {
@@ -73,7 +46,7 @@ func TestEachRuleRaisesAndClears(t *testing.T) {
 		f := strings.Split(line, "|")
 		name, key := strings.TrimSpace(f[0]), strings.TrimSpace(f[1])
 		for i, text := range f[2:] {
-			trap := receive(strings.TrimSpace(text))
+			trap := packstest.Receive(strings.TrimSpace(text))
 			hits := set.Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: trap}, &compiled.Allowance{})
 			untested[name]--
 			if name == "-" && len(hits) == 0 {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule/packs/packstest"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/repository"
@@ -47,7 +48,7 @@ func TestNoOrdinaryRuleIsSkipped(t *testing.T) {
 				config.Rules = append(config.Rules, must(eventrule.Compile(rule)))
 			}
 		}
-		trap := receive("<11>Jan 31 22:00:00 web1 app[7]: " + everything + strings.Repeat(" ", c.bytes-len(everything)))
+		trap := packstest.Receive("<11>Jan 31 22:00:00 web1 app[7]: " + everything + strings.Repeat(" ", c.bytes-len(everything)))
 		var a compiled.Allowance
 		hits := must(eventrule.NewSet(config)).Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: trap}, &a)
 		if skipped, want := a.TakeSkipped(), c.copies*len(ordinary); len(skipped) > 0 || len(hits) < want {
@@ -71,7 +72,7 @@ func TestNoShippedRuleIsSkippedOnTheLongestEvent(t *testing.T) {
 				continue
 			}
 			var a compiled.Allowance
-			set.Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: receive(text + strings.Repeat(" x", 32_000))}, &a)
+			set.Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: packstest.Receive(text + strings.Repeat(" x", 32_000))}, &a)
 			if skipped := a.TakeSkipped(); len(skipped) > 0 {
 				t.Errorf("%s: skipped %q, want none", text, skipped)
 			}

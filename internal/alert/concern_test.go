@@ -1,0 +1,55 @@
+package alert_test
+
+import (
+	"testing"
+
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/clusterversion"
+)
+
+// report signals one problem of the check ping on node a, and returns the notices that were sent.
+func (w *world) report(concern alert.Concern, kind alert.SignalKind, p alert.Priority) (notices []alert.Notice) {
+	w.Version, w.sent = clusterversion.V7, nil
+	subject := alert.Subject{Source: alert.FromMonitor, Name: "ping", Node: "a", Concern: concern}
+	w.Accept(w.now, alert.Input{Signals: []alert.Signal{{Subject: subject, Kind: kind, Priority: p}}})
+	w.settle()
+	for _, m := range w.sent {
+		notices = append(notices, m.Alerts...)
+	}
+	return notices
+}
+
+// Receivers know an alert by its identity, which must stay the same from its start to its end.
+func TestOnlyTheSecondProblemHasItsOwnIdentity(t *testing.T) {
+	w := newWorld(t, "routes: [{name: all, channels: [ops], group_wait: 0s}]")
+	for i, step := range []struct {
+		concern  alert.Concern
+		kind     alert.SignalKind
+		priority alert.Priority
+		id       uint64 // of the alert that is sent, if any
+		label    alert.Concern
+	}{
+		{"", alert.Current, alert.Warning, 1, ""}, // as release 0.6.0 raised it
+		{alert.Threshold, alert.Claim, "", 0, ""},
+		{alert.Threshold, alert.Current, alert.Warning, 0, ""},
+		{alert.Failure, alert.Current, alert.Critical, 2, alert.Failure},
+		{alert.Threshold, alert.Current, alert.OK, 1, ""},
+		{alert.Threshold, alert.Current, alert.Warning, 3, ""},
+		{alert.Failure, alert.Current, alert.OK, 2, alert.Failure},
+		{alert.Threshold, alert.Current, alert.OK, 3, ""},
+		{alert.Failure, alert.Current, alert.Critical, 4, ""},
+	} {
+		w.failover()
+		got := w.report(step.concern, step.kind, step.priority)
+		if step.id == 0 && len(got) == 0 {
+			continue
+		}
+		if len(got) != 1 || got[0].ID != step.id {
+			t.Fatalf("step %d: got %+v, want alert %d", i, got, step.id)
+		}
+		label := got[0].AllLabels(w.config.Nodes)[alert.LabelConcern]
+		if got[0].Identity().Concern != step.label || label != string(step.label) {
+			t.Errorf("step %d: got %+v with the label %q, want %q", i, got[0].Identity(), label, step.label)
+		}
+	}
+}
