@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/alert/eventrule/packs"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/timeline"
@@ -31,6 +32,7 @@ type alertBody struct {
 	Owed    []owedRow   // the work of a job alert
 	Cause   string      // the text of its event
 	Runbook string
+	Advice  *futago.Fact
 	Origin  string // the page of its monitor or rule
 	Graphs  string // the query of its graphs
 	// Bars are those of a web site.
@@ -86,6 +88,9 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		}
 	}
 	c.findOrigin(r.Context(), b)
+	if a.Open() && a.Source == alert.FromSystem {
+		b.Advice = alert.BuiltInAdvice(a.Name, a.Fact)
+	}
 	if b.Owed, err = c.workOfAlert(r.Context(), &a); err != nil {
 		return err
 	}
@@ -109,10 +114,20 @@ func (c *console) findOrigin(ctx context.Context, b *alertBody) {
 		return
 	}
 	var origin struct{ Runbook string }
-	if o, err := reader.GetObject(ctx, kind, b.Name); err != nil || json.Unmarshal(o.Value, &origin) != nil {
+	o, err := reader.GetObject(ctx, kind, b.Name)
+	if err != nil || json.Unmarshal(o.Value, &origin) != nil {
 		return
 	}
 	b.Runbook, b.Origin = origin.Runbook, objectSuggestion(kind.Describe().Plural, b.Name).URL
+	var rule eventrule.Rule
+	if b.Source == alert.FromRule && b.Open() && json.Unmarshal(o.Value, &rule) == nil {
+		b.Advice = packs.Advice(&rule)
+	}
+	var m monitoring.Monitor
+	if b.Source == alert.FromMonitor && b.Open() && json.Unmarshal(o.Value, &m) == nil {
+		b.Runbook = m.OwnRunbook()
+		b.Advice = m.Advice(monitoring.Problem{Key: b.Key, Fact: b.Fact, NoData: b.NoData})
+	}
 	if b.Source == alert.FromMonitor && b.Node != "" {
 		b.Graphs = graphQuery(b.Alert, c.o.Now()).Encode()
 	}

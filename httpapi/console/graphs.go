@@ -16,10 +16,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/samples"
 	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/repository"
 )
 
 // Limits of a node's page.
@@ -90,6 +90,7 @@ type chart struct {
 	Editable  bool                 `json:"editable"` // its monitor checks the node, and can have a threshold for it
 	Every     float64              `json:"every"`
 	Threshold monitoring.Threshold `json:"threshold"`
+	OfNode    monitoring.Threshold `json:"of_node"` // that of the items without their own
 	Lines     []*graphLine         `json:"lines"`
 
 	derived bool // from whether the check succeeded
@@ -171,7 +172,7 @@ func (g *graphs) arrange(all []samples.Series) (shown []samples.Series, lines []
 }
 
 // describe adds what the monitor's definition says, if it still exists.
-func (ch *chart) describe(ctx context.Context, reader subject.Objects, source timeseries.Source, node futago.FacilityID) {
+func (ch *chart) describe(ctx context.Context, reader subject.Objects, nodes *repository.Index, node futago.FacilityID) {
 	var m monitoring.Monitor
 	if o, err := reader.GetObject(ctx, monitoring.Monitors, ch.Monitor); err != nil || json.Unmarshal(o.Value, &m) != nil {
 		return
@@ -180,7 +181,7 @@ func (ch *chart) describe(ctx context.Context, reader subject.Objects, source ti
 	if err != nil {
 		return
 	}
-	policy, enabled := monitoring.NewPolicy(&m).ForNode(source.Nodes, node)
+	policy, enabled := monitoring.NewPolicy(&m).ForNode(nodes, node)
 	ch.Editable = enabled && !ch.derived
 	for _, l := range ch.Lines {
 		l.Threshold = policy.ThresholdsOf(l.Key)[ch.Metric]
@@ -190,6 +191,7 @@ func (ch *chart) describe(ctx context.Context, reader subject.Objects, source ti
 		key = ch.Lines[0].Key
 	}
 	ch.Every, ch.Threshold = m.Interval().Seconds(), policy.ThresholdsOf(key)[ch.Metric]
+	ch.OfNode = policy.ThresholdsOf("")[ch.Metric]
 }
 
 func (c *console) markers(ctx context.Context, node futago.FacilityID, g *graphs) error {
@@ -251,7 +253,7 @@ func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) e
 	}
 	for _, ch := range g.Charts {
 		ch.Label = formatterOf(w)(metricLabel(ch.Metric))
-		ch.describe(ctx, c.o.Services.Objects, source, node)
+		ch.describe(ctx, c.o.Services.Objects, source.Nodes, node)
 	}
 	exported, err := g.exporterCharts(ctx, source, node, r.URL.Query())
 	if err != nil {

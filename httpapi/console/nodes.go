@@ -81,6 +81,8 @@ type nodeBody struct {
 	Monitors *monitorsBody
 	Monitor  string // whose graphs are shown; all if empty
 	Alerts   []*alertRow
+	// Exceptions are those of the monitors that the reader may see.
+	Exceptions []monitoring.Exception
 	// SiteMonitor is the monitor that checks the node as a web site, if any.
 	SiteMonitor string
 	// Status is empty if the alerts cannot be read.
@@ -152,6 +154,12 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	if part == "" || part == "monitors" || part == "agent" || headsSite {
 		b.Monitors = c.monitorsOf(r.Context(), id)
 		b.SiteMonitor = c.siteMonitor(r.Context(), id)
+	}
+	if (part == "" || part == "exceptions") && c.o.Services.Objects != nil && c.reads("monitors") {
+		b.Exceptions, err = c.exceptionsOf(r.Context(), x, id)
+		if err != nil {
+			return err
+		}
 	}
 	if b.URL != "" && (part == "" || part == "bars") {
 		b.Bars = c.availabilityBars(r, id)

@@ -61,6 +61,9 @@ func (s *silenceRow) Narrowed() bool {
 	return len(s.Priorities)+len(s.Keys)+len(s.Units)+len(s.Variables)+len(s.Except) > 0
 }
 
+// HasOwnCalendar reports whether the silence recurs by a calendar of its own name, as the weekly form stores it.
+func (s *silenceRow) HasOwnCalendar() bool { return s.Calendar == s.Name }
+
 func silenceTime(key, title string, zone *time.Location, of func(*silenceRow) time.Time) column[*silenceRow] {
 	return column[*silenceRow]{Key: key, Title: title, NotSearched: true, Text: func(s *silenceRow) string {
 		if of(s).IsZero() {
@@ -81,6 +84,17 @@ type silencesBody struct {
 	Adding             bool
 	On, Name, Priority string
 	Preview            *silencePreview
+}
+
+// weekdayChoice is a day of the week in a calendar's rule, and in a form.
+type weekdayChoice struct{ Code, Label string }
+
+// Weekdays begin with Monday.
+func (*silencesBody) Weekdays() (days []weekdayChoice) {
+	for label := range strings.FieldsSeq("Mon Tue Wed Thu Fri Sat Sun") {
+		days = append(days, weekdayChoice{strings.ToLower(label), label})
+	}
+	return days
 }
 
 // silencePreview has the open alerts that the form would silence.

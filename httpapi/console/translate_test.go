@@ -15,7 +15,7 @@ import (
 
 func TestAlertListTranslatesOnlyOwnText(t *testing.T) {
 	const plugin = "CRITICAL: 3 of 5 workers failed"
-	full := alertfact.DiskFull.New("used_percent", "/data", "94%", alertfact.Above.New("90%"))
+	full := alertfact.DiskFull.New("used_percent", "/data", "94%", alertfact.Above.New("90%"), nil)
 	for _, c := range []struct {
 		message string
 		f       *futago.Fact

@@ -48,6 +48,8 @@
     return [part(true), part(false)];
   }
   const explain = (e) => {
+    if (e.fact?.code === "warning-above-critical") throw page.fieldError("", "The critical threshold is {}; raise it too.", e.fact.args.critical);
+    if (e.fact?.code === "warning-below-critical") throw page.fieldError("", "The critical threshold is {}; lower it too.", e.fact.args.critical);
     throw e.fact?.code === "variable-is-secret" ? page.fieldError("url", "For an address with a token or key, use “Other check”, which stores it encrypted.") : e;
   };
   const { slug } = page;
@@ -67,6 +69,18 @@
   }
   const parameterField = (p, defaults) => ({ key: p.name, type: "string", label: uses.label(p.name), help: t(p.description ?? ""), example: defaults[p.name] });
 
+  // replacedParameters returns the parameters that would have no effect because of an exception, each with the value in force.
+  async function replacedParameters(node, use, parameters) {
+    const { reply: exceptions } = await ui.api("GET", `${nodePage(node)}/exceptions`, null, { "Futago-Part": "exceptions" }), replaced = new Map();
+    for (const p of parameters) {
+      const [member, field, metric, level] = p.sets?.[0].split(".") ?? [];
+      const ofMember = (name) => use.monitors.includes(name) && (member === "*" || name === member || name === `${member}-${use.on}`);
+      const found = field === "thresholds" && exceptions.find((x) => x.override && !x.key && x.metric === metric && ofMember(x.monitor));
+      if (found) replaced.set(p, found.in_force[level]);
+    }
+    return replaced;
+  }
+
   // use edits one node's values in the form that has added them. A monitor that no template has made opens in its own form.
   async function use() {
     const node = query.get("node"), monitor = query.get("monitor"), [all, applied] = await Promise.all([get("available-templates"), uses.of(node)]);
@@ -74,9 +88,12 @@
     const stored = applied.find((u) => u.template === query.get("template") || u.monitors.includes(monitor));
     if (!stored) return location.replace(monitor ? formOf(monitor) : nodePage(node));
     const isSite = stored.template === "web-site", initial = { ...stored.values };
-    const fields = (all.find((x) => x.name === stored.template).parameters ?? []).filter((p) => p.variable || p.name in stored.defaults).map((p) => ({
+    const parameters = (all.find((x) => x.name === stored.template).parameters ?? []).filter((p) => p.variable || p.name in stored.defaults);
+    const replaced = await replacedParameters(node, stored, parameters);
+    const fields = parameters.filter((p) => !replaced.has(p)).map((p) => ({
       ...parameterField(p, stored.defaults), ...isSite && siteFields.find((f) => f.key === p.name), required: p.variable, example: stored.defaults[p.name],
     }));
+    for (const p of replaced.keys()) delete initial[p.name];
     for (const { key } of fields.filter((f) => f.type === "boolean")) initial[key] = (initial[key] ?? stored.defaults[key]) === "true" || undefined;
     const hasRequest = isSite && !!stored.http;
     if (hasRequest) {
@@ -96,7 +113,9 @@
     }
     const others = h("p", { className: "sub", id: "whole-monitors" }, stored.on === node ? t("All settings:") : t("All settings, for every node of {}:", stored.on),
       ...stored.monitors.flatMap((name) => [" ", link(formOf(name), name)]));
-    page.show([page.form.element, others], fields.length > 0 && t("Save"), async () => {
+    const inForce = [...replaced].map(([p, value]) => `${uses.label(p.name)}: ${value ?? t("off")}`).join(", ");
+    const exceptions = replaced.size > 0 && Object.assign(page.note("", t("An exception sets these values: {}.", inForce), " ", link(`${nodePage(node)}#exceptions`, t("Change or undo it"))), { id: "replaced" });
+    page.show([exceptions, page.form.element, others], fields.length > 0 && t("Save"), async () => {
       await uses.send(stored.template, [node], read(), call).catch(explain);
       await page.done(t("Saved {}.", node), nodePage(node));
     }, page.button("test", t("Test"), async () => test(await uses.tests(stored.template, [node], read()))), link(nodePage(node), t("Cancel"), "button quiet"));

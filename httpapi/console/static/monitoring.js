@@ -63,16 +63,19 @@
     await ui.api("PATCH", objectPath("nodes", id), { inventory: { ...previous, ...inventory } });
     ui.toast(t("Accepted the device as node {}.", id));
   }
+  // removeCalendar leaves one that something else uses, or that the role may not remove.
+  const removeCalendar = (name) => ui.api("DELETE", objectPath("calendars", name)).catch((e) => { if (e.status !== 409 && e.status !== 403) throw e; });
   document.addEventListener("click", async ({ target }) => {
     const button = target.closest("[data-test], [data-end-silence], [data-accept]");
     if (!button) return;
-    const { test, node, endSilence, accept } = button.dataset;
+    const { test, node, endSilence, calendar, accept } = button.dataset;
     button.disabled = true;
     try {
       if (test) await testMonitor(test, node);
       if (accept) await acceptDevice(accept);
       if (endSilence) {
         await ui.api("DELETE", objectPath("silences", endSilence));
+        if (calendar) await removeCalendar(calendar);
         ui.toast(t("Removed the silence {}.", endSilence));
       }
     } catch (e) {
@@ -95,9 +98,36 @@
     if (until <= Math.max(from, now)) throw new Error(t("The end must be in the future, and after the beginning."));
     return [from, until];
   }
+  // weeklyCalendar reads the form's days and hours. An end before the beginning is on the next day.
+  function weeklyCalendar(f) {
+    const ticked = [...f.day].filter((box) => box.checked), [opens, closes] = [f.opens.value, f.closes.value];
+    if (!ticked.length || !opens || !closes) throw new Error(t("Choose at least one day, a beginning and an end."));
+    const end = closes > opens ? closes : closes.replace(/^\d+/, (hour) => Number(hour) + 24), time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    const description = `${ticked.map((box) => box.parentNode.textContent.trim()).join(", ")} ${opens}–${closes} (${time_zone})`;
+    return { description, time_zone, rules: [{ days: ticked.map((box) => box.value), hours: [`${opens}-${end}`] }] };
+  }
+  // silenceWeekly stores a calendar and a silence of one name, or neither.
+  async function silenceWeekly(f, selector) {
+    const name = `weekly-${crypto.randomUUID().slice(0, 8)}`, calendar = { name, ...weeklyCalendar(f) }, isNew = { "If-None-Match": "*" };
+    await ui.api("PUT", objectPath("calendars", name), calendar, isNew);
+    const comment = [calendar.description, f.comment.value].filter(Boolean).join(": ");
+    const { warning } = await ui.api("PUT", objectPath("silences", name), { name, ...selector, comment, calendar: name }, isNew).catch(async (e) => {
+      await removeCalendar(name);
+      throw e;
+    });
+    return [t("Silenced every week: {}.", calendar.description), warning];
+  }
+  async function silenceOnce(f, selector) {
+    const [from, until] = period(f), name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${crypto.randomUUID().slice(0, 4)}`;
+    const body = { name, ...selector, comment: f.comment.value, from: f.from.value.trim() ? from : undefined, until };
+    const { warning } = await ui.temporarily(body, (s) => ui.api("PUT", objectPath("silences", name), s, { "If-None-Match": "*" }));
+    return [t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until)), warning];
+  }
   function previewSilence() {
     const f = silence.elements, query = `?${new URLSearchParams({ on: f.on.value, name: f.name.value, priority: f.priority.value })}`;
-    try { f.period.value = period(f).map(ui.formatTime).join(" – "); } catch (e) { f.period.value = e.message; }
+    const weekly = Boolean(f.repeat?.value);
+    for (const e of silence.querySelectorAll(".once, .weekly")) e.hidden = e.matches(".weekly") !== weekly;
+    try { f.period.value = weekly ? weeklyCalendar(f).description : period(f).map(ui.formatTime).join(" – "); } catch (e) { f.period.value = e.message; }
     if (query === location.search) return;
     history.replaceState(null, "", query);
     ui.refresh();
@@ -108,12 +138,10 @@
   ui.submits(silence, async (f) => {
     await ui.resolveNodes(f.on); // its text may come from the page's address
     if (f.on.nodeProblem) throw new Error(f.on.nodeProblem);
-    const [from, until] = period(f), on = f.on.value.split(/[\s,]+/).filter(Boolean), alerts = [f.name.value.trim()].filter(Boolean);
+    const on = f.on.value.split(/[\s,]+/).filter(Boolean), alerts = [f.name.value.trim()].filter(Boolean);
     if (!on.length && !alerts.length) throw new Error(t("Choose a node, a scope or an alert name."));
-    const name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${crypto.randomUUID().slice(0, 4)}`;
-    const body = { name, on, alerts, priorities: [f.priority.value].filter(Boolean), comment: f.comment.value, from: f.from.value.trim() ? from : undefined, until };
-    const { warning } = await ui.temporarily(body, (s) => ui.api("PUT", objectPath("silences", name), s, { "If-None-Match": "*" }));
-    ui.flash([t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until)), warning].filter(Boolean).join(" "));
+    const said = await (f.repeat?.value ? silenceWeekly : silenceOnce)(f, { on, alerts, priorities: [f.priority.value].filter(Boolean) });
+    ui.flash(said.filter(Boolean).join(" "));
     location.assign("/silences");
   });
 

@@ -1,11 +1,12 @@
 "use strict";
-// Edits the threshold of a graph: for its node as an override, or for the whole monitor.
+// Edits a threshold, for the page's node as an exception or for the whole monitor. It also ignores items, and undoes exceptions.
 (() => {
   const graphs = document.getElementById("graphs"), dialog = document.getElementById("threshold"), form = dialog.querySelector("form");
   const { node } = graphs.dataset, f = form.elements, limits = ["warning", "critical", "recover"];
-  const path = () => `/api/v1/monitors/${encodeURIComponent(chart.monitor)}`;
+  const path = (monitor) => `/api/v1/monitors/${encodeURIComponent(monitor)}`;
+  const ask = async (what, query) => (await ui.api("GET", `/nodes/${encodeURIComponent(node)}/${what}?${new URLSearchParams(query)}`, null, { "Futago-Part": what, "Futago-Forward": "true" })).reply;
   const shared = document.getElementById("threshold-shared");
-  let chart, stored, edited;
+  let charts, chart, stored, edited;
 
   // The monitor's form names its nodes, if they are several.
   async function sharedNote() {
@@ -28,7 +29,7 @@
 
   function current() {
     if (f.reach.value === "all") return stored.reply.thresholds?.[chart.metric] ?? {};
-    return (f.key.value ? chart.lines.find((l) => l.key === f.key.value) : chart).threshold ?? {};
+    return (f.key.value ? chart.lines.find((l) => l.key === f.key.value).threshold : chart.of_node) ?? {};
   }
   const lowIsBad = () => /^(free|available|certificate|charge|level|runtime)_|^(connected|running|active|up)$/.test(chart.metric);
   // Until it is edited, the recovery limit keeps its distance from the first limit.
@@ -42,40 +43,68 @@
     const moved = was.recover + parse(f.warning.value || f.critical.value) - (was.warning ?? was.critical);
     if (!edited.has("recover")) f.recover.value = Number.isFinite(moved) && (moved > 0 || was.recover <= 0) ? show(Number(moved.toPrecision(15))) : "";
   }
-  for (const e of f) e.addEventListener("input", () => { edited.add(e.name); fill(); });
+  form.addEventListener("input", ({ target }) => {
+    edited.add(target.name);
+    if (target === f.metric) [chart, edited] = [charts[f.metric.selectedIndex], new Set()];
+    fill();
+  });
 
-  graphs.addEventListener("threshold", async ({ detail }) => {
-    [chart, edited] = [detail, new Set()];
-    try { stored = await ui.api("GET", path()); } catch (e) { return ui.toast(e.message, "bad"); }
+  // open shows the dialog for some metrics of one monitor.
+  async function open(list) {
+    [charts, chart, edited] = [list, list[0], new Set()];
+    stored = await ui.api("GET", path(chart.monitor));
     shared.textContent = await sharedNote();
     form.reset();
     form.querySelector("[role=alert]").hidden = true;
-    f.what.value = `${node} · ${chart.monitor} · ${chart.label}`;
+    f.what.value = [node, chart.monitor, list.length === 1 && chart.label].filter(Boolean).join(" · ");
+    f.metric.replaceChildren(...list.map((c) => new Option(c.label, c.metric)));
+    f.metric.parentNode.hidden = list.length === 1;
     f.key.replaceChildren(new Option(t("All items"), ""), ...chart.lines.filter((l) => l.key).map((l) => new Option(l.key, l.key)));
     if (chart.lines.length === 1) f.key.value = chart.lines[0].key;
     fill();
     dialog.showModal();
     f.warning.select();
+  }
+  const report = (e) => errorText(e.message).then((text) => ui.toast(text, "bad"));
+  graphs.addEventListener("threshold", ({ detail }) => open([detail]).catch(report));
+
+  const queryOf = ({ monitor, key, metrics }) => [["monitor", monitor], ["key", key], ...metrics.map((metric) => ["metric", metric])];
+  // change stores the monitor as the manager plans it for an action on an item.
+  async function change(item, action, more = []) {
+    const { monitor, revision, remaining } = await ask("exception", [...queryOf(item), ["action", action], ...more]);
+    await ui.api("PUT", path(item.monitor), monitor, { "If-Match": `"${revision}"` });
+    ui.refresh();
+    graphs.dispatchEvent(new Event("outdated"));
+    return remaining;
+  }
+  const wayBack = () => t("You can undo it under Exceptions on the node's page.");
+  const actions = {
+    threshold: async (item) => open(await ask("thresholds", queryOf(item))),
+    async ignore(item) {
+      if (!await ui.confirm(t("Ignore {} on {}?", item.key, node), [t("{} no longer checks this item, and its alerts end.", item.monitor), wayBack()])) return;
+      await change(item, "ignore");
+      ui.toast(t("Saved the exception. It applies from the next check."));
+    },
+    async off(item) {
+      const labels = (await ask("thresholds", queryOf(item))).map((c) => c.label).join(", ");
+      const effect = t("{} continues, with its other thresholds. A failed check still raises an alert.", item.monitor);
+      if (!await ui.confirm(t("Turn off the threshold of {} on {}?", [item.key, labels].filter(Boolean).join(" · "), node), [effect, wayBack()])) return;
+      await change(item, "off");
+      ui.toast(t("Saved the exception. It applies from the next check."));
+    },
+    async undo(item) {
+      await change(item, "undo");
+      ui.toast(t("Removed the exception."));
+    },
+  };
+  document.addEventListener("click", ({ target }) => {
+    const button = target.closest("[data-exception]"), holder = button?.parentNode;
+    if (!button) return;
+    actions[button.dataset.exception]({ ...holder.dataset, metrics: [...holder.querySelectorAll("data")].map((e) => e.value) }).catch(report);
   });
 
-  // apply changes a monitor. The node's earlier overrides of the metric go, because they could hide the change.
-  function apply(monitor, threshold) {
-    const all = f.reach.value === "all", key = all ? "" : f.key.value, overrides = monitor.overrides ?? [];
-    const whole = all || monitor.on === node && !key;
-    // An override without thresholds can still enable what something else leaves out.
-    const enables = (o) => (monitor.include || monitor.exclude || overrides.some((x) => x.disabled)) && (whole || (o.key ?? "") !== key);
-    monitor.overrides = overrides.filter((o) => {
-      if (o.on !== node || key && o.key !== key || !o.thresholds?.[chart.metric]) return true;
-      delete o.thresholds[chart.metric];
-      return Object.keys(o.thresholds).length || o.disabled || enables(o);
-    });
-    if (whole) (monitor.thresholds ??= {})[chart.metric] = threshold;
-    else monitor.overrides.push({ on: node, key: key || undefined, thresholds: { [chart.metric]: threshold } });
-    return whole ? monitor.overrides.filter((o) => o.thresholds?.[chart.metric]).length : 0;
-  }
-
   ui.submits(form, async () => {
-    const monitor = structuredClone(stored.reply), threshold = { ...current(), below: Boolean(f.below.value) || (lowIsBad() ? false : undefined) };
+    const threshold = { ...current(), below: Boolean(f.below.value) || (lowIsBad() ? false : undefined) };
     for (const name of limits) {
       threshold[name] = f[name].value.trim() ? parse(f[name].value) : undefined;
       if (!Number.isFinite(threshold[name] ?? 0)) throw new Error(t("{} is not a valid threshold for this metric.", f[name].value));
@@ -83,10 +112,9 @@
     const beyond = (a, b) => threshold.below ? a < b : a > b;
     if (beyond(threshold.warning, threshold.critical)) throw new Error(t("The warning threshold is beyond the critical one."));
     if (beyond(threshold.recover, threshold.warning ?? threshold.critical)) throw new Error(t("The recovery value must be on the healthy side of the thresholds."));
-    const exceptions = apply(monitor, threshold);
-    await ui.api("PUT", path(), monitor, { "If-Match": stored.etag });
+    const all = f.reach.value === "all", item = { monitor: chart.monitor, key: all ? "" : f.key.value, metrics: [chart.metric] };
+    const exceptions = await change(item, all ? "set-all" : "set", [["threshold", JSON.stringify(threshold)]]);
     dialog.close();
     exceptions ? ui.toast(t("Saved the threshold. Exceptions that still apply: {}.", exceptions), "poor") : ui.toast(t("Saved the threshold."));
-    graphs.dispatchEvent(new Event("outdated"));
   });
 })();

@@ -165,6 +165,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       numbers(".crumbs, .facts a[href^='/events']", a.id, a.event);
       if (all("[data-closed]").length) numbers("#alert .head > .sub", between(a.since, a.changed_at));
       times("#alert, .facts", a.since, a.since);
+      fixed("#advice");
       await timeline(`alert=${id}`, true);
       const rows = all(".timeline tr").map((row) => row.textContent);
       same("the last change is not in the timeline", fixed("#last-change :is(time, .diff)").filter((text) => !rows.some((row) => row.includes(text))), []);
@@ -216,6 +217,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       numbers("#agent tr:nth-last-child(3)", agents.map((a) => seconds(a.clock_offset)));
       await timeline(`on=${id}&from=7d&limit=50`);
       fixed("#tab-timeline h2");
+      fixed("#exceptions td"); // TestConsoleExceptions compares them with the stored monitor
       await graphs(id);
     },
     async "/agents"() {
