@@ -32,7 +32,15 @@ func (m *Monitor) shippedQuery() shippedQuery {
 	if m.SQL == nil {
 		return shippedQuery{}
 	}
-	return shippedQueries[m.Name]
+	return shippedQueries[m.shippedName()]
+}
+
+// shippedName is the monitor's name in its template. The copy for one node has another of its own.
+func (m *Monitor) shippedName() string {
+	if m.From == nil {
+		return m.Name
+	}
+	return cmp.Or(m.From.Member, m.Name)
 }
 
 // Problem is what an alert of a monitor reports.
@@ -80,7 +88,7 @@ func (m *Monitor) thresholdAdvice(metric string) string {
 	resource := m.resource()
 	switch {
 	case m.SQL != nil && metric == m.shippedQuery().metric:
-		return m.Name
+		return m.shippedName()
 	case !m.Type().defines(metric):
 		return ""
 	case metric == "certificate_days":
