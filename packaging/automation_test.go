@@ -65,6 +65,7 @@ const guideSession = `
 	not m node show shop
 
 	: so does Ansible
+	play 'changed=3 .*failed=0' site.yml --check --diff
 	play 'changed=3 .*failed=0' site.yml --diff -vvv
 	not grep s3cret play.out
 	is_site
@@ -133,6 +134,143 @@ end
 	not m monitor show port
 `
 
+// editsSession edits the guide's site as a month would, in each tool and by hand.
+const editsSession = `
+	ansible-galaxy collection install "$DIST"/futago-futago-*.tar.gz </dev/null 2>&1 | cat
+	is_site() { m apply site --dry-run --exit-code; }
+	apply() { tofu apply -auto-approve "$@"; }
+	tofu init
+	apply
+	cp main.tf guide
+
+	: a pause ends with the line that began it, and that of an operator stays
+	sed -i 's/contains = "Checkout"/&, paused = true/' main.tf
+	apply
+	says paused m monitor uses shop
+	cp guide main.tf
+	apply
+	says active m monitor uses shop
+	m monitor pause web-site shop
+	m node set shop --var BY=hand
+	apply
+	says paused m monitor uses shop
+	m monitor resume web-site shop
+
+	: a replacement restores everything, or its plan fails
+	apply -replace futago_node.shop
+	is_site
+	cat >more.tf <<'end'
+resource "futago_node" "plain" {
+  id       = "plain"
+  platform = "other"
+}
+resource "futago_scope" "listed" {
+  id    = "LISTED"
+  nodes = [futago_node.plain.id]
+}
+resource "futago_monitor" "own" {
+  name  = "own"
+  on    = futago_node.shop.id
+  every = "5 min"
+  tcp   = { host = "127.0.0.1", port = 9 }
+}
+resource "futago_job_unit" "u" {
+  id   = "u"
+  jobs = "[{id: j, on: shop, run: {command: date}, repeat: {times: 3, interval: 5m, until: normal}}]"
+}
+end
+	apply
+	tofu plan -detailed-exitcode
+	says LISTED tofu plan -replace futago_node.plain
+	not tofu plan -replace futago_node.plain
+	not tofu plan -replace futago_node.shop
+
+	: a plan has the errors of the apply
+	cp more.tf valid
+	for mistake in 's/port = 9/port = 99999/' 's/5 min/30/'; do
+		sed "$mistake" valid >more.tf
+		not tofu plan
+	done
+	printf 'resource "futago_node" "bad" {\nid = "bad node"\nplatform = "other"\n}\n' >more.tf
+	says 'Cannot plan the node' tofu plan
+	printf 'resource "futago_silence" "s" {\nname = "s"\non = []\nuntil = "2099-01-01T00:00:00Z"\n}\n' >more.tf
+	says 'on is empty' tofu plan
+	rm more.tf
+	apply
+
+	: a channel is renamed and then removed, each in one apply
+	sed -i 's/name    = "chat"/name    = "talk"/' main.tf
+	apply
+	not m channel show chat
+	printf 'resource "futago_channel" "b" {\nname = "b"\nwebhook = { url = var.chat_url }\nlifecycle { create_before_destroy = true }\n}\n' >more.tf
+	sed -i 's/futago_channel.chat.name/&, futago_channel.b.name/' main.tf
+	apply
+	rm more.tf
+	cp guide main.tf
+	apply
+	is_site
+
+	: an imported node has its templates and scopes, and new resources need no manager yet
+	mkdir other && cd other
+	sed '/^variable/,$d' ../guide >main.tf
+	printf 'import {\nto = futago_node.shop\nid = "shop"\n}\nimport {\nto = futago_monitor.page\nid = "web-page"\n}\n' >import.tf
+	tofu init
+	tofu plan -generate-config-out generated.tf >plan.out 2>&1 || true
+	grep Checkout generated.tf
+	grep '"WEB"' generated.tf
+	grep -F 'http.url = "{{node.url}}"' plan.out
+	rm generated.tf import.tf
+	printf 'resource "terraform_data" "t" {}\nprovider "futago" { token = terraform_data.t.id }\nresource "futago_scope" "s" { id = "S" }\n' >late.tf
+	says '2 to add' tofu plan
+	cd ..
+
+	: Ansible names what it leaves, and takes the spellings of files
+	cat >edits.yml <<'end'
+- hosts: localhost
+  gather_facts: false
+  tasks:
+  - futago.futago.node: {id: shop, templates: {web-site: {url: "http://127.0.0.1:9/"}}}
+  - futago.futago.node: {id: shop, templates: {web-site: {url: "http://127.0.0.1:9/", contains: null}}}
+  - futago.futago.object:
+      kind: monitors
+      definition: {name: space, on: shop, disabled: yes, disk: {}, thresholds: {free_bytes: {warning: 10GiB}, used_percent: {critical: 95%}}}
+  - futago.futago.object: {kind: channel, definition: {name: c}}
+    register: kind
+    failed_when: kind.msg is not search("did you mean channels")
+  - futago.futago.object: {kind: routes, definition: {name: r, chanels: [chat]}}
+    register: field
+    failed_when: field.msg is not search("did you mean channels")
+  - futago.futago.silence: {name: patching, nodes: ["{{ item }}"]}
+    loop: [shop, WEB]
+  - futago.futago.object: {kind: agents, name: gone, state: absent}
+end
+	play 'ok=7 .*changed=3 .*failed=0' edits.yml
+	grep 'keeps its own contains' play.out
+	grep 'ends the silence patching for shop' play.out
+	m monitor uses shop | not grep Checkout
+	echo 'keyed_groups: [{key: futago_platform, prefix: os}]' >>inventory.futago.yml
+	ansible-inventory -i inventory.futago.yml --graph os_other </dev/null 2>&1 | grep -x '  |--shop'
+
+	: each way of the guide still builds its site
+	m monitor remove space
+	m silence remove patching
+	sh -e site.sh
+	is_site
+	m monitor disable web-page
+	not is_site
+	m apply site
+	play 'changed=0 .*failed=0' site.yml --check --diff
+	tofu plan -detailed-exitcode
+	tofu destroy -auto-approve
+`
+
+// TestAutomationEdits runs the guide's commands on a site that has been edited.
+func TestAutomationEdits(t *testing.T) {
+	s := newAutomatedSite(t)
+	writeGuideFiles(t, s.Lab.Dir())
+	s.on("c", toolsPrelude+editsSession)
+}
+
 // TestAutomationGuide builds the guide's site in each of its ways.
 func TestAutomationGuide(t *testing.T) {
 	s := newAutomatedSite(t)
@@ -182,7 +320,6 @@ const providerSession = `
 	tofu import 'futago_node.n[5]' n5
 	tofu plan | tee plan.out
 	not grep -E '^ +- "' plan.out
-	says '0 added, 1 changed' tofu apply -auto-approve
 	tofu plan -detailed-exitcode
 
 	tofu destroy -auto-approve

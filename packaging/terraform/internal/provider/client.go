@@ -16,6 +16,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 )
@@ -42,6 +43,12 @@ type client struct {
 	force        bool
 	// current is the index of the manager that answered last.
 	current atomic.Int64
+	pending pending
+	// status is read once, when a plan needs it.
+	versionOnce sync.Once
+	status      struct {
+		ClusterVersion int `json:"cluster_version"`
+	}
 }
 
 func newClient(managers []string, caFile, token string) (*client, error) {
@@ -93,6 +100,8 @@ type problem struct {
 	status int
 	Detail string `json:"detail"`
 	Action string `json:"action"`
+	// Errors are those of fields that are wrong whatever else is configured.
+	Errors []json.RawMessage `json:"errors"`
 }
 
 func (p *problem) Error() string {
@@ -126,6 +135,15 @@ func (c *client) do(ctx context.Context, r request) (reply, error) {
 			return answer, err
 		}
 	}
+}
+
+// get decodes what a path returns.
+func get[T any](ctx context.Context, c *client, path string, into *T) error {
+	answer, err := c.do(ctx, request{method: http.MethodGet, path: path})
+	if err != nil || into == nil {
+		return err
+	}
+	return json.Unmarshal(answer.body, into)
 }
 
 // pause reports whether it has waited for the whole time.

@@ -21,6 +21,10 @@ const (
 	revisionKey = "revision"
 	// importedKey marks a state that has only the object's name.
 	importedKey = "imported"
+	// adoptedKey marks a state whose shared attributes come from an import, and not from a configuration.
+	adoptedKey = "adopted"
+	// lenient has the manager accept the spellings of files.
+	lenient = "&lenient=true"
 	// inUsePatience is how long a removal waits for that of the objects that use it.
 	inUsePatience = 10 * time.Second
 )
@@ -34,6 +38,7 @@ type object struct {
 var (
 	_ resource.ResourceWithConfigure   = (*object)(nil)
 	_ resource.ResourceWithImportState = (*object)(nil)
+	_ resource.ResourceWithModifyPlan  = (*object)(nil)
 )
 
 func (o *object) Metadata(_ context.Context, req resource.MetadataRequest, resp *resource.MetadataResponse) {
@@ -45,7 +50,7 @@ func (o *object) Schema(_ context.Context, _ resource.SchemaRequest, resp *resou
 }
 
 func (o *object) Configure(_ context.Context, req resource.ConfigureRequest, _ *resource.ConfigureResponse) {
-	o.api, _ = req.ProviderData.(*client) // there is none during validation
+	o.api, _ = req.ProviderData.(*client) // there is none during validation, or while the provider's settings are unknown
 }
 
 // attributesIn returns a copy of a resource's attributes.
@@ -55,14 +60,25 @@ func attributesIn(state tftypes.Value) attributes {
 	return maps.Clone(shared)
 }
 
+// nameOf returns the name in a state or plan. It is empty for settings, and while it is unknown.
+func (o *object) nameOf(state tftypes.Value) (name string) {
+	if o.kind.Key != "" {
+		_ = attributesIn(state)[o.kind.Key].As(&name) // a name is a string
+	}
+	return name
+}
+
 // pathOf returns the REST path of the object in a state or plan.
 func (o *object) pathOf(state tftypes.Value) string {
 	if o.kind.Key == "" {
 		return o.kind.Path
 	}
-	var name string
-	_ = attributesIn(state)[o.kind.Key].As(&name) // a name is a string
-	return o.kind.Path + "/" + url.PathEscape(name)
+	return o.kind.Path + "/" + url.PathEscape(o.nameOf(state))
+}
+
+// dropped reports whether the prior state has an attribute that the plan lacks.
+func dropped(f field, planned, prior tftypes.Value) bool {
+	return attributesIn(planned)[f.Name].IsNull() && !attributesIn(prior)[f.Name].IsNull()
 }
 
 // changeOf returns the path and options of a change.
@@ -72,17 +88,17 @@ func (o *object) changeOf(path string) string {
 
 // writeOf returns the request that makes the object as planned. A shared attribute that the prior state has, and the plan lacks, is emptied.
 func (o *object) writeOf(planned, prior tftypes.Value) (request, error) {
-	r := request{method: http.MethodPut, path: o.changeOf(o.pathOf(planned))}
+	r := request{method: http.MethodPut, path: o.changeOf(o.pathOf(planned)) + lenient}
 	members, err := encodeMembers(o.kind.Fields, planned, o.kind.Merged)
 	if err != nil {
 		return r, err
 	}
-	before := attributesIn(prior)
+	o.endPauses(members, prior)
 	for _, f := range o.kind.Fields {
-		dropped := f.Shared && members[f.Key] == nil && !before[f.Name].IsNull()
-		if dropped && f.Type == typeList {
+		empties := f.Shared && dropped(f, planned, prior)
+		if empties && f.Type == typeList {
 			members[f.Key] = json.RawMessage("[]")
-		} else if dropped {
+		} else if empties {
 			members[f.Key] = json.RawMessage("{}")
 		}
 	}
@@ -129,7 +145,7 @@ func (o *object) create(ctx context.Context, planned tftypes.Value, warnings *di
 	r.creates = !o.kind.Preexists && !o.kind.Posted
 	switch {
 	case o.kind.Posted:
-		r.method, r.path = http.MethodPost, o.changeOf(o.kind.Path)
+		r.method, r.path = http.MethodPost, o.changeOf(o.kind.Path)+lenient
 	case o.kind.Merged && o.kind.Key != "":
 		r.path += "&create=true"
 	}
@@ -156,6 +172,10 @@ func (o *object) withComputed(planned tftypes.Value, issued json.RawMessage) (tf
 }
 
 func (o *object) Read(ctx context.Context, req resource.ReadRequest, resp *resource.ReadResponse) {
+	if o.api == nil {
+		resp.Diagnostics.AddError("The provider's settings are not known yet", "Apply what they depend on first, with -target.")
+		return
+	}
 	stored, err := o.api.do(ctx, request{method: http.MethodGet, path: o.pathOf(req.State.Raw) + "?consistency=strong&declarative=true"})
 	if statusOf(err) == http.StatusNotFound {
 		resp.State.RemoveResource(ctx)
@@ -169,7 +189,11 @@ func (o *object) Read(ctx context.Context, req resource.ReadRequest, resp *resou
 		drifted, err = o.drift(ctx, req.State.Raw)
 	}
 	if err == nil && !current {
-		resp.State.Raw, err = o.stateOf(req.State.Raw, stored.body, drifted)
+		resp.State.Raw, err = o.stateOf(req.State.Raw, stored.body, drifted, imported != nil)
+	}
+	if err == nil && imported != nil {
+		o.noteHidden(stored.body, &resp.Diagnostics)
+		resp.Diagnostics.Append(resp.Private.SetKey(ctx, adoptedKey, []byte("true"))...)
 	}
 	if err != nil {
 		resp.Diagnostics.AddError("Cannot read the "+o.kind.Resource, err.Error())
@@ -233,15 +257,17 @@ func (k *kind) fieldsIn(r report) (list []field) {
 	return list
 }
 
-// stateOf returns a state with some attributes from the stored object. Shared ones that it lacks stay unset.
-func (o *object) stateOf(prior tftypes.Value, stored json.RawMessage, taken []field) (tftypes.Value, error) {
-	got, err := decodeMembers(taken, prior.Type(), stored)
+// stateOf returns a state with some attributes from the stored object. Shared ones that it lacks stay
+// unset, except that an imported node gets those that are not empty.
+func (o *object) stateOf(prior tftypes.Value, stored json.RawMessage, taken []field, imported bool) (tftypes.Value, error) {
+	got, err := decodeMembers(taken, prior.Type(), o.withoutOthersPauses(stored, prior))
 	if err != nil {
 		return prior, err
 	}
 	values := attributesIn(prior)
 	for _, f := range taken {
-		if !f.Shared || !values[f.Name].IsNull() {
+		adopts := imported && o.kind.Resource == "node" && f.Shared && len(knownNames(got[f.Name])) > 0
+		if !f.Shared || adopts || !values[f.Name].IsNull() {
 			values[f.Name] = got[f.Name]
 		}
 	}
@@ -250,7 +276,11 @@ func (o *object) stateOf(prior tftypes.Value, stored json.RawMessage, taken []fi
 
 func (o *object) Update(ctx context.Context, req resource.UpdateRequest, resp *resource.UpdateResponse) {
 	var answer reply
-	r, err := o.writeOf(req.Plan.Raw, req.State.Raw)
+	prior := req.State.Raw
+	if adopted, _ := req.Private.GetKey(ctx, adoptedKey); adopted != nil { // no configuration has dropped anything
+		prior = req.Plan.Raw
+	}
+	r, err := o.writeOf(req.Plan.Raw, prior)
 	if err == nil {
 		answer, err = o.send(ctx, r, &resp.Diagnostics)
 	}
@@ -259,6 +289,7 @@ func (o *object) Update(ctx context.Context, req resource.UpdateRequest, resp *r
 		return
 	}
 	resp.State.Raw = req.Plan.Raw
+	resp.Diagnostics.Append(resp.Private.SetKey(ctx, adoptedKey, nil)...)
 	resp.Diagnostics.Append(resp.Private.SetKey(ctx, revisionKey, revisionOf(answer))...)
 }
 
@@ -271,6 +302,10 @@ func (o *object) Delete(ctx context.Context, req resource.DeleteRequest, resp *r
 	_, err := o.send(ctx, r, &resp.Diagnostics)
 	for deadline := time.Now().Add(inUsePatience); statusOf(err) == http.StatusConflict && time.Now().Before(deadline) && pause(ctx, 2*retryPause); {
 		_, err = o.send(ctx, r, &resp.Diagnostics)
+	}
+	if statusOf(err) == http.StatusConflict {
+		err = fmt.Errorf("%w\n\nIf this apply also stops using it, or renames it, give it lifecycle { create_before_destroy = true }. "+
+			"If its resource block is gone, restore the block with that setting and apply, and then delete it", err)
 	}
 	if err != nil && statusOf(err) != http.StatusNotFound {
 		resp.Diagnostics.AddError("Cannot remove the "+o.kind.Resource, err.Error())

@@ -43,8 +43,7 @@ type settings struct {
 
 func (p futagoProvider) Configure(ctx context.Context, req provider.ConfigureRequest, resp *provider.ConfigureResponse) {
 	if !req.Config.Raw.IsFullyKnown() {
-		resp.Diagnostics.AddError("The provider's settings are not known yet", "Apply what they depend on first.")
-		return
+		return // new resources can be planned without a client
 	}
 	var s settings
 	resp.Diagnostics.Append(req.Config.Get(ctx, &s)...)

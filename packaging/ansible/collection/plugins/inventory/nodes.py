@@ -6,7 +6,8 @@ short_description: Futago's nodes, in a group for each scope
 description:
   - Reads a file whose name ends in C(futago.yml) or C(futago.yaml). Unmanaged nodes are left out.
   - A group's name is the scope's ID, with C(_) for what Ansible does not allow. A scope's parent is the group's parent.
-  - Each host has C(ansible_host), C(futago_platform) and C(futago_variables).
+  - Each host has C(ansible_host), C(futago_platform) and C(futago_variables). C(compose), C(groups) and C(keyed_groups) can use them.
+extends_documentation_fragment: [constructed]
 options:
   plugin:
     description: Marks the file as this plugin's.
@@ -40,7 +41,7 @@ from typing import Dict, List, TypedDict, cast
 from ansible.errors import AnsibleError
 from ansible.inventory.data import InventoryData
 from ansible.parsing.dataloader import DataLoader
-from ansible.plugins.inventory import BaseInventoryPlugin
+from ansible.plugins.inventory import BaseInventoryPlugin, Constructable
 from ansible.utils.unsafe_proxy import wrap_var
 
 from ..module_utils.api import ApiError, Client
@@ -74,7 +75,7 @@ def group_names(scopes: List[Scope]) -> Dict[str, str]:
     return names
 
 
-class InventoryModule(BaseInventoryPlugin):  # type: ignore[misc]
+class InventoryModule(BaseInventoryPlugin, Constructable):  # type: ignore[misc]
     NAME = "futago.futago.nodes"
 
     def verify_file(self, path: str) -> bool:
@@ -98,6 +99,15 @@ class InventoryModule(BaseInventoryPlugin):  # type: ignore[misc]
         for node in nodes:
             if not node.get("unmanaged"):
                 add_node(inventory, node, groups)
+                self.construct(node["id"])
+
+    def construct(self, host: str) -> None:
+        """Adds the variables and groups that the file derives from a host's."""
+        strict = self.get_option("strict")
+        self._set_composite_vars(self.get_option("compose"), self.inventory.get_host(host).get_vars(), host, strict)
+        variables = self.inventory.get_host(host).get_vars()
+        self._add_host_to_composed_groups(self.get_option("groups"), variables, host, strict)
+        self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, host, strict)
 
 
 def add_node(inventory: InventoryData, node: Node, groups: Dict[str, str]) -> None:

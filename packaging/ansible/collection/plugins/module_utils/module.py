@@ -78,9 +78,11 @@ class Module:
 
     def write(self, method: str, path: str, body: Json = None, **options: bool) -> Report:
         """Changes configuration, or in check mode only plans that."""
-        # Ansible's templating turns numbers into strings, hence lenient.
+        # With lenient, the manager accepts the spellings of files, and the strings of Ansible's templating.
         options.update(declarative=True, lenient=body is not None, force=bool(self.params.get("force")), dry_run=self.check_mode)
         query = "&".join(f"{name}=true" for name, wanted in options.items() if wanted)
+        if self.check_mode and method != "DELETE":
+            query += "&assume=*:*"  # what earlier tasks would create is missing, and gives a warning
         reply = self.api.request(method, f"{path}?{query}", body, accept=REPORT)
         for text in reply.warnings:
             self.ansible.warn(text)

@@ -34,7 +34,9 @@ options:
     type: list
     elements: str
   templates:
-    description: Templates to apply, each with the node's own values or C({}). The value C(false) drops a template.
+    description:
+      - Templates to apply, each with the node's own values or C({}). The value C(false) drops a template.
+      - A null value drops the node's own value. Its other values stay, and a warning names them.
     type: dict
   fields:
     description: Further fields, such as C(snmp) or C(ssh). They are never logged.
@@ -44,7 +46,7 @@ options:
     type: bool
     default: false
   state:
-    description: Whether it exists.
+    description: Whether it exists. Its agent stays enrolled; remove that with M(futago.futago.object) and C(kind=agents).
     type: str
     choices: [present, absent]
     default: present
@@ -68,9 +70,9 @@ effect:
   choices: [created, changed, unchanged, removed]
 """
 
-from typing import cast
+from typing import Dict, cast
 
-from ..module_utils.api import Object, path_of
+from ..module_utils.api import ApiError, Object, path_of
 from ..module_utils.module import FORCE, STATE, Module, Spec
 
 FIELDS: Spec = {
@@ -93,11 +95,29 @@ def patch_of(params: Object) -> Object:
     return {**cast(Object, params["fields"] or {}), **patch}
 
 
+def warn_of_kept_values(m: Module, path: str, given: Object) -> None:
+    """Names the node's own values that the task does not mention, in the templates that it names."""
+    try:
+        node = cast(Object, m.api.get(path + "?consistency=strong"))
+    except ApiError as e:
+        if e.status != 404:
+            raise
+        return
+    for template, stored in cast(Dict[str, Object], node.get("templates") or {}).items():
+        values = given.get(template)
+        kept = sorted(set(stored) - set(values) - {"paused"}) if isinstance(values, dict) else []
+        if kept:
+            m.ansible.warn(f"node {node['id']} keeps its own {', '.join(kept)} in template {template}; to drop one, set it to null")
+
+
 def ensure(m: Module) -> Object:
     path = path_of("nodes", cast(str, m.params["id"]))
     if m.params["state"] == "absent":
         return {"effect": m.remove(path)}
-    return {"effect": m.write("PATCH", path, patch_of(m.params), create=True, create_scopes=True)["effect"]}
+    patch = patch_of(m.params)
+    if patch.get("templates"):
+        warn_of_kept_values(m, path, cast(Object, patch["templates"]))
+    return {"effect": m.write("PATCH", path, patch, create=True, create_scopes=True)["effect"]}
 
 
 if __name__ == "__main__":

@@ -8,6 +8,7 @@ description:
   - Replaces an object of any kind with its definition. For a scope, the settings or a user, only the given fields change.
   - The monitors of a template follow its changes, and go with it.
   - A token is created unless a valid one has its name. Its task needs C(no_log), because the result has the secret.
+  - With C(kind=agents) and C(state=absent), it revokes the agents with a name or ID.
 options:
   kind:
     description: The kind as in the API's paths, such as C(monitors), C(channels), C(jobs) or C(settings/intake).
@@ -57,6 +58,7 @@ token:
   type: str
 """
 
+from difflib import get_close_matches
 from typing import List, cast
 
 from ..module_utils.api import ApiError, Object, path_of
@@ -70,6 +72,9 @@ OPTIONS: Spec = {
     **STATE,
 }
 KINDS_WITH_ID = ("nodes", "scopes", "jobs")
+# They serve only for suggestions; the manager knows all kinds.
+COMMON_KINDS = """agents calendars channels credentials dashboards dependencies destinations discoveries displays groups jobs monitors
+nodes roles routes rules scopes silences templates tokens triggers users""".split()
 
 
 def create_token(m: Module, definition: Object) -> Object:
@@ -88,6 +93,28 @@ def remove_tokens(m: Module, name: str) -> Object:
     return {"effect": "removed" if m.changed else "unchanged"}
 
 
+def remove_agents(m: Module, name: str) -> Object:
+    """Revokes the agents with a name or ID."""
+    for agent in cast(List[Object], m.api.get_all("agents?consistency=strong")):
+        if name in (agent["name"], agent["id"]):
+            m.changed = True
+            if not m.check_mode:
+                m.api.request("DELETE", path_of("agents", str(agent["id"])))
+    return {"effect": "removed" if m.changed else "unchanged"}
+
+
+def check_kind(m: Module, kind: str) -> None:
+    """Refuses a kind that does not exist, and suggests the nearest."""
+    try:
+        m.api.get(kind + "?limit=1")
+    except ApiError as e:
+        meant = get_close_matches(kind.lower(), COMMON_KINDS, n=1)
+        if e.status == 404:
+            advice = f"did you mean {meant[0]}?" if meant else "use a plural such as monitors"
+            raise ApiError(f"there is no kind {kind}; {advice}", e.status) from e
+        raise
+
+
 def ensure(m: Module) -> Object:
     kind = cast(str, m.params["kind"])
     definition = cast(Object, with_key_on(m.params["definition"] or {}))
@@ -101,8 +128,10 @@ def ensure(m: Module) -> Object:
     path = path_of(kind, name)
     if not present and kind == "tokens":
         return remove_tokens(m, name)
+    if not present and kind == "agents":
+        return remove_agents(m, name)
     if not present:
-        m.api.get(kind + "?limit=1")  # an object of a misspelt kind is not absent
+        check_kind(m, kind)  # an object of a misspelt kind is not absent
         return {"effect": m.remove(path)}
     if m.params["definition"] is None:
         raise ApiError("set definition, or state=absent")
@@ -114,6 +143,8 @@ def ensure(m: Module) -> Object:
     try:
         return {"effect": m.write("PUT", path, definition)["effect"]}
     except ApiError as e:
+        if e.status == 404:
+            check_kind(m, kind)
         if kind != "users" or e.status != 404:
             raise
         return {"effect": m.write("POST", kind, definition)["effect"]}

@@ -6,6 +6,7 @@ module: silence
 short_description: Begin or end maintenance
 description:
   - Withholds the messages of some alerts for a time. It always ends by itself, also if the play fails.
+  - A name stands for one silence. Give each host its own, or use C(run_once) with all hosts; a warning names the nodes that a task leaves unsilenced.
   - Each run sets the end again, and so reports a change. C(futago apply --prune) spares the silence.
 options:
   name:
@@ -55,9 +56,9 @@ effect:
 """
 
 from datetime import datetime, timedelta, timezone
-from typing import cast
+from typing import List, Set, cast
 
-from ..module_utils.api import ApiError, Object, path_of
+from ..module_utils.api import ApiError, Object, Report, path_of
 from ..module_utils.module import STATE, Module, Spec
 
 OPTIONS: Spec = {
@@ -69,6 +70,17 @@ OPTIONS: Spec = {
     **STATE,
 }
 MAX_MINUTES = 366 * 24 * 60
+
+
+def former_nodes(report: Report) -> Set[str]:
+    """Returns the entries of the field on that a write has replaced."""
+    nodes: Set[str] = set()
+    for change in report.get("changes") or []:
+        for field in change.get("fields", []):
+            old = field.get("old")
+            if field["path"].partition("[")[0] == "on" and old:
+                nodes.update(map(str, old if isinstance(old, list) else [old]))
+    return nodes
 
 
 def ensure(m: Module) -> Object:
@@ -85,7 +97,11 @@ def ensure(m: Module) -> Object:
         "name": name, "on": m.params["nodes"], "alerts": m.params["alerts"], "comment": m.params["comment"],
         "until": until.isoformat(timespec="seconds"), "temporary": True,
     }
-    return {"effect": m.write("PUT", path, {k: v for k, v in silence.items() if v})["effect"]}
+    report = m.write("PUT", path, {k: v for k, v in silence.items() if v})
+    ended = sorted(former_nodes(report) - set(cast(List[str], m.params["nodes"] or [])))
+    if ended and m.params["nodes"]:
+        m.ansible.warn(f"this ends the silence {name} for {', '.join(ended)}; give each host's silence a name of its own")
+    return {"effect": report["effect"]}
 
 
 if __name__ == "__main__":
