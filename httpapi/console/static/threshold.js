@@ -47,7 +47,7 @@
     edited.add(target.name);
     if (target === f.metric) [chart, edited] = [charts[f.metric.selectedIndex], new Set()];
     fill();
-  });
+  }, true);
 
   // open shows the dialog for some metrics of one monitor.
   async function open(list) {

@@ -139,7 +139,7 @@ func sampleFailures(s *replicatest.Solo, m *monitoring.Monitor) monitoring.Resul
 	case m.Ping != nil:
 		return monitoring.Result{monitoring.Failure(network.Silent("192.0.2.11", 3001*time.Millisecond))[0].With("loss_percent", 100)}
 	case m.TCP != nil:
-		return monitoring.Failure(network.Refused(netip.AddrPortFrom(netip.MustParseAddr("192.0.2.11"), uint16(m.TCP.Port))))
+		return monitoring.Failure(network.Refused(netip.AddrPortFrom(netip.MustParseAddr("192.0.2.11"), m.TCP.Port)))
 	case m.SQL != nil:
 		return monitoring.Failure(network.Refused(m.SQL.Driver + " at 192.0.2.11"))
 	case m.Systemd != nil:
