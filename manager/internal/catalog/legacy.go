@@ -27,7 +27,7 @@ import (
 // originsRecorded has the document markName from the moment when only stored origins count.
 const (
 	originsRecorded record.Class[bool] = "template origins"
-	markName                           = "recorded"
+	markName        string             = "recorded"
 )
 
 // recordsOrigins reports whether a monitor without an origin is the site's own.
