@@ -38,6 +38,21 @@ func (r roster) Node(id futago.FacilityID) (n futago.Node, known bool) {
 	return x.Node(id)
 }
 
+// Rival returns an enrolled agent other than a that could serve a node. Without a replica, it must assume one.
+func (r roster) Rival(a futago.Agent, node futago.FacilityID) (rival futago.Agent, found bool) {
+	s, err := r.m.session()
+	if err != nil {
+		return rival, true
+	}
+	x := s.machine.Index(private.Key{})
+	return s.machine.FindAgent(private.Key{}, func(other *futago.Agent) bool {
+		if len(other.Facilities) > 0 {
+			return other.ID != a.ID && slices.Contains(other.Facilities, node)
+		}
+		return slices.Contains(x.MayServe(private.Key{}, other, nil), node)
+	})
+}
+
 // orders is what the log has for agents, and where their reports go.
 type orders struct{ service }
 

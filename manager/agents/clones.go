@@ -47,11 +47,15 @@ func (l *List) displaced(agent, instance string) bool {
 }
 
 // isOriginal reports whether a returning process should replace the session's current one:
-// it serves a node, and the other either serves none or started later. Comparing uptimes
+// it serves a node, and the other either serves none or started later. The one at the node's address precedes one that has only its name. Comparing uptimes
 // makes the choice independent of the hosts' clocks, and the same on both managers.
 func (l *List) isOriginal(s *session, p futago.AgentPoll) bool {
-	if nodes, _ := l.mayServe(s.agent, p); len(nodes) == 0 || len(s.serves) == 0 {
+	nodes, _ := l.mayServe(s.agent, p)
+	if len(nodes) == 0 || len(s.serves) == 0 {
 		return len(nodes) > 0
+	}
+	if moved := l.hasMoved(p, nodes); moved != l.hasMoved(s.poll, s.serves) {
+		return !moved
 	}
 	current := s.poll.Now.Sub(s.poll.StartedAt) + time.Since(s.last)
 	return !p.StartedAt.IsZero() && p.Now.Sub(p.StartedAt) > current

@@ -37,6 +37,11 @@ func (l *List) mayServe(a futago.Agent, p futago.AgentPoll) (nodes []futago.Faci
 	if len(nodes)+len(p.Facilities) == 0 && l.hasHostlessNode(a) {
 		return a.Facilities, ""
 	}
+	if len(nodes)+len(p.Facilities) == 0 {
+		if kept, renamed := l.keepNode(a, p); kept != nil || renamed != "" {
+			return kept, renamed
+		}
+	}
 	may, advice := a.Facilities, "its token was issued for other nodes"
 	switch {
 	case len(may) > 0 && len(nodes) == 0 && len(p.Facilities) == 0:

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store"
 )
@@ -75,6 +76,11 @@ func (t *transaction) deleteAgent(p *command.DeleteAgent) (refused *futago.Error
 // Agent returns an enrolled agent, and whether there is one of that id. The caller must not
 // change its facilities.
 func (m *Machine) Agent(id string) (a futago.Agent, enrolled bool) { return m.agents.get(id) }
+
+// FindAgent returns one of the enrolled agents that match, which must not change it. It answers from memory.
+func (m *Machine) FindAgent(_ private.Key, matches func(*futago.Agent) bool) (a futago.Agent, found bool) {
+	return m.agents.find(matches)
+}
 
 // Enrolled is how many agents there are.
 func (m *Machine) Enrolled() int { return m.agents.len() }

@@ -48,6 +48,17 @@ func (m *mirror[T]) get(id string) (v T, found bool) {
 	return v, false
 }
 
+func (m *mirror[T]) find(matches func(*T) bool) (v T, found bool) {
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	for _, known := range m.all {
+		if matches(known) {
+			return *known, true
+		}
+	}
+	return v, false
+}
+
 func (m *mirror[T]) len() int {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

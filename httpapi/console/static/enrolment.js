@@ -61,7 +61,7 @@ const enrolment = (() => {
       if (serving) say("good", t("Connected: {} at {}", serving.name, serving.address));
       else if (enrolled && adopted) say("poor", t("{} has connected, but does not serve this node yet: {}", enrolled.name, await page.message(enrolled.problem ?? "")));
       else say("busy", t(now() > new Date(issued.expires_at) ? "The token has expired. Reload the page for a new one." : "Waiting for the agent…"));
-      if (enrolled?.facilities?.join() === id && !adopted && (!serving || !node.addresses && !node.host_names)) await adopt(id, enrolled);
+      if (enrolled?.facilities?.join() === id && !adopted && (!serving || !node.addresses?.some((a) => enrolled.addresses?.includes(a)))) await adopt(id, enrolled);
       if (enrolled) { adopted = true; sessionStorage.removeItem(`token ${id}`); }
       if (!serving && !windows) return false;
       const statuses = (await get(`monitor-status?on=${encodeURIComponent(id)}`)).statuses ?? [], checked = statuses.filter((s) => s.at);

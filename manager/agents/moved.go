@@ -1,0 +1,54 @@
+package agents
+
+import (
+	"fmt"
+	"net/netip"
+	"slices"
+
+	"github.com/futago/futago"
+)
+
+// enrolments is implemented by an [Index] that also knows the enrolled agents. It answers from memory.
+type enrolments interface {
+	// Rival returns an enrolled agent other than a that could serve a node.
+	Rival(a futago.Agent, node futago.FacilityID) (rival futago.Agent, found bool)
+}
+
+// keepNode is for an agent whose token names one node, and whose host no longer matches it. A host with a new
+// address keeps the node, unless that may have moved to another host. Otherwise the problem has the command that repairs it.
+func (l *List) keepNode(a futago.Agent, p futago.AgentPoll) (nodes []futago.FacilityID, problem string) {
+	index, knows := l.o.Index.(enrolments)
+	if len(a.Facilities) != 1 || !knows {
+		return nil, ""
+	}
+	n, exists := l.o.Index.Node(a.Facilities[0])
+	if !exists || len(n.Addresses) == 0 || len(p.HostNames) == 0 {
+		return nil, ""
+	}
+	if _, shared := index.Rival(a, n.ID); shared {
+		return nil, ""
+	}
+	if l.isCalled(p, n) {
+		return a.Facilities, ""
+	}
+	if !futago.FacilityID(p.HostNames[0]).Valid() { // an agent must not put anything else into a line that people copy
+		return nil, ""
+	}
+	return nil, fmt.Sprintf("its host is called %s; if that is the right host, run futago node set %s --host %[1]s", p.HostNames[0], n.ID)
+}
+
+// isCalled reports whether a host would match a node if it had the node's address.
+func (l *List) isCalled(p futago.AgentPoll, n futago.Node) bool {
+	matched, _ := l.o.Index.Agent(futago.AgentPoll{HostNames: p.HostNames, Addresses: n.Addresses})
+	return slices.Contains(matched, n.ID)
+}
+
+// hasMoved reports whether a host serves its node only by [List.keepNode].
+func (l *List) hasMoved(p futago.AgentPoll, nodes []futago.FacilityID) bool {
+	if len(nodes) != 1 || len(p.Facilities) > 0 {
+		return false
+	}
+	n, _ := l.o.Index.Node(nodes[0])
+	held := func(a netip.Addr) bool { return slices.Contains(n.Addresses, a.Unmap().WithZone("")) }
+	return len(n.Addresses) > 0 && !slices.ContainsFunc(p.Addresses, held)
+}
