@@ -106,6 +106,7 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	term := m.leadership.Load()
 	if term != nil {
 		finding.Advise(st, term.Survivors.Findings()...)
+		finding.Advise(st, term.Monitors.Findings()...)
 	}
 	if term != nil && term.Groups != nil {
 		finding.Advise(st, term.Groups.LostPairs()...)

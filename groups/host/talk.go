@@ -150,6 +150,7 @@ type Status struct {
 const statusName = "status.json"
 
 func (h *Host) writeStatus() error {
+	h.writeOwned()
 	return h.journal.write(statusName, func() any {
 		r, _ := h.report()
 		r.Director = nil // its counters would be stale

@@ -3,7 +3,6 @@ package resource
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/futago/futago/groups/internal/observe"
@@ -47,7 +46,7 @@ func familyState(f unitgraph.Family, ran map[string]bool) observe.Result {
 // mainPID returns the main process of a unit, or else that of its first member which has one, or 0.
 func mainPID(f unitgraph.Family) int {
 	for _, part := range append([]unitgraph.Unit{f.Main}, f.Started()...) {
-		pid, _ := strconv.Atoi(part["MainPID"]) // only services have one
+		pid := part.Number("MainPID") // only services have one
 		if pid != 0 {
 			return pid
 		}
@@ -56,13 +55,11 @@ func mainPID(f unitgraph.Family) int {
 }
 
 // unitState interprets a unit's properties. A stop that someone has requested has a job, and a crash has none.
-func unitState(name string, p map[string]string) observe.Result {
-	r := observe.Result{Instance: p["InvocationID"]}
-	r.Crashes, _ = strconv.Atoi(p["NRestarts"]) // only services count them
+func unitState(name string, p unitgraph.Unit) observe.Result {
+	r := observe.Result{Instance: p["InvocationID"], Crashes: p.Number("NRestarts")}
 	state := p["ActiveState"]
-	finished := state == "inactive" && p["Type"] == "oneshot" && p["RemainAfterExit"] == "no" && p["Result"] == "success"
 	switch {
-	case state == "active", state == "reloading", state == "refreshing", finished:
+	case p.Active(), p.Finished():
 		r.Condition = observe.Running
 		return r
 	case p["Job"] != "" && p["SubState"] != "auto-restart":

@@ -7196,6 +7196,23 @@ components:
           description: For basic authentication.
           type: string
       type: object
+    MonitoringHostFacts:
+      properties:
+        booted_at:
+          format: date-time
+          type: string
+        cpus:
+          format: int64
+          type: integer
+        kernel:
+          type: string
+        memory_bytes:
+          format: int64
+          minimum: 0
+          type: integer
+        os:
+          type: string
+      type: object
     MonitoringLog:
       additionalProperties: false
       properties:
@@ -7241,6 +7258,9 @@ components:
         allow_empty:
           description: Finding no items, rows, processes or log files is healthy.
           type: boolean
+        bonds:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Checks the links of network bonds.
         calendar:
           description: Checks run only while this calendar operates.
           type: string
@@ -7287,7 +7307,7 @@ components:
           description: No discovered items whose key matches.
           type: string
         failure:
-          description: Priority of a failed check. Default critical.
+          description: Priority of a failed check. Default critical; warning for systemd_units, bonds and network_mounts.
           enum:
             - critical
             - warning
@@ -7314,6 +7334,9 @@ components:
         network:
           $ref: "#/components/schemas/MonitoringNoOptions"
           description: Measures network interfaces.
+        network_mounts:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Finds NFS and CIFS mounts that hang.
         nfs:
           $ref: "#/components/schemas/MonitoringNFS"
           description: Reads the attributes of an exported directory.
@@ -7345,6 +7368,9 @@ components:
         promql:
           $ref: "#/components/schemas/MonitoringPromQL"
           description: Evaluates a query on the metric history.
+        raid:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Checks software RAID arrays and ZFS pools.
         runbook:
           description: What to do, or a link to it. Messages show it.
           type: string
@@ -7360,9 +7386,15 @@ components:
         sql:
           $ref: "#/components/schemas/MonitoringSQL"
           description: Runs a query, whose numeric columns are the metrics.
+        system:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Reports uptime, restarts, and processes killed for lack of memory.
         systemd:
           $ref: "#/components/schemas/MonitoringSystemd"
-          description: Checks that a unit is active.
+          description: Checks that a unit does what its type and triggers promise.
+        systemd_units:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Finds the systemd units that have failed or keep crashing.
         tcp:
           $ref: "#/components/schemas/MonitoringTCP"
           description: Connects to a port.
@@ -7962,6 +7994,9 @@ components:
         device:
           $ref: "#/components/schemas/Inventory"
           description: The device at the node's address, if it is another one or cannot be identified. Storing it as the node's inventory accepts it.
+        host:
+          $ref: "#/components/schemas/MonitoringHostFacts"
+          description: What a system check has found out about the host.
         items:
           items:
             $ref: "#/components/schemas/MonitoringVerdict"
@@ -8166,6 +8201,11 @@ components:
             - ok
             - not monitored
           type: string
+        size_bytes:
+          description: The size of a file system.
+          format: int64
+          minimum: 0
+          type: integer
         values:
           items:
             $ref: "#/components/schemas/MonitoringValue"
@@ -11881,6 +11921,9 @@ components:
         allow_empty:
           description: Finding no items, rows, processes or log files is healthy.
           type: boolean
+        bonds:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Checks the links of network bonds.
         calendar:
           description: Checks run only while this calendar operates.
           type: string
@@ -11927,7 +11970,7 @@ components:
           description: No discovered items whose key matches.
           type: string
         failure:
-          description: Priority of a failed check. Default critical.
+          description: Priority of a failed check. Default critical; warning for systemd_units, bonds and network_mounts.
           enum:
             - critical
             - warning
@@ -11954,6 +11997,9 @@ components:
         network:
           $ref: "#/components/schemas/MonitoringNoOptions"
           description: Measures network interfaces.
+        network_mounts:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Finds NFS and CIFS mounts that hang.
         nfs:
           $ref: "#/components/schemas/MonitoringNFS"
           description: Reads the attributes of an exported directory.
@@ -11985,6 +12031,9 @@ components:
         promql:
           $ref: "#/components/schemas/MonitoringPromQL"
           description: Evaluates a query on the metric history.
+        raid:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Checks software RAID arrays and ZFS pools.
         runbook:
           description: What to do, or a link to it. Messages show it.
           type: string
@@ -12000,9 +12049,15 @@ components:
         sql:
           $ref: "#/components/schemas/MonitoringSQL"
           description: Runs a query, whose numeric columns are the metrics.
+        system:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Reports uptime, restarts, and processes killed for lack of memory.
         systemd:
           $ref: "#/components/schemas/MonitoringSystemd"
-          description: Checks that a unit is active.
+          description: Checks that a unit does what its type and triggers promise.
+        systemd_units:
+          $ref: "#/components/schemas/MonitoringNoOptions"
+          description: Finds the systemd units that have failed or keep crashing.
         tcp:
           $ref: "#/components/schemas/MonitoringTCP"
           description: Connects to a port.

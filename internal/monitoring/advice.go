@@ -78,7 +78,7 @@ func (m *Monitor) Advice(p Problem) *futago.Fact {
 		return alertfact.Advice(m.shippedQuery().noData)
 	case breach != nil:
 		return alertfact.Advice(m.thresholdAdvice(fact.Arg(breach, "metric")))
-	case fact.Find(p.Fact, alertfact.OtherDevice, alertfact.UnverifiedDevice) != nil: // it has its own
+	case fact.Find(p.Fact, alertfact.OtherDevice, alertfact.UnverifiedDevice, alertfact.UnitFailed, alertfact.UnitCrashing, alertfact.UnitMissing) != nil: // it has its own
 		return nil
 	}
 	return alertfact.Advice(m.failureAdvice(p))
@@ -134,9 +134,17 @@ func (m *Monitor) failureAdvice(p Problem) string {
 		return "snmp-down"
 	case m.WindowsResource != nil:
 		return "winrm-down"
+	case p.Key == AlreadyFailedKey && m.SystemdUnits != nil:
+		return "already-failed"
 	case m.Systemd != nil:
 		return "unit-down"
-	case m.Network != nil, m.resource() == "link":
+	case fact.Find(p.Fact, alertfact.ArrayRebuilding) != nil:
+		return "raid-rebuilding"
+	case m.RAID != nil:
+		return "raid"
+	case m.NetworkMounts != nil:
+		return "network-mount"
+	case m.Bonds != nil, m.Network != nil, m.resource() == "link":
 		return "link-down"
 	case m.resource() == "sensors":
 		return "sensor"

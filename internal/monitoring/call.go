@@ -136,7 +136,7 @@ func (l *CallLog) Add(signal string, now time.Time) error {
 
 // CallItem returns the result of a call check.
 func CallItem(outcome Outcome, f *futago.Fact) Item {
-	return Item{Outcome: outcome, Message: fact.Text(f), Author: ByFutago, said: f}
+	return Item{Outcome: outcome, Message: fact.Text(f), Author: ByFutago, Fact: f}
 }
 
 // deadline returns when a call is overdue, and the last outage that has extended its grace, if any.

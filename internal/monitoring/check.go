@@ -39,6 +39,12 @@ type Check struct {
 	Command *Command   `json:"command,omitempty"`
 
 	WindowsCounter *WindowsCounter `json:"windows_counter,omitzero" since:"3"`
+
+	System        *NoOptions `json:"system,omitzero" since:"7"`
+	SystemdUnits  *NoOptions `json:"systemd_units,omitzero" since:"7"`
+	RAID          *NoOptions `json:"raid,omitzero" since:"7"`
+	Bonds         *NoOptions `json:"bonds,omitzero" since:"7"`
+	NetworkMounts *NoOptions `json:"network_mounts,omitzero" since:"7"`
 }
 
 // NoOptions is a check that needs no settings.
@@ -102,6 +108,11 @@ func (c *Check) types() (list []Type) {
 	add(c.Log != nil, "log", "files")
 	add(c.Command != nil, "command", "")
 	add(c.WindowsCounter != nil, "windows_counter", "value")
+	add(c.System != nil, "system", "uptime_seconds")
+	add(c.SystemdUnits != nil, "systemd_units", "failed")
+	add(c.RAID != nil, "raid", "missing")
+	add(c.Bonds != nil, "bonds", "up")
+	add(c.NetworkMounts != nil, "network_mounts", "latency_ms")
 	return list
 }
 

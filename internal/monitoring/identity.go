@@ -121,7 +121,7 @@ func (d Difference) UnverifiedItem(node futago.FacilityID) Item {
 }
 
 func itemSaying(outcome Outcome, said *futago.Fact) Item {
-	return Item{Outcome: outcome, Author: ByFutago, Message: fact.Text(said), said: said}
+	return Item{Outcome: outcome, Author: ByFutago, Message: fact.Text(said), Fact: said}
 }
 
 // identityFields pairs each identifying field of had with that of now. The engine is last.

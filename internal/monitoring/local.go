@@ -24,7 +24,7 @@ type Process struct {
 
 func (p *Process) validate() error { return p.Pattern.validate("pattern") }
 
-// Systemd checks that a unit is active.
+// Systemd checks that a unit does what its type and triggers promise.
 type Systemd struct {
 	Unit string `json:"unit" vars:"text"`
 }

@@ -14,11 +14,13 @@ type Memory struct {
 	Writable []string `json:"writable,omitempty"`
 	// ReadOnly has those of them that are read-only now.
 	ReadOnly []string `json:"read_only,omitempty"`
-	// NoData has the items whose alert says that they have no data. If that alert is gone, an
+	// NoData has the items whose alert says that they have no data, or are lost. If that alert is gone, an
 	// operator has accepted the loss.
 	NoData []string `json:"no_data,omitempty"`
 	// Pools has a device's memory pools, used or not. A result without any of them has another source.
 	Pools []string `json:"pools,omitempty"`
+	// Baseline is that of a host's units. Only a check of cluster version 7 has one.
+	Baseline Baseline `json:"baseline,omitzero"`
 }
 
 // Equal reports whether two memories are the same.
@@ -27,14 +29,15 @@ func (m Memory) Equal(other Memory) bool {
 		slices.Equal(m.Writable, other.Writable) &&
 		slices.Equal(m.ReadOnly, other.ReadOnly) &&
 		slices.Equal(m.NoData, other.NoData) &&
-		slices.Equal(m.Pools, other.Pools)
+		slices.Equal(m.Pools, other.Pools) &&
+		m.Baseline.equal(other.Baseline)
 }
 
 // RemembersItems reports whether a verdict depends on what earlier results had.
 func (c *Check) RemembersItems() bool {
 	parts := c.SNMP != nil && (c.SNMP.Table == "interfaces" || c.SNMP.Profiled() && c.SNMP.Table != "system")
 	services := c.WindowsService != nil && c.WindowsService.Name == ""
-	return parts || services || c.DiskSource() != ""
+	return parts || services || c.SystemdUnits != nil || c.Bonds != nil || c.DiskSource() != ""
 }
 
 // Memory returns what the next leader needs to reach the same verdicts.
@@ -44,14 +47,17 @@ func (s *State) Memory(p *Policy) Memory {
 	}
 	disks := p.DiskSource() != ""
 	pools := p.SNMP != nil && p.SNMP.Table == "memory"
-	m := Memory{Used: s.Used()}
+	m := Memory{Baseline: s.baseline}
+	if p.SystemdUnits == nil { // a unit is listed only while it fails
+		m.Used = s.Used()
+	}
 	if disks && !p.measuresPath() { // other file systems may come and go
 		m.Used = slices.DeleteFunc(m.Used, func(key string) bool { return !fixedDisk(key) })
 	}
 	for i := range s.items {
 		item := &s.items[i]
 		key := item.last.Key
-		if item.lostData() {
+		if item.hasLoss() {
 			m.NoData = append(m.NoData, key)
 		}
 		if disks && item.writable && key != "" {
@@ -69,7 +75,7 @@ func (s *State) Memory(p *Policy) Memory {
 
 // Remember restores what Memory returned. It precedes [State.Adopt].
 func (s *State) Remember(m Memory) {
-	s.remembered = true
+	s.remembered, s.baseline = true, m.Baseline
 	s.SetUsed(m.Used)
 	for _, key := range slices.Concat(m.Writable, m.Pools) {
 		s.item(key).missed = true // until this leader has a result for it
@@ -82,6 +88,7 @@ func (s *State) Remember(m Memory) {
 	}
 	for _, key := range m.NoData {
 		i := s.item(key)
+		i.lost = true
 		i.last = Verdict{Key: key, Priority: alert.Unknown, NoData: true}
 		i.setProblem(problem{last: i.last, priority: alert.Unknown, noData: true, resend: true}) // unless its alert is adopted
 	}

@@ -109,7 +109,7 @@ func TestResolvedReadOnlyAlertAcceptsNoUnmountOnTheNextLeader(t *testing.T) {
 	first.Observe(p, monitoring.Result{{Key: "/"}, {Key: "/data", ReadOnly: true}})
 	next.Remember(first.Memory(p))
 	got := next.Observe(p, monitoring.Result{{Key: "/"}})
-	if len(got) != 1 || !got[0].NoData {
+	if len(got) != 1 || got[0].Priority != alert.Critical {
 		t.Errorf("got %+v, want an alert for /data", got)
 	}
 }

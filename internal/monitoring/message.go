@@ -30,8 +30,8 @@ func (v *Verdict) replace(p alert.Priority, text string) {
 func (p *Policy) itemFact(item Item) *futago.Fact {
 	quotes := p.Command != nil || p.Log != nil || p.EventLog != nil || p.PromQL != nil
 	switch {
-	case item.said != nil:
-		return item.said
+	case item.Fact != nil:
+		return item.Fact
 	case item.Author == ByTarget, quotes && item.Author != ByFutago:
 		return fact.Output(item.Message)
 	}
@@ -193,9 +193,9 @@ func (b breach) side() *fact.Kind {
 	return alertfact.Above
 }
 
-// Saying returns the item with the message of a problem that the leader has found itself.
+// Saying returns the item with a fact, and its sentence as the message.
 func (i Item) Saying(said *futago.Fact) Item {
 	i.Message = fact.Text(said)
-	i.said = said
+	i.Fact = said
 	return i
 }

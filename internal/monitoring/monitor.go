@@ -43,7 +43,7 @@ type Monitor struct {
 	Timeout     futago.Duration   `json:"timeout,omitempty" doc:"At most 5m. Default 10s."`
 	Calendar    string            `json:"calendar,omitempty" doc:"Checks run only while this calendar operates."`
 	Confirm     int               `json:"confirm,omitempty" doc:"Consecutive bad results before an alert is raised or gets worse. Default 1."`
-	Failure     alert.Priority    `json:"failure,omitempty" enum:"critical,warning,unknown" doc:"Priority of a failed check. Default critical."`
+	Failure     alert.Priority    `json:"failure,omitempty" enum:"critical,warning,unknown" doc:"Priority of a failed check. Default critical; warning for systemd_units, bonds and network_mounts."`
 	Check
 	Include    Pattern    `json:"include,omitempty" doc:"Only discovered items whose key matches."`
 	Exclude    Pattern    `json:"exclude,omitempty" doc:"No discovered items whose key matches."`

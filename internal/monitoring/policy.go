@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/repository"
 )
 
@@ -73,12 +74,13 @@ func (p *Policy) ThresholdsOf(key string) Thresholds {
 
 // Verdict is an item after thresholds.
 type Verdict struct {
-	Key      string         `json:"key"`
-	Priority alert.Priority `json:"priority" enum:"critical,warning,unknown,ok,not monitored"`
-	NoData   bool           `json:"no_data,omitempty"`
-	Message  string         `json:"message,omitempty"`
-	Fact     *futago.Fact   `json:"fact,omitzero" doc:"What the message says, if it reports a threshold or quotes a plugin."`
-	Values   []Value        `json:"values,omitempty"`
+	Key       string         `json:"key"`
+	Priority  alert.Priority `json:"priority" enum:"critical,warning,unknown,ok,not monitored"`
+	NoData    bool           `json:"no_data,omitempty"`
+	Message   string         `json:"message,omitempty"`
+	Fact      *futago.Fact   `json:"fact,omitzero" doc:"What the message says, if it reports a threshold or quotes a plugin."`
+	Values    []Value        `json:"values,omitempty"`
+	SizeBytes uint64         `json:"size_bytes,omitzero" doc:"The size of a file system."`
 	// Concern, Exceeded, Exact and Detail are for the alert. They are set in the changes that [State.Observe] returns.
 	Concern  alert.Concern `json:"-"`
 	Exceeded []string      `json:"-"`
@@ -127,7 +129,7 @@ func (p *Policy) judge(item Item, before *itemState) finding {
 		reasons = slices.Insert(reasons, 0, fact.Sentence("the exact value is no longer reported, so check df and resolve the alert if it is over"))
 	}
 	if reasons != nil {
-		f.whole.say(append(reasons, v.Said())...)
+		f.whole.say(append(reasons, p.describeBusiest(item), v.Said())...)
 		f.limits = f.whole
 	}
 	f.limits.Priority, f.limits.NoData = priority, priority == alert.Unknown
@@ -141,13 +143,13 @@ func (p *Policy) judge(item Item, before *itemState) finding {
 func (p *Policy) judgeOutcome(item Item, used bool) Verdict {
 	v := Verdict{
 		Key: item.Key, Priority: alert.OK, Message: item.Message, Fact: p.itemFact(item), Detail: item.Detail,
-		Values: item.Values, Labels: item.Labels, Annotations: item.Annotations,
+		Values: item.Values, SizeBytes: item.SizeBytes, Labels: item.Labels, Annotations: item.Annotations,
 	}
 	switch o := item.Outcome; {
 	case o == NoData || o == Pending:
 		v.Priority, v.NoData, v.Message = alert.Unknown, true, cmp.Or(v.Message, "waiting for the next sample")
 	case o == Failed, o == Absent && !p.allowsZero(item), o == Down && used:
-		v.Priority = cmp.Or(p.Failure, alert.Critical)
+		v.Priority = p.failurePriority()
 	case o == Down:
 		v.Message, v.Fact = "not in use, and not monitored until it is: "+v.Message, nil
 	case o == Degraded:
@@ -161,7 +163,7 @@ func (p *Policy) judgeOutcome(item Item, used bool) Verdict {
 func (p *Policy) judgeThresholds(item Item, open *problem, exceeded *[]string) (worst alert.Priority, reasons []*futago.Fact) {
 	worst = alert.OK
 	thresholds := p.ThresholdsOf(item.Key)
-	if len(thresholds) == 0 || item.Empty {
+	if len(thresholds) == 0 || item.Empty || item.Inapplicable {
 		return worst, nil
 	}
 	unreadable := false             // a metric that was beyond its threshold
@@ -209,6 +211,8 @@ func (p *Policy) optional(metric string, all Thresholds) bool {
 	switch {
 	case len(p.Kind.Metrics) == 0:
 		return false
+	case p.WatchesHost(): // only some of its items have values
+		return true
 	case metric == "certificate_days": // one monitor may cover http:// and https:// sites
 		return p.HTTP != nil && len(all) > 1
 	case p.SNMP != nil:
@@ -224,6 +228,9 @@ func (p *Policy) profiled() bool { return p.SNMP != nil && p.SNMP.Profiled() }
 // orEmpty gives a result without items its one verdict.
 func (p *Policy) orEmpty(r Result) Result {
 	hint := "; allow_empty makes that healthy"
+	if len(r) == 0 && p.WatchesHost() {
+		return Result{Item{Inapplicable: true}.Saying(alertfact.AllIgnored.New())}
+	}
 	if len(r) == 0 {
 		if p.Include != "" {
 			hint = "; test the monitor without include to see its items"
@@ -240,14 +247,14 @@ func (p *Policy) orEmpty(r Result) Result {
 }
 
 // Up returns 0 if the check or one of its items failed, and otherwise 1. It is not known if
-// nothing was checked. Thresholds, warnings and links that are down do not count.
+// nothing was checked. Thresholds, warnings, links that are down and the parts of a host do not count.
 func (p *Policy) Up(r Result) (up float64, known bool) {
 	overAllNodes := p.PromQL.Alerting() && p.PromQL.AllNodes // what fires is no failure of the node that runs the rule
 	for _, item := range p.orEmpty(r) {
-		if item.Empty && p.profiled() {
+		if item.Empty && p.profiled() || item.Inapplicable {
 			continue
 		}
-		if item.Outcome == Failed && !overAllNodes {
+		if item.Outcome == Failed && !overAllNodes && !p.WatchesHost() {
 			return 0, true
 		}
 		if item.Outcome == Absent {

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 )
 
@@ -62,14 +63,23 @@ func (i *itemState) thresholdProblem() problem {
 
 func (i *itemState) alerts() bool { return len(i.problems) > 0 }
 
-// lostData reports whether an alert of the item says that it has no data.
-func (i *itemState) lostData() bool {
-	return slices.ContainsFunc(i.problems, func(x problem) bool { return x.noData })
+// reportsLoss reports whether resolving a problem of the item accepts it: its lack of data, or that it is gone or has changed.
+func (i *itemState) reportsLoss(x problem) bool {
+	return x.noData || i.lost && x.concern != alert.Threshold
 }
 
-// lossAccepted reports whether an operator has resolved that alert.
+// hasLoss reports whether the item has such a problem.
+func (i *itemState) hasLoss() bool { return slices.ContainsFunc(i.problems, i.reportsLoss) }
+
+// lossAccepted reports whether an operator has resolved its alert.
 func (i *itemState) lossAccepted() bool {
-	return slices.ContainsFunc(i.problems, func(x problem) bool { return x.noData && x.resend })
+	return slices.ContainsFunc(i.problems, func(x problem) bool { return i.reportsLoss(x) && x.resend })
+}
+
+// lostSaying returns the item as a failure that an operator can accept.
+func (i Item) lostSaying(said *futago.Fact) Item {
+	i.Outcome, i.lost = Failed, true
+	return i.Saying(said)
 }
 
 // claim gives an item's only alert the concern that a result shows, if that alert has been undetermined: it only said that

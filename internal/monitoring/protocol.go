@@ -56,6 +56,8 @@ type Assignment struct {
 	// Selection and Charset, which is the node's, are hints that an older agent ignores.
 	Selection Selection `json:"selection,omitzero"`
 	Charset   string    `json:"charset,omitempty"`
+	// Limits are the thresholds from which a check of CPUs or memory names the busiest programs. An older agent ignores them.
+	Limits Thresholds `json:"limits,omitempty"`
 	// Revision identifies the check, so that results of a replaced one are not evaluated.
 	Revision string `json:"revision,omitempty"`
 	// Request is the ID of a test or job that wants one result now.
@@ -90,6 +92,8 @@ type Entry struct {
 	At       time.Time         `json:"at"`
 	Result   Result            `json:"result,omitempty"`
 	Line     *Line             `json:"line,omitempty"`
+	// Incidents accompany the result of a system check.
+	Incidents []Incident `json:"incidents,omitempty"`
 	// Page is the device.WalkPage or sweep.Reply that an assignment asked for.
 	Page json.RawMessage `json:"page,omitempty"`
 	// Bookmark is the position in a relayed event log after the preceding lines.
@@ -122,6 +126,8 @@ type Presence struct {
 	Relays bool
 	// ChecksFiles says that it is connected, and can check a file for a run on another node.
 	ChecksFiles bool
+	// WatchesHost says that it is connected, and knows the checks of [Check.WatchesHost].
+	WatchesHost bool
 	// Expected says that the leader is too new to miss an agent.
 	Expected bool
 	// Without an agent, Mismatch says why a connected one that resembles the node does not serve it,

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/internal/text/compiled"
 )
@@ -147,9 +148,24 @@ type Item struct {
 	Unmeasured bool `json:"-"`
 	// Gone says of such an item that its problem is known to have ended.
 	Gone bool `json:"-"`
+	// Fact is what Message says, if Futago has declared it. An older agent omits it.
+	Fact *futago.Fact `json:"fact,omitzero"`
+	// Inapplicable says that the item is not judged, and Message why. Absent also leaves it out of the status.
+	Inapplicable bool `json:"inapplicable,omitempty"`
+	Absent       bool `json:"absent,omitempty"`
+	// Transient says that a file system is expected to come and go.
+	Transient bool `json:"transient,omitempty"`
+	// Partial says that the result may lack items which still have a problem, as during a boot.
+	Partial bool `json:"partial,omitempty"`
+	// Owners are the names of a systemd unit, and of those that it belongs to.
+	Owners []string `json:"owners,omitempty"`
+	// Busiest are the programs that use most of the CPUs or memory, once a threshold is reached.
+	Busiest []Program `json:"busiest,omitempty"`
+	// Host is set in the only item of a system check.
+	Host *HostFacts `json:"host,omitempty"`
 
-	// said is the fact of Message, if the leader has found the problem itself.
-	said *futago.Fact
+	// lost says that resolving the item's failure accepts it.
+	lost bool
 }
 
 // With returns the item with one more value.
@@ -196,7 +212,7 @@ func Unknown(message string) Result {
 // complete reports whether the result lists every item that exists.
 func (r Result) complete() bool {
 	failed := len(r) == 1 && r[0].Key == "" && r[0].Outcome != ""
-	return !failed && !slices.ContainsFunc(r, func(i Item) bool { return i.Unlisted })
+	return !failed && !slices.ContainsFunc(r, func(i Item) bool { return i.Unlisted || i.Partial })
 }
 
 // Bounded enforces the limits in place, drops values that are not finite, and makes keys unique.
@@ -218,6 +234,8 @@ func (r Result) Bounded() Result {
 		}
 		seen[item.Key]++
 		item.boundValues()
+		item.boundHost()
+		item.Fact = fact.Bounded(item.Fact)
 		item.Inventory = BoundedInventory(item.Inventory)
 		item.Message = Clip(item.Message, maxMessage)
 		item.Detail = Clip(item.Detail, maxMessage)

@@ -28,6 +28,9 @@ type State struct {
 	succeeded bool
 	// responded says that the target sent a response to the last check, if only an error.
 	responded bool
+	baseline  Baseline
+	// host is from the last result that had it.
+	host *HostFacts
 }
 
 type itemState struct {
@@ -43,6 +46,8 @@ type itemState struct {
 	idle     bool  // it is Down, and has never been used; or it stands for an empty table of a device
 	writable bool  // a file system has been seen so
 	readOnly bool  // a file system was so in the last result
+	lost     bool  // resolving its failure accepts that
+	absent   bool  // see [Item.Absent]
 	listed   bool  // by the current result
 	heldFor  int   // consecutive results that only kept the alert open
 	gone     bool  // one of them knew that the problem had ended
@@ -78,7 +83,7 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) bool {
 		i.last = x.last
 	}
 	i.setProblem(x)
-	if !a.NoData && len(x.exceeded) == 0 && a.Priority == cmp.Or(p.Failure, alert.Critical) {
+	if !a.NoData && len(x.exceeded) == 0 && a.Priority == p.failurePriority() && !i.lost && !p.WatchesHost() {
 		s.measured = true
 		s.failures = max(p.Confirm, 1) // an earlier leader has confirmed it
 	}
@@ -130,11 +135,12 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	s.countFailure(p, r)
 	renumbered := s.renumbered(r)
 	r = s.withUnmounted(p, s.withVanishedParts(p, s.withVanishedUsage(p, r)))
-	r = p.orEmpty(s.withRemounted(r))
+	r = p.orEmpty(s.withBaseline(p, s.withLostLinks(p, s.withRemounted(r))))
 	divides := !s.Undivided && !p.hasOneProblem()
 	for _, item := range r {
 		i := s.item(item.Key)
 		i.longName = cmp.Or(item.LongName, i.longName)
+		s.host = cmp.Or(item.Host, s.host)
 		for _, v := range i.observe(p, item, divides) {
 			if v.Priority.Closes() && slices.Contains(renumbered, unnumbered(item.Key)) {
 				v.replace(alert.Removed, "one of several items of this name no longer exists")
@@ -165,6 +171,8 @@ func (s *State) dropUnlisted(p *Policy, complete bool) (ends []Verdict) {
 				end.say(alertfact.AnswersAgain.New())
 			case wholeCheckFailed:
 				end.Message = "the check has data again"
+			case p.SystemdUnits != nil && p.keeps(brief, &i):
+				end.say(unitRecovery(end.Key))
 			case end.Key != "" && p.lists(&i):
 				end.Message = "the query no longer matches"
 			default:
@@ -333,6 +341,11 @@ func (i *itemState) note(p *Policy, item Item, v Verdict) {
 	i.idle = item.Outcome == Down && !i.used || item.Empty && p.profiled()
 	i.writable = i.writable || (!item.ReadOnly && item.Outcome == "")
 	i.readOnly = item.ReadOnly
+	i.idle = i.idle || item.Inapplicable
+	i.lost, i.absent = item.lost, item.Absent
+	if item.Transient {
+		i.used, i.writable = false, false
+	}
 	i.held = item.Unmeasured && item.Outcome == Pending
 }
 
@@ -360,6 +373,9 @@ func (i *itemState) confirm(p *Policy, list []assessment) bool {
 // endOf explains why a problem is over. It is no recovery if the value was not judged.
 func (p *Policy) endOf(item Item, before problem, v Verdict) Verdict {
 	switch metric := p.unjudged(item, before.exceeded); {
+	case item.Inapplicable:
+		v.Priority = alert.Removed
+		v.say(cmp.Or(item.Fact, alertfact.NothingToCheck.New()))
 	case before.noData && item.Empty && p.profiled():
 		v.replace(alert.Removed, "the device has no such values, as allow_empty permits")
 	case metric != "":
@@ -396,7 +412,7 @@ func (s *State) Verdicts() []Verdict {
 	list := make([]Verdict, len(s.items))
 	for i := range s.items {
 		list[i] = s.items[i].last
-		if s.items[i].missed && list[i].Priority == alert.OK {
+		if s.items[i].missed && list[i].Priority == alert.OK && !s.items[i].absent {
 			list[i] = Verdict{Key: list[i].Key, Priority: alert.Unknown, NoData: true, Message: "the latest check did not reach it"}
 		} else if s.items[i].missed {
 			list[i].say(list[i].Said(), fact.Sentence("the latest check did not reach it"))
@@ -404,5 +420,13 @@ func (s *State) Verdicts() []Verdict {
 			list[i].Priority = alert.NotMonitored
 		}
 	}
-	return list
+	return slices.DeleteFunc(list, func(v Verdict) bool { return v.Key != "" && s.item(v.Key).absent })
 }
+
+// Absent reports whether the host lacks the subject of the check.
+func (s *State) Absent() bool {
+	return len(s.items) == 1 && s.items[0].last.Key == "" && s.items[0].absent
+}
+
+// Host returns what a system check has found, or nil.
+func (s *State) Host() *HostFacts { return s.host }

@@ -21,6 +21,7 @@ type Status struct {
 	At      time.Time         `json:"at,omitzero" doc:"When the check was due. Absent until this leader has a result."`
 	Items   []Verdict         `json:"items"`
 	Up      *bool             `json:"up,omitzero" doc:"False after a confirmed failure of the check, whatever its thresholds say. Absent without a current result."`
+	Host    *HostFacts        `json:"host,omitzero" doc:"What a system check has found out about the host."`
 	// Device is the same in all statuses of a node's network checks.
 	Device *futago.Inventory `json:"device,omitzero" doc:"The device at the node's address, if it is another one or cannot be identified. Storing it as the node's inventory accepts it."`
 }

@@ -3,10 +3,9 @@ package monitoring
 import (
 	"slices"
 
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/text/compiled"
 )
-
-const unmounted = " is no longer mounted; mount it, or resolve the alert if that is intended"
 
 // DiskSource identifies how a check finds file systems. It is empty for other checks.
 func (c *Check) DiskSource() string {
@@ -29,7 +28,7 @@ func (s *State) ForgetMounts() {
 	}
 }
 
-// withUnmounted gives no data to the fixed disks that a check has found before and omits now.
+// withUnmounted fails the fixed disks that a check has found before and omits now.
 // Resolving that alert retires the disk.
 func (s *State) withUnmounted(p *Policy, r Result) Result {
 	empty := len(r) == 1 && r[0].Empty
@@ -48,7 +47,7 @@ func (s *State) withUnmounted(p *Policy, r Result) Result {
 		for k := range s.items {
 			i := &s.items[k]
 			key, resolved := i.last.Key, i.unmountAccepted()
-			if i.last.NoData == earlier && i.used && !resolved && len(gone) < maxVanished && !mounted[mountOf(key)] && fixedDisk(key) && p.keeps(brief, i) {
+			if (i.last.NoData || i.lost) == earlier && i.used && !resolved && len(gone) < maxVanished && !mounted[mountOf(key)] && fixedDisk(key) && p.keeps(brief, i) {
 				gone = append(gone, unmountedItem(key))
 			}
 		}
@@ -61,7 +60,7 @@ func (s *State) withUnmounted(p *Policy, r Result) Result {
 
 // withUnmountedPath keeps the file system beneath a former mount point from standing in for it.
 func (s *State) withUnmountedPath(r Result) Result {
-	if len(r) != 1 || r[0].MountPoint == nil || *r[0].MountPoint {
+	if len(r) != 1 || r[0].MountPoint == nil || *r[0].MountPoint || r[0].Transient {
 		return r
 	}
 	if i := s.item(r[0].Key); i.unmountAccepted() {
@@ -76,14 +75,14 @@ func (s *State) withUnmountedPath(r Result) Result {
 func (i *itemState) unmountAccepted() bool { return i.lossAccepted() && !i.readOnly }
 
 func unmountedItem(key string) Item {
-	return Item{Key: key, Outcome: NoData, Message: "file system " + key + unmounted}
+	return Item{Key: key}.lostSaying(alertfact.Unmounted.New(key))
 }
 
-// withRemounted gives no data to the file systems that were writable and are read-only now, as
+// withRemounted fails the file systems that were writable and are read-only now, as
 // after a disk error. Resolving that alert accepts it.
 func (s *State) withRemounted(r Result) Result {
 	for n, item := range r {
-		if !item.ReadOnly {
+		if !item.ReadOnly || item.Transient {
 			continue
 		}
 		i := s.item(item.Key)
@@ -92,7 +91,7 @@ func (s *State) withRemounted(r Result) Result {
 		}
 		if i.writable {
 			r = slices.Clone(r)
-			r[n].Outcome, r[n].Message = NoData, "file system "+item.Key+" has become read-only; check the kernel's log, or resolve the alert if that is intended"
+			r[n] = item.lostSaying(alertfact.BecameReadOnly.New(item.Key))
 		}
 	}
 	return r

@@ -12,19 +12,21 @@ import (
 func TestUnmounted(t *testing.T) {
 	const storage, path = "snmp: {table: storage}", "disk: {path: /d}"
 	for name, c := range map[string]struct{ check, results, want string }{
-		"by SNMP":          {storage, "/,/d|/|/|/,/d", "|/d unknown||/d ok"},
-		"by an agent":      {"disk: {}", "/,/var/lib/docker|/", "|/var/lib/docker unknown"},
-		"by WinRM":         {"windows_resource: {type: disk}", "C:,D:|C:", "|D: unknown"},
-		"the only one":     {storage + ", allow_empty: true, include: ^/d", "/,/d|/", "|/d unknown"},
-		"resolved":         {storage, "/,/d|/|resolve|/|/", "|/d unknown|/d removed|"},
+		"by SNMP":          {storage, "/,/d|/|/|/,/d", "|/d critical||/d ok"},
+		"by an agent":      {"disk: {}", "/,/var/lib/docker|/", "|/var/lib/docker critical"},
+		"by WinRM":         {"windows_resource: {type: disk}", "C:,D:|C:", "|D: critical"},
+		"the only one":     {storage + ", allow_empty: true, include: ^/d", "/,/d|/", "|/d critical"},
+		"resolved":         {storage, "/,/d|/|resolve|/|/", "|/d critical|/d removed|"},
 		"another label":    {storage, `D:\ Label:a|D:\ Label:b`, "|"},
 		"not a disk check": {"snmp: {walk: 1.3}", "/,/d|/", "|"},
 		"transient": {
 			storage, "/,/run/user/0,/media/a,/run/media/u/a,/snap/core/1,/srv/docker/overlay2/1/merged,/var/lib/kubelet/pods/1,/dev/shm,Swap,/ #2|/", "|",
 		},
-		"a path":            {path, "mount|directory|mount", "|/d unknown|/d ok"},
-		"a resolved path":   {path, "mount|directory|resolve|directory|directory", "|/d unknown|/d ok|"},
-		"another cause":     {path, "mount|read-only|resolve|directory", "|/d unknown|/d unknown"},
+		"a path":            {path, "mount|directory|mount", "|/d critical|/d ok"},
+		"a resolved path":   {path, "mount|directory|resolve|directory|directory", "|/d critical|/d ok|"},
+		"another cause":     {path, "mount|read-only|resolve|directory", "|/d critical|/d critical"},
+		"a group's mount":   {path, "transient|directory|transient", "||"},
+		"read-only":         {path, "mount|read-only|read-only|mount", "|/d critical||/d ok"},
 		"a plain directory": {path, "/d|directory|adopt|directory", "||/d ok"},
 	} {
 		p := monitoring.NewPolicy(monitoringtest.Parse(t, c.check))
@@ -41,6 +43,8 @@ func TestUnmounted(t *testing.T) {
 				continue
 			case "mount", "read-only", "directory":
 				r = monitoring.Result{{Key: "/d", MountPoint: new(step != "directory"), ReadOnly: step == "read-only"}}
+			case "transient":
+				r = monitoring.Result{{Key: "/d", MountPoint: new(true), Transient: true}}
 			default:
 				for key := range strings.SplitSeq(step, ",") {
 					r = append(r, monitoring.Item{Key: key})

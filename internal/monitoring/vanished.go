@@ -54,7 +54,7 @@ func (s *State) withVanishedParts(p *Policy, r Result) Result {
 					continue
 				}
 			}
-			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: fact.Text(part.New()), said: part.New()})
+			all = append(all, Item{Key: i.last.Key, Outcome: NoData, Message: fact.Text(part.New()), Fact: part.New()})
 		case listed && i.alerts() && all[n].Outcome == "" && len(all[n].Values) == 0 && (all[n].Unread || len(i.thresholdProblem().exceeded) > 0):
 			all[n].Outcome, all[n].Message = NoData, "the sensor has no reading"
 		}

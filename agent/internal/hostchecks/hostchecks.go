@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 
+	"github.com/futago/futago/agent/internal/units"
+	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -13,13 +15,14 @@ type measurement func(context.Context) (monitoring.Result, error)
 
 // New returns the checker of a valid check whose node variables are filled in.
 // charset is the character set that the node's programs print, if it is known.
-func New(c *monitoring.Check, charset string) monitoring.Checker {
+// From its limits on, a check of CPUs or memory names the busiest programs.
+func New(c *monitoring.Check, charset string, limits monitoring.Thresholds) monitoring.Checker {
 	var m measurement
 	switch {
 	case c.CPU != nil:
-		m = processors()
+		m = explained(processors(), limits, busiestOnCPU)
 	case c.Memory != nil:
-		m = memory
+		m = explained(memory, limits, largestInMemory)
 	case c.Disk != nil:
 		m = fileSystems(c.Disk)
 	case c.DiskIO != nil:
@@ -29,7 +32,19 @@ func New(c *monitoring.Check, charset string) monitoring.Checker {
 	case c.Process != nil:
 		m = processes(c.Process)
 	case c.Systemd != nil:
-		m = unit(c.Systemd.Unit)
+		m = units.NewNamed(units.System{}, c.Systemd.Unit).Check
+	case c.SystemdUnits != nil && !unitgraph.Booted():
+		return func(context.Context) monitoring.Result { return monitoring.NothingToCheck() }
+	case c.SystemdUnits != nil:
+		m = units.NewAll(units.System{}).Check
+	case c.System != nil:
+		m = describeHost
+	case c.RAID != nil:
+		m = redundancy(hostFiles)
+	case c.Bonds != nil:
+		m = bonds(hostFiles)
+	case c.NetworkMounts != nil:
+		m = hostMounts.check
 	case c.Command != nil:
 		m = command(c.Command, charset)
 	case c.WindowsService != nil:

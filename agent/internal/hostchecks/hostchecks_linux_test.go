@@ -6,7 +6,6 @@ import (
 	"net"
 	"os"
 	"os/exec"
-	"strings"
 	"testing"
 	"time"
 
@@ -19,7 +18,7 @@ func expectAll(t *testing.T, cases map[string]string) {
 	t.Helper()
 	for fields, want := range cases {
 		m := monitoringtest.Parse(t, fields)
-		monitoringtest.Expect(t, m, New(&m.Check, "").RunOnce(t.Context(), m.TimeLimit()), want)
+		monitoringtest.Expect(t, m, New(&m.Check, "", m.Thresholds).RunOnce(t.Context(), m.TimeLimit()), want)
 	}
 }
 
@@ -34,7 +33,7 @@ func TestResources(t *testing.T) {
 		t.Cleanup(func() { _ = cmd.Wait() })
 	}
 	m := monitoringtest.Parse(t, "process: {name: sleep, pattern: '"+seconds+"$'}")
-	monitoringtest.Await(t, `^\[count=2\]$`, func() string { return fmt.Sprint(New(&m.Check, "")(t.Context())[0].Values) })
+	monitoringtest.Await(t, `^\[count=2\]$`, func() string { return fmt.Sprint(New(&m.Check, "", m.Thresholds)(t.Context())[0].Values) })
 	expectAll(t, map[string]string{
 		"cpu: {}": `^ok used_percent=\d.* load_per_cpu=\d`, "memory: {}": `^ok used_percent=\S+ available_bytes=\d{7}`,
 		"disk: {}": `^/ ok used_percent=\S+ free_bytes=\d`, "disk: {path: /absent}": `^/absent unknown`, "network: {}": `(?m)^lo ok in_bps=\d`,
@@ -65,8 +64,8 @@ func TestTimeoutKillsChildren(t *testing.T) {
 	t.Parallel()
 	sleep := fmt.Sprint("sleep 601.", os.Getpid())
 	m := monitoringtest.Parse(t, `command: {run: [sh, -c, "`+sleep+` & wait"]}`)
-	monitoringtest.Expect(t, m, New(&m.Check, "").Run(t.Context(), 200*time.Millisecond), "^critical .*timed out")
-	count := New(&monitoring.Check{Process: &monitoring.Process{Pattern: monitoring.Pattern(sleep)}}, "")
+	monitoringtest.Expect(t, m, New(&m.Check, "", m.Thresholds).Run(t.Context(), 200*time.Millisecond), "^critical .*timed out")
+	count := New(&monitoring.Check{Process: &monitoring.Process{Pattern: monitoring.Pattern(sleep)}}, "", nil)
 	monitoringtest.Await(t, "count=0", func() string { return fmt.Sprint(count(t.Context())[0].Values) })
 }
 
@@ -91,17 +90,6 @@ func TestPluginOutlastsTheSameTimeout(t *testing.T) {
 	defer silent.Close()
 	_, port, _ := net.SplitHostPort(silent.Addr().String())
 	expectAll(t, map[string]string{`command: {run: [/usr/lib/nagios/plugins/check_http, -H, 127.0.0.1, -p, "` + port + `"]}`: `^critical +CRITICAL - Socket timeout`})
-}
-
-func TestUnitStates(t *testing.T) {
-	for properties, want := range map[string]string{
-		"NRestarts=2 LoadState=loaded ActiveState=active SubState=running": `^ok active=1 restarts=2`,
-		"LoadState=loaded ActiveState=activating SubState=auto-restart":    `^critical active=0`,
-		"LoadState=not-found ActiveState=inactive SubState=dead":           `^critical .*not-found`,
-		"": `^unknown`,
-	} {
-		monitoringtest.Expect(t, monitoringtest.Parse(t, "systemd: {unit: u}"), unitResult("u", output{stdout: strings.ReplaceAll(properties, " ", "\n")}), want)
-	}
 }
 
 func FuzzFormats(f *testing.F) {
@@ -132,7 +120,7 @@ func TestDiskIO(t *testing.T) {
 	proc := t.TempDir()
 	t.Setenv("HOST_PROC", proc)
 	m := monitoringtest.Parse(t, "disk_io: {}")
-	check := New(&m.Check, "")
+	check := New(&m.Check, "", m.Thresholds)
 	for n, want := range []string{`^sda unknown`, `^sda ok reads_per_second=[1-9]\S* writes_per_second=0 read_bytes_per_second=[1-9]\S* write_bytes_per_second=0 busy_percent=100$`} {
 		stats := fmt.Sprintf("7 0 loop0 1 0 1 0 1 0 1 0 0 1 1\n8 0 sda %[1]d 0 %[1]d 0 5 0 5 0 0 %[1]d 0\n", n*1000000)
 		if err := os.WriteFile(proc+"/diskstats", []byte(stats), 0o600); err != nil {

@@ -2,17 +2,14 @@ package hostchecks
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"math"
 	"os/user"
-	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/shirou/gopsutil/v4/common"
 	"github.com/shirou/gopsutil/v4/cpu"
 	"github.com/shirou/gopsutil/v4/disk"
 	"github.com/shirou/gopsutil/v4/load"
@@ -68,60 +65,6 @@ func windowsResource(c *monitoring.Check) measurement {
 		}
 		return r, err
 	}
-}
-
-// localTypes leaves out images, which are always full, and remote file systems, which may hang.
-var localTypes = []string{
-	"ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "jfs", "bcachefs", "reiserfs", "nilfs2", "ubifs", "vxfs", "vfat", "exfat", "ntfs3", "fuseblk",
-	"NTFS", "ReFS", "FAT32", "exFAT",
-}
-
-func fileSystems(c *monitoring.Disk) measurement {
-	return func(ctx context.Context) (r monitoring.Result, _ error) {
-		if c.Path != "" {
-			return monitoring.Result{pathUsage(ctx, c.Path)}, nil
-		}
-		mounts, err := disk.PartitionsWithContext(ctx, true)
-		if len(mounts) == 0 && err != nil {
-			return nil, err
-		}
-		seen := map[string]bool{}
-		for _, m := range mounts {
-			if (m.Mountpoint == "/" || slices.Contains(localTypes, m.Fstype)) && fixedDrive(m.Mountpoint) && !seen[m.Device] && !seen[m.Mountpoint] {
-				r, seen[m.Device], seen[m.Mountpoint] = append(r, usage(ctx, m.Mountpoint)), true, true
-			}
-		}
-		return r.OrUnknown("no local file system was found"), nil
-	}
-}
-
-// pathUsage also says whether the path is a mount point, so that the leader notices when it no longer is.
-func pathUsage(ctx context.Context, path string) monitoring.Item {
-	item := usage(ctx, path)
-	if runtime.GOOS == "windows" { // a lost volume fails there, and listing the others may hang
-		return item
-	}
-	target, err := filepath.EvalSymlinks(path)
-	if err != nil {
-		return item
-	}
-	// By default the library lists the mounts of process 1, which may be in another namespace.
-	ctx = context.WithValue(ctx, common.EnvKey, common.EnvMap{common.HostProcMountinfo: "/proc/self/mountinfo"})
-	if mounts, err := disk.PartitionsWithContext(ctx, true); err == nil {
-		item.MountPoint = new(slices.ContainsFunc(mounts, func(m disk.PartitionStat) bool { return m.Mountpoint == target }))
-	}
-	return item
-}
-
-func usage(ctx context.Context, path string) monitoring.Item {
-	u, err := disk.UsageWithContext(ctx, path)
-	if err != nil {
-		return monitoring.Item{Key: path, Outcome: monitoring.NoData, Message: fmt.Sprintf("%s: %v", path, err)}
-	}
-	if u.Total == 0 {
-		return monitoring.Item{Key: path, Outcome: monitoring.NoData, Message: path + " is on a file system without a size"}
-	}
-	return monitoring.Item{Key: path, ReadOnly: readOnly(path), SizeBytes: u.Total}.With("used_percent", u.UsedPercent).With("free_bytes", float64(u.Free)).With("inodes_percent", percent(u.InodesUsed, u.InodesTotal))
 }
 
 func blockDevices() measurement {

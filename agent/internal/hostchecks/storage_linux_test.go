@@ -23,7 +23,7 @@ func BenchmarkStoredSize(b *testing.B) {
 	}
 	checkers := make([]monitoring.Checker, len(monitors))
 	for i := range monitors {
-		checkers[i] = New(&monitors[i].Check, "")
+		checkers[i] = New(&monitors[i].Check, "", nil)
 	}
 	series, start := map[[3]string][]timeseries.Point{}, time.Now().UnixMilli()
 	for round := range int64(rounds) {

@@ -3,6 +3,7 @@ package hostchecks
 import (
 	"context"
 	"errors"
+	"syscall"
 
 	"github.com/futago/futago/internal/monitoring"
 )
@@ -22,3 +23,6 @@ func sameUser(actual, wanted string) bool    { return actual == wanted }
 func fixedDrive(string) bool                 { return true }
 func fromConsole(data []byte) []byte         { return data }
 func withInterpreter(run []string) []string  { return run }
+
+// askServer needs the server's answer on NFS and CIFS, whatever the client has cached.
+func askServer(point string) error { return syscall.Statfs(point, new(syscall.Statfs_t)) }

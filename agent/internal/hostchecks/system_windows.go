@@ -72,3 +72,5 @@ func Wevtutil(ctx context.Context, line string) ([]byte, error) {
 	}
 	return out, nil
 }
+
+func askServer(string) error { return errors.ErrUnsupported }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/agent/internal/incidents"
 	"github.com/futago/futago/agent/internal/policy"
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/fact"
@@ -45,6 +46,7 @@ type Monitors struct {
 	revision  atomic.Pointer[string]
 	calendars atomic.Pointer[map[string]*calendar.Calendar]
 	relay     relay
+	incidents *incidents.Watch
 	scheduler monitoring.Scheduler
 	// relayed and plugins count the checks of other nodes that are in flight.
 	relayed, plugins atomic.Int32
@@ -61,6 +63,7 @@ type Monitors struct {
 // New creates the monitoring of a data directory.
 func New(dir string, managers Managers, warn func(what string, err error)) *Monitors {
 	m := &Monitors{path: filepath.Join(dir, "monitors.db"), managers: managers, warn: warn, outdated: make(chan struct{}, 1)}
+	m.incidents = incidents.New(dir)
 	// No leader has this revision, so a stored plan is checked even if the first poll precedes Run.
 	m.revision.Store(new(""))
 	if m.stored() {
@@ -91,6 +94,9 @@ func (m *Monitors) Take(o futago.AgentOrders) bool {
 // Run works until ctx is done. Its failures are logged and never stop the agent's jobs.
 func (m *Monitors) Run(ctx context.Context) {
 	ctx = new(signin.Gate).With(ctx, signin.Routine)
+	if err := m.incidents.Start(); err != nil {
+		m.warn("cannot compare this boot with the last", err)
+	}
 	if m.stored() {
 		if err := m.open(ctx); err != nil {
 			m.warn("cannot open the monitoring outbox", err)
@@ -107,6 +113,9 @@ func (m *Monitors) Run(ctx context.Context) {
 	}
 	for _, w := range m.workers {
 		w.stop()
+	}
+	if err := m.incidents.Stop(); err != nil {
+		m.warn("cannot record the agent's orderly stop", err)
 	}
 	m.tasks.Wait()
 	if m.outbox != nil {

@@ -29,6 +29,9 @@ const (
 	maxBacklog = 32 << 20
 	// maxReport leaves room for the report's own JSON.
 	maxReport = monitoring.MaxReportBytes - 4<<10
+	// The results of a host's checks wait gatherTime for each other, if their interval is gatheredFrom or more.
+	gatherTime   = 200 * time.Millisecond
+	gatheredFrom = 10 * time.Second
 )
 
 var (
@@ -65,6 +68,7 @@ func openOutbox(path string) (_ *outbox, plan monitoring.Plan, err error) {
 	} else if err != nil {
 		return nil, plan, errors.Join(errDamaged, err)
 	}
+	o.db.MaxBatchDelay = gatherTime
 	err = o.db.Update(func(tx *bolt.Tx) error {
 		for _, name := range [][]byte{planBucket, offsetsBucket, entriesBucket} {
 			b, err := tx.CreateBucketIfNotExists(name)
@@ -160,8 +164,12 @@ func (o *outbox) add(a *monitoring.Assignment, offsets *logtail.State, entries .
 	if o.size.Load() > maxOutbox {
 		return fmt.Errorf("the outbox is full (%d bytes)", maxOutbox)
 	}
-	size := 0
-	err := o.db.Update(func(tx *bolt.Tx) (err error) {
+	size, commit := 0, o.db.Update
+	if measuresHost(a) && a.Every.D() >= gatheredFrom {
+		commit = o.db.Batch
+	}
+	err := commit(func(tx *bolt.Tx) (err error) {
+		size = 0 // a batch may repeat this
 		b := tx.Bucket(entriesBucket)
 		b.FillPercent = 1 // keys only ascend
 		for _, e := range entries {

@@ -56,5 +56,5 @@ func (m *Monitors) answerWalk(ctx context.Context, a *monitoring.Assignment) {
 	if err != nil {
 		e.Result = monitoring.Unknown(err.Error())
 	}
-	m.sendDirectly(ctx, a, e)
+	_ = m.sendDirectly(ctx, a, e) // it has been logged
 }

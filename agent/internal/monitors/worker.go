@@ -39,8 +39,23 @@ func (m *Monitors) start(ctx context.Context, a *monitoring.Assignment, within t
 	} else {
 		w.check = abandonable(m.checker(a))
 	}
-	w.schedule = m.scheduler.Add(nameOf(a), max(a.Every.D(), time.Second), within, func(due time.Time) { w.run(ctx, due) })
+	w.schedule = m.scheduler.Add(phaseOf(a), max(a.Every.D(), time.Second), within, func(due time.Time) { w.run(ctx, due) })
 	return w
+}
+
+// measuresHost reports whether a check only reads the state of the agent's own host, which takes moments.
+func measuresHost(a *monitoring.Assignment) bool {
+	c := &a.Check
+	return a.Target == nil && c.Type().OnAgent && c.Command == nil && c.Log == nil
+}
+
+// phaseOf decides when in its interval a check runs. Those that measure the host run
+// together, so that their results share one commit and one report.
+func phaseOf(a *monitoring.Assignment) string {
+	if measuresHost(a) {
+		return string(a.Node)
+	}
+	return nameOf(a)
 }
 
 func (m *Monitors) checker(a *monitoring.Assignment) monitoring.Checker {
@@ -56,7 +71,7 @@ func (m *Monitors) checker(a *monitoring.Assignment) monitoring.Checker {
 // hostChecker returns a check of the host. A command that the policy forbids has an unknown result.
 func (m *Monitors) hostChecker(a *monitoring.Assignment) monitoring.Checker {
 	c := &a.Check
-	check := hostchecks.New(c, a.Charset).Selecting(a.Selection)
+	check := hostchecks.New(c, a.Charset, a.Limits).Selecting(a.Selection)
 	if c.Command == nil {
 		return check
 	}
@@ -94,20 +109,38 @@ func (w *worker) run(ctx context.Context, due time.Time) {
 	}
 	w.last, w.reported = r, due
 	e := monitoring.Entry{Revision: w.Revision, At: due.UTC(), Result: r}
-	if err := w.m.outbox.add(w.Assignment, nil, e); err != nil {
-		// The disk may be full, which is just what a monitor must be able to report.
-		w.m.warn("cannot store a monitoring result; sending it directly", err)
-		w.m.sendDirectly(ctx, w.Assignment, e)
+	if w.Check.System == nil {
+		_ = w.store(ctx, e) // the next result replaces it
+		return
+	}
+	err := w.m.incidents.Report(ctx, nameOf(w.Assignment), func(incidents []monitoring.Incident) error {
+		e.Incidents = incidents
+		return w.store(ctx, e)
+	})
+	if err != nil {
+		w.m.warn("cannot record the host's restarts and killed processes", err)
 	}
 }
 
-func (m *Monitors) sendDirectly(ctx context.Context, a *monitoring.Assignment, e monitoring.Entry) {
+// store puts a result into the outbox. The disk may be full, which is just what a monitor must be able to report.
+func (w *worker) store(ctx context.Context, e monitoring.Entry) error {
+	err := w.m.outbox.add(w.Assignment, nil, e)
+	if err == nil {
+		return nil
+	}
+	w.m.warn("cannot store a monitoring result; sending it directly", err)
+	return w.m.sendDirectly(ctx, w.Assignment, e)
+}
+
+func (m *Monitors) sendDirectly(ctx context.Context, a *monitoring.Assignment, e monitoring.Entry) error {
 	ctx, cancel := context.WithTimeout(ctx, directTimeout)
 	defer cancel()
 	e.Monitor, e.Node = a.Monitor, a.Node
-	if err := m.managers.Send(ctx, monitoring.ReportPath, monitoring.Report{Entries: []monitoring.Entry{e}}, nil); err != nil {
+	err := m.managers.Send(ctx, monitoring.ReportPath, monitoring.Report{Entries: []monitoring.Entry{e}}, nil)
+	if err != nil {
 		m.warn("a monitoring result was dropped", err)
 	}
+	return err
 }
 
 // answer runs a check once for a test or a job.
@@ -120,7 +153,7 @@ func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment) {
 	if a.Check.Log != nil {
 		check = preview(a.Check.Log, a.Charset)
 	}
-	m.sendDirectly(ctx, a, monitoring.Entry{Request: a.Request, Result: sendable(a.Selection, abandonable(check).RunOnce(ctx, a.Timeout.D()))})
+	_ = m.sendDirectly(ctx, a, monitoring.Entry{Request: a.Request, Result: sendable(a.Selection, abandonable(check).RunOnce(ctx, a.Timeout.D()))}) // it has been logged
 }
 
 func sendable(selection monitoring.Selection, r monitoring.Result) monitoring.Result {

@@ -153,6 +153,15 @@ var (
 	})
 )
 
+// AgentsOutdated names the nodes whose agents cannot run some of their checks.
+var AgentsOutdated = fact.Declare(fact.Kind{
+	Code: "agents-outdated", Params: "nodes count",
+	English:        "failed units, RAID, bonds, network mounts and crashes are not watched on {nodes} ({count} in all), because the agent is too old",
+	Advice:         "run futago agent upgrade",
+	Japanese:       "エージェントが古いため、{nodes}（計 {count} 台）ではユニットの失敗、RAID、ボンド、ネットワークマウント、クラッシュを監視していません",
+	JapaneseAdvice: "futago agent upgrade を実行してください",
+})
+
 // TargetsMissed names an object that looks for a scrape's listed targets on the monitor's node.
 var TargetsMissed = fact.Declare(fact.Kind{
 	Code: "targets-missed", Params: "kind name monitor node",

@@ -1,4 +1,4 @@
-// Package unitgraph finds the systemd units that belong to a failover group's unit resource.
+// Package unitgraph finds the systemd units that belong together, for a failover group's unit resource and for a monitor.
 // The properties are those of org.freedesktop.systemd1(5), and their meaning is in systemd.unit(5).
 package unitgraph
 
@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -16,7 +17,9 @@ import (
 )
 
 const properties = "Id,Names,ActiveState,SubState,LoadState,UnitFileState,MainPID,ControlGroup,Result,Type,RemainAfterExit,Job,NRestarts,InvocationID," +
-	"ExecStart,Wants,Requires,BindsTo,WantedBy,RequiredBy,BoundBy,ConsistsOf,PropagatesStopTo,Triggers,TriggeredBy"
+	"ExecStart,Wants,Requires,BindsTo,WantedBy,RequiredBy,BoundBy,ConsistsOf,PropagatesStopTo,Triggers,TriggeredBy," +
+	"PartOf,Transient,Accept,Restart,ExecMainCode,ExecMainStatus,ExecMainExitTimestampMonotonic," +
+	"StateChangeTimestampMonotonic,InactiveExitTimestampMonotonic,ActiveEnterTimestampMonotonic,ActiveExitTimestampMonotonic"
 
 // Unit is a unit's properties.
 type Unit map[string]string
@@ -27,8 +30,37 @@ func (u Unit) Name() string { return u["Id"] }
 // Idle reports whether systemd neither runs the unit, nor is starting or stopping it.
 func (u Unit) Idle() bool { return u["ActiveState"] == "inactive" || u["ActiveState"] == "failed" }
 
-// list returns the unit names in some properties. systemctl quotes a name that has a backslash.
-func (u Unit) list(keys ...string) (names []string) {
+// Active reports whether the unit has started, and is not stopping.
+func (u Unit) Active() bool {
+	state := u["ActiveState"]
+	return state == "active" || state == "reloading" || state == "refreshing"
+}
+
+// Failed reports whether systemd has given the unit up.
+func (u Unit) Failed() bool { return u["ActiveState"] == "failed" }
+
+// Finished reports whether a service that only runs a command has done so successfully, or has never run.
+func (u Unit) Finished() bool {
+	return u["ActiveState"] == "inactive" && u["Type"] == "oneshot" && u["RemainAfterExit"] == "no" && u["Result"] == "success"
+}
+
+// Number returns a numeric property, or 0 if the unit's type has none of that name.
+func (u Unit) Number(key string) int {
+	n, _ := strconv.Atoi(u[key])
+	return n
+}
+
+// Time returns a property that is a time of the monotonic clock. It is 0 for what has not happened.
+func (u Unit) Time(key string) time.Duration {
+	microseconds, _ := strconv.ParseInt(u[key], 10, 64)
+	return time.Duration(microseconds) * time.Microsecond
+}
+
+// Owners returns the unit's own names, and those of the units whose [Family] has it as a direct member.
+func (u Unit) Owners() []string { return u.List("Names", "PartOf", "TriggeredBy") }
+
+// List returns the unit names in some properties. systemctl quotes a name that has a backslash.
+func (u Unit) List(keys ...string) (names []string) {
 	for _, key := range keys {
 		for name := range strings.FieldsSeq(u[key]) {
 			if strings.HasPrefix(name, `"`) {
@@ -41,13 +73,13 @@ func (u Unit) list(keys ...string) (names []string) {
 }
 
 // pulls returns the units that systemd starts with this one.
-func (u Unit) pulls() []string { return u.list("Wants", "Requires", "BindsTo") }
+func (u Unit) pulls() []string { return u.List("Wants", "Requires", "BindsTo") }
 
 // members returns the units that systemd stops with this one. Of those that only require it,
 // that is true too, but they are its clients unless it has started them.
 func (u Unit) members() []string {
-	names := u.list("ConsistsOf", "PropagatesStopTo")
-	for _, name := range u.list("BoundBy", "RequiredBy") {
+	names := u.List("ConsistsOf", "PropagatesStopTo")
+	for _, name := range u.List("BoundBy", "RequiredBy") {
 		if slices.Contains(u.pulls(), name) {
 			names = append(names, name)
 		}
@@ -81,16 +113,22 @@ func Systemctl(ctx context.Context, names ...string) ([]Unit, error) {
 // Parse reads the output of systemctl show, in which an empty line separates the units.
 func Parse(text string) (units []Unit) {
 	for block := range strings.SplitSeq(strings.TrimSpace(text), "\n\n") {
-		u := Unit{}
-		for line := range strings.Lines(block) {
-			key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
-			u[key] = value
-		}
+		u := Properties(block)
 		if u.Name() != "" {
 			units = append(units, u)
 		}
 	}
 	return units
+}
+
+// Properties reads the properties of one unit, or of systemd itself.
+func Properties(text string) Unit {
+	u := Unit{}
+	for line := range strings.Lines(text) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
+		u[key] = value
+	}
+	return u
 }
 
 // Family is a unit with everything that has to stop with it. Its dependencies are not part of it.
@@ -110,13 +148,13 @@ func Read(ctx context.Context, show Show, name string) (f Family, _ error) {
 	}
 	f.Main = units[0]
 	seen := map[string]bool{f.Main.Name(): true}
-	f.Members, err = follow(ctx, show, seen, append(f.Main.members(), f.Main.list("Triggers")...), Unit.members)
+	f.Members, err = follow(ctx, show, seen, append(f.Main.members(), f.Main.List("Triggers")...), Unit.members)
 	if err != nil {
 		return f, err
 	}
 	var triggers []string
 	for _, u := range f.Services() {
-		triggers = append(triggers, u.list("TriggeredBy")...)
+		triggers = append(triggers, u.List("TriggeredBy")...)
 	}
 	f.Triggers, err = follow(ctx, show, seen, triggers, func(Unit) []string { return nil })
 	return f, err
@@ -189,13 +227,13 @@ func Enabler(ctx context.Context, show Show, u Unit) (string, error) {
 	if !strings.HasPrefix(u["UnitFileState"], "enabled") {
 		return "", nil
 	}
-	pulledBy := func(u Unit) []string { return u.list("WantedBy", "RequiredBy") }
+	pulledBy := func(u Unit) []string { return u.List("WantedBy", "RequiredBy") }
 	above, err := follow(ctx, show, map[string]bool{u.Name(): true}, pulledBy(u), pulledBy)
 	if err != nil {
 		return "", err
 	}
 	boots := func(u Unit) bool {
-		return slices.ContainsFunc(u.list("Names"), func(name string) bool { return slices.Contains(bootTargets, name) })
+		return slices.ContainsFunc(u.List("Names"), func(name string) bool { return slices.Contains(bootTargets, name) })
 	}
 	if !slices.ContainsFunc(above, boots) {
 		return "", nil

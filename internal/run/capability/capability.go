@@ -23,12 +23,15 @@ const Relay = "relay"
 // FileCheck covers the check of a trigger's file for a run on another node.
 const FileCheck = "file-check"
 
+// HostFaults covers the checks that find the faults of a Linux host without settings.
+const HostFaults = "host-faults"
+
 // Own returns the capabilities of this build's agent.
 func Own() []string {
 	if runtime.GOOS == "linux" {
-		return []string{Jobs, Monitors, RealServer, Relay, FileCheck}
+		return []string{Jobs, Monitors, RealServer, Relay, FileCheck, HostFaults}
 	}
-	return []string{Jobs, Monitors, FileCheck}
+	return []string{Jobs, Monitors, FileCheck, HostFaults}
 }
 
 // Of returns the capabilities of a polling agent. The first release reports none.

@@ -25,7 +25,7 @@ type builtInSample struct {
 
 func builtInEpisodes(t *testing.T) (list []episode) {
 	t.Helper()
-	samples := slices.Concat(agentSamples(), clusterSamples(), limitSamples(), peerSamples(), groupSamples(), jobSamples())
+	samples := slices.Concat(agentSamples(), hostSamples(), clusterSamples(), limitSamples(), peerSamples(), groupSamples(), jobSamples())
 	for _, name := range alert.BuiltIn {
 		if !slices.ContainsFunc(samples, func(s builtInSample) bool { return s.name == name }) {
 			t.Errorf("the built-in alert %s has no sample", name)
@@ -36,7 +36,7 @@ func builtInEpisodes(t *testing.T) (list []episode) {
 		switch s.name {
 		case monitoring.AgentConnection:
 			begin.Source, begin.Node = alert.FromMonitor, "db1"
-		case "agent-conflict":
+		case "agent-conflict", "host-crashed", "out-of-memory":
 			begin.Node = "db1"
 		}
 		x := episode{title: "built-in " + s.name}
@@ -165,5 +165,12 @@ func jobSamples() []builtInSample {
 		{"job-result", "nightly/load", alert.Critical, fact.All(failed, see), jobfact.Succeeded.New(job)},
 		{"job-started", "nightly/load", alert.Info, fact.All(jobfact.Started.New(job), see), nil},
 		{"job-waiting", "nightly/load", alert.Warning, fact.All(jobfact.AwaitsApproval.New(job), jobfact.Answer.New("s41", "load")), jobfact.Because.New(job, jobfact.WaitsNoLonger.New())},
+	}
+}
+
+func hostSamples() []builtInSample {
+	return []builtInSample{
+		{"host-crashed", "", alert.Warning, alertfact.HostCrashed.New(problemStart.Add(-time.Minute)), nil},
+		{"out-of-memory", "java", alert.Warning, alertfact.OutOfMemory.New("java"), nil},
 	}
 }

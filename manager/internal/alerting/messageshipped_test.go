@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/eventrule/packs"
 	"github.com/futago/futago/internal/alert/eventrule/packs/packstest"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
@@ -52,7 +53,11 @@ func monitorEpisodes(s *replicatest.Solo) (list []episode) {
 			for _, failed := range sampleFailures(s, &m) {
 				list = append(list, monitorEpisode(s, &m, "failure", failed))
 			}
-			if len(list) == before {
+			if m.SystemdUnits != nil {
+				list = append(list, monitorEpisode(s, &m, monitoring.AlreadyFailedKey, sampleFailures(s, &m)[0]))
+			}
+			onlyRecords := m.DiskIO != nil || m.System != nil // the incidents of system are built-in alerts
+			if len(list) == before && !onlyRecords {
 				s.Errorf("%s has no threshold, and no failure in sampleFailures", m.Name)
 			}
 		}
@@ -64,8 +69,12 @@ func monitorEpisode(s *replicatest.Solo, m *monitoring.Monitor, what string, bad
 	var state monitoring.State
 	policy, healthy := monitoring.NewPolicy(m), sampleItem(m, "")
 	signalsOf := func(item monitoring.Item) (signals []alert.Signal) {
+		r := monitoring.Result{item}
+		if m.SystemdUnits != nil && item.Key != "" { // a unit is listed beside its host
+			r = monitoring.Result{healthy, item}
+		}
 		for range max(m.Confirm, 1) {
-			for _, v := range state.Observe(policy, monitoring.Result{item}) {
+			for _, v := range state.Observe(policy, r) {
 				signals = append(signals, alert.Signal{
 					Subject:  alert.Subject{Source: alert.FromMonitor, Name: m.Name, Node: string(m.On), Key: v.Key, Concern: v.Concern},
 					Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(), Detail: v.Detail, Exceeded: v.Exceeded,
@@ -74,12 +83,15 @@ func monitorEpisode(s *replicatest.Solo, m *monitoring.Monitor, what string, bad
 		}
 		return signals
 	}
-	signalsOf(healthy)
+	if what != monitoring.AlreadyFailedKey {
+		signalsOf(healthy)
+	}
 	x := episode{title: "monitor " + m.Name + ", " + what, begin: signalsOf(bad), end: signalsOf(healthy)}
 	if len(x.begin) != 1 {
 		s.Fatalf("%s: got %+v, want one problem", x.title, x.begin)
 	}
-	if m.Advice(monitoring.Problem{Key: x.begin[0].Key, Fact: x.begin[0].Fact}) == nil {
+	ownAdvice := fact.Advice(x.begin[0].Fact) != ""
+	if !ownAdvice && m.Advice(monitoring.Problem{Key: x.begin[0].Key, Fact: x.begin[0].Fact}) == nil {
 		s.Errorf("%s has no advice", x.title)
 	}
 	return x
@@ -110,8 +122,17 @@ func sampleItem(m *monitoring.Monitor, exceeded string) monitoring.Item {
 			item = item.With("free_bytes", float64(item.SizeBytes)*(1-value/100))
 		}
 	}
-	if m.Systemd != nil {
+	switch {
+	case m.Systemd != nil:
 		item.Message = m.Systemd.Unit + " is active (running, loaded)"
+	case m.RAID != nil:
+		item = item.Saying(alertfact.ArrayComplete.New(item.Key))
+	case m.Bonds != nil:
+		item = item.Saying(alertfact.BondLinkUp.New("bond0", item.Key))
+	case m.CPU != nil && exceeded != "":
+		item.Busiest = []monitoring.Program{{Name: "java", Amount: 71.382}, {Name: "gzip", Amount: 4.917}}
+	case m.Memory != nil && exceeded != "":
+		item.Busiest = []monitoring.Program{{Name: "java", Amount: 12_884_911_888}}
 	}
 	return item
 }
@@ -122,8 +143,12 @@ func sampleKey(m *monitoring.Monitor) string {
 		return cmp.Or(m.Disk.Path, "/backup")
 	case m.WindowsResource != nil && m.WindowsResource.Type == "disk":
 		return "D:"
-	case m.Network != nil:
+	case m.Network != nil, m.Bonds != nil:
 		return "eth0"
+	case m.RAID != nil:
+		return "md0"
+	case m.NetworkMounts != nil:
+		return "/mnt/nas"
 	case m.SQL != nil && m.SQL.Key != "":
 		return "orders"
 	case m.SNMP != nil:
@@ -143,7 +168,21 @@ func sampleFailures(s *replicatest.Solo, m *monitoring.Monitor) monitoring.Resul
 	case m.SQL != nil:
 		return monitoring.Failure(network.Refused(m.SQL.Driver + " at 192.0.2.11"))
 	case m.Systemd != nil:
-		item.Message = m.Systemd.Unit + " is failed (failed, loaded)"
+		item = item.Saying(alertfact.UnitFailed.New(m.Systemd.Unit, alertfact.KilledBy.New("SIGSEGV"), m.Systemd.Unit))
+	case m.SystemdUnits != nil:
+		item.Key = "mailer.service"
+		how := alertfact.ExitedWith.New(2)
+		return monitoring.Result{item.Saying(alertfact.UnitFailed.New(item.Key, how, item.Key)), item.Saying(alertfact.UnitCrashing.New(item.Key, how, item.Key))}
+	case m.Disk != nil && m.Disk.Path == "":
+		item.Outcome, item.ReadOnly = "", true
+		item.Values = sampleItem(m, "").Values
+	case m.RAID != nil:
+		rebuilding := monitoring.Item{Key: item.Key, Outcome: monitoring.Degraded}.Saying(alertfact.ArrayRebuilding.New(item.Key, "sdc1", "25%"))
+		return monitoring.Result{item.Saying(alertfact.ArrayDegraded.New(item.Key, "sdb1")), rebuilding}
+	case m.Bonds != nil:
+		item = item.Saying(alertfact.BondLinkDown.New("bond0", item.Key, 1, 2))
+	case m.NetworkMounts != nil:
+		item = item.Saying(alertfact.MountHangs.New(item.Key, "nas:/export"))
 	case m.Network != nil, m.SNMP != nil && m.SNMP.Table == "interfaces":
 		item.Outcome, item.Message = monitoring.Down, "the link is down"
 	case m.SNMP != nil && m.SNMP.Table == "sensors":

@@ -42,6 +42,8 @@ type config struct {
 	alerting map[target]bool
 
 	contacts func() map[futago.FacilityID][]*instance // see findContacts, which runs on first use
+	// unitChecks is findUnitChecks, likewise.
+	unitChecks func() map[futago.FacilityID][]*instance
 
 	keys     resource.Keys
 	devices  func() (*deviceData, error)               // loads them on first use
@@ -160,6 +162,7 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	c.devices = sync.OnceValues(func() (*deviceData, error) { return v.devices.Get(ctx, replica) })
 	c.setCredentials(credentials, old)
 	c.expand(list, old, monitoring.MaxPairs)
+	c.unitChecks = sync.OnceValue(c.findUnitChecks)
 	c.contacts = sync.OnceValue(c.findContacts)
 	c.planAgents()
 	c.planRelays()

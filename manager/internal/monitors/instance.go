@@ -69,6 +69,9 @@ func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance 
 			if check.Log == nil {
 				in.assignment.Selection = p.Selection()
 			}
+			if check.CPU != nil || check.Memory != nil {
+				in.assignment.Limits = p.ThresholdsOf("")
+			}
 			if check.Log != nil || check.Command != nil {
 				in.assignment.Charset = charset.OfNode(n.Variables)
 			}

@@ -33,6 +33,9 @@ func (c *config) planAgents() {
 		if a := in.assignment; a != nil && in.via == "" {
 			p := c.plans[in.node]
 			inputs := p.revision + in.String() + in.definition.revision + a.Revision + a.Charset
+			if len(in.policy.Overrides) > 0 && a.Limits != nil { // they change with the node's scopes
+				inputs += digest(a.Limits)
+			}
 			if a.Calendar != "" {
 				inputs += calendars
 			}

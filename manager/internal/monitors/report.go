@@ -79,6 +79,7 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 			if err := e.awaitHistory(ctx, monitoring.History.Throttle); err != nil {
 				return err
 			}
+			changed = e.takeIncidents(&b, in, entry.Incidents) || changed
 			observe := e.observe
 			if in.via != "" {
 				observe = relay.observe

@@ -35,7 +35,7 @@ const (
 
 // observe evaluates a result of the leader or an agent.
 func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (changed bool) {
-	return e.evaluate(in, at, in.policy.Select(r), true)
+	return e.evaluate(in, at, in.policy.Select(e.ofHost(in, at, r)), true)
 }
 
 // evaluate takes the selected items. Every scheduled result passes here. Unless it comes

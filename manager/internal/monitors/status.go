@@ -40,6 +40,9 @@ func (e *Engine) Status(ctx context.Context, q monitoring.Query) (monitoring.Pag
 			page.Next = last.String()
 			break
 		}
+		if q.Monitor == "" && e.absent(in) {
+			continue
+		}
 		s := e.status(in)
 		if s.Device != nil && !e.storesIdentity() {
 			s.Device = cmp.Or(monitoring.WithoutIdentity(s.Device), &futago.Inventory{})
@@ -49,9 +52,20 @@ func (e *Engine) Status(ctx context.Context, q monitoring.Query) (monitoring.Pag
 	return page, nil
 }
 
+// absent reports whether a node lacks the subject of a check. Only a query for that monitor lists it.
+func (e *Engine) absent(in *instance) bool {
+	if !in.policy.WatchesHost() {
+		return false
+	}
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return in.state.Absent()
+}
+
 func (e *Engine) status(in *instance) monitoring.Status {
 	e.mu.Lock()
 	s := monitoring.Status{Monitor: in.monitor, Node: in.node, Via: cmp.Or(e.relay.current()[in.via].node, in.via), At: in.at.UTC(), Items: in.state.Verdicts()}
+	s.Host = in.state.Host()
 	up := in.state.Up(in.policy)
 	// This also holds if the sweep is blocked, or results are not evaluated.
 	late := time.Since(in.awaited) >= in.patience()
@@ -100,7 +114,7 @@ func (e *Engine) Summary(ctx context.Context) (s monitoring.Summary, _ error) {
 		return s, err
 	}
 	for _, in := range c.instances {
-		if in.monitor != monitoring.AgentConnection {
+		if in.monitor != monitoring.AgentConnection && !e.absent(in) {
 			status := e.status(in)
 			s.Add(&in.policy.Check, &status)
 		}

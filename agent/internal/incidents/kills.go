@@ -1,0 +1,67 @@
+package incidents
+
+import (
+	"context"
+	"io/fs"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago/internal/failover/unitgraph"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// maxPrograms bounds the alerts of one check.
+const maxPrograms = 5
+
+// countKills returns how many processes the kernel has killed for lack of memory since the boot.
+// Only a container has memory.events at the top of its control groups, and there vmstat would count its neighbours too.
+func countKills(root fs.FS) int {
+	text, err := fs.ReadFile(root, "sys/fs/cgroup/memory.events")
+	if err != nil {
+		text, _ = fs.ReadFile(root, "proc/vmstat") // without it, nothing is counted
+	}
+	_, after, _ := strings.Cut(string(text), "\noom_kill ")
+	count, _, _ := strings.Cut(after, "\n")
+	n, _ := strconv.Atoi(count)
+	return n
+}
+
+// kill is what the kernel has logged about one.
+type kill struct{ program, group string }
+
+// parseKills reads the lines of dump_oom_victim and __oom_kill_process in mm/oom_kill.c. Kernels before 4.19 have only the second.
+func parseKills(messages []string) (kills []kill) {
+	group := ""
+	for _, message := range messages {
+		if _, after, found := strings.Cut(message, ",task_memcg="); found && strings.HasPrefix(message, "oom-kill:") {
+			group, _, _ = strings.Cut(after, ",task=")
+			continue
+		}
+		_, after, killed := strings.Cut(message, "Killed process ")
+		_, after, _ = strings.Cut(after, " (")
+		if program, _, named := strings.Cut(after, ") total-vm:"); killed && named {
+			kills, group = append(kills, kill{program, group}), ""
+		}
+	}
+	return kills
+}
+
+func victims(ctx context.Context, n int) (list []monitoring.Incident) {
+	kills := parseKills(kernelMessages())
+	kills = slices.Compact(kills[max(0, len(kills)-n):])
+	for _, k := range kills[max(0, len(kills)-monitoring.MaxIncidents):] {
+		list = append(list, monitoring.Incident{Program: k.program, UnitFailed: failedWith(ctx, k.group)})
+	}
+	return list
+}
+
+// failedWith reports whether a control group is that of a lasting service, which systemd has left failed.
+func failedWith(ctx context.Context, group string) bool {
+	if !strings.HasPrefix(group, "/system.slice/") || !strings.HasSuffix(group, ".service") {
+		return false
+	}
+	shown, err := unitgraph.Systemctl(ctx, path.Base(group))
+	return err == nil && shown[0].Failed() && shown[0]["Result"] == "oom-kill" && shown[0]["Transient"] != "yes"
+}

@@ -1,0 +1,3 @@
+package incidents
+
+func kernelMessages() []string { return nil }

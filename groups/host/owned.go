@@ -1,0 +1,23 @@
+package host
+
+import (
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/owned"
+)
+
+// writeOwned tells the agent on this host which units and mounts it must leave to the groups.
+// A failure only costs a needless alert, so it stops nothing.
+func (h *Host) writeOwned() {
+	var definitions []futago.Group
+	for _, g := range h.all() {
+		g.mu.Lock()
+		definitions = append(definitions, g.def, g.order.Group) // they differ until a change is applied
+		g.mu.Unlock()
+	}
+	h.journal.mu.Lock()
+	err := owned.Of(definitions).Write(h.journal.dir)
+	h.journal.mu.Unlock()
+	if err != nil {
+		h.again.error("cannot list the groups' units and mounts for the agent", "err", err)
+	}
+}

@@ -1,0 +1,69 @@
+package monitoring
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/text/compiled"
+)
+
+// AlreadyFailedKey is the item that stands for the units which had failed at a host's first check.
+const AlreadyFailedKey = "already-failed"
+
+// Baseline has the units that had failed at a host's first check, and have not been repaired since.
+// Many healthy hosts boot with such a unit, so these share one alert.
+type Baseline struct {
+	Taken bool     `json:"taken,omitempty"`
+	Units []string `json:"units,omitempty"`
+	// Accepted says that an operator has resolved that alert.
+	Accepted bool `json:"accepted,omitempty"`
+}
+
+func (b Baseline) equal(other Baseline) bool {
+	return b.Taken == other.Taken && b.Accepted == other.Accepted && slices.Equal(b.Units, other.Units)
+}
+
+// withBaseline replaces the items of those units with the one that they share.
+func (s *State) withBaseline(p *Policy, r Result) Result {
+	listsUnits := p.SystemdUnits != nil && len(r) > 0 && r[0].Outcome == "" && !r[0].Inapplicable
+	if !listsUnits {
+		return r
+	}
+	var failed []string
+	for _, item := range r {
+		if item.Outcome == Failed {
+			failed = append(failed, item.Key)
+		}
+	}
+	b := &s.baseline
+	switch {
+	case !b.Taken:
+		*b = Baseline{Taken: true, Units: failed}
+	case r.complete():
+		b.Units = slices.DeleteFunc(slices.Clone(b.Units), func(unit string) bool { return !slices.Contains(failed, unit) })
+	}
+	if len(b.Units) == 0 {
+		return r
+	}
+	r = slices.DeleteFunc(slices.Clone(r), func(item Item) bool { return slices.Contains(b.Units, item.Key) })
+	if !p.selects(compiled.Brief(), AlreadyFailedKey, "") {
+		return r
+	}
+	b.Accepted = b.Accepted || s.item(AlreadyFailedKey).lossAccepted()
+	shared, names := Item{Key: AlreadyFailedKey}, strings.Join(b.Units, ", ")
+	if b.Accepted {
+		shared.Inapplicable = true
+		return append(r, shared.Saying(alertfact.AcceptedUnits.New(names)))
+	}
+	return append(r, shared.lostSaying(alertfact.AlreadyFailed.New(names)))
+}
+
+// unitRecovery says why a result no longer lists an item of a host's units.
+func unitRecovery(key string) *futago.Fact {
+	if key == AlreadyFailedKey {
+		return alertfact.NoneAlreadyFailed.New()
+	}
+	return alertfact.UnitRecovered.New(key)
+}
