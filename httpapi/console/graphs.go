@@ -24,21 +24,23 @@ import (
 
 // Limits of a node's page.
 const (
-	maxCharts   = 24
-	maxLines    = 12 // of one chart
-	maxMonitors = 200
-	maxItems    = 8 // shown of one monitor
-	maxMarkers  = 200
-	maxSpan     = 10 * 366 * 24 * time.Hour
-	statusLimit = 2 * time.Second
-	graphLimit  = 20 * time.Second
+	maxCharts      = 24
+	maxLines       = 12 // of one chart
+	maxMonitors    = 200
+	maxItems       = 8 // shown of one monitor
+	maxMarkers     = 200
+	maxFileSystems = 50
+	maxSpan        = 10 * 366 * 24 * time.Hour
+	statusLimit    = 2 * time.Second
+	graphLimit     = 20 * time.Second
 )
 
 // monitorsBody is the latest results of a node's monitors.
 type monitorsBody struct {
-	Rows    []monitorRow
-	More    bool
-	Problem *futago.Error
+	Rows        []monitorRow
+	FileSystems []fileSystem
+	More        bool
+	Problem     *futago.Error
 }
 
 type monitorRow struct {
@@ -58,7 +60,7 @@ func (c *console) monitorsOf(ctx context.Context, node futago.FacilityID) *monit
 	ctx, cancel := context.WithTimeout(ctx, statusLimit)
 	defer cancel()
 	page, err := reader.MonitorStatus(ctx, monitoring.Query{On: string(node), Limit: maxMonitors})
-	b := &monitorsBody{More: page.Next != ""}
+	b := &monitorsBody{More: page.Next != "", FileSystems: fileSystemsOf(page.Statuses)}
 	if err != nil {
 		b.Problem = asError(err)
 	}
@@ -93,7 +95,11 @@ type chart struct {
 	OfNode    monitoring.Threshold `json:"of_node"` // that of the items without their own
 	Lines     []*graphLine         `json:"lines"`
 
-	derived bool // from whether the check succeeded
+	// Minor says that it is shown only on request.
+	Minor bool `json:"minor,omitempty"`
+
+	check   string // the type
+	derived bool   // from whether the check succeeded
 }
 
 type graphLine struct {
@@ -136,7 +142,7 @@ func importance(s samples.Series) int {
 		return 3
 	case s.Metric == "used_percent":
 		return 0
-	case slices.Contains([]string{"latency_ms", "loss_percent", "in_bps", "out_bps", "load_per_cpu", "value"}, s.Metric):
+	case slices.Contains([]string{"latency_ms", "loss_percent", "in_bps", "out_bps", "busy_percent", "load_per_cpu", "value"}, s.Metric):
 		return 1
 	}
 	return 2
@@ -145,7 +151,7 @@ func importance(s samples.Series) int {
 // chooseSeries applies the parameters monitor, key and metric, and puts the important series first.
 func chooseSeries(all []samples.Series, v url.Values, siteMonitor string) []samples.Series {
 	monitor, key := v.Get("monitor"), v.Get("key")
-	all = slices.DeleteFunc(all, func(s samples.Series) bool {
+	all = slices.DeleteFunc(withoutHostUp(all), func(s samples.Series) bool {
 		return shownAsBar(s, siteMonitor) || monitor != "" && s.Monitor != monitor || key != "" && s.Key != key || v.Has("metric") && !slices.Contains(v["metric"], s.Metric)
 	})
 	slices.SortStableFunc(all, func(a, b samples.Series) int { return importance(a) - importance(b) })
@@ -162,7 +168,7 @@ func (g *graphs) arrange(all []samples.Series) (shown []samples.Series, lines []
 			continue
 		}
 		if !same {
-			last = &chart{Monitor: s.Monitor, Metric: s.Metric, derived: s.Type == monitoring.UpType}
+			last = &chart{Monitor: s.Monitor, Metric: s.Metric, check: s.Type, derived: s.Type == monitoring.UpType}
 			g.Charts = append(g.Charts, last)
 		}
 		l := &graphLine{Key: s.Key, Points: [][4]float64{}}
@@ -265,5 +271,9 @@ func (c *console) nodeGraphs(w http.ResponseWriter, r *http.Request, _ Caller) e
 	// They say more than the duration of their scrape, and less than Futago's own checks of the host.
 	first := slices.IndexFunc(g.Charts, func(ch *chart) bool { return ch.Metric != "used_percent" })
 	g.Charts = slices.Insert(g.Charts, max(first, 0), exported...)
+	g.dropConstantUp()
+	if !r.URL.Query().Has("monitor") && !r.URL.Query().Has("metric") {
+		g.foldMinor()
+	}
 	return writeJSON(w, g)
 }

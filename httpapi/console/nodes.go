@@ -151,7 +151,7 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 	b := nodeBody{Node: n, Access: accessOf(&n), Monitor: r.URL.Query().Get("monitor"), URL: templates.SiteURL(x, &n)}
 	part := r.Header.Get(partHeader)
 	headsSite := b.URL != "" && (part == "health" || part == "readings")
-	if part == "" || part == "monitors" || part == "agent" || headsSite {
+	if part == "" || part == "health" || part == "monitors" || part == "disks" || part == "agent" || headsSite {
 		b.Monitors = c.monitorsOf(r.Context(), id)
 		b.SiteMonitor = c.siteMonitor(r.Context(), id)
 	}
@@ -170,6 +170,7 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 			return err
 		}
 		b.Status, b.Alerts = open.status[id], open.where(func(a *alertRow) bool { return a.Node == string(id) })
+		b.Status = badgeOf(b.Status, b.Alerts, b.Monitors)
 	}
 	b.Scopes = slices.DeleteFunc(slices.Clone(x.ScopesOf(id)), repository.BuiltIn)
 	if agents, err := c.agents.get(r.Context()); err != nil {

@@ -91,4 +91,6 @@ var metricLabels = map[string]string{
 	"iowait_percent": "I/O wait", "steal_percent": "Steal", "load_per_cpu": "Load per CPU", "latency_ms": "Latency", "loss_percent": "Packet loss",
 	"in_bps": "Inbound", "out_bps": "Outbound", "errors_per_second": "Errors", "certificate_days": "Certificate validity", "status": "Status",
 	"uptime_seconds": "Uptime", "celsius": "Temperature", "offset_ms": "Clock offset", "up": "Up", "value": "Value",
+	"busy_percent": "Busy", "reads_per_second": "Reads", "writes_per_second": "Writes", "read_bytes_per_second": "Data read",
+	"write_bytes_per_second": "Data written", "failed": "Failed units", "missing": "Missing members",
 }

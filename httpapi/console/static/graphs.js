@@ -1,12 +1,12 @@
 "use strict";
 // Draws the graphs of a node with uPlot. The range and the monitor are in the URL; data-query has the page's defaults.
 (() => {
-  const root = document.getElementById("graphs"), note = document.getElementById("graphs-note");
+  const root = document.getElementById("graphs"), note = document.getElementById("graphs-note"), more = document.getElementById("graphs-more");
   if (!root) return;
   const dark = matchMedia("(prefers-color-scheme: dark)");
   const lightLines = ["#2f6fde", "#12998f", "#8a55d1", "#c2478f", "#5f7187", "#7d8f1c"];
   const darkLines = ["#6ea4ff", "#3fc9bd", "#b990f5", "#f08bc4", "#a3b1c4", "#bccf55"];
-  let height, plots = [], shown, request = 0;
+  let height, plots = [], shown, request = 0, unfolded = false;
 
   const { h, colour, quantity: format } = ui, spans = ["from", "to", "range"];
   const pad = (n) => String(n).padStart(2, "0");
@@ -157,17 +157,20 @@
   function draw(g) {
     shown = g;
     if (!root.clientWidth) return; // its tab is hidden
-    height = g.charts.length > 2 ? 160 : 250;
+    const charts = g.charts.filter((c) => unfolded || !c.minor);
+    more.hidden = !g.charts.some((c) => c.minor);
+    more.textContent = t(unfolded ? "Show fewer graphs" : "Show all graphs");
+    height = charts.length > 2 ? 160 : 250;
     drawSparklines(g);
     for (const u of plots) u.destroy();
     const colours = { text: colour("dim"), line: colour("line"), critical: colour("bad"), warning: colour("poor"), unknown: colour("fair") };
     const edit = (c) => () => root.dispatchEvent(new CustomEvent("threshold", { detail: c }));
-    const figures = g.charts.map((c) => h("figure", {}, h("figcaption", {}, h("b", {}, c.monitor), h("span", { className: "sub", title: c.metric }, c.label),
+    const figures = charts.map((c) => h("figure", {}, h("figcaption", {}, h("b", {}, c.monitor), h("span", { className: "sub", title: c.metric }, c.label),
       ...alertsOf(g, c).slice(0, root.dataset.query ? 0 : 1).map((a) => h("a", { className: "tag", href: `/alerts/${a.id}` }, t("alert {}", a.id))),
       c.editable && document.getElementById("threshold") && h("button", { className: "bare small push", value: `${c.monitor} ${c.metric}`, onclick: edit(c) }, ui.icon("pencil"), t("Threshold")))));
     root.style.minHeight = `${root.offsetHeight}px`; // keeps the scroll position
     root.replaceChildren(...figures);
-    plots = g.charts.map((c, i) => plot(g, c, figures[i], colours));
+    plots = charts.map((c, i) => plot(g, c, figures[i], colours));
     root.style.minHeight = "";
     note.textContent = !g.charts.length ? t("Nothing was measured in this period.")
       : t("Drag across a graph to zoom.") + (g.omitted ? " " + t("{} more series are not shown; choose a monitor above.", g.omitted) : "");
@@ -203,6 +206,7 @@
       zoom(shown.from + a, shown.to + b);
     }
   });
+  more.addEventListener("click", () => { unfolded = !unfolded; draw(shown); });
   addEventListener("popstate", load);
   root.addEventListener("outdated", load);
   dark.addEventListener("change", () => shown && draw(shown));

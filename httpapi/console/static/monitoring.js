@@ -63,16 +63,23 @@
     await ui.api("PATCH", objectPath("nodes", id), { inventory: { ...previous, ...inventory } });
     ui.toast(t("Accepted the device as node {}.", id));
   }
+  // useAddress replaces a node's first address, which its network checks use.
+  async function useAddress(id, address) {
+    const { reply: node } = await ui.api("GET", objectPath("nodes", id));
+    await ui.api("PATCH", objectPath("nodes", id), { addresses: [address, ...node.addresses.slice(1)] });
+    ui.toast(t("Node {} now has the address {}.", id, address));
+  }
   // removeCalendar leaves one that something else uses, or that the role may not remove.
   const removeCalendar = (name) => ui.api("DELETE", objectPath("calendars", name)).catch((e) => { if (e.status !== 409 && e.status !== 403) throw e; });
   document.addEventListener("click", async ({ target }) => {
-    const button = target.closest("[data-test], [data-end-silence], [data-accept]");
+    const button = target.closest("[data-test], [data-end-silence], [data-accept], [data-address]");
     if (!button) return;
-    const { test, node, endSilence, calendar, accept } = button.dataset;
+    const { test, node, endSilence, calendar, accept, address } = button.dataset;
     button.disabled = true;
     try {
       if (test) await testMonitor(test, node);
       if (accept) await acceptDevice(accept);
+      if (address) await useAddress(node, address);
       if (endSilence) {
         await ui.api("DELETE", objectPath("silences", endSilence));
         if (calendar) await removeCalendar(calendar);

@@ -212,6 +212,11 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       same("the certificate's end", fixed("#certificate time"), days == null ? [] : local(Date.parse(page.at) + days * 864e5).slice(0, 10));
       await bars();
       same("#uses", fixed("#uses dd").map((text) => text.replace(/ ms$/, "")).sort(), own.sort());
+      const host = checks.find((s) => s.host), disks = checks.flatMap((s) => s.items).filter((i) => i.size_bytes);
+      numbers("#uptime b, #cpus, #memory", host && [valueOf(host.items[0], "uptime_seconds"), host.host.cpus, host.host.memory_bytes]);
+      times("#uptime", host ? [host.host.booted_at] : []);
+      numbers(".file-systems td:not(.main)", words(".file-systems .main").map((key) => disks.find((i) => i.key === key)).map((i) => [valueOf(i, "used_percent"), valueOf(i, "free_bytes"), i.size_bytes]));
+      fixed(".host .system");
       times(".checks", checks.map((s) => s.at));
       times("#agent", agents.map((a) => a.since));
       numbers("#agent tr:nth-last-child(3)", agents.map((a) => seconds(a.clock_offset)));
