@@ -214,6 +214,13 @@ alerts-test: build ## faults: 1,000 alerts under faults: SEEDS=n FIRST=seed JOBS
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration -count=1 -timeout 0 -run TestAlertsUnderFaults -v \
 		-parallel $(or $(JOBS),2) -alertseeds $(or $(SEEDS),20) -first $(or $(FIRST),1)
 
+build/zabbix-agent2:
+	mkdir -p $@.new && cd $@.new && apt-get download -qq zabbix-agent2 && dpkg-deb -x ./*.deb . && mv ../$(@F).new ../$(@F)
+
+.PHONY: bench-agent
+bench-agent: deps build build/zabbix-agent2 ## bench: one agent with linux-host beside the node exporter and Zabbix agent 2, as root: MINUTES=10
+	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./packaging -run '^$$' -bench Agent -benchtime 1x -timeout 0 -minutes $(or $(MINUTES),10)
+
 .PHONY: bench-winrm
 bench-winrm: deps ## bench: CPU time of a command on simulated Windows hosts, beside pywinrm: HOSTS=200
 	$(GO) test ./manager -count=1 -v -run TestWinRMCost -winrmhosts $(or $(HOSTS),200)

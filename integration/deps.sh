@@ -90,6 +90,13 @@ if ! [ -x "$nfs/usr/sbin/rpc.nfsd" ]; then
 	unpack nfs-kernel-server "$nfs" || echo "$0: no NFS server for virtual machines; its test will say so" >&2
 fi
 
+# So is mdadm, whose installation would assemble this machine's arrays.
+mdadm=$(dirname "$0")/../build/mdadm
+if ! [ -x "$mdadm/sbin/mdadm" ]; then
+	(mkdir -p "$mdadm" && cd "$mdadm" && apt-get download -qq mdadm 2>/dev/null && dpkg-deb -x mdadm_*.deb . && rm mdadm_*.deb) ||
+		echo "$0: no mdadm for virtual machines; its test will say so" >&2
+fi
+
 # syslog-ng conflicts with rsyslog, so it is unpacked too.
 syslog_ng=$(dirname "$0")/../build/syslog-ng
 if ! [ -x "$syslog_ng/usr/sbin/syslog-ng" ]; then

@@ -16,7 +16,7 @@ import (
 )
 
 // shell runs a script in the repository's root and returns its output.
-func shell(t *testing.T, script string, env ...string) string {
+func shell(t testing.TB, script string, env ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "bash", "-euo", "pipefail", "-c", script)
 	cmd.Dir, cmd.Env = "..", append(os.Environ(), env...)

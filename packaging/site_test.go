@@ -17,7 +17,7 @@ import (
 // site is a cluster with further hosts, on which scripts run.
 type site struct {
 	*rig.Rig
-	t      *testing.T
+	t      testing.TB
 	source string
 	env    []string
 }
@@ -38,7 +38,7 @@ const prelude = `
 	set -x
 `
 
-func newSite(t *testing.T, hosts ...string) *site {
+func newSite(t testing.TB, hosts ...string) *site {
 	t.Helper()
 	tier.Lab(t)
 	binary := rig.Binary(t)

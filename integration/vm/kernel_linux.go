@@ -58,7 +58,7 @@ func (k kernel) order(names []string) (paths []string, err error) {
 			return nil
 		}
 		seen[name] = true
-		path, ok := k.modules[name]
+		path, ok := k.modules[strings.ReplaceAll(name, "-", "_")]
 		if !ok {
 			return fmt.Errorf("the kernel has no module %s", name)
 		}
