@@ -132,13 +132,14 @@ func TestMove(t *testing.T) {
 					by = by.peer()
 				}
 				term, stalls := c.leader().raft.CurrentTerm(), tier.WatchStalls(t)
-				if err := move(t, by, "second"); err != nil {
-					t.Error(err)
-				}
+				err := move(t, by, "second")
 				close(stop)
 				t.Logf("%d writes meanwhile", <-stopped)
 				if c.leader().raft.CurrentTerm() != term {
 					stalls.Blame(t, heartbeat/5, "the move caused an election")
+				}
+				if err != nil { // after an election, a move rightly breaks off
+					t.Fatal(err)
 				}
 				c.inForce(second)
 				first.SetDown(true)
