@@ -92,11 +92,14 @@ func TestLinuxHost_Kernel(t *testing.T) {
 		cmd.Env = append(os.Environ(), "MANAGER=futago", "DATA_A=/tmp/manager", "INBOX="+l.Addr().String())
 		cmd.Stdout, cmd.Stderr = os.Stdout, os.Stdout
 		if err := cmd.Run(); err != nil {
-			manager, _ := os.ReadFile("/tmp/manager.log") // it may not have started
-			agent, _ := os.ReadFile("/tmp/agent.log")
-			t.Fatalf("%v\n%s\n%s", err, manager, agent)
+			t.Fatal(err)
 		}
 	}
+	defer func() {
+		if tier.FailedOrLate(t) {
+			run(`tail -n 30 /tmp/manager.log /tmp/agent.log; m monitor status; m alerts`)
+		}
+	}()
 	run(healthyKernel)
 	run(breakKernel)
 	box.expect(toldWithin,
