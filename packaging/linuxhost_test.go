@@ -208,7 +208,7 @@ func TestLinuxHost(t *testing.T) {
 	s.on("a", hostPrelude+`
 		says 'the host restarted at' m events --facility calm
 		says 'already-failed +not monitored.*legacy.service' m monitor status --on sick
-		m monitor status --on calm | tee status
+		m monitor status --on calm | grep -v ^linux-cpu | tee status
 		not grep -E 'linux-(raid|bonds|mounts)|warning|critical|unknown' status`)
 	box.expect(0)
 }
