@@ -50,7 +50,7 @@ func (box *inbox) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 	for _, n := range m.Alerts {
 		line := fmt.Sprintf("%s %s %s [%s]: %s", n.Priority, n.Node, n.Name, n.Key, n.Message)
 		box.t.Log(time.Now().Format(time.TimeOnly), line)
-		if n.Name != "linux-cpu" { // the hosts share this machine's CPUs with other tests
+		if n.Node != "" && n.Name != "linux-cpu" { // the hosts and managers share this machine's CPUs with other tests
 			box.lines = append(box.lines, line)
 		}
 	}

@@ -33,6 +33,7 @@ const healthyKernel = `
 
 	grep -q ^futago: /etc/passwd || echo futago:x:65533:65533::/:/bin/false >>/etc/passwd
 	futago init --single --config /tmp/futago.toml --dir /tmp/manager --name plant1 --cluster 127.0.0.1:7701 --address 127.0.0.1:7700
+	sed -i "s/^profile = .*/&\nheartbeat = '5s'/" /tmp/futago.toml # for an emulated CPU
 	futago controller --config /tmp/futago.toml >/tmp/manager.log 2>&1 &
 	await m node set server --platform linux
 	m channel set - <<<"{name: ops, webhook: {url: 'http://$INBOX/'}}"
@@ -104,7 +105,7 @@ func TestLinuxHost_Kernel(t *testing.T) {
 	run(breakKernel)
 	box.expect(toldWithin,
 		`^critical server linux-raid \[md0\]: md0 is degraded, without loop1`,
-		`^warning server linux-bonds \[eth1\]: bond1 has lost its link eth1, and 1 of 3 are up`,
+		`^warning server linux-bonds \[eth1\]: link eth1 of bond1 is down, and 1 of 3 are up`,
 		`^critical server linux-disk \[/data\].*read-only`,
 		`^critical server linux-disk \[/gone\].*no longer mounted`,
 		`^warning server linux-mounts \[/mnt/nas\].*hangs`,
@@ -131,7 +132,7 @@ func runInMachine(t *testing.T) {
 		Run: "^" + t.Name() + "$", Files: files, Roots: unpacked, Limit: 20 * time.Minute,
 		Modules: []string{"loop", "raid1", "bonding", "nfsd", "nfsv4"},
 		Env:     []string{"highres=off", "norandmaps", "init_on_alloc=0", "GOMAXPROCS=1"},
-		Programs: strings.Fields("sh bash grep mkdir touch mount umount sleep hostname ip tail truncate " +
+		Programs: strings.Fields("sh bash grep sed mkdir touch mount umount sleep hostname ip tail truncate " +
 			"mkfs.ext4 losetup mdadm mount.nfs exportfs rpc.nfsd rpc.mountd"),
 	})
 }

@@ -4,6 +4,7 @@ package hostchecks
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/futago/futago/agent/internal/units"
 	"github.com/futago/futago/internal/failover/unitgraph"
@@ -63,4 +64,13 @@ func New(c *monitoring.Check, charset string, limits monitoring.Thresholds) moni
 		}
 		return r
 	}
+}
+
+// withShare returns a context that ends after a share of the time that ctx has left.
+func withShare(ctx context.Context, share float64) (context.Context, context.CancelFunc) {
+	deadline, limited := ctx.Deadline()
+	if !limited {
+		return context.WithCancel(ctx)
+	}
+	return context.WithTimeout(ctx, time.Duration(share*float64(time.Until(deadline))))
 }

@@ -96,7 +96,7 @@ func TestBonds(t *testing.T) {
 		t.Fatal(err)
 	}
 	monitoringtest.Expect(t, monitoringtest.Parse(t, "bonds: {}"), r,
-		`^eth0 ok .*\neth1 warning up=0 bond0 has lost its link eth1, and 1 of 4 are up\neth2 not monitored .*\neth3 not monitored`)
+		`^eth0 ok .*\neth1 warning up=0 link eth1 of bond0 is down, and 1 of 4 are up\neth2 not monitored .*\neth3 not monitored`)
 }
 
 func TestLargestPrograms(t *testing.T) {
@@ -108,7 +108,7 @@ func TestLargestPrograms(t *testing.T) {
 		"proc/4/stat", "4 (tiny)"+rest, "proc/4/statm", "9 2 1",
 	)
 	m := monitoringtest.Parse(t, "memory: {}, thresholds: {used_percent: {warning: 90}}")
-	for used, want := range map[float64]string{50: `^ok used_percent=50$`, 95: `^warning .*most is used by java \(\d+ MiB\), db\) 1 \(\d+ MiB\)$`} {
+	for used, want := range map[float64]string{50: `^ok used_percent=50$`, 95: `^warning .*used most by java \(\d+ MiB\), db\) 1 \(\d+ MiB\)$`} {
 		measure := func(context.Context) (monitoring.Result, error) {
 			return monitoring.Result{monitoring.Item{}.With("used_percent", used)}, nil
 		}

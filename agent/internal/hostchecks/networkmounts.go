@@ -13,12 +13,8 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 )
 
-const (
-	// maxNetworkMounts bounds the threads that hung mounts can hold.
-	maxNetworkMounts = 200
-	// answerMargin is the part of a check's timeout that is left for its result.
-	answerMargin = 10
-)
+// maxNetworkMounts bounds the threads that hung mounts can hold.
+const maxNetworkMounts = 200
 
 var networkTypes = []string{"nfs", "nfs4", "cifs", "smb3"}
 
@@ -52,11 +48,8 @@ type mountProber struct {
 var hostMounts = &mountProber{root: hostFiles, ask: askServer, probes: map[string]*mountProbe{}}
 
 func (mp *mountProber) check(ctx context.Context) (r monitoring.Result, _ error) {
-	if deadline, limited := ctx.Deadline(); limited {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)-time.Until(deadline)/answerMargin)
-		defer cancel()
-	}
+	ctx, cancel := withShare(ctx, 0.9) // the rest is for the result
+	defer cancel()
 	mounts, probes := mp.start(readMounts(mp.root))
 	for i, m := range mounts {
 		if i >= len(probes) {

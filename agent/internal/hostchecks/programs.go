@@ -25,6 +25,8 @@ func explained(measure measurement, limits monitoring.Thresholds, busiest func(c
 	return func(ctx context.Context) (monitoring.Result, error) {
 		r, err := measure(ctx)
 		if len(r) == 1 && limits.Reached(r[0]) {
+			ctx, cancel := withShare(ctx, 0.5) // on an overloaded host, the measurement matters more
+			defer cancel()
 			r[0].Busiest = busiest(ctx, hostFiles)
 		}
 		return r, err
@@ -38,10 +40,14 @@ type processUse struct {
 	ticks float64
 }
 
-func readProcesses(root fs.FS) map[string]processUse {
+// readProcesses returns none if its time runs out.
+func readProcesses(ctx context.Context, root fs.FS) map[string]processUse {
 	entries, _ := fs.ReadDir(root, "proc") // there is none outside Linux
 	all := map[string]processUse{}
 	for _, entry := range entries {
+		if ctx.Err() != nil {
+			return nil
+		}
 		pid := entry.Name()
 		if pid[0] < '0' || pid[0] > '9' {
 			continue
@@ -73,18 +79,19 @@ func parseStat(stat string) (p processUse, ok bool) {
 }
 
 func busiestOnCPU(ctx context.Context, root fs.FS) []monitoring.Program {
-	before, began := readProcesses(root), time.Now()
+	before, began := readProcesses(ctx, root), time.Now()
 	if len(before) == 0 {
 		return nil
 	}
-	pause := busySample
-	if deadline, limited := ctx.Deadline(); limited {
-		pause = min(pause, time.Until(deadline)/4)
+	pause, cancel := withShare(ctx, 0.5)
+	defer cancel()
+	select {
+	case <-pause.Done():
+	case <-time.After(busySample):
 	}
-	time.Sleep(pause)
 	capacity := time.Since(began).Seconds() * ticksPerSecond * float64(onlineCPUs(ctx))
 	shares := map[string]float64{}
-	for pid, p := range readProcesses(root) {
+	for pid, p := range readProcesses(ctx, root) {
 		used := p.ticks - before[pid].ticks
 		if used <= capacity { // more is the whole life of a child that has just ended
 			shares[p.name] = min(100, shares[p.name]+100*used/capacity)
@@ -94,10 +101,13 @@ func busiestOnCPU(ctx context.Context, root fs.FS) []monitoring.Program {
 }
 
 // largestInMemory counts only private memory, because what processes share would count once for each.
-func largestInMemory(_ context.Context, root fs.FS) []monitoring.Program {
+func largestInMemory(ctx context.Context, root fs.FS) []monitoring.Program {
 	const resident, shared = 1, 2
 	sizes := map[string]float64{}
-	for pid, p := range readProcesses(root) {
+	for pid, p := range readProcesses(ctx, root) {
+		if ctx.Err() != nil {
+			return nil
+		}
 		pages := strings.Fields(attribute(root, "proc", pid, "statm"))
 		if len(pages) <= shared {
 			continue

@@ -148,8 +148,8 @@ var (
 	})
 	BondLinkDown = fact.Declare(fact.Kind{
 		Code: "bond-link-down", Params: "bond link up links",
-		English:  "{bond} has lost its link {link}, and {up} of {links} are up",
-		Japanese: "{bond} のリンク {link} が切れました。{links} 本中 {up} 本が有効です",
+		English:  "link {link} of {bond} is down, and {up} of {links} are up",
+		Japanese: "{bond} のリンク {link} が切れています。{links} 本中 {up} 本が有効です",
 	})
 	BondLinkUp = fact.Declare(fact.Kind{
 		Code: "bond-link-up", Params: "bond link",
@@ -189,7 +189,7 @@ var (
 var (
 	Busiest = fact.Declare(fact.Kind{
 		Code: "busiest-programs", Params: "programs",
-		English:  "most is used by {programs}",
+		English:  "used most by {programs}",
 		Japanese: "使用量の多いプログラム: {programs}",
 	})
 	ProgramUses = fact.Declare(fact.Kind{
