@@ -135,9 +135,11 @@ func (c *jobsRemoveCmd) Run(e *env) error {
 
 // startArgs say what a session is of.
 type startArgs struct {
-	Unit futago.JobID      `arg:"" help:"Id of the unit."`
-	Job  futago.JobID      `arg:"" optional:"" help:"Only this job or net, ignoring its wait conditions."`
-	Set  map[string]string `help:"Values for the unit's input variables; a terminal prompts for missing ones. A=1;B=2 sets two, and A=1\\;B=2 one." placeholder:"NAME=VALUE"`
+	Unit        futago.JobID `arg:"" help:"Id of the unit."`
+	Job         futago.JobID `arg:"" optional:"" help:"Only this job or net, ignoring its wait conditions."`
+	Assignments []string     `name:"set" sep:"none" help:"Values for the unit's input variables; a terminal prompts for missing ones. A=1;B=2 sets two, and A=1\\;B=2 one." placeholder:"NAME=VALUE"`
+	// Set is filled from Assignments once the unit's secret variables are known.
+	Set map[string]string `kong:"-"`
 }
 
 type jobsPlanCmd struct {
@@ -213,6 +215,9 @@ func (c *jobsRunCmd) Run(e *env) error {
 	}
 	defer cl.Close()
 	if c.Day != nil {
+		if err := c.parseForDays(e, cl); err != nil {
+			return err
+		}
 		return c.runDays(e, cl)
 	} else if c.Time != "" || c.Trigger != "" {
 		return futago.Errorf(futago.CodeInvalid, "--time and --trigger need --day")

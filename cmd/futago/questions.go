@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"strings"
 
@@ -12,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/cmd/internal/program"
 )
 
 // complete has the person at the terminal answer what the unit asks. Whoever gives some
@@ -20,6 +22,9 @@ import (
 func (s *startArgs) complete(e *env, cl *client.Client) error {
 	u, err := cl.JobUnit(e.ctx, s.Unit)
 	if err != nil {
+		return err
+	}
+	if err := s.parse(e, &u); err != nil {
 		return err
 	}
 	terminal := term.IsTerminal(int(os.Stdin.Fd()))
@@ -35,9 +40,6 @@ func (s *startArgs) complete(e *env, cl *client.Client) error {
 	case !terminal:
 		return missing(open)
 	}
-	if s.Set == nil {
-		s.Set = map[string]string{}
-	}
 	in := bufio.NewReader(os.Stdin)
 	for i := range open {
 		text, err := answer(e.ctx, in, e.err, &open[i])
@@ -49,6 +51,37 @@ func (s *startArgs) complete(e *env, cl *client.Client) error {
 		}
 	}
 	return nil
+}
+
+// parse reads the --set flags. The unit says which values are secrets, and so are never split.
+func (s *startArgs) parse(e *env, u *futago.JobUnit) error {
+	var secrets []string
+	for _, v := range u.Variables {
+		if v.Type == futago.JobTypeSecret {
+			secrets = append(secrets, v.Name)
+		}
+	}
+	s.Set = map[string]string{}
+	for _, word := range s.Assignments {
+		values, err := program.Assignments(word, secrets, e.err)
+		if err != nil {
+			return futago.Errorf(futago.CodeInvalid, "--set").Wrap(err)
+		}
+		maps.Copy(s.Set, values)
+	}
+	return nil
+}
+
+// parseForDays reads the --set flags of a start that asks no questions.
+func (s *startArgs) parseForDays(e *env, cl *client.Client) error {
+	if len(s.Assignments) == 0 {
+		return nil
+	}
+	u, err := cl.JobUnit(e.ctx, s.Unit)
+	if err != nil {
+		return err
+	}
+	return s.parse(e, &u)
 }
 
 // missing names variables that have no value.
