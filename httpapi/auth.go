@@ -144,10 +144,10 @@ const (
 
 func newAuthenticator(o Options) *authenticator {
 	a := &authenticator{
-		o: o, throttle: newThrottle(o.Now), known: map[[32]byte]time.Time{}, checking: map[[32]byte]chan struct{}{},
-		directories: directoryCache{throttle: newThrottle(o.Now), lookups: make(chan struct{}, maxLookups)}, quiet: quiet.New(o.Now),
+		o: o, throttle: newThrottle(o.Now, tooManyPasswords), known: map[[32]byte]time.Time{}, checking: map[[32]byte]chan struct{}{},
+		directories: directoryCache{throttle: newThrottle(o.Now, tooManyPasswords), lookups: make(chan struct{}, maxLookups)}, quiet: quiet.New(o.Now),
 	}
-	a.sso = singleSignOn{a: a, throttle: newThrottle(o.Now), devices: newThrottle(o.Now)}
+	a.sso = singleSignOn{a: a, throttle: newThrottle(o.Now, tooManyRefusals), devices: newThrottle(o.Now, tooManyDeviceCodes)}
 	return a
 }
 

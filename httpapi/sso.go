@@ -36,7 +36,7 @@ const (
 type singleSignOn struct {
 	a *authenticator
 	// throttle bounds the requests that callers without credentials can cause at the provider.
-	// Each device code counts in devices as a wrong password would.
+	// Each device code counts in devices as a wrong password would, until it has signed a user in.
 	throttle, devices *throttle
 }
 
@@ -251,6 +251,9 @@ func (s singleSignOn) pollDevice(w http.ResponseWriter, r *http.Request) (sso.De
 	})
 	if errors.Is(err, sso.ErrPending) || errors.Is(err, sso.ErrSlowDown) {
 		return sso.DeviceLogin{SlowDown: errors.Is(err, sso.ErrSlowDown)}, nil
+	}
+	if err == nil {
+		s.devices.refund(r.RemoteAddr)
 	}
 	return sso.DeviceLogin{User: u.Name, Token: loginPrefix + secret, ExpiresAt: u.Expires}, err
 }

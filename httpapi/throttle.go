@@ -25,6 +25,8 @@ const (
 // count, so that an own account is of no help in guessing at others.
 type throttle struct {
 	now func() time.Time
+	// refusal says what a client has done too often.
+	refusal func(client netip.Prefix) *futago.Error
 
 	mu      sync.Mutex // guards everything below
 	clients map[netip.Prefix]*guesses
@@ -37,8 +39,29 @@ type guesses struct {
 	together int
 }
 
-func newThrottle(now func() time.Time) *throttle {
-	return &throttle{now: now, clients: map[netip.Prefix]*guesses{}}
+func newThrottle(now func() time.Time, refusal func(netip.Prefix) *futago.Error) *throttle {
+	return &throttle{now: now, refusal: refusal, clients: map[netip.Prefix]*guesses{}}
+}
+
+func tooManyPasswords(client netip.Prefix) *futago.Error {
+	return futago.Errorf(futago.CodeUnavailable, "too many wrong passwords from %s", client)
+}
+
+func tooManyRefusals(client netip.Prefix) *futago.Error {
+	return futago.Errorf(futago.CodeUnavailable, "too many refused sign-ins from %s", client)
+}
+
+func tooManyDeviceCodes(client netip.Prefix) *futago.Error {
+	return futago.Errorf(futago.CodeUnavailable, "too many unfinished sign-ins from %s", client)
+}
+
+// refund takes back one counted attempt, which has since succeeded.
+func (t *throttle) refund(remote string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if g := t.clients[clientOf(remote)]; g != nil {
+		g.wrong = max(g.wrong-1, 0)
+	}
 }
 
 // clientOf is the client behind a request's remote address. What has no
@@ -77,8 +100,7 @@ func (t *throttle) begin(remote string) (end func(wrong bool), err error) {
 	if g.wrong >= guessFree {
 		if wait := g.last.Add(time.Duration(g.wrong-guessFree+1) * guessWait).Sub(now); wait > 0 {
 			wait = wait.Round(time.Second) + time.Second
-			return nil, &busyError{wait: wait, err: futago.Errorf(futago.CodeUnavailable, "too many wrong passwords from %s", client).
-				WithAction("wait %s", wait)}
+			return nil, &busyError{wait: wait, err: t.refusal(client).WithAction("wait %s", wait)}
 		}
 	}
 	if g.together >= guessTogether || t.all >= guessAll {

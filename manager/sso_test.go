@@ -116,6 +116,16 @@ func TestSingleSignOn(t *testing.T) {
 	reply, _ := second.do(200, "POST", sso.DevicePollPath, code)
 	s.must(json.Unmarshal([]byte(reply), &login))
 	cli := remote{s, second.at, "Bearer " + login.Token}
+	for range 6 { // more than an address may leave unfinished
+		code, _ = second.do(200, "POST", sso.DevicePath, "")
+		second.do(200, "POST", sso.DevicePollPath, code)
+	}
+	for range 5 {
+		second.do(200, "POST", sso.DevicePath, "")
+	}
+	if got, _ := second.do(429, "POST", sso.DevicePath, ""); !strings.Contains(got, "unfinished sign-ins") {
+		t.Errorf("after five unused codes: %s", got)
+	}
 
 	s.mustStop(first.at)
 	admin.at = second.at
