@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -20,13 +21,22 @@ var slackErrors = []string{
 }
 
 // teamsError is how a connector of Teams reports a failure, with the status 200. It may name the real status.
-var teamsError = lazy.MustCompile(`(?s)^.*Teams endpoint returned HTTP error (\d{3})|^Webhook message delivery failed`)
+var teamsError = lazy.MustCompile(`(?s)^.*Teams endpoint returned HTTP error (\d{3})|^Webhook message delivery failed|^Summary or Text is required|^Bad payload received`)
 
 // knowsService reports whether a channel posts to a service whose replies are documented.
 // Other receivers may put anything into the body of a success.
 func (c *Channel) knowsService() bool {
 	hasPreset := c.Webhook != nil && c.Webhook.Preset != ""
 	return hasPreset || c.Alertmanager != nil
+}
+
+// isProxyNotice reports whether the reply of a chat or pager service is a sentence that is labelled as HTML.
+// Slack gives that label to its "ok", and home-made receivers of Alertmanager's webhooks to any text.
+func isProxyNotice(c *Channel, header http.Header, text string) bool {
+	isService := c.Webhook != nil && c.Webhook.Preset != "alertmanager"
+	isHTML := strings.HasPrefix(strings.ToLower(header.Get("Content-Type")), "text/html")
+	isSentence := len(strings.Fields(text)) > 1 && !json.Valid([]byte(text))
+	return isService && isHTML && isSentence
 }
 
 // judgeReply returns nil if a reply says that the message was accepted. It demands no particular
@@ -45,7 +55,7 @@ func judgeReply(c *Channel, res *http.Response) *Failure {
 	case !isSuccess:
 	case neighbour.IsPage(body):
 		err = errors.New("the receiver replied with a web page; check the URL, and whether a proxy asks for a sign-in")
-	case neighbour.ReportsError(body), slices.Contains(slackErrors, text):
+	case neighbour.ReportsError(body), slices.Contains(slackErrors, text), isProxyNotice(c, res.Header, text):
 	case ofTeams != nil && c.Webhook != nil && c.Webhook.Preset == "teams":
 		status, _ = strconv.Atoi(ofTeams[1]) // 0 if it names none
 	default:

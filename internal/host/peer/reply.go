@@ -9,6 +9,9 @@ import (
 // pageTags tell HTML from other XML, also where a page has no html or body element.
 var pageTags = []string{"<!doctype html", "<html", "<head", "<body", "<form", "<meta", "<script", "<h1", "<h2"}
 
+// errorFields are empty or 0 in the reply to a request that has succeeded.
+var errorFields = []string{"error", "errors", "errcode", "error_code"}
+
 // IsPage reports whether a reply is a web page, such as a proxy's sign-in form. The content type cannot
 // decide, because Slack labels its "ok" as HTML.
 func IsPage(body []byte) bool {
@@ -30,10 +33,11 @@ func ReportsError(body []byte) bool {
 			return value == "false"
 		}
 	}
-	return string(reply["status"]) == `"error"` || isSet(reply["error"]) || isSet(reply["errors"])
+	saysError := string(reply["status"]) == `"error"` || string(reply["result"]) == `"error"`
+	return saysError || slices.ContainsFunc(errorFields, func(name string) bool { return isSet(reply[name]) })
 }
 
 func isSet(value json.RawMessage) bool {
 	compact := string(bytes.Join(bytes.Fields(value), nil))
-	return !slices.Contains([]string{"", "null", "false", "0", `""`, "[]", "{}"}, compact)
+	return !slices.Contains([]string{"", "null", "false", "0", `"0"`, `""`, "[]", "{}"}, compact)
 }
