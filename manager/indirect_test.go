@@ -53,6 +53,9 @@ func checkIndirectAccess(t *testing.T, admin remote) {
 	for _, c := range []remote{team, watcher} {
 		for _, path := range []string{"alerts", "alerts/" + own, "/alerts?show=all", "/alerts/" + own} {
 			got := c.await(path, "web-deploy")
+			if c.authorization == team.authorization { // it may read the output
+				got = strings.ReplaceAll(got, "salary an-input", "")
+			}
 			listsWork := path == "/alerts/"+own // whose inputs were given by hand, and so are readable
 			showsInputs := strings.Contains(got, "an-input") && !listsWork
 			if showsInputs || strings.Contains(got, "payroll") || strings.Contains(got, "salary") {
@@ -64,6 +67,8 @@ func checkIndirectAccess(t *testing.T, admin remote) {
 		c.do(403, "POST", "alerts/operations", operation("acknowledge", foreign))
 	}
 	noJobs.do(403, "GET", "alerts/"+own, "")
+	team.await("alerts/"+own, "salary")
+	watcher.await("alerts/"+own, `"detail":"`+futago.Masked)
 
 	for _, c := range []remote{desk, watcher} {
 		c.do(403, "POST", "work/web-deploy/operate", `{"verb":"waive"}`)
@@ -89,10 +94,56 @@ func checkIndirectAccess(t *testing.T, admin remote) {
 	team.do(403, "PUT", "jobs/web-moved", strings.Replace(inside, `"id":"j"`, `"id":"other"`, 1))
 	team.do(200, "PUT", "jobs/web-moved", strings.Replace(inside, "exit 9", "exit 0", 1))
 
+	// The output of this work stays that of n1 when its unit moves.
+	admin.do(200, "PUT", "jobs/web-left", failingUnit("web-left", "n1"))
+	left := admin.fail("web-left")
+	admin.do(200, "PUT", "jobs/web-left", failingUnit("web-left", "n3"))
+	heir := admin.withRole("heir", `"permissions":{"alerts":"read","runs":"read","jobs":"read"},"scopes":["n3"],"units":["web-*"]`)
+	heir.await("alerts/"+left, `"detail":"`+futago.Masked)
+
 	admin.do(200, "PUT", "jobs/repair", `{"id":"repair","jobs":[{"id":"j","on":"n1","run":{"command":"true"}}]}`)
 	admin.do(200, "PUT", "channels/repair", `{"name":"repair","job":{"unit":"repair"}}`)
 	admin.withRole("tester", `"permissions":{"channels":"operate"}`).do(403, "POST", "channels/repair/test", "")
 	admin.withRole("starter", `"permissions":{"channels":"operate","jobs":"operate"}`).do(204, "POST", "channels/repair/test", "")
+}
+
+// checkIndirectStarts is the part of TestRouteAccess for objects that start a unit or a command.
+func checkIndirectStarts(admin remote) {
+	admin.do(200, "PUT", "jobs/repair", `{"id":"repair","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"j","approval":{"question":"q"}}]}`)
+	admin.do(200, "PUT", "channels/repair", `{"name":"repair","job":{"unit":"repair"}}`)
+	admin.do(200, "PUT", "channels/script", `{"name":"script","command":{"run":"true"}}`)
+	admin.do(200, "PUT", "channels/chat", `{"name":"chat","webhook":{"url":"http://127.0.0.1:1/"}}`)
+	editor := admin.withRole("editor", `"permissions":{"routes":"write","triggers":"write","channels":"read","jobs":"read"}`)
+	admin.withRole("own-unit", `"permissions":{"jobs":"operate"},"units":["repair"]`)
+	admin.withRole("other-unit", `"permissions":{"jobs":"operate"},"units":["other"]`)
+	starter, stranger := admin.s.withToken(admin.at, "editor,own-unit"), admin.s.withToken(admin.at, "editor,other-unit")
+
+	route := func(fields string) string { return `{"name":"r","alerts":["none"],` + fields + `}` }
+	editor.do(200, "PUT", "routes/r", route(`"channels":["chat"]`))
+	for _, c := range []remote{editor, stranger} {
+		c.do(403, "PUT", "routes/r", route(`"channels":["repair"]`))
+		c.do(403, "PUT", "routes/r", route(`"channels":["script"]`))
+		c.do(403, "PUT", "routes/r", route(`"channels":["chat"],"escalate":[{"after":"1m","channels":["repair"]}]`))
+	}
+	starter.do(200, "PUT", "routes/r", route(`"channels":["repair"]`))
+	editor.do(200, "PUT", "routes/r", route(`"channels":["repair"]`))
+	editor.do(200, "PUT", "routes/r", route(`"channels":["repair","chat"],"description":"d"`))
+	editor.do(403, "PUT", "routes/r", route(`"channels":["repair"],"repeat":"1m"`))
+	editor.do(403, "PATCH", "routes/r", `{"alerts":["*"]}`, "Content-Type", "application/merge-patch+json")
+	editor.do(200, "PUT", "routes/r", route(`"channels":["chat"]`))
+	admin.withRole("script-user", `"permissions":{"routes":"write","channels":"operate"}`).do(200, "PUT", "routes/r", route(`"channels":["script"]`))
+
+	const yearly = `{"name":"t","start":{"unit":"repair","variables":{"V":"a-secret"}},"schedule":{"cron":"0 0 1 1 *"}}`
+	editor.do(403, "PUT", "triggers/t", yearly)
+	stranger.do(403, "PUT", "triggers/t", yearly)
+	editor.do(404, "GET", "triggers/t", "")
+	starter.do(204, "PUT", "triggers/t", yearly)
+	editor.do(204, "PUT", "triggers/t", yearly)
+	editor.do(403, "PUT", "triggers/t", strings.Replace(yearly, "0 0 1 1", "0 0 2 1", 1))
+	editor.do(403, "PUT", "triggers/t", strings.Replace(yearly, "a-secret", "another", 1))
+	editor.do(204, "PUT", "triggers/t", strings.Replace(yearly, "{", `{"disabled":true,"description":"d",`, 1))
+	editor.do(403, "PUT", "triggers/t", yearly)
+	editor.do(204, "DELETE", "triggers/t", "")
 }
 
 func TestRemovedTokenGetsNoMoreOutput(t *testing.T) {

@@ -27,7 +27,8 @@ const statusFile = "testdata/route-statuses.txt"
 const (
 	otherReads = `/ /live /part/alarm /part/status /config /part/names /docs /docs/api /timeline /cluster /part/cluster
 		/events /events/1 /part/events /part/histogram /events.csv /alerts /alerts/999 /part/unhandled /wall /silences
-		/monitors /monitors/x /nodes /nodes/x /nodes/x/graphs /agents /runs/x /work /jobs /jobs/x /sessions /sessions/x
+		/monitors /monitors/x /nodes /nodes/x /nodes/x/graphs
+		/nodes/x/exception?monitor=x&action=ignore&key=k /nodes/x/exceptions /nodes/x/thresholds?monitor=x /agents /runs/x /work /jobs /jobs/x /sessions /sessions/x
 		/sessions/x/jobs/j /sessions/x/failures /reports /reports/jobs /editor /schedule /schedule/edit /schedule/preview
 		/dashboards /dashboards/x /part/availability /explore /explore/top /groups /groups/x /lb /guests /calendars
 		/calendars/x /profile /add /add/site /part/checklist /audit /metrics
@@ -147,6 +148,7 @@ func TestRouteAccess(t *testing.T) {
 	t.Parallel()
 	t.Run("direct", func(t *testing.T) { checkDirectAccess(t, newAdmin(t)) })
 	t.Run("indirect", func(t *testing.T) { checkIndirectAccess(t, newAdmin(t)) })
+	t.Run("starts", func(t *testing.T) { checkIndirectStarts(newAdmin(t)) })
 }
 
 func checkDirectAccess(t *testing.T, admin remote) {

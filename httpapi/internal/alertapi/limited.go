@@ -65,7 +65,7 @@ func (v limited) Alerts(ctx context.Context, q alert.Query) (page alert.Page, er
 		return p.Alerts, p.Next, err
 	}, func(a alert.Alert) bool { return seesAlert(r, a) })
 	for i := range list {
-		list[i] = readablePart(r, list[i])
+		list[i] = v.readablePart(ctx, r, list[i])
 	}
 	page.Alerts, page.Next = list, q.Cursor
 	return page, err
@@ -80,11 +80,11 @@ func (v limited) Alert(ctx context.Context, id uint64) (alert.Alert, error) {
 	if err == nil && !seesAlert(r, a) {
 		return alert.Alert{}, r.Deny("access alert %d", id)
 	}
-	return readablePart(r, a), err
+	return v.readablePart(ctx, r, a), err
 }
 
 // readablePart removes from an alert what the role could not read at its source.
-func readablePart(r access.Reach, a alert.Alert) alert.Alert {
+func (v limited) readablePart(ctx context.Context, r access.Reach, a alert.Alert) alert.Alert {
 	a.HideParents(r.Covers)
 	if a.Source != alert.FromPrometheus && !r.Grants("nodes", access.Read) { // they may be a node's variables
 		a.HideLabels()
@@ -96,10 +96,14 @@ func readablePart(r access.Reach, a alert.Alert) alert.Alert {
 		a.Affects.Units = access.Filter(a.Affects.Units, r.HasUnit)
 	}
 	a = redact.AlertInputs(r.Role, a)
-	if readsOutput(r, futago.JobID(a.Unit)) {
+	reads := readsOutput(r, futago.JobID(a.Unit))
+	if reads && r.Scopes == nil {
 		return a
 	}
-	a.Detail, a.Earlier = "", slices.Clone(a.Earlier)
+	if a.Detail != "" && (!reads || !v.ranWithinScopes(ctx, r, &a)) {
+		a.Detail = futago.Masked
+	}
+	a.Earlier = slices.Clone(a.Earlier) // they do not say where they ran
 	for i := range a.Earlier {
 		a.Earlier[i].Detail = ""
 	}
@@ -109,11 +113,26 @@ func readablePart(r access.Reach, a alert.Alert) alert.Alert {
 // readsOutput reports whether a role may read a unit's last lines, which can come from any of its nodes
 // and from any unit that it starts.
 func readsOutput(r access.Reach, unit futago.JobID) bool {
-	if !r.Grants("jobs", access.Read) || !r.Grants("runs", access.Read) || r.Scopes != nil {
+	if !r.Grants("jobs", access.Read) || !r.Grants("runs", access.Read) {
 		return false
 	}
-	r.Role = &access.Role{Units: r.Units} // run_as limits no reading
-	return r.Units == nil || r.CheckStored(unit) == nil
+	unlimited := r.Units == nil && r.Scopes == nil
+	return unlimited || forReading(r).CheckStored(unit) == nil
+}
+
+// ranWithinScopes reports whether the session of a job alert ran only on the role's nodes. Its unit may have moved since.
+func (v limited) ranWithinScopes(ctx context.Context, r access.Reach, a *alert.Alert) bool {
+	if a.Session == "" || r.CheckTargets(a.Affects.Nodes...) != nil {
+		return false
+	}
+	unit, err := v.jobs.All.SessionUnit(ctx, a.Session)
+	return err == nil && forReading(r).CheckUnit(unit) == nil
+}
+
+// forReading drops run_as, which limits no reading.
+func forReading(r access.Reach) access.Reach {
+	r.Role = &access.Role{Units: r.Units, Scopes: r.Scopes}
+	return r
 }
 
 func (v limited) OperateAlerts(ctx context.Context, a subject.Actor, op alert.Operation) error {

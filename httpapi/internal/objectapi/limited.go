@@ -111,7 +111,15 @@ func ownsSilence(r access.Reach, doc json.RawMessage) bool {
 }
 
 // ChangeObjects lets a limited role change only its own silences. It can write no other declared kind.
+// A route needs the right to what it starts.
 func (v limited) ChangeObjects(ctx context.Context, a subject.Actor, k resource.Kind, c resource.Change) ([]resource.Object, error) {
+	if k == alert.Routes {
+		for _, doc := range c.Set {
+			if err := v.checkRouteStarts(ctx, doc); err != nil {
+				return nil, err
+			}
+		}
+	}
 	if k != alert.Silences || !v.Role.Limited() {
 		return v.next.ChangeObjects(ctx, a, k, c)
 	}
@@ -161,6 +169,9 @@ func (v limited) SetTriggers(ctx context.Context, a subject.Actor, list []futago
 	for _, t := range list {
 		if err := cmp.Or(v.CheckStoredTrigger(ctx, t.Name), v.CheckTrigger(ctx, t)); err != nil {
 			return nil, fmt.Errorf("trigger %s: %w", t.Name, err)
+		}
+		if err := v.checkTriggerStarts(ctx, a, t); err != nil {
+			return nil, err
 		}
 	}
 	return v.next.SetTriggers(ctx, a, list)
