@@ -37,6 +37,8 @@ linters:
       forbid:
         - pattern: ^fmt\.Print(f|ln)?$
           msg: "write to an io.Writer that was passed in"
+    misspell:
+      ignore-rules: [exportfs] # a command of the NFS server
     revive:
       rules:
         - name: blank-imports
