@@ -75,7 +75,7 @@ var scenes = map[string]func(*scene){
 		remounted.ReadOnly = true
 		c.hitsManagers() // as a fault of shared storage does
 		c.answers(remounted)
-		c.tells(alert.Unknown)
+		c.tells(alert.Critical)
 		c.answers(part("/"))
 		c.tells(alert.OK)
 	},
