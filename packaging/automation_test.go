@@ -184,6 +184,14 @@ end
 	says LISTED tofu plan -replace futago_node.plain
 	not tofu plan -replace futago_node.plain
 	not tofu plan -replace futago_node.shop
+	printf 'resource "futago_template" "app" {\nname = "app"\nmonitors = [{ name = "app-port", tcp = { port = 9 } }]\n}\n' >app.tf
+	apply
+	m monitor add app plain
+	says 'monitor app-port' tofu plan -replace futago_template.app
+	not tofu plan -replace futago_template.app
+	m monitor drop app plain
+	rm app.tf
+	apply
 
 	: a plan has the errors of the apply
 	cp more.tf valid

@@ -13,8 +13,9 @@ import (
 )
 
 type templateUpdateCmd struct {
-	Name  string `arg:"" help:"Name of the template."`
-	Force bool   `help:"Remove a monitor that the template no longer has, even if a route or another object names it."`
+	Name    string `arg:"" help:"Name of the template."`
+	Force   bool   `help:"Remove a monitor that the template no longer has, even if a route or another object names it."`
+	Restore bool   `help:"Also create the template's monitors that were removed."`
 	dryRunFlag
 }
 
@@ -23,7 +24,7 @@ func (c *templateUpdateCmd) Run(e *env) error {
 	query := url.Values{"dry_run": {strconv.FormatBool(c.DryRun)}, "force": {strconv.FormatBool(c.Force)}}
 	e.written.WantsChanges = true
 	return call(e, func(cl *client.Client, out *templates.UpdateOutcome) error {
-		return cl.Do(e.ctx, http.MethodPost, templates.UpdatesPath+"?"+query.Encode(), newKey(), templates.TemplateUpdate{Template: c.Name}, out)
+		return cl.Do(e.ctx, http.MethodPost, templates.UpdatesPath+"?"+query.Encode(), newKey(), templates.TemplateUpdate{Template: c.Name, Restore: c.Restore}, out)
 	}, func(t *tabwriter.Writer, done templates.UpdateOutcome) {
 		report := e.written.Report
 		if report.Effect == effect.Unchanged {

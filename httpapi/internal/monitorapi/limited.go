@@ -74,8 +74,8 @@ func (v limited) UseTemplate(ctx context.Context, a subject.Actor, in templates.
 	return v.next.UseTemplate(ctx, a, in)
 }
 
-func (v limited) UpdateTemplate(ctx context.Context, a subject.Actor, name string) (templates.UpdateOutcome, error) {
-	return v.next.UpdateTemplate(ctx, a, name)
+func (v limited) UpdateTemplate(ctx context.Context, a subject.Actor, in templates.TemplateUpdate) (templates.UpdateOutcome, error) {
+	return v.next.UpdateTemplate(ctx, a, in)
 }
 
 func (v limited) IssueCallURL(ctx context.Context, name string, req monitoring.CallURLRequest) (string, error) {

@@ -74,7 +74,7 @@ func templateRoutes(r routes) {
 	}
 	rest.Errors(&update, http.StatusNotFound)
 	rest.Handle(r, update, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[templates.TemplateUpdate]) (templates.UpdateOutcome, error) {
-		return monitors.UpdateTemplate(ctx, r.Actor(ctx), in.Body.Template)
+		return monitors.UpdateTemplate(ctx, r.Actor(ctx), in.Body)
 	})
 }
 
@@ -111,7 +111,7 @@ func planTemplate(ctx context.Context, c rest.Caller, in *templatePlanInput) (no
 	if err != nil {
 		return none, err
 	}
-	t, err := templates.Find(all, in.Template)
+	t, err := templates.FindFor(all, site, in.Template, &request)
 	if err != nil {
 		return none, err
 	}

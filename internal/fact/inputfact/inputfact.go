@@ -143,8 +143,36 @@ var (
 	})
 	MemberMissing = fact.Declare(fact.Kind{
 		Code: "template-monitor-missing", Params: "on monitor template",
-		English:  "{on} lacks monitor {monitor} of template {template}, and does not get it back",
-		Japanese: "{on} にはテンプレート {template} の監視 {monitor} がなく、再作成もされません",
+		English:        "{on} lacks monitor {monitor} of template {template}, and does not get it back",
+		Advice:         "to restore it, run futago template update {template} --restore",
+		Japanese:       "{on} にはテンプレート {template} の監視 {monitor} がなく、再作成もされません",
+		JapaneseAdvice: "復元するには futago template update {template} --restore を実行してください",
+	})
+	MemberContinues = fact.Declare(fact.Kind{
+		Code: "template-monitor-renamed", Params: "monitor template on name",
+		English:        "monitor {monitor} is now your own, and the check of template {template} on {on} continues as {name}",
+		Advice:         "add {name} to the routes and silences that name {monitor}, or remove it if you meant to move the check",
+		Japanese:       "監視 {monitor} はサイト独自の監視になり、{on} に対するテンプレート {template} のチェックは {name} として継続します",
+		JapaneseAdvice: "{monitor} を指定しているルートとサイレンスに {name} を追加してください。チェックを移動する意図だった場合は削除してください",
+	})
+	MemberHasSecrets = fact.Declare(fact.Kind{
+		Code: "template-monitor-has-secrets", Params: "monitor on template",
+		English:        "monitor {monitor} checks {on} for template {template}, and its secrets cannot move to another name",
+		Advice:         "give your monitor another name, or remove {monitor} first to end that check",
+		Japanese:       "監視 {monitor} はテンプレート {template} の監視として {on} をチェックしており、そのシークレットは別の名前に移動できません",
+		JapaneseAdvice: "監視に別の名前を付けるか、先に {monitor} を削除してそのチェックを終了してください",
+	})
+	ValuesDiscarded = fact.Declare(fact.Kind{
+		Code: "values-discarded", Params: "template parameter targets",
+		English:        "this change of template {template} discards the values of parameter {parameter} for {targets}",
+		Advice:         "to set them again, run futago monitor add {template} NODE --set NAME=VALUE",
+		Japanese:       "テンプレート {template} のこの変更により、{targets} のパラメーター {parameter} の値は失われます",
+		JapaneseAdvice: "設定し直すには futago monitor add {template} NODE --set NAME=VALUE を実行してください",
+	})
+	ExceptionsDiscarded = fact.Declare(fact.Kind{
+		Code: "exceptions-discarded", Params: "template monitor targets",
+		English:  "this change of template {template} removes monitor {monitor} with its overrides and settings for {targets}",
+		Japanese: "テンプレート {template} のこの変更により、監視 {monitor} は {targets} のオーバーライドと設定ごと削除されます",
 	})
 	DependencyStays = fact.Declare(fact.Kind{
 		Code: "dependency-stays", Params: "dependency template",

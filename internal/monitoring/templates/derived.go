@@ -39,6 +39,13 @@ func (f *Files) SetTemplates(own []Template, stored Site) {
 	slices.SortFunc(f.Available, func(a, b Available) int { return cmp.Compare(a.Name, b.Name) })
 }
 
+// Displace renames the templates' monitors in the stored site whose names the files take. It comes before [Files.SettleOrigins].
+func (f *Files) Displace(stored *Site) (err error) {
+	f.displaced, err = Displace(f.Available, stored, f.Monitors)
+	f.Stored = NewSurvey(f.Stored.all, *stored)
+	return err
+}
+
 // SettleOrigins gives the files' monitors and dependencies the origins that they will be stored with.
 func (f *Files) SettleOrigins(stored Site) {
 	before := map[string]*origin.TemplateOrigin{}
@@ -52,13 +59,36 @@ func (f *Files) SettleOrigins(stored Site) {
 	Adopt(f.Available, stored, f.Monitors)
 	for i := range f.Monitors {
 		m := &f.Monitors[i]
-		m.From = origin.Settle(m.Name, m.From, before[monitorPath(m.Name)])
+		settled := origin.Settle(m.Name, m.From, before[monitorPath(m.Name)])
+		if settled != nil || m.From == nil || m.From.Name != "" { // an empty origin must reach the manager
+			m.From = settled
+		}
 	}
+	f.addUnknownVersions()
 	stored.Monitors = slices.Concat(f.Monitors, stored.Monitors)
 	AdoptDependencies(stored, f.Dependencies)
 	for i := range f.Dependencies {
 		d := &f.Dependencies[i]
 		d.From = origin.Settle(d.Name, d.From, before[dependencyPath(d.Name)])
+	}
+}
+
+// addUnknownVersions gives the files' templates a definition for each version that the files' monitors name and
+// the cluster has never had. It has only those monitors' members, so the others count as new.
+func (f *Files) addUnknownVersions() {
+	for name, versions := range versionsInUse(f.Monitors) {
+		t, stored := Lookup(f.Available, name), Lookup(f.Stored.all, name)
+		for _, version := range versions {
+			known := version == "" || version == t.Version || version == stored.Version || stored.Versions[version] != nil
+			if known || !f.followed[name] {
+				continue
+			}
+			base := t.Template
+			base.Monitors = slices.DeleteFunc(slices.Clone(base.Monitors), func(member Member) bool {
+				return !slices.ContainsFunc(f.Monitors, func(m monitoring.Monitor) bool { return m.From.Owner() == name && m.From.Member == member.Name })
+			})
+			t.addVersion(version, &base)
+		}
 	}
 }
 
@@ -122,6 +152,7 @@ func (f *Files) Derive(s *Site) (Writes, error) {
 			return Writes{}, err
 		}
 	}
+	d.addDisplaced()
 	for i := range s.Monitors {
 		name := s.Monitors[i].Name
 		if d.changed[name] && !slices.Contains(d.out.Removals, monitorPath(name)) {
@@ -139,6 +170,33 @@ type derivation struct {
 	out              Writes
 }
 
+// addDisplaced writes the monitors that have given up their names, unless they are pruned, and the dependencies that name them.
+func (d *derivation) addDisplaced() {
+	for i := range d.displaced.Monitors {
+		renamed := &d.displaced.Monitors[i]
+		stays := slices.ContainsFunc(d.site.Monitors, func(m monitoring.Monitor) bool { return m.Name == renamed.Name && m.From != nil })
+		if !stays {
+			continue
+		}
+		d.changed[renamed.Name] = true
+		d.out.Warnings = append(d.out.Warnings, d.displaced.Warnings[i])
+		t := Lookup(d.Available, renamed.From.Template)
+		next := t.dependencyIn(d.displaced.Dependencies, renamed.On)
+		if next == nil || d.inFiles[dependencyPath(next.Name)] || d.prunesDependency(t.Name, renamed.On) {
+			continue
+		}
+		planned := t.dependencyIn(d.out.Dependencies, renamed.On) != nil || slices.Contains(d.out.Removals, dependencyPath(next.Name))
+		if !planned {
+			d.out.Dependencies = append(d.out.Dependencies, *next)
+		}
+	}
+}
+
+// prunesDependency reports whether a template's dependency on a node or scope goes, unless a file defines it.
+func (d *derivation) prunesDependency(template string, on futago.FacilityID) bool {
+	return d.Prune && d.Dependencies != nil && !d.sparedTargets(d.Stored.find(template))[on]
+}
+
 func (d *derivation) derive(a *Available) error {
 	p := a.planner(*d.site)
 	given := d.givenTo(p)
@@ -150,8 +208,7 @@ func (d *derivation) derive(a *Available) error {
 	}
 	var overridden []string
 	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
-		outdated := slices.ContainsFunc(p.currentOn(on), func(m *monitoring.Monitor) bool { return p.baseOf(m) != &p.Template })
-		if d.followed[a.Name] && outdated {
+		if d.followed[a.Name] && p.outdatedOn(on) {
 			kept, err := d.follow(a, on)
 			if err != nil {
 				return err
@@ -199,11 +256,11 @@ func (d *derivation) follow(a *Available, on futago.FacilityID) (kept []string, 
 	plan.NameClearedUses()
 	outcome := plan.UpdateOutcome(*d.site, a.Version)
 	definesSome := d.defines(a.Name, on)
-	wins := func(path string) bool { return d.inFiles[path] || definesSome && d.Prune } // pruning leaves only the files' own
+	wins := func(path string) bool { return d.inFiles[path] }
 	kept = slices.DeleteFunc(slices.Concat(outcome.Added, outcome.Changed, outcome.Removed), func(path string) bool { return !wins(path) })
 	plan.Monitors = slices.DeleteFunc(plan.Monitors, func(m monitoring.Monitor) bool { return wins(monitorPath(m.Name)) })
 	plan.Removals = slices.DeleteFunc(plan.Removals, wins)
-	prunesDependency := d.Prune && d.Dependencies != nil && !d.sparedTargets(d.Stored.find(a.Name))[on]
+	prunesDependency := d.prunesDependency(a.Name, on)
 	plan.Dependencies = slices.DeleteFunc(plan.Dependencies, func(next alert.Dependency) bool { return prunesDependency || wins(dependencyPath(next.Name)) })
 	for i := range plan.Monitors {
 		d.changed[plan.Monitors[i].Name] = true
@@ -220,19 +277,24 @@ func (d *derivation) follow(a *Available, on futago.FacilityID) (kept []string, 
 
 // warnOfEdits names what was changed by hand in the monitors of a node or scope, and stays.
 func (d *derivation) warnOfEdits(p *planner, on futago.FacilityID) {
-	base := p.baseOn(on)
+	base := p.baseOn(on).withNamesOf(&p.Template)
+	stored := d.Stored.find(p.Name)
 	values := p.valuesOn(base, on)
 	for i := range base.Monitors {
 		member := &base.Monitors[i]
 		m := p.installed[on][member.Name]
-		if m == nil && !d.defines(p.Name, on) {
+		existed := stored != nil && stored.installed[on][member.Name] != nil
+		if m == nil && (existed || !d.defines(p.Name, on)) {
 			d.out.warn(inputfact.MemberMissing.New(on, member.Name, p.Name))
 		}
 		if m == nil || d.inFiles[monitorPath(m.Name)] {
 			continue
 		}
 		edited := p.editsOf(m, values)
-		added := slices.DeleteFunc(slices.Clone(m.Overrides), func(o monitoring.Override) bool { return p.installed[o.On] != nil && exempts(o.On)(o) })
+		added := slices.DeleteFunc(slices.Clone(m.Overrides), func(o monitoring.Override) bool {
+			rejoins := on == p.shared() && d.wished(p.Name, o.On) && p.through(o.On) == "" // which ends its exemption
+			return exempts(o.On)(o) && (p.installed[o.On] != nil || rejoins)
+		})
 		if len(added) != len(member.Overrides) {
 			edited = append(edited, "overrides")
 		}

@@ -22,8 +22,9 @@ type Files struct {
 	Index  *repository.Index
 	// Available are the templates after the files are applied.
 	Available []Available
-	// Repository is empty if the directory has no such file.
-	Repository futago.Repository
+	// Repository is empty if the directory has no such file, and HasRepository is then false.
+	Repository    futago.Repository
+	HasRepository bool
 	// Monitors and Dependencies are those of the files. Dependencies is nil if they have no file.
 	Monitors     []monitoring.Monitor
 	Dependencies []alert.Dependency
@@ -39,6 +40,8 @@ type Files struct {
 	listed map[futago.FacilityID]nodeSet
 	// defined finds the templates' monitors in the files.
 	defined Survey
+	// displaced are the templates' monitors whose names the files take.
+	displaced Writes
 }
 
 // Read takes the templates out of the nodes, and returns the repository in its stored form. Templates
@@ -115,7 +118,7 @@ func (f *Files) setVariables(n *futago.Node) error {
 
 // stays reports whether a node exists after the files are applied.
 func (f *Files) stays(node futago.FacilityID) bool {
-	return f.inFile[node] || !f.Prune || len(f.inFile)+len(f.Repository.Scopes) == 0
+	return f.inFile[node] || !f.Prune || !f.HasRepository
 }
 
 // wished reports whether a node lists a template.
@@ -242,8 +245,39 @@ func (f *Files) Spared() map[resource.Target]bool {
 				spared[target] = true
 			}
 		}
+		for _, monitors := range p.installed {
+			for _, m := range monitors {
+				if f.implies(m) {
+					spared[resource.Target{Class: monitoring.Monitors.Class, Name: m.Name}] = true
+				}
+			}
+		}
 	}
 	return spared
+}
+
+// implies reports whether a template's stored monitor follows from the files, although they define only others on
+// its target. Either it has given up its name, or the files' template gained it after their monitors were exported.
+func (f *Files) implies(m *monitoring.Monitor) bool {
+	t := Lookup(f.Available, m.From.Template)
+	var written map[string]*monitoring.Monitor
+	if p := f.defined.find(t.Name); p != nil {
+		written = p.installed[m.On]
+	}
+	if !t.has(m.From.Member) || written[m.From.Member] != nil {
+		return false
+	}
+	if m.From.Former != "" {
+		isScope := slices.ContainsFunc(f.Repository.Scopes, func(s futago.Scope) bool { return s.ID == m.On })
+		isShared := m.On == t.shared() && len(f.byNodes(t.Name)) > 0
+		return f.stays(m.On) || isScope || isShared || repository.BuiltIn(m.On)
+	}
+	for _, other := range written {
+		if other.From.Version == m.From.Version || other.From.Version == t.Version {
+			return false
+		}
+	}
+	return f.followed[t.Name] && written != nil
 }
 
 // sparedTargets returns the nodes and scopes whose objects from a stored template pruning leaves. p may be nil.

@@ -57,6 +57,11 @@ func (p *planner) baseOn(on futago.FacilityID) *Template {
 	return base
 }
 
+// outdatedOn reports whether a monitor of a node or scope comes from another definition.
+func (p *planner) outdatedOn(on futago.FacilityID) bool {
+	return slices.ContainsFunc(p.currentOn(on), func(m *monitoring.Monitor) bool { return p.baseOf(m) != &p.Template })
+}
+
 // definitionOn returns the template in the terms of a node's or scope's monitors. It has their
 // members, and the current parameters with the fields that those set in them.
 func (p *planner) definitionOn(on futago.FacilityID) *Template {
@@ -64,6 +69,7 @@ func (p *planner) definitionOn(on futago.FacilityID) *Template {
 	if base == &p.Template {
 		return base
 	}
+	base = base.withNamesOf(&p.Template)
 	t := *base
 	t.Parameters = slices.Clone(p.Parameters)
 	for i, parameter := range t.Parameters {
@@ -77,16 +83,28 @@ func (p *planner) definitionOn(on futago.FacilityID) *Template {
 
 // follow plans the monitors and the dependency of one node or scope from the current definition.
 func (p *planner) follow(on futago.FacilityID) error {
-	old := p.baseOn(on)
+	old := p.baseOn(on).withNamesOf(&p.Template)
 	values, uses := p.valuesOn(old, on), p.usesOn(old, on)
 	wanted, err := p.fill(on, p.known(values))
 	if err != nil {
 		return err
 	}
+	p.warnOfParameters(old, on, values, uses)
+	lost := map[string]exceptions{}
+	for member, stored := range p.installed[on] {
+		if !p.has(member) {
+			lost[member] = p.exceptionsOf(stored)
+		}
+	}
+	for member, name := range old.renamedMembers(&p.Template) {
+		if p.installed[on][name] == nil {
+			lost[member] = lost[member].moveTo(&wanted[p.member(name)])
+		}
+	}
 	names := map[string]string{}
 	for i := range wanted {
 		m, member := &wanted[i], wanted[i].Name
-		if old.has(member) && p.installed[on][member] == nil {
+		if old.has(member) && p.installed[on][member] == nil && !p.restores {
 			p.warn(inputfact.MemberMissing.New(on, member, p.Name))
 			continue
 		}
@@ -96,9 +114,11 @@ func (p *planner) follow(on futago.FacilityID) error {
 		names[member] = m.Name
 	}
 	p.followDependency(old, on, names)
-	for _, member := range slices.Sorted(maps.Keys(p.installed[on])) {
-		if !p.has(member) {
-			p.removeMember(p.installed[on][member], values)
+	for _, member := range slices.Sorted(maps.Keys(lost)) {
+		stored := p.installed[on][member]
+		if stored != nil {
+			p.removeMember(stored, values)
+			p.warnOfLost(stored, lost[member])
 		}
 	}
 	p.followed[on] = true
@@ -149,7 +169,7 @@ func (p *planner) usesOn(t *Template, on futago.FacilityID) map[futago.FacilityI
 
 // unedited returns what a stored monitor's own version of the template made of it, or nil if that is not known.
 func (p *planner) unedited(stored *monitoring.Monitor, values map[string]string) *monitoring.Monitor {
-	base := p.baseOf(stored)
+	base := p.baseOf(stored).withNamesOf(&p.Template)
 	i := base.member(stored.From.Member)
 	list, err := base.fill(stored.On, base.known(values))
 	if i < 0 || err != nil {
@@ -171,6 +191,9 @@ func (p *planner) rewrite(i int, m *monitoring.Monitor, values map[string]string
 		return err
 	}
 	m.From = p.originOf(member, m.Name)
+	if stored != nil {
+		m.From.Former = stored.From.Former
+	}
 	for _, node := range slices.Sorted(maps.Keys(uses)) {
 		p.moveValues(i, stored, m, uses[node])
 	}
@@ -200,7 +223,7 @@ func (p *planner) moveValues(i int, stored, m *monitoring.Monitor, byParameter m
 	var before map[string]string
 	after := p.valuesOf(i, byParameter.Values)
 	if stored != nil {
-		base := p.baseOf(stored)
+		base := p.baseOf(stored).withNamesOf(&p.Template)
 		before = base.valuesOf(base.member(stored.From.Member), byParameter.Values)
 		if maps.Equal(before, after) {
 			return

@@ -67,6 +67,7 @@ func (p *Plan) Outcome() TemplateOutcome {
 // TemplateUpdate asks that a template's monitors follow its newest version.
 type TemplateUpdate struct {
 	Template string `json:"template" maxLength:"64" example:"ping"`
+	Restore  bool   `json:"restore,omitempty" doc:"Also create the template's monitors that were removed."`
 }
 
 // UpdateOutcome is what an update did. Its lists have paths below /api/v1/.

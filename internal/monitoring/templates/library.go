@@ -206,6 +206,24 @@ func Find(all []Available, name string) (*Available, error) {
 	return &all[i], nil
 }
 
+// WithRemoved returns the templates, and the removed ones that have left monitors. Nodes can still pause and drop those.
+func WithRemoved(all []Available, monitors []monitoring.Monitor) []Available {
+	for _, name := range slices.Sorted(maps.Keys(versionsInUse(monitors))) {
+		if !Lookup(all, name).Exists() {
+			all = append(slices.Clip(all), *Removed(name))
+		}
+	}
+	return all
+}
+
+// FindFor returns the template of a request, which may be a removed one unless the request applies it.
+func FindFor(all []Available, s Site, name string, r *Request) (*Available, error) {
+	if !r.Applies() {
+		all = WithRemoved(all, s.Monitors)
+	}
+	return Find(all, name)
+}
+
 func unknownTemplate(all []Available, name string) error {
 	refusal := invalidf("template %.64q does not exist", name)
 	var names []string

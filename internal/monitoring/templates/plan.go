@@ -99,6 +99,8 @@ type planner struct {
 
 	// wished reports that the requests come from the nodes' lists of templates.
 	wished bool
+	// restores reports that following also creates the members that were removed.
+	restores bool
 	// own reports that the request has values for fields, which the shared scope must not get.
 	own bool
 	// copies reports that a node which joins gets copies of the monitors for these values.
@@ -456,7 +458,7 @@ func (p *planner) install(u Use, whole bool) (err error) {
 
 // writeMonitors plans a node's or scope's monitors from the template, and returns their names.
 func (p *planner) writeMonitors(on futago.FacilityID, values map[string]string) (written []string, _ error) {
-	if p.baseOn(on) != &p.Template { // the nodes' values and the dependency move to the current members
+	if p.outdatedOn(on) { // the nodes' values and the dependency move to the current members
 		warnings := p.Warnings
 		if err := p.follow(on); err != nil {
 			return nil, err
@@ -476,6 +478,7 @@ func (p *planner) writeMonitors(on futago.FacilityID, values map[string]string) 
 		m.From = p.originOf(member, m.Name)
 		old := p.current(member, on)
 		if old != nil {
+			m.From.Former = old.From.Former
 			keepExceptions(&m, old)
 			resource.EachSecret(&old.Check, func(field, _ string) { p.warnf("monitor %s loses its secret %s", m.Name, field) })
 		}

@@ -12,6 +12,8 @@ import (
 type Goal struct {
 	// Follow are the nodes and scopes whose monitors take the template's definition, and keep the site's edits.
 	Follow []futago.FacilityID
+	// Restore also gives them the members that were removed there.
+	Restore bool
 	// Nodes has the use that each node is to have. A nil one ends it.
 	Nodes map[futago.FacilityID]*Usage
 	// Command changes a part of some uses, or is nil.
@@ -30,6 +32,7 @@ type Usage struct {
 // templates and futago apply, and touches only the objects whose origin is the template.
 func Reconcile(s Site, t *Available, goal Goal) (Plan, error) {
 	p := t.planner(s)
+	p.restores = goal.Restore
 	for _, on := range goal.Follow {
 		if err := p.follow(on); err != nil {
 			return Plan{}, fmt.Errorf("template %s on %s: %w", t.Name, on, err)
@@ -66,6 +69,11 @@ func (a *Available) Plan(s Site, r Request) (Plan, error) {
 // Follow is [Reconcile] for a new definition, which all the template's monitors take.
 func (a *Available) Follow(s Site) (Plan, error) {
 	return Reconcile(s, a, Goal{Follow: slices.Sorted(maps.Keys(a.monitorsIn(s.Monitors)))})
+}
+
+// Restore is [Available.Follow], and also creates the members that were removed.
+func (a *Available) Restore(s Site) (Plan, error) {
+	return Reconcile(s, a, Goal{Follow: slices.Sorted(maps.Keys(a.monitorsIn(s.Monitors))), Restore: true})
 }
 
 func (p *planner) command(r Request) error {

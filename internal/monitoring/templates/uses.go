@@ -30,6 +30,7 @@ func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, e
 	s = s.WithOrigins(all)
 	places := append(slices.Clone(s.Index.ScopesOf(id)), id, futago.ScopeAll)
 	s.Monitors = slices.DeleteFunc(slices.Clone(s.Monitors), func(m monitoring.Monitor) bool { return !slices.Contains(places, m.On) })
+	all = WithRemoved(all, s.Monitors)
 	list := []AppliedTemplate{}
 	for i := range all {
 		p := all[i].planner(s)

@@ -16,6 +16,7 @@ type TemplateOrigin struct {
 	Member     string   `json:"member,omitempty" doc:"The monitor's name in the template."`
 	Name       string   `json:"name,omitempty" doc:"The name that the template gave it. A copy under another name is the site's own."`
 	Version    string   `json:"version,omitempty" doc:"The version of the template that the monitor was made from."`
+	Former     string   `json:"former,omitempty" doc:"The name that it had until a monitor of the site's own took that name."`
 	Candidates []string `json:"candidates,omitempty" doc:"Instead of template: the templates that may have created it in an earlier release."`
 }
 
@@ -35,7 +36,7 @@ func (o *TemplateOrigin) Validate() error {
 	if len(o.Candidates) > maxCandidates {
 		return futago.Errorf(futago.CodeInvalid, "from: is not a valid origin").WithAction("remove it")
 	}
-	for _, name := range slices.Concat([]string{o.Template, o.Member, o.Name, o.Version}, o.Candidates) {
+	for _, name := range slices.Concat([]string{o.Template, o.Member, o.Name, o.Version, o.Former}, o.Candidates) {
 		if name != "" && !futago.FacilityID(name).Valid() {
 			return futago.Errorf(futago.CodeInvalid, "from: %q is not a valid name", name)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
@@ -260,6 +261,7 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 	}
 	var changed []object
 	for _, b := range c.batches(c.inOrder(p.differing[c.kind]), p.pending) {
+		b.assumed = append(b.assumed, p.foreseen(c.section)...)
 		objects, err := p.validate(ctx, c.section, b)
 		if err != nil {
 			return err
@@ -271,6 +273,7 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 		p.note(c.section, o.name, c.stored[o.name].doc, o.doc)
 	}
 	for _, b := range c.batches(changed, p.missing) {
+		b.assumed = append(b.assumed, p.foreseen(c.section)...)
 		p.writes = append(p.writes, step{c.file(), func(ctx context.Context, key string) error {
 			_, err := c.send(ctx, p.client, key, b, false)
 			return err
@@ -279,6 +282,19 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 	for _, name := range c.extra {
 		p.note(c.section, name, c.stored[name].doc, nil)
 		p.removals = append(p.removals, removal{c.section, name})
+	}
+	return nil
+}
+
+// foreseen returns the assumptions that tell the manager what else the plan does for the objects of a section.
+func (p *Plan) foreseen(s section) []resource.Target {
+	t := &p.templates
+	if s.kind == monitoring.Monitors && templates.Recorded(t.Available) && len(t.Index.Nodes(futago.ScopeAll)) > 0 {
+		return []resource.Target{templates.Planned}
+	}
+	routes := p.differing[alert.Routes]
+	if s.info.Class == alert.ClassChannel && len(routes) > 0 {
+		return []resource.Target{{Class: alert.Routes.Class, Name: routes[0].name}}
 	}
 	return nil
 }

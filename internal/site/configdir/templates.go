@@ -113,12 +113,13 @@ func (p *Plan) readTemplates(ctx context.Context, files map[string][]byte) error
 		return nil
 	}
 	t := &p.templates
+	t.HasRepository = has(repositoryFile)
 	t.Prune, t.derived, t.removed = p.prune, map[resource.Kind][]object{}, targets{}
 	stored, err := p.fetchSite(ctx, has(repositoryFile))
 	if err != nil {
 		return err
 	}
-	if err := p.readTemplateFiles(files, stored); err != nil {
+	if err := p.readTemplateFiles(files, &stored); err != nil {
 		return err
 	}
 	if has(repositoryFile) {
@@ -152,14 +153,14 @@ func (p *Plan) fetchSite(ctx context.Context, needsNodes bool) (s templates.Site
 }
 
 // readTemplateFiles reads the templates, the monitors, the dependencies and the repository.
-func (p *Plan) readTemplateFiles(files map[string][]byte, stored templates.Site) (err error) {
+func (p *Plan) readTemplateFiles(files map[string][]byte, stored *templates.Site) (err error) {
 	t := &p.templates
 	if text, given := files[fileOf(templates.Templates)]; given {
 		own, err := yamljson.Read[templates.Template](text)
 		if err != nil {
 			return fmt.Errorf("%s: %w", p.source(fileOf(templates.Templates)), err)
 		}
-		t.SetTemplates(own, stored)
+		t.SetTemplates(own, *stored)
 	}
 	if err := t.readMonitors(files[fileOf(monitoring.Monitors)]); err != nil {
 		return fmt.Errorf("%s: %w", p.source(fileOf(monitoring.Monitors)), err)
@@ -168,7 +169,10 @@ func (p *Plan) readTemplateFiles(files map[string][]byte, stored templates.Site)
 		list, _ := yamljson.Read[alert.Dependency](text) // the comparison reports a mistake
 		t.Dependencies = append([]alert.Dependency{}, list...)
 	}
-	t.settleOrigins(stored)
+	if err := t.Displace(stored); err != nil {
+		return fmt.Errorf("%s: %w", p.source(fileOf(monitoring.Monitors)), err)
+	}
+	t.settleOrigins(*stored)
 	if text, given := files[repositoryFile]; given {
 		t.Repository, err = yamljson.ReadOne[futago.Repository](text)
 	}

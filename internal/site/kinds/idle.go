@@ -28,7 +28,8 @@ func init() {
 // idleChannel warns of a channel on a site without routes.
 func idleChannel(ctx context.Context, c resource.Catalog, channel *notify.Channel) string {
 	routes, err := c.Reader.Scan(ctx, alert.Routes.Class, record.Range{Limit: 1})
-	if err != nil || len(routes) > 0 || channel.Heartbeat != nil {
+	expectsRoute := slices.ContainsFunc(resource.RequestOf(ctx).Assumed, func(t resource.Target) bool { return t.Class == alert.Routes.Class })
+	if err != nil || len(routes) > 0 || expectsRoute || channel.Heartbeat != nil {
 		return ""
 	}
 	return "no alert reaches it until a route names it (futago route set)"

@@ -145,7 +145,7 @@ type Monitors interface {
 	// UseTemplate applies, pauses, resumes or drops a template, in one log entry.
 	UseTemplate(ctx context.Context, a Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error)
 	// UpdateTemplate has a template's monitors follow its newest version, in one log entry.
-	UpdateTemplate(ctx context.Context, a Actor, name string) (templates.UpdateOutcome, error)
+	UpdateTemplate(ctx context.Context, a Actor, in templates.TemplateUpdate) (templates.UpdateOutcome, error)
 	// TemplateOwners says which templates each node owns.
 	TemplateOwners(ctx context.Context) (templates.Survey, error)
 

@@ -43,6 +43,8 @@ type templateChange struct {
 	// before is the site without the change.
 	before  templateSite
 	options resource.Change
+	// restores says that the members which were removed are created again.
+	restores bool
 	// repository removes the scope of a removed template, or is nil.
 	repository *command.ChangeRepository
 }
@@ -92,7 +94,8 @@ func (e Editor) newTemplateChange(ctx context.Context) (t templateChange, err er
 }
 
 // UpdateTemplate has a template's monitors follow its newest version, in one entry.
-func (e Editor) UpdateTemplate(ctx context.Context, name string) (out templates.UpdateOutcome, _ error) {
+func (e Editor) UpdateTemplate(ctx context.Context, in templates.TemplateUpdate) (out templates.UpdateOutcome, _ error) {
+	name := in.Template
 	if e.version() < clusterversion.V7 {
 		if err := e.Require(ctx, clusterversion.V7); err != nil {
 			return out, err
@@ -111,6 +114,7 @@ func (e Editor) UpdateTemplate(ctx context.Context, name string) (out templates.
 			return plan{}, futago.Errorf(futago.CodeNotFound, "template %q does not exist", name).WithAction("see futago template list")
 		}
 		next := installed.Updated(t.before.Monitors)
+		t.restores = in.Restore
 		planned, err := t.follow(ctx, next)
 		if err != nil {
 			return plan{}, err
@@ -182,7 +186,11 @@ func (t *templateChange) declare(ctx context.Context, next *templates.Available,
 func (t *templateChange) follow(ctx context.Context, next *templates.Available) (templates.Plan, error) {
 	s := t.before.Site
 	s.Monitors, s.Dependencies = t.overlay.planned(s)
-	planned, err := next.Follow(s)
+	follow := next.Follow
+	if t.restores {
+		follow = next.Restore
+	}
+	planned, err := follow(s)
 	if err != nil {
 		return planned, err
 	}

@@ -100,9 +100,12 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		catalog := Of(e.Replica, e.Keys)
 		catalog.Now = e.Now()
 		p.batch, out, err = catalog.Plan(ctx, k, c)
-		p.notes, p.removal = append(kept, out.Notes...), c.Remove != ""
+		p.notes, p.removal = append(kept.Warnings, out.Notes...), c.Remove != ""
 		for _, t := range request.RemovedToo {
 			p.batch.Writes = append(p.batch.Writes, record.Doc{Class: t.Class, Name: t.Name})
+		}
+		if err == nil && len(kept.Monitors) > 0 {
+			err = e.addDisplaced(ctx, &p, &kept)
 		}
 		if err == nil && k == templates.Templates && !repeated {
 			err = e.followTemplates(ctx, &p)

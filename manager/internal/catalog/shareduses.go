@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
@@ -13,10 +14,10 @@ import (
 
 // keepUses lets a write of a template's shared monitor leave the nodes alone that it does not name.
 // A patch and a write with If-Match build on the stored list, so they are taken as they are. A new monitor
-// from an earlier release gets its origin. It returns warnings.
-func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Change) (notes []string, _ error) {
+// from an earlier release gets its origin. It returns warnings, and the templates' monitors that must give up their names.
+func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Change) (w templates.Writes, _ error) {
 	if k != monitoring.Monitors || len(c.Set) == 0 {
-		return nil, nil
+		return w, nil
 	}
 	list := make([]monitoring.Monitor, len(c.Set))
 	for i, doc := range c.Set {
@@ -24,7 +25,12 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 	}
 	s, err := readSite(ctx, e.Replica.Records(), e.Replica.Machine.Index(private.Key{}), e.version())
 	if err != nil {
-		return nil, err
+		return w, err
+	}
+	if !slices.Contains(c.Assumed, templates.Planned) {
+		if w, err = templates.Displace(s.all, &s.Site, list); err != nil {
+			return w, err
+		}
 	}
 	if templates.Recorded(s.all) {
 		templates.Adopt(s.all, s.Site, list)
@@ -34,10 +40,22 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 	whole := c.IfMatch != "" || request.Merged || request.ListsAllUses
 	c.Set = slices.Clone(c.Set)
 	for i := range list {
-		notes = append(notes, survey.Revise(&list[i], whole)...)
+		w.Warnings = append(w.Warnings, survey.Revise(&list[i], whole)...)
 		c.Set[i] = withExceptions(c.Set[i], &list[i])
 	}
-	return notes, nil
+	return w, nil
+}
+
+// addDisplaced adds the templates' monitors that have given up their names to the plan of the write that took them.
+func (e Editor) addDisplaced(ctx context.Context, p *plan, w *templates.Writes) error {
+	o := e.newOverlay(e.Replica.Machine.Index(private.Key{}), futago.RepositoryChange{})
+	if err := o.add(p.batch, resource.Outcome{}, nil); err != nil {
+		return err
+	}
+	options := resource.Change{MayWrite: resource.RequestOf(ctx).MayWrite, By: e.By}
+	err := o.addWrites(ctx, w, options)
+	p.batch = o.batch
+	return err
 }
 
 // withExceptions returns a monitor's JSON with the uses, overrides and origin of m, if they differ from its own.
@@ -49,7 +67,7 @@ func withExceptions(doc json.RawMessage, m *monitoring.Monitor) json.RawMessage 
 		return doc
 	}
 	addsOverrides := len(m.Overrides) > len(sent.Overrides)
-	addsOrigin := m.From != nil && sent.From == nil
+	addsOrigin := m.From != nil && (sent.From == nil || sent.From.Template != m.From.Template)
 	hasUses := m.Uses != nil || sent.Uses != nil
 	if !addsOverrides && !addsOrigin && !hasUses {
 		return doc

@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
@@ -34,6 +35,8 @@ func (o *owners) running() (list []string) {
 			o.Must(err)
 			switch {
 			case !enabled || m.Disabled:
+			case own.TCP != nil && slices.ContainsFunc(m.Overrides, func(o monitoring.Override) bool { return o.On == node && !o.Disabled }):
+				list = append(list, check(node, int(own.TCP.Port))+withOverride)
 			case own.TCP != nil:
 				list = append(list, check(node, int(own.TCP.Port)))
 			default:
@@ -75,9 +78,11 @@ func (e *editing) newPort() int {
 func (e *editing) memberName() string { return pick(e.rand, "port", "service", "ssh-port") }
 
 func (e *editing) revised(d definition) definition {
-	switch e.rand.IntN(4) {
+	switch e.rand.IntN(5) {
 	case 0:
 		d.member = e.memberName()
+	case 2:
+		d.parameter = pick(e.rand, "port", "tcp_port", "number")
 	case 1:
 		d.second = pick(e.rand, 0, e.newPort())
 	default:
@@ -86,13 +91,13 @@ func (e *editing) revised(d definition) definition {
 	return d
 }
 
-func valuesOf(node futago.FacilityID, u modelUse) futago.TemplateValues {
+func (d definition) valuesOf(node futago.FacilityID, u modelUse) futago.TemplateValues {
 	values := futago.TemplateValues{}
 	if node == copiedNode {
 		values["confirm"] = "3"
 	}
 	if u.port != 0 {
-		values["port"] = futago.TemplateValue(fmt.Sprint(u.port))
+		values[d.parameter] = futago.TemplateValue(fmt.Sprint(u.port))
 	}
 	return values
 }
@@ -102,7 +107,7 @@ func (e *editing) listOf(node futago.FacilityID) futago.Node {
 	n := futago.Node{ID: node, Templates: futago.NodeTemplates{}}
 	for name, t := range e.templates {
 		if u, uses := t.uses[node]; uses {
-			n.Templates[name] = valuesOf(node, u)
+			n.Templates[name] = t.valuesOf(node, u)
 		}
 	}
 	return n
@@ -114,7 +119,7 @@ func (e *editing) swap(node futago.FacilityID, mayDrop bool) {
 		t := e.templates[name]
 		switch choice := e.rand.IntN(4); {
 		case choice == 0:
-			t.use(node, modelUse{pick(e.rand, 0, e.newPort()), t.uses[node].paused})
+			t.use(node, modelUse{pick(e.rand, 0, e.newPort()), t.uses[node].paused, t.uses[node].overridden})
 		case choice == 1 && mayDrop:
 			t.drop(node)
 		}
@@ -132,7 +137,7 @@ func (e *editing) command(name string, node futago.FacilityID) string {
 	switch action {
 	case templates.Set:
 		u.port = pick(e.rand, u.port, e.newPort())
-		values = valuesOf(node, u)
+		values = t.valuesOf(node, u)
 	case templates.Pause, templates.Resume:
 		u.paused = action == templates.Pause
 	case templates.Drop:
@@ -200,22 +205,113 @@ func (e *editing) apply(edited string, node futago.FacilityID) string {
 	}
 	nodes, _ := json.Marshal(r)
 	files := map[string][]byte{"repository.yaml": nodes, "templates.yaml": []byte(strings.Join(docs, "\n"))}
-	plan, err := configdir.PlanFiles(e.Context(), e.api, files, prune)
-	e.Must(err)
-	e.Must(plan.Apply(e.Context()))
-	again, err := configdir.PlanFiles(e.Context(), e.api, files, prune)
-	e.Must(err)
-	for _, c := range again.Changes {
-		e.Errorf("a second apply changes %s from %s to %s", c.Object, c.Before, c.After)
-	}
+	e.applyTwice(e.api, files, prune)
 	return fmt.Sprint("prune=", prune, " ", string(nodes), docs)
+}
+
+func (o *owners) applyTwice(api *client.Client, files map[string][]byte, prune bool) {
+	o.Helper()
+	plan, err := configdir.PlanFiles(o.Context(), api, files, prune)
+	o.Must(err)
+	o.Must(plan.Apply(o.Context()))
+	again, err := configdir.PlanFiles(o.Context(), api, files, prune)
+	o.Must(err)
+	for _, c := range again.Changes {
+		o.Errorf("a second apply changes %s from %s to %s", c.Object, c.Before, c.After)
+	}
+}
+
+func (o *owners) update(in templates.TemplateUpdate) string {
+	o.Helper()
+	warnings, err := o.request(func(ctx context.Context) error {
+		_, err := o.Editor().UpdateTemplate(ctx, in)
+		return err
+	})
+	o.Must(err)
+	return warnings
+}
+
+func (o *owners) removeMonitor(name string) {
+	o.Helper()
+	_, err := o.Editor().Change(o.Context(), monitoring.Monitors, func(context.Context) (resource.Change, error) { return resource.Change{Remove: name}, nil })
+	o.Must(err)
+}
+
+// clash writes a monitor for another target over one of a template's, through the API or a file. It may remove it again.
+func (e *editing) clash(template string, node futago.FacilityID) string {
+	stored := slices.DeleteFunc(e.monitors(), func(m monitoring.Monitor) bool { return m.From.Owner() != template || m.On == node })
+	if len(stored) == 0 {
+		return "no monitor"
+	}
+	old, port := pick(e.rand, stored...), e.newPort()
+	from, _ := json.Marshal(pick(e.rand, nil, old.From))
+	doc := fmt.Sprintf(`{"name":%q,"on":%q,"tcp":{"port":%d},"from":%s}`, old.Name, node, port, from)
+	if e.rand.IntN(2) == 0 {
+		e.warned(e.setMonitor(doc, ""), "continues as")
+		e.setMonitor(doc, "")
+	} else {
+		e.applyTwice(e.api, map[string][]byte{"monitors.yaml": []byte(doc)}, false)
+	}
+	if e.rand.IntN(2) == 0 {
+		e.removeMonitor(old.Name)
+		return doc + " and its removal"
+	}
+	e.others = append(e.others, check(node, port))
+	return doc
+}
+
+// override gives a node other limits in the first shared check.
+func (e *editing) override(name string, node futago.FacilityID) {
+	t := e.templates[name]
+	u, uses := t.uses[node]
+	if !uses || u.overridden || node == copiedNode {
+		return
+	}
+	var o monitoring.Override
+	e.Must(json.Unmarshal(fmt.Appendf(nil, `{"on":%q,"thresholds":{"latency_ms":{"warning":5}}}`, node), &o))
+	for _, m := range e.monitors() {
+		if string(m.On) == name && int(m.TCP.Port) == t.shared.port {
+			m.Overrides = append(m.Overrides, o)
+			doc, _ := json.Marshal(&m)
+			e.setMonitor(string(doc), "*")
+		}
+	}
+	u.overridden = true
+	t.uses[node] = u
+}
+
+// addToExport applies files that define all the templates' monitors, and in which one template has a further member.
+func (e *editing) addToExport(edited string) string {
+	if e.templates[edited].second != 0 {
+		return "it has both members"
+	}
+	var definitions, monitors []string
+	for _, name := range slices.Sorted(maps.Keys(e.templates)) {
+		t := e.templates[name]
+		e.update(templates.TemplateUpdate{Template: name})
+		if name == edited {
+			t.second = e.newPort()
+		}
+		t.follow()
+		definitions = append(definitions, t.json(name))
+	}
+	for _, m := range e.monitors() {
+		if e.prunes || e.templates[m.From.Owner()] != nil {
+			doc, _ := json.Marshal(&m)
+			monitors = append(monitors, string(doc))
+		}
+	}
+	files := map[string][]byte{"templates.yaml": []byte(strings.Join(definitions, "\n")), "monitors.yaml": []byte(strings.Join(monitors, "\n"))}
+	e.applyTwice(e.api, files, e.prunes)
+	return fmt.Sprint(definitions)
 }
 
 // step makes one edit, and describes it.
 func (e *editing) step() string {
 	name, node := pick(e.rand, slices.Sorted(maps.Keys(e.templates))...), pick(e.rand, modelNodes...)
 	t, site := e.templates[name], declared{owners: e.owners}
-	what := pick(e.rand, "command", "command", "command", "list", "list", "set", "set", "declare", "update", "copy", "scope", "by hand", "by hand", "disable", "apply", "apply", "apply")
+	what := pick(e.rand, "command", "command", "command", "list", "list", "set", "set", "declare", "update", "copy", "scope", "by hand", "by hand", "disable",
+		"apply", "apply", "apply", "clash", "clash", "override", "override", "export")
 	var detail string
 	switch what {
 	case "command":
@@ -234,12 +330,14 @@ func (e *editing) step() string {
 			t.follow()
 		}
 	case "update":
-		_, err := e.request(func(ctx context.Context) error {
-			_, err := e.Editor().UpdateTemplate(ctx, name)
-			return err
-		})
-		e.Must(err)
+		e.update(templates.TemplateUpdate{Template: name})
 		t.follow()
+	case "clash":
+		detail = e.clash(name, node)
+	case "override":
+		e.override(name, node)
+	case "export":
+		detail = e.addToExport(name)
 	case "copy":
 		if len(e.templates) < 3 {
 			e.addTemplate(name+"-copy"+fmt.Sprint(len(e.templates)), t.definition)
@@ -267,7 +365,7 @@ func editAtRandom(o *owners, seed uint64, steps int, prunes bool) {
 	e := editing{owners: o, rand: rand.New(rand.NewPCG(seed, 7)), api: o.connect(), prunes: prunes}
 	e.model = model{templates: map[string]*modelTemplate{}, others: o.running()}
 	o.edit(importing(`{nodes: [{id: a}, {id: b}, {id: k}, {id: c}], scopes: [{id: S, nodes: [c]}]}`, false))
-	e.addTemplate("own", definition{member: "port", port: e.newPort()})
+	e.addTemplate("own", definition{member: "port", parameter: "port", port: e.newPort()})
 	for i := range steps {
 		o.Logf("step %d: %s", i, e.step())
 		got, want := o.running(), e.checks()

@@ -1,6 +1,7 @@
 package catalog_test
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -18,10 +19,10 @@ const (
 
 var modelNodes = []futago.FacilityID{"a", "b", copiedNode}
 
-// definition is a template with one or two TCP checks. The parameter port sets that of the first.
+// definition is a template with one or two TCP checks. Its parameter sets the port of the first.
 type definition struct {
-	member string
-	port   int
+	member, parameter string
+	port              int
 	// second is the port of the other check, or 0.
 	second int
 }
@@ -31,13 +32,15 @@ func (d definition) json(name string) string {
 	if d.second != 0 {
 		monitors += fmt.Sprintf(`,{"name":"second","confirm":2,"tcp":{"port":%d}}`, d.second)
 	}
-	return fmt.Sprintf(`{"name":%q,"down":%q,"monitors":[%s],"parameters":[{"name":"port","sets":["%[2]s.tcp.port"]},{"name":"confirm","sets":["%[2]s.confirm"]}]}`,
-		name, d.member, monitors)
+	return fmt.Sprintf(`{"name":%q,"down":%q,"monitors":[%s],"parameters":[{"name":%[4]q,"sets":["%[2]s.tcp.port"]},{"name":"confirm","sets":["%[2]s.confirm"]}]}`,
+		name, d.member, monitors, d.parameter)
 }
 
 type modelUse struct {
 	port   int // 0 without a value of its own
 	paused bool
+	// overridden says that the first check has an override for the node.
+	overridden bool
 }
 
 type modelTemplate struct {
@@ -56,6 +59,8 @@ type model struct {
 }
 
 func check(node futago.FacilityID, port int) string { return fmt.Sprint(node, " tcp ", port) }
+
+const withOverride = " with an override"
 
 func (t *modelTemplate) use(node futago.FacilityID, u modelUse) {
 	t.uses[node] = u
@@ -91,12 +96,13 @@ func (t *modelTemplate) hasSharingNodes() bool {
 	return slices.ContainsFunc(slices.Collect(maps.Keys(t.uses)), func(id futago.FacilityID) bool { return id != copiedNode })
 }
 
-func (d *definition) checks(node futago.FacilityID, ownPort int, firstDisabled bool) (list []string) {
-	if ownPort == 0 {
-		ownPort = d.port
+func (d *definition) checks(node futago.FacilityID, u modelUse, firstDisabled bool) (list []string) {
+	first := check(node, cmp.Or(u.port, d.port))
+	if u.overridden {
+		first += withOverride
 	}
 	if !firstDisabled {
-		list = append(list, check(node, ownPort))
+		list = append(list, first)
 	}
 	if d.second != 0 {
 		list = append(list, check(node, d.second))
@@ -108,15 +114,15 @@ func (m *model) checks() []string {
 	list := slices.Clone(m.others)
 	for _, t := range m.templates {
 		if t.scoped != nil {
-			list = append(list, t.scoped.checks(scopedNode, 0, false)...)
+			list = append(list, t.scoped.checks(scopedNode, modelUse{}, false)...)
 		}
 		for node, u := range t.uses {
 			switch {
 			case u.paused:
 			case node == copiedNode:
-				list = append(list, t.copied.checks(node, u.port, false)...)
+				list = append(list, t.copied.checks(node, u, false)...)
 			default:
-				list = append(list, t.shared.checks(node, u.port, t.disabled)...)
+				list = append(list, t.shared.checks(node, u, t.disabled)...)
 			}
 		}
 	}

@@ -53,11 +53,11 @@ func (e Editor) planIntent(ctx context.Context, x *repository.Index, in *templat
 	if err != nil {
 		return none, err
 	}
-	t, err := templates.Find(site.all, in.Template)
+	request := in.Request(e.Replica.Machine.Version(private.Key{}) >= clusterversion.V5)
+	t, err := templates.FindFor(site.all, site.Site, in.Template, &request)
 	if err != nil {
 		return none, err
 	}
-	request := in.Request(e.Replica.Machine.Version(private.Key{}) >= clusterversion.V5)
 	if err := e.addPlanInputs(ctx, &site.Site, request.Applies()); err != nil {
 		return none, err
 	}

@@ -15,12 +15,12 @@ func (s Monitors) UseTemplate(ctx context.Context, a subject.Actor, in templates
 	return e.UseTemplate(ctx, in)
 }
 
-func (s Monitors) UpdateTemplate(ctx context.Context, a subject.Actor, name string) (templates.UpdateOutcome, error) {
+func (s Monitors) UpdateTemplate(ctx context.Context, a subject.Actor, in templates.TemplateUpdate) (templates.UpdateOutcome, error) {
 	e, err := s.Editor(a)
 	if err != nil {
 		return templates.UpdateOutcome{}, err
 	}
-	return e.UpdateTemplate(ctx, name)
+	return e.UpdateTemplate(ctx, in)
 }
 
 func (s Monitors) TemplateOwners(ctx context.Context) (templates.Survey, error) {

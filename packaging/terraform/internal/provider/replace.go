@@ -33,7 +33,7 @@ type placed struct {
 // checkReplacement refuses to create an object that exists, if its removal would lose what the plan does not restore.
 func (o *object) checkReplacement(ctx context.Context, planned tftypes.Value) error {
 	name := o.nameOf(planned)
-	detaches := o.kind.Resource == "node" || o.kind.Resource == "scope" || o.api.force
+	detaches := slices.Contains([]string{"node", "scope", "template"}, o.kind.Resource) || o.api.force
 	if name == "" || !detaches {
 		return nil
 	}
@@ -59,6 +59,9 @@ func (o *object) lossesOf(ctx context.Context, planned tftypes.Value) (losses []
 	if err := get(ctx, o.api, o.pathOf(planned)+"?consistency=strong&declarative=true", into); err != nil {
 		return nil, err
 	}
+	if o.kind.Resource == "template" {
+		return o.monitorsOf(ctx, o.nameOf(planned))
+	}
 	values := attributesIn(planned)
 	for attribute, names := range map[string][]string{"scopes": stored.Scopes, "nodes": stored.Nodes, "templates": slices.Collect(maps.Keys(stored.Templates))} {
 		restored := knownNames(values[attribute])
@@ -72,6 +75,21 @@ func (o *object) lossesOf(ctx context.Context, planned tftypes.Value) (losses []
 	losses = append(losses, users...)
 	slices.Sort(losses)
 	return slices.Compact(losses), err
+}
+
+// monitorsOf returns the monitors of a template. They go with it, and creating it gives it to no node.
+func (o *object) monitorsOf(ctx context.Context, template string) (names []string, _ error) {
+	var monitors []struct {
+		Name string
+		From struct{ Template string }
+	}
+	err := get(ctx, o.api, "/api/v1/monitors?consistency=strong", &monitors)
+	for _, m := range monitors {
+		if m.From.Template == template {
+			names = append(names, "monitor "+m.Name)
+		}
+	}
+	return names, err
 }
 
 // knownNames returns the strings of a list or the keys of a map, as far as the plan knows them.

@@ -1,0 +1,119 @@
+package templates
+
+import (
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/origin"
+)
+
+// A write that keeps the target and the type of a template's monitor edits it. Any other write takes
+// its name for a monitor of the site's own, and the template's monitor continues under another name.
+
+// Planned, as an assumed target, says that the client has called [Displace] for the monitors that it writes.
+var Planned = resource.Target{Class: "template-plan", Name: "*"}
+
+// Displace makes the written monitors that take the name of a template's monitor the site's own. It
+// renames the templates' monitors in s, and returns them with the dependencies that name them.
+// The writes have one warning for each monitor, in the same order.
+func Displace(all []Available, s *Site, written []monitoring.Monitor) (w Writes, _ error) {
+	if !Recorded(all) {
+		return w, nil
+	}
+	s.Monitors, s.Dependencies = slices.Clone(s.Monitors), slices.Clone(s.Dependencies)
+	place, taken, continued := map[string]int{}, map[string]bool{}, map[string]monitoring.Monitor{}
+	for i := range s.Monitors {
+		m := &s.Monitors[i]
+		place[m.Name], taken[m.Name] = i, true
+		if m.From != nil && m.From.Former != "" {
+			continued[m.From.Former] = *m
+		}
+	}
+	for i := range written {
+		taken[written[i].Name] = true
+	}
+	for i := range written {
+		next := &written[i]
+		j, exists := place[next.Name]
+		if !exists {
+			continue
+		}
+		stored := s.Monitors[j]
+		if stored.From.Owner() == "" {
+			renamed, found := continued[next.Name]
+			if found && sameMember(next.From, renamed.From) && !editsInPlace(all, next, &renamed) { // the same write again
+				next.From = &origin.TemplateOrigin{}
+			}
+			continue
+		}
+		if editsInPlace(all, next, &stored) {
+			continue
+		}
+		if sameMember(origin.Settle(next.Name, next.From, stored.From), stored.From) {
+			next.From = &origin.TemplateOrigin{}
+		}
+		s.Monitors[j] = monitoring.Monitor{Name: stored.Name}
+		if s.Index.Nodes(stored.On) == nil || replaces(written, &stored) {
+			continue
+		}
+		if err := w.rename(s, stored, taken); err != nil {
+			return Writes{}, err
+		}
+	}
+	return w, nil
+}
+
+func sameMember(a, b *origin.TemplateOrigin) bool {
+	return a.Owner() != "" && a.Owner() == b.Owner() && a.Member == b.Member
+}
+
+// editsInPlace reports whether next has the target of a template's monitor, and its type or that of its member.
+func editsInPlace(all []Available, next, stored *monitoring.Monitor) bool {
+	t, kind := Lookup(all, stored.From.Template), next.Type().Name
+	i := t.member(stored.From.Member)
+	isMembersType := i >= 0 && t.Monitors[i].Type().Name == kind
+	return next.On == stored.On && (kind == stored.Type().Name || isMembersType)
+}
+
+// replaces reports whether a write has a stored monitor's member on its target under another name.
+func replaces(written []monitoring.Monitor, stored *monitoring.Monitor) bool {
+	return slices.ContainsFunc(written, func(m monitoring.Monitor) bool {
+		return m.On == stored.On && sameMember(m.From, stored.From) && m.From.Name == m.Name
+	})
+}
+
+// rename plans a template's monitor under a name that is not taken.
+func (w *Writes) rename(s *Site, m monitoring.Monitor, taken map[string]bool) error {
+	from := *m.From
+	hasSecrets := false
+	resource.EachSecret(&m, func(string, string) { hasSecrets = true })
+	if hasSecrets {
+		return inputfact.MemberHasSecrets.Error(futago.CodeConflict, m.Name, m.On, from.Template)
+	}
+	from.Former = m.Name
+	from.Name, _ = freeName(from.Member, m.On, false, func(name string) bool { return taken[name] })
+	m.Name, m.From = from.Name, &from
+	taken[m.Name] = true
+	s.Monitors, w.Monitors = append(s.Monitors, m), append(w.Monitors, m)
+	w.warn(inputfact.MemberContinues.New(from.Former, from.Template, m.On, m.Name))
+
+	d := Removed(from.Template).dependencyIn(s.Dependencies, m.On)
+	if d != nil && slices.Contains(slices.Concat(d.Alerts, d.Only), from.Former) {
+		d.Alerts, d.Only = replaced(d.Alerts, from.Former, m.Name), replaced(d.Only, from.Former, m.Name)
+		w.Dependencies = append(slices.DeleteFunc(w.Dependencies, func(o alert.Dependency) bool { return o.Name == d.Name }), *d)
+	}
+	return nil
+}
+
+// replaced returns a copy of a list with another name in place of one.
+func replaced(names []string, old, next string) []string {
+	names = slices.Clone(names)
+	if i := slices.Index(names, old); i >= 0 {
+		names[i] = next
+	}
+	return names
+}
