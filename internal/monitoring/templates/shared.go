@@ -40,6 +40,10 @@ func (s Survey) inherit(next *monitoring.Monitor) (kept []futago.FacilityID) {
 		return nil
 	}
 	stored, members := p.installed[next.On][member.Name], p.Index.Nodes(next.On)
+	takesItsName := next.From != nil && next.From.Owner() == "" && next.Type().Name != stored.Type().Name
+	if takesItsName {
+		return nil
+	}
 	isMember := func(node futago.FacilityID) bool {
 		_, found := slices.BinarySearch(members, node)
 		return found
