@@ -9124,6 +9124,9 @@ components:
           type:
             - array
             - "null"
+        former:
+          description: The name that it had until a monitor of the site's own took that name.
+          type: string
         member:
           description: The monitor's name in the template.
           type: string
@@ -12317,6 +12320,9 @@ components:
     TemplatesTemplateUpdate:
       additionalProperties: false
       properties:
+        restore:
+          description: Also create the template's monitors that were removed.
+          type: boolean
         template:
           examples:
             - ping

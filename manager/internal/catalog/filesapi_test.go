@@ -44,8 +44,12 @@ func (o *owners) serve(w http.ResponseWriter, r *http.Request) {
 	reply, err := o.answer(resource.WithRequest(r.Context(), request), r)
 	if err != nil {
 		w.Header().Set("Content-Type", "application/problem+json")
-		w.WriteHeader(http.StatusConflict)
-		reply, _ = json.Marshal(map[string]string{"code": string(futago.CodeOf(err)), "detail": err.Error()})
+		status := http.StatusConflict
+		if futago.CodeOf(err) == futago.CodeNotFound {
+			status = http.StatusNotFound
+		}
+		w.WriteHeader(status)
+		reply, _ = json.Marshal(client.Problem{Status: status, Code: futago.CodeOf(err), Detail: err.Error()})
 	}
 	_, _ = w.Write(reply)
 }
