@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -59,6 +60,11 @@ func silenceRowOf(s *alert.Silence, now time.Time) *silenceRow {
 // Narrowed reports whether it has conditions that the list has no column for.
 func (s *silenceRow) Narrowed() bool {
 	return len(s.Priorities)+len(s.Keys)+len(s.Units)+len(s.Variables)+len(s.Except) > 0
+}
+
+// SparesCritical reports whether it covers an item's problem only below critical, as one made from a check's own warning does.
+func (s *silenceRow) SparesCritical() bool {
+	return s.Problems() != "" && slices.Equal(s.Priorities, []alert.Priority{alert.Warning, alert.Unknown})
 }
 
 // HasOwnCalendar reports whether the silence recurs by a calendar of its own name, as the weekly form stores it.

@@ -515,6 +515,9 @@ components:
           description: When it last lost or regained its data without a change of priority.
           format: date-time
           type: string
+        degraded:
+          description: Its check reports a warning of its own, and has not failed.
+          type: boolean
         delayed:
           description: Why a notification that is due waits, such as a route's limit.
           type: string

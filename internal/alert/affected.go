@@ -42,7 +42,7 @@ func (s *State) renew(a *Alert, now time.Time) bool {
 	a.Ack = nil
 	a.Renewed = true
 	s.policy.forget(a)
-	if a.Source == FromMonitor {
+	if a.Source == FromMonitor && a.Concern != Failure {
 		s.log(a, now, "the acknowledgement ended because the problem was gone and has returned")
 	} else {
 		s.log(a, now, "the acknowledgement ended because the alert got worse")

@@ -122,9 +122,10 @@ type Signal struct {
 	Onset time.Time
 	// Expire resolves the alert after this long without another signal.
 	Expire time.Duration
-	// Exceeded and Exact are stored in the alert; see [Alert].
+	// Exceeded, Exact and Degraded are stored in the alert; see [Alert].
 	Exceeded []string
 	Exact    bool
+	Degraded bool
 	// Detail is longer text, such as a job's last lines. Its last MaxDetail bytes are kept.
 	Detail string
 	// Unit is the job unit that routes and silences select by.
@@ -252,6 +253,7 @@ type Alert struct {
 	OwnHost  bool    `json:"own_host,omitzero" since:"6" doc:"Its syslog message had one of the node's own names, so no relayed host can clear it."`
 	Scrape   *Scrape `json:"scrape,omitzero" since:"6" doc:"Where the alert of a scrape comes from."`
 	Beside   bool    `json:"beside,omitzero" since:"7" doc:"It opened beside the item's other problem, so it has the label concern and its own fingerprint."`
+	Degraded bool    `json:"degraded,omitzero" since:"7" doc:"Its check reports a warning of its own, and has not failed."`
 	Easing   *Easing `json:"easing,omitzero" since:"6" doc:"The lower priority that the subject of a flapping alert has now."`
 	// Forwarded never changes, because labels are an alert's identity at an Alertmanager.
 	Forwarded map[string]string `json:"forwarded,omitzero" since:"6" doc:"The variables and series labels that Alertmanager channels got with it."`

@@ -73,6 +73,31 @@ func (s *State) behindFailure(a *Alert) bool {
 	return failure != nil && !failure.Quiet() && failure.Priority.Rank() >= a.Priority.Rank()
 }
 
+// SilencedPriorities returns the priorities that a silence made from the alert covers, or nil for all. A check's
+// own warning and its lack of data share an alert with its failure, which their silence must not withhold.
+func (a *Alert) SilencedPriorities() []Priority {
+	switch {
+	case a.Concern != Failure || a.Priority == Critical:
+		return nil
+	case a.Priority == Warning:
+		return []Priority{Warning, Unknown}
+	}
+	return []Priority{Unknown}
+}
+
+// Problems names those of a monitor's item that a silence covers. It is empty if the silence is not for such an item.
+func (s *Silence) Problems() string {
+	switch {
+	case s.Subject == nil || s.Subject.Source != FromMonitor:
+		return ""
+	case s.Subject.Concern == Failure:
+		return "failure"
+	case s.Subject.Concern == Threshold:
+		return "thresholds"
+	}
+	return "failure and thresholds"
+}
+
 // identity returns the subject as receivers know it.
 func (s Subject) identity(beside bool) Subject {
 	if beside {

@@ -2,8 +2,11 @@ package alert_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -51,5 +54,33 @@ func TestOnlyTheSecondProblemHasItsOwnIdentity(t *testing.T) {
 		if got[0].Identity().Concern != step.label || label != string(step.label) {
 			t.Errorf("step %d: got %+v with the label %q, want %q", i, got[0].Identity(), label, step.label)
 		}
+	}
+}
+
+func TestListOfSilencesNamesTheirProblems(t *testing.T) {
+	for concern, want := range map[alert.Concern]string{
+		"":              "web on a: failure and thresholds",
+		alert.Failure:   "web on a: failure",
+		alert.Threshold: "web on a: thresholds",
+	} {
+		subject := alert.Subject{Source: alert.FromMonitor, Name: "web", Node: "a", Concern: concern}
+		got := alert.Silences.Row(&alert.Silence{Subject: &subject})[1]
+		if got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestRecoveryOfALostAgent(t *testing.T) {
+	heard := time.Date(2027, 1, 4, 2, 17, 44, 0, time.UTC)
+	first, last := fact.Sentence("another agent is connected"), alertfact.AgentClosed.New(heard)
+	a := alert.Alert{
+		Subject: alert.Subject{Source: alert.FromMonitor, Concern: alert.Failure},
+		Problem: &alert.Problem{Priority: alert.Critical, Fact: last},
+		History: []alert.Entry{{Priority: alert.Critical, Fact: alertfact.Line.New(fact.Sentence("critical"), first)}},
+	}
+	n := alert.Notice{Since: heard.Add(48 * time.Second), Context: alert.Context{Was: a.WorstProblem()}}
+	if n.Was != last || !n.Began().Equal(heard) {
+		t.Errorf("it was %q from %s", fact.Text(n.Was), n.Began())
 	}
 }

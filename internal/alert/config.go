@@ -178,6 +178,9 @@ var Silences = resource.Declare(resource.Declaration[Silence]{
 		if s.Subject != nil {
 			row[0], row[1] = s.Subject.Node, s.Subject.Title()
 		}
+		if s.Problems() != "" {
+			row[1] += ": " + s.Problems()
+		}
 		row[1] = s.narrowed(row[1])
 		if !s.From.IsZero() {
 			row[2] = s.From.Local().Format(time.DateTime)

@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -8,6 +9,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // Context is what a person needs besides the alert to act on it. It is looked up when a
@@ -60,11 +62,37 @@ func (n Notice) NeedsAction() bool {
 // Lasted is the duration of an alert that has ended.
 func (n Notice) Lasted() time.Duration { return max(0, n.EndedAt.Sub(n.Since)) }
 
+// numericOID finds an OID that no MIB has named in full.
+var numericOID = lazy.MustCompile(`(\.\d+){4}=|\d(\.\d+){6}|\b(mib-2|enterprises)\.\d`)
+
+// HasRawDetail reports whether the detail is a trap with numeric OIDs, which the default texts put last.
+func (n Notice) HasRawDetail() bool {
+	return n.Source == FromRule && numericOID.MatchString(n.Detail)
+}
+
+// Began returns when the problem began. An agent is lost some time before its alert opens.
+func (n Notice) Began() time.Time {
+	lost := fact.Find(cmp.Or(n.Was, n.Fact), alertfact.Departures...)
+	if lost == nil {
+		return n.Since
+	}
+	heard, err := time.Parse(fact.TimeLayout, fact.Arg(lost, "since"))
+	if err != nil || heard.After(n.Since) {
+		return n.Since
+	}
+	return heard
+}
+
 // WorstProblem returns what an alert reported when it last had its highest priority.
 func (a *Alert) WorstProblem() *futago.Fact {
 	last := a.LastProblem()
 	worst, said := OK, Said(a.Source, last.Message, last.Fact)
+	// The history lacks a failure's later causes. A threshold's last value, however, is already on its way back.
+	prefersLast := a.Concern == Failure && fact.Find(said, alertfact.HealthyButFlapping) == nil
 	for _, e := range a.History {
+		if prefersLast && e.Priority == last.Priority {
+			continue
+		}
 		reportsProblem := fact.Is(e.Fact, alertfact.Line) && e.Priority.Rank() > 0
 		if reportsProblem && e.Priority.Rank() >= max(worst.Rank(), last.Priority.Rank()) && fact.Known(e.Fact.Cause) {
 			worst, said = e.Priority, e.Fact.Cause

@@ -89,6 +89,7 @@ func (s *State) noteAnswer(a *Alert, now time.Time, sig Signal) {
 	if a.unanswered() && a.Priority == Critical && !a.Flapping && s.policy.isParent(a.Node) {
 		s.countFlap(a, now)
 		sig.Kind, sig.Priority, sig.Exceeded, sig.Exact = Again, a.Priority, a.Exceeded, a.Exact
+		sig.Degraded = a.Degraded
 		s.signal(now, sig)
 	}
 }

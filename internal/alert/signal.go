@@ -250,6 +250,7 @@ func (s *State) adopt(a *Alert, now time.Time, sig Signal) {
 	a.Count++
 	if !sig.NoData {
 		a.Answered = sig.Answered
+		a.Degraded = sig.Degraded
 	}
 	if s.Version >= clusterversion.V5 {
 		a.Sender = sig.Sender

@@ -89,9 +89,9 @@ func (p *Policy) describe(item Item, b breach) *futago.Fact {
 	case p.resource() == "disk" && metric == "free_bytes":
 		return alertfact.DiskFree.New(metric, item.Key, value, limit, item.size())
 	case metric == "certificate_days" && b.Value.Value < 0:
-		return alertfact.CertificateExpired.New(metric, item.Key, item.certificateEnd())
+		return alertfact.CertificateExpired.New(metric, item.Key, item.certificateEnd(), item.CertificateOf)
 	case metric == "certificate_days":
-		return alertfact.CertificateLeft.New(metric, item.Key, daysLeft(b.Value.Value), b.side().New(number(b.limit)), item.certificateEnd())
+		return alertfact.CertificateLeft.New(metric, item.Key, daysLeft(b.Value.Value), b.side().New(number(b.limit)), item.certificateEnd(), item.CertificateOf)
 	}
 	return alertfact.Beyond.New(metric, item.Key, measure, value, limit)
 }
@@ -106,6 +106,14 @@ func (p *Policy) describeMissing(metric string, hasOthers bool) *futago.Fact {
 		return alertfact.NotMeasured.New(metric, measure)
 	}
 	return alertfact.NoValue.New(metric)
+}
+
+// describeUnjudged says why a metric that was beyond its threshold is no longer compared with one.
+func (p *Policy) describeUnjudged(key, metric string) *futago.Fact {
+	if p.ThresholdsOf(key)[metric].empty() {
+		return alertfact.ThresholdOff.New(metric, p.Measure(metric))
+	}
+	return alertfact.Unjudged.New(metric, p.Measure(metric))
 }
 
 // describeRecovery says that a problem is over, with the values that had been wrong.
@@ -123,7 +131,7 @@ func (p *Policy) describeRecovery(item Item, before problem) (statements []*futa
 	case before.noData && before.priority == alert.Unknown && own == nil:
 		statements = append(statements, fact.Sentence("the check has data again"))
 	case p.Agent != nil:
-		statements = append(statements, alertfact.AgentBack.New())
+		return []*futago.Fact{alertfact.AgentBack.New()}
 	case p.asksTarget() && item.Key == "" && !before.noData:
 		statements = append(statements, alertfact.AnswersAgain.New())
 	case own == nil:
@@ -150,7 +158,7 @@ func (p *Policy) describeWithin(item Item, v Value, changed bool) *futago.Fact {
 	case known && p.resource() == "disk" && v.Metric == "used_percent":
 		return alertfact.DiskWithin.New(v.Metric, item.Key, value, item.space())
 	case known && v.Metric == "certificate_days":
-		return alertfact.CertificateRenewed.New(v.Metric, item.Key, daysLeft(v.Value), item.certificateEnd())
+		return alertfact.CertificateRenewed.New(v.Metric, item.Key, daysLeft(v.Value), item.certificateEnd(), item.CertificateOf)
 	}
 	return alertfact.Within.New(v.Metric, item.Key, measure, value)
 }

@@ -81,14 +81,15 @@ type Verdict struct {
 	Fact      *futago.Fact   `json:"fact,omitzero" doc:"What the message says, if it reports a threshold or quotes a plugin."`
 	Values    []Value        `json:"values,omitempty"`
 	SizeBytes uint64         `json:"size_bytes,omitzero" doc:"The size of a file system."`
-	// Concern, Exceeded, Exact and Detail are for the alert. They are set in the changes that [State.Observe] returns.
+	// Concern, Exceeded, Exact, Degraded and Detail are for the alert. They are set in the changes that [State.Observe] returns.
 	Concern  alert.Concern `json:"-"`
 	Exceeded []string      `json:"-"`
 	Exact    bool          `json:"-"`
+	Degraded bool          `json:"-"`
 	Detail   string        `json:"-"`
 	// Claims says that the verdict only gives the item's alert its concern; see [alert.Claim].
 	Claims bool `json:"-"`
-	// Returned says that the problem was gone while its alert was held, and is back.
+	// Returned says that the problem was gone while its alert was held, and is back; or that a warning has become a failure.
 	Returned bool `json:"-"`
 	// Labels and Annotations are the item's, for the alert.
 	Labels      map[string]string `json:"-"`

@@ -18,6 +18,7 @@ type problem struct {
 	exceeded []string // metrics that keep the alert open until they recover
 	changed  []string // those of them whose threshold has changed since they were judged
 	noData   bool
+	degraded bool // the check itself only warns
 	resend   bool // the alert is no longer open
 	exact    bool // see [alert.Alert.Exact]
 }
@@ -26,6 +27,7 @@ type problem struct {
 type assessment struct {
 	Verdict
 	exceeded []string
+	degraded bool // the check itself only warns
 }
 
 // hasOneProblem reports whether a check's failure and its thresholds share an alert.
@@ -116,7 +118,8 @@ func (i *itemState) claim(p *Policy, f finding) []Verdict {
 // divide says what a result means for an item's failure and for its thresholds. It omits a problem
 // about which the result says nothing. An end precedes a beginning, so that the new alert does not open beside the old one.
 func (i *itemState) divide(item Item, f finding) []assessment {
-	failure, limits := assessment{Verdict: f.outcome}, assessment{f.limits, f.exceeded}
+	failure := assessment{Verdict: f.outcome, degraded: item.Outcome == Degraded}
+	limits := assessment{Verdict: f.limits, exceeded: f.exceeded}
 	failure.Concern, limits.Concern = alert.Failure, alert.Threshold
 	threshold := i.problem(alert.Threshold)
 	if failure.NoData {
@@ -157,7 +160,14 @@ func (i *Item) has(metric string) bool {
 
 // worsenedBy reports whether an assessment needs confirmation.
 func (x problem) worsenedBy(a assessment) bool {
-	return a.Priority.Rank() > x.priority.Rank() || a.NoData && !x.noData
+	return a.Priority.Rank() > x.priority.Rank() || a.NoData && !x.noData || x.failsWithoutRising(a)
+}
+
+// failsWithoutRising reports whether a check's own warning becomes a failure that has no higher priority.
+// Only a signal that renews the alert then ends its acknowledgement and its own silence.
+func (x problem) failsWithoutRising(a assessment) bool {
+	fails := a.Priority != alert.OK && !a.NoData && !a.degraded
+	return x.degraded && fails && a.Priority.Rank() <= x.priority.Rank()
 }
 
 // follow takes a confirmed assessment, and reports whether the alert must be told.
@@ -171,7 +181,8 @@ func (x *problem) follow(p *Policy, item Item, a assessment) (changed bool) {
 	changed = priority != x.priority || a.NoData != x.noData || x.resend || exact != x.exact || x.otherRecovery(p, item.Key, a.exceeded)
 	x.priority, x.noData, x.exceeded, x.exact, x.resend = priority, a.NoData, a.exceeded, exact, false
 	if !a.NoData {
-		x.changed = nil
+		changed = changed || a.degraded != x.degraded
+		x.changed, x.degraded = nil, a.degraded
 	}
 	return changed
 }
@@ -199,6 +210,7 @@ func (x *problem) awaitsRecovery(metric string) bool {
 func (x *problem) signal() Verdict {
 	v := x.last
 	v.Exact = x.exact
+	v.Degraded = x.degraded
 	v.Exceeded = append([]string{}, x.exceeded...) // never nil
 	x.message = v.Message
 	if v.Labels != nil {

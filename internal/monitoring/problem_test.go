@@ -42,6 +42,8 @@ func TestFailureAndThresholdAreTwoProblems(t *testing.T) {
 		"nor does it make a warning worse": {"", "85 failed/100 85", "threshold:warning failure:critical failure:ok"},
 		"worse than the failure":           {"failure: warning", "failed/95 failed/1 1", "failure:warning,threshold:critical threshold:ok failure:ok"},
 		"a warning of the check's own":     {"", "85 degraded/85 degraded/1 1", "threshold:warning failure:warning threshold:ok failure:ok"},
+		"a RAID that rebuilds":             {"", "failed degraded 1", "failure:critical failure:warning failure:ok"},
+		"a warning fails at its priority":  {"failure: warning, confirm: 2", "degraded degraded failed failed failed", "- failure:warning - failure:warning -"},
 		"slow and down by turns":           {"confirm: 3", "85 failed 85", "- - threshold:warning"},
 		"an outage needs its confirmation": {"confirm: 2", "95 95 failed 95 failed failed", "- threshold:critical - - - failure:critical"},
 		"no data concerns the outage":      {"", "85 failed no-data 85", "threshold:warning failure:critical failure:unknown failure:ok"},
@@ -50,6 +52,20 @@ func TestFailureAndThresholdAreTwoProblems(t *testing.T) {
 		got := problems(&monitoring.State{}, policy(t, c.fields), c.results)
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+// If the alert opened while the check still counted as answering, the next result would send it again.
+func TestConfirmedOutageHasNoAnswer(t *testing.T) {
+	for _, undivided := range []bool{false, true} {
+		for results, want := range map[string]bool{"1 failed": true, "1 85 failed": false, "1 no-data failed": false, "1 95 95 failed": true} {
+			s, p := monitoring.State{Undivided: undivided}, policy(t, "confirm: 2")
+			changes := problems(&s, p, results)
+			answers := s.Answers(p)
+			if answers == nil || *answers != want {
+				t.Errorf("%s (%s): it must answer: %t", results, changes, want)
+			}
 		}
 	}
 }
@@ -88,7 +104,7 @@ func TestChangedThresholdJudgesAfresh(t *testing.T) {
 	for limits, want := range map[string]string{
 		"warning: 97, critical: 99, recover: 95": "ok: Disk usage is 95%, which its changed threshold allows",
 		"warning: 92, critical: 99, recover: 90": "warning: Disk /backup is 95% full (above 92%)",
-		"":                                       "removed: Disk usage is no longer measured, or has no threshold",
+		"":                                       "removed: Disk usage is no longer checked, because its threshold was turned off",
 	} {
 		var s monitoring.State
 		s.Observe(old, full)
@@ -120,6 +136,7 @@ func TestRoundingNeverCrossesTheLimit(t *testing.T) {
 		{"ping: {}", "latency_ms", "warning: 3000", 3004, "Response time is 3.1 s (above 3 s)"},
 		{"ping: {}", "latency_ms", "warning: 500", 1260, "Response time is 1.3 s (above 500 ms)"},
 		{"memory: {}", "available_bytes", "below: true, warning: 1073741824", 1073741000, "Available memory is 1023.9 MiB (below 1 GiB)"},
+		{"memory: {}", "available_bytes", "below: true, warning: 900000000000", 1 << 36, "Available memory is 64 GiB (below 900 GB)"},
 		{"tcp: {port: 1}", "certificate_days", "below: true, warning: 14", 13.9996, "The certificate expires in 13 days (below 14)"},
 		{"tcp: {port: 1}", "certificate_days", "below: true, warning: 14", -2, "The certificate has expired"},
 		{"command: {run: [x]}", "ratio", "warning: 0.5", 0.512, "ratio is 0.512 (above 0.5)"},

@@ -113,6 +113,8 @@ type Item struct {
 	SizeBytes uint64 `json:"size_bytes,omitempty"`
 	// CertificateEnd is the Unix time to which certificate_days counts. An older relay omits it.
 	CertificateEnd int64 `json:"certificate_end,omitempty"`
+	// CertificateOf is the site or port that has presented the certificate. An older relay omits it.
+	CertificateOf string `json:"certificate_of,omitempty"`
 	// LongName is the name that Key abbreviates, for include and exclude. An older agent omits it.
 	LongName string `json:"long_name,omitempty"`
 	// Empty says that the check ran and has no data because it found no items.
@@ -174,9 +176,9 @@ func (i Item) With(metric string, v float64) Item {
 	return i
 }
 
-// WithCertificate returns the item with the end of a certificate's validity.
-func (i Item) WithCertificate(end time.Time) Item {
-	i.CertificateEnd = end.Unix()
+// WithCertificate returns the item with the end of the validity of a site's or port's certificate.
+func (i Item) WithCertificate(of string, end time.Time) Item {
+	i.CertificateOf, i.CertificateEnd = of, end.Unix()
 	return i.With("certificate_days", time.Until(end).Hours()/24)
 }
 
@@ -239,6 +241,7 @@ func (r Result) Bounded() Result {
 		item.Inventory = BoundedInventory(item.Inventory)
 		item.Message = Clip(item.Message, maxMessage)
 		item.Detail = Clip(item.Detail, maxMessage)
+		item.CertificateOf = Clip(item.CertificateOf, maxName)
 	}
 	return r
 }

@@ -2,6 +2,7 @@ package monitoring
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -73,7 +74,19 @@ func rounded(metric string, n float64) string {
 }
 
 // shownLimit shows the limit as it was set.
-func (b breach) shownLimit() string { return WithUnit(b.Metric, b.limit) }
+func (b breach) shownLimit() string {
+	if strings.HasSuffix(b.Metric, "_bytes") && b.limit != 0 {
+		for _, u := range slices.Backward(decimalSizes) {
+			if math.Mod(b.limit, u.size) == 0 && b.limit < 10_000*u.size {
+				return number(b.limit/u.size) + u.suffix
+			}
+		}
+	}
+	return WithUnit(b.Metric, b.limit)
+}
+
+// decimalSizes are the decimal units in which a limit may have been set, in ascending order.
+var decimalSizes = []unit{{size: 1e6, suffix: " MB"}, {size: 1e9, suffix: " GB"}, {size: 1e12, suffix: " TB"}}
 
 // WithUnit shows a value of a metric that Futago defines, with the digits that a limit needs.
 func WithUnit(metric string, n float64) string {

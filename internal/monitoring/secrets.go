@@ -102,6 +102,7 @@ func (m *Mask) Result(r Result) Result {
 		item.Key = m.names.Text(item.Key)
 		item.Message = m.clipped(item.Message)
 		item.Detail = m.clipped(item.Detail)
+		item.CertificateOf = m.names.Text(item.CertificateOf)
 		for j, v := range item.Values {
 			item.Values[j].Metric, item.Values[j].Unit = m.names.Text(v.Metric), m.names.Text(v.Unit)
 		}

@@ -51,6 +51,7 @@ type itemState struct {
 	listed   bool  // by the current result
 	heldFor  int   // consecutive results that only kept the alert open
 	gone     bool  // one of them knew that the problem had ended
+	failed   bool  // the last result confirmed a new failure
 }
 
 func (s *State) item(key string) *itemState {
@@ -69,7 +70,7 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) bool {
 	if a.Concern != "" && p.hasOneProblem() {
 		return false
 	}
-	x := problem{concern: a.Concern, priority: a.Priority, message: a.Message, noData: a.NoData, exceeded: a.Exceeded, exact: a.Exact, labels: a.Labels}
+	x := problem{concern: a.Concern, priority: a.Priority, message: a.Message, noData: a.NoData, exceeded: a.Exceeded, exact: a.Exact, degraded: a.Degraded, labels: a.Labels}
 	x.last = Verdict{Key: a.Key, Concern: a.Concern, Priority: a.Priority, NoData: a.NoData, Message: a.Message, Fact: adoptedFact(a)}
 	if a.Easing != nil { // it was signalled last
 		x.priority = a.Easing.Priority
@@ -146,6 +147,9 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 				v.replace(alert.Removed, "one of several items of this name no longer exists")
 			}
 			changes = append(changes, v)
+		}
+		if i.failed && s.failures > 0 { // a bad value may have begun the confirmation, and Up must agree with the alert
+			s.failures = max(s.failures, p.Confirm)
 		}
 	}
 	return append(changes, s.dropUnlisted(p, r.complete())...)
@@ -291,9 +295,10 @@ func (s *State) Refresh() (changed []Verdict) {
 // observe takes an item of a result, and returns the confirmed changes of its problems.
 func (i *itemState) observe(p *Policy, item Item, divides bool) (changes []Verdict) {
 	f := p.judge(item, i)
+	i.failed = false
 	i.note(p, item, f.whole)
 	f.whole.Returned = i.countHold(p, item)
-	list := []assessment{{f.whole, f.exceeded}}
+	list := []assessment{{Verdict: f.whole, exceeded: f.exceeded}}
 	if divides {
 		changes = i.claim(p, f)
 	}
@@ -317,6 +322,10 @@ func (i *itemState) observe(p *Policy, item Item, divides bool) (changes []Verdi
 		if before.worsenedBy(a) && !confirmed {
 			continue
 		}
+		if before.worsenedBy(a) && item.Outcome == Failed && a.Concern != alert.Threshold {
+			i.failed = true
+		}
+		a.Returned = a.Returned || before.failsWithoutRising(a)
 		x := before
 		x.last = a.Verdict
 		changed := x.follow(p, item, a)
@@ -380,7 +389,7 @@ func (p *Policy) endOf(item Item, before problem, v Verdict) Verdict {
 		v.replace(alert.Removed, "the device has no such values, as allow_empty permits")
 	case metric != "":
 		v.Priority = alert.Removed
-		v.say(alertfact.Unjudged.New(metric, p.Measure(metric)))
+		v.say(p.describeUnjudged(item.Key, metric))
 	default:
 		v.say(p.describeRecovery(item, before)...)
 	}

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // File is the name of the one file that a probe keeps in its directory, unless it has
@@ -89,7 +90,7 @@ func (a *access) over() bool {
 
 func (a *access) hangs(dir string) error {
 	step, _ := a.step.Load().(string)
-	return futago.Errorf(futago.CodeUnavailable, "the disk of %s has not answered for %s (%s)", dir, time.Since(a.began).Round(time.Millisecond), step).
+	return futago.Errorf(futago.CodeUnavailable, "the disk of %s has not answered for %s (%s)", dir, human.Waited(time.Since(a.began)), step).
 		WithAction("check the disk, its cable and its controller: dmesg; processes that wait for it cannot be killed")
 }
 

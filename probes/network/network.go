@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // Cause is an error without the address, which the message around it names already.
@@ -19,7 +20,7 @@ func Cause(err error) error {
 
 // Silent is for what did not answer in time.
 func Silent(what any, took time.Duration) error {
-	return futago.Errorf(futago.CodeUnavailable, "%v did not answer within %s", what, took.Round(time.Millisecond)).
+	return futago.Errorf(futago.CodeUnavailable, "%v did not answer within %s", what, human.Waited(took)).
 		WithAction("check whether the host is up, and the network and firewalls on the way")
 }
 

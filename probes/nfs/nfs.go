@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // Probe does what a client does before it uses a directory.
@@ -72,7 +73,7 @@ func (p Probe) Look(ctx context.Context) error {
 	if f == nil {
 		return nil
 	}
-	return p.explain(f, time.Since(start).Round(time.Millisecond))
+	return p.explain(f, human.Waited(time.Since(start)))
 }
 
 func (p Probe) look(ctx context.Context) *Failure {

@@ -14,6 +14,7 @@ import (
 	smb2 "github.com/cloudsoda/go-smb2"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/human"
 )
 
 // Port is that of SMB over TCP.
@@ -83,7 +84,7 @@ func (p Probe) Connect(ctx context.Context) (Type, error) {
 	if f == nil {
 		return t, nil
 	}
-	return t, p.explain(f, time.Since(start).Round(time.Millisecond))
+	return t, p.explain(f, human.Waited(time.Since(start)))
 }
 
 func (p Probe) connect(ctx context.Context) (Type, *Failure) {

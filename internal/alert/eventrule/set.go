@@ -210,7 +210,7 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 	if h.wins() {
 		h.Priority = v.priority(r)
 		if r.Message != "" {
-			h.Message = v.expand(r.Message)
+			h.Message = v.message(r.Message)
 		}
 		if r.Detail != "" {
 			h.Detail = v.expand(r.Detail)

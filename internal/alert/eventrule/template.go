@@ -178,6 +178,15 @@ func (v variables) expand(template string) string {
 	})
 }
 
+// message expands the template of a message. If the event lacks the value after its last colon, it omits the colon too.
+func (v variables) message(template string) string {
+	colon := strings.LastIndex(template, ": ${")
+	if colon > 0 && strings.TrimSpace(v.expand(template[colon+1:])) == "" {
+		template = template[:colon]
+	}
+	return v.expand(template)
+}
+
 // key is empty if a template has variables and the event has a value for none of them.
 func (v variables) key(r *Compiled) string {
 	switch {

@@ -30,11 +30,12 @@ var languages = map[string]language{
 {{.Message}}
 {{with .Was}}The problem was: {{statement .}}
 {{end}}{{with .Advice}}Advice: {{statement .}}
-{{end}}{{with .Detail}}{{.}}
+{{end}}{{if and .Detail (not .HasRawDetail)}}{{.Detail}}
 {{end}}{{with .Where}}Node: {{.}}
 {{end}}Since: {{time .Since}}
 {{if eq .Reason "again"}}Again: {{time .At}}
 {{end}}{{if not .EndedAt.IsZero}}Ended: {{time .EndedAt}}, after {{span .Lasted}}
+{{end}}{{if .HasRawDetail}}Event: {{.Detail}}
 {{end}}{{with .Description}}About: {{.}}
 {{end}}{{if and .Runbook (not .ShippedRunbook)}}Runbook: {{.Runbook}}
 {{end}}{{with .Owner}}Acknowledged by: {{.}}
@@ -53,11 +54,12 @@ var languages = map[string]language{
 {{.Message}}
 {{with .Was}}発生していた問題: {{statement .}}
 {{end}}{{with .Advice}}対処: {{statement .}}
-{{end}}{{with .Detail}}{{.}}
+{{end}}{{if and .Detail (not .HasRawDetail)}}{{.Detail}}
 {{end}}{{with .Where}}ノード: {{.}}
 {{end}}発生: {{time .Since}}
 {{if eq .Reason "again"}}再発: {{time .At}}
 {{end}}{{if not .EndedAt.IsZero}}終了: {{time .EndedAt}}（継続時間 {{span .Lasted}}）
+{{end}}{{if .HasRawDetail}}イベント: {{.Detail}}
 {{end}}{{with .Description}}説明: {{.}}
 {{end}}{{if and .Runbook (not .ShippedRunbook)}}対応手順: {{.Runbook}}
 {{end}}{{with .Owner}}対応者: {{.}}

@@ -12,11 +12,12 @@ import (
 // maxHeadline is how many characters of a message a subject has.
 const maxHeadline = 100
 
-// reworded returns notices for the default texts: with their summaries, and with their times in the channel's zone.
+// reworded returns notices for the default texts: with their summaries and true beginnings, and with their times in the channel's zone.
 func (l *letter) reworded(list []alert.Notice) []alert.Notice {
 	list = slices.Clone(list)
 	asWritten := l.language().facts
 	for i, n := range list {
+		list[i].Since = n.Began()
 		if n.Summary != nil {
 			list[i].Message, list[i].Fact = asWritten.Text(n.Summary), n.Summary
 			list[i].Detail, list[i].Was = n.Message, nil

@@ -63,6 +63,7 @@ func init() {
 
 // Shipped event rules.
 func init() {
+	advise("pppoe", "If authentication failed, check the account with the provider; otherwise check the line and its modem.", "認証に失敗している場合はプロバイダーのアカウントを、それ以外は回線と終端装置を確認してください。")
 	advise("neighbour", "Check the link to that peer, and then the logs of both devices.", "相手機器との回線を確認し、次に両方の機器のログを確認してください。")
 	advise("restart", "If nobody restarted the device, check its power supply and its log.", "意図した再起動でなければ、機器の電源とログを確認してください。")
 	advise("wrong-community", "Find the sender in the device's log, and correct its SNMP credentials.", "機器のログで送信元を確認し、その SNMP 認証情報を修正してください。")

@@ -25,6 +25,9 @@ var (
 		English:  "no agent is connected[, and none has been since at least {since}]; see futago agents",
 		Japanese: "エージェントが[、少なくとも {since} から]接続していません。futago agents で確認してください",
 	})
+	// Departures are the kinds that say since when an agent has been gone.
+	Departures = []*fact.Kind{AgentStopped, AgentClosed, AgentSilent, AgentUnseen}
+
 	AgentBack = fact.Declare(fact.Kind{
 		Code:     "agent-connected-again",
 		English:  "the agent is connected again",

@@ -187,8 +187,8 @@ var (
 	})
 	AccountRejected = fact.Declare(fact.Kind{
 		Code: "account-rejected", Params: "cause",
-		English:  "{cause}; checks and jobs that need this password are suspended until it is changed or accepted",
-		Japanese: "{cause}。このパスワードを使う監視とジョブは、変更されるか受け付けられるまで停止します",
+		English:  "{cause}; checks and jobs that need this password are suspended until it is changed, or a later attempt succeeds",
+		Japanese: "{cause}。このパスワードを使う監視とジョブは、変更されるか、再試行が成功するまで停止します",
 	})
 	AccountSignsIn = fact.Declare(fact.Kind{
 		Code:     "account-signs-in",

@@ -32,6 +32,7 @@ var (
 		Code: "cleared", Params: "cause",
 		English:  "cleared: {cause}",
 		Japanese: "解消しました: {cause}",
+		Brief:    "the problem has cleared", JapaneseBrief: "問題は解消しました",
 	})
 	ClosedByHand = fact.Declare(fact.Kind{
 		Code:     "closed-by-hand",

@@ -48,15 +48,15 @@ var (
 		Brief:    "{value}[ of {size}] free", JapaneseBrief: "空き {value}[ / {size}]",
 	})
 	CertificateLeft = fact.Declare(fact.Kind{
-		Code: "certificate-days-left", Params: "metric item value limit end",
-		English:  "The certificate expires in {value} days ({limit})[, on {end}]",
-		Japanese: "証明書の有効期限まであと {value} 日です（{limit}）[。期限は {end} です]",
+		Code: "certificate-days-left", Params: "metric item value limit end target",
+		English:  "The certificate[ of {target}] expires in {value} days ({limit})[, on {end}]",
+		Japanese: "[{target} の]証明書の有効期限まであと {value} 日です（{limit}）[。期限は {end} です]",
 		Brief:    "the certificate expires in {value} days", JapaneseBrief: "証明書の有効期限まであと {value} 日",
 	})
 	CertificateExpired = fact.Declare(fact.Kind{
-		Code: "certificate-has-expired", Params: "metric item end",
-		English:  "The certificate has expired[, on {end}]",
-		Japanese: "証明書の有効期限が切れています[。期限は {end} でした]",
+		Code: "certificate-has-expired", Params: "metric item end target",
+		English:  "The certificate[ of {target}] has expired[, on {end}]",
+		Japanese: "[{target} の]証明書の有効期限が切れています[。期限は {end} でした]",
 		Brief:    "the certificate has expired", JapaneseBrief: "証明書の有効期限切れ",
 	})
 	// Breaches are the kinds that report a value beyond its threshold.
@@ -118,15 +118,20 @@ var (
 		Brief:    "{value} full again", JapaneseBrief: "使用率 {value} に復旧",
 	})
 	CertificateRenewed = fact.Declare(fact.Kind{
-		Code: "certificate-renewed", Params: "metric item value end",
-		English:  "The certificate is now valid for {value} days[, until {end}]",
-		Japanese: "証明書の有効期限まで {value} 日になりました[。期限は {end} です]",
+		Code: "certificate-renewed", Params: "metric item value end target",
+		English:  "The certificate[ of {target}] is now valid for {value} days[, until {end}]",
+		Japanese: "[{target} の]証明書の有効期限まで {value} 日になりました[。期限は {end} です]",
 		Brief:    "the certificate is now valid for {value} days", JapaneseBrief: "証明書の有効期限まで {value} 日に復旧",
 	})
 	Unjudged = fact.Declare(fact.Kind{
 		Code: "no-longer-judged", Params: "metric measure",
-		English:  "{measure} is no longer measured, or has no threshold",
-		Japanese: "{measure} は測定されなくなったか、しきい値がありません",
+		English:  "{measure} is no longer measured",
+		Japanese: "{measure} は測定されなくなりました",
+	})
+	ThresholdOff = fact.Declare(fact.Kind{
+		Code: "threshold-turned-off", Params: "metric measure",
+		English:  "{measure} is no longer checked, because its threshold was turned off",
+		Japanese: "{measure} のしきい値が無効にされたため、判定を終了しました",
 	})
 	AnswersAgain = fact.Declare(fact.Kind{
 		Code:     "answers-again",

@@ -4,10 +4,7 @@ package checks
 
 import (
 	"cmp"
-	"crypto/tls"
-	"crypto/x509"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -59,15 +56,6 @@ func milliseconds(d time.Duration) float64 { return float64(d.Microseconds()) / 
 
 func latency(start time.Time) monitoring.Item {
 	return monitoring.Item{}.With("latency_ms", milliseconds(time.Since(start)))
-}
-
-// certificateEnd returns when the first certificate of the chain expires.
-func certificateEnd(s *tls.ConnectionState) time.Time {
-	chain := s.PeerCertificates
-	if len(s.VerifiedChains) > 0 {
-		chain = s.VerifiedChains[0]
-	}
-	return slices.MinFunc(chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) }).NotAfter
 }
 
 // textItem shows a value that is not a number, and fails if the value does not match.

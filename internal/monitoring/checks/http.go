@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -73,11 +72,13 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 			vars.Extra[name] = string(secret)
 		}
 		start, status := time.Now(), 0
-		var ends []time.Time // of the certificates
+		var end time.Time // of the certificate that expires first
+		var endOf string
 		note := ""
 		var numbers []monitoring.Value
 		var unread []string
 		for i, s := range steps {
+			site := s.site(vars)
 			res, page, err := s.run(ctx, options, vars, httpprobe.Request{Jar: jar, Header: basicAuth(c.Login)})
 			if page.Unfinished {
 				note = "the body is a stream or too large, and was not read to its end"
@@ -86,7 +87,11 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 				err = fmt.Errorf("step %d: %w", i+1, err)
 			}
 			if err != nil {
-				r := monitoring.Failure(maskURL(err, vars.Extra, s.URL))
+				mask := urlMasker(vars.Extra, s.URL)
+				if last, found := errors.AsType[*url.Error](err); found { // it may have been redirected
+					site = mask.Text(siteOf(last.URL))
+				}
+				r := tlsFailure(site, mask.Err(err))
 				if res.Status != 0 { // the history must show an error status too
 					r[0] = r[0].With("status", float64(res.Status))
 				}
@@ -98,13 +103,13 @@ func newHTTP(c *monitoring.HTTP, n *futago.Node) monitoring.Checker {
 				unread = append(unread, err.Error())
 			}
 			status = res.Status
-			if res.TLS != nil {
-				ends = append(ends, certificateEnd(res.TLS))
+			if res.TLS != nil && (end.IsZero() || certificateEnd(res.TLS).Before(end)) {
+				end, endOf = certificateEnd(res.TLS), presenter(site, res.TLS)
 			}
 		}
 		item := latency(start).With("status", float64(status))
-		if ends != nil {
-			item = item.WithCertificate(slices.MinFunc(ends, time.Time.Compare))
+		if !end.IsZero() {
+			item = item.WithCertificate(endOf, end)
 		}
 		item.Message, item.Values = note, append(item.Values, numbers...)
 		if len(unread) > 0 {
@@ -124,13 +129,20 @@ func basicAuth(l monitoring.Login) http.Header {
 
 func escape(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
 
-// maskURL masks the variables of a URL, such as captured tokens, in an error.
-func maskURL(err error, values map[string]string, template string) error {
+// urlMasker masks the variables of a URL, such as captured tokens.
+func urlMasker(values map[string]string, template string) *runoutput.Masker {
 	var secrets []string
 	for _, p := range futago.ParseJobText(template) {
 		secrets = append(secrets, values[p.Variable])
 	}
-	return runoutput.NewMasker(secrets).Err(err)
+	return runoutput.NewMasker(secrets)
+}
+
+// site names the server that the step asks.
+func (s httpStep) site(vars monitoring.Variables) string {
+	vars.InURL, vars.Escape = true, escape
+	address, _ := vars.Expand(s.URL) // run reports the error
+	return urlMasker(vars.Extra, s.URL).Text(siteOf(address))
 }
 
 // run sends the request and adds the captured groups to the variables.

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/netip"
+	"strconv"
 	"strings"
 	"time"
 
@@ -59,10 +60,14 @@ func connect(c *monitoring.TCP, n *futago.Node) addressCheck {
 		}
 		err := tcp.Probe{Address: to}.Converse(ctx, talk)
 		item := latency(start)
-		if encrypted {
-			item = item.WithCertificate(expires)
+		if !encrypted {
+			return monitoring.Result{item}, err
 		}
-		return monitoring.Result{item}, err
+		port := net.JoinHostPort(cmp.Or(c.Host, monitoring.Address(n)), strconv.Itoa(int(to.Port())))
+		if err != nil {
+			return tlsFailure(port, err), nil
+		}
+		return monitoring.Result{item.WithCertificate(port, expires)}, nil
 	}
 }
 

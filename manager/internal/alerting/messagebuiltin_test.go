@@ -118,7 +118,7 @@ func peerSamples() []builtInSample {
 	refused := fact.Sentence("192.0.2.25:25 refuses connections")
 	return []builtInSample{
 		{"channel-failing", "mail", alert.Critical, alertfact.ChannelFailing.New("mail", refused), alertfact.ChannelWorks.New()},
-		{"credentials-rejected", "monitor", alert.Critical, alertfact.AccountRejected.New(fact.Output("192.0.2.11 rejects the password of monitor")), alertfact.AccountSignsIn.New()},
+		{"credentials-rejected", "SSH monitor", alert.Critical, alertfact.AccountRejected.New(fact.Sentence("192.0.2.11:22: unable to authenticate: the host rejected the password")), alertfact.AccountSignsIn.New()},
 		{"destination-failed", "archive", alert.Warning, refused, fact.Sentence("the destination receives data again")},
 		{"destination-gap", "archive", alert.Warning, fact.Sentence("retention deleted 1200 events before they could be sent"), nil},
 		{"directory-failing", "corp", alert.Warning, alertfact.DirectoryUnavailable.New("corp", fact.Output("connection refused")), alertfact.DirectoryWorks.New()},

@@ -88,13 +88,16 @@ func TestEveryMessage(t *testing.T) {
 var (
 	// literal matches what has dots and digits, and is no measurement.
 	literal = regexp.MustCompile(`\b\d+\.\d+\.\d+\.\d+\b(?:[^.]|$)|port\d+\.\d+\.\d+|\d{8}T\d{6}Z|metrics\.max_\w+|cluster_listen`)
+	// danglingColon is left by a value that an event lacks.
+	danglingColon = regexp.MustCompile(`: *(,|$)`)
 	// unreadable says what the first lines of a message must not have.
 	unreadable = map[string]*regexp.Regexp{
-		"a raw field":         regexp.MustCompile(`\w=\S|\b[a-z]+_[a-z_]+\b|\d(\.\d+){5}|\b(celsius|volts)\b`),
-		"an unrounded number": regexp.MustCompile(`\d\.\d\d|\d{7}|\d[hm]0[ms]\b`),
-		"a library's error":   regexp.MustCompile(`\b(dial|read|write) (tcp|udp)|i/o timeout|context deadline|x509:`),
-		"another time zone":   regexp.MustCompile(`\bUTC\b|\d\d:\d\dZ`),
-		"a missing value":     regexp.MustCompile(`<nil>|<no value>|%!|[{}]`),
+		"a raw field":           regexp.MustCompile(`\w=\S|\b[a-z]+_[a-z_]+\b|\d(\.\d+){5}|\b(celsius|volts)\b`),
+		"an unrounded number":   regexp.MustCompile(`\d\.\d\d|\d{7}|\d[hm]0[ms]\b`),
+		"a library's error":     regexp.MustCompile(`\b(dial|read|write) (tcp|udp)|i/o timeout|context deadline|x509:`),
+		"another time zone":     regexp.MustCompile(`\bUTC\b|\d\d:\d\dZ`),
+		"a missing value":       regexp.MustCompile(`<nil>|<no value>|%!|[{}]`),
+		"the problem as an end": regexp.MustCompile(`^\[OK\].*cleared: `),
 	}
 )
 
@@ -103,6 +106,9 @@ func checkReadable(t *testing.T, title, text string) {
 	t.Helper()
 	for i, line := range strings.Split(text, "\n") {
 		leads := i < 3 || strings.HasPrefix(line, "The problem was: ") || strings.HasPrefix(line, "発生していた問題: ")
+		if leads && danglingColon.MatchString(line) {
+			t.Errorf("%s: nothing follows the colon in %q", title, line)
+		}
 		for fault, pattern := range unreadable {
 			if leads && pattern.MatchString(literal.ReplaceAllString(line, "")) {
 				t.Errorf("%s: %s in %q", title, fault, line)

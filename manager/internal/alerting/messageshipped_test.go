@@ -116,6 +116,10 @@ func sampleItem(m *monitoring.Monitor, exceeded string) monitoring.Item {
 		item = item.With(metric, value)
 		switch {
 		case metric == "certificate_days":
+			item.CertificateOf = "https://shop.example"
+			if m.TCP != nil {
+				item.CertificateOf = "192.0.2.11:443"
+			}
 			item.CertificateEnd = problemStart.Add(time.Duration(value * float64(24*time.Hour))).Unix()
 		case metric == "used_percent" && m.DiskSource() != "":
 			item.SizeBytes = 268_435_456_000

@@ -28,7 +28,7 @@ func (e *Engine) lostAgent(in *instance, p monitoring.Presence) *futago.Fact {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, open := range in.state.Open() {
-		earlier := fact.Find(open.Fact, alertfact.AgentUnseen, alertfact.AgentStopped, alertfact.AgentClosed, alertfact.AgentSilent)
+		earlier := fact.Find(open.Fact, alertfact.Departures...)
 		if earlier != nil && p.Departure == monitoring.Unseen { // an earlier leader knew more
 			gone = earlier
 		}

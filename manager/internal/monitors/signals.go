@@ -95,7 +95,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 func (in *instance) signal(v monitoring.Verdict, kind alert.SignalKind) alert.Signal {
 	return alert.Signal{
 		Subject: in.subject(v.Key).Of(v.Concern), Kind: kind, Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(),
-		Detail: v.Detail, Exceeded: v.Exceeded, Exact: v.Exact, Labels: v.Labels, Annotations: v.Annotations, Renews: v.Returned && kind == alert.Current,
+		Detail: v.Detail, Exceeded: v.Exceeded, Exact: v.Exact, Degraded: v.Degraded, Labels: v.Labels, Annotations: v.Annotations, Renews: v.Returned && kind == alert.Current,
 	}
 }
 

@@ -23,6 +23,7 @@ func silenceAlerts(ctx context.Context, s Alerts, a subject.Actor, req *alert.Re
 		for _, t := range targets {
 			list = append(list, alert.Silence{
 				Name: fmt.Sprint(alert.OwnSilence, t.ID), Comment: req.Comment, Subject: &t.Subject, Until: req.At.Add(req.For.D()),
+				Selector:  alert.Selector{Priorities: t.SilencedPriorities()},
 				Temporary: replica.Machine.Version(private.Key{}) >= clusterversion.V6,
 			})
 		}

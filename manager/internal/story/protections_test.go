@@ -138,6 +138,71 @@ var protections = map[string]func(*story){
 	"acknowledged-outage": func(c *story) {
 		c.thresholdBesideOutage(func() { c.acknowledges("$", 0) })
 	},
+	"silenced-warning": func(c *story) { // as of a plugin's exit code 1
+		c.pinged("$", "")
+		c.finds("$", "ping", warns)
+		c.pages(c.ops, own, alert.Warning, nextCheck)
+		c.silences("$")
+		c.pause(beat)
+		c.finds("$", "ping", down)
+		c.hitsManagers()
+		c.pages(c.ops, own, alert.Critical, nextCheck)
+		c.finds("$", "ping", latency(1))
+		c.pages(c.ops, own, alert.OK, nextCheck)
+		c.finds("$", "ping", warns) // the silence outlasts its alert
+		c.withholds(c.ops, own, beat)
+		c.finds("$", "ping", down)
+		c.pages(c.ops, own, alert.Critical, nextCheck)
+	},
+	"silenced-no-data": func(c *story) {
+		c.pinged("$", "")
+		c.finds("$", "ping", monitoring.Unknown("lost")[0])
+		c.pages(c.ops, own, alert.Unknown, nextCheck)
+		c.silences("$")
+		c.pause(beat)
+		c.finds("$", "ping", down)
+		c.pages(c.ops, own, alert.Critical, nextCheck)
+	},
+	"silenced-warning-of-equal-priority": func(c *story) {
+		c.mildFailureAfterWarning(func() { c.silences("$") })
+	},
+	"acknowledged-warning-of-equal-priority": func(c *story) {
+		c.mildFailureAfterWarning(func() { c.acknowledges("$", 0) })
+	},
+	"rebuilding": func(c *story) { // as a RAID does; a silence of its failure covers the rest of that one alert
+		c.pinged("$", "")
+		c.finds("$", "ping", down)
+		c.pages(c.ops, own, alert.Critical, nextCheck)
+		var id uint64
+		c.then(func() { id = c.openAlert("$").ID })
+		c.silences("$")
+		c.pause(beat)
+		c.finds("$", "ping", warns)
+		c.withholds(c.ops, own, beat+c.slack())
+		c.then(func() {
+			a := c.openAlert("$")
+			if a.ID != id || a.Priority != alert.Warning {
+				c.Errorf("got %+v, want alert %d as a warning", a, id)
+			}
+		})
+		c.finds("$", "ping", latency(1))
+		c.pages(c.ops, own, alert.OK, nextCheck)
+	},
+	"dying-host": func(c *story) { // it dies during a series of pings, and is its own parent, as a template makes it
+		c.pinged("$", `"confirm":2,`)
+		c.set(alert.Dependencies, `{"name":"$-own","on":["$"],"parents":["$"],"alerts":["$"]}`)
+		c.pause(beat)
+		c.finds("$", "ping", latency(200))
+		c.pause(5 * time.Second) // one check
+		c.finds("$", "ping", down)
+		c.expect(c.ops, own, 90*time.Second+c.slack(), func(got []alert.Notice) {
+			outage := func(n alert.Notice) bool { return n.Priority == alert.Critical }
+			again := func(n alert.Notice) bool { return n.Reason == "again" }
+			if !slices.ContainsFunc(got, outage) || slices.ContainsFunc(got, again) {
+				c.Errorf("%s: got %+v, want the outage once", c.named(own), got)
+			}
+		})
+	},
 	"silenced-monitor": func(c *story) { // a silence without a concern covers both problems
 		c.pinged("$", "")
 		c.set(alert.Silences, `{"name":"$","subject":{"source":"monitor","name":"$","node":"$","key":""},"until":"2040-01-01T00:00:00Z"}`)
@@ -453,6 +518,20 @@ func (c *story) thresholdBesideOutage(quieten func()) {
 	c.finds("$", "ping", down.With("latency_ms", 900))
 	c.hitsManagers()
 	c.pagesOf(alert.Threshold, alert.Critical)
+}
+
+// warns is a check's own warning.
+var warns = monitoring.Item{Outcome: monitoring.Degraded, Message: "it warns"}.With("latency_ms", 1)
+
+// mildFailureAfterWarning has a check fail, which is only a warning, while an operator keeps its own warning quiet.
+func (c *story) mildFailureAfterWarning(quieten func()) {
+	c.pinged("$", `"failure":"warning",`)
+	c.finds("$", "ping", warns)
+	c.pages(c.ops, own, alert.Warning, nextCheck)
+	quieten()
+	c.pause(beat)
+	c.finds("$", "ping", down)
+	c.pages(c.ops, own, alert.Warning, nextCheck)
 }
 
 // flapsWith has the story's node have a problem often enough to flap, and leaves it so.
