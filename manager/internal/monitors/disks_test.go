@@ -58,8 +58,10 @@ func TestSimEstimateIsJudged(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		s.Kill(tasktest.A)
 		report(root.With("used_percent", 20))
-		if a := awaitAlerts(s, true, "disks")[0]; a.Priority != alert.OK || !strings.HasSuffix(a.Message, "estimated") {
-			s.Errorf("got %+v", a)
+		for _, a := range awaitAlerts(s, true, "disks", "disks") { // the unmounting is a failure beside the threshold
+			if a.Priority != alert.OK || !strings.HasSuffix(a.Message, "estimated") {
+				s.Errorf("got %+v", a)
+			}
 		}
 		expectOK()
 	})
