@@ -197,7 +197,7 @@ func (b *inbox) play(failing ...string) string {
 }
 
 func runInbox(t *testing.T, unitRule, triggerRule string, test func(*inbox)) {
-	tasktest.Run(t, func(s *tasktest.Sim) {
+	tasktest.RunWithFiles(t, func(s *tasktest.Sim) {
 		b := newInbox(s, fmt.Sprintf(fileUnit, unitRule), triggerRule)
 		defer func() { b.stop() }()
 		test(b)

@@ -517,7 +517,7 @@ func (n *fileNights) finish() {
 // obeys each piece of advice. Each arrival is loaded once or reported, a load has its preparation,
 // and nothing is given up without being named.
 func TestSimRandomNightsWithFiles(t *testing.T) {
-	tasktest.Seeds(t, 2, func(s *tasktest.Sim) {
+	tasktest.SeedsWithFiles(t, 2, func(s *tasktest.Sim) {
 		n := &fileNights{
 			unit: "u", trigger: "in", alone: s.Rand.IntN(2) == 0, workOf: map[int]string{}, loads: map[int]int{}, posts: map[int]int{},
 			locked: map[int]bool{}, altered: map[int]bool{}, overtaken: map[int]bool{}, inPlace: map[string]int{}, written: map[string]time.Time{},

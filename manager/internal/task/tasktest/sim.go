@@ -43,7 +43,7 @@ var (
 // Simulations are short-lived and small, so they trade memory for speed.
 var collectLess = sync.OnceFunc(func() { debug.SetGCPercent(800) })
 
-// Epoch is when every simulation starts, a Monday.
+// Epoch is when a simulation starts, a Monday.
 var Epoch = time.Date(2027, 1, 4, 0, 0, 0, 0, time.UTC)
 
 const (
@@ -96,6 +96,28 @@ func Seeds(t *testing.T, count int, test func(*Sim)) {
 	eachSeed(t, count, func(t *testing.T, seed uint64) { run(t, seed, nil, upgraded(test)) })
 }
 
+// RunWithFiles is Run for a test with real files. The kernel stamps those with the real time, which
+// must be the simulation's past. It therefore starts a whole number of weeks after [Epoch], if need be.
+func RunWithFiles(t *testing.T, test func(*Sim)) {
+	t.Helper()
+	t.Parallel()
+	runAt(t, afterRealTime(), *firstSeed, nil, upgraded(test))
+}
+
+// SeedsWithFiles is Seeds likewise.
+func SeedsWithFiles(t *testing.T, count int, test func(*Sim)) {
+	t.Helper()
+	eachSeed(t, count, func(t *testing.T, seed uint64) { runAt(t, afterRealTime(), seed, nil, upgraded(test)) })
+}
+
+func afterRealTime() time.Time {
+	start := Epoch
+	for time.Until(start) < 24*time.Hour {
+		start = start.AddDate(0, 0, 7)
+	}
+	return start
+}
+
 // Twins is Seeds for a test that plays each seed twice, on new clusters, and compares the outcomes.
 func Twins[T any](t *testing.T, count int, play func(s *Sim, disturbed bool) T, compare func(s *Sim, calm, disturbed T)) {
 	t.Helper()
@@ -132,6 +154,10 @@ func (s *Sim) RaiseVersion() {
 }
 
 func run(t *testing.T, seed uint64, database func(path string) error, test func(*Sim)) {
+	runAt(t, Epoch, seed, database, test)
+}
+
+func runAt(t *testing.T, start time.Time, seed uint64, database func(path string) error, test func(*Sim)) {
 	collectLess()
 	empty, err := emptyDatabase()
 	if err != nil {
@@ -139,7 +165,7 @@ func run(t *testing.T, seed uint64, database func(path string) error, test func(
 	}
 	synctest.Test(t, func(t *testing.T) {
 		if database == nil {
-			time.Sleep(time.Until(Epoch))
+			time.Sleep(time.Until(start))
 		}
 		s := &Sim{Rand: rand.New(rand.NewPCG(seed, 0)), dice: rand.New(rand.NewPCG(seed, 1)), members: map[futago.MemberID]*member{}, empty: empty}
 		s.log = slog.New(slog.NewTextHandler(&s.logs, nil))
