@@ -22,7 +22,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/internal/text/webpage"
 	"github.com/futago/futago/probes/network"
 )
@@ -163,7 +162,7 @@ func (p Probe) explain(at string, f *Failure, partial bool, took time.Duration) 
 	}
 	timeout, ok := errors.AsType[net.Error](f.Err)
 	silent := ok && timeout.Timeout()
-	took = human.Waited(took)
+	took = network.Waited(private.Key{}, took)
 	_, redirected := errors.AsType[redirectError](f.Err)
 	switch {
 	case redirected:

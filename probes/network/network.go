@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/text/human"
+	"github.com/futago/futago/internal/private"
 )
 
 // Cause is an error without the address, which the message around it names already.
@@ -20,7 +20,7 @@ func Cause(err error) error {
 
 // Silent is for what did not answer in time.
 func Silent(what any, took time.Duration) error {
-	return futago.Errorf(futago.CodeUnavailable, "%v did not answer within %s", what, human.Waited(took)).
+	return futago.Errorf(futago.CodeUnavailable, "%v did not answer within %s", what, Waited(private.Key{}, took)).
 		WithAction("check whether the host is up, and the network and firewalls on the way")
 }
 
@@ -34,4 +34,12 @@ func Unreachable(what any, err error) error {
 func Refused(what any) error {
 	return futago.Errorf(futago.CodeUnavailable, "%v refuses connections", what).
 		WithAction("start the service that should listen there")
+}
+
+// Waited rounds how long something was waited for: to tenths from a second, and otherwise to milliseconds.
+func Waited(_ private.Key, d time.Duration) time.Duration {
+	if d < time.Second {
+		return d.Round(time.Millisecond)
+	}
+	return d.Round(100 * time.Millisecond)
 }

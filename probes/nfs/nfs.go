@@ -11,7 +11,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/text/human"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/probes/network"
 )
 
 // Probe does what a client does before it uses a directory.
@@ -73,7 +74,7 @@ func (p Probe) Look(ctx context.Context) error {
 	if f == nil {
 		return nil
 	}
-	return p.explain(f, human.Waited(time.Since(start)))
+	return p.explain(f, network.Waited(private.Key{}, time.Since(start)))
 }
 
 func (p Probe) look(ctx context.Context) *Failure {

@@ -14,7 +14,8 @@ import (
 	smb2 "github.com/cloudsoda/go-smb2"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/text/human"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/probes/network"
 )
 
 // Port is that of SMB over TCP.
@@ -84,7 +85,7 @@ func (p Probe) Connect(ctx context.Context) (Type, error) {
 	if f == nil {
 		return t, nil
 	}
-	return t, p.explain(f, human.Waited(time.Since(start)))
+	return t, p.explain(f, network.Waited(private.Key{}, time.Since(start)))
 }
 
 func (p Probe) connect(ctx context.Context) (Type, *Failure) {

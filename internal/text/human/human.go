@@ -59,11 +59,3 @@ func Few[S ~string](names []S) string {
 	}
 	return strings.Join(list, ", ")
 }
-
-// Waited rounds how long something was waited for: to tenths from a second, and otherwise to milliseconds.
-func Waited(d time.Duration) time.Duration {
-	if d < time.Second {
-		return d.Round(time.Millisecond)
-	}
-	return d.Round(100 * time.Millisecond)
-}
