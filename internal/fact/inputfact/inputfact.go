@@ -141,6 +141,13 @@ var (
 		English:  "this change of template {template} discards the edits of {fields} in monitor {monitor}",
 		Japanese: "テンプレート {template} のこの変更により、監視 {monitor} の {fields} の編集内容は失われます",
 	})
+	MonitorAdopted = fact.Declare(fact.Kind{
+		Code: "monitor-adopted", Params: "monitor template member",
+		English:        "monitor {monitor} has the name and fields of {member} in template {template}, so that template will change and remove it",
+		Advice:         "if it is your own, set it again with an empty from",
+		Japanese:       "監視 {monitor} は名前とフィールドがテンプレート {template} の {member} と一致するため、そのテンプレートによって変更、削除されます",
+		JapaneseAdvice: "独自の監視であれば、from を空にして設定し直してください",
+	})
 	MemberMissing = fact.Declare(fact.Kind{
 		Code: "template-monitor-missing", Params: "on monitor template",
 		English:        "{on} lacks monitor {monitor} of template {template}, and does not get it back",

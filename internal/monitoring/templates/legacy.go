@@ -5,6 +5,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource/origin"
 )
@@ -29,7 +31,8 @@ func Recorded(all []Available) bool { return len(all) > 0 && all[0].Recorded }
 
 // Adopt gives an origin to each written monitor that is new, has none, and is evidently a template's:
 // from an earlier export, or printed by an earlier "futago monitor template". s is the site before the write.
-func Adopt(all []Available, s Site, written []monitoring.Monitor) {
+// It warns of those outside a template's own scope, because someone may have written them by hand.
+func Adopt(all []Available, s Site, written []monitoring.Monitor) (warnings []string) {
 	isWritten, isStored := map[string]bool{}, map[string]bool{}
 	for i := range written {
 		isWritten[written[i].Name] = true
@@ -43,7 +46,14 @@ func Adopt(all []Available, s Site, written []monitoring.Monitor) {
 	}
 	s.Monitors = after
 	in := inference{Site: s, strict: true, open: func(m *monitoring.Monitor) bool { return !isStored[m.Name] }}
-	copy(written, in.monitors(all))
+	for i, m := range in.monitors(all)[:len(written)] {
+		template := m.From.Owner()
+		if written[i].From == nil && template != "" && string(m.On) != template {
+			warnings = append(warnings, fact.Text(inputfact.MonitorAdopted.New(m.Name, template, m.From.Member)))
+		}
+		written[i] = m
+	}
+	return warnings
 }
 
 // AdoptDependencies is [Adopt] for dependencies. s has the monitors that they belong with.

@@ -73,7 +73,14 @@ func (a *Available) Follow(s Site) (Plan, error) {
 
 // Restore is [Available.Follow], and also creates the members that were removed.
 func (a *Available) Restore(s Site) (Plan, error) {
-	return Reconcile(s, a, Goal{Follow: slices.Sorted(maps.Keys(a.monitorsIn(s.Monitors))), Restore: true})
+	installed := a.monitorsIn(s.Monitors)
+	targets := slices.Sorted(maps.Keys(installed))
+	_, hasScope := s.Index.Scope(a.shared())
+	lostAll := hasScope && installed[a.shared()] == nil && len(s.Index.Nodes(a.shared())) > 0
+	if lostAll {
+		targets = append(targets, a.shared())
+	}
+	return Reconcile(s, a, Goal{Follow: targets, Restore: true})
 }
 
 func (p *planner) command(r Request) error {

@@ -33,7 +33,7 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 		}
 	}
 	if templates.Recorded(s.all) {
-		templates.Adopt(s.all, s.Site, list)
+		w.Warnings = append(w.Warnings, templates.Adopt(s.all, s.Site, list)...)
 	}
 	survey := templates.NewSurvey(s.all, s.Site)
 	request := resource.RequestOf(ctx)
