@@ -274,7 +274,7 @@ func (p *Policy) Up(r Result) (up float64, known bool) {
 
 // Judge returns the verdicts of one result without history.
 func (p *Policy) Judge(r Result) []Verdict {
-	var s State
+	s := State{baseline: Baseline{Taken: true}} // no unit has failed before
 	s.Observe(p, p.Select(r))
 	return s.Verdicts()
 }

@@ -52,3 +52,13 @@ func (l *List) hasMoved(p futago.AgentPoll, nodes []futago.FacilityID) bool {
 	held := func(a netip.Addr) bool { return slices.Contains(n.Addresses, a.Unmap().WithZone("")) }
 	return len(n.Addresses) > 0 && !slices.ContainsFunc(p.Addresses, held)
 }
+
+// renaming returns the whole repair for a renamed host whose token named no node, or "".
+func (s *session) renaming(node futago.FacilityID) string {
+	_, renamed := Host(s.agent, s.poll)
+	if len(s.agent.Facilities) > 0 || renamed == "" || !futago.FacilityID(s.poll.HostNames[0]).Valid() {
+		return ""
+	}
+	return fmt.Sprintf("its host is called %s; if that is the right host, run futago node set %s --host %[1]s, and enrol the host again with futago token agent --facility %[2]s",
+		s.poll.HostNames[0], node)
+}

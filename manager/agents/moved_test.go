@@ -67,3 +67,18 @@ func TestPoll_CloneAtAnotherAddressYields(t *testing.T) {
 		}
 	})
 }
+
+func TestPresence_RenamedHostGetsTheWholeRepair(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld()
+		l := w.list()
+		l.Begin()
+		h := newHost(t, w, l, "hosta", "192.0.2.1")
+		h.poll.HostNames, h.poll.Hold = []string{"renamed"}, 0
+		h.must()
+		got := monitored{l}.Presence("A").Mismatch
+		if !strings.Contains(got, "futago node set A --host renamed") || !strings.HasSuffix(got, "futago token agent --facility A") {
+			t.Errorf("got %q", got)
+		}
+	})
+}

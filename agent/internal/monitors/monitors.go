@@ -134,7 +134,8 @@ func (m *Monitors) open(ctx context.Context) error {
 	}
 	m.outbox = o
 	m.tasks.Go(func() { m.deliver(ctx) })
-	if slices.ContainsFunc(plan.Relayed, func(a monitoring.Assignment) bool { return !a.Understood() }) {
+	incomplete := func(a monitoring.Assignment) bool { return !a.Understood() || a.Check.Type().Name == "" }
+	if slices.ContainsFunc(slices.Concat(plan.Assignments, plan.Relayed), incomplete) {
 		plan.Revision = "loading" // an older agent stored it
 	}
 	return m.apply(ctx, plan)
@@ -158,7 +159,8 @@ func (m *Monitors) fetch(ctx context.Context) error {
 	answered := func(a monitoring.Assignment) bool {
 		requested[a.Request] = true
 		if a.Request != "" && !m.requested[a.Request] {
-			m.tasks.Go(func() { m.answer(ctx, &a) })
+			scheduled := m.workers[nameOf(&a)]
+			m.tasks.Go(func() { m.answer(ctx, &a, scheduled) })
 		}
 		return a.Request != ""
 	}

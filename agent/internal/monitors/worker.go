@@ -143,13 +143,30 @@ func (m *Monitors) sendDirectly(ctx context.Context, a *monitoring.Assignment, e
 	return err
 }
 
-// answer runs a check once for a test or a job.
-func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment) {
+// sharedCheck returns the worker's own check for a request that repeats it, or nil. Some checks remember what a
+// new one could not find, such as the crashes of a unit that is now stopped, and the leader takes that result as the monitor's.
+func (w *worker) sharedCheck(a *monitoring.Assignment) monitoring.Checker {
+	remembers := a.Check.Systemd != nil || a.Check.SystemdUnits != nil || a.Check.RAID != nil
+	if w == nil || !remembers || !reflect.DeepEqual(w.Check, a.Check) {
+		return nil
+	}
+	return func(ctx context.Context) monitoring.Result {
+		w.running.Lock()
+		defer w.running.Unlock()
+		return w.check(ctx)
+	}
+}
+
+// answer runs a check once for a test, a job or the leader. scheduled is the monitor's worker, if it has one.
+func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment, scheduled *worker) {
 	if a.Walk != nil || a.Sweep != nil {
 		m.answerWalk(ctx, a)
 		return
 	}
-	check := m.checker(a)
+	check := scheduled.sharedCheck(a)
+	if check == nil {
+		check = m.checker(a)
+	}
 	if a.Check.Log != nil {
 		check = preview(a.Check.Log, a.Charset)
 	}

@@ -1,9 +1,13 @@
 package monitors
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"testing"
+	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -23,5 +27,40 @@ func TestLongNamesFitInAReport(t *testing.T) {
 		if got := len(sendable(monitoring.Selection{Include: include}, r.Bounded())); got != want {
 			t.Errorf("include %q: got %d items, want %d", include, got, want)
 		}
+	}
+}
+
+type recordingManagers struct{ reports []monitoring.Report }
+
+func (m *recordingManagers) Send(_ context.Context, _ string, in, _ any) error {
+	m.reports = append(m.reports, in.(monitoring.Report))
+	return nil
+}
+
+func TestRequestSharesWhatTheScheduledCheckRemembers(t *testing.T) {
+	managers := &recordingManagers{}
+	m := New(t.TempDir(), managers, func(what string, err error) { t.Error(what, err) })
+	a := &monitoring.Assignment{Timeout: futago.Duration(time.Minute), Request: "r", Check: monitoring.Check{SystemdUnits: &monitoring.NoOptions{}}}
+	m.answer(t.Context(), a, &worker{Assignment: a, check: func(context.Context) monitoring.Result { return monitoring.Result{{Key: "remembered"}} }})
+	if got := managers.reports[0].Entries[0].Result; len(got) != 1 || got[0].Key != "remembered" {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestPlanOfAnOlderAgentIsFetchedAgain(t *testing.T) {
+	m := New(t.TempDir(), nil, func(string, error) {})
+	stored, _, err := openOutbox(m.path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	withoutCheck := monitoring.Assignment{Monitor: "linux-raid", Node: "n1", Every: futago.Duration(time.Hour)}
+	if err := errors.Join(stored.savePlan(monitoring.Plan{Revision: "current", Assignments: []monitoring.Assignment{withoutCheck}}), stored.db.Close()); err != nil {
+		t.Fatal(err)
+	}
+	stopped, stop := context.WithCancel(t.Context())
+	stop()
+	m.Run(stopped)
+	if got := m.Revision(); got != "loading" {
+		t.Errorf("the agent claims the plan %q, of which it has lost a check", got)
 	}
 }

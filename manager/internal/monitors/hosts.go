@@ -37,7 +37,7 @@ func (e *Engine) ofHost(in *instance, at time.Time, r monitoring.Result) monitor
 	if !in.policy.WatchesHost() {
 		return r
 	}
-	if len(r) == 1 && r[0].Outcome == monitoring.NoData && e.lacksHostChecks(in.node) {
+	if fromOlderAgent(r) {
 		return monitoring.Result{monitoring.Item{Inapplicable: true}.Saying(alertfact.AgentTooOld.New())}
 	}
 	if in.policy.SystemdUnits == nil {

@@ -227,6 +227,7 @@ func TestSimOlderAgentGetsOneFinding(t *testing.T) {
 		h.mu.Lock()
 		h.old = false
 		h.mu.Unlock()
+		h.tells() // the upgraded agent sends what was left in its outbox
 		h.results = map[string]monitoring.Result{"system": {{}}, "raid": monitoring.Unknown("sysfs is unreadable")}
 		h.failedUnits("a.service")
 		h.tells("unknown raid ", "warning systemd_units already-failed")

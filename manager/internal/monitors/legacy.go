@@ -33,3 +33,9 @@ func (e *Engine) dividesAlerts() bool {
 	}
 	return e.divides
 }
+
+// fromOlderAgent reports whether a result is what an agent before 0.7.0 says of a check that it does not know.
+// Its outbox outlasts an upgrade, so the version of the connected agent does not tell.
+func fromOlderAgent(r monitoring.Result) bool {
+	return len(r) == 1 && r[0].Outcome == monitoring.NoData && r[0].Message == "the agent does not know this check; upgrade it"
+}
