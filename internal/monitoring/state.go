@@ -24,6 +24,8 @@ type State struct {
 	// measured says that the last result was up or down, and failures counts the consecutive ones that were down.
 	measured bool
 	failures int
+	// alerted says that these failures have raised an alert. They may be too few, if a bad value began its confirmation.
+	alerted bool
 	// succeeded says that some result was up.
 	succeeded bool
 	// responded says that the target sent a response to the last check, if only an error.
@@ -148,8 +150,8 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 			}
 			changes = append(changes, v)
 		}
-		if i.failed && s.failures > 0 { // a bad value may have begun the confirmation, and Up must agree with the alert
-			s.failures = max(s.failures, p.Confirm)
+		if i.failed && s.failures > 0 {
+			s.alerted = true
 		}
 	}
 	return append(changes, s.dropUnlisted(p, r.complete())...)
@@ -194,7 +196,7 @@ func (s *State) countFailure(p *Policy, r Result) {
 	up, s.measured = p.Up(r)
 	s.responded = len(r) == 1 && r[0].responded(p)
 	if up == 1 {
-		s.failures = 0
+		s.failures, s.alerted = 0, false
 		s.succeeded = true
 	} else if s.measured {
 		s.failures++
@@ -214,10 +216,14 @@ func (s *State) Up(p *Policy) *bool {
 // LastUp is [Policy.Up] of the last result, confirmed or not.
 func (s *State) LastUp() (up, known bool) { return s.failures == 0, s.measured }
 
-// Answers is [State.Up], except that a target which responds with an error answers too.
+// Answers is [State.Up], except that it agrees with the alert of a failure, and that a target
+// which responds with an error answers too.
 func (s *State) Answers(p *Policy) *bool {
 	if s.responded {
 		return new(true)
+	}
+	if s.measured && s.alerted {
+		return new(false)
 	}
 	return s.Up(p)
 }
