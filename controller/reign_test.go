@@ -136,9 +136,18 @@ func eventually(t *testing.T, what string, ok func() bool) {
 	}
 }
 
+// leadUntil sends pulses as a manager does. A single one would expire during a stall of the machine.
+func (s *stand) leadUntil(t *testing.T, term uint64, what string, ok func() bool) {
+	t.Helper()
+	eventually(t, what, func() bool {
+		s.pulse(t.Context(), leads(term))
+		return ok()
+	})
+}
+
 func TestReign_TakesWhenTheOtherHostGivesWay(t *testing.T) {
 	s := newStand(t, given)
-	s.pulse(t.Context(), leads(3))
+	s.leadUntil(t, 3, "it has taken", func() bool { return len(s.taken) > 0 })
 	if m := <-s.taken; m.Term != 3 {
 		t.Errorf("taken for term %d", m.Term)
 	}
@@ -170,8 +179,7 @@ func TestReign_WaitsWithoutAnAnswer(t *testing.T) {
 func TestReign_GivesWayWhileItTakes(t *testing.T) {
 	s := newStand(t, given)
 	s.opening = 50 * time.Millisecond
-	s.pulse(t.Context(), leads(3))
-	eventually(t, "it takes", func() bool { return s.reign.until.Load() != 0 })
+	s.leadUntil(t, 3, "it takes", func() bool { return s.reign.until.Load() != 0 })
 	if !s.giveWay(4) {
 		t.Fatal("it does not give way to a later term")
 	}
@@ -186,7 +194,7 @@ func TestReign_GivesWayWhileItTakes(t *testing.T) {
 	if s.giveWay(3) != true {
 		t.Error("an older claim is refused although nobody leads here")
 	}
-	s.pulse(t.Context(), leads(5))
+	s.leadUntil(t, 5, "it has taken", func() bool { return len(s.taken) > 0 })
 	if m := <-s.taken; m.Term != 5 {
 		t.Errorf("taken for term %d", m.Term)
 	}
@@ -198,7 +206,7 @@ func TestReign_GivesWayWhileItTakes(t *testing.T) {
 func TestReign_ForeignHolder(t *testing.T) {
 	s := newStand(t, given)
 	s.err = errors.New("02:77:00:00:00:99 has it")
-	s.pulse(t.Context(), leads(3))
+	s.leadUntil(t, 3, "it has failed", func() bool { return len(s.failed) > 0 })
 	if err := <-s.failed; !errors.Is(err, s.err) {
 		t.Error(err)
 	}
