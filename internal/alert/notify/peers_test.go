@@ -78,7 +78,7 @@ func TestMail(t *testing.T) {
 		if f, _ := errors.AsType[*Failure](err); (err == nil) != (c.failure == "") || err != nil && (!strings.Contains(err.Error(), c.failure) || f.Partial != (c.login != "")) {
 			t.Fatalf("%s: %v", c.settings, err)
 		}
-		want := c.login + "|ops@example.com|<m-1@example.com>|None|[WARNING] test [" + oneLine(hostile) + "]"
+		want := c.login + "|ops@example.com|<m-1@example.com>|None|[WARNING] test [" + oneLine(hostile) + "]: This is a test of the channel. Nothing is wrong."
 		if c.login != "" && (!out.Scan() || out.Text() != want) {
 			t.Errorf("%s:\n got %s\nwant %s", c.settings, out.Text(), want)
 		}

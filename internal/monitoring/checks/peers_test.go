@@ -97,7 +97,7 @@ func checkDatabase(t *testing.T, server, placeholder, sleep string) {
 		expect(t, want, `sql: {%s, password: "p@ss/ w", %s}, thresholds: {depth: {warning: 10}}`, server, fields)
 	}
 	expect(t, `^critical .*cannot connect`, `sql: {%s, password: wrong}`, server)
-	expect(t, `^critical .*deadline`, `timeout: 300ms, sql: {%s, password: "p@ss/ w", query: "SELECT %s(600)"}`, server, sleep)
+	expect(t, `^critical .* at 127.0.0.1 did not answer within \d`, `timeout: 300ms, sql: {%s, password: "p@ss/ w", query: "SELECT %s(600)"}`, server, sleep)
 }
 
 // checkTemplate runs each monitor of a shipped template.
@@ -144,7 +144,7 @@ func TestMariaDB(t *testing.T) {
 	checkTemplate(t, "mariadb", "mon", p.Port, `^ok`, `^warning .*PROCESS`, `(?m)^test ok size_bytes=\d`)
 	p.Run(`mariadb --no-defaults -S socket -u root -e "GRANT PROCESS ON *.* TO mon@'127.0.0.1'"`)
 	checkTemplate(t, "mariadb", "mon", p.Port, `^ok connections=\d used_percent=\d`, `^ok oldest_seconds=0 waiting=0$`, `^test ok size_bytes=\d+$`)
-	expect(t, `^critical .*deadline`, `timeout: 500ms, sql: {driver: mysql, user: mon, database: test, port: %d, password: "p@ss/ w",
+	expect(t, `^critical .* at 127.0.0.1 did not answer within \d`, `timeout: 500ms, sql: {driver: mysql, user: mon, database: test, port: %d, password: "p@ss/ w",
 		query: "select count(*) from seq_1_to_9000 where sleep(0.05) + seq < 0"}`, p.Port)
 	monitoringtest.Await(t, `^0\n$`, func() string {
 		return p.Run(`mariadb --no-defaults -S socket -u root -Ne "SELECT count(*) FROM information_schema.processlist WHERE user = 'mon'"`)
