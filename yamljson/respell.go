@@ -68,7 +68,7 @@ func (r *respeller) scalar(doc json.RawMessage, t reflect.Type, at place) (json.
 		_ = json.Unmarshal(doc, &n.Value) // the document is valid
 	}
 	v := reflect.New(t).Elem()
-	if err := readScalar(n, v, at.metric); err != nil {
+	if err := readScalar(n, v, at.metric, ""); err != nil {
 		r.failed = at.path
 		return nil, err
 	}

@@ -2,7 +2,9 @@ package yamljson
 
 import (
 	"encoding"
+	"encoding/base64"
 	"errors"
+	"net/netip"
 	"reflect"
 	"slices"
 	"strconv"
@@ -59,7 +61,7 @@ var spellings = map[reflect.Type]func(string) string{
 	reflect.TypeFor[futago.VirtualForwarding](): textfile.Fold,
 }
 
-func readScalar(n *yaml.Node, v reflect.Value, key string) error {
+func readScalar(n *yaml.Node, v reflect.Value, key, field string) error {
 	if n.Kind != yaml.ScalarNode {
 		return wrong(n, "one value is expected here").WithAction(`%s if it starts with { or [ or contains ": "`, quoteIt)
 	}
@@ -73,7 +75,7 @@ func readScalar(n *yaml.Node, v reflect.Value, key string) error {
 		err := t.UnmarshalText([]byte(n.Value))
 		// In a duration, M might mean months.
 		if _, duration := t.(*futago.Duration); err != nil && (duration || t.UnmarshalText([]byte(textfile.Dates(textfile.Fold(n.Value)))) != nil) {
-			return wrong(n, "this value cannot be used").Wrap(err)
+			return unusable(n, v.Type(), field, err)
 		}
 		return nil
 	}
@@ -94,6 +96,35 @@ func readScalar(n *yaml.Node, v reflect.Value, key string) error {
 	default:
 		return readInt(n, v)
 	}
+	return nil
+}
+
+// addressForms describe the types whose own errors name a Go function instead of the expected form.
+var addressForms = map[reflect.Type]struct{ name, example string }{
+	reflect.TypeFor[netip.Addr]():     {"an IP address", "192.0.2.21"},
+	reflect.TypeFor[netip.Prefix]():   {"an address with the length of its network's prefix", "192.0.2.21/24"},
+	reflect.TypeFor[netip.AddrPort](): {"an IP address with a port", "192.0.2.21:80"},
+}
+
+// unusable is the error for a value that its type has refused.
+func unusable(n *yaml.Node, t reflect.Type, field string, err error) error {
+	form, known := addressForms[t]
+	if !known {
+		return wrong(n, "this value cannot be used").Wrap(err)
+	}
+	if field != "" {
+		field += ": "
+	}
+	return wrong(n, "%s%q is not %s", field, n.Value, form.name).WithAction("write it like %s", form.example)
+}
+
+// readBytes reads binary data in Base64, as JSON has it.
+func readBytes(n *yaml.Node, v reflect.Value) error {
+	data, err := base64.StdEncoding.DecodeString(n.Value)
+	if err != nil {
+		return wrong(n, "this value is not Base64").Wrap(err)
+	}
+	v.SetBytes(data)
 	return nil
 }
 

@@ -85,6 +85,7 @@ type reader struct {
 	left   int                               // values that may still come from aliases
 	depth  int                               // of aliases around the present value
 	key    string                            // of the map entry around the current value
+	field  string                            // of the object around the current value
 	fields map[reflect.Type]map[string][]int // places of fields by their names in JSON
 	// resolve is nil where secret references are refused.
 	resolve func(secretref.Reference) string
@@ -118,7 +119,7 @@ func (r *reader) read(n *yaml.Node, v reflect.Value) error {
 		return r.reference(n, v)
 	}
 	if isScalar(v.Type()) {
-		return readScalar(n, v, r.key)
+		return readScalar(n, v, r.key, r.field)
 	}
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -129,6 +130,9 @@ func (r *reader) read(n *yaml.Node, v reflect.Value) error {
 	case reflect.Map:
 		return r.entries(n, v)
 	case reflect.Slice:
+		if v.Type() == reflect.TypeFor[[]byte]() && n.Kind == yaml.ScalarNode {
+			return readBytes(n, v)
+		}
 		return r.items(n, v)
 	default:
 		if err := n.Decode(v.Addr().Interface()); err != nil {
@@ -233,6 +237,7 @@ func (r *reader) object(n *yaml.Node, v reflect.Value) error {
 		if err := checkShape(key, value, v.Type().FieldByIndex(index).Type, r); err != nil {
 			return err
 		}
+		r.field = name(key.Value)
 		err := r.read(value, v.FieldByIndex(index))
 		matchEnum(v.FieldByIndex(index), v.Type().FieldByIndex(index).Tag.Get("enum"))
 		return err

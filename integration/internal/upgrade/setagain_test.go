@@ -113,6 +113,9 @@ func (s *site) setSamples() (objects []storedSample) {
 		if k == kinds.Scopes || info.Plural == "oidc-providers" { // they share their names with another kind
 			doc = strings.Replace(doc, `"x"`, `"y"`, 1)
 		}
+		if info.Plural == "fence-devices" { // its agent is absent, which would cost a manager's host its full redundancy
+			doc = strings.Replace(doc, `"host":"b"`, `"host":"base"`, 1)
+		}
 		name, err := info.NameOf([]byte(doc))
 		s.must(err)
 		if info.Only == "" {
