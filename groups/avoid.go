@@ -44,7 +44,7 @@ func (p *planner) avoided(h futago.MemberID) *futago.Fact {
 	switch {
 	case p.networkFails(h):
 		return groupfact.NetworkFails.New(h)
-	case !p.conditions[h].Maintenance.IsZero():
+	case p.inMaintenance(h):
 		return groupfact.InMaintenance.New(h)
 	}
 	return nil

@@ -60,6 +60,17 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 	} else if moves == 0 {
 		no = []*futago.Fact{groupfact.NoFailover.New(limited)}
 	}
+	if p.hasHealthyStandby(g, &s, m) {
+		to, due := p.other(s.Host), nextReturn(&s, p.other(s.Host))
+		if !p.now.Before(due) {
+			s.Moves++
+			s.Failed = append(slices.DeleteFunc(slices.Clone(s.Failed), same), p.failureNow(&s, why))
+			p.goes(s, to, futago.GroupFailover, groupfact.Moves.New(to, why))
+			return
+		}
+		p.again(due)
+		no = []*futago.Fact{groupfact.MovePaused.New(to, due.UTC().Format(time.TimeOnly))}
+	}
 	if dealt {
 		if p.host(s.Host).Barred {
 			p.barred(g, s)
@@ -86,6 +97,27 @@ func (p *planner) broken(g *futago.Group, s futago.GroupState, o futago.GroupOnH
 // firstTurn is the shortest time from a failure on a host to the next attempt there. It doubles
 // with each failure, up to four minutes.
 const firstTurn = 15 * time.Second
+
+// hasHealthyStandby reports whether a monitor of the host has failed that sets no limit of its own, and passes
+// on the other host.
+func (p *planner) hasHealthyStandby(g *futago.Group, s *futago.GroupState, m groupdef.Limits) bool {
+	ofHost := slices.ContainsFunc(g.Monitors, func(x futago.GroupMonitor) bool { return x.Name == m.Monitor && x.Always })
+	if !ofHost || m.Moves != nil || m.Final != futago.FinalNone {
+		return false
+	}
+	h, _, _ := p.choose(g, s, s.Host)
+	return h != "" && p.cannotRun(g, h) == nil && passes(p.on(h, g.Name), m.Monitor)
+}
+
+// nextReturn is the earliest time for a move back to a host where a group has failed. The pause doubles with each move.
+func nextReturn(s *futago.GroupState, h futago.MemberID) time.Time {
+	for _, f := range slices.Backward(s.Failed) {
+		if f.Host == h && !f.Lost {
+			return f.At.Add(firstTurn << min(max(s.Moves-1, 0), 4))
+		}
+	}
+	return time.Time{}
+}
 
 // otherIsDue reports whether a group that retries have not brought back should try the other host again.
 func (p *planner) otherIsDue(g *futago.Group, s *futago.GroupState, o futago.GroupOnHost) bool {

@@ -56,7 +56,7 @@ func (p *planner) unable(g *futago.Group, s *futago.GroupState, h futago.MemberI
 			return groupfact.Apart.New(name, h), false
 		}
 	}
-	return nil, false
+	return p.ownedElsewhere(s, h), false
 }
 
 // rank orders the hosts of a group, lowest first. The definition decides between equals.
@@ -149,8 +149,13 @@ func Exclusions(_ private.Key, w *World, h futago.MemberID, now time.Time) map[s
 // recovered reports whether the monitor behind a failure passes again on the host that the group
 // has left. Only a monitor with Always runs there.
 func (p *planner) recovered(g *futago.Group, f futago.GroupFailure) bool {
-	on, monitor := p.on(f.Host, g.Name), recheck(g, f)
-	return !live(on) && slices.ContainsFunc(on.Monitors, func(c futago.CheckStatus) bool {
+	on := p.on(f.Host, g.Name)
+	return !live(on) && passes(on, recheck(g, f))
+}
+
+// passes reports whether a monitor's latest check on a host has passed.
+func passes(on futago.GroupOnHost, monitor string) bool {
+	return slices.ContainsFunc(on.Monitors, func(c futago.CheckStatus) bool {
 		return c.Name == monitor && c.State == futago.CheckOK && c.Detail == ""
 	})
 }

@@ -27,22 +27,38 @@ func (w *World) lingers(h futago.MemberID) bool {
 	return w.endsQuorum(h) && !w.heard[w.other(h)].Leaving && slices.ContainsFunc(w.States, unprotected)
 }
 
+// AllowNodeExemptions says whether the nodes of pairs may be exempt. That needs cluster version 7, whose leaders
+// do not forget an exemption after a lost history.
+func (w *World) AllowNodeExemptions(_ private.Key, allowed bool) { w.nodeExemptions = allowed }
+
 // irreplaceable reports whether a lease could only stop a group on a host, and never let it fail over.
-// That follows from the managers' votes, so a node always needs a lease.
 func (p *planner) irreplaceable(g *futago.Group, h futago.MemberID) bool {
-	if !p.pair.OfManagers() {
-		return false
-	}
 	other := p.other(h)
 	onlyHost := p.quorum == groupdef.OneManager || !slices.Contains(g.HostList(), other)
+	if !p.pair.OfManagers() {
+		return p.nodeExemptions && (onlyHost || p.inMaintenance(other) && p.isAway(other))
+	}
 	return p.promises && onlyHost || p.endsQuorum(other) && p.well(other, p.now) || p.lastHost(h)
+}
+
+func (p *planner) inMaintenance(h futago.MemberID) bool { return !p.conditions[h].Maintenance.IsZero() }
+
+// isAway reports whether a host is silent, and has no orders that this log lacks.
+func (p *planner) isAway(h futago.MemberID) bool {
+	return !p.unconfirmed(h) && !p.now.Before(p.silentFrom(h))
+}
+
+// isExpected reports whether a host can take groups over, or must be able to as soon as it returns. A new
+// leader has not heard either host, so silence alone ends no exemption.
+func (p *planner) isExpected(h futago.MemberID) bool {
+	return p.stays(h) || !p.pair.OfManagers() && !p.inMaintenance(h)
 }
 
 // lastHost reports whether no other manager could lead, and no other host could renew a lease.
 // Only a forced takeover can then move a group without this log, and that waits for this host.
 func (p *planner) lastHost(h futago.MemberID) bool {
 	alone := p.quorum == groupdef.LastManager && h == p.Leader
-	return alone && !p.unconfirmed(p.other(h)) && !p.now.Before(p.silentFrom(p.other(h)))
+	return alone && p.isAway(p.other(h))
 }
 
 // stays reports whether a host reports, and is not going down.
@@ -58,10 +74,10 @@ func (p *planner) recordExemption(g *futago.Group, s futago.GroupState) {
 	case needed && !s.Exempt && p.stays(s.Host):
 		s.Exempt = true
 		s.ExemptionEnds = false
-	case s.Exempt && !needed && p.stays(p.other(s.Host)):
+	case s.Exempt && !needed && p.isExpected(p.other(s.Host)):
 		s.Exempt = false
 		s.ExemptionEnds = true
-	case s.ExemptionEnds && p.current(s.Host):
+	case s.ExemptionEnds && p.current(s.Host) && !p.on(s.Host, g.Name).Exempt:
 		s.ExemptionEnds = false
 	default:
 		return

@@ -83,7 +83,11 @@ func newPairSim(seed uint64, without string) *pairSim {
 		w.promises, w.conditions, w.movesPerHour = true, m.conditions, 6
 		w.takeover = m.takeover
 		w.mirrorNotes, w.overlaps = true, true
+		w.nodeExemptions = without != "exemption of nodes"
 		switch without {
+		case "wait for an exempt node":
+			w.States[0].Exempt = w.States[0].Exempt && !w.States[0].Leaving
+			w.States[0].ExemptionEnds = w.States[0].ExemptionEnds && !w.States[0].Leaving
 		case "acknowledged end of exemption":
 			w.States[0].ExemptionEnds = false
 		case "longest chosen lease":
@@ -150,6 +154,9 @@ func (m *pairSim) reportGroup(h *pairHost) {
 	r := futago.GroupReport{Host: h.id, Instance: fmt.Sprint(boots), Seen: h.tenure.Orders().Revision, Leaving: h.leaving, Groups: []futago.GroupOnHost{h.on}}
 	if m.without == "confirmed overlap" {
 		r.Groups[0].Overlaps = true
+	}
+	if m.without == "reported exemption" {
+		r.Groups[0].Exempt = false
 	}
 	if m.surveys {
 		m.addSurvey(h, &r)

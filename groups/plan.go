@@ -380,7 +380,7 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		p.part(g, s)
 	case p.networkFails(s.Host):
 		p.unreachable(g, s)
-	case !p.conditions[s.Host].Maintenance.IsZero():
+	case p.inMaintenance(s.Host):
 		p.evacuate(g, s)
 	default:
 		switch {
@@ -422,6 +422,10 @@ func (p *planner) lost(g *futago.Group, s futago.GroupState) {
 	}
 	h, no, _ := p.choose(g, &s, s.Host)
 	if h == "" {
+		needsConfirmation := mayBeExempt(&s) && len(g.HostList()) > 1 && !p.fencing[s.Host].possible
+		if needsConfirmation {
+			no = append(no, groupfact.AwaitsExempt.New(s.Host, g.Name))
+		}
 		p.problem(g, groupfact.NowhereToGo.New(why, no))
 		return
 	}

@@ -1,6 +1,7 @@
 package groups
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 // Monitor app has failed on host a, and the group has moved to b.
 func TestPlan_RecoveredHost(t *testing.T) {
 	fails := func(s *story) { s.broken["b"] = "app" }
+	onlyReports := futago.GroupMonitor{Name: "app", Always: true, Final: "none"}
 	passing := futago.CheckStatus{Name: "app", State: futago.CheckOK}
 	for name, c := range map[string]struct {
 		first func(*story)
@@ -21,7 +23,9 @@ func TestPlan_RecoveredHost(t *testing.T) {
 		"b fails too":         {fails, passing, "a"},
 		"b is lost":           {func(s *story) { s.silent["b"] = true }, passing, "a"},
 		"failback waits":      {func(s *story) { s.Groups[0].Failback = true }, passing, "b"},
-		"no move is left":     {func(s *story) { fails(s); s.Groups[0].Monitors[0].Moves = nil }, passing, "b"},
+		"no move is left":     {func(s *story) { fails(s); s.Groups[0].Monitors[0].Moves = new(1) }, passing, "b"},
+		"the default limit":   {func(s *story) { fails(s); s.Groups[0].Monitors[0].Moves = nil }, passing, "a"},
+		"a final action":      {func(s *story) { fails(s); s.Groups[0].Monitors[0] = onlyReports }, passing, "b"},
 		"without always":      {func(s *story) { fails(s); s.Groups[0].Monitors[0].Always = false }, passing, "b"},
 		"no result yet":       {fails, futago.CheckStatus{Name: "app"}, "b"},
 		"a tolerated failure": {fails, futago.CheckStatus{Name: "app", State: futago.CheckOK, Detail: "refused"}, "b"},
@@ -44,6 +48,25 @@ func TestPlan_RecoveredHost(t *testing.T) {
 				t.Errorf("the current fault of host a is missing: %s", got)
 			}
 		})
+	}
+}
+
+// The monitor fails wherever the group runs, and passes wherever it does not.
+func TestPlan_ReturnsWithAGrowingPause(t *testing.T) {
+	s := newStory(futago.Group{Name: "files", Monitors: []futago.GroupMonitor{{Name: "app", Always: true}}}).pass(time.Minute)
+	passing := []futago.CheckStatus{{Name: "app", State: futago.CheckOK}}
+	s.checks = map[futago.MemberID][]futago.CheckStatus{"a": passing, "b": passing}
+	s.broken["a"], s.broken["b"] = "app", "app"
+	var stays []time.Duration
+	for range 8 {
+		from, began := s.States[0].Host, s.now
+		for s.States[0].Host == from && s.now.Sub(began) < time.Hour {
+			s.pass(s.tick)
+		}
+		stays = append(stays, s.now.Sub(began).Round(5*time.Second))
+	}
+	if got, want := fmt.Sprint(stays), "[0s 15s 30s 1m0s 2m0s 4m0s 4m0s 4m0s]"; got != want {
+		t.Errorf("the group stays for %s, want %s", got, want)
 	}
 }
 

@@ -95,7 +95,12 @@ func (p *planner) endExemptions(h futago.MemberID) {
 func (p *planner) confirm(h futago.GroupHostState) {
 	ungranted := func(on futago.GroupOnHost) bool {
 		s := p.state(on.Group)
-		return live(on) && (s == nil || s.Host != h.Host || s.Grant != on.Grant)
+		if s == nil {
+			return live(on)
+		}
+		// Each history counts its own steps, so the host may have acknowledged the lost one's orders.
+		lostExemption := s.Host == h.Host && on.Exempt && !mayBeExempt(s)
+		return live(on) && (s.Host != h.Host || s.Grant != on.Grant) || lostExemption
 	}
 	follows := p.well(h.Host, p.now) && p.current(h.Host) && !slices.ContainsFunc(p.heard[h.Host].Groups, ungranted)
 	if h.Unconfirmed && (follows || p.off(h.Host)) {

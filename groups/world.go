@@ -45,8 +45,9 @@ type World struct {
 	movesPerHour int
 	promises     bool
 
-	mirrorNotes bool // see UseMirrorNotes
-	overlaps    bool // see AllowOverlaps
+	mirrorNotes    bool // see UseMirrorNotes
+	overlaps       bool // see AllowOverlaps
+	nodeExemptions bool // see AllowNodeExemptions
 
 	takeover groupdef.Takeover // see SetTakeover
 

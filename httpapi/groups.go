@@ -50,7 +50,7 @@ func (a *API) groupOperations(api huma.API) {
 		if err := allows(callerOf(ctx), groupOperator(in.Name, in.Body)); err != nil {
 			return nil, err
 		}
-		return nil, a.o.Backend.OperateGroup(ctx, who, in.Name, in.Body)
+		return nil, a.backend(ctx).OperateGroup(ctx, who, in.Name, in.Body)
 	})
 	read(a, api, huma.Operation{
 		OperationID: "list-group-hosts", Path: groupHostsPath, Tags: tags, Summary: "The hosts that may run groups", Description: "Both managers' hosts and the nodes of pairs, with whether they are barred.",
@@ -58,7 +58,7 @@ func (a *API) groupOperations(api huma.API) {
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}
-		list, err := a.o.Backend.GroupHosts(ctx)
+		list, err := a.backend(ctx).GroupHosts(ctx)
 		return &body[[]futago.GroupHostState]{orEmpty(list)}, err
 	})
 	change(a, api, huma.Operation{
@@ -69,7 +69,7 @@ func (a *API) groupOperations(api huma.API) {
 		Body futago.GroupHostWord
 	},
 	) (*nothing, error) {
-		return nil, a.o.Backend.OperateGroupHost(ctx, who, futago.MemberID(in.Host), in.Body)
+		return nil, a.backend(ctx).OperateGroupHost(ctx, who, futago.MemberID(in.Host), in.Body)
 	})
 }
 

@@ -29,7 +29,7 @@ func (a *API) maintenanceOperations(api huma.API) {
 		OperationID: "put-maintenance", Method: http.MethodPut, Path: path, Tags: tags, Summary: "Start or change a manager's maintenance",
 		Description: "That manager transfers leadership and leads only if the other one cannot; its absence is expected. " +
 			"The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. " +
-			"It is refused while the other manager is in maintenance. For a node of a pair, it only moves the failover groups.",
+			"It is refused while the other manager is in maintenance. For a node of a pair, it moves the failover groups, and withholds the node's own alerts.",
 	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *putInput) (*body[futago.Maintenance], error) {
 		warn := a.noteInterruptions(ctx, futago.MemberID(in.Member))
 		m, err := a.o.Backend.PutMaintenance(ctx, who, futago.Maintenance{

@@ -117,6 +117,9 @@ func (v *roleView) Agents(ctx context.Context) ([]futago.AgentStatus, error) {
 func (v *roleView) Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error) {
 	none := futago.EventPage{Complete: true}
 	r, err := v.Reach(ctx)
+	if err == nil && !r.SeesCluster() && v.Reads("groups") && historyOf(q) != "" {
+		return v.groupHistory(ctx, q)
+	}
 	if err != nil || !v.Reads("events") {
 		return none, err
 	}

@@ -55,6 +55,7 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 			finding.Advise(st, groupfact.HasPaused.New(g.Name))
 		}
 	}
+	adviseOfDuplicates(st, list)
 	unlinked := coordinator.Unlinked(list)
 	for _, h := range slices.Sorted(maps.Keys(unlinked)) {
 		finding.Advise(st, unlinked[h])
@@ -66,6 +67,22 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 		if h.Barred {
 			h.WhyFact = groupfact.OfBar(h.Why, h.WhyFact)
 			st.BarredHosts = append(st.BarredHosts, h)
+		}
+	}
+}
+
+// adviseOfDuplicates adds a finding for each two groups that have the same disk, unit or address.
+func adviseOfDuplicates(st *futago.ClusterStatus, list []futago.GroupStatus) {
+	definitions := make([]futago.Group, len(list))
+	for i := range list {
+		definitions[i] = list[i].Group
+	}
+	named := map[[2]string]bool{}
+	for _, d := range groupdef.Duplicates(definitions) {
+		both := [2]string{d.Group, d.Other}
+		if !named[both] {
+			named[both] = true
+			finding.Advise(st, groupfact.TwoOwners.New(d.Group, d.Other, d.Thing.Fact()))
 		}
 	}
 }

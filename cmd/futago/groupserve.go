@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"os/exec"
+	"slices"
 	"sync/atomic"
 	"text/tabwriter"
 	"time"
@@ -256,7 +257,7 @@ func printGroupsHost(t *tabwriter.Writer, s *host.Status) {
 	switch {
 	case s.Problem != "":
 		row(t, "No leader answers this host: "+s.Problem)
-	case s.Left < 0 && len(s.Groups) > 0:
+	case s.Left < 0 && slices.ContainsFunc(s.Groups, func(g futago.GroupOnHost) bool { return g.Phase != futago.GroupStopped }):
 		row(t, "The lease for groups expired "+(-s.Left.D()).Round(time.Second).String()+" ago: what still runs here is being stopped.")
 	}
 	row(t, "GROUP", "RESOURCE", "PHASE", zoned("SINCE"), "PROBLEM")

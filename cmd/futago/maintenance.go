@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"net/http"
 	"net/url"
 	"text/tabwriter"
@@ -19,7 +20,7 @@ type maintenanceCmd struct {
 
 // Help shows how it goes.
 func (*maintenanceCmd) Help() string {
-	return "A manager in maintenance transfers leadership, leads only if the other cannot, and may be down without an alarm.\nIts failover groups move first, if the other host can take them.\n\n" +
+	return "A manager in maintenance transfers leadership, leads only if the other cannot, and may be down without an alarm.\nIts failover groups move first, and the command fails if one cannot. A node in maintenance notifies nobody of its own alerts.\n\n" +
 		examples(
 			"hostB#  futago maintenance on --for 2h --reason \"new power supply\"",
 			"hostB#  poweroff",
@@ -80,6 +81,8 @@ type maintenanceOnCmd struct {
 	For    time.Duration `help:"When maintenance ends automatically." default:"2h"`
 	Reason string        `name:"comment" short:"m" aliases:"reason" help:"Reason to show in the status."`
 	Force  bool          `help:"Proceed even if the service would stop without that manager."`
+
+	LeaveGroups bool `help:"Succeed even if failover groups cannot move to the other host."`
 }
 
 // Run begins it, and says whether the host can be worked on.
@@ -91,17 +94,21 @@ func (c *maintenanceOnCmd) Run(e *env) error {
 		return err
 	}
 	leader := futago.MemberID("")
-	var groups []string
-	return call(e, func(cl *client.Client, out *futago.Maintenance) error {
+	var moved evacuation
+	err := call(e, func(cl *client.Client, out *futago.Maintenance) error {
 		id, err := c.manager(e, cl)
 		if err != nil {
 			return err
 		}
+		moved = planEvacuation(e, cl, id)
 		body := map[string]any{"until": time.Now().Add(c.For).Truncate(time.Second), "reason": c.Reason, "force": c.Force}
 		if err := cl.Do(e.ctx, http.MethodPut, maintenancePath+url.PathEscape(string(id)), newKey(), body, out); err != nil {
-			return err
+			return notBegun(err)
 		}
-		groups = awaitEvacuation(e, cl, id)
+		moved.await(e, cl)
+		if c.Node != "" {
+			return nil
+		}
 		st, err := cl.Status(e.ctx)
 		leader = st.Leader
 		return err
@@ -112,10 +119,22 @@ func (c *maintenanceOnCmd) Run(e *env) error {
 		} else if leader != "" && c.Node == "" {
 			row(t, "Manager "+string(leader)+" leads.")
 		}
-		for _, line := range groups {
+		for _, line := range moved.lines {
 			row(t, printable(line))
 		}
 	})
+	if err != nil || c.LeaveGroups {
+		return err
+	}
+	return moved.failure()
+}
+
+// notBegun adds to a refusal that nothing has changed. Any other error leaves that open.
+func notBegun(err error) error {
+	if futago.CodeOf(err) == futago.CodeConflict {
+		return fmt.Errorf("maintenance has not begun: %w", err)
+	}
+	return err
 }
 
 type maintenanceOffCmd struct{ whose }

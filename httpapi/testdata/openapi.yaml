@@ -443,6 +443,12 @@ components:
       type: object
     AlertAffected:
       properties:
+        host:
+          description: The pair's node that the alert is about, unless it is about the group itself.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
         nodes:
           items:
             description: Id of a node or a scope.
@@ -453,6 +459,9 @@ components:
           type:
             - array
             - "null"
+        pair:
+          description: The pair of a failover group's alert.
+          type: string
         units:
           description: The units that have failed because they started the alert's unit.
           items:
@@ -471,7 +480,7 @@ components:
           $ref: "#/components/schemas/AlertAck"
         affects:
           $ref: "#/components/schemas/AlertAffected"
-          description: The nodes and outer units of a job alert.
+          description: The nodes and outer units of a job alert, or the nodes of a pair's alert.
         annotations:
           additionalProperties:
             type: string
@@ -589,6 +598,7 @@ components:
             - parent-recovery
             - cause-open
             - displaced
+            - maintenance
           type: string
         hold_until:
           format: date-time
@@ -709,7 +719,7 @@ components:
         withheld:
           type: string
         withheld_by:
-          description: The silence, or the parent that is down, if hold is one of those.
+          description: The silence, the parent that is down, or the node in maintenance, if hold is one of those.
           type: string
         withheld_from:
           description: The channels from which a dependency withholds it, because they know its cause.
@@ -1146,7 +1156,7 @@ components:
     AlertProtection:
       properties:
         name:
-          description: The silence, calendar or route.
+          description: The silence, calendar, route or node.
           type: string
         rule:
           enum:
@@ -1162,6 +1172,7 @@ components:
             - outbox
             - sender
             - missing-samples
+            - maintenance
           type: string
         until:
           description: Absent if no time ends it.
@@ -26173,7 +26184,7 @@ paths:
         - cluster
       x-futago-role: admin
     put:
-      description: That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. It is refused while the other manager is in maintenance. For a node of a pair, it only moves the failover groups. Requires the role admin.
+      description: That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. It is refused while the other manager is in maintenance. For a node of a pair, it moves the failover groups, and withholds the node's own alerts. Requires the role admin.
       operationId: put-maintenance
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 )
 
@@ -34,7 +35,7 @@ var ceilings = map[string]struct{ unlimited, limited Level }{
 	"status": {Read, Read}, "events": {Operate, Operate}, "alerts": {Operate, Operate}, "runs": {Operate, Operate},
 	"jobs": {Write, Write}, "triggers": {Write, Write},
 	"nodes": {Write, Read}, "agents": {Write, Read}, "monitors": {Write, Read}, "calendars": {Write, Read}, "job-queues": {Write, Read},
-	"groups": {Operate, ""}, "settings": {Write, ""}, "channels": {Write, ""}, "routes": {Write, ""},
+	"groups": {Operate, Operate}, "settings": {Write, ""}, "channels": {Write, ""}, "routes": {Write, ""},
 	"silences": {Write, Write}, "dependencies": {Write, ""}, "rules": {Write, ""}, "mibs": {Write, ""}, "profiles": {Write, ""},
 	"templates": {Write, ""}, "prometheus": {Write, ""}, "credentials": {Write, ""}, "dashboards": {Write, Read},
 }
@@ -130,6 +131,14 @@ func checkLimit[T ~string](field string, list []T) error {
 // Limited reports whether the role names scopes, job units or OS users.
 func (r *Role) Limited() bool {
 	return r.Scopes != nil || r.Units != nil || r.RunAs != nil || len(r.parts) > 1
+}
+
+// MinVersion implements [clusterversion.Gated]. An earlier manager would not apply the limits to groups.
+func (r Role) MinVersion() clusterversion.Version {
+	if r.Limited() && r.Grants("groups", Read) {
+		return clusterversion.V7
+	}
+	return clusterversion.V1
 }
 
 // Grants reports whether the role has at least this level for a kind.

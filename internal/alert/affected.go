@@ -12,15 +12,21 @@ import (
 // MaxAffected is how many nodes, and how many outer units, an alert lists.
 const MaxAffected = 100
 
-// Affected is where a job has a problem. It is not part of the subject, because it grows while the alert is open.
+// Affected is where a job or a pair has a problem. It is not part of the subject, because it changes while the alert is open.
 type Affected struct {
 	Nodes []futago.FacilityID `json:"nodes,omitempty"`
 	Units []futago.JobID      `json:"units,omitempty" doc:"The units that have failed because they started the alert's unit."`
+	Pair  string              `json:"pair,omitzero" since:"7" doc:"The pair of a failover group's alert."`
+	Host  futago.FacilityID   `json:"host,omitzero" since:"7" doc:"The pair's node that the alert is about, unless it is about the group itself."`
 }
 
 // affect stores what a signal affects.
 func (s *State) affect(a *Alert, next Affected) {
 	if s.Version < clusterversion.V5 {
+		return
+	}
+	if next.Pair != "" {
+		s.affectPair(a, next)
 		return
 	}
 	if len(next.Nodes) > 0 {
@@ -77,7 +83,8 @@ func (p *policy) selects(s *Selector, a *Alert) bool {
 	if a.Affects.Nodes == nil {
 		return p.selectsOn(s, a, a.Node)
 	}
-	return slices.ContainsFunc(a.nodes(), func(node string) bool { return p.selectsOn(s, a, node) })
+	withoutNode := a.Affects.Pair != "" && p.selectsOn(s, a, a.Node) // as in releases that gave it no nodes
+	return withoutNode || slices.ContainsFunc(a.nodes(), func(node string) bool { return p.selectsOn(s, a, node) })
 }
 
 // selectsOn is [policy.selects] for one node, and any of the units.
@@ -97,6 +104,9 @@ func (p *policy) selectsOn(s *Selector, a *Alert, node string) bool {
 // silenceOfAll names a silence if each node of an alert has one. exact are those of its subject.
 func (p *policy) silenceOfAll(a *Alert, exact []int) (name string) {
 	x := &p.silencing
+	if a.Affects.Pair != "" {
+		return p.silenceOfPair(a, exact)
+	}
 	for _, node := range a.nodes() {
 		list := p.candidates(x.index, node, exact)
 		k := slices.IndexFunc(list, func(i int) bool {

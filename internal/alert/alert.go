@@ -246,7 +246,7 @@ type Alert struct {
 	Earlier []Occurrence `json:"earlier,omitzero" since:"3" doc:"The occurrences before the latest whose notifications may still be due."`
 	Peak    *Peak        `json:"peak,omitzero" since:"3" doc:"A worse state that has passed, and whose notifications are still due."`
 
-	Affects Affected `json:"affects,omitzero" since:"5" doc:"The nodes and outer units of a job alert."`
+	Affects Affected `json:"affects,omitzero" since:"5" doc:"The nodes and outer units of a job alert, or the nodes of a pair's alert."`
 	Renewed bool     `json:"renewed,omitzero" since:"5" doc:"The problem has spread since the alert was silenced, so its own silence no longer applies."`
 
 	Answered bool    `json:"answered,omitzero" since:"6" doc:"Its check gets an answer, so the alert does not mean that its node is down."`
@@ -279,8 +279,8 @@ type Alert struct {
 	Note *Note `json:"note,omitzero" since:"4" doc:"The latest comment, whichever action carried it."`
 	// Withheld says why no notification is sent now.
 	Withheld     string   `json:"withheld,omitempty"`
-	Hold         Hold     `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery,cause-open,displaced" doc:"What withholds the alert for now."`
-	WithheldBy   string   `json:"withheld_by,omitzero" since:"4" doc:"The silence, or the parent that is down, if hold is one of those."`
+	Hold         Hold     `json:"hold,omitzero" since:"3" enum:"silence,calendar,node-down,parent-down,parent-check,parent-recovery,cause-open,displaced,maintenance" doc:"What withholds the alert for now."`
+	WithheldBy   string   `json:"withheld_by,omitzero" since:"4" doc:"The silence, the parent that is down, or the node in maintenance, if hold is one of those."`
 	WithheldFrom []string `json:"withheld_from,omitzero" since:"4" doc:"The channels from which a dependency withholds it, because they know its cause."`
 	// Blocked says that a dependency has found a cause; HoldUntil is the end of the wait after that.
 	Blocked   bool      `json:"blocked,omitempty"`
@@ -301,6 +301,8 @@ type Alert struct {
 	onset    time.Time // see [Signal.Onset]; only the leader that got the signal knows it
 	reposted bool      // its sender has posted it to this leader
 	toldAt   time.Time // of its first message, if it was stored below version 3, without clocks
+	// settlesAt ends its hold after the maintenance of its node.
+	settlesAt time.Time
 }
 
 // Problem is what a resolved alert reported.

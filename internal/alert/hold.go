@@ -21,10 +21,14 @@ const (
 	holdParentRecovery Hold = "parent-recovery"
 	holdCauseOpen      Hold = "cause-open"
 	holdDisplaced      Hold = "displaced"
+	holdMaintenance    Hold = "maintenance"
 )
 
 // MinVersion implements [clusterversion.Gated].
 func (h Hold) MinVersion() clusterversion.Version {
+	if h == holdMaintenance {
+		return clusterversion.V7
+	}
 	if h == holdCauseOpen || h == holdDisplaced {
 		return clusterversion.V4
 	}
@@ -81,7 +85,10 @@ func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
 	if name := p.silence(a); name != "" {
 		return withholding{hold: holdSilence, reason: "silence " + name, by: name}
 	}
+	node := s.maintainedNode(p, a)
 	switch {
+	case node != "":
+		return withholding{hold: holdMaintenance, reason: "maintenance of node " + node, by: node}
 	case w.reason != "" && !slices.ContainsFunc(channels, w.allows):
 		w.only = nil
 	case p.awaitsCause(a, b.wait) && s.v3():

@@ -123,7 +123,7 @@ func (l *listing) archivedFilter() func(archived) bool {
 		if !t.priority.Closes() {
 			head.Priority = t.priority
 		}
-		return !q.hides(t.priority) && l.policy.selects(&l.filter, &head)
+		return !q.hides(t.priority) && (mayBeOfPair(t.name) || l.policy.selects(&l.filter, &head))
 	}
 }
 

@@ -18,6 +18,8 @@ type Config struct {
 	Nodes        *repository.Index
 	// Checks finds the monitors of a parent. Without it, only a dependency's own alerts take one for down.
 	Checks Checks
+	// Hosts are the nodes of pairs, which can be in maintenance.
+	Hosts []futago.GroupHostState
 	// Traits has every channel.
 	Traits map[string]Traits
 	// Gaps has the start of a lost part of the history that the channels have not heard of.
@@ -34,6 +36,9 @@ type policy struct {
 	// Matcher's work counts all comparisons, or their equivalent.
 	Matcher
 	lastLabels derivedLabels
+
+	// maintained has the end of each node's current maintenance.
+	maintained map[string]time.Time
 
 	routing      routing
 	silencing    silencing
@@ -53,6 +58,7 @@ func (p *policy) update(c *Config, now time.Time) {
 	}
 	p.Config, p.now, p.work = new(*c), now, 0
 	clear(p.open)
+	p.maintained = maintainedNodes(c.Hosts, now)
 	p.routing.update(c.Routes)
 	p.silencing.update(p)
 	p.dependencies.update(c.Dependencies)

@@ -17,14 +17,15 @@ import (
 
 // Protection is a rule that delays an alert's messages, or its end.
 type Protection struct {
-	Rule  string    `json:"rule" enum:"silence,calendar,dependency,dependency-wait,dependency-recovery,acknowledgement,flapping,group-wait,route-limit,outbox,sender,missing-samples"`
-	Name  string    `json:"name,omitempty" doc:"The silence, calendar or route."`
+	Rule  string    `json:"rule" enum:"silence,calendar,dependency,dependency-wait,dependency-recovery,acknowledgement,flapping,group-wait,route-limit,outbox,sender,missing-samples,maintenance"`
+	Name  string    `json:"name,omitempty" doc:"The silence, calendar, route or node."`
 	Until time.Time `json:"until,omitzero" doc:"Absent if no time ends it."`
 }
 
 // protectionWords has, for each rule, what people call it and what ends it if no time does.
 var protectionWords = map[string]struct{ rule, end string }{
 	"silence":             {"silence", "it is removed"},
+	"maintenance":         {"maintenance of node", maintenanceSettles.String() + " after its end"},
 	"calendar":            {"calendar", "it operates again"},
 	"dependency":          {"a dependency", "its cause ends"},
 	"dependency-wait":     {"a dependency's wait", "the parents have been checked"},
@@ -62,10 +63,11 @@ func Protections(ctx context.Context, r record.Reader, nodes *repository.Index, 
 	routes, errRoutes := Routes.All(ctx, r)
 	silences, errSilences := Silences.All(ctx, r)
 	dependencies, errDependencies := Dependencies.All(ctx, r)
+	hosts, errHosts := GroupHosts.Scan(ctx, r, record.Range{})
 	used, errUsage := classUsage.Scan(ctx, r, record.Range{})
 	stored, errCalendars := record.Class[futago.Calendar](resource.ClassCalendar).Scan(ctx, r, record.Range{})
 	calendars, err := calendar.Compile(stored)
-	if err = cmp.Or(errRoutes, errSilences, errDependencies, errUsage, errCalendars, err); err != nil {
+	if err = cmp.Or(errRoutes, errSilences, errDependencies, errHosts, errUsage, errCalendars, err); err != nil {
 		return nil, err
 	}
 	s := &State{usage: map[string]usage{}}
@@ -73,7 +75,7 @@ func Protections(ctx context.Context, r record.Reader, nodes *repository.Index, 
 		s.usage[u.Lane] = u
 	}
 	p := &s.policy
-	p.update(&Config{Routes: routes, Silences: silences, Dependencies: dependencies, Calendars: calendars, Nodes: nodes}, now)
+	p.update(&Config{Routes: routes, Silences: silences, Dependencies: dependencies, Calendars: calendars, Nodes: nodes, Hosts: hosts}, now)
 	return slices.Concat(p.holds(a), a.ownProtections(), s.routeProtections(a)), nil
 }
 
@@ -82,6 +84,8 @@ func (p *policy) holds(a *Alert) []Protection {
 	switch {
 	case a.Hold == holdSilence:
 		return []Protection{{"silence", a.WithheldBy, p.silenceEnd(a.WithheldBy)}}
+	case a.Hold == holdMaintenance:
+		return []Protection{{"maintenance", a.WithheldBy, p.ahead(p.maintained[a.WithheldBy].Add(maintenanceSettles))}}
 	case a.Hold == holdParentCheck:
 		return []Protection{{"dependency-wait", "", p.ahead(a.waitsSince().Add(p.blockingOf(a).wait))}}
 	case a.WithheldFrom == nil && !a.Hold.ofCause():

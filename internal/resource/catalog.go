@@ -222,6 +222,11 @@ func (c Catalog) planSet(ctx context.Context, k Kind, change Change) (writes []r
 		}
 		out.Notes = append(out.Notes, warnings...)
 	}
+	warnings, err := k.JSON().checkAll(ctx, c, writes)
+	if err != nil {
+		return nil, out, err
+	}
+	out.Notes = append(out.Notes, warnings...)
 	broken, err := c.brokenBy(ctx, k, writes)
 	out.Notes = append(out.Notes, broken...)
 	if err != nil || (added == 0 || info.Limit == Unlimited) && !k.JSON().validatesAll() {

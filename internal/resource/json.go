@@ -34,6 +34,7 @@ type JSON interface {
 	sealStored(doc json.RawMessage, x vault) (json.RawMessage, error)
 	validateAll(docs []record.Doc) error
 	validatesAll() bool
+	checkAll(ctx context.Context, c Catalog, writes []record.Doc) (warnings []string, _ error)
 	refers() bool
 	detach(doc json.RawMessage, visit func(Ref)) (json.RawMessage, error)
 	check(ctx context.Context, r record.Reader, old, next json.RawMessage) error
@@ -112,13 +113,34 @@ func (d typed[T]) validateAll(docs []record.Doc) error {
 	if d.ValidateAll == nil {
 		return nil
 	}
+	all, err := decodeAll[T](docs)
+	if err != nil {
+		return err
+	}
+	return invalid(d.ValidateAll(all))
+}
+
+func decodeAll[T any](docs []record.Doc) ([]T, error) {
 	all := make([]T, len(docs))
 	for i := range docs {
 		if err := json.Unmarshal(docs[i].Value, &all[i]); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	return invalid(d.ValidateAll(all))
+	return all, nil
+}
+
+func (d typed[T]) checkAll(ctx context.Context, c Catalog, writes []record.Doc) (warnings []string, _ error) {
+	if d.CheckAll == nil {
+		return nil, nil
+	}
+	before, errBefore := d.All(ctx, c.Reader)
+	docs, errDocs := c.view(writes...).docs(ctx, d.Declaration)
+	after, errAfter := decodeAll[T](docs)
+	if err := cmp.Or(errBefore, errDocs, errAfter); err != nil {
+		return nil, err
+	}
+	return d.CheckAll(ctx, c.Reader, before, after, len(writes))
 }
 
 func (d typed[T]) validatesAll() bool { return d.ValidateAll != nil }

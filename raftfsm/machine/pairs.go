@@ -72,6 +72,7 @@ func (t *transaction) followPairs(b record.Batch) error {
 	changes, groups, err := t.pairChanges(b)
 	for _, c := range changes { // first, because a node may move from one pair to another
 		t.groups = true
+		t.touch("group host")
 		for _, h := range c.old.Without(c.next) {
 			err = errors.Join(err, t.tx.DeleteGroupHost(private.Key{}, h))
 		}

@@ -67,7 +67,7 @@ func (r *revisions) take(pending *revisions) {
 	*pending = revisions{}
 }
 
-// touchClassOf covers the kinds of configuration objects that no view watches. A refused
+// touchClassOf covers the classes that have entries of their own. A refused
 // entry raises their revision too, which only causes a reload.
 func (t *transaction) touchClassOf(p command.Proposal) {
 	switch p.(type) {
@@ -77,6 +77,8 @@ func (t *transaction) touchClassOf(p command.Proposal) {
 		t.touch("job queue")
 	case *command.PutGroup, *command.DeleteGroup:
 		t.touch("group")
+	case *command.StepGroupHost:
+		t.touch("group host")
 	case *command.PutUser, *command.DeleteUser:
 		t.touch("user")
 	case *command.PutToken, *command.DeleteToken:

@@ -42,6 +42,8 @@ func findInstallation(ctx context.Context, id process.ID) (_ *installation, err 
 	switch {
 	case id.PID == 1:
 		return nil, declinedError("it is the first process of a container; upgrade the image")
+	case isFullPackage(i.program):
+		return nil, declinedError(i.program + " belongs to the full package futago; upgrade that package on the host")
 	case sharedWithServer(i.program):
 		return nil, declinedError(i.program + " is also the program of a manager or witness; upgrade that")
 	case syscall.Access(filepath.Dir(i.program), writable) != nil:
@@ -64,11 +66,14 @@ func findInstallation(ctx context.Context, id process.ID) (_ *installation, err 
 	return i, err
 }
 
-// sharedWithServer reports whether a program belongs to a full installation, or runs a part of a cluster.
+// isFullPackage reports whether a program belongs to a full installation, as on a manager's host or a pair's node.
+func isFullPackage(program string) bool {
+	_, err := os.Lstat(filepath.Join(filepath.Dir(program), "clp_sambamon"))
+	return err == nil
+}
+
+// sharedWithServer reports whether a program runs a part of a cluster.
 func sharedWithServer(program string) bool {
-	if _, err := os.Lstat(filepath.Join(filepath.Dir(program), "clp_sambamon")); err == nil {
-		return true
-	}
 	all, _ := filepath.Glob("/proc/[0-9]*") // the pattern is valid
 	return slices.ContainsFunc(all, func(proc string) bool {
 		other, _ := programOf(proc)

@@ -39,7 +39,8 @@ func seesAlert(r access.Reach, a alert.Alert) bool {
 		id = futago.ScopeUnregistered
 	}
 	onOwnNode := a.Node != "" && r.Covers(id)
-	return r.SeesCluster() || onOwnNode || aboutReadableWork(r.Role, &a)
+	ofOwnPair := a.Affects.Pair != "" && r.Scopes != nil && r.CheckTargets(a.Affects.Nodes...) == nil
+	return r.SeesCluster() || onOwnNode || ofOwnPair || aboutReadableWork(r.Role, &a)
 }
 
 // aboutReadableWork reports whether a role reads the unit of a job alert, or one that has failed because of it.

@@ -2,9 +2,11 @@ package groupapi
 
 import (
 	"context"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/guest"
 	"github.com/futago/futago/internal/failover/lb"
@@ -24,16 +26,35 @@ func (v limited) VirtualServices(ctx context.Context, pattern string) ([]lb.Serv
 	if !v.Reads("groups") {
 		return nil, nil
 	}
-	return v.next.VirtualServices(ctx, pattern)
+	if pattern != "" {
+		if err := v.CheckGroup(ctx, groupOf(pattern)); err != nil {
+			return nil, err
+		}
+	}
+	list, err := v.next.VirtualServices(ctx, pattern)
+	return access.Filter(list, func(s lb.Service) bool { return v.CheckGroup(ctx, groupOf(s.Name)) == nil }), err
 }
 
-// Roles do not limit groups by name.
+// groupOf returns the group of a service, which is written as GROUP or GROUP/RESOURCE.
+func groupOf(service string) string {
+	group, _, _ := strings.Cut(service, "/")
+	return group
+}
 
 func (v limited) DiagnoseVirtualServices(ctx context.Context, pattern string) ([]lb.Finding, error) {
+	if pattern == "" && v.Role.Scopes != nil {
+		return nil, v.Role.Deny("check all virtual services; name one")
+	}
+	if err := v.CheckGroup(ctx, groupOf(pattern)); err != nil {
+		return nil, err
+	}
 	return v.next.DiagnoseVirtualServices(ctx, pattern)
 }
 
 func (v limited) OperateRealServer(ctx context.Context, a subject.Actor, op lb.Operation) error {
+	if err := v.CheckGroup(ctx, groupOf(op.Service)); err != nil {
+		return err
+	}
 	return v.next.OperateRealServer(ctx, a, op)
 }
 

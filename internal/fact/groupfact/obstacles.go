@@ -98,6 +98,11 @@ var (
 		English:  "{limited} has reached its failover limit",
 		Japanese: "{limited} がフェイルオーバー回数の上限に達しました",
 	})
+	MovePaused = fact.Declare(fact.Kind{
+		Code: "move-paused", Params: "to at",
+		English:  "it has just moved, and returns to {to} at {at} UTC",
+		Japanese: "移動した直後のため、{at} UTC に {to} へ戻ります",
+	})
 	NoFailover = fact.Declare(fact.Kind{
 		Code: "no-failover-allowed", Params: "limited",
 		English:  "{limited} allows no failover",

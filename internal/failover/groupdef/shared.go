@@ -3,7 +3,6 @@ package groupdef
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/futago/futago"
 )
@@ -24,7 +23,7 @@ func sameThing(a, b futago.GroupResource) bool {
 	case a.Mount != nil && b.Mount != nil:
 		return a.Mount.Device == b.Mount.Device && (a.Mount.Path == b.Mount.Path || a.Mount.Type != "tmpfs")
 	case a.Unit != nil && b.Unit != nil:
-		return strings.TrimSuffix(a.Unit.Unit, ".service") == strings.TrimSuffix(b.Unit.Unit, ".service")
+		return unitName(a.Unit.Unit) == unitName(b.Unit.Unit)
 	case a.Address != nil && b.Address != nil:
 		return a.Address.Address.Addr() == b.Address.Address.Addr()
 	case a.OCF != nil && b.OCF != nil:

@@ -292,11 +292,24 @@ func (p *Plan) foreseen(s section) []resource.Target {
 	if s.kind == monitoring.Monitors && templates.Recorded(t.Available) && len(t.Index.Nodes(futago.ScopeAll)) > 0 {
 		return []resource.Target{templates.Planned}
 	}
+	if s.kind == kinds.Groups {
+		return p.prunedGroups()
+	}
 	routes := p.differing[alert.Routes]
 	if s.info.Class == alert.ClassChannel && len(routes) > 0 {
 		return []resource.Target{{Class: alert.Routes.Class, Name: routes[0].name}}
 	}
 	return nil
+}
+
+// prunedGroups lets other groups take over the resources of those that the plan removes, as in a rename.
+func (p *Plan) prunedGroups() (list []resource.Target) {
+	for t := range p.pruned {
+		if t.Class == kinds.Groups.Class && len(list) < maxAssumed {
+			list = append(list, resource.Target{Class: kinds.PrunedGroup, Name: t.Name})
+		}
+	}
+	return list
 }
 
 func (p *Plan) learnSecrets(s section, objects []object) {

@@ -57,21 +57,9 @@ var Groups = resource.Declare(resource.Declaration[futago.Group]{
 			checkMirror(ctx, r, next), checkMark(ctx, r, old, next),
 		)
 	},
+	CheckAll: checkOwners,
 	Disrupts: groupDisruption,
-	Idle:     sharedResource,
 })
-
-// sharedResource warns of a resource that two groups could run on both hosts at once.
-func sharedResource(ctx context.Context, c resource.Catalog, g *futago.Group) string {
-	all, _ := storedGroups.Scan(ctx, c.Reader, record.Range{}) // the change itself reports that
-	for i := range all {
-		name := groupdef.Shared(g, &all[i])
-		if name != "" && all[i].Name != g.Name {
-			return fmt.Sprintf("group %s controls the same thing as resource %s, which can then run on both hosts at once", all[i].Name, name)
-		}
-	}
-	return ""
-}
 
 // groupDisruption names the running resources that a new definition interrupts.
 func groupDisruption(ctx context.Context, r record.Reader, old, next *futago.Group) string {

@@ -43,16 +43,17 @@ func watchConfig() *task.View[*config] {
 	routes, silences := task.WatchAll(alert.Routes.Records()), task.WatchAll(alert.Silences.Records())
 	dependencies, calendars := task.WatchAll(alert.Dependencies.Records()), task.WatchCalendars()
 	channels, monitors := watchChannels(), watchChecks()
-	gaps := task.WatchAll(work.Unannounced)
+	gaps, hosts := task.WatchAll(work.Unannounced), task.WatchAll(alert.GroupHosts)
 	return task.Watch(func(ctx context.Context, r *task.Replica, _ *config) (*config, error) {
 		c := new(config)
-		var errs [6]error
+		var errs [7]error
 		c.Routes, errs[0] = routes.Get(ctx, r)
 		c.Silences, errs[1] = silences.Get(ctx, r)
 		c.Dependencies, errs[2] = dependencies.Get(ctx, r)
 		c.Nodes, errs[3] = r.Repository(ctx)
 		c.Checks, errs[4] = monitors.Get(ctx, r)
 		c.Gaps, errs[5] = gaps.Get(ctx, r)
+		c.Hosts, errs[6] = hosts.Get(ctx, r)
 		times, errCalendars := calendars.Get(ctx, r)
 		docs, errChannels := channels.Get(ctx, r)
 		if err := errors.Join(append(errs[:], errCalendars, errChannels)...); err != nil {
@@ -61,5 +62,5 @@ func watchConfig() *task.View[*config] {
 		c.Calendars = times.Compiled
 		c.setChannels(docs)
 		return c, nil
-	}, routes, silences, dependencies, calendars, channels, monitors, gaps, task.Nodes)
+	}, routes, silences, dependencies, calendars, channels, monitors, gaps, hosts, task.Nodes)
 }

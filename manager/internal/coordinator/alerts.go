@@ -56,7 +56,11 @@ func (a Alerts) serve(ctx context.Context, replica *task.Replica) error {
 	if err := errors.Join(errAlerts, errEvents); err != nil {
 		return err
 	}
+	if a.Coordinator.awaitLoad(ctx) != nil {
+		return nil //nolint:nilerr // the term has ended
+	}
 	w := newWatch(alerts)
+	w.pairs = a.Coordinator
 	for checked := time.Now(); ; {
 		if len(alerts.Pending()) > 0 || events.Due() {
 			if err := alerts.Commit(ctx, events.Cursor()); err != nil {
@@ -91,6 +95,7 @@ func (a Alerts) serve(ctx context.Context, replica *task.Replica) error {
 // watch is what the leader remembers for the alerts of failover groups.
 type watch struct {
 	alerts  *task.Alerts
+	pairs   pairDirectory
 	healthy map[string]healthyReport // from the previous reading
 	ready   map[string]readyReport   // of the open group-standby alerts
 	mirrors map[string]mirrorHealth
@@ -111,7 +116,7 @@ type readyReport struct {
 }
 
 func newWatch(alerts *task.Alerts) *watch {
-	return &watch{alerts: alerts, ready: map[string]readyReport{}, mirrors: map[string]mirrorHealth{}}
+	return &watch{alerts: alerts, pairs: noPairs{}, ready: map[string]readyReport{}, mirrors: map[string]mirrorHealth{}}
 }
 
 // update follows one reading of the groups, by one rule: a recovery needs positive evidence that
@@ -156,6 +161,7 @@ func beingPlaced(g *futago.GroupStatus, now time.Time) bool {
 // down reports a group that needs an operator.
 func (w *watch) down(g *futago.GroupStatus, recovered bool) {
 	s := alert.System(groupDown, g.Name, alert.Critical, g.NeedFact)
+	s.Affects = w.aboutGroup(g.Name)
 	open, before := w.alerts.IsOpen(s.Subject), w.alerts.Get(s.Subject)
 	last := groupfact.OfDownAlert(before.Message, before.Fact)
 	awaited := fact.Is(last, groupfact.AwaitsOperator)
@@ -208,9 +214,12 @@ func (w *watch) standby(g *futago.GroupStatus, all []futago.GroupStatus) {
 	last := groupfact.OfStandbyAlert(before.Message, before.Fact)
 	first := w.ready[g.Name]
 	delete(w.ready, g.Name)
+	s.Affects = w.aboutStandby(g)
 	for _, on := range g.On {
 		if on.Unfit != "" && on.Host != g.State.Host && g.State.Wanted {
-			if !aboutMirror(on.UnfitFact) || w.alerts.IsOpen(s.Subject) {
+			explained := aboutMirror(on.UnfitFact) || w.pairs.managerInMaintenance(on.Host)
+			if !explained || w.alerts.IsOpen(s.Subject) {
+				s.Affects = w.aboutHostOfGroup(g.Name, on.Host)
 				w.unfit(s.Saying(groupfact.CannotTakeOver.New(on.Host, g.Name, on.UnfitFact)), last)
 			}
 			return
@@ -266,6 +275,7 @@ func (w *watch) event(e *futago.Event) (handled bool, _ error) {
 	for _, s := range []alert.Signal{occurrence(report), failedStop(report)} {
 		if s.Name != "" {
 			s.Event = e.ID
+			s.Affects = w.aboutOccurrence(s.Subject)
 			w.alerts.Send(s)
 		}
 	}

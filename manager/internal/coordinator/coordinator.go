@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/internal/failover/fence"
 	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/manager/internal/balancer"
@@ -76,6 +77,7 @@ type Coordinator struct {
 	strays    map[futago.MemberID]stray
 	fenceable map[futago.MemberID]bool // the hosts with a fence device
 	quorum    groupdef.Quorum
+	version   clusterversion.Version
 	changed   chan struct{} // closed and replaced when the pairs are reloaded
 	renewal   *renewal      // the next one, if a report waits for it
 }

@@ -76,9 +76,9 @@ func (c *Coordinator) readHosts(ctx context.Context, replica *task.Replica, last
 	if quorum == groupdef.LastManager && replica.Machine.Version(private.Key{}) < clusterversion.V6 {
 		quorum = groupdef.AnyTwo
 	}
-	last.update(c.env.Member, status, work, time.Now())
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	last.update(c.env.Member, status, work, time.Now())
 	c.quorum = quorum
 	c.managers.world.SetQuorum(private.Key{}, quorum)
 	c.managers.world.SetHosts(private.Key{}, last.of, c.opts.MovesPerHour)

@@ -45,7 +45,9 @@ func (w *watch) links(list []futago.GroupStatus) {
 	for host, problem := range Unlinked(list) {
 		readings[host] = w.unlinked[host] + 1
 		if readings[host] >= linkReadings {
-			w.alerts.Update(alert.System(groupLink, string(host), alert.Warning, problem))
+			s := alert.System(groupLink, string(host), alert.Warning, problem)
+			s.Affects = w.aboutHost(host)
+			w.alerts.Update(s)
 		}
 	}
 	w.unlinked = readings

@@ -45,6 +45,7 @@ func (c *Coordinator) load(ctx context.Context, replica *task.Replica, last *sta
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.managers.world.SetTakeover(private.Key{}, takeover)
+	c.version = now.version
 	c.takePairs(site.Pairs)
 	for _, p := range c.all() {
 		p.take(site, now.version)
@@ -86,6 +87,7 @@ func (p *pair) take(site *groupdef.Site, version clusterversion.Version) {
 	w.AllowPromises(private.Key{}, version >= clusterversion.V5)
 	w.UseMirrorNotes(private.Key{}, version >= clusterversion.V6)
 	w.AllowOverlaps(private.Key{}, version >= clusterversion.V6)
+	w.AllowNodeExemptions(private.Key{}, version >= clusterversion.V7)
 	w.Groups, w.States, w.Hosts = nil, nil, nil
 	for i := range site.Groups {
 		g := &site.Groups[i]

@@ -1,6 +1,7 @@
 package coordinator
 
 import (
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -28,6 +29,8 @@ type mirrorHealth struct {
 func (w *watch) mirror(g *futago.GroupStatus, now time.Time) {
 	fault := mirrorFault(g)
 	s := alert.System(groupMirror, g.Name, alert.Warning, groupfact.MirrorDegraded.New(g.Name, fault))
+	standby := onlyStandbyFails(g)
+	s.Affects = w.aboutHostOfGroup(g.Name, standby)
 	health, known := w.mirrors[g.Name]
 	if !known || health.inSync != (fault == nil) || health.inSync && health.version != g.State.Mirror.Version {
 		health = mirrorHealth{inSync: fault == nil, version: g.State.Mirror.Version, since: now}
@@ -37,7 +40,8 @@ func (w *watch) mirror(g *futago.GroupStatus, now time.Time) {
 	switch {
 	case fault != nil:
 		certain := g.State.Mirror.Outdated != "" || fact.Find(fault, groupfact.MirrorStalled, groupfact.MirrorDiffers) != nil
-		if certain || lasted >= mirrorGrace {
+		explained := w.pairs.managerInMaintenance(standby) && !w.alerts.IsOpen(s.Subject)
+		if !explained && (certain || lasted >= mirrorGrace) {
 			w.alerts.Update(s)
 		}
 	case !w.alerts.IsOpen(s.Subject):
@@ -69,6 +73,17 @@ func mirrorFault(g *futago.GroupStatus) *futago.Fact {
 		return nil
 	}
 	return fact.All(faults...)
+}
+
+// onlyStandbyFails returns the standby, unless the copy that is in use has a fault of its own.
+func onlyStandbyFails(g *futago.GroupStatus) futago.MemberID {
+	ownFault := func(f *futago.Fact) bool { return !fact.Is(f, groupfact.MirrorDisconnected, groupfact.MirrorResync) }
+	for _, c := range mirror.Copies(g) {
+		if c.Host == g.State.Host && !slices.ContainsFunc(c.Faults, ownFault) {
+			return mirror.Peer(g, c.Host)
+		}
+	}
+	return ""
 }
 
 // aboutMirror reports whether group-mirror covers the reason why a standby is unfit.

@@ -78,6 +78,7 @@ func (w *watch) nodes(all map[futago.MemberID]nodeHealth) {
 	w.faulty = map[futago.MemberID]bool{}
 	for host, h := range all {
 		s := alert.System(groupHost, string(host), alert.Warning, nil)
+		s.Affects = w.aboutHost(host)
 		w.faulty[host] = len(h.faults) > 0
 		switch {
 		case w.faulty[host] && before[host]:

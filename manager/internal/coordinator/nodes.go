@@ -141,7 +141,7 @@ func (c *Coordinator) admit(ctx context.Context, replica *task.Replica, n *node,
 	case !slices.Contains(served, futago.FacilityID(in.Host)):
 		refusal = groupfact.NodeNotServed.New(in.Host, a.Name)
 	case enrolled:
-		refusal = groupfact.NodeTaken.New(in.Host, a.Name, predecessor.Name)
+		refusal = groupfact.NodeTaken.New(in.Host, a.Name, predecessor.ID) // both often have one name
 	}
 	c.mu.Lock()
 	n.refusal, n.refusedAt = refusal, time.Now()

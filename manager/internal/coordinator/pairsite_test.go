@@ -149,7 +149,7 @@ func (n *simNode) report() groupdef.NodeReport {
 	r := futago.GroupReport{Host: futago.MemberID(n.agent.Facilities[0]), Instance: fmt.Sprintf("%p %d", n, n.boots), Seen: n.orders.Revision, Network: n.network}
 	r.Peer = futago.GroupPeer{Host: n.orders.Peer.Host, Agent: n.orders.Peer.Agent}
 	for _, o := range n.orders.Groups {
-		on := futago.GroupOnHost{Group: o.Group.Name, Grant: o.Grant, Phase: futago.GroupStopped, Held: o.Held}
+		on := futago.GroupOnHost{Group: o.Group.Name, Grant: o.Grant, Phase: futago.GroupStopped, Held: o.Held, Exempt: o.Exempt}
 		if n.runs != 0 {
 			on.Revision = o.Group.Revision
 			on.Grant, on.Phase, on.Overlaps = n.runs, futago.GroupRunning, groupdef.AllMayOverlap(&o.Group)

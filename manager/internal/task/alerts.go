@@ -35,6 +35,8 @@ type OpenAlert struct {
 	alert.Problem
 	// Since is zero until the alert has been read from the replica.
 	Since time.Time
+	// Affects is what it is selected by.
+	Affects alert.Affected
 	// stored says that no signal has followed since it was read.
 	stored bool
 }
@@ -80,7 +82,7 @@ func (a *Alerts) Adopt(stored []alert.Alert) {
 	a.open, a.expiring, a.read = map[alert.Subject]OpenAlert{}, nil, time.Now()
 	for _, x := range stored {
 		if x.ExpiresAt.IsZero() {
-			a.open[x.Subject] = OpenAlert{Problem: x.LastProblem(), Since: x.Since, stored: true}
+			a.open[x.Subject] = OpenAlert{Problem: x.LastProblem(), Since: x.Since, Affects: x.Affects, stored: true}
 		} else {
 			a.expiring = append(a.expiring, x)
 		}
@@ -117,7 +119,8 @@ func (a *Alerts) Send(s alert.Signal) {
 	case s.Priority.Closes():
 		delete(a.open, subject)
 	case open || opens:
-		a.open[subject] = OpenAlert{Problem: alert.Problem{Priority: s.Priority, Message: s.Message, Fact: s.Fact, Session: s.Session}, Since: before.Since}
+		problem := alert.Problem{Priority: s.Priority, Message: s.Message, Fact: s.Fact, Session: s.Session}
+		a.open[subject] = OpenAlert{Problem: problem, Since: before.Since, Affects: s.Affects}
 	}
 }
 
@@ -136,7 +139,7 @@ func (a *Alerts) Update(s alert.Signal) {
 	switch open := a.Get(s.Subject); {
 	case open.Priority != s.Priority:
 		a.Send(s)
-	case open.Message != s.Message:
+	case open.Message != s.Message, s.Affects.Moves(open.Affects):
 		s.Kind = alert.Refresh
 		a.Send(s)
 	}

@@ -1,0 +1,42 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+)
+
+func TestEvacuation_FailsUnlessMovableGroupsRunElsewhere(t *testing.T) {
+	on := func(host futago.MemberID, phase futago.GroupPhase) futago.GroupStatus {
+		g := futago.GroupStatus{Nodes: []futago.MemberID{"db1", "db2"}, State: futago.GroupState{Host: host, Wanted: true}}
+		g.Name, g.Pair = "db", "db"
+		g.On = []futago.GroupOnHostStatus{{Host: host, HeardAt: time.Now(), GroupOnHost: futago.GroupOnHost{Phase: phase}}}
+		return g
+	}
+	held, pinned := on("db1", futago.GroupRunning), on("db1", futago.GroupRunning)
+	held.State.Held = true
+	pinned.Hosts = []futago.MemberID{"db1"}
+	for name, c := range map[string]struct {
+		group      futago.GroupStatus
+		ran, fails bool
+		line       string
+	}{
+		"moved":             {on("db2", futago.GroupRunning), true, false, "runs on host db2"},
+		"stays":             {on("db1", futago.GroupRunning), true, true, "is still on host db1"},
+		"broken there":      {on("db2", futago.GroupBroken), true, true, "is broken"},
+		"nowhere":           {on("", ""), true, true, "is waiting"},
+		"broken before":     {on("db2", futago.GroupBroken), false, false, "is broken"},
+		"held":              {held, true, false, "it is held"},
+		"has only this one": {pinned, true, false, "it has no other host"},
+	} {
+		v := evacuation{host: "db1", ran: map[string]bool{"db": c.ran}}
+		v.judge([]futago.GroupStatus{c.group})
+		failure := fmt.Sprint(v.failure())
+		if strings.Contains(failure, "maintenance has begun") != c.fails || !strings.Contains(v.lines[0], c.line) {
+			t.Errorf("%s: %q, %s", name, v.lines, failure)
+		}
+	}
+}

@@ -1,0 +1,93 @@
+package alert
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+)
+
+// GroupHosts is the stored class of [Config.Hosts].
+const GroupHosts record.Class[futago.GroupHostState] = "group host"
+
+// maintenanceSettles is how long an alert that a maintenance has withheld gets to recover after it.
+const maintenanceSettles = 2 * time.Minute
+
+// mayBeOfPair reports whether the alerts of a name can have the nodes of a pair.
+func mayBeOfPair(name string) bool { return strings.HasPrefix(name, "group-") || name == "host-reset" }
+
+// Moves reports whether a pair's alert is now about other nodes than before.
+func (x Affected) Moves(before Affected) bool {
+	return x.Pair != "" && (x.Pair != before.Pair || x.Host != before.Host || !slices.Equal(x.Nodes, before.Nodes))
+}
+
+// affectPair stores the nodes of a pair's alert.
+func (s *State) affectPair(a *Alert, next Affected) {
+	if s.Version >= clusterversion.V7 && next.Moves(a.Affects) {
+		a.Affects = next
+		s.policy.forget(a)
+	}
+}
+
+// owners returns the nodes that must all be silenced or in maintenance for an alert to be withheld.
+func (a *Alert) owners() []string {
+	if a.Affects.Host != "" {
+		return []string{string(a.Affects.Host)}
+	}
+	return a.nodes()
+}
+
+// silenceOfPair names one silence that covers all owners of a pair's alert. Two silences of one node
+// each, as on a patch day, do not hide that the service is down.
+func (p *policy) silenceOfPair(a *Alert, exact []int) string {
+	x, owners := &p.silencing, a.owners()
+	for _, i := range p.candidates(x.index, owners[0], exact) {
+		uncovered := func(node string) bool { return !p.selectsOn(&x.list[i].Selector, a, node) }
+		if !slices.ContainsFunc(owners, uncovered) {
+			return x.list[i].Name
+		}
+	}
+	return ""
+}
+
+// maintainedNodes returns the end of each current maintenance, by node.
+func maintainedNodes(hosts []futago.GroupHostState, now time.Time) (ends map[string]time.Time) {
+	for i := range hosts {
+		work := hosts[i].Maintenance
+		if work == nil || !work.Active(now) {
+			continue
+		}
+		if ends == nil {
+			ends = map[string]time.Time{}
+		}
+		ends[string(hosts[i].Host)] = work.Until
+	}
+	return ends
+}
+
+// maintainedNode returns the node whose maintenance withholds an alert, or "". Only one node of a pair can be
+// in maintenance, so an alert about a group itself has none.
+func (s *State) maintainedNode(p *policy, a *Alert) string {
+	unaffected := len(p.maintained) == 0 && a.Hold != holdMaintenance
+	if unaffected || s.Version < holdMaintenance.MinVersion() {
+		return ""
+	}
+	owners := a.owners()
+	inService := func(node string) bool { return p.maintained[node].IsZero() }
+	switch {
+	case !slices.ContainsFunc(owners, inService):
+		a.settlesAt = time.Time{}
+		return owners[0]
+	case a.Hold != holdMaintenance, !slices.Contains(owners, a.WithheldBy):
+		return ""
+	case a.settlesAt.IsZero():
+		a.settlesAt = p.now.Add(maintenanceSettles)
+	}
+	if passed(p.now, a.settlesAt, maintenanceSettles) {
+		return ""
+	}
+	return a.WithheldBy
+}

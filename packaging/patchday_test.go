@@ -1,0 +1,92 @@
+package packaging
+
+import (
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+)
+
+// pager appends each message to a file.
+const pager = `
+import http.server, sys
+class Pager(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        with open(sys.argv[1], "ab") as pages:
+            pages.write(self.rfile.read(int(self.headers["Content-Length"])) + b"\n")
+        self.send_response(204)
+        self.end_headers()
+http.server.HTTPServer(("192.0.2.3", 8080), Pager).serve_forever()
+`
+
+const databaseTeam = `
+futago scope set DB --add db1,db2
+echo '{name: pager, webhook: {url: "http://192.0.2.3:8080/"}}' | futago channel set -
+echo '{name: db-team, on: [DB], channels: [pager], group_wait: 0s}' | futago route set -
+echo '{name: load, on: DB, cpu: {}}' | futago monitor set -
+sed 's/^name: db/&\npair: db/' /db.yaml | futago groups set -
+`
+
+// patchAndReboot stands for the site's own command, and lets the test do its work.
+const patchAndReboot = `
+patch-and-reboot() { touch /srv/patch-$1; while [ -e /srv/patch-$1 ]; do sleep 0.2; done; }
+`
+
+// TestGroups_PatchDay runs the script of docs/groups.md while the managers are restarted.
+func TestGroups_PatchDay(t *testing.T) {
+	p := newBootedPair(t)
+	pages, seen := filepath.Join(p.shared, "pages"), filepath.Join(p.shared, "seen")
+	write(t, pages, "")
+	p.start("nsenter", "--net=/run/netns/"+p.net+"w", "python3", "-c", pager, pages)
+	p.form()
+	p.addPair("db", "db1", "db2")
+	p.once("db1", "runuser postgres -c '"+p.postgres+`/initdb -N --no-locale /srv/pg'
+		echo "listen_addresses = '*'" >>/srv/pg/postgresql.conf; echo 'host all all all trust' >>/srv/pg/pg_hba.conf`)
+	p.once("a", databaseTeam)
+	p.await("a", "futago groups move db db1 || true; "+runsOn("db", "db1")) // a new group starts on the node that reports first
+	ask := "PGCONNECT_TIMEOUT=2 " + p.postgres + "/psql -h 192.0.2.21 -U postgres -Atc 'select pg_postmaster_start_time()'"
+	p.await("w", ask)
+	p.start("nsenter", "--net=/run/netns/"+p.net+"w", "bash", "-c", "while sleep 0.5; do "+ask+" >>"+seen+"; done")
+
+	script := regexp.MustCompile("(?s)## Patch both nodes\n\n```sh\n(.*?)```").FindStringSubmatch(read(t, "../docs/groups.md"))
+	write(t, filepath.Join(p.shared, "patch.sh"), patchAndReboot+script[1]+"touch /srv/patched\n")
+	p.once("a", "systemd-run --unit patch bash /srv/patch.sh")
+	for _, node := range []string{"db1", "db2"} {
+		p.await("a", "journalctl -u patch -o cat; test -e /srv/patch-"+node)
+		p.reboot(node, p.restartManagersWithoutStandby)
+		p.once("a", "rm /srv/patch-"+node)
+	}
+	p.await("a", "test -e /srv/patched; "+runsOn("db", "db1"))
+	p.await("a", "futago alerts --on DB >/shown; ! grep -E 'group-|agent-connection' /shown")
+	p.await("w", "test $(uniq "+seen+" | tee /dev/stderr | wc -l) = 3")
+	if got := read(t, pages); got != "" {
+		t.Errorf("the team was paged:\n%s", got)
+	}
+
+	p.once("a", "futago maintenance on --node db2; futago silence add --on db2 --for 1h")
+	p.reboot("db2", func() {
+		p.once("db1", "kill -KILL $(head -1 /srv/pg/postmaster.pid)")
+		p.await("w", `grep '"key":"db"' `+pages)
+		p.await("w", ask)
+		p.once("a", `futago maintenance off --node db2; futago maintenance on --node db1 >/shown 2>&1 && exit 1
+			grep 'still on host db1.*host db2 is silent' /shown; grep 'maintenance has begun' /shown
+			futago maintenance on --node db1 --leave-groups`)
+	})
+	if got := read(t, pages); strings.Contains(got, "group-standby") {
+		t.Errorf("the team was paged about the standby:\n%s", got)
+	}
+}
+
+// restartManagersWithoutStandby leaves the running node without any renewal for longer than a lease.
+func (p *bootedPair) restartManagersWithoutStandby() {
+	p.await("a", `futago groups show db -o json | grep '"exempt": true'`)
+	time.Sleep(20 * time.Second) // the standby's alert takes 35 s
+	for _, name := range []string{"agent-connection", "group-standby"} {
+		p.await("a", "futago alerts | tee /dev/stderr | grep '"+name+".*maintenance of node'")
+	}
+	p.onBoth("systemctl stop futago")
+	time.Sleep(8 * time.Second)
+	p.onBoth("systemctl start futago")
+	p.await("a", isFull)
+}
