@@ -100,9 +100,12 @@ type EventQuery struct {
 	Facilities []FacilityID
 	// Host keeps events whose message names this host, compared without case.
 	Host string
-	// Text is a full-text search: words that must all occur, "quoted phrases",
-	// and word* for a beginning.
+	// Text is a full-text search: words that must all occur, "quoted phrases", word* for a
+	// beginning, *word for a part, -word to exclude, and OR between alternatives.
 	Text string
+	// Late selects, instead of the period's events, those that arrived after it and belong to it
+	// by their sender's time. It needs To.
+	Late bool
 	// Before and After are cursors: event ids, both exclusive, 0 for none.
 	Before, After uint64
 	// Ascending gives the oldest first, for following; the default is the newest first.

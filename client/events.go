@@ -46,6 +46,9 @@ func QueryValues(q futago.EventQuery) url.Values {
 			v.Set(k, strconv.FormatUint(n, 10))
 		}
 	}
+	if q.Late {
+		v.Set("late", "true")
+	}
 	if q.Ascending {
 		v.Set("order", "asc")
 	}

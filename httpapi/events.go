@@ -28,7 +28,7 @@ type EventFilter struct {
 	Source   string    `query:"source" maxLength:"64" doc:"Sent from this address, or from the addresses of this prefix." example:"192.0.2.0/24"`
 	Host     string    `query:"host" maxLength:"255" doc:"Only events whose message names this host."`
 	Facility []string  `query:"facility,explode" maxItems:"100" doc:"From this node, or from the nodes of this scope; repeat it for several. UNREGISTERED is from no known node."`
-	Text     string    `query:"text" maxLength:"1000" doc:"Words that must all occur, \"quoted phrases\", and word* for a prefix."`
+	Text     string    `query:"text" maxLength:"1000" doc:"Words that must all occur, \"quoted phrases\", word* for a prefix, *word for a part of a word, -word to exclude, and OR between alternatives."`
 }
 
 // query turns the parameters into the domain's query.
@@ -69,6 +69,7 @@ func (a *API) eventOperations(api huma.API) {
 		Before uint64 `query:"before" doc:"Cursor: events older than the one with this id."`
 		After  uint64 `query:"after" doc:"Cursor: events newer than the one with this id."`
 		Order  string `query:"order" enum:"desc,asc" default:"desc" doc:"Newest first, or oldest first."`
+		Late   bool   `query:"late" doc:"Instead of the period's events, those that arrived after it and belong to it by their sender's time. Needs to."`
 		Limit  int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Page size."`
 		Consistent
 	}
@@ -82,6 +83,7 @@ func (a *API) eventOperations(api huma.API) {
 			return nil, err
 		}
 		q.Before, q.After, q.Limit, q.Ascending = in.Before, in.After, in.Limit, in.Order == "asc"
+		q.Late = in.Late
 		if err := a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
 		}

@@ -53,7 +53,7 @@ func (c *consoleSite) addMonitoringHistory() []string {
 	r.awaitAlerts("name=link", 1, (*alert.Alert).Open)
 	c.Open(c.base + "/")
 	return []string{
-		"/wall", "/alerts?show=all&group=name", fmt.Sprint("/alerts/", disk.ID), fmt.Sprint("/alerts/", link.ID), fmt.Sprint("/events/", link.Event),
+		"/event-senders", "/wall", "/alerts?show=all&group=name", fmt.Sprint("/alerts/", disk.ID), fmt.Sprint("/alerts/", link.ID), fmt.Sprint("/events/", link.Event),
 		"/silences?on=OSAKA", "/nodes?scope=TOKYO", "/nodes/tok-web06", "/nodes/osa-sw02", "/monitors/disk?sort=-used_percent",
 		"/explore?metric=memory_used_percent&on=ROLE-WEB&top=7", "/dashboards/load", "/reports?by=check", "/reports?by=monitor", "/groups/managers",
 	}

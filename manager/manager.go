@@ -82,6 +82,7 @@ type Manager struct {
 	editing       chan struct{} // held during a change of configuration
 	dangling      catalog.Dangling
 	inverted      catalog.InvertedLimits
+	idleRules     catalog.IdleRules
 	listedTargets catalog.ListedTargets
 	origins       catalog.DoubtfulOrigins
 	budget        *catalog.Budget

@@ -92,6 +92,7 @@ func (m *Manager) advise(ctx context.Context, st *futago.ClusterStatus) {
 	}
 	finding.AdviseText(st, m.dangling.Report(ctx, s.replica)...)
 	m.inverted.Report(ctx, s.replica, st)
+	m.idleRules.Report(ctx, s.replica, st)
 	m.listedTargets.Report(ctx, s.replica, st)
 	m.origins.Report(ctx, s.replica, st)
 	st.Budget = m.budget.Use(ctx, s.replica)

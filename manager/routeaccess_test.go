@@ -26,7 +26,7 @@ const statusFile = "testdata/route-statuses.txt"
 // The routes that the OpenAPI document lacks.
 const (
 	otherReads = `/ /live /part/alarm /part/status /config /part/names /docs /docs/api /timeline /cluster /part/cluster
-		/events /events/1 /part/events /part/histogram /events.csv /alerts /alerts/999 /part/unhandled /wall /silences
+		/events /events/1 /part/events /part/histogram /events.csv /event-senders /alerts /alerts/999 /part/unhandled /wall /silences
 		/monitors /monitors/x /nodes /nodes/x /nodes/x/graphs
 		/nodes/x/exception?monitor=x&action=ignore&key=k /nodes/x/exceptions /nodes/x/thresholds?monitor=x /agents /runs/x /work /jobs /jobs/x /sessions /sessions/x
 		/sessions/x/jobs/j /sessions/x/failures /reports /reports/jobs /editor /schedule /schedule/edit /schedule/preview

@@ -17,10 +17,13 @@ import (
 	"github.com/futago/futago/internal/failover/single"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/applyfault"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/expiry"
 	"github.com/futago/futago/manager/internal/jobalerts"
+	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm"
+	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
@@ -64,6 +67,7 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	if err != nil {
 		return nil, err
 	}
+	s.search.UseNames(private.Key{}, func(ctx context.Context) (*mib.Table, error) { return m.services.Alerts.Names(ctx) })
 	s.machine, err = machine.Open(ctx, s.store, machine.Options{Logger: m.log})
 	if err != nil {
 		return nil, err
@@ -86,6 +90,7 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 	}
 	s.raft, err = raftfsm.Open(ctx, cfg)
 	s.replica = &task.Replica{Store: s.store, Machine: s.machine, Raft: s.raft, Closed: s.over, Guard: m.guard, Repository: s.repository}
+	s.replica.Search = s.search
 	s.replica.Metrics = m.openMetrics(s.replica)
 	s.replica.Archive = s.replica.NewAlertIndex()
 	return s, err
@@ -281,6 +286,9 @@ func (m *Manager) runSession(ctx context.Context) error {
 		return err
 	}
 	m.gateIntake(s)
+	process := ctx
+	sieve := rules.NewSieve(m.taskEnv(), s.replica)
+	s.raft.SieveBatches(private.Key{}, func(b *command.TrapBatch) { sieve.Apply(process, b) })
 	m.setSession(s)
 	defer func() { //nolint:contextcheck // the end has its own time
 		m.setSession(nil)
@@ -289,7 +297,6 @@ func (m *Manager) runSession(ctx context.Context) error {
 			m.log.Warn("cannot close the replica", "err", err)
 		}
 	}()
-	process := ctx
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return s.raft.Wait(ctx) })
 	g.Go(func() error { return s.search.Run(ctx) })

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/intake/forward"
+	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
 	"github.com/futago/futago/raftfsm/thirdvote"
 	"github.com/futago/futago/rulesoff"
@@ -81,6 +82,7 @@ type Node struct {
 	compactor *forward.Compactor
 	pacer     pacer
 	paused    atomic.Bool // traps are refused for lack of space
+	sieve     atomic.Pointer[func(*command.TrapBatch)]
 
 	reign      atomic.Pointer[Reign] // since this member was elected
 	acting     atomic.Bool           // leader, and its barrier is behind it

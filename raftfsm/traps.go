@@ -18,6 +18,9 @@ import (
 // PauseIntake makes a leader refuse or accept traps.
 func (n *Node) PauseIntake(_ private.Key, paused bool) { n.paused.Store(paused) }
 
+// SieveBatches has a leader pass each batch to sieve, which may mark copies as discarded.
+func (n *Node) SieveBatches(_ private.Key, sieve func(*command.TrapBatch)) { n.sieve.Store(&sieve) }
+
 // SubmitBatch gives a batch to this member's Raft, which must lead. Batches
 // submitted by one goroutine are proposed in that order. Unlike Propose it does not
 // repeat: the sender resumes from the high-water mark that the next answer names.
@@ -29,6 +32,9 @@ func (n *Node) SubmitBatch(b *command.TrapBatch) *stream.Future {
 		return stream.Failed(futago.Errorf(futago.CodeStorageFull, "manager %s is low on disk space, so traps wait in the spool", n.member))
 	}
 	n.pace(b)
+	if sieve := n.sieve.Load(); sieve != nil {
+		(*sieve)(b)
+	}
 	f := stream.NewFuture()
 	n.compactMu.Lock()
 	defer n.compactMu.Unlock()

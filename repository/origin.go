@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 )
 
 // unregistered is what traps of no known node are from.
@@ -47,14 +48,33 @@ func (x *Index) from(o futago.Origin) idList {
 			return at
 		}
 	} else if o.Host != "" {
-		if at := x.called.find(o.Host); len(at) > 0 {
-			return at
-		}
-		if at := x.known.find(o.Host); len(at) > 0 {
+		if at, _ := x.Named(private.Key{}, o); len(at) > 0 {
 			return at
 		}
 	}
 	return x.addresses.get(o.Address)
+}
+
+// Named returns the nodes that have an origin's host name. If several do, the full name and then the
+// address decide. undecided says that several remain, and that none of them has the address.
+func (x *Index) Named(_ private.Key, o futago.Origin) (nodes []futago.FacilityID, undecided bool) {
+	called, calledOtherwise := x.called.lists(o.Host)
+	known, knownOtherwise := x.known.lists(o.Host)
+	hasFullName := strings.Contains(o.Host, ".") && len(called)+len(known) > 0
+	if !hasFullName {
+		called, known = union(called, calledOtherwise), union(known, knownOtherwise)
+	}
+	if len(called)+len(known) > 1 {
+		for _, named := range []idList{called, known} {
+			if at := common(named, x.addresses.get(o.Address)); len(at) > 0 {
+				return at, false
+			}
+		}
+	}
+	if len(called) > 0 {
+		return called, len(called) > 1
+	}
+	return known, len(known) > 1
 }
 
 // maxHinted is for how many nodes it is quicker to look up what is from each than to look

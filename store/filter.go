@@ -8,6 +8,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/trap/trapview"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/store/text"
 )
@@ -22,19 +24,23 @@ type Filter struct {
 	Origins *futago.Origins
 	Text    text.Query
 	// Timed says that the query limits the arrival.
-	Timed     bool
+	Timed bool
+	// Late says that it also limits the sender's time.
+	Late      bool
 	Ascending bool
 	Limit     int
 	// Lo and Hi are the ids that the cursors leave, both included.
 	Lo, Hi uint64
 
 	from, to int64 // both included
-	where    string
-	args     []any
-	match    *text.Matcher
-	screen   func(trap []byte) bool
-	texts    []byte // of the trap that was screened last
-	decode   bool   // the trap has to be looked at
+	// sentFrom and sentTo are the period of a query for late events.
+	sentFrom, sentTo time.Time
+	where            string
+	args             []any
+	match            *text.Matcher
+	screen           func(trap []byte) bool
+	texts            []byte // of the trap that was screened last
+	decode           bool   // the trap has to be looked at
 }
 
 // NewFilter validates q. Errors have CodeInvalid. A Filter is for one goroutine.
@@ -45,7 +51,15 @@ func NewFilter(q futago.EventQuery, origins *futago.Origins) (*Filter, error) {
 	if len(q.Facilities) > 0 && origins == nil {
 		return nil, futago.Errorf(futago.CodeInternal, "events of %v were requested without a node resolver", q.Facilities)
 	}
+	if q.Late && q.To.IsZero() {
+		return nil, futago.Errorf(futago.CodeInvalid, "a search for late events needs the end of a period")
+	}
+	sentFrom, sentTo := q.From, q.To
+	if q.Late {
+		q.From, q.To = q.To, time.Time{}
+	}
 	f := &Filter{
+		Late: q.Late, sentFrom: sentFrom, sentTo: sentTo,
 		Kinds: q.Kinds, MaxSeverity: q.MaxSeverity, Source: q.Source, Ascending: q.Ascending, Limit: q.Limit,
 		Timed: !q.From.IsZero() || !q.To.IsZero(), Lo: q.After + 1, Hi: math.MaxInt64,
 		from: math.MinInt64, to: math.MaxInt64, Origins: origins,
@@ -100,6 +114,15 @@ func NewFilter(q futago.EventQuery, origins *futago.Origins) (*Filter, error) {
 	f.match, f.screen = text.NewMatcher(f.Text), f.Text.Screen(private.Key{}, command.Dictionary(private.Key{}))
 	f.decode = f.Host != "" || len(f.Text) > 0 || f.Origins != nil
 	return f, nil
+}
+
+// UseNames has the filter also search the line that uploaded MIBs give a trap.
+func (f *Filter) UseNames(key private.Key, names *mib.Table) { f.match.UseNames(key, names) }
+
+// isLate reports whether an event belongs to the period by its sender's time.
+func (f *Filter) isLate(e *EventRow, t *futago.Trap) bool {
+	sent := trapview.DifferingTime(t, time.Unix(0, e.At))
+	return !sent.IsZero() && !sent.Before(f.sentFrom) && sent.Before(f.sentTo)
 }
 
 // SourceRange returns the least and the greatest stored address of the prefix.

@@ -61,7 +61,7 @@ func (f *Filter) event(e *EventRow) (ev futago.Event, ok bool, err error) {
 		return ev, false, nil
 	}
 	t, err := e.decodeTrap()
-	if err != nil || f.decode && !f.accept(&t) {
+	if err != nil || f.Late && !f.isLate(e, &t) || f.decode && !f.accept(&t) {
 		return ev, false, err
 	}
 	return e.event(&t), true, nil

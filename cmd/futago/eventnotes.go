@@ -93,13 +93,18 @@ func (c *eventsCmd) page(e *env, cl *client.Client, q futago.EventQuery) (futago
 	}
 	notes, err := fetchNotes(e, cl, eventIDs(p.Events)...)
 	for i := range p.Events {
-		t, n := &p.Events[i].Trap, notes[p.Events[i].ID]
-		t.Message = cmp.Or(n.Named, t.Message)
-		if n.ConfirmedBy != "" {
-			*t = futago.Trap{Kind: t.Kind, Source: t.Source, Severity: t.Severity, Host: t.Host, Custom: t.Custom, Message: "[confirmed] " + trapview.Marked(t)}
-		}
+		applyNote(&p.Events[i].Trap, notes[p.Events[i].ID])
 	}
 	return p, err
+}
+
+// applyNote prepares a trap's message for the table.
+func applyNote(t *futago.Trap, n eventnote.View) {
+	t.Message = cmp.Or(n.Named, t.Message)
+	if n.ConfirmedBy != "" {
+		stamp := &futago.SyslogFields{Timestamp: trapview.SenderTime(t)}
+		*t = futago.Trap{Kind: t.Kind, Source: t.Source, Severity: t.Severity, Host: t.Host, Custom: t.Custom, Syslog: stamp, Message: "[confirmed] " + trapview.Marked(t)}
+	}
 }
 
 // notedEvent is the output of futago event.

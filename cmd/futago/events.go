@@ -13,12 +13,15 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/textfile"
 	"github.com/futago/futago/internal/trap/trapview"
 )
 
 type eventsCmd struct {
-	Text     []string `arg:"" optional:"" help:"Words to search for; \"quoted phrases\" and word* too."`
+	Text     []string `arg:"" optional:"" help:"Words to search for; also \"a phrase\", word*, *word, NOT word and OR."`
 	From     string   `help:"Events from this time on (RFC 3339, or a duration like 15m ago)."`
 	To       string   `help:"Events before this time."`
 	Kind     []string `help:"syslog, snmptrap, customtrap, internal."`
@@ -28,6 +31,9 @@ type eventsCmd struct {
 	Facility []string `aliases:"on" help:"From this node, or from the nodes of this scope; UNREGISTERED for no known node. Also --on." placeholder:"ID"`
 	Limit    int      `short:"n" default:"50" help:"Maximum number of events."`
 	Before   uint64   `help:"Only events older than this ID, for the next page." placeholder:"NUMBER"`
+	Late     bool     `help:"List the events that arrived after --to, and belong to the period by their sender's time."`
+	All      bool     `help:"List every matching event, oldest first, instead of one page."`
+	CSV      bool     `name:"csv" help:"Write every matching event as CSV."`
 	Follow   bool     `short:"f" help:"Print events as they are recorded, until interrupted."`
 	noteFlags
 }
@@ -39,12 +45,13 @@ func (*eventsCmd) Help() string {
 		"futago events link down --source 192.0.2.0/24",
 		"futago events -f --kind snmptrap -o json",
 		"futago events --facility WEB,db1 --from 24h",
+		"futago events 'deny -guest' --from 24h --csv > denied.csv",
 	)
 }
 
 // query turns the flags into a query.
 func (c *eventsCmd) query(now time.Time) (q futago.EventQuery, err error) {
-	q = futago.EventQuery{Host: c.Host, Text: strings.Join(c.Text, " "), Limit: c.Limit, Before: c.Before}
+	q = futago.EventQuery{Host: c.Host, Text: strings.Join(c.Text, " "), Limit: c.Limit, Before: c.Before, Late: c.Late}
 	if q.From, q.To, err = parsePeriod(c.From, c.To, now); err != nil {
 		return q, err
 	}
@@ -94,14 +101,23 @@ func (c *eventsCmd) Run(e *env) error {
 	if c.Follow && c.given() {
 		return futago.Errorf(futago.CodeInvalid, "--follow cannot be combined with --confirm, --unconfirm or --comment")
 	}
+	if (c.All || c.CSV) && (c.Follow || c.given()) {
+		return futago.Errorf(futago.CodeInvalid, "--all and --csv cannot be combined with --follow, --confirm, --unconfirm or --comment")
+	}
 	if c.Follow {
 		return c.follow(e, q)
 	}
+	if c.All || c.CSV {
+		return c.export(e, q)
+	}
 	return call(e, func(cl *client.Client, out *futago.EventPage) (err error) {
 		*out, err = c.page(e, cl, q)
+		if err == nil {
+			explainMisses(e, cl, q, len(out.Events) == 0 && out.Complete)
+		}
 		return err
 	}, func(t *tabwriter.Writer, p futago.EventPage) {
-		row(t, "ID", zoned("TIME"), "SEVERITY", "KIND", "SOURCE", "NODE", "SEEN BY", "COUNT", "MESSAGE")
+		eventHeader(t)
 		for _, ev := range p.Events {
 			eventRow(t, ev)
 		}
@@ -114,6 +130,20 @@ func (c *eventsCmd) Run(e *env) error {
 	})
 }
 
+func eventHeader(t *tabwriter.Writer) {
+	row(t, "ID", zoned("TIME"), "SEVERITY", "KIND", "SOURCE", "NODE", "SEEN BY", "COUNT", "MESSAGE")
+}
+
+// explainMisses says on standard error what a search may have missed.
+func explainMisses(e *env, cl *client.Client, q futago.EventQuery, empty bool) {
+	if at := trapview.FirstLate(warning.Ignore(e.ctx), q, cl.Events); !at.IsZero() {
+		fmt.Fprintf(e.err, "Note: %s; add --late to list them.\n", fact.Text(finding.LateEvents.New(at.Local().Format(time.DateTime))))
+	}
+	if empty && q.Text != "" && !strings.Contains(q.Text, "*") && e.global.Output != "json" {
+		fmt.Fprintln(e.err, "Only whole words match. '*word' also searches inside words.")
+	}
+}
+
 func eventRow(t *tabwriter.Writer, ev futago.Event) {
 	host := "-" // an event of Futago itself comes from no address
 	if ev.Trap.Source.IsValid() {
@@ -124,7 +154,11 @@ func eventRow(t *tabwriter.Writer, ev futago.Event) {
 	if ev.Trap.Host != "" && ev.Trap.Host != host {
 		host += " (" + printable(ev.Trap.Host) + ")"
 	}
-	row(t, ev.ID, ev.At.Local().Format("01-02 15:04:05.000"), ev.Trap.Severity, ev.Trap.Kind, host, nodesOf(ev), seenBy(ev), ev.Count, printable(trapview.Marked(&ev.Trap)))
+	message := printable(trapview.Marked(&ev.Trap))
+	if sent := trapview.DifferingTime(&ev.Trap, ev.At); !sent.IsZero() {
+		message += " [sender's time " + sent.Local().Format(time.DateTime) + "]"
+	}
+	row(t, ev.ID, ev.At.Local().Format("01-02 15:04:05.000"), ev.Trap.Severity, ev.Trap.Kind, host, nodesOf(ev), seenBy(ev), ev.Count, message)
 }
 
 // nodesOf names the nodes that an event is from.

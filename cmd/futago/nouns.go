@@ -29,8 +29,9 @@ type (
 		triggerCmd
 	}
 	eventNoun struct {
-		List eventsCmd `cmd:"" help:"List, search and follow events."`
-		Show eventCmd  `cmd:"" default:"withargs" help:"Show one event with its receipts."`
+		List    eventsCmd       `cmd:"" help:"List, search and follow events."`
+		Show    eventCmd        `cmd:"" default:"withargs" help:"Show one event with its receipts."`
+		Senders eventSendersCmd `cmd:"" help:"List the largest senders of the last hour and day."`
 	}
 	agentNoun struct {
 		List     agentsListCmd    `cmd:"" help:"List the cluster's agents, their nodes and their problems."`

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/access/sso"
+	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
@@ -61,7 +62,14 @@ type kindListCmd[T any] struct{}
 // Run prints a table of the objects.
 func (*kindListCmd[T]) Run(e *env) error {
 	k := kinds.Of[T]()
-	return call(e, func(c *client.Client, out *[]T) error { return c.Get(e.ctx, k.Path(), nil, out) }, func(t *tabwriter.Writer, list []T) {
+	var notes map[string]string // by name
+	return call(e, func(c *client.Client, out *[]T) error {
+		err := c.Get(e.ctx, k.Path(), nil, out)
+		if rules, isRules := any(*out).([]eventrule.Rule); isRules && err == nil {
+			notes, err = discardNotes(e, c, rules)
+		}
+		return err
+	}, func(t *tabwriter.Writer, list []T) {
 		if len(list) == 0 {
 			row(t, fmt.Sprintf("There are no %s. Create one with futago %s set.", k.Plural, reference.Topic(k.Info)))
 			return
@@ -74,6 +82,9 @@ func (*kindListCmd[T]) Run(e *env) error {
 				for _, cell := range k.Row(&list[i]) {
 					cells = append(cells, printable(cell))
 				}
+			}
+			if notes[name] != "" {
+				cells = append(cells, notes[name])
 			}
 			row(t, strings.Join(cells, "\t"))
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -59,10 +60,27 @@ func (c *ruleTestCmd) Run(e *env) error {
 			row(t, id, f.At.Local().Format(time.DateTime), printable(f.Title()), f.Effect, printable(f.Message))
 		}
 		row(t, fmt.Sprintf("%d of %d events matched.", r.Matched, r.Scanned))
+		for _, warning := range r.Warnings {
+			row(t, "Warning: "+printable(warning))
+		}
 		if !r.Complete {
 			row(t, "The test timed out before the newest event; lower --events.")
 		}
 	})
+}
+
+// discardNotes returns the count of each rule that discards, by its name.
+func discardNotes(e *env, cl *client.Client, rules []eventrule.Rule) (map[string]string, error) {
+	if e.global.Output == "json" || !slices.ContainsFunc(rules, func(r eventrule.Rule) bool { return r.Discard }) {
+		return map[string]string{}, nil
+	}
+	var counts []eventrule.DiscardCount
+	err := cl.Get(e.ctx, eventrule.DiscardsPath, nil, &counts)
+	notes := map[string]string{}
+	for _, c := range counts {
+		notes[c.Rule] = fmt.Sprintf("(%d discarded)", c.Count)
+	}
+	return notes, err
 }
 
 type mibCmd struct {

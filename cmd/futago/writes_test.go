@@ -59,7 +59,7 @@ var oneWrite = map[string]string{
 // skips the verbs list and show, and hidden commands, which are other spellings or not for people.
 var uncounted = map[string]string{
 	"it only reads, or runs a test that stores nothing": `agent packages, agent status, agent check, repository export, export,
-		monitor uses, monitor template, monitor status, monitor test, rule shipped, rule test, probe events, guest devices, query, series top,
+		monitor uses, monitor template, monitor status, monitor test, rule shipped, rule test, event senders, probe events, guest devices, query, series top,
 		report availability, report jobs, display link, profile shipped, profile test, snmp walk, alert scopes, alert why, channel test,
 		job plan, job owed, job log, session log, trigger plan, winrm check, winrm identify, winrm query, winrm get, group why, group export,
 		group template, group clients, group host, lb status, lb check, lb import, fence status, directory test, oidc test, oidc sessions, status, timeline,

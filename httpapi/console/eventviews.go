@@ -3,10 +3,8 @@ package console
 import (
 	"context"
 	"encoding/csv"
-	"encoding/json"
 	"fmt"
 	"net/http"
-	"net/url"
 	"regexp"
 	"strings"
 	"time"
@@ -14,7 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/text/textfile"
+	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/internal/trap/community"
 	"github.com/futago/futago/internal/trap/outline"
 	"github.com/futago/futago/internal/trap/trapview"
@@ -64,19 +62,20 @@ func (c *console) eventsCSV(w http.ResponseWriter, r *http.Request, who Caller) 
 			started = true
 			w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 			w.Header().Set("Content-Disposition", `attachment; filename="events.csv"`)
-			fmt.Fprint(w, "\uFEFFid,time,severity,kind,nodes,source,host,count,message\r\n") // Excel needs the byte order mark
+			fmt.Fprint(w, trapview.CSVHeader)
 		}
 	}
 	_, err = c.eachEvent(ctx, q, csvEvents, func(e futago.Event) error {
 		start()
-		t, source := community.Event(who.Role, e).Trap, ""
-		if t.Source.IsValid() {
-			source = t.Source.Addr().String()
+		e = community.Event(who.Role, e)
+		if e.Trap.SNMP == nil {
+			return out.Write(trapview.CSVRow(&e, ""))
 		}
-		return out.Write([]string{
-			fmt.Sprint(e.ID), e.At.UTC().Format(time.RFC3339Nano), t.Severity.String(), t.Kind.String(), textfile.Protect(strings.Trim(fmt.Sprint(e.Facilities), "[]")),
-			source, textfile.Protect(t.Host), fmt.Sprint(e.Count), textfile.Protect(trapview.Line(&t)),
-		})
+		rows, err := c.eventRows(ctx, who, e)
+		if err != nil {
+			return err
+		}
+		return out.Write(trapview.CSVRow(&e, rows[0].Note.Named))
 	})
 	if err != nil && started {
 		panic(http.ErrAbortHandler) // so that a part of the file is not taken for all of it
@@ -154,7 +153,7 @@ func (c *console) histogramPart(w http.ResponseWriter, r *http.Request, _ Caller
 	return nil
 }
 
-// RuleLink leads to the form of a new rule that matches the event and others that differ in their numbers.
+// RuleLink leads to the form of a new rule that matches the event and others that differ in their numbers and dates.
 func (e eventRow) RuleLink() string {
 	t := &e.Trap
 	match := eventrule.Match{Kinds: []futago.Kind{t.Kind}}
@@ -162,8 +161,26 @@ func (e eventRow) RuleLink() string {
 		match.Trap = t.SNMP.TrapOID
 	} else {
 		line, _, _ := strings.Cut(monitoring.Clip(t.Message, 200), "\n")
-		match.Pattern = eventrule.Pattern(regexp.MustCompile(`\d+`).ReplaceAllLiteralString(regexp.QuoteMeta(line), `\d+`))
+		match.Pattern = patternOf(line)
 	}
-	doc, _ := json.Marshal(eventrule.Rule{Name: fmt.Sprint("event-", e.ID), Event: match}) // these fields always encode
-	return "/config?" + url.Values{"kind": {eventrule.Rules.Plural}, "new": {string(doc)}}.Encode()
+	return newRuleLink(eventrule.Rule{Name: fmt.Sprint("event-", e.ID), Event: match, Expire: futago.Duration(time.Hour)})
+}
+
+var (
+	// ciscoHeader is the counter, name and time before a mnemonic, which a relay leaves in the message.
+	ciscoHeader = lazy.MustCompile(`^[^%]*: ?(%[A-Z\d_]+(-[A-Z\d_]+)*-\d-[A-Z\d_]+)`)
+	clockTime   = lazy.MustCompile(`\d:\d\d`)
+	dateWord    = lazy.MustCompile(`\b(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun)\b`)
+	numberWord  = lazy.MustCompile(`\d+`)
+)
+
+// patternOf returns a pattern that matches a line whatever its numbers and its date are.
+func patternOf(line string) eventrule.Pattern {
+	line = ciscoHeader().ReplaceAllString(line, "$1")
+	pattern := regexp.QuoteMeta(line)
+	if clockTime().MatchString(line) {
+		pattern = dateWord().ReplaceAllLiteralString(pattern, `\w+`)
+		pattern = strings.NewReplacer(`\w+  `, `\w+ +`, `\w+ `, `\w+ +`).Replace(pattern) // a day of one digit is padded
+	}
+	return eventrule.Pattern(numberWord().ReplaceAllLiteralString(pattern, `\d+`))
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // pageSize is how many events a page of the console shows.
@@ -34,6 +35,8 @@ type eventsBody struct {
 	Complete     bool
 	Problem      string // what was wrong with the search
 	Action       string
+	// Late links to the events that belong to the period and arrived after it, if there are any.
+	Late string
 }
 
 // eventRow is an event with what each manager received of it.
@@ -44,6 +47,9 @@ type eventRow struct {
 	Note       eventnote.View
 	Selectable bool
 }
+
+// Sent returns the sender's time if it differs from the arrival, and otherwise zero.
+func (e eventRow) Sent() time.Time { return trapview.DifferingTime(&e.Trap, e.At) }
 
 // Around links to the lines before and after it: those of its node, or else of its sender.
 func (e eventRow) Around() string {
@@ -75,6 +81,7 @@ func rowOf(e futago.Event) eventRow {
 type form struct {
 	Text, Kind, Severity, Source, Host, Facility, From, To string
 	Before                                                 uint64
+	Late                                                   bool
 }
 
 // Live says that the table shows the newest events and renews itself.
@@ -91,7 +98,7 @@ func formOf(v url.Values) form {
 	get := func(k string) string { return typed(v.Get(k)) }
 	return form{
 		Text: get("text"), Kind: get("kind"), Severity: get("severity"), Source: get("source"), Host: get("host"),
-		Facility: get("facility"), From: get("from"), To: get("to"), Before: before,
+		Facility: get("facility"), From: get("from"), To: get("to"), Before: before, Late: v.Has("late"),
 	}
 }
 
@@ -106,6 +113,9 @@ func (f form) link(before uint64) string {
 			v.Set(k, s)
 		}
 	}
+	if f.Late {
+		v.Set("late", "true")
+	}
 	if before > 0 {
 		v.Set("before", strconv.FormatUint(before, 10))
 	}
@@ -116,7 +126,7 @@ func (f form) link(before uint64) string {
 }
 
 func (f form) query(now time.Time) (q futago.EventQuery, err error) {
-	q = futago.EventQuery{Text: f.Text, Host: f.Host, Before: f.Before, Limit: pageSize}
+	q = futago.EventQuery{Text: f.Text, Host: f.Host, Before: f.Before, Late: f.Late, Limit: pageSize}
 	if f.Kind != "" {
 		k, err := futago.ParseKind(f.Kind)
 		if err != nil {
@@ -161,6 +171,11 @@ func (c *console) events(ctx context.Context, who Caller, r *http.Request) (even
 		return b, err
 	}
 	b.Complete = p.Complete
+	if !trapview.FirstLate(ctx, q, c.o.Backend.Events).IsZero() {
+		late := b.Form
+		late.Late = true
+		b.Late = late.link(0)
+	}
 	for _, e := range p.Events {
 		b.Newest = max(b.Newest, e.ID)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/site/kinds/forms"
 	"github.com/futago/futago/internal/text/lazy"
 )
@@ -155,6 +156,13 @@ func (c *console) objectListOf(r *http.Request, d formData) (*objectList, error)
 			return nil, err
 		}
 		columns = append(columns, routesColumn(routes))
+	}
+	if d.Plural == eventrule.Rules.Plural {
+		counts, err := c.discardColumns(r, rows)
+		if err != nil {
+			return nil, err
+		}
+		columns = append(columns, counts...)
 	}
 	l.table, l.Empty = newTable(r, rows, d.Key, append(columns, fieldColumns(d, rows)...)...), len(rows) == 0
 	return l, nil

@@ -52,6 +52,7 @@ func (c *console) pages() []route {
 		{http.MethodGet, "/events", reads("events"), c.live},
 		{http.MethodPost, "/events", operates("events"), c.noteEvents},
 		{http.MethodGet, "/events.csv", reads("events"), c.eventsCSV},
+		{http.MethodGet, "/event-senders", reads("events"), c.sendersPage},
 		{http.MethodGet, "/events/{id}", reads("events"), c.event},
 		{http.MethodGet, "/explore", reads("monitors"), c.explorePage},
 		{http.MethodGet, "/explore/top", reads("monitors"), c.topSeries},

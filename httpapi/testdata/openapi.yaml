@@ -555,6 +555,10 @@ components:
           format: int64
           minimum: 0
           type: integer
+        event_at:
+          description: When a rule last matched an event for it.
+          format: date-time
+          type: string
         exact:
           description: An exact value of a disk was beyond a threshold, so an estimate cannot end the alert.
           type: boolean
@@ -984,6 +988,8 @@ components:
         lost:
           $ref: "#/components/schemas/AlertLoss"
         no_data:
+          type: boolean
+        outdated:
           type: boolean
         owner:
           description: Who had acknowledged the alert by then.
@@ -2241,6 +2247,9 @@ components:
         description:
           description: Free text for people.
           type: string
+        details:
+          description: Events also carry their sender's address, the names of MIBs and later repeats.
+          type: boolean
         insecure:
           description: Accept any certificate, and old protocol versions and ciphers.
           type: boolean
@@ -3244,6 +3253,19 @@ components:
         - events
         - within
       type: object
+    EventruleDiscardCount:
+      properties:
+        count:
+          description: The messages since the rule got discard, at the manager that has received more of them.
+          format: int64
+          minimum: 0
+          type: integer
+        rule:
+          type: string
+      required:
+        - rule
+        - count
+      type: object
     EventruleDraft:
       additionalProperties: false
       properties:
@@ -3286,7 +3308,7 @@ components:
             - threshold
           type: string
         effect:
-          description: A priority, counted, ignored, or the rule that shadows the draft.
+          description: A priority, counted, ignored, discarded, superseded, already over, or the rule that shadows the draft.
           type: string
         event:
           format: int64
@@ -3351,7 +3373,7 @@ components:
           description: The sender's address or network.
           type: string
         tag:
-          description: The syslog tag, a custom trap's key, a log monitor's name, or an internal event's topic.
+          description: The syslog tag, a custom trap's key, a log monitor's name, or an internal event's topic. * and ? are wildcards.
           type: string
         text:
           description: A template for the only text that pattern and exclude are tried on.
@@ -3379,6 +3401,13 @@ components:
         scanned:
           format: int64
           type: integer
+        warnings:
+          description: Why a draft will probably not work as meant.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
       required:
         - scanned
         - matched
@@ -3416,6 +3445,9 @@ components:
           type: string
         disabled:
           description: Keeps the definition, but does not use it.
+          type: boolean
+        discard:
+          description: Like ignore, and do not store the event unless another rule matches it.
           type: boolean
         event:
           $ref: "#/components/schemas/EventruleMatch"
@@ -6540,6 +6572,12 @@ components:
     MibObject:
       additionalProperties: false
       properties:
+        format:
+          description: What the octets of its values are.
+          enum:
+            - mac
+            - date
+          type: string
         labels:
           additionalProperties:
             type: string
@@ -13074,6 +13112,68 @@ components:
         - oid
         - type
         - value
+      type: object
+    VolumeEventSender:
+      properties:
+        address:
+          type: string
+        events:
+          description: Stored events. Folded repeats and discarded messages do not count.
+          format: int64
+          minimum: 0
+          type: integer
+        host:
+          description: The host or facility that its messages name.
+          type: string
+        nodes:
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
+      required:
+        - nodes
+        - events
+      type: object
+    VolumeLargestSenders:
+      properties:
+        day:
+          $ref: "#/components/schemas/VolumeSenderPeriod"
+        hour:
+          $ref: "#/components/schemas/VolumeSenderPeriod"
+      required:
+        - hour
+        - day
+      type: object
+    VolumeSenderPeriod:
+      properties:
+        complete:
+          description: False if the count timed out or met too many senders, so that the numbers are too low.
+          type: boolean
+        events:
+          description: Of all senders.
+          format: int64
+          minimum: 0
+          type: integer
+        from:
+          format: date-time
+          type: string
+        senders:
+          description: The largest first.
+          items:
+            $ref: "#/components/schemas/VolumeEventSender"
+          type:
+            - array
+            - "null"
+      required:
+        - from
+        - events
+        - senders
+        - complete
       type: object
     WinRMAccess:
       additionalProperties: false
@@ -22101,6 +22201,64 @@ paths:
         - events
       x-futago-permission: events:operate
       x-futago-role: operator
+  /api/v1/event-senders:
+    get:
+      description: Requires the role viewer.
+      operationId: list-event-senders
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: How many senders to return for each period.
+          explode: false
+          in: query
+          name: limit
+          schema:
+            default: 20
+            description: How many senders to return for each period.
+            format: int64
+            maximum: 1000
+            minimum: 1
+            type: integer
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/VolumeLargestSenders"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List the largest senders of the last hour and day
+      tags:
+        - events
+      x-futago-permission: events:read
+      x-futago-role: viewer
   /api/v1/events:
     get:
       description: "One page. When next is set, it is the cursor of the next page: before it, or after it when the order is asc. When complete is false the search timed out, and next continues from there. Requires the role viewer."
@@ -22191,12 +22349,12 @@ paths:
             type:
               - array
               - "null"
-        - description: Words that must all occur, "quoted phrases", and word* for a prefix.
+        - description: Words that must all occur, "quoted phrases", word* for a prefix, *word for a part of a word, -word to exclude, and OR between alternatives.
           explode: false
           in: query
           name: text
           schema:
-            description: Words that must all occur, "quoted phrases", and word* for a prefix.
+            description: Words that must all occur, "quoted phrases", word* for a prefix, *word for a part of a word, -word to exclude, and OR between alternatives.
             maxLength: 1000
             type: string
         - description: "Cursor: events older than the one with this id."
@@ -22228,6 +22386,13 @@ paths:
               - desc
               - asc
             type: string
+        - description: Instead of the period's events, those that arrived after it and belong to it by their sender's time. Needs to.
+          explode: false
+          in: query
+          name: late
+          schema:
+            description: Instead of the period's events, those that arrived after it and belong to it by their sender's time. Needs to.
+            type: boolean
         - description: Page size.
           explode: false
           in: query
@@ -22361,12 +22526,12 @@ paths:
             type:
               - array
               - "null"
-        - description: Words that must all occur, "quoted phrases", and word* for a prefix.
+        - description: Words that must all occur, "quoted phrases", word* for a prefix, *word for a part of a word, -word to exclude, and OR between alternatives.
           explode: false
           in: query
           name: text
           schema:
-            description: Words that must all occur, "quoted phrases", and word* for a prefix.
+            description: Words that must all occur, "quoted phrases", word* for a prefix, *word for a part of a word, -word to exclude, and OR between alternatives.
             maxLength: 1000
             type: string
         - description: "Cursor: start after this event. Without it and Last-Event-ID, the stream starts with the next new event."
@@ -33331,6 +33496,57 @@ paths:
         - alerts
       x-futago-permission: routes:write
       x-futago-role: operator
+  /api/v1/rule-discards:
+    get:
+      description: Requires the role viewer.
+      operationId: list-rule-discards
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                items:
+                  $ref: "#/components/schemas/EventruleDiscardCount"
+                type:
+                  - array
+                  - "null"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: Count the messages that rules have discarded
+      tags:
+        - events
+      x-futago-permission: rules:read
+      x-futago-role: viewer
   /api/v1/rule-tests:
     post:
       description: Nothing is stored and no alert is raised. A custom role must also be able to read events. Requires the role operator.

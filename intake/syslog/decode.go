@@ -47,6 +47,9 @@ type parser struct {
 	body span
 	// message is what operators see.
 	message span
+	// plainText says that what has the form of a host and a tag is neither, as in "IP Tunnel[1] Down".
+	// The key still has them, because it must be the same in every release.
+	plainText bool
 }
 
 func (p *parser) problem(s string) { p.problems = append(p.problems, s) }
@@ -146,6 +149,10 @@ func decode(t *futago.Trap, r *futago.Received, s *futago.IntakeSettings) (parts
 		parts, n = keyParts{part(p.host), part(p.app), part(p.procID), part(p.msgID), part(p.sd), part(p.body)}, 6
 	} else {
 		parts, n = keyParts{part(p.host), part(p.body)}, 2
+	}
+	if p.plainText {
+		t.Host, t.Message = "", c.text(span{p.host.from, len(p.s)})
+		f.Format, f.App, f.ProcID, f.MsgID = formatBare, "", "", ""
 	}
 	refineHeader(t)
 	addVendorFields(t, r.At, s.TimeZone)

@@ -226,6 +226,7 @@ func (p *parser) withoutDate(at int) bool {
 	if w.strong && !w.spaced || named && !w.name.empty() {
 		p.host = span{at, end}
 		p.content(next)
+		p.plainText = !named && !w.procID.empty() && !strings.HasPrefix(s[w.procID.to:], "]:")
 		return true
 	}
 	return p.bareTag(at)

@@ -234,6 +234,8 @@ type Alert struct {
 	Annotations map[string]string `json:"annotations,omitzero" since:"5" doc:"Prometheus's annotations."`
 	NoData      bool              `json:"no_data,omitempty"`
 	Event       uint64            `json:"event,omitempty"`
+	// EventAt shows that the node was up, whatever an older alert says.
+	EventAt time.Time `json:"event_at,omitzero" since:"7" doc:"When a rule last matched an event for it."`
 	// Exceeded is absent, rather than empty, if an older release wrote the alert last. Such a
 	// leader drops the field when it rewrites the alert, so it is never out of date.
 	Exceeded []string `json:"exceeded,omitzero" doc:"The metrics of a monitor that are beyond a threshold and have not recovered."`
@@ -359,6 +361,8 @@ type Notified struct {
 	State string `json:"state,omitzero" since:"3" enum:"did not run,partly notified"`
 	// Resent says that its message replaces one that was lost.
 	Resent bool `json:"resent,omitzero" since:"3"`
+	// Outdated says that a rule's alert has another text now than the channel got.
+	Outdated bool `json:"outdated,omitzero" since:"7"`
 }
 
 // Loss says that a message was abandoned. It is sent again when the channel has another

@@ -73,6 +73,7 @@ var BuiltIn = []string{
 	"too-many-series",
 	"too-many-streams",
 	"traps-dropped",
+	"traps-refused",
 	"virtual-service-down",
 	"virtual-service-warning",
 }

@@ -221,6 +221,8 @@ func (p *policy) ownCause(i int, a *Alert) (c *cause, waits bool) {
 	switch {
 	case c != nil && !slices.ContainsFunc(c.parts[0], ofOtherItem), ofService && matchesName(d.Alerts, a.Name):
 		return nil, false
+	case c != nil && !ofService && a.sentSince(c.parts[0][0]):
+		return nil, false
 	case p.marksHostDown(a): // it would wait for itself
 		return c, false
 	}

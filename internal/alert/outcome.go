@@ -51,10 +51,14 @@ func (a *Alert) deliveryStatus() string {
 	return strings.Join(parts, ", ")
 }
 
-// stateText adds the priority that a channel was notified of, if the open alert has another now.
+// stateText adds what a channel was notified of, if the open alert has another priority or text now.
 func (a *Alert) stateText(o Outcome) string {
-	if i := a.notified(o.Channel); i >= 0 && o.State == StateNotified && a.Open() && a.Notified[i].Priority != a.Priority {
+	switch i := a.notified(o.Channel); {
+	case i < 0 || o.State != StateNotified || !a.Open():
+	case a.Notified[i].Priority != a.Priority:
 		return o.State + " as " + string(a.Notified[i].Priority)
+	case a.Notified[i].Outdated:
+		return o.State + " earlier"
 	}
 	return o.State
 }

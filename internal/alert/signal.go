@@ -239,6 +239,7 @@ func (s *State) worsen(a *Alert, now time.Time) {
 // adopt copies what a signal says about a problem into its alert.
 func (s *State) adopt(a *Alert, now time.Time, sig Signal) {
 	a.noteEasing(now, sig)
+	s.noteEvent(a, now, sig)
 	a.say(sig)
 	a.NoData = sig.NoData
 	a.Event = sig.Event

@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trap/discard"
 )
 
 // Payload of a TrapBatch, version 1. Numbers are varints (zig-zag where they
@@ -77,12 +78,13 @@ func (t *TrapBatch) check() error {
 	}
 	for i := range t.Bodies {
 		p := &t.Bodies[i]
+		isDiscarded := p.Kind == discard.Kind && len(p.Trap) == 0
 		switch {
 		case p.Source.Zone() != "" || p.Source.Is4In6():
 			return invalid("body %d has the address %s", i, p.Source)
 		case len(p.Trap) > MaxTrapEncoded:
 			return invalid("body %d has %d bytes", i, len(p.Trap))
-		case p.Kind != futago.KindSyslog && p.Kind != futago.KindSNMPTrap && p.Kind != futago.KindCustomTrap:
+		case p.Kind != futago.KindSyslog && p.Kind != futago.KindSNMPTrap && p.Kind != futago.KindCustomTrap && !isDiscarded:
 			return invalid("body %d has kind %v", i, p.Kind)
 		case p.Severity > futago.SeverityDebug:
 			return invalid("body %d has severity %d", i, uint8(p.Severity))

@@ -5,6 +5,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/trap/discard"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/dedup"
 	"github.com/futago/futago/store"
@@ -95,7 +96,7 @@ func (s *spools) begin(b *command.TrapBatch) {
 }
 
 // batch applies a TrapBatch.
-func (t *transaction) batch(b *command.TrapBatch) (command.BatchResult, error) {
+func (t *transaction) batch(b *command.TrapBatch) (_ command.BatchResult, err error) {
 	m := t.m
 	slot, ok := b.Member.Slot()
 	if !ok { // command.Decode lets none through
@@ -114,9 +115,12 @@ func (t *transaction) batch(b *command.TrapBatch) (command.BatchResult, error) {
 	if m.version >= clusterversion.V2 {
 		t.beginPairing(b)
 	}
+	var discarded discardedCopies
 	for _, c := range b.Copies[skip:] {
-		counted, err := t.copy(slot, &b.Bodies[c.Body], c)
-		if err != nil {
+		body, counted := &b.Bodies[c.Body], true
+		if body.Kind == discard.Kind {
+			discarded = discarded.add(body.Key)
+		} else if counted, err = t.copy(slot, body, c); err != nil {
 			return res, err
 		}
 		if !counted {
@@ -125,6 +129,9 @@ func (t *transaction) batch(b *command.TrapBatch) (command.BatchResult, error) {
 		}
 		s.mark.Seq++
 		s.moved = true
+	}
+	if err := t.countDiscarded(slot, discarded); err != nil {
+		return res, err
 	}
 	res.Applied = s.mark.Seq
 	// The watermark holds only after all of the batch; one that comes again

@@ -12,7 +12,7 @@ import (
 
 // formVersion changes when terms or their coding do; an index of another one
 // is built anew.
-const formVersion = 5
+const formVersion = 6
 
 const schema = `
 CREATE TABLE segs (
@@ -175,11 +175,16 @@ func (d *database) tx(f func() error) error {
 
 // or adds the events of a stored part that have a term in sp to s.
 func (d *database) or(ctx context.Context, c *litedb.Conn, s *set, key uint64, sp span) error {
+	return d.each(ctx, c, key, sp, func(_, postings []byte) error { return orPostings(s, postings) })
+}
+
+// each visits the terms in sp of a stored part.
+func (d *database) each(ctx context.Context, c *litedb.Conn, key uint64, sp span, take func(term, postings []byte) error) error {
 	past := false
 	visit := func(r litedb.Row) error {
 		err := readBlock(key, r.Bytes(0), func(term, postings []byte) (bool, error) {
 			if sp.has(term) {
-				return sp.hi != nil, orPostings(s, postings)
+				return sp.hi != nil, take(term, postings)
 			}
 			past = sp.past(term)
 			return !past, nil

@@ -25,6 +25,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/store"
 )
 
@@ -47,8 +48,9 @@ type Options struct {
 
 // Index is the search index. Its methods are safe for concurrent use.
 type Index struct {
-	o   Options
-	log *slog.Logger
+	o     Options
+	log   *slog.Logger
+	names func(context.Context) (*mib.Table, error) // see UseNames
 
 	// files guards db: queries hold it for reading, a rebuild for writing.
 	files sync.RWMutex

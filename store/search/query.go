@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/internal/trap/outline"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/store/internal/litedb"
@@ -23,7 +24,11 @@ const lookupBatch = 4096
 // mostly much sooner. Where the index is damaged or missing it answers
 // without it.
 func (x *Index) Events(ctx context.Context, q futago.EventQuery) (futago.EventPage, error) {
-	f, err := x.filter(ctx, q)
+	names, err := x.uploadedNames(ctx, q)
+	if err != nil {
+		return futago.EventPage{}, err
+	}
+	f, err := x.filter(ctx, q, names)
 	if err != nil {
 		return futago.EventPage{}, err
 	}
@@ -33,8 +38,8 @@ func (x *Index) Events(ctx context.Context, q futago.EventQuery) (futago.EventPa
 	}
 	budget, cancel := context.WithTimeout(ctx, x.o.Budget)
 	defer cancel()
-	second := sync.OnceValues(func() (*store.Filter, error) { return x.filter(ctx, q) })
-	p, err := x.search(ctx, budget, f, gs, second)
+	second := sync.OnceValues(func() (*store.Filter, error) { return x.filter(ctx, q, names) })
+	p, err := x.search(ctx, budget, f, gs, choicesOf(f.Text, names), second)
 	if err != nil && x.indexFault(err) {
 		x.markDamaged(err)
 		return x.o.Store.Page(ctx, f)
@@ -45,7 +50,7 @@ func (x *Index) Events(ctx context.Context, q futago.EventQuery) (futago.EventPa
 	return p.EventPage(), nil
 }
 
-func (x *Index) filter(ctx context.Context, q futago.EventQuery) (*store.Filter, error) {
+func (x *Index) filter(ctx context.Context, q futago.EventQuery, names *mib.Table) (*store.Filter, error) {
 	var origins *futago.Origins
 	if len(q.Facilities) > 0 && x.o.Facilities != nil {
 		var err error
@@ -53,7 +58,11 @@ func (x *Index) filter(ctx context.Context, q futago.EventQuery) (*store.Filter,
 			return nil, err
 		}
 	}
-	return store.NewFilter(q, origins)
+	f, err := store.NewFilter(q, origins)
+	if err == nil {
+		f.UseNames(private.Key{}, names)
+	}
+	return f, err
 }
 
 // walk is one query under way.
@@ -61,7 +70,7 @@ type walk struct {
 	x      *Index
 	f      *store.Filter
 	groups []group
-	words  []word
+	words  []choice
 	lo, hi uint64 // what is left to look at
 	page   store.Page
 	full   bool
@@ -72,12 +81,12 @@ type walk struct {
 	secondFilter func() (*store.Filter, error)
 }
 
-func (x *Index) search(ctx, budget context.Context, f *store.Filter, gs []group, second func() (*store.Filter, error)) (store.Page, error) {
+func (x *Index) search(ctx, budget context.Context, f *store.Filter, gs []group, words []choice, second func() (*store.Filter, error)) (store.Page, error) {
 	newest, err := x.o.Store.NewestEvent(ctx)
 	if err != nil {
 		return store.Page{}, err
 	}
-	w := &walk{x: x, f: f, groups: gs, words: wordsOf(f.Text), lo: max(f.Lo, x.oldest.Load()<<segShift), hi: min(f.Hi, newest), page: store.Page{Complete: true}}
+	w := &walk{x: x, f: f, groups: gs, words: words, lo: max(f.Lo, x.oldest.Load()<<segShift), hi: min(f.Hi, newest), page: store.Page{Complete: true}}
 	w.secondFilter = second
 	w.outlines = outline.Requested(ctx) && decided(f)
 	x.files.RLock()
@@ -247,9 +256,9 @@ func (w *walk) lookup(ctx context.Context, ids []uint64) error {
 
 // candidates narrows s to the events that meet all groups.
 func (w *walk) candidates(ctx context.Context, c *litedb.Conn, s *set, seg uint64) (empty bool, err error) {
-	if len(w.words) > 0 {
+	for _, ch := range w.words {
 		var u set
-		if err := w.x.withWords(ctx, c, &u, seg, w.words); err != nil || s.and(&u) {
+		if err := w.x.withChoice(ctx, c, &u, seg, ch); err != nil || s.and(&u) {
 			return true, err
 		}
 	}

@@ -319,7 +319,7 @@ func TestIndex_FindsWhatAPlainFilterFinds(t *testing.T) {
 				}
 			}
 		}
-		f, err := x.filter(t.Context(), q)
+		f, err := x.filter(t.Context(), q, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -182,7 +182,7 @@ func prefix(class byte, rest string) span {
 }
 
 // decided reports whether the events that meet all groups pass the filter, except for its period.
-func decided(f *store.Filter) bool { return len(f.Text) == 0 && 1+len(f.Host) < maxTerm }
+func decided(f *store.Filter) bool { return len(f.Text) == 0 && !f.Late && 1+len(f.Host) < maxTerm }
 
 // groups are the conditions that the index can decide. Every event that the
 // filter wants meets them; the reverse does not hold.

@@ -259,15 +259,15 @@ func parsePage(b []byte) (p page, ok bool) {
 	return p, true
 }
 
-// wordsOf returns the words that an event must have to match a query.
-func wordsOf(q text.Query) (list []word) {
-	for _, c := range q {
-		for i, token := range c.Tokens {
-			if b := []byte(token); !c.Prefix || i < len(c.Tokens)-1 {
-				list = append(list, wordOf(hashOf(b)))
-			} else if n := prefixLengths(b)[0]; n > 0 {
-				list = append(list, wordOf(hashOf(b[:n])^prefixMark))
-			}
+// wordsOf returns the words that an event must have to contain a clause.
+func wordsOf(c text.Clause) (list []word) {
+	for i, token := range c.Tokens {
+		switch b := []byte(token); {
+		case i == 0 && c.Infix:
+		case !c.Prefix || i < len(c.Tokens)-1:
+			list = append(list, wordOf(hashOf(b)))
+		case prefixLengths(b)[0] > 0:
+			list = append(list, wordOf(hashOf(b[:prefixLengths(b)[0]])^prefixMark))
 		}
 	}
 	return list

@@ -9,6 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/trap/mib"
 )
 
 // MaxClauses bounds a query: what goes beyond is ignored.
@@ -19,41 +21,94 @@ type Clause struct {
 	Tokens []string
 	// Prefix says that the last token may go on.
 	Prefix bool
+	// Infix says that the first token may begin inside a word.
+	Infix bool
+	// Not says that the tokens must be missing.
+	Not bool
+	// Or makes the clause an alternative to the one before it.
+	Or bool
 }
 
-// Query is what the operator typed: all clauses must be found. The empty query
+// Query is what the operator typed: each clause, or one of its alternatives, must hold. The empty query
 // finds everything. No input is an error.
 type Query []Clause
 
-// Parse reads words, "quoted phrases" and a trailing * for a prefix. A word
-// that falls into several tokens (eth0/1) is a phrase of them. A quote that is
+// Parse reads words, "quoted phrases", a trailing * for a prefix, a leading * for a part of a
+// word, - or NOT to exclude, and OR between alternatives. None of these has a meaning within quotes.
+// A word that falls into several tokens (eth0/1) is a phrase of them. A quote that is
 // not closed ends with the text.
 func Parse(s string) Query {
 	var q Query
-	for len(s) > 0 && len(q) < MaxClauses {
-		s = strings.TrimLeftFunc(s, unicode.IsSpace)
-		var part string
-		if rest, ok := strings.CutPrefix(s, `"`); ok {
-			part, s, _ = strings.Cut(rest, `"`)
-			if r, ok := strings.CutPrefix(s, "*"); ok {
-				part, s = part+"*", r
+	var or, not bool
+	for s = strings.TrimSpace(s); s != "" && len(q) < MaxClauses; {
+		var t term
+		t, s = cutTerm(s)
+		isOperator := t == term{text: t.text} && s != "" && !not
+		switch {
+		case isOperator && t.text == "NOT":
+			not = true
+		case isOperator && len(q) > 0 && (t.text == "OR" || t.text == "AND"):
+			or = t.text == "OR"
+		default:
+			if c, ok := clause(t.text, t.prefix || t.infix); ok {
+				c.Infix, c.Not, c.Or = t.infix, not || t.not, or
+				q = append(q, c)
 			}
-		} else if i := strings.IndexFunc(s, func(r rune) bool { return unicode.IsSpace(r) || r == '"' }); i >= 0 {
-			part, s = s[:i], s[i:]
-		} else {
-			part, s = s, ""
-		}
-		if c, ok := clause(part); ok {
-			q = append(q, c)
+			or, not = false, false
 		}
 	}
 	return q
 }
 
-func clause(s string) (Clause, bool) {
+// term is a word or a quoted phrase with the marks around it.
+type term struct {
+	text                       string
+	not, infix, quoted, prefix bool
+}
+
+// cutTerm reads the first term of a text that has no space around it.
+func cutTerm(s string) (t term, rest string) {
+	if !strings.HasPrefix(s, "--") { // that is the name of an option
+		s, t.not = strings.CutPrefix(s, "-")
+	}
+	s, t.infix = strings.CutPrefix(s, "*")
+	s, t.quoted = strings.CutPrefix(s, `"`)
+	if t.quoted {
+		t.text, rest, _ = strings.Cut(s, `"`)
+		rest, t.prefix = strings.CutPrefix(rest, "*")
+		return t, strings.TrimSpace(rest)
+	}
+	end := strings.IndexFunc(s, func(r rune) bool { return unicode.IsSpace(r) || r == '"' })
+	if end < 0 {
+		end = len(s)
+	}
+	t.text, t.prefix = strings.CutSuffix(s[:end], "*")
+	return t, strings.TrimSpace(s[end:])
+}
+
+// Terms returns each clause together with its alternatives.
+func (q Query) Terms(private.Key) (terms []Query) {
+	for start, end := 0, 1; start < len(q); end++ {
+		if end == len(q) || !q[end].Or {
+			terms, start = append(terms, q[start:end]), end
+		}
+	}
+	return terms
+}
+
+// required returns the clauses that every match has.
+func (q Query) required() (list Query) {
+	for _, alternatives := range q.Terms(private.Key{}) {
+		if len(alternatives) == 1 && !alternatives[0].Not {
+			list = append(list, alternatives[0])
+		}
+	}
+	return list
+}
+
+func clause(s string, prefix bool) (Clause, bool) {
 	var c Clause
-	body := strings.TrimRight(s, "*")
-	Tokens(body, nil, func(t []byte) { c.Tokens = append(c.Tokens, string(t)) })
+	Tokens(s, nil, func(t []byte) { c.Tokens = append(c.Tokens, string(t)) })
 	if len(c.Tokens) == 0 {
 		return c, false
 	}
@@ -69,7 +124,7 @@ func clause(s string) (Clause, bool) {
 		} else {
 			c.Prefix = true
 		}
-	case !CJK(r) && len(body) < len(s):
+	case !CJK(r) && prefix:
 		c.Prefix = true
 	}
 	return c, true
@@ -82,35 +137,58 @@ func pair(tok string) bool {
 
 // Matcher decides whether a trap matches a query. It is for one goroutine.
 type Matcher struct {
-	q       Query
-	missing []bool
-	left    int
-	doc     []byte // tokens of one field, one after the other
-	ends    []int
-	scratch []byte
+	q        Query
+	required Query
+	names    *mib.Table // of uploaded MIBs, or nil
+	missing  []bool
+	left     int
+	doc      []byte // tokens of one field, one after the other
+	ends     []int
+	scratch  []byte
 	// addresses says that a clause could be part of one.
 	addresses bool
 }
 
 // NewMatcher makes a matcher for q.
 func NewMatcher(q Query) *Matcher {
-	m := &Matcher{q: q, missing: make([]bool, len(q))}
+	m := &Matcher{q: q, required: q.required(), missing: make([]bool, len(q))}
 	for _, c := range q {
 		m.addresses = m.addresses || inAddress(strings.Join(c.Tokens, ""))
 	}
 	return m
 }
 
-// Match reports whether every clause is found in some field of the trap.
+// UseNames has the matcher also search the line that uploaded MIBs give a trap.
+func (m *Matcher) UseNames(_ private.Key, names *mib.Table) { m.names = names }
+
+func (m *Matcher) fields(t *futago.Trap, visit func(string)) {
+	fields(t, visit, m.addresses)
+	if m.names != nil && t.SNMP != nil {
+		visit(m.names.Line(t.SNMP))
+	}
+}
+
+// Match reports whether the query holds for the trap. A clause may be found in any field.
 func (m *Matcher) Match(t *futago.Trap) bool {
 	m.left = len(m.q)
 	for i := range m.missing {
 		m.missing[i] = true
 	}
-	if m.left > 0 && !m.lacks(t) {
-		fields(t, m.field, m.addresses)
+	if m.left == 0 {
+		return true
 	}
-	return m.left == 0
+	if m.lacks(t) {
+		return false
+	}
+	m.fields(t, m.field)
+	holds := true // the term so far
+	for i, c := range m.q {
+		if !c.Or && !holds {
+			return false
+		}
+		holds = c.Or && holds || m.missing[i] == c.Not
+	}
+	return holds
 }
 
 func (m *Matcher) field(s string) {
@@ -132,13 +210,16 @@ func (m *Matcher) field(s string) {
 
 // lacks reports whether a token is surely in no field. That costs less than the trap's tokens.
 func (m *Matcher) lacks(t *futago.Trap) bool {
+	if len(m.required) == 0 {
+		return false
+	}
 	m.doc = m.doc[:0]
-	fields(t, func(s string) { m.doc = append(append(m.doc, s...), ' ') }, m.addresses)
+	m.fields(t, func(s string) { m.doc = append(append(m.doc, s...), ' ') })
 	if ascii := lowerASCII(m.doc); !ascii && !plain(string(m.doc)) {
 		return false
 	}
 	absent := func(token string) bool { return !bytes.Contains(m.doc, []byte(token)) }
-	return slices.ContainsFunc(m.q, func(c Clause) bool { return slices.ContainsFunc(c.Tokens, absent) })
+	return slices.ContainsFunc(m.required, func(c Clause) bool { return slices.ContainsFunc(c.Tokens, absent) })
 }
 
 // lowerASCII folds A to Z, eight bytes at a time, and reports whether all bytes are ASCII.
@@ -180,10 +261,13 @@ func (m *Matcher) at(c *Clause, at int) bool {
 	last := len(c.Tokens) - 1
 	for k, want := range c.Tokens {
 		got := m.token(at + k)
-		if k == last && c.Prefix {
+		switch inside, open := k == 0 && c.Infix, k == last && c.Prefix; {
+		case inside && open:
+			return bytes.Contains(got, []byte(want))
+		case open:
 			return bytes.HasPrefix(got, []byte(want))
-		}
-		if string(got) != want {
+		case inside && bytes.HasSuffix(got, []byte(want)):
+		case string(got) != want:
 			return false
 		}
 	}
@@ -198,6 +282,7 @@ func fields(t *futago.Trap, visit func(string), respelled bool) {
 	if visit(t.Message); respelled {
 		addresses(t.Message, visit)
 	}
+	afterEscapes(t.Message, visit)
 	visit(t.Host)
 	if y := t.Syslog; y != nil {
 		visit(y.App)
@@ -231,5 +316,25 @@ func fields(t *futago.Trap, visit func(string), respelled bool) {
 	if o := t.Own; o != nil {
 		visit(string(o.Member))
 		visit(o.Topic)
+	}
+}
+
+// afterEscapes visits a text without the escapes that rsyslog writes for control characters, such
+// as #012, because each joins the word that follows it.
+func afterEscapes(s string, visit func(string)) {
+	const escape = len("#012")
+	var cleaned []byte
+	for at := strings.Index(s, "#0"); at >= 0 && at+escape <= len(s); at = strings.Index(s, "#0") {
+		end := at + escape
+		if '0' <= s[at+2] && s[at+2] <= '3' && '0' <= s[at+3] && s[at+3] <= '7' {
+			cleaned = append(append(cleaned, s[:at]...), ' ')
+		} else {
+			end = at + len("#0")
+			cleaned = append(cleaned, s[:end]...)
+		}
+		s = s[end:]
+	}
+	if cleaned != nil {
+		visit(string(cleaned) + s)
 	}
 }

@@ -19,7 +19,7 @@ import (
 func (q Query) Screen(_ private.Key, dictionary []string) func(encoded []byte) bool {
 	var needles [][]byte
 	known := strings.ToLower(strings.Join(dictionary, " "))
-	for _, c := range q {
+	for _, c := range q.required() {
 		for _, token := range c.Tokens {
 			if plain(token) && !inAddress(token) && !strings.Contains(known, token) {
 				needles = append(needles, []byte(token))

@@ -84,7 +84,7 @@ func TestMatch(t *testing.T) {
 		"１０．０．０．１":                  true,
 		`interface"peer"nothere`:    false,
 		`interface"peer"`:           true,
-		"interface OR nothere":      false,
+		"interface OR nothere":      true,
 		strings.Repeat("lost ", 99): true,
 	} {
 		if got := match(typed, m); got != want {

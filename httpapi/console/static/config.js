@@ -12,7 +12,8 @@
     monitors: async (monitor) => [await page.results((await call("POST", "monitor-tests", monitor)).reply)],
     async rules(rule) {
       const { reply } = await call("POST", "rule-tests", { rules: [rule], limit: 10 });
-      return [note("", ...[t("{} of the newest {} events match.", reply.matched, reply.scanned), ...(reply.findings ?? []).map((f) => `${t(f.effect)}: ${f.message}`)].map((line) => h("span", {}, line)))];
+      return [note("", ...[t("{} of the newest {} events match.", reply.matched, reply.scanned), ...(reply.findings ?? []).map((f) => `${t(f.effect)}: ${f.message}`)].map((line) => h("span", {}, line))),
+        ...(await page.messages(reply.warnings ?? [])).map((w) => note("poor", w))];
     },
     async channels(channel) {
       await call("POST", "channel-tests", channel);
@@ -26,7 +27,7 @@
     if (data.flow === "mail") given.name = await page.find(plural, "mail") ? undefined : "mail";
     return { ...{
       channels: { language: document.documentElement.lang, time_zone: zone }, calendars: { time_zone: zone }, "retention-policies": { name: "default" }, endpoints: { name: "default" },
-      "backup-schedules": { name: "daily", at: "02:30", time_zone: zone }, users: { role: ["viewer"] }, silences: { name: `silence-${Date.now().toString(36)}` },
+      "backup-schedules": { name: "daily", at: "02:30", time_zone: zone }, destinations: { details: true }, users: { role: ["viewer"] }, silences: { name: `silence-${Date.now().toString(36)}` },
     }[plural], ...given };
   }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/trap/volume"
 )
 
 // limited is the service as a custom role sees it.
@@ -170,6 +171,29 @@ func (v limited) TestRules(ctx context.Context, d eventrule.Draft) (eventrule.Re
 		return eventrule.Report{}, v.Role.Deny("read events")
 	}
 	return v.next.TestRules(ctx, d)
+}
+
+// DiscardCounts has only the rules that the role may read.
+func (v limited) DiscardCounts(ctx context.Context) ([]eventrule.DiscardCount, error) {
+	all, err := v.next.DiscardCounts(ctx)
+	return access.Filter(all, func(c eventrule.DiscardCount) bool {
+		_, err := v.Object(ctx, eventrule.Rules, c.Rule)
+		return err == nil
+	}), err
+}
+
+func (v limited) LargestSenders(ctx context.Context, q volume.Query) (volume.LargestSenders, error) {
+	r, err := v.Reach(ctx)
+	if err != nil {
+		return volume.LargestSenders{}, err
+	}
+	if !v.Reads("events") {
+		return volume.LargestSenders{}, v.Role.Deny("read events")
+	}
+	if !r.SeesCluster() {
+		q.Visible = r.Covers
+	}
+	return v.next.LargestSenders(ctx, q)
 }
 
 // EventNotes needs no limit, because the caller has read the events within its own.

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/trap/volume"
 )
 
 const maxMIBUploadBytes = 16 << 20
@@ -21,6 +22,20 @@ func ruleRoutes(r routes) {
 		Description: "Nothing is stored and no alert is raised. A custom role must also be able to read events.",
 	}, rest.Writes("rules"), func(ctx context.Context, alerts subject.Alerts, in *rest.Body[eventrule.Draft]) (eventrule.Report, error) {
 		return alerts.TestRules(ctx, in.Body)
+	})
+	rest.Handle(r, huma.Operation{
+		OperationID: "list-rule-discards", Path: eventrule.DiscardsPath, Tags: tags, Summary: "Count the messages that rules have discarded",
+	}, rest.Reads("rules"), func(ctx context.Context, alerts subject.Alerts, _ *struct{ rest.Consistent }) ([]eventrule.DiscardCount, error) {
+		return alerts.DiscardCounts(ctx)
+	})
+	type sendersInput struct {
+		rest.Consistent
+		Limit int `query:"limit" minimum:"1" maximum:"1000" default:"20" doc:"How many senders to return for each period."`
+	}
+	rest.Handle(r, huma.Operation{
+		OperationID: "list-event-senders", Path: volume.Path, Tags: tags, Summary: "List the largest senders of the last hour and day",
+	}, rest.Reads("events"), func(ctx context.Context, alerts subject.Alerts, in *sendersInput) (volume.LargestSenders, error) {
+		return alerts.LargestSenders(ctx, volume.Query{Limit: in.Limit})
 	})
 	type uploadInput struct {
 		DryRun bool       `query:"dry_run" doc:"Compile without storing anything."`

@@ -1,6 +1,7 @@
 package eventrule
 
 import (
+	"encoding/json"
 	"net/netip"
 	"testing"
 	"time"
@@ -30,7 +31,11 @@ func TestLogRecordsCountWhenTheyWereRead(t *testing.T) {
 			}
 			for _, kept := range s.tallies {
 				if i == 1 { // as a new leader loads it
-					*kept = tally{Subject: kept.Subject, Buckets: kept.Buckets, loaded: true}
+					stored := must(json.Marshal(kept))
+					*kept = tally{}
+					if err := json.Unmarshal(stored, kept); err != nil {
+						t.Fatal(err)
+					}
 				}
 			}
 			s.Sweep(set, o.At.Add(time.Second))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/trap/discard"
 	"github.com/futago/futago/internal/trap/mib"
 )
 
@@ -64,12 +65,25 @@ func startRules(ctx context.Context, r record.Reader, b *record.Batch, now Start
 				return err
 			}
 		}
+		if err := resetDiscards(ctx, r, b, w.Name, rule.Discard); err != nil {
+			return err
+		}
 		starts[w.Name] = Start{Event: cmp.Or(starts[w.Name].Event, now.Event, 1), Changed: now.Changed}
 		if len(w.Value) == 0 || rule.Disabled {
 			delete(starts, w.Name)
 		}
 	}
 	return classStarts.Put(b, startsName, starts)
+}
+
+// resetDiscards deletes the count of a rule that no longer discards.
+func resetDiscards(ctx context.Context, r record.Reader, b *record.Batch, rule string, discards bool) error {
+	name := discard.Key(rule).String()
+	_, counted, err := discard.Counts.Get(ctx, r, name)
+	if counted && !discards {
+		discard.Counts.Delete(b, name)
+	}
+	return err
 }
 
 func checkModules(ctx context.Context, r record.Reader, writes []record.Doc) error {

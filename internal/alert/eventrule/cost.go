@@ -32,7 +32,7 @@ func (r *Rule) estimate() (c resource.Cost) {
 			c.Bytes, widest = c.Bytes+64*int64(len(literals)), max(widest, len(literals)*maxLiteral)
 		}
 		c.Bytes += int64(widest) * literalBytes
-		if m.Trap == "" && m.Tag == "" && !slices.ContainsFunc(clauses, func(c clause) bool { return c.shortest() >= selective }) {
+		if m.Trap == "" && m.tagLiteral() == "" && !slices.ContainsFunc(clauses, func(c clause) bool { return c.shortest() >= selective }) {
 			pattern, _ := compiled.Estimate(string(m.Pattern)) // both were validated
 			exclude, _ := compiled.Estimate(string(m.Exclude))
 			c.EventSteps += (pattern.Steps + exclude.Steps) * int64(max(1, strings.Count(m.Text, "${")))

@@ -2,30 +2,48 @@ package eventrule
 
 import (
 	"maps"
+	"net/netip"
 	"slices"
 	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
+
+// relayedHostsVersion is the cluster version from which a subject can have a host.
+const relayedHostsVersion = clusterversion.V6
 
 // nameHost gives a hit the host name of a syslog message that belongs to its node only by the sender's
 // address. The node may be a relay, or a device whose name is not registered, so it keeps the alert.
+// If several nodes have the name and the address is none's, that address is the host.
 func (s *Set) nameHost(h *Hit, node futago.FacilityID, t *futago.Trap) {
 	if t.Kind != futago.KindSyslog || h.rule.Absent != 0 || node == "" || node == futago.ScopeUnregistered {
 		return
 	}
 	h.syslog = true
-	host := t.Origin().Host
+	host := h.origin.Host
 	if host == "" {
 		return
 	}
+	named, undecided := s.config.Nodes.Named(private.Key{}, h.origin)
 	local := host == "localhost" || strings.HasPrefix(host, "localhost.")
-	h.OwnHost = local || strings.EqualFold(host, string(node)) || slices.Contains(s.config.Nodes.Origin(futago.Origin{Host: host}), node)
-	if !h.OwnHost {
-		h.Host = strings.Clone(host)
+	switch {
+	case undecided && h.origin.Address.IsValid():
+		h.Host = h.origin.Address.String()
+	case local || strings.EqualFold(host, string(node)) || slices.Contains(named, node):
+		h.OwnHost = true
+	default:
+		h.Host = host
 		h.Subject = h.Clipped()
 	}
+}
+
+// isAddress reports whether the node or host of a subject is a sender's address.
+func isAddress(name string) bool {
+	_, err := netip.ParseAddr(name)
+	return err == nil
 }
 
 func (s *State) noteOwnHost(subject alert.Subject, own bool) {
@@ -36,37 +54,22 @@ func (s *State) noteOwnHost(subject alert.Subject, own bool) {
 	}
 }
 
-// resolveUnnamed applies a recovery where either it or the problem has no host name, as a trap has none.
-func (s *State) resolveUnnamed(h Hit) {
+// otherHosts returns the groups on a recovery's node that it applies to as well, because either it or their
+// problem has no host name, as a trap has none. A sender that is known only by its address stands apart.
+func (s *State) otherHosts(h *Hit) (groups []alert.Subject) {
 	unnamed := h.Subject
 	unnamed.Key, unnamed.Host = "", ""
 	switch {
-	case h.Host != "":
-		s.resolveKeys(h, unnamed)
+	case h.Host != "" && !isAddress(h.Host):
+		groups = append(groups, unnamed)
 	case !h.syslog:
 		for _, host := range slices.Sorted(maps.Keys(s.hosts[unnamed])) {
-			named := unnamed
-			named.Host = host
-			s.resolveKeys(h, named)
+			if !isAddress(host) {
+				groups = append(groups, alert.Subject{Source: unnamed.Source, Name: unnamed.Name, Node: unnamed.Node, Host: host})
+			}
 		}
 	}
-}
-
-// resolveKeys resolves the open alerts of a subject without its key that a recovery is about.
-func (s *State) resolveKeys(h Hit, subject alert.Subject) {
-	keys := []string{h.Key}
-	if h.clears && h.Key == "" {
-		keys = slices.Sorted(maps.Keys(s.open[subject]))
-	}
-	sig := h.Signal
-	for _, key := range keys {
-		sig.Subject = subject
-		sig.Key = key
-		if s.open[subject][key] != "" && !s.ownHost[sig.Subject] {
-			s.forget(sig.Subject)
-			s.emit(sig)
-		}
-	}
+	return groups
 }
 
 // fileHost keeps hosts up to date when a subject without its key gains its first open alert, or loses its last.

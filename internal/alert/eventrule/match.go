@@ -44,6 +44,7 @@ func compile(r Rule) (c *Compiled, err error) {
 		if c.clear, err = newMatcher(*r.Clear); err != nil {
 			return nil, fmt.Errorf("clear: %w", err)
 		}
+		c.clear.keyGroup = c.findKeyGroup()
 	}
 	switch {
 	case r.Absent != 0 && c.event.captures("key"):
@@ -61,6 +62,7 @@ type matcher struct {
 	pattern, exclude *compiled.Pattern
 	traps            []string        // OIDs
 	literals         func() []clause // clauses, computed once
+	keyGroup         int             // of a clear without a capture named key; see findKeyGroup
 }
 
 // withNames returns a copy that knows the OIDs of its trap.
@@ -140,6 +142,9 @@ type view struct {
 	names     *mib.Table
 	tag, text string
 	line      string // as in lists, where that differs from both
+	// times is how many occurrences the message reports. repeated is their own text, without the tag and with it.
+	times    uint64
+	repeated [2]string
 }
 
 func newView(t *futago.Trap, names *mib.Table) view {
@@ -162,6 +167,10 @@ func newView(t *futago.Trap, names *mib.Table) view {
 	} else if line != v.text && line != t.Message {
 		v.line = line
 	}
+	v.times, v.repeated[0] = repeatedMessage(t)
+	if v.repeated[0] != "" && v.tag != "" {
+		v.repeated[1] = v.tag + ": " + v.repeated[0]
+	}
 	return v
 }
 
@@ -181,6 +190,14 @@ func (v view) find(a *compiled.Allowance, rule, template string, p *compiled.Pat
 		found, complete := a.Find(rule, p, text)
 		return compiled.Groups(text, found), complete
 	}
+	for _, text := range v.repeated {
+		if text == "" {
+			break
+		}
+		if found, complete := a.Find(rule, p, text); found != nil || !complete {
+			return compiled.Groups(text, found), complete
+		}
+	}
 	for i, text := range [...]string{v.Message, v.text, v.line, trapview.Unpadded(v.Trap)} {
 		if (i == 1 || i == 3) && text == v.Message || i == 2 && (text == "" || v.text == v.Message) {
 			continue
@@ -195,7 +212,7 @@ func (v view) find(a *compiled.Allowance, rule, template string, p *compiled.Pat
 // match reports false also if the allowance has skipped a search.
 func (m *matcher) match(a *compiled.Allowance, rule string, v view) (groups []string, ok bool) {
 	switch {
-	case m == nil, v.Severity > m.severity, m.Tag != "" && m.Tag != v.tag,
+	case m == nil, v.Severity > m.severity, !m.hasTag(v),
 		(len(m.Kinds) > 0 || v.Kind == futago.KindInternal) && !slices.Contains(m.Kinds, v.Kind),
 		m.source.IsValid() && !m.source.Contains(v.Source.Addr().Unmap().WithZone("")),
 		m.Trap != "" && (v.SNMP == nil || !slices.Contains(m.traps, v.SNMP.TrapOID)):

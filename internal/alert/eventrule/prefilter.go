@@ -66,7 +66,7 @@ func required(re *syntax.Regexp) (all []clause) {
 }
 
 func (m *matcher) clauses() []clause {
-	all := literalClauses(m.Tag)
+	all := literalClauses(m.tagLiteral())
 	scanned := m.Text == "" || m.Text == "${message}" || m.Text == "${line}"
 	if re, err := syntax.Parse(string(m.Pattern), syntax.Perl); err == nil && scanned {
 		all = append(all, required(re)...)
@@ -143,6 +143,7 @@ func (p *prefilter) candidates(v view) []int {
 	if v.SNMP != nil { // the only text that does not contain the message
 		p.found, p.text = append(p.found, p.byTrap[v.SNMP.TrapOID]...), compiled.AppendFolded(p.text, v.Message)
 	}
+	p.text = compiled.AppendFolded(p.text, v.repeated[1])
 	if p.automaton != nil {
 		matches := p.automaton.FindAllOverlapping(p.text)
 		slices.SortFunc(matches, func(a, b ahocorasick.Match) int { return a.PatternID - b.PatternID })

@@ -28,6 +28,7 @@ type Rule struct {
 	Event       Match             `json:"event"`
 	Clear       *Match            `json:"clear,omitempty" doc:"The event that resolves the alert of the same node and key."`
 	Ignore      bool              `json:"ignore,omitempty" doc:"Raise nothing, and hide the event from later rules of the set."`
+	Discard     bool              `json:"discard,omitzero" since:"7" doc:"Like ignore, and do not store the event unless another rule matches it."`
 	Priority    alert.Priority    `json:"priority,omitempty" enum:"critical,warning,unknown,info" doc:"Default: warning. info notifies without opening an alert."`
 	Again       bool              `json:"again,omitzero" since:"3" doc:"Notify further matches while the alert is open."`
 	Key         string            `json:"key,omitempty" doc:"A template. Default: the capture named key, or a trap's ifIndex."`
@@ -44,7 +45,7 @@ type Match struct {
 	Kinds    []futago.Kind `json:"kinds,omitempty" doc:"Default: all but Futago's own events."`
 	Severity string        `json:"severity,omitempty" doc:"This syslog severity or worse."`
 	Source   string        `json:"source,omitempty" doc:"The sender's address or network."`
-	Tag      string        `json:"tag,omitempty" doc:"The syslog tag, a custom trap's key, a log monitor's name, or an internal event's topic."`
+	Tag      string        `json:"tag,omitempty" doc:"The syslog tag, a custom trap's key, a log monitor's name, or an internal event's topic. * and ? are wildcards."`
 	Trap     string        `json:"trap,omitempty" doc:"The name or OID of an SNMP trap."`
 	Pattern  Pattern       `json:"pattern,omitempty" doc:"A regular expression (RE2)."`
 	Exclude  Pattern       `json:"exclude,omitempty" doc:"A regular expression that must not match."`
@@ -81,6 +82,7 @@ var Rules = resource.Declare(resource.Declaration[Rule]{
 		_, err := compile(*r)
 		return err
 	},
+	Warn:       func(r *Rule) string { return strings.Join(r.Warnings(), "; ") },
 	Estimate:   (*Rule).estimate,
 	References: func(r *Rule) []resource.Ref { return resource.Scheduled(r.On, r.Calendar, &r.Disabled) },
 	Columns:    []string{"order", "set", "on", "effect", "event"},
@@ -96,10 +98,15 @@ var Rules = resource.Declare(resource.Declaration[Rule]{
 
 func (r *Rule) priority() alert.Priority { return cmp.Or(r.Priority, alert.Warning) }
 
+// mutes reports whether the rule only hides events from others.
+func (r *Rule) mutes() bool { return r.Ignore || r.Discard }
+
 func (r *Rule) effect() string {
 	switch {
 	case r.Disabled:
 		return "disabled"
+	case r.Discard:
+		return "discard"
 	case r.Ignore:
 		return "ignore"
 	case r.Threshold != nil:
@@ -116,6 +123,7 @@ func validPeriod(d futago.Duration) bool { return d.D() >= time.Second && d.D() 
 
 func (r *Rule) validate() error {
 	raising := r.Clear != nil || r.Threshold != nil || r.Count != nil || r.Expire != 0 || r.Key != "" || r.Again || r.Detail != ""
+	describesAlert := raising || r.Absent != 0 || r.Priority != "" || r.Message != ""
 	switch t := r.Threshold; {
 	case r.priority().Rank() < 1 && r.Priority != alert.Info:
 		return fmt.Errorf("priority: %q is not critical, warning, unknown or info", r.Priority)
@@ -123,8 +131,10 @@ func (r *Rule) validate() error {
 		return fmt.Errorf("set: %.80q is not a valid name", r.Set)
 	case r.Priority == alert.Info && (r.Clear != nil || r.Count != nil || r.Absent != 0 || r.Expire != 0):
 		return errors.New("priority: info opens no alert, so it cannot be combined with clear, count, absent or expire")
-	case r.Ignore && (raising || r.Absent != 0 || r.Priority != "" || r.Message != ""):
+	case r.Ignore && describesAlert:
 		return errors.New("ignore: cannot be combined with fields that describe an alert")
+	case r.Discard && describesAlert:
+		return errors.New("discard: cannot be combined with fields that describe an alert")
 	case r.Absent != 0 && (raising || variable.MatchString(r.Message)):
 		return errors.New("absent: cannot be combined with clear, threshold, count, expire, again, detail, key or variables")
 	case r.Absent != 0 && !validPeriod(r.Absent), r.Expire != 0 && !validPeriod(r.Expire):

@@ -22,6 +22,8 @@ type Config struct {
 	Names     *mib.Table
 	Nodes     *repository.Index
 	Calendars map[string]*calendar.Calendar
+	// PortName returns the name of a node's interface by its ifIndex, or "". It may be nil.
+	PortName func(node futago.FacilityID, index string) string
 }
 
 // Set is the enabled rules in their order. It is for one goroutine.
@@ -121,12 +123,14 @@ type Hit struct {
 	alert.Signal
 	rule     *Compiled
 	at       time.Time
-	lag      time.Duration // see deliveryLag
+	stamp    time.Time // the sender's, if any
 	count    uint64
 	clears   bool
-	folded   bool
 	syslog   bool
+	origin   futago.Origin
 	arrivals Arrivals
+	// endsKeyless says that a recovery also ends the alert without a key.
+	endsKeyless bool
 }
 
 // wins reports whether the hit hides the event from later rules of its rule set.
@@ -172,8 +176,10 @@ func (s *Set) hits(o Occurrence, v view, nodes []futago.FacilityID, candidates [
 			if !ok {
 				continue
 			}
-			h := newHit(r, node, o, variables{v, m, groups})
+			values := variables{v, m, groups}
+			h := newHit(r, node, o, values)
 			s.nameHost(&h, node, o.Trap)
+			s.namePort(&h, node, values)
 			if h.Priority == alert.OK || s.operates(r, o.At) {
 				hits, won = append(hits, h), won || h.wins()
 			}
@@ -182,27 +188,16 @@ func (s *Set) hits(o Occurrence, v view, nodes []futago.FacilityID, candidates [
 	return hits
 }
 
-// usualLag is the most that delivery and the difference of two clocks normally add to a log record's time.
-const usualLag = 5 * time.Second
-
-// deliveryLag returns how much longer than usual a log record has waited at its agent, as during an outage.
-func deliveryLag(o Occurrence) time.Duration {
-	t := o.Trap
-	logRecord := t.Custom != nil && !t.Source.IsValid() && !t.Custom.Timestamp.IsZero()
-	if !logRecord || o.At.Sub(t.Custom.Timestamp) <= usualLag {
-		return 0
-	}
-	return o.At.Sub(t.Custom.Timestamp) - usualLag
-}
-
 func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit {
-	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node), Key: strings.Clone(v.key(r))}
+	key, inferred := v.key(r)
+	subject := alert.Subject{Source: alert.FromRule, Name: r.Name, Node: string(node), Key: strings.Clone(key)}
 	if r.Absent != 0 && r.On == "" {
 		subject.Node = ""
 	} else if r.Absent == 0 && node == futago.ScopeUnregistered {
-		subject.Node = sender(o.Trap)
+		subject.Node = strings.Clone(sender(o.Trap))
 	}
-	h := Hit{rule: r, at: o.At, lag: deliveryLag(o), count: o.since(r.start), clears: v.matcher == r.clear, folded: o.Count > 1, arrivals: o.Arrivals}
+	h := Hit{rule: r, at: o.At, stamp: o.stamp(), count: o.since(r.start) * v.times, clears: v.matcher == r.clear, arrivals: o.Arrivals}
+	h.origin, h.endsKeyless = originOf(o.Trap), inferred && h.clears
 	h.Signal = alert.Signal{Subject: subject.Clipped(), Priority: alert.OK, Message: v.text, Event: o.Event, Onset: o.At, Expire: r.Expire.D()}
 	if v.Syslog != nil && strings.HasPrefix(v.Message, v.tag+":") {
 		h.Message = v.Message // it has kept its tag
@@ -221,4 +216,11 @@ func newHit(r *Compiled, node futago.FacilityID, o Occurrence, v variables) Hit 
 		h.NoData = r.Threshold != nil && h.Priority == alert.Unknown
 	}
 	return h
+}
+
+// originOf returns an origin that does not keep its trap in memory.
+func originOf(t *futago.Trap) futago.Origin {
+	o := t.Origin()
+	o.Host, o.Facility = strings.Clone(o.Host), futago.FacilityID(strings.Clone(string(o.Facility)))
+	return o
 }

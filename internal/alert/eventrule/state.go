@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
 
@@ -20,71 +21,22 @@ const (
 	maxTallies = 100_000
 	// A stored time that is farAhead was written by a wrong clock.
 	farAhead = time.Hour
-	// maxBuckets is the resolution of a window that counts more events than this.
-	maxBuckets = 60
 	// maxSeparate bounds the notified matches of one subject in one flush.
 	maxSeparate = 10
 	// fullAt leaves capacity in an alert.Input for the hits of one more event.
 	fullAt = alert.MaxSignals * 3 / 4
 )
 
-// tally is what a counting or absence rule remembers of one subject.
-type tally struct {
-	alert.Subject
-	Buckets []bucket `json:"buckets,omitempty"` // oldest first
-	// Waiting is since when an absence rule has waited, and Overdue that it has raised its alert.
-	Waiting time.Time `json:"waiting,omitzero"`
-	Overdue bool      `json:"overdue,omitempty"`
-	// lag is that of the last hit. It is permanent if an agent's clock is slow.
-	lag time.Duration
-	// loaded says that lag is unknown. The first sweep assumes the most that it can be.
-	loaded bool
-}
-
-type bucket struct {
-	At    int64  `json:"at"` // Unix milliseconds
-	Count uint64 `json:"n"`
-}
-
-const classTally record.Class[tally] = "event rule tally"
-
-// addHit is add at the time when a log record was read, so that a backlog is no burst.
-func (t *tally) addHit(h Hit) bool {
-	at := h.at.Add(-h.lag)
-	t.lag = h.lag
-	t.loaded = false
-	if h.lag > 0 { // records arrive in order, so later buckets mean that the agent's clock was set back
-		end := at.Add(h.rule.Count.Within.D()).UnixMilli()
-		t.Buckets = slices.DeleteFunc(t.Buckets, func(b bucket) bool { return b.At > end })
-	}
-	return t.add(h.rule.Count, at, h.count)
-}
-
-// add counts occurrences and reports whether the window has enough of them.
-func (t *tally) add(c *Count, at time.Time, n uint64) bool {
-	ms, window := at.UnixMilli(), c.Within.D().Milliseconds()
-	if c.Events > maxBuckets {
-		ms -= ms % (window / maxBuckets)
-	}
-	t.Buckets = slices.DeleteFunc(t.Buckets, func(b bucket) bool { return b.At-ms > window+farAhead.Milliseconds() })
-	i, found := slices.BinarySearchFunc(t.Buckets, ms, func(b bucket, ms int64) int { return cmp.Compare(b.At, ms) })
-	if !found {
-		t.Buckets = slices.Insert(t.Buckets, i, bucket{At: ms})
-	}
-	t.Buckets[i].Count += n
-	keep, sum := len(t.Buckets), uint64(0)
-	for newest := t.Buckets[keep-1].At; keep > 0 && sum < c.Events && newest-t.Buckets[keep-1].At <= window; keep-- {
-		sum += t.Buckets[keep-1].Count
-	}
-	t.Buckets = t.Buckets[keep:]
-	return sum >= c.Events
-}
-
 // State turns hits into signals. If what [State.Flush] returns is not committed, the state
 // must be loaded again.
 type State struct {
-	// MergeHosts gives all hosts that a node relays one alert, as a cluster below version 6 must.
-	MergeHosts bool
+	// Version is the cluster version, which limits what may be stored.
+	Version clusterversion.Version
+	// Skew is how far the managers' clocks may be apart.
+	Skew time.Duration
+	// Receipts reads the current arrivals of an event. It is nil if no event gets further copies.
+	Receipts func(event uint64) (_ Arrivals, found bool)
+
 	// ownHost has the open alerts with [alert.Alert.OwnHost].
 	ownHost map[alert.Subject]bool
 	// hosts has the relayed hosts with open alerts, by rule and node.
@@ -95,8 +47,16 @@ type State struct {
 	// or that an operator resolved, after the state was loaded.
 	open   map[alert.Subject]map[string]alert.Priority
 	raised int
-	folded lastHits
 	skips  map[string]skips // by the key of the alert
+
+	courses  recent[alert.Subject, *course]
+	contests map[alert.Subject]*contest
+	// places has the groups of each source, and joined the groups on bare addresses by that of their node.
+	places recent[source, []alert.Subject]
+	joined map[alert.Subject][]alert.Subject
+	// recalling says that hits change no alert and no tally; see [State.Recall].
+	recalling bool
+	refusals  map[futago.FacilityID]*refusal
 
 	signals  []alert.Signal
 	last     map[alert.Subject]int // position in signals
@@ -110,6 +70,8 @@ func newState() *State {
 		tallies: map[alert.Subject]*tally{}, open: map[alert.Subject]map[string]alert.Priority{},
 		last: map[alert.Subject]int{}, separate: map[alert.Subject]int{}, dirty: map[alert.Subject]bool{},
 		skips: map[string]skips{}, ownHost: map[alert.Subject]bool{}, hosts: map[alert.Subject]map[string]bool{},
+		contests: map[alert.Subject]*contest{}, joined: map[alert.Subject][]alert.Subject{}, refusals: map[futago.FacilityID]*refusal{},
+		Version: clusterversion.Supported,
 	}
 }
 
@@ -118,14 +80,21 @@ func Load(ctx context.Context, r record.Reader) (*State, error) {
 	s := newState()
 	tallies, errTallies := classTally.Scan(ctx, r, record.Range{})
 	for _, t := range tallies {
-		t.loaded = true
 		s.tallies[t.Subject] = &t
 	}
 	err := alert.EachOpen(ctx, r, alert.FromRule, nil, func(a *alert.Alert) {
 		s.setPriority(a.Subject, a.Priority)
 		s.noteOwnHost(a.Subject, a.OwnHost)
+		c := s.course(a.Subject)
+		c.effective = mark{standing: standing{event: a.Event}, priority: a.Priority, ownHost: a.OwnHost, unread: true}
+		c.effective.message = a.Message[:min(len(a.Message), maxRemembered)]
+		c.newest = []mark{c.effective}
 	})
-	return s, errors.Join(err, errTallies)
+	errRefusals := alert.EachOpen(ctx, r, alert.FromSystem, []string{trapsRefused}, func(a *alert.Alert) {
+		s.setPriority(a.Subject, a.Priority)
+		s.refusals[futago.FacilityID(a.Node)] = &refusal{refused: a.ExpiresAt.Add(-refusalLife)}
+	})
+	return s, errors.Join(err, errTallies, errRefusals)
 }
 
 // Pending reports whether there is anything to flush.
@@ -149,7 +118,11 @@ func (s *State) Flush() (in alert.Input, err error) {
 			name += fmt.Sprintf(" %q", subject.Host)
 		}
 		if t := s.tallies[subject]; t != nil {
-			err = errors.Join(err, classTally.Put(&b, name, *t))
+			stored := *t
+			if s.Version < clusterversion.V7 {
+				stored.Sender = senderClock{}
+			}
+			err = errors.Join(err, classTally.Put(&b, name, stored))
 		} else {
 			classTally.Delete(&b, name)
 		}
@@ -194,6 +167,9 @@ func (s *State) setPriority(subject alert.Subject, p alert.Priority) (changed bo
 
 // emit queues a signal. One that changes nothing replaces the subject's previous one.
 func (s *State) emit(sig alert.Signal) {
+	if s.recalling {
+		return
+	}
 	changed := sig.Priority != alert.Info && s.setPriority(sig.Subject, sig.Priority)
 	if changed {
 		s.noteOwnHost(sig.Subject, sig.OwnHost && !sig.Priority.Closes())
@@ -248,14 +224,14 @@ func (s *State) resolveAll(sig alert.Signal) {
 	}
 }
 
-// apply processes a hit and names its effect.
+// apply gives a hit its effect on its own subject, and names it.
 func (s *State) apply(h Hit) (effect string) {
-	if s.MergeHosts {
-		h.Host, h.OwnHost = "", false
-	}
 	switch r := h.rule; {
-	case r.Ignore:
-		return "ignored"
+	case s.recalling && r.Count != nil && h.Priority != alert.OK && !s.isOpen(h.Subject):
+		return effectCounted
+	case s.recalling:
+	case r.mutes():
+		return effectIgnored
 	case r.Absent != 0:
 		t := s.edit(h.Subject)
 		if !h.at.After(t.Waiting) {
@@ -264,13 +240,9 @@ func (s *State) apply(h Hit) (effect string) {
 		t.Waiting, t.Overdue = h.at, false
 	case h.Priority == alert.OK:
 		s.forget(h.Subject)
-		if h.clears && h.Key == "" {
-			s.resolveAll(h.Signal)
-		}
-		s.resolveUnnamed(h)
 	case r.Count != nil:
 		if !s.edit(h.Subject).addHit(h) {
-			return "counted"
+			return effectCounted
 		}
 		if r.Message == "" {
 			h.Signal = h.Saying(alertfact.EventsCounted.New(r.Count.Events, r.Count.Within.D(), fact.Output(h.Message)))
@@ -290,15 +262,11 @@ func (s *State) Sweep(set *Set, now time.Time) {
 		return alert.Signal{Subject: subject, Priority: alert.Removed}.Saying(fact.Sentence("the rule no longer applies"))
 	}
 	for subject := range s.open {
-		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.Ignore || r.Priority == alert.Info || set.left(r, subject.Node)) && !set.suspended[subject.Name] && !s.Full() {
+		if r := set.byName[subject.Name]; subject.Source == alert.FromRule && (r == nil || r.mutes() || r.Priority == alert.Info || set.left(r, subject.Node)) && !set.suspended[subject.Name] && !s.Full() {
 			s.resolveAll(obsolete(subject))
 		}
 	}
 	for subject, t := range s.tallies {
-		if t.loaded && len(t.Buckets) > 0 {
-			t.lag = max(0, now.Sub(time.UnixMilli(t.Buckets[len(t.Buckets)-1].At)))
-			t.loaded = false
-		}
 		if !t.needed(set.byName[subject.Name], now) && !set.suspended[subject.Name] && !s.Full() {
 			s.forget(subject)
 			if t.Overdue {
@@ -307,22 +275,8 @@ func (s *State) Sweep(set *Set, now time.Time) {
 		}
 	}
 	s.awaitAll(set, now)
-}
-
-// left reports whether a node is no longer among the rule's, so that its clearing event would not match.
-func (s *Set) left(r *Compiled, node string) bool {
-	_, registered := s.config.Nodes.Node(futago.FacilityID(node))
-	return registered && r.nodes != nil && !r.nodes[futago.FacilityID(node)]
-}
-
-func (t *tally) needed(r *Compiled, now time.Time) bool {
-	switch {
-	case r == nil:
-		return false
-	case len(t.Buckets) > 0: // the extra minute is for events that are still in a spool
-		return r.Count != nil && now.Sub(time.UnixMilli(t.Buckets[len(t.Buckets)-1].At)) < r.Count.Within.D()+t.lag+time.Minute
-	}
-	return r.Absent != 0 && (r.On == "" && t.Node == "" || r.nodes[futago.FacilityID(t.Node)])
+	s.sweepContests(set, now)
+	s.sweepRefusals(now)
 }
 
 func (s *State) awaitAll(set *Set, now time.Time) {

@@ -97,6 +97,8 @@ func (v variables) get(name string) string {
 		return bindingAt(v.SNMP, position(name))
 	case v.SNMP != nil && strings.HasSuffix(name, labelFilter):
 		return v.names.Label(v.SNMP, strings.TrimSuffix(name, labelFilter))
+	case v.SNMP != nil && name == "ifIndex":
+		return cmp.Or(v.names.Binding(v.SNMP, name), v.rowIndex())
 	case v.SNMP != nil:
 		return v.names.Binding(v.SNMP, name)
 	}
@@ -185,25 +187,6 @@ func (v variables) message(template string) string {
 		template = template[:colon]
 	}
 	return v.expand(template)
-}
-
-// key is empty if a template has variables and the event has a value for none of them.
-func (v variables) key(r *Compiled) string {
-	switch {
-	case r.Absent != 0:
-		return ""
-	case r.Key != "":
-		refs := variable.FindAllStringSubmatch(r.Key, -1)
-		if refs != nil && !slices.ContainsFunc(refs, func(ref []string) bool { return v.get(ref[1]) != "" }) {
-			return ""
-		}
-		return v.expand(r.Key)
-	case v.matcher.captures("key"):
-		return v.get("key")
-	case r.Threshold != nil && v.Custom != nil:
-		return v.tag
-	}
-	return v.get("ifIndex")
 }
 
 func (v variables) priority(r *Compiled) alert.Priority {

@@ -24,6 +24,7 @@ type Report struct {
 	Matched  int       `json:"matched" doc:"Events that a draft matched."`
 	Findings []Finding `json:"findings" doc:"Oldest first."`
 	Complete bool      `json:"complete" doc:"False if the time limit was reached before the newest event."`
+	Warnings []string  `json:"warnings,omitzero" doc:"Why a draft will probably not work as meant."`
 }
 
 // Finding is a match of a draft, or an absence.
@@ -31,7 +32,7 @@ type Finding struct {
 	Event uint64    `json:"event,omitempty"`
 	At    time.Time `json:"at"`
 	alert.Subject
-	Effect  string `json:"effect" doc:"A priority, counted, ignored, or the rule that shadows the draft."`
+	Effect  string `json:"effect" doc:"A priority, counted, ignored, discarded, superseded, already over, or the rule that shadows the draft."`
 	Message string `json:"message"`
 }
 
@@ -68,7 +69,7 @@ func NewTrial(c Config, d Draft) (t *Trial, err error) {
 		}
 		c.Rules = append(c.Rules, draft)
 	}
-	t = &Trial{state: newState(), limit: cmp.Or(d.Limit, 50), report: Report{Findings: []Finding{}}}
+	t = &Trial{state: newState(), limit: cmp.Or(d.Limit, 50), report: Report{Findings: []Finding{}, Warnings: warnings(d.Rules)}}
 	if t.drafts, err = NewSet(c); err != nil {
 		return nil, err
 	}
@@ -89,9 +90,12 @@ func (t *Trial) Add(o Occurrence) {
 	all := t.match(t.all, o)
 	for _, h := range hits {
 		i := slices.IndexFunc(all, func(w Hit) bool { return w.wins() && w.rule.Set == h.rule.Set && w.Node == h.Node && w.Name != h.Name })
-		if h.wins() && i >= 0 {
+		switch {
+		case h.wins() && i >= 0:
 			t.found(h.Signal, o.At, "shadowed by "+all[i].Name)
-		} else {
+		case h.rule.Discard && t.all.discards(o.Trap, all):
+			t.found(h.Signal, o.At, effectDiscarded)
+		default:
 			t.found(h.Signal, o.At, t.state.Apply(h))
 		}
 	}

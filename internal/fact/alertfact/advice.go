@@ -103,6 +103,7 @@ func init() {
 	advise("for-too-many-monitors", "Remove monitors, or apply them to smaller scopes.", "監視を削除するか、対象のスコープを小さくしてください。")
 	advise("for-too-many-rule-keys", "Give that rule a key with fewer different values.", "そのルールのキーを、値の種類が少ないものに変更してください。")
 	advise("for-too-many-streams", "Close the console tabs or clients of that caller.", "その呼び出し元のコンソールのタブやクライアントを閉じてください。")
+	advise("for-traps-refused", "Compare the device's SNMP settings with futago settings show, and then send a test trap.", "機器の SNMP 設定を futago settings show と比較してから、テストトラップを送信してください。")
 	advise("for-traps-dropped", "Find the device that floods the manager, and check the manager's load and disk.", "大量に送信している機器を特定し、マネージャーの負荷とディスクを確認してください。")
 	advise("for-virtual-service-warning", "Examine the service with futago lb check.", "futago lb check でサービスを調べてください。")
 }

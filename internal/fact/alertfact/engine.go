@@ -112,6 +112,16 @@ var (
 		English:  "{count} or more in {within}: {cause}",
 		Japanese: "{within} の間に {count} 件以上: {cause}",
 	})
+	TrapsRefused = fact.Declare(fact.Kind{
+		Code: "traps-refused", Params: "address",
+		English:  "traps from {address} are refused, because their community, user or passphrase is not accepted; they raise no alert",
+		Japanese: "{address} からのトラップは、コミュニティ、ユーザーまたはパスフレーズが受け付けられないため拒否されています。これらはアラートになりません",
+	})
+	TrapsAccepted = fact.Declare(fact.Kind{
+		Code:     "traps-accepted",
+		English:  "its traps are accepted again",
+		Japanese: "トラップが再び受け付けられています",
+	})
 	EventsMerged = fact.Declare(fact.Kind{
 		Code: "events-merged", Params: "count cause",
 		English:  "{count} matches, the last: {cause}",

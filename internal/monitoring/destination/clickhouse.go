@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // createTable uses an engine that merges the rows of an event that was sent twice.
@@ -35,8 +34,32 @@ const separatesSites = `SELECT count() FROM system.tables WHERE database = %[1]s
 const hasDateOnly = `SELECT count() FROM system.columns WHERE database = %s AND table = '%s' AND name = 'at'
   AND match(type, '\\bDate(32)?\\b') FORMAT TabSeparated`
 
-// siteColumns makes an insert fail without the column. A server may otherwise skip the unknown field.
-const siteColumns = " (id, at, at_ns, kind, severity, source, host, nodes, message, site)"
+// hasCount returns 1 if a table has the column count.
+const hasCount = `SELECT count() FROM system.columns WHERE database = %s AND table = '%s' AND name = 'count' FORMAT TabSeparated`
+
+const addCount = "ALTER TABLE %s ADD COLUMN count UInt64 DEFAULT 1"
+
+// columns makes an insert fail without an optional column. A server may otherwise skip the unknown field.
+func (c *Client) columns() string {
+	var optional string
+	if c.d.ClickHouse.Site != "" {
+		optional += ", site"
+	}
+	if c.d.Details {
+		optional += ", count"
+	}
+	if optional == "" {
+		return ""
+	}
+	return " (id, at, at_ns, kind, severity, source, host, nodes, message" + optional + ")"
+}
+
+// offerCount adds the column count if it can. Otherwise the insert reports that it is missing.
+func (c *Client) offerCount(ctx context.Context, table string) {
+	if has, err := c.ask(ctx, hasCount, table); err == nil && !has {
+		_, _ = c.execute(ctx, fmt.Appendf(nil, addCount, table))
+	}
+}
 
 type eventRow struct {
 	ID       uint64              `json:"id"`
@@ -49,6 +72,7 @@ type eventRow struct {
 	Nodes    []futago.FacilityID `json:"nodes,omitempty"`
 	Message  string              `json:"message"`
 	Site     string              `json:"site,omitempty"`
+	Count    uint64              `json:"count,omitempty"`
 }
 
 func sourceOf(t *futago.Trap) string {
@@ -110,19 +134,22 @@ func (c *Client) insert(ctx context.Context, events []futago.Event) error {
 		_, createErr = c.execute(ctx, fmt.Appendf(nil, createTable, table))
 		c.dateOnly, _ = c.ask(ctx, hasDateOnly, table) // nor to read system tables
 	}
-	site, columns := c.d.ClickHouse.Site, ""
-	if site != "" {
-		columns = siteColumns
+	if c.d.Details && !c.created {
+		c.offerCount(ctx, table)
 	}
+	site := c.d.ClickHouse.Site
 	if site != "" && !c.created {
 		if err := c.requireSite(ctx, table); err != nil {
 			return err
 		}
 	}
-	body := bytes.NewBufferString("INSERT INTO " + table + columns + " FORMAT JSONEachRow\n")
+	body := bytes.NewBufferString("INSERT INTO " + table + c.columns() + " FORMAT JSONEachRow\n")
 	for i := range events {
 		e, t := &events[i], &events[i].Trap
-		row := eventRow{e.ID, c.formatTime(e.At), e.At.UnixNano(), t.Kind, t.Severity, sourceOf(t), t.Host, e.Facilities, trapview.Line(t), site}
+		row := eventRow{e.ID, c.formatTime(e.At), e.At.UnixNano(), t.Kind, t.Severity, sourceOf(t), t.Host, e.Facilities, listed(t, c.Names), site, 0}
+		if c.d.Details {
+			row.Count = e.Count
+		}
 		if err := json.NewEncoder(body).Encode(row); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package destination_test
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -88,5 +89,21 @@ func TestClickHouseReadsTimes(t *testing.T) {
 		if err != nil || got != c[1]+"\n" {
 			t.Errorf("%s: got %q, %v, want %s", c[0], got, err, c[1])
 		}
+	}
+}
+
+func TestClickHouseKeepsTheFinalCount(t *testing.T) {
+	p := monitoringtest.NewPeer(t)
+	p.ClickHouse("s3cret")
+	server := destination.Server{URL: fmt.Sprintf("http://127.0.0.1:%d/", p.Port), User: "default", Password: "s3cret"}
+	client := destination.NewClient(&destination.Destination{Details: true, ClickHouse: &destination.ClickHouse{Server: server}}, nil)
+	defer client.Close()
+	events := []futago.Event{{ID: 1, At: time.Now(), Count: 1, Trap: futago.Trap{Kind: futago.KindSyslog}}}
+	errFirst := client.SendEvents(t.Context(), events)
+	events[0].Count = 5
+	err := errors.Join(errFirst, client.SendRepeats(t.Context(), events))
+	got := p.Run(`curl -sf http://127.0.0.1:$PORT -u default:s3cret --data-binary "SELECT count FROM futago_events FINAL"`)
+	if err != nil || got != "5\n" {
+		t.Errorf("got %q, %v", got, err)
 	}
 }

@@ -38,6 +38,7 @@ type Destination struct {
 	ClickHouse  *ClickHouse     `json:"clickhouse,omitempty" doc:"Events, by ClickHouse's HTTP interface."`
 	Syslog      *SyslogReceiver `json:"syslog,omitempty" doc:"Events, as RFC 5424 messages over TCP."`
 	Backfill    bool            `json:"backfill,omitempty" doc:"A new destination of events starts with the oldest stored one."`
+	Details     bool            `json:"details,omitzero" since:"7" doc:"Events also carry their sender's address, the names of MIBs and later repeats."`
 	monitoring.Trust
 }
 
@@ -155,6 +156,8 @@ func (s *Server) check(field string) error {
 type Cursor struct {
 	Samples bool   `json:"samples,omitempty"`
 	Last    uint64 `json:"last"`
+	// NextRepeats is the first event whose repeats are not sent yet. It is 0 without [Destination.Details].
+	NextRepeats uint64 `json:"next_repeats,omitzero" since:"7"`
 }
 
 // Cursors are stored under their destinations' names.

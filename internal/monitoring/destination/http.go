@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/version"
 )
 
@@ -47,6 +48,9 @@ type Dial func(ctx context.Context, network, address string) (net.Conn, error)
 
 // Client sends to one destination, whose secrets are in plain text. It is for one goroutine.
 type Client struct {
+	// Names must be set before events are sent to a destination with details, and nil otherwise.
+	Names *mib.Table
+
 	d       *Destination
 	dial    Dial
 	http    *http.Client
@@ -152,7 +156,15 @@ func (c *Client) Probe(ctx context.Context, rejected, now time.Time) error {
 // SendEvents returns once the destination has taken all events.
 func (c *Client) SendEvents(ctx context.Context, events []futago.Event) error {
 	if c.d.Syslog != nil {
-		return c.sendSyslog(ctx, events)
+		return c.sendSyslog(ctx, events, false)
+	}
+	return c.insert(ctx, events)
+}
+
+// SendRepeats sends the final counts of events that were sent before.
+func (c *Client) SendRepeats(ctx context.Context, events []futago.Event) error {
+	if c.d.Syslog != nil {
+		return c.sendSyslog(ctx, events, true)
 	}
 	return c.insert(ctx, events)
 }

@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/internal/trap/trapview"
 )
 
@@ -28,21 +30,57 @@ func headerField(text string, limit int) string {
 	return cmp.Or(text[:min(len(text), limit)], "-")
 }
 
+// line is an event as a syslog receiver gets it.
+type line struct {
+	*futago.Event
+	// names is nil without details.
+	names *mib.Table
+	// repeats says that the line stands for the occurrences after the first.
+	repeats bool
+}
+
+// text returns the message, in rsyslog's words if it stands for repeats.
+func (l line) text(message string) string {
+	if !l.repeats {
+		return message
+	}
+	return fmt.Sprintf("message repeated %d times: [ %s]", l.Count-1, strings.TrimPrefix(message, " "))
+}
+
+// origin returns the structured data with the sender's address (RFC 5424, section 7.2), or "".
+func (l line) origin() string {
+	if l.names == nil || sourceOf(&l.Trap) == "" {
+		return ""
+	}
+	return `[origin ip="` + valueEscaper.Replace(sourceOf(&l.Trap)) + `"]`
+}
+
+// listed returns an event's text as lists show it, or without the names of MIBs if names is nil.
+func listed(t *futago.Trap, names *mib.Table) string {
+	if names != nil && t.SNMP != nil && t.SNMP.TrapOID != "" {
+		return names.Line(t.SNMP)
+	}
+	return trapview.Line(t)
+}
+
 // syslogMessage has the event's ID as MSGID, by which a receiver can remove duplicates.
-func syslogMessage(e *futago.Event) string {
-	t := &e.Trap
+func syslogMessage(e line) string {
+	t, id := &e.Trap, fmt.Sprint(e.ID)
 	host := cmp.Or(t.Host, sourceOf(t))
-	if len(e.Facilities) > 0 {
+	if len(e.Facilities) > 0 && e.Facilities[0] != futago.ScopeUnregistered {
 		host = string(e.Facilities[0])
 	}
-	return fmt.Sprintf("<%d>1 %s %s futago-%s - %d - %s", facilityLocal0*8+int(t.Severity),
-		e.At.UTC().Format("2006-01-02T15:04:05.000000Z"), headerField(host, 255), t.Kind, e.ID, trapview.Line(t))
+	if e.repeats {
+		id += "-repeats"
+	}
+	return fmt.Sprintf("<%d>1 %s %s futago-%s - %s %s %s", facilityLocal0*8+int(t.Severity),
+		e.At.UTC().Format("2006-01-02T15:04:05.000000Z"), headerField(host, 255), t.Kind, id, cmp.Or(e.origin(), "-"), e.text(listed(t, e.names)))
 }
 
 var valueEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, `]`, `\]`)
 
 // originalMessage writes a syslog event with the header fields that it came with.
-func originalMessage(e *futago.Event) string {
+func originalMessage(e line) string {
 	t, s := &e.Trap, e.Trap.Syslog
 	at := s.Timestamp
 	if at.IsZero() {
@@ -56,15 +94,18 @@ func originalMessage(e *futago.Event) string {
 		}
 		data.WriteString("]")
 	}
+	if !slices.ContainsFunc(s.StructuredData, func(element futago.SDElement) bool { return element.ID == "origin" }) {
+		data.WriteString(e.origin()) // an ID must not occur twice
+	}
 	return fmt.Sprintf("<%d>1 %s %s %s %s %s %s %s", int(s.Facility)*8+int(t.Severity), at.Format("2006-01-02T15:04:05.999999Z07:00"),
-		headerField(cmp.Or(t.Host, sourceOf(t)), 255), headerField(s.App, 48), headerField(s.ProcID, 128), headerField(s.MsgID, 32), cmp.Or(data.String(), "-"), t.Message)
+		headerField(cmp.Or(t.Host, sourceOf(t)), 255), headerField(s.App, 48), headerField(s.ProcID, 128), headerField(s.MsgID, 32), cmp.Or(data.String(), "-"), e.text(t.Message))
 }
 
 // lineEscaper writes line breaks as rsyslog does, so that an event cannot forge a second one.
 var lineEscaper = strings.NewReplacer("\n", "#012", "\r", "#015", "\x00", "#000")
 
 // frame returns an event as the receiver reads it (RFC 6587).
-func (r *SyslogReceiver) frame(e *futago.Event) string {
+func (r *SyslogReceiver) frame(e line) string {
 	write := syslogMessage
 	if r.Original && e.Trap.Syslog != nil {
 		write = originalMessage
@@ -78,7 +119,7 @@ func (r *SyslogReceiver) frame(e *futago.Event) string {
 
 // sendSyslog uses one connection for each call. Syslog has no acknowledgement, but a server
 // closes in order only after it has read everything; otherwise TCP resets the connection.
-func (c *Client) sendSyslog(ctx context.Context, events []futago.Event) (err error) {
+func (c *Client) sendSyslog(ctx context.Context, events []futago.Event, repeats bool) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	var conn net.Conn
@@ -97,7 +138,7 @@ func (c *Client) sendSyslog(ctx context.Context, events []futago.Event) (err err
 	defer context.AfterFunc(ctx, func() { _ = conn.SetDeadline(time.Unix(1, 0)) })()
 	w := bufio.NewWriter(conn)
 	for i := range events {
-		_, _ = w.WriteString(c.d.Syslog.frame(&events[i])) // Flush reports errors
+		_, _ = w.WriteString(c.d.Syslog.frame(line{&events[i], c.Names, repeats})) // Flush reports errors
 	}
 	if err = w.Flush(); err != nil {
 		return err

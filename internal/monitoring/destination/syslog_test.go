@@ -20,7 +20,7 @@ func TestSyslogFrame(t *testing.T) {
 		"92 <134>1 2026-12-26T09:01:00.000000Z web1 futago-syslog - 7 - sshd[4711]: Accepted\n<0>1 forged": {},
 		`<86>1 2026-12-26T09:00:00Z web1 sshd 4711 - [a@1 k="\"\]"] Accepted#012<0>1 forged` + "\n":        {Framing: "newline", Original: true},
 	} {
-		if got := r.frame(&e); got != want {
+		if got := r.frame(line{Event: &e}); got != want {
 			t.Errorf("got  %q\nwant %q", got, want)
 		}
 	}

@@ -61,7 +61,7 @@ var Classes = []Declaration{
 	{Undone, "Operators' requests.", []string{"maintenance", "drain", "safe mode", "work waiver", "event note", "alert request", "alert closing"}},
 
 	{Incomplete, "Events. futago replay imports those of the gap.", []string{
-		"events", "event_blocks", "event_spans", "zones", "unpaired", "rule", "replay",
+		"events", "event_blocks", "event_spans", "zones", "unpaired", "rule", "replay", "discarded copies",
 	}},
 	{Incomplete, "Samples.", []string{
 		"series", "sample_batches", "sample_blocks", "sample_chunks", "sample progress", "deleted series", "released series", "lost samples",

@@ -78,7 +78,7 @@ func idleMonitor(ctx context.Context, c resource.Catalog, m *monitoring.Monitor)
 	rules, err := eventrule.Rules.All(ctx, c.Reader)
 	selects := func(r eventrule.Rule) bool {
 		ofLogs := r.Event.Trap == "" && (len(r.Event.Kinds) == 0 || slices.Contains(r.Event.Kinds, futago.KindCustomTrap))
-		return ofLogs && !r.Disabled && !r.Ignore && (r.Event.Tag == "" || r.Event.Tag == m.Name)
+		return ofLogs && !r.Disabled && !r.Ignore && !r.Discard && r.Event.SelectsTag(m.Name)
 	}
 	if err != nil || slices.ContainsFunc(rules, selects) {
 		return ""

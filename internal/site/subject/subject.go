@@ -36,6 +36,7 @@ import (
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/trap/volume"
 	"github.com/futago/futago/raftfsm/command"
 )
 
@@ -126,6 +127,8 @@ type Alerts interface {
 	TestChannel(ctx context.Context, name string, draft json.RawMessage) error
 
 	TestRules(ctx context.Context, d eventrule.Draft) (eventrule.Report, error)
+	DiscardCounts(ctx context.Context) ([]eventrule.DiscardCount, error)
+	LargestSenders(ctx context.Context, q volume.Query) (volume.LargestSenders, error)
 	UploadMIBs(ctx context.Context, a Actor, files []mib.File, dryRun bool) ([]mib.Report, error)
 
 	// EventNotes returns one view for each event.

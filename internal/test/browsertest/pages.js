@@ -254,7 +254,8 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
     "/dashboards/ID": async (name) => panels((await get(`dashboards/${name}`)).panels),
     async "/events"() {
       const { events } = await get(`events?limit=1000&${query}`), rows = events.slice(0, all(".events tbody tr").length || 1);
-      times(".events", rows.map((e) => [e.at, e.receipts?.map((r) => r.first)]));
+      const sent = ({ at, trap }) => [(trap.syslog ?? trap.custom)?.timestamp].filter((t) => t && Math.abs(Date.parse(t) - Date.parse(at)) > 5000);
+      times(".events", rows.map((e) => [e.at, sent(e), e.receipts?.map((r) => r.first)]));
       numbers(".events td:is(.n, .got)", rows.map((e) => [e.count, e.receipts?.map((r) => r.count > 1 && r.count)]));
       texts(".events .message bdi", rows.map(({ trap: t }) => (t.syslog?.app ? `${t.syslog.app}: ` : "") + t.message));
       const bars = all("#histogram svg a").map((a) => ["from", "to"].map((end) => Date.parse(parameter(a, end))));
@@ -262,6 +263,10 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       texts("#histogram title", within.map((list, i) => `${list.length} events from ${local(bars[i][0])}, ${list.filter(severe).length} of them errors or worse`));
       numbers("#histogram figcaption", events.length, Math.max(...within.map((list) => list.length)), (bars[0][1] - bars[0][0]) / 1000);
       times("#histogram", bars[0][0], bars.at(-1)[1]);
+    },
+    async "/event-senders"() {
+      const { hour, day } = await get("event-senders");
+      numbers("td.n", [hour, day].map((p) => p.senders.map((s) => [s.events, Math.round(100 * s.events / p.events)])));
     },
     async "/events/ID"(id) {
       const e = await get(`events/${id}`), receipts = e.receipts ?? [], { syslog } = e.trap;

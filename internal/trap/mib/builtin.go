@@ -14,9 +14,10 @@ func builtin() []Module {
 		"ifAdminStatus": enumerate("up down testing"), "ifOperStatus": enumerate("up down testing unknown dormant notPresent lowerLayerDown"),
 		"ifLinkUpDownTrapEnable": enumerate("enabled disabled"), "ifPromiscuousMode": truth, "ifConnectorPresent": truth,
 	}
+	formats := map[string]string{"ifPhysAddress": formatMAC}
 	children := func(prefix string, first int, names string) (list []Object) {
 		for i, name := range strings.Fields(names) {
-			list = append(list, Object{Name: name, OID: prefix + strconv.Itoa(first+i), Trap: prefix == standardTraps, Labels: labels[name]})
+			list = append(list, Object{Name: name, OID: prefix + strconv.Itoa(first+i), Trap: prefix == standardTraps, Labels: labels[name], Format: formats[name]})
 		}
 		return list
 	}

@@ -127,7 +127,7 @@ func (c *compiler) module(s *scope) (Module, error) {
 		if err != nil {
 			return m, err
 		}
-		m.Objects = append(m.Objects, Object{Name: d.text, OID: oid, Trap: d.trap, Labels: c.enumeration(s, d.syntax)})
+		m.Objects = append(m.Objects, Object{Name: d.text, OID: oid, Trap: d.trap, Labels: c.enumeration(s, d.syntax), Format: c.format(s, d.syntax)})
 	}
 	for name, t := range s.types {
 		if labels := c.enumeration(s, t); labels != nil {

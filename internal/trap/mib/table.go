@@ -8,6 +8,7 @@ import (
 	"maps"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/record"
@@ -31,6 +32,7 @@ type Object struct {
 	OID    string `json:"oid"`
 	Trap   bool   `json:"trap,omitempty"`
 	Labels Labels `json:"labels,omitempty"`
+	Format string `json:"format,omitzero" since:"7" enum:"mac,date" doc:"What the octets of its values are."`
 }
 
 // Traps counts the module's notifications.
@@ -75,15 +77,18 @@ var Modules = resource.Declare(resource.Declaration[Module]{
 type Table struct {
 	byOID  map[string]*Object
 	byName map[string][]string // also by MODULE::name
+	// Vocabulary is computed on first use.
+	Vocabulary func() *Vocabulary
 }
 
 // NewTable indexes the built-in names and modules. The first name of an OID is displayed.
 func NewTable(modules []Module) *Table {
 	t := &Table{byOID: map[string]*Object{}, byName: map[string][]string{}}
+	t.Vocabulary = sync.OnceValue(func() *Vocabulary { return vocabularyOf(modules) })
 	listed := map[[2]string]bool{} // only for names with several OIDs
 	for _, m := range append(builtin(), modules...) {
 		for i, o := range m.Objects {
-			if old := t.byOID[o.OID]; old == nil || old.Name == o.Name && len(o.Labels) > len(old.Labels) {
+			if old := t.byOID[o.OID]; old == nil || old.Name == o.Name && (len(o.Labels) > len(old.Labels) || o.Format != "") {
 				t.byOID[o.OID] = &m.Objects[i]
 			}
 			for _, name := range []string{o.Name, m.Name + "::" + o.Name} {
@@ -164,7 +169,7 @@ func (t *Table) Line(f *futago.SNMPFields) string {
 		if label := o.Labels[v.Value]; label != "" {
 			add(label, "(", v.Value, ")")
 		} else {
-			add(v.Value)
+			add(o.formatted(v.Value))
 		}
 		separator = ", "
 	}
@@ -177,11 +182,11 @@ func (t *Table) Binding(f *futago.SNMPFields, name string) string {
 	return value
 }
 
-// Label is Binding, but returns the value's label if its MIB has one.
+// Label is Binding, but returns the value's label or format if its MIB has one.
 func (t *Table) Label(f *futago.SNMPFields, name string) string {
 	oid, value := t.binding(f, name)
 	o, _ := t.find(oid)
-	return cmp.Or(o.Labels[value], value)
+	return cmp.Or(o.Labels[value], o.formatted(value))
 }
 
 func (t *Table) binding(f *futago.SNMPFields, name string) (oid, value string) {

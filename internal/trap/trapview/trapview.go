@@ -3,6 +3,7 @@ package trapview
 
 import (
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 )
@@ -57,4 +58,27 @@ func Marked(t *futago.Trap) string {
 		return "[refused] " + t.Message
 	}
 	return Line(t)
+}
+
+// usualDelay is the most that delivery and the difference of two clocks normally add to a sender's time.
+const usualDelay = 5 * time.Second
+
+// SenderTime returns the time that a message states, or zero.
+func SenderTime(t *futago.Trap) time.Time {
+	switch {
+	case t.Syslog != nil:
+		return t.Syslog.Timestamp
+	case t.Custom != nil:
+		return t.Custom.Timestamp
+	}
+	return time.Time{}
+}
+
+// DifferingTime returns the sender's time if it differs from the arrival, and otherwise zero.
+func DifferingTime(t *futago.Trap, arrival time.Time) time.Time {
+	at := SenderTime(t)
+	if arrival.Sub(at).Abs() <= usualDelay {
+		return time.Time{}
+	}
+	return at
 }

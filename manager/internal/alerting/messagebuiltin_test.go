@@ -111,6 +111,7 @@ func limitSamples() []builtInSample {
 		{"too-many-series", "", alert.Warning, alertfact.TooManySeries.New(200000, "monitor node-exporter", 150000), nil},
 		{"too-many-streams", "a", alert.Warning, alertfact.TooManyStreams.New("a", 200, "user wall"), nil},
 		{"traps-dropped", "a", alert.Warning, alertfact.TrapsDropped.New("a", 1200, 1000, 200, "192.0.2.1"), nil},
+		{"traps-refused", "", alert.Warning, alertfact.TrapsRefused.New("192.0.2.1"), alertfact.TrapsAccepted.New()},
 	}
 }
 

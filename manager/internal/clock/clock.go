@@ -163,6 +163,18 @@ func (c *Clock) Arrival(at time.Time) time.Time {
 	return best
 }
 
+// Skew returns how far the managers' clocks were apart at the last review, if the other one answered.
+func (c *Clock) Skew() (_ time.Duration, known bool) {
+	if c == nil {
+		return 0, true
+	}
+	v := c.verdict.Load()
+	if v == nil || !v.peer.known() {
+		return 0, false
+	}
+	return v.peer.now().Sub(v.host.now()).Abs(), true
+}
+
 // Await waits for the first review, or until ctx is done.
 func (c *Clock) Await(ctx context.Context) {
 	select {

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/rules"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -87,9 +88,9 @@ func (r Runner) open(ctx context.Context, replica *task.Replica, docs []record.D
 			}
 		}
 	}
-	committing := task.NewMutex()
+	committing, names := task.NewMutex(), rules.WatchNames()
 	for _, doc := range docs {
-		s := &sender{Runner: r, replica: replica, committing: committing, object: safemode.Of(safemode.Destinations, doc)}
+		s := &sender{Runner: r, replica: replica, committing: committing, names: names, object: safemode.Of(safemode.Destinations, doc)}
 		if err := json.Unmarshal(doc.Value, &s.to); err != nil {
 			return nil, err
 		}

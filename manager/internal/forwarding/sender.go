@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/trap/community"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -46,6 +47,10 @@ type sender struct {
 	client     *destination.Client
 	encoder    timeseries.RemoteWriter
 	lostAt     time.Time
+	names      *task.View[*mib.Table]
+	ripening   ripening
+	// deliveries counts the pages that the destination has taken.
+	deliveries int
 }
 
 // loadCursor adds a new cursor to the batch if there is none for this type of data.
@@ -72,7 +77,7 @@ func (s *sender) run(ctx context.Context) {
 	failures, healthy := 0, false // an earlier leader may have left an alert open
 	busy := false                 // the step before had a full page
 	for ctx.Err() == nil {
-		before, more, err := s.cursor, false, broken
+		before, more, err := s.deliveries, false, broken
 		if err == nil {
 			panicked := s.Env.Guard.Work(ctx, s.object, safemode.Running, func() { more, err = s.step(ctx) })
 			err = errors.Join(err, panicked)
@@ -85,7 +90,7 @@ func (s *sender) run(ctx context.Context) {
 				s.failed(ctx, err)
 			}
 			task.Sleep(ctx, min(pollInterval<<min(failures-1, 8), maxBackoff))
-		case !healthy && s.cursor != before:
+		case !healthy && s.deliveries != before:
 			failures, healthy = 0, s.submit(ctx, failure(s.to.Name, alert.OK, "the destination receives data again"))
 		case !more:
 			s.pause(ctx, busy)
@@ -137,9 +142,17 @@ func (s *sender) step(ctx context.Context) (more bool, err error) {
 	if s.cursor.Samples {
 		send = s.sendSamples
 	}
-	if next.Last, more, err = send(ctx); err != nil || next == s.cursor {
+	if next.Last, more, err = send(ctx); err != nil {
 		return false, err
 	}
+	if next.Last != s.cursor.Last {
+		s.deliveries++
+	}
+	var moreRepeats bool
+	if next.NextRepeats, moreRepeats, err = s.sendRepeats(ctx); err != nil || next == s.cursor {
+		return false, err
+	}
+	more = more || moreRepeats
 	s.committing.Lock()
 	defer s.committing.Unlock()
 	log := s.Env.RecordLog(s.replica)
@@ -206,20 +219,30 @@ func (s *sender) sendRequest(ctx context.Context, list []timeseries.Sample, spli
 	return s.sendRequest(ctx, list[newer:], splits-1)
 }
 
-// sendEvents hides SNMP communities, as for a viewer.
 func (s *sender) sendEvents(ctx context.Context) (last uint64, more bool, err error) {
-	page, err1 := s.replica.Store.FollowPage(ctx, private.Key{}, s.cursor.Last)
-	nodes, err2 := s.replica.Repository(ctx)
-	if err := errors.Join(err1, err2); err != nil || len(page.Events) == 0 {
+	page, err := s.replica.Store.FollowPage(ctx, private.Key{}, s.cursor.Last)
+	if err != nil || len(page.Events) == 0 {
 		return s.cursor.Last, false, err
 	}
 	newest := page.Events[len(page.Events)-1].ID
 	if missing := newest - cmp.Or(s.cursor.Last, page.Events[0].ID-1) - uint64(len(page.Events)); missing > 0 {
 		s.lost(ctx, fmt.Sprintf("retention deleted %d events before they could be sent", missing))
 	}
-	events := community.Events(futago.RoleViewer, page.Events)
+	return newest, page.Next != 0, s.deliver(ctx, page.Events, s.client.SendEvents)
+}
+
+// deliver sends events with their nodes. It hides SNMP communities, as for a viewer.
+func (s *sender) deliver(ctx context.Context, stored []futago.Event, send func(context.Context, []futago.Event) error) error {
+	nodes, err := s.replica.Repository(ctx)
+	if err == nil && s.to.Details {
+		s.client.Names, err = s.names.Get(ctx, s.replica)
+	}
+	if err != nil {
+		return err
+	}
+	events := community.Events(futago.RoleViewer, stored)
 	for i := range events {
 		events[i].Facilities = nodes.Trap(&events[i].Trap)
 	}
-	return newest, page.Next != 0, s.client.SendEvents(ctx, events)
+	return send(ctx, events)
 }

@@ -13,10 +13,12 @@ import (
 
 	"github.com/klauspost/compress/snappy"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/monitoring/destination"
 	"github.com/futago/futago/internal/resource/retention"
+	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 
@@ -195,6 +197,31 @@ func TestSimWrongPathLosesNothing(t *testing.T) {
 		ops.Await("destination-failed", alert.OK)
 		if gaps := s.Alerts(alert.Query{Name: "destination-gap"}); len(gaps) > 0 || !taken.has(sampleField(17)) || taken.has("probe") {
 			s.Errorf("got %+v and %q", gaps, taken.data)
+		}
+	})
+}
+
+func TestSimDetails(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		_, clickHouse, syslog := serve(s)
+		s.Set(mib.Modules, `{"name":"ACME","objects":[{"name":"acmeFanFailed","oid":"1.3.6.1.4.1.32473.0.1","trap":true}]}`)
+		s.Set(destination.Destinations, `{"name":"log","details":true,"syslog":{"address":"log.test:514"}}`)
+		s.Set(destination.Destinations, `{"name":"ch","details":true,"clickhouse":{"url":"http://ch.test/"}}`)
+		s.Send(futago.Trap{Kind: futago.KindSNMPTrap, Parsed: true, SNMP: &futago.SNMPFields{TrapOID: "1.3.6.1.4.1.32473.0.1"}})
+		for range 5 {
+			s.Syslog("FAILED LOGIN")
+			time.Sleep(150 * time.Millisecond)
+		}
+		time.Sleep(time.Second)
+		s.Transfer()
+		time.Sleep(time.Minute)
+		for _, text := range []string{" 192.0.2.1 futago-snmptrap ", `[origin ip="192.0.2.1"] acmeFanFailed`, "] FAILED LOGIN", "message repeated 4 times: [ FAILED LOGIN]"} {
+			if !syslog.has(text) {
+				s.Errorf("%q lacks %q", syslog.data, text)
+			}
+		}
+		if !clickHouse.has(`"message":"FAILED LOGIN","count":5`) || !clickHouse.has("acmeFanFailed") {
+			s.Errorf("got %q", clickHouse.data)
 		}
 	})
 }

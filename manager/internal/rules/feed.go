@@ -25,13 +25,15 @@ type news struct {
 	repeated []uint64 // events whose count may have risen, sorted
 	gap      bool     // repeated is incomplete
 	horizon  uint64   // no later news repeats an event below it
+	// copied has the awaited events that may have got a copy.
+	copied map[uint64]bool
 }
 
 func newFeed(m *machine.Machine) *feed {
 	return &feed{Subscription: m.Subscribe(feedDepth), machine: m}
 }
 
-func (f *feed) take() (n news) {
+func (f *feed) take(awaited map[uint64]bool) (n news) {
 	applied := f.machine.Applied()
 	for range len(f.C) {
 		f.queue = append(f.queue, <-f.C)
@@ -49,14 +51,30 @@ func (f *feed) take() (n news) {
 		if c.Index <= f.repeatIndex {
 			n.repeated = append(n.repeated, c.Updated...)
 		}
+		n.noteCopies(c.Updated, awaited)
 		if c.Index >= applied.Index {
 			n.horizon = applied.Horizon
 		}
 	}
 	if n.gap {
+		n.copied = awaited
 		f.next = max(f.next, f.machine.Applied().NextEvent, 1)
 	}
 	slices.Sort(n.repeated)
 	n.next, f.queue = f.next, nil
 	return n
+}
+
+func (n *news) noteCopies(updated []uint64, awaited map[uint64]bool) {
+	if len(awaited) == 0 {
+		return
+	}
+	if n.copied == nil {
+		n.copied = map[uint64]bool{}
+	}
+	for _, id := range updated {
+		if awaited[id] {
+			n.copied[id] = true
+		}
+	}
 }

@@ -7,10 +7,9 @@ import (
 	"maps"
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
-	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/manager/internal/task"
@@ -29,6 +28,8 @@ const (
 type Runner struct {
 	Env  task.Env
 	Sink alert.Sink
+	// PortName is that of [eventrule.Config].
+	PortName func(node futago.FacilityID, index string) string
 }
 
 // Run works until ctx is done.
@@ -45,6 +46,11 @@ type run struct {
 	first   uint64 // the first event that any rule applies to
 	state   *eventrule.State
 	cursor  cursor
+	// recalled says that state knows the order of the handled events.
+	recalled bool
+	skew     skew
+	// unreadable is the error of a read for state, which then must not be committed.
+	unreadable error
 
 	allowance compiled.Allowance
 	risen     []uint64 // repeated events that the last scan had no time for
@@ -83,7 +89,7 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 	defer x.feed.Close()
 	for {
 		wait, err := x.step(ctx)
-		if err != nil {
+		if err != nil || x.state.Bloated() && !x.state.Pending() { // the next call loads the state again
 			return err
 		}
 		select {
@@ -101,20 +107,26 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 // step handles what is new, and returns the time until more is due.
 func (x *run) step(ctx context.Context) (wait time.Duration, err error) {
 	// The configuration is read second, so that it is no older than the events.
-	news := x.feed.take()
+	news := x.feed.take(x.state.Awaited())
 	if err := x.configure(ctx); err != nil {
 		return 0, err
 	}
-	x.state.MergeHosts = x.replica.Machine.Version(private.Key{}) < clusterversion.V6
+	if err := x.prepareState(ctx); err != nil {
+		return 0, err
+	}
+	x.state.Reconsider(news.copied)
 	if err := x.scan(ctx, news); err != nil {
 		return 0, err
 	}
 	if err := x.sweep(ctx, news.next); err != nil {
 		return 0, err
 	}
+	if x.unreadable != nil {
+		return 0, x.unreadable
+	}
 	wait = task.Beat(sweepInterval)
 	// After a change of rules, a new leader must not try them on events that were handled.
-	if x.state.Pending() || !x.set.Empty() && (x.reconfigured && x.cursor.Event > x.stored || x.cursor.Event > x.stored+maxRescan) {
+	if x.state.Pending() || x.provisionalChanged() || !x.set.Empty() && (x.reconfigured && x.cursor.Event > x.stored || x.cursor.Event > x.stored+maxRescan) {
 		interval := lazyInterval
 		if x.state.Urgent() || x.reconfigured {
 			interval = urgentInterval
@@ -136,7 +148,7 @@ func (x *run) configure(ctx context.Context) error {
 		return err
 	}
 	c := *current
-	c.Starts = maps.Clone(c.Starts)
+	c.Starts, c.PortName = maps.Clone(c.Starts), x.PortName
 	for _, r := range c.Rules {
 		if _, found := c.Starts[r.Name]; !found { // it was removed between the two reads
 			c.Starts[r.Name] = eventrule.Start{Event: x.feed.next, Changed: x.Env.Now()}
@@ -146,6 +158,7 @@ func (x *run) configure(ctx context.Context) error {
 		return err
 	}
 	x.config, x.first, x.reconfigured = current, x.set.FirstEvent(), true
+	x.state.FollowNodes(x.set)
 	return nil
 }
 
@@ -168,6 +181,10 @@ func (x *run) sweep(ctx context.Context, next uint64) error {
 // commit submits signals, tallies and the cursor as one input. Only an event that affects
 // very many alerts needs several; the cursor is then in the last.
 func (x *run) commit(ctx context.Context) error {
+	if x.unreadable != nil {
+		return x.unreadable
+	}
+	x.cursor.Provisional = x.provisional()
 	in, err := x.state.Flush()
 	b := record.Batch{Writes: in.Writes}
 	if err := errors.Join(err, classCursor.Put(&b, cursorName, x.cursor)); err != nil {
@@ -185,8 +202,5 @@ func (x *run) commit(ctx context.Context) error {
 		}
 	}
 	x.stored, x.reconfigured, x.committedAt = x.cursor.Event, false, time.Now()
-	if x.state.Bloated() {
-		x.state, err = eventrule.Load(ctx, x.replica.Records())
-	}
-	return err
+	return nil
 }

@@ -36,6 +36,8 @@ type cursor struct {
 	// above 1 of matching events from there on.
 	Floor  uint64            `json:"floor"`
 	Counts map[uint64]uint64 `json:"counts,omitempty"`
+	// Provisional is from [eventrule.State.Provisional].
+	Provisional []uint64 `json:"provisional,omitzero" since:"7"`
 }
 
 const (
@@ -59,10 +61,14 @@ func occurrence(row *store.EventRow, t *futago.Trap) eventrule.Occurrence {
 		o.Count, o.At = n, time.Unix(0, slices.Max(row.Last[:]))
 	}
 	for slot, n := range row.Count {
-		if n == o.Count {
+		switch {
+		case o.Count == 1 && n > 0:
+			o.Arrivals.First[slot], o.Arrivals.Last[slot] = row.First[slot], row.First[slot]
+		case n == o.Count:
 			o.Arrivals.First[slot], o.Arrivals.Last[slot] = row.First[slot], row.Last[slot]
 		}
 	}
+	o.Arrivals.Creator = max(0, slices.Index(row.First[:], row.At))
 	return o
 }
 
@@ -75,19 +81,20 @@ type match struct {
 // scan handles the repeats of earlier events, then one page of new events.
 func (x *run) scan(ctx context.Context, n news) error {
 	c := &x.cursor
-	c.Event = max(c.Event, min(x.first, n.next)-1)
+	// Before the first rule's start, only recent refused traps matter.
+	c.Event = max(c.Event, min(x.first, n.next-min(n.next-1, maxRescan))-1)
 	c.raiseFloor(c.Event - min(c.Event, maxRescan))
 	if len(x.risen) > 0 {
 		n.repeated, x.risen = slices.Sorted(slices.Values(append(x.risen, n.repeated...))), nil
 	}
+	x.allowance.TakeCostliest()
 	if !x.set.Empty() {
-		x.allowance.TakeCostliest()
 		if err := x.scanRepeats(ctx, n); err != nil {
 			return err
 		}
-		if err := x.scanNew(ctx, min(n.next-1, c.Event+page)); err != nil {
-			return err
-		}
+	}
+	if err := x.scanNew(ctx, min(n.next-1, c.Event+page)); err != nil {
+		return err
 	}
 	if len(x.risen) == 0 {
 		c.raiseFloor(min(n.horizon, c.Event+1))
@@ -96,6 +103,9 @@ func (x *run) scan(ctx context.Context, n news) error {
 }
 
 func (x *run) match(o eventrule.Occurrence) []eventrule.Hit {
+	if x.set.Empty() {
+		return nil
+	}
 	hits := x.set.Match(o, &x.allowance)
 	x.state.Settle(o.Event, &x.allowance)
 	return hits
@@ -123,6 +133,7 @@ func (x *run) scanNew(ctx context.Context, last uint64) error {
 			return nil
 		}
 		o := occurrence(row, t)
+		x.state.WatchRefusals(x.set, o, x.Env.Now)
 		if hits := x.match(o); hits != nil {
 			matches, held = append(matches, match{o, hits}), held+len(hits)
 		}

@@ -3,11 +3,15 @@ package serve
 import (
 	"context"
 	"encoding/json"
+	"time"
 
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/trap/volume"
 	"github.com/futago/futago/manager/internal/rules"
 )
 
@@ -35,10 +39,54 @@ func (s Alerts) UploadMIBs(ctx context.Context, a subject.Actor, files []mib.Fil
 	}
 	change := resource.Change{DryRun: dryRun, Set: make([]json.RawMessage, len(modules))}
 	for i, m := range modules {
+		if replica.Machine.Version(private.Key{}) < clusterversion.V7 {
+			m.DropFormats()
+		}
 		if change.Set[i], err = json.Marshal(m); err != nil {
 			return nil, err
 		}
 	}
 	_, err = Objects{s.Host}.ChangeObjects(ctx, a, mib.Modules, change)
 	return reports, err
+}
+
+// Names returns the names of the built-in and the uploaded MIBs.
+func (s Alerts) Names(ctx context.Context) (*mib.Table, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	return s.mibs.Get(ctx, replica)
+}
+
+// DiscardCounts returns what each rule with discard has discarded.
+func (s Alerts) DiscardCounts(ctx context.Context) ([]eventrule.DiscardCount, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return nil, err
+	}
+	return eventrule.DiscardCounts(ctx, replica.Records())
+}
+
+// LargestSenders counts the events of the last hour and day in this manager's search index.
+func (s Alerts) LargestSenders(ctx context.Context, q volume.Query) (largest volume.LargestSenders, _ error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return largest, err
+	}
+	nodes, err := replica.Repository(ctx)
+	if err != nil {
+		return largest, err
+	}
+	now := s.Env.Now().UTC()
+	largest.Hour.From, largest.Day.From = now.Add(-time.Hour), now.Add(-24*time.Hour)
+	for _, period := range []*volume.SenderPeriod{&largest.Hour, &largest.Day} {
+		counts, complete, err := replica.Search.CountOrigins(ctx, private.Key{}, period.From)
+		if err != nil {
+			return largest, err
+		}
+		period.Complete = complete
+		period.Fill(q, counts, nodes)
+	}
+	return largest, nil
 }

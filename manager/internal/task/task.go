@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/raftfsm/machine"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/store"
+	"github.com/futago/futago/store/search"
 )
 
 const (
@@ -48,6 +49,8 @@ type Replica struct {
 	Raft    Raft
 	Metrics *timeseries.DB
 	Archive *alert.ArchiveIndex
+	// Search is nil in tests.
+	Search *search.Index
 	// Closed is closed when the manager stops using the replica.
 	Closed <-chan struct{}
 	// Guard is the manager's safe mode, for views. It may be nil.

@@ -1,10 +1,11 @@
 # A pattern stands for a trap that has several OIDs: in SNMPv1 with a 0 before its last number, or in an older MIB.
+# A maker's link rule also takes the link traps that name its ports, before standard-link does, so that a port has one alert.
 name: standard
 description: Links, restarts, wrong communities, BGP, OSPF and failed parts, by the standard traps
 rules:
 - name: standard-link
-  event: {trap: linkDown, exclude: 'ifAdminStatus[.\d]*=down|=administratively down'}
-  clear: {trap: linkUp}
+  event: {trap: linkDown}
+  clear: {kinds: [snmptrap], pattern: '^linkUp\b|^linkDown .*(?:ifAdminStatus[.\d]*=down|=administratively down)'}
   message: "the link of interface ${ifIndex} is down"
   detail: "${line}"
 - name: standard-cold-start
@@ -157,13 +158,13 @@ rules:
   clear: {trap: 1.3.6.1.4.1.9.9.117.2.0.6, pattern: '\Q.117.1.4.1.1.1.\E(?P<key>\d+)=2\b'}
   message: "fan tray fault on physical entity ${key}"
 - name: cisco-link
-  event: {kinds: [syslog], pattern: 'LINK-3-UPDOWN ?: Interface (?P<key>[^ ,]+), changed state to [Dd]own'}
-  clear: {kinds: [syslog], pattern: 'LINK-[35]-UPDOWN ?: Interface (?P<key>[^ ,]+), changed state to [Uu]p'}
+  event: {kinds: [syslog, snmptrap], pattern: 'LINK-3-UPDOWN ?: Interface (?P<key>[^ ,]+), changed state to [Dd]own|^linkDown .*\bif(?:Descr|Name)[.\d]*=(?P<key>(?:\w*(?:Fast|Gigabit)Ethernet|\w+GigE|Port-channel)[\d/]+)(?:,|$)'}
+  clear: {kinds: [syslog, snmptrap], pattern: 'LINK-[35]-(?:UPDOWN|CHANGED) ?: Interface (?P<key>[^ ,]+), changed state to (?:[Uu]p|[Aa]dministratively [Dd]own)|^linkUp .*\bif(?:Descr|Name)[.\d]*=(?P<key>(?:\w*(?:Fast|Gigabit)Ethernet|\w+GigE|Port-channel)[\d/]+)(?:,|$)|^linkDown .*\bif(?:Descr|Name)[.\d]*=(?P<key>(?:\w*(?:Fast|Gigabit)Ethernet|\w+GigE|Port-channel)[\d/]+),.*(?:ifAdminStatus[.\d]*=down|=administratively down)|^linkDown .*ifAdminStatus[.\d]*=down.*\bif(?:Descr|Name)[.\d]*=(?P<key>(?:\w*(?:Fast|Gigabit)Ethernet|\w+GigE|Port-channel)[\d/]+)(?:,|$)'}
   message: "the link of interface ${key} is down"
   detail: "${message}"
 - name: cisco-nexus-link
-  event: {kinds: [syslog], pattern: '%ETHPORT-\d-IF_DOWN_(LINK_FAILURE|ERROR_DISABLED): Interface (?P<key>\S+) '}
-  clear: {kinds: [syslog], pattern: '%ETHPORT-\d-IF_UP: Interface (?P<key>\S+) '}
+  event: {kinds: [syslog, snmptrap], pattern: '%ETHPORT-\d-IF_DOWN_(LINK_FAILURE|ERROR_DISABLED): Interface (?P<key>\S+) |^linkDown .*\bif(?:Descr|Name)[.\d]*=(?P<key>Ethernet\d+/[\d/]+)(?:,|$)'}
+  clear: {kinds: [syslog, snmptrap], pattern: '%ETHPORT-\d-IF_(?:UP|DOWN_ADMIN_DOWN): Interface (?P<key>\S+) |^linkUp .*\bif(?:Descr|Name)[.\d]*=(?P<key>Ethernet\d+/[\d/]+)(?:,|$)|^linkDown .*\bif(?:Descr|Name)[.\d]*=(?P<key>Ethernet\d+/[\d/]+),.*(?:ifAdminStatus[.\d]*=down|=administratively down)|^linkDown .*ifAdminStatus[.\d]*=down.*\bif(?:Descr|Name)[.\d]*=(?P<key>Ethernet\d+/[\d/]+)(?:,|$)'}
   message: "the link of interface ${key} is down"
   detail: "${message}"
 - name: cisco-bgp
@@ -214,8 +215,8 @@ rules:
   clear: {kinds: [snmptrap], pattern: '^\Q1.3.6.1.4.1.2636.4.2.\E(0\.)?4 .*\Q.2636.3.1.15.1.5\E\.?(?P<key>[\d.]*)='}
   message: "unit fault: ${1.3.6.1.4.1.2636.3.1.15.1.5}"
 - name: juniper-link
-  event: {kinds: [syslog], pattern: 'ifAdminStatus up\(1\), ifOperStatus down\(\d\), ifName (?P<key>[^\s.]+)$'}
-  clear: {kinds: [syslog], pattern: 'ifAdminStatus up\(1\), ifOperStatus up\(\d\), ifName (?P<key>[^\s.]+)$'}
+  event: {kinds: [syslog, snmptrap], pattern: 'ifAdminStatus up\(1\), ifOperStatus down\(\d\), ifName (?P<key>[^\s.]+)$|^linkDown .*\bif(?:Descr|Name)[.\d]*=(?P<key>(?:fe|ge|xe|et)-[\d/:]+|ae\d+)(?:,|$)'}
+  clear: {kinds: [syslog, snmptrap], pattern: 'ifAdminStatus (?:up\(1\), ifOperStatus up|down\(2\), ifOperStatus down)\(\d\), ifName (?P<key>[^\s.]+)$|^linkUp .*\bif(?:Descr|Name)[.\d]*=(?P<key>(?:fe|ge|xe|et)-[\d/:]+|ae\d+)(?:,|$)|^linkDown .*\bif(?:Descr|Name)[.\d]*=(?P<key>(?:fe|ge|xe|et)-[\d/:]+|ae\d+),.*(?:ifAdminStatus[.\d]*=down|=administratively down)|^linkDown .*ifAdminStatus[.\d]*=down.*\bif(?:Descr|Name)[.\d]*=(?P<key>(?:fe|ge|xe|et)-[\d/:]+|ae\d+)(?:,|$)'}
   message: "the link of interface ${key} is down"
   detail: "${message}"
 - name: juniper-bgp
@@ -329,8 +330,8 @@ rules:
   key: "${1.3.6.1.4.1.207.8.4.4.4.54.2} VLAN ${1.3.6.1.4.1.207.8.4.4.4.54.3}"
   message: "a loop was blocked"
 - name: allied-link
-  event: {kinds: [syslog], pattern: 'Port down notification received for (port )?(?P<key>\S+)'}
-  clear: {kinds: [syslog], pattern: 'Port up notification received for (port )?(?P<key>\S+)'}
+  event: {kinds: [syslog, snmptrap], pattern: 'Port down notification received for (port )?(?P<key>\S+)|^linkDown .*\bif(?:Descr|Name)[.\d]*=(?P<key>port\d+\.\d+\.\d+)(?:,|$)'}
+  clear: {kinds: [syslog, snmptrap], pattern: 'Port up notification received for (port )?(?P<key>\S+)|^linkUp .*\bif(?:Descr|Name)[.\d]*=(?P<key>port\d+\.\d+\.\d+)(?:,|$)|^linkDown .*\bif(?:Descr|Name)[.\d]*=(?P<key>port\d+\.\d+\.\d+),.*(?:ifAdminStatus[.\d]*=down|=administratively down)|^linkDown .*ifAdminStatus[.\d]*=down.*\bif(?:Descr|Name)[.\d]*=(?P<key>port\d+\.\d+\.\d+)(?:,|$)'}
   message: "the link of interface ${key} is down"
   detail: "${message}"
 ---

@@ -3,6 +3,7 @@ package packs
 import (
 	"cmp"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -69,5 +70,44 @@ func TestRules_ForScope(t *testing.T) {
 	}
 	if _, err := Rules([]string{"cisco", "acme"}, ""); futago.CodeOf(err) != futago.CodeNotFound {
 		t.Errorf("an unknown pack: %v", err)
+	}
+}
+
+func TestOnePortHasOneAlert(t *testing.T) {
+	config := eventrule.Config{Names: mib.NewTable(nil), Nodes: repository.New(nil, nil)}
+	for _, r := range must(Rules([]string{"standard", "cisco", "juniper"}, "")) {
+		config.Rules = append(config.Rules, must(eventrule.Compile(r)))
+	}
+	set := must(eventrule.NewSet(config))
+	const port = "GigabitEthernet1/0/6"
+	for text, want := range map[string]string{
+		"S.3 M.2.2.1.1.6=6 M.2.2.1.2.6=" + port + " M.2.2.1.3.6=6":                                "cisco-link " + port + " warning",
+		"<187>7: %LINK-3-UPDOWN: Interface " + port + ", changed state to down":                   "cisco-link " + port + " warning",
+		"S.4 M.2.2.1.1.6=6 M.2.2.1.2.6=" + port:                                                   "cisco-link " + port + " ok",
+		"S.3 M.2.2.1.1.6=6 M.2.2.1.7.6=2 M.2.2.1.2.6=" + port:                                     "cisco-link " + port + " ok",
+		"<189>8: %LINK-5-CHANGED: Interface " + port + ", changed state to administratively down": "cisco-link " + port + " ok",
+		"S.3 M.2.2.1.1.6=6 M.2.2.1.7.6=1 M.31.1.1.1.1.6=ge-0/0/1":                                 "juniper-link ge-0/0/1 warning",
+	} {
+		hits := set.Match(eventrule.Occurrence{Event: 1, Count: 1, Trap: packstest.Receive(text)}, &compiled.Allowance{})
+		hits = slices.DeleteFunc(hits, func(h eventrule.Hit) bool { return h.Name == "standard-link" && h.Priority == alert.OK })
+		if len(hits) != 1 || hits[0].Name+" "+hits[0].Key+" "+string(hits[0].Priority) != want {
+			t.Errorf("%s: got %+v, want %s", text, hits, want)
+		}
+	}
+}
+
+func TestOnlyRulesWithoutARecoveryWarn(t *testing.T) {
+	for _, p := range All() {
+		for _, r := range p.Rules {
+			if got, byHand := r.Warnings(), strings.Contains(r.Message, "resolve this alert"); (got != nil) != byHand {
+				t.Errorf("%s: got %q", r.Name, got)
+			}
+		}
+	}
+}
+
+func TestYamahaHasNoHost(t *testing.T) {
+	if got := packstest.Receive("<14>IP Tunnel[1] Down"); got.Host != "" || got.Syslog.App != "" || got.Message != "IP Tunnel[1] Down" {
+		t.Errorf("got %+v", got)
 	}
 }

@@ -1,0 +1,37 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"net/url"
+	"strconv"
+	"text/tabwriter"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/trap/volume"
+)
+
+type eventSendersCmd struct {
+	Limit int `short:"n" default:"10" help:"Maximum number of senders for each period."`
+}
+
+// Run lists the largest senders.
+func (c *eventSendersCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *volume.LargestSenders) error {
+		return cl.Get(e.ctx, volume.Path, url.Values{"limit": {strconv.Itoa(c.Limit)}}, out)
+	}, func(t *tabwriter.Writer, largest volume.LargestSenders) {
+		row(t, "PERIOD", "EVENTS", "SHARE", "ADDRESS", "HOST", "NODE")
+		senderRows(t, "hour", largest.Hour)
+		senderRows(t, "day", largest.Day)
+		if !largest.Hour.Complete || !largest.Day.Complete {
+			row(t, "Not all events were counted, so some numbers are too low.")
+		}
+	})
+}
+
+func senderRows(t *tabwriter.Writer, period string, p volume.SenderPeriod) {
+	for _, s := range p.Senders {
+		row(t, period, s.Events, fmt.Sprint(p.Percent(s), "%"), cmp.Or(s.Address, "-"), cmp.Or(printable(s.Host), "-"), nodesOf(futago.Event{Facilities: s.Nodes}))
+	}
+}

@@ -1,0 +1,170 @@
+package eventrule
+
+import (
+	"fmt"
+	"regexp/syntax"
+	"slices"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/text/compiled"
+)
+
+// Warnings says why a valid rule will probably not do what its author wants.
+func (r *Rule) Warnings() (list []string) {
+	c, err := compile(*r)
+	if err != nil || r.Disabled || r.mutes() || r.Absent != 0 {
+		return nil
+	}
+	switch some, all := c.clearsOwnFault(); {
+	case all:
+		list = append(list, "it can never raise an alert, because clear also matches its own event and is tried first")
+	case some:
+		list = append(list, "some of its events raise no alert, because clear also matches them and is tried first")
+	}
+	if warning := c.keyWarning(); warning != "" {
+		list = append(list, warning)
+	}
+	endless := !r.ordered() && r.Count == nil && r.Expire == 0 && !r.Again && r.Priority != alert.Info
+	if endless {
+		list = append(list, "only a person can end its alert, and further events are not notified until then: add clear, expire or again")
+	}
+	return list
+}
+
+// NeverRaises reports whether each event of an enabled rule counts as its own recovery.
+func (r *Rule) NeverRaises() bool {
+	if r.Disabled || r.Clear == nil {
+		return false
+	}
+	c, err := compile(*r)
+	if err != nil {
+		return false
+	}
+	_, all := c.clearsOwnFault()
+	return all
+}
+
+func (c *Compiled) keyWarning() string {
+	const advice = "write (?P<key>...) for the key, or (?:...) for a group that is none"
+	keyed := c.Key != "" || c.event.captures("key") || c.Event.Trap != ""
+	switch {
+	case !keyed && len(c.strayCaptures(c.event)) > 0:
+		return "event has a capture that is not the key, so all its events on a node share one alert: " + advice
+	case c.clear == nil || c.clear.captures("key"):
+		return ""
+	case c.clear.keyGroup > 0 && c.hasKeys():
+		return "clear has a capture that is not named key, so it ends only the alert whose key that equals: " + advice
+	case c.event.captures("key") && c.Key == "" && c.clearHasKeyLikeGroup():
+		return "clear has captures but no key, so it ends the alerts of all keys: " + advice
+	}
+	return ""
+}
+
+// clearHasKeyLikeGroup reports whether a group of clear varies, or is written like the event's key.
+func (c *Compiled) clearHasKeyLikeGroup() bool {
+	ofEvent := c.Event.Pattern.captures()
+	return len(c.strayCaptures(c.clear)) > 0 || slices.ContainsFunc(c.Clear.Pattern.captures(), func(g capture) bool {
+		return slices.ContainsFunc(ofEvent, func(key capture) bool { return key.Name == "key" && key.Sub[0].Equal(g.Sub[0]) })
+	})
+}
+
+// maxBranches is how many branches of each choice in a pattern get a sample.
+const maxBranches = 8
+
+// clearsOwnFault tries clear on samples of the event's text.
+func (c *Compiled) clearsOwnFault() (some, all bool) {
+	if c.clear == nil || !c.clear.admits(c.event) {
+		return false, false
+	}
+	if c.clear.pattern == nil {
+		return true, true
+	}
+	re, err := syntax.Parse(string(c.Event.Pattern), syntax.Perl)
+	if err != nil || c.event.pattern == nil || c.Clear.Text != c.Event.Text {
+		return false, false
+	}
+	all = true
+	for branch := range maxBranches {
+		cleared := c.clearsSample(sample(re, branch, false)) && c.clearsSample(sample(re, branch, true))
+		some, all = some || cleared, all && cleared
+	}
+	return some, all
+}
+
+// clearsSample reports whether a text is a fault that clear matches, also within a longer line.
+func (c *Compiled) clearsSample(text string) bool {
+	matches := func(p *compiled.Pattern, s string) bool { return p != nil && p.FindStringSubmatchIndex(s) != nil }
+	for _, line := range []string{"~ " + text + " ~", text + " ~", "~ " + text, text} {
+		if matches(c.event.pattern, line) {
+			return matches(c.clear.pattern, line) && !matches(c.event.exclude, line)
+		}
+	}
+	return false
+}
+
+// admits reports whether all events of another matcher meet the conditions besides the pattern.
+func (m *matcher) admits(other *matcher) bool {
+	lacksKind := func(k futago.Kind) bool {
+		return (len(m.Kinds) > 0 || k == futago.KindInternal) && !slices.Contains(m.Kinds, k)
+	}
+	kinds := (len(m.Kinds) == 0 || len(other.Kinds) > 0) && !slices.ContainsFunc(other.Kinds, lacksKind)
+	sources := !m.source.IsValid() || other.source.IsValid() && m.source.Bits() <= other.source.Bits() && m.source.Overlaps(other.source)
+	tags := m.Tag == "" || other.Tag != "" && m.SelectsTag(other.Tag)
+	traps := m.Trap == "" || m.Trap == other.Trap
+	return kinds && sources && tags && traps && m.severity >= other.severity && (m.Exclude == "" || m.Exclude == other.Exclude)
+}
+
+// sample returns a text that a pattern probably matches. It takes one branch of each choice, and
+// either the first or the last printable character of each class.
+func sample(re *syntax.Regexp, branch int, last bool) string {
+	switch re.Op {
+	case syntax.OpLiteral:
+		return string(re.Rune)
+	case syntax.OpAnyChar, syntax.OpAnyCharNotNL:
+		return sample(&syntax.Regexp{Op: syntax.OpCharClass, Rune: []rune{'!', '~'}}, branch, last)
+	case syntax.OpCharClass:
+		return classSample(re.Rune, last)
+	case syntax.OpAlternate:
+		return sample(re.Sub[branch%len(re.Sub)], branch, last)
+	case syntax.OpStar, syntax.OpQuest:
+		if !last {
+			return ""
+		}
+	case syntax.OpRepeat:
+		return strings.Repeat(sample(re.Sub[0], branch, last), re.Min)
+	default:
+	}
+	var text strings.Builder
+	for _, sub := range re.Sub {
+		text.WriteString(sample(sub, branch, last))
+	}
+	return text.String()
+}
+
+func classSample(ranges []rune, last bool) (character string) {
+	for bounds := range slices.Chunk(ranges, 2) {
+		low, high := max(bounds[0], ' '), min(bounds[1], '~')
+		switch {
+		case low <= high && !last:
+			return string(low)
+		case low <= high:
+			character = string(high)
+		case character == "" && bounds[0] > '~':
+			character = string(bounds[0])
+		}
+	}
+	return character
+}
+
+// warnings returns those of drafts, each with its rule's name.
+func warnings(rules []Rule) (list []string) {
+	for _, r := range rules {
+		r.Disabled = false
+		for _, warning := range r.Warnings() {
+			list = append(list, fmt.Sprintf("rule %q: %s", r.Name, warning))
+		}
+	}
+	return list
+}
