@@ -71,8 +71,8 @@ var rules = []struct {
 var owners = map[string][]string{
 	"github.com/cloudsoda/go-smb2":                   {module + "/raftfsm/thirdvote/smbregister", module + "/probes/samba"},
 	"github.com/moby/ipvs":                           {module + "/groups/resource"},
-	"github.com/jackc/pgx/v5":                        {module + "/probes/sql"},
-	"github.com/go-sql-driver/mysql":                 {module + "/probes/sql"},
+	"github.com/jackc/pgx/v5":                        {module + "/internal/monitoring/checks/sqlquery"},
+	"github.com/go-sql-driver/mysql":                 {module + "/internal/monitoring/checks/sqlquery"},
 	"github.com/microsoft/go-mssqldb":                {module + "/probes/sql"},
 	"github.com/prometheus/prometheus/promql":        {module + "/internal/metric/timeseries"},
 	"github.com/prometheus/prometheus/tsdb/chunkenc": {module + "/internal/metric/timeseries"},
@@ -82,7 +82,7 @@ var owners = map[string][]string{
 // exceptions within a denied prefix.
 var exceptions = map[string][]string{
 	module + "/httpapi":    {module + "/raftfsm/command"},
-	module + "/probes/...": {module, module + "/probes/network", module + "/internal/private", module + "/internal/host/legacytls", module + "/internal/text/webpage", module + "/internal/text/charset", module + "/internal/monitoring/device/snmpagent"},
+	module + "/probes/...": {module, module + "/probes/network", module + "/internal/private", module + "/internal/host/legacytls", module + "/internal/text/webpage", module + "/internal/text/charset", module + "/internal/monitoring/device/snmpagent", module + "/internal/monitoring/checks/sqlquery"},
 }
 
 type goPackage struct {

@@ -50,7 +50,7 @@ type AgentRuns struct {
 	DenyCommands bool `toml:"deny_commands,omitempty"`
 	// DenyRoot refuses those that would act as root.
 	DenyRoot bool `toml:"deny_root,omitempty"`
-	// DenyRelay refuses to check other nodes.
+	// DenyRelay refuses all network checks, of other nodes and of localhost.
 	DenyRelay bool `toml:"deny_relay,omitempty"`
 	// DenyUpgrade refuses futago agent upgrade.
 	DenyUpgrade bool `toml:"deny_upgrade,omitempty"`

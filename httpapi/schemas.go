@@ -281,11 +281,14 @@ var runStates = []any{
 	string(futago.RunStateRefused), string(futago.RunStateStopped), string(futago.RunStateIndeterminate),
 }
 
-// allowViaLeader lets each field via have the one value that is no ID.
+// allowViaLeader lets each field via have the values that are no IDs.
 func allowViaLeader(r huma.Registry) {
 	for _, s := range r.Map() {
 		if via := s.Properties["via"]; via != nil && via.Pattern == (facilitySchema{}).Schema(r).Pattern {
 			via.Pattern += "|^" + string(relayid.Leader) + "$"
+			if isMonitor := s.Properties["confirm"] != nil; isMonitor {
+				via.Pattern += "|^" + string(relayid.Agent) + "$"
+			}
 			via.PrecomputeMessages()
 		}
 	}

@@ -113,6 +113,22 @@ if [ ! -e build/debian.tar ]; then
 		mv build/debian.new.tar build/debian.tar || echo "$0: no clean Debian system; the test of the packages will say so" >&2
 fi
 
+# A server with Debian's own services, and their packages for an upgrade.
+if [ ! -e build/debian-servers.tar ]; then
+	# shellcheck disable=SC2016 # mmdebstrap sets $1
+	$sudo mmdebstrap --quiet --variant=apt --aptopt=build/apt.conf --dpkgopt='path-exclude=/usr/share/doc/*' \
+		--include=systemd,systemd-sysv,dbus,iproute2,curl,ca-certificates,procps,sudo,nginx,postgresql,mariadb-server,redis-server,podman,crun,busybox-static \
+		--customize-hook='chroot "$1" sh -c "mkdir /packages && cd /packages && apt-get download -qq nginx postgresql-15 mariadb-server redis-server"' \
+		bookworm build/debian-servers.new.tar && mv build/debian-servers.new.tar build/debian-servers.tar ||
+		echo "$0: no Debian server; the test of a host's services will say so" >&2
+fi
+
+# Debian has no MySQL and no Valkey.
+if [ ! -x build/mysql/bin/mysqld ]; then
+	micromamba create -q -y -p "$PWD/build/mysql" -c conda-forge mysql-server mysql-client valkey-server >/dev/null ||
+		echo "$0: no MySQL and Valkey; install micromamba, or their tests will skip" >&2
+fi
+
 # Debian has no PowerShell.
 if [ -z "${FUTAGO_TEST_PWSH:-}" ] && [ ! -x build/pwsh/bin/pwsh ]; then
 	micromamba create -q -y -p "$PWD/build/pwsh" -c conda-forge powershell >/dev/null ||

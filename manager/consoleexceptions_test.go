@@ -91,8 +91,8 @@ func (c *consoleSite) checkWeeklyMaintenance() {
 
 func (c *consoleSite) checkLogAlert() {
 	c.Open(c.base + `/config?kind=monitors&new={"name":"app-log","on":"tok-web01","log":{"path":"/var/log/app.log","match":"ERROR"}}`)
-	c.See("#rule-offer:not([hidden])", "Raise an alert")
+	c.See("#form [data-key=alert]", "Raise an alert")
 	c.Click("#save", "")
-	c.See("#toasts", "Rule app-log raises its alerts.")
-	c.admin.await("rules/app-log", `"tag":"app-log"`)
+	c.See("#toasts", "Saved app-log.")
+	c.admin.await("monitors/app-log", `"alert":{}`)
 }

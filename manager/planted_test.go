@@ -62,6 +62,7 @@ monitors/prometheus {"name":"prometheus","on":"p1","every":"1s","prometheus":{"u
 monitors/scrape {"name":"scrape","on":"p1","every":"1s","scrape":{"url":"http://$ECHO/?key=$S","headers":{"X-Api-Key":"$S"},"token":"$S","proxy":"http://$ECHO/?key=$S","proxy_user":"u","proxy_password":"$S","client_cert":"$CERT","client_key":"$KEY"}}
 monitors/basic {"name":"basic","on":"p1","every":"1s","scrape":{"url":"http://$ECHO/?key=$S","user":"u","password":"$S"}}
 monitors/sql {"name":"sql","on":"p1","every":"1s","timeout":"500ms","sql":{"driver":"postgres","port":$PORT,"user":"u","password":"$S"}}
+monitors/redis {"name":"redis","on":"p1","disabled":true,"redis":{"port":$PORT,"password":"$S"}}
 monitors/samba {"name":"samba","on":"p1","every":"1s","timeout":"500ms","samba":{"port":$PORT,"share":"s","user":"u","password":"$S"}}
 monitors/nagios {"name":"nagios","on":"n1","every":"1s","command":{"run":["sh","-c","echo CRITICAL: $A; exit 2"],"env":{"A":"$S|$S=1"}}}
 monitors/values {"name":"values","on":"n1","every":"1s","command":{"format":"values","run":["sh","-c","echo $A,5"],"env":{"A":"$S"}},"thresholds":{"value":{"critical":1}}}
@@ -70,7 +71,7 @@ jobs/u {"id":"u","variables":[{"name":"V","type":"secret","value":"$S"}],"jobs":
 jobs/asks {"id":"asks","variables":[{"name":"V","type":"secret","ask":"?"}],"jobs":[{"id":"a","on":"n1","run":{"command":"echo {{V}}"}}]}
 triggers/t {"name":"t","start":{"unit":"asks","variables":{"V":"$S"}},"schedule":{"cron":"0 0 1 1 *"}}
 !templates/t {"name":"t","monitors":[{"name":"m","http":{"url":"http://$ECHO/?api_key=$S","user":"u","password":"$S"}}]}
-credentials/k {"name":"k","snmp":{"community":"$S"},"sql":{"user":"u","password":"$S"},"winrm":{"user":"u","password":"$S"},"ssh":{"user":"u","password":"$S","private_key":"$S","passphrase":"$S"}}
+credentials/k {"name":"k","snmp":{"community":"$S"},"sql":{"user":"u","password":"$S"},"redis":{"password":"$S"},"winrm":{"user":"u","password":"$S"},"ssh":{"user":"u","password":"$S","private_key":"$S","passphrase":"$S"}}
 credentials/v3 {"name":"v3","snmp":{"user":{"name":"u","auth":"SHA","auth_pass":"$S","priv":"AES","priv_pass":"$S"}}}
 channels/hook {"name":"hook","webhook":{"url":"http://$ECHO/$S","headers":{"A":"$S"},"body":"{\"token\":\"$S\"}"}}
 channels/pager {"name":"pager","webhook":{"url":"http://$ECHO/","preset":"pagerduty","routing_key":"$S"}}

@@ -39,6 +39,7 @@ const plantedRequests = `201 POST runs {"nodes":["n1"],"command":"echo $DB_PASSW
 200 PUT repository {"nodes":[{"id":"n1","platform":"linux"},{"id":"imported","platform":"other","snmp":{"community":"$S"}}]}
 200 POST repository/additions {"node":{"id":"added","platform":"other","snmp":{"community":"$S"}}}
 200 POST template-uses {"template":"web-site","names":["added"],"values":{"url":"http://$ECHO/"},"http":{"user":"u","password":"$S","headers":{"X-Api-Key":"$S"}}}
+200 POST template-uses {"template":"redis","names":["added"],"values":{"port":"$PORT"},"account":{"password":"$S"}}
 200 POST scans {"ranges":["127.0.0.1"],"snmp_port":$PORT,"no_tcp":true,"no_dns":true,"community":"$S"}
 503 PUT third-vote {"register":"smb://u@$ECHO/share/dir","password":"$S"}`
 

@@ -52,6 +52,7 @@ var writeBodies = map[string]string{
 	"put-repository":    `{"nodes":[{"id":"$NEW","platform":"other"}],"scopes":[]}`,
 	"remove-facilities": `["$NEW"]`,
 	"use-template":      `{"template":"web-site","names":["site-$NEW"],"values":{"url":"http://127.0.0.1:1/","contains":"$NEW"}}`,
+	"dismiss-offer":     `{"node":"$NODE","template":"redis"}`,
 	"remove-silences":   `["$NODE"]`,
 	"load-probe":        `{"name":"$NEW","memory":{}}`,
 	"upload-mibs":       `[{"name":"m","text":"M-$NEW DEFINITIONS ::= BEGIN\nIMPORTS enterprises FROM SNMPv2-SMI;\n$NEW OBJECT IDENTIFIER ::= { enterprises 32473 9 $NUMBER }\nEND"}]`,

@@ -158,7 +158,7 @@ func eventRow(t *tabwriter.Writer, ev futago.Event) {
 	if sent := trapview.DifferingTime(&ev.Trap, ev.At); !sent.IsZero() {
 		message += " [sender's time " + sent.Local().Format(time.DateTime) + "]"
 	}
-	row(t, ev.ID, ev.At.Local().Format("01-02 15:04:05.000"), ev.Trap.Severity, ev.Trap.Kind, host, nodesOf(ev), seenBy(ev), ev.Count, message)
+	row(t, ev.ID, ev.At.Local().Format("01-02 15:04:05.000"), ev.Trap.Severity, printable(trapview.Kind(&ev.Trap)), host, nodesOf(ev), seenBy(ev), ev.Count, message)
 }
 
 // nodesOf names the nodes that an event is from.

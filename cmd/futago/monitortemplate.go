@@ -121,12 +121,16 @@ type monitorAddCmd struct {
 	Replace  bool     `help:"Replace all values of a node, or rewrite the monitors of a scope. Overrides are kept."`
 	DryRun   bool     `help:"Show what would be done, without changing anything."`
 	Details  bool     `help:"With -o json, print the effect and the monitors instead of the list of IDs."`
+
+	Offer        bool   `help:"Take the values from each node's offer, so that its own agent checks. See futago monitor offers."`
+	User         string `help:"The database account of the checks. Its password is asked for, or read from standard input."`
+	PasswordFile string `placeholder:"FILE" help:"File with that password; - reads standard input. Redis needs no --user."`
 }
 
 // Help shows examples.
 func (*monitorAddCmd) Help() string {
 	return examples("futago monitor add linux-host web1", "futago monitor add web-site shop --url https://shop.example.com/",
-		"futago monitor add postgresql databases --set port=5433")
+		"futago monitor add postgresql db1 --offer --user futago", "futago monitor add postgresql databases --set port=5433")
 }
 
 // Run sends the intent, as the console does.
@@ -140,7 +144,10 @@ func (c *monitorAddCmd) Run(e *env) error {
 		return err
 	}
 	in := templates.TemplateIntent{
-		Template: c.Template, Names: c.Names, Action: templates.Set, Values: templates.ValuesOf(values), Unset: c.Unset, Replace: c.Replace,
+		Template: c.Template, Names: c.Names, Action: templates.Set, Values: templates.ValuesOf(values), Unset: c.Unset, Replace: c.Replace, Offer: c.Offer,
+	}
+	if in.Account, err = c.account(e); err != nil {
+		return err
 	}
 	var done templates.TemplateOutcome
 	send := func(cl *client.Client) error {

@@ -32,7 +32,7 @@ import (
 var oneWrite = map[string]string{
 	"node set": "x --name n --scope A --var V=1", "scope set": "x --name n --add a,b --drop c", "node accept": "x",
 	"repository import": "$FILE|nodes: [{id: x}]", "repository rules set": "$FILE|rules: []", "settings set": "$FILE|{}",
-	"monitor add": "web-site x y --url http://127.0.0.1/ --set contains=c", "monitor pause": "t x", "monitor resume": "t x", "monitor drop": "t x", "template update": "t",
+	"monitor add": "web-site x y --url http://127.0.0.1/ --set contains=c", "monitor dismiss": "t x", "monitor pause": "t x", "monitor resume": "t x", "monitor drop": "t x", "template update": "t",
 	"monitor enable": "x", "monitor disable": "x", "monitor url": "x", "trigger enable": "x", "trigger disable": "x",
 	"rule add": "cisco", "mib upload": "$FILE|text", "display create": "x", "probe unload": "x p", "job queue": "x 1",
 	"calendar import": "x $FILE|2030-01-01,New Year", "certificate load": "x $FILE $FILE|text", "edit": "node x",
@@ -59,7 +59,7 @@ var oneWrite = map[string]string{
 // skips the verbs list and show, and hidden commands, which are other spellings or not for people.
 var uncounted = map[string]string{
 	"it only reads, or runs a test that stores nothing": `agent packages, agent status, agent check, repository export, export,
-		monitor uses, monitor template, monitor status, monitor test, rule shipped, rule test, event senders, probe events, guest devices, query, series top,
+		monitor offers, monitor uses, monitor template, monitor status, monitor test, rule shipped, rule test, event senders, probe events, guest devices, query, series top,
 		report availability, report jobs, display link, profile shipped, profile test, snmp walk, alert scopes, alert why, channel test,
 		job plan, job owed, job log, session log, trigger plan, winrm check, winrm identify, winrm query, winrm get, group why, group export,
 		group template, group clients, group host, lb status, lb check, lb import, fence status, directory test, oidc test, oidc sessions, status, timeline,

@@ -28,6 +28,7 @@ var flows = []flow{
 	{"check", "Other check", "activity", "monitors", "monitors", "One check at an interval, on a node or on each node of a scope."},
 	{"mail", "Mail or chat", "mail", "channels", "channels", "A channel is where alerts are sent, and a route decides which alerts it gets. Test sends a message without saving."},
 	{"use", "Edit", "", "monitors", "", "An empty field uses the default."},
+	{"offer", "Monitor a service", "", "monitors", "", "The host's own agent runs these checks, so the service may listen only on localhost."},
 	{"agent", "Install an agent", "", "agents", "", "The agent reports its host's values and runs jobs there."},
 }
 
@@ -44,7 +45,7 @@ func (c *console) addPage(w http.ResponseWriter, r *http.Request, who Caller) er
 		return futago.Errorf(futago.CodeForbidden, "your role may not add this")
 	}
 	f, title := allowed[i], allowed[i].Title
-	b := formBody{About: f.about, Scripts: formScripts("enrolment.js", "uses.js", "add.js")}
+	b := formBody{About: f.about, Scripts: formScripts("enrolment.js", "uses.js", "account.js", "add.js")}
 	if f.kind != "" {
 		b.formData = c.formOf(w, r, who, f.kind)
 	}

@@ -115,6 +115,10 @@ func (c *console) findOrigin(ctx context.Context, b *alertBody) {
 	}
 	var origin struct{ Runbook string }
 	o, err := reader.GetObject(ctx, kind, b.Name)
+	if futago.CodeOf(err) == futago.CodeNotFound && b.Source == alert.FromRule && c.reads("monitors") { // a log monitor's own alert
+		kind = monitoring.Monitors
+		o, err = reader.GetObject(ctx, kind, b.Name)
+	}
 	if err != nil || json.Unmarshal(o.Value, &origin) != nil {
 		return
 	}

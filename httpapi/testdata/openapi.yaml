@@ -2603,6 +2603,122 @@ components:
         - every
         - ranges
       type: object
+    DiscoveryNodeOffers:
+      properties:
+        denies_relay:
+          description: The host's agent.toml forbids network checks, so they are not offered.
+          type: boolean
+        services:
+          items:
+            $ref: "#/components/schemas/DiscoveryOfferedService"
+          type:
+            - array
+            - "null"
+      required:
+        - services
+      type: object
+    DiscoveryOffer:
+      properties:
+        account:
+          description: The driver of the account that its checks take. That for redis is optional.
+          type: string
+        credential:
+          description: The node's credential that has such an account.
+          type: string
+        description:
+          type: string
+        state:
+          enum:
+            - offered
+            - monitored
+            - dismissed
+          type: string
+        template:
+          type: string
+        user:
+          description: The user of that credential.
+          type: string
+        values:
+          additionalProperties:
+            type: string
+          description: The values with which the template checks this service, by parameter.
+          type: object
+      required:
+        - template
+        - state
+        - values
+      type: object
+    DiscoveryOfferDismissal:
+      additionalProperties: false
+      properties:
+        node:
+          description: Id of a node or a scope.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        template:
+          maxLength: 64
+          type: string
+        undo:
+          description: Offer it again.
+          type: boolean
+      required:
+        - node
+        - template
+      type: object
+    DiscoveryOfferedService:
+      properties:
+        local_only:
+          description: Those of the ports that only the host itself can reach.
+          items:
+            format: int32
+            minimum: 0
+            type: integer
+          type:
+            - array
+            - "null"
+        monitors:
+          description: The node's monitors that check one of its ports.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        offers:
+          items:
+            $ref: "#/components/schemas/DiscoveryOffer"
+          type:
+            - array
+            - "null"
+        ports:
+          description: The TCP ports on which it listens.
+          items:
+            format: int32
+            minimum: 0
+            type: integer
+          type:
+            - array
+            - "null"
+        program:
+          description: The name of the process. It is empty if the agent may not read it.
+          type: string
+        runtime:
+          description: It is Docker or Podman. Without a socket, its API is not enabled.
+          type: boolean
+        sockets:
+          description: The Unix sockets on which it listens.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        unit:
+          description: Its systemd service.
+          type: string
+      required:
+        - program
+      type: object
     DiscoveryProposedNode:
       properties:
         address:
@@ -7021,6 +7137,13 @@ components:
       required:
         - run
       type: object
+    MonitoringContainers:
+      additionalProperties: false
+      properties:
+        socket:
+          description: "The socket of the runtime's API. Default: that of Docker, or else that of Podman."
+          type: string
+      type: object
     MonitoringCredential:
       additionalProperties: false
       properties:
@@ -7030,6 +7153,9 @@ components:
         name:
           description: The name. That of an object has 1 to 64 letters, digits and . _ @ -.
           type: string
+        redis:
+          $ref: "#/components/schemas/MonitoringRedisCredential"
+          description: For Redis checks that have no password.
         snmp:
           $ref: "#/components/schemas/MonitoringSNMPCredential"
           description: For nodes that have no community or user of their own.
@@ -7111,6 +7237,9 @@ components:
     MonitoringEventLog:
       additionalProperties: false
       properties:
+        alert:
+          $ref: "#/components/schemas/MonitoringLogAlert"
+          description: Raise an alert for the records that this monitor sends.
         from_start:
           description: Also read what the log already contains.
           type: boolean
@@ -7265,9 +7394,22 @@ components:
         os:
           type: string
       type: object
+    MonitoringJournal:
+      additionalProperties: false
+      properties:
+        priority:
+          description: Only records of this syslog severity or worse, such as err.
+          type: string
+        unit:
+          description: Only the records of this unit, and systemd's about it. It may contain * and ?.
+          type: string
+      type: object
     MonitoringLog:
       additionalProperties: false
       properties:
+        alert:
+          $ref: "#/components/schemas/MonitoringLogAlert"
+          description: Raise an alert for the records that this monitor sends.
         encoding:
           description: utf-8 (default), shift_jis, euc-jp or iso-8859-1.
           type: string
@@ -7277,17 +7419,52 @@ components:
         ignore:
           description: Records that match are not sent.
           type: string
+        journal:
+          $ref: "#/components/schemas/MonitoringJournal"
+          description: Read the systemd journal instead of files.
         match:
           description: Only records that match are sent.
           type: string
         path:
-          description: The file name may contain * and ?.
+          description: The files. The names of directories and files may contain * and ?.
+          type: string
+        severity:
+          description: "The severity of its events. Default: that of a journal's record, and otherwise info."
           type: string
         start:
           description: Matches the first line of a multi-line record.
           type: string
-      required:
-        - path
+      type: object
+    MonitoringLogAlert:
+      additionalProperties: false
+      properties:
+        again:
+          description: Notify further records while the alert is open.
+          type: boolean
+        expire:
+          description: The alert ends this long after the last record. Default 1h.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+          x-futago-format: duration
+        priority:
+          description: "Default: warning."
+          enum:
+            - critical
+            - warning
+          type: string
+      type: object
+    MonitoringLogin:
+      additionalProperties: false
+      properties:
+        password:
+          description: Shown as ********; if sent back masked, it stays unchanged.
+          format: password
+          type: string
+        user:
+          type: string
       type: object
     MonitoringLowLimits:
       additionalProperties: false
@@ -7326,6 +7503,9 @@ components:
           description: Consecutive bad results before an alert is raised or gets worse. Default 1.
           format: int64
           type: integer
+        containers:
+          $ref: "#/components/schemas/MonitoringContainers"
+          description: Checks the containers of Docker or Podman.
         cpu:
           $ref: "#/components/schemas/MonitoringNoOptions"
           description: Measures CPU use.
@@ -7348,7 +7528,7 @@ components:
           $ref: "#/components/schemas/MonitoringEventLog"
           description: Reads a Windows event log.
         every:
-          description: 1s to 24h. Default 1m; 1s for log files.
+          description: 1s to 24h. Default 1m; 1s for log files, and 10s for the journal.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -7376,7 +7556,7 @@ components:
           type: string
         log:
           $ref: "#/components/schemas/MonitoringLog"
-          description: Reads log files.
+          description: Reads log files, or the systemd journal.
         memory:
           $ref: "#/components/schemas/MonitoringNoOptions"
           description: Measures memory use.
@@ -7423,6 +7603,9 @@ components:
         raid:
           $ref: "#/components/schemas/MonitoringNoOptions"
           description: Checks software RAID arrays and ZFS pools.
+        redis:
+          $ref: "#/components/schemas/MonitoringRedis"
+          description: Reads the state of Redis or Valkey.
         runbook:
           description: What to do, or a link to it. Messages show it.
           type: string
@@ -7463,6 +7646,9 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
           x-futago-format: duration
+        unit:
+          description: The systemd unit of the service that the node's own agent checks. Its failure becomes part of this monitor's alert.
+          type: string
         uses:
           description: The values and pauses of single nodes.
           items:
@@ -7471,9 +7657,9 @@ components:
             - array
             - "null"
         via:
-          description: "The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."
+          description: "The node, or one of the scope, whose agent runs the check; _agent for each node's own agent; or _leader. Default for network checks: the via of the monitored node."
           maxLength: 64
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$|^_agent$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         windows_counter:
@@ -7725,6 +7911,50 @@ components:
         - url
         - metric
       type: object
+    MonitoringRedis:
+      additionalProperties: false
+      properties:
+        ca:
+          description: PEM certificates to trust instead of the system's.
+          type: string
+        host:
+          description: "Default: the node's address."
+          type: string
+        insecure:
+          description: Accept any certificate, and old protocol versions and ciphers.
+          type: boolean
+        password:
+          description: The account's password.
+          format: password
+          type: string
+        port:
+          description: "The server's port. Default: that of the protocol."
+          format: int32
+          minimum: 0
+          type: integer
+        socket:
+          description: "With via: _agent, the path of a Unix socket to use instead of the port."
+          type: string
+        tls:
+          description: Connect with TLS.
+          type: boolean
+        user:
+          description: The account to sign in as.
+          type: string
+      type: object
+    MonitoringRedisCredential:
+      additionalProperties: false
+      properties:
+        password:
+          description: The account's password.
+          format: password
+          type: string
+        user:
+          description: "Default: the server's default user."
+          type: string
+      required:
+        - password
+      type: object
     MonitoringRelabel:
       additionalProperties: false
       properties:
@@ -7872,6 +8102,11 @@ components:
         key:
           description: The column that names each row. Without it, the query must return one row.
           type: string
+        metrics:
+          additionalProperties:
+            type: string
+          description: Only these columns are metrics, by metric name.
+          type: object
         password:
           description: The account's password.
           format: password
@@ -7883,6 +8118,14 @@ components:
           type: integer
         query:
           description: "Default: SELECT 1 AS value."
+          type: string
+        require:
+          additionalProperties:
+            type: string
+          description: Patterns that columns must match, by column.
+          type: object
+        socket:
+          description: "With via: _agent, the path of a Unix socket to use instead of the port."
           type: string
         tls:
           description: Connect with TLS.
@@ -8142,6 +8385,9 @@ components:
           type: string
         insecure:
           description: Accept any certificate, and old protocol versions and ciphers.
+          type: boolean
+        mysql:
+          description: The server must greet as MariaDB or MySQL does. The check ends the handshake so that the server does not block it. On port 3306, it always does the latter.
           type: boolean
         port:
           description: The port to connect to.
@@ -11908,6 +12154,9 @@ components:
       type: object
     TemplatesAvailable:
       properties:
+        account:
+          description: The driver of the account that its checks take from the node's credentials. That for redis is optional.
+          type: string
         defaults:
           additionalProperties:
             type: string
@@ -11916,7 +12165,7 @@ components:
         description:
           type: string
         discover:
-          description: Discovery proposes the template for hosts with all these traits, such as snmp or port-6379. no- negates one.
+          description: Discovery proposes the template for hosts with all these traits, such as snmp, port-6379 or runs-nginx. no- negates one, and | separates alternatives.
           items:
             type: string
           type:
@@ -11924,6 +12173,9 @@ components:
             - "null"
         down:
           description: The monitor whose critical alert withholds the node's other alerts, or agent-connection.
+          type: string
+        grant:
+          description: The statements that create the account of its checks, with {{user}}, {{password}} and {{host}}.
           type: string
         monitors:
           description: Without on. Their values are the parameters' defaults.
@@ -11992,6 +12244,9 @@ components:
           description: Consecutive bad results before an alert is raised or gets worse. Default 1.
           format: int64
           type: integer
+        containers:
+          $ref: "#/components/schemas/MonitoringContainers"
+          description: Checks the containers of Docker or Podman.
         cpu:
           $ref: "#/components/schemas/MonitoringNoOptions"
           description: Measures CPU use.
@@ -12014,7 +12269,7 @@ components:
           $ref: "#/components/schemas/MonitoringEventLog"
           description: Reads a Windows event log.
         every:
-          description: 1s to 24h. Default 1m; 1s for log files.
+          description: 1s to 24h. Default 1m; 1s for log files, and 10s for the journal.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -12042,7 +12297,7 @@ components:
           type: string
         log:
           $ref: "#/components/schemas/MonitoringLog"
-          description: Reads log files.
+          description: Reads log files, or the systemd journal.
         memory:
           $ref: "#/components/schemas/MonitoringNoOptions"
           description: Measures memory use.
@@ -12089,6 +12344,9 @@ components:
         raid:
           $ref: "#/components/schemas/MonitoringNoOptions"
           description: Checks software RAID arrays and ZFS pools.
+        redis:
+          $ref: "#/components/schemas/MonitoringRedis"
+          description: Reads the state of Redis or Valkey.
         runbook:
           description: What to do, or a link to it. Messages show it.
           type: string
@@ -12129,6 +12387,9 @@ components:
           x-pattern-description: a duration like 500ms, 30s or 10m
           type: string
           x-futago-format: duration
+        unit:
+          description: The systemd unit of the service that the node's own agent checks. Its failure becomes part of this monitor's alert.
+          type: string
         uses:
           description: The values and pauses of single nodes.
           items:
@@ -12137,9 +12398,9 @@ components:
             - array
             - "null"
         via:
-          description: "The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."
+          description: "The node, or one of the scope, whose agent runs the check; _agent for each node's own agent; or _leader. Default for network checks: the via of the monitored node."
           maxLength: 64
-          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$|^_leader$|^_agent$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
           type: string
         windows_counter:
@@ -12243,7 +12504,7 @@ components:
           description: Free text for people.
           type: string
         discover:
-          description: Discovery proposes the template for hosts with all these traits, such as snmp or port-6379. no- negates one.
+          description: Discovery proposes the template for hosts with all these traits, such as snmp, port-6379 or runs-nginx. no- negates one, and | separates alternatives.
           items:
             type: string
           type:
@@ -12251,6 +12512,9 @@ components:
             - "null"
         down:
           description: The monitor whose critical alert withholds the node's other alerts, or agent-connection.
+          type: string
+        grant:
+          description: The statements that create the account of its checks, with {{user}}, {{password}} and {{host}}.
           type: string
         monitors:
           description: Without on. Their values are the parameters' defaults.
@@ -12279,6 +12543,9 @@ components:
     TemplatesTemplateIntent:
       additionalProperties: false
       properties:
+        account:
+          $ref: "#/components/schemas/MonitoringLogin"
+          description: The database account of the template's checks. It is stored as a credential of each named node or scope.
         action:
           description: "What to do for the named nodes. Default: set."
           enum:
@@ -12305,6 +12572,9 @@ components:
           type:
             - array
             - "null"
+        offer:
+          description: Take the values that are not given from each node's offer. Without it, that is done only for a service which listens only on localhost.
+          type: boolean
         replace:
           description: Replace all values of a node, or rewrite the monitors of a scope.
           type: boolean
@@ -17570,7 +17840,7 @@ paths:
       x-futago-permission: credentials:write
       x-futago-role: operator
     put:
-      description: A credential is a sealed SNMP community, or a user for SNMP, SQL, WinRM or SSH, that nodes, scopes and discoveries name. Requires the role operator.
+      description: A credential is a sealed SNMP community, or a user for SNMP, SQL, Redis, WinRM or SSH, that nodes, scopes and discoveries name. Requires the role operator.
       operationId: put-credential
       parameters:
         - description: Change only the object with this ETag.
@@ -28688,6 +28958,129 @@ paths:
         - repository
       x-futago-permission: nodes:write
       x-futago-role: operator
+  /api/v1/offer-dismissals:
+    post:
+      description: It stays dismissed, also if the service is restarted or the node is rewritten. Requires the role operator.
+      operationId: dismiss-offer
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DiscoveryOfferDismissal"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DiscoveryOfferDismissal"
+          description: OK
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Dismiss a node's offer, or undo that
+      tags:
+        - monitoring
+      x-futago-permission: monitors:write
+      x-futago-role: operator
+  /api/v1/offers:
+    get:
+      description: The node's agent is asked now. To accept an offer, POST its template and values to /api/v1/template-uses. Requires the role viewer.
+      operationId: list-offers
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - explode: false
+          in: query
+          name: node
+          required: true
+          schema:
+            maxLength: 512
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DiscoveryNodeOffers"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: List a host's services with the templates that suit them
+      tags:
+        - monitoring
+      x-futago-permission: monitors:read
+      x-futago-role: viewer
   /api/v1/oidc-providers:
     get:
       description: Sorted by name. Requires the role viewer.

@@ -14,6 +14,8 @@ type shippedQuery struct {
 	metric, measure string
 	// noData names the advice for a result without that metric.
 	noData string
+	// exceeded and failed name the advice for the threshold, if that has another name, and for a row that fails.
+	exceeded, failed string
 }
 
 // shippedQueries are by the name of the monitor, which also names the advice for its threshold.
@@ -25,6 +27,11 @@ var shippedQueries = map[string]shippedQuery{
 	"mariadb-connections":     {metric: "used_percent", measure: "connections"},
 	"mariadb-transactions":    {metric: "oldest_seconds", measure: "oldest-transaction"},
 	"mariadb-databases":       {noData: "mariadb-hidden"},
+	"mariadb-replication":     {metric: "lag_seconds", measure: "replication-lag", exceeded: "replica-lag", failed: "replica-stopped"},
+	"mysql-connections":       {metric: "used_percent", measure: "connections", exceeded: "mariadb-connections"},
+	"mysql-transactions":      {metric: "oldest_seconds", measure: "oldest-transaction", exceeded: "mariadb-transactions"},
+	"mysql-databases":         {noData: "mariadb-hidden"},
+	"mysql-replication":       {metric: "lag_seconds", measure: "replication-lag", exceeded: "replica-lag", failed: "replica-stopped"},
 }
 
 // shippedQuery is empty for any other monitor.
@@ -74,6 +81,8 @@ func (m *Monitor) Advice(p Problem) *futago.Fact {
 	}
 	breach := fact.Find(p.Fact, alertfact.Breaches...)
 	switch {
+	case fact.Find(p.Fact, alertfact.SignInRejected, alertfact.PasswordNeeded, alertfact.OnlyOnLocalhost, alertfact.NoContainerRuntime) != nil: // it has its own
+		return nil
 	case p.NoData:
 		return alertfact.Advice(m.shippedQuery().noData)
 	case breach != nil:
@@ -88,7 +97,7 @@ func (m *Monitor) thresholdAdvice(metric string) string {
 	resource := m.resource()
 	switch {
 	case m.SQL != nil && metric == m.shippedQuery().metric:
-		return m.shippedName()
+		return cmp.Or(m.shippedQuery().exceeded, m.shippedName())
 	case !m.Type().defines(metric):
 		return ""
 	case metric == "certificate_days":
@@ -99,6 +108,8 @@ func (m *Monitor) thresholdAdvice(metric string) string {
 		return "link-errors"
 	case m.Ping != nil:
 		return "packet-loss"
+	case m.Redis != nil && metric == "used_percent":
+		return "redis-memory"
 	case m.HTTP != nil && metric == "latency_ms":
 		return "slow-server"
 	case m.CPU != nil, m.Memory != nil, m.Disk != nil:
@@ -128,8 +139,16 @@ func (m *Monitor) failureAdvice(p Problem) string {
 		return "port-down"
 	case m.HTTP != nil:
 		return "web-down"
-	case m.SQL != nil && !ofItem:
+	case (m.SQL != nil || m.Redis != nil) && !ofItem:
 		return "database-down"
+	case m.SQL != nil:
+		return m.shippedQuery().failed
+	case m.Redis != nil:
+		return "redis-" + p.Key
+	case m.Containers != nil && ofItem:
+		return "container"
+	case m.Containers != nil:
+		return "container-runtime"
 	case m.SNMP != nil && !ofItem:
 		return "snmp-down"
 	case m.WindowsResource != nil:

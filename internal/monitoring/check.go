@@ -45,6 +45,9 @@ type Check struct {
 	RAID          *NoOptions `json:"raid,omitzero" since:"7"`
 	Bonds         *NoOptions `json:"bonds,omitzero" since:"7"`
 	NetworkMounts *NoOptions `json:"network_mounts,omitzero" since:"7"`
+
+	Redis      *Redis      `json:"redis,omitzero" since:"7"`
+	Containers *Containers `json:"containers,omitzero" since:"7"`
 }
 
 // NoOptions is a check that needs no settings.
@@ -84,6 +87,7 @@ func (c *Check) types() (list []Type) {
 		add(true, "snmp", snmpMetrics[c.SNMP.Table])
 	}
 	add(c.SQL != nil, "sql", "")
+	add(c.Redis != nil, "redis", "latency_ms used_percent memory_bytes clients")
 	add(c.Samba != nil, "samba", "latency_ms")
 	add(c.NFS != nil, "nfs", "latency_ms")
 	add(c.Prometheus != nil, "prometheus", "value")
@@ -113,6 +117,7 @@ func (c *Check) types() (list []Type) {
 	add(c.RAID != nil, "raid", "missing")
 	add(c.Bonds != nil, "bonds", "up")
 	add(c.NetworkMounts != nil, "network_mounts", "latency_ms")
+	add(c.Containers != nil, "containers", "containers cpu_percent memory_bytes")
 	return list
 }
 
@@ -130,6 +135,10 @@ func (c *Check) validate() error {
 		return c.SNMP.validate()
 	case c.SQL != nil:
 		return c.SQL.validate()
+	case c.Redis != nil:
+		return c.Redis.validate()
+	case c.Containers != nil && c.Containers.Socket != "":
+		return validatePath("socket", c.Containers.Socket)
 	case c.Samba != nil:
 		return require(c.Samba.Share != "", "share: is required")
 	case c.NFS != nil:

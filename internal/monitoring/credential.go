@@ -19,6 +19,7 @@ type Credential struct {
 	Description string           `json:"description,omitempty"`
 	SNMP        *SNMPCredential  `json:"snmp,omitempty" doc:"For nodes that have no community or user of their own."`
 	SQL         *SQLCredential   `json:"sql,omitempty" doc:"For SQL checks that name no user."`
+	Redis       *RedisCredential `json:"redis,omitzero" since:"7" doc:"For Redis checks that have no password."`
 	WinRM       *WinRMCredential `json:"winrm,omitempty" doc:"For nodes that have no user of their own."`
 	SSH         *SSHCredential   `json:"ssh,omitempty" doc:"For nodes that have no user of their own."`
 }
@@ -49,11 +50,20 @@ type SQLCredential struct {
 	Password resource.Secret `json:"password,omitempty"`
 }
 
+// RedisCredential signs in to Redis or Valkey.
+type RedisCredential struct {
+	User     string          `json:"user,omitempty" doc:"Default: the server's default user."`
+	Password resource.Secret `json:"password"`
+}
+
+// RedisAccount stands for Redis where the other databases have their drivers.
+const RedisAccount = "redis"
+
 // Credentials declares the kind.
 var Credentials = resource.Declare(resource.Declaration[Credential]{
 	Info: resource.Info{
 		Name: "credential", Plural: "credentials", Class: "credential", Write: futago.RoleOperator, Limit: 1000, Since: clusterversion.V3,
-		Doc:     "A credential is a sealed SNMP community, or a user for SNMP, SQL, WinRM or SSH, that nodes, scopes and discoveries name.",
+		Doc:     "A credential is a sealed SNMP community, or a user for SNMP, SQL, Redis, WinRM or SSH, that nodes, scopes and discoveries name.",
 		Example: "name: campus\nsnmp: {community: s3cret}",
 	},
 	Validate: (*Credential).validate,
@@ -65,6 +75,9 @@ var Credentials = resource.Declare(resource.Declaration[Credential]{
 		}
 		if c.SQL != nil {
 			uses = append(uses, cmp.Or(c.SQL.Driver, "SQL")+" as "+c.SQL.User)
+		}
+		if c.Redis != nil {
+			uses = append(uses, "Redis as "+cmp.Or(c.Redis.User, "default"))
 		}
 		if c.WinRM != nil {
 			uses = append(uses, "WinRM as "+c.WinRM.User)
@@ -87,11 +100,14 @@ func (c *Credential) validate() error {
 			return err
 		}
 	}
+	if r := c.Redis; r != nil && (r.Password == "" || max(len(r.User), len(r.Password)) > maxBytes) {
+		return invalidf("redis: needs a password, and it and the user have at most 255 bytes")
+	}
 	if s := c.SQL; s != nil {
 		return cmp.Or(require(s.User != "", "sql.user: is required"), oneOf("sql.driver", s.Driver, "postgres", "mysql", "sqlserver"),
 			require(max(len(s.User), len(s.Password)) <= maxBytes, "sql: user or password is longer than 255 bytes"))
 	}
-	return require(c.SNMP != nil || c.WinRM != nil || c.SSH != nil, "a credential needs snmp, sql, winrm or ssh")
+	return require(c.SNMP != nil || c.WinRM != nil || c.SSH != nil || c.Redis != nil, "a credential needs snmp, sql, redis, winrm or ssh")
 }
 
 // Access returns the settings with their secrets as they are, sealed or not.
@@ -138,7 +154,37 @@ func CredentialsOf(nodes *repository.Index, n *futago.Node) []string {
 
 // UsesCredential reports whether the check can take a node's credential.
 func (c *Check) UsesCredential() bool {
-	return c.SNMP != nil || c.UsesWinRM() || c.SQL != nil && c.SQL.User == "" && c.SQL.Host == ""
+	return c.SNMP != nil || c.UsesWinRM() || c.Account() != ""
+}
+
+// Account returns the driver of the database account that the check takes from its node's credentials, or "".
+func (c *Check) Account() string {
+	switch {
+	case c.SQL != nil && c.SQL.User == "" && c.SQL.Host == "":
+		return c.SQL.Driver
+	case c.Redis != nil && c.Redis.Password == "" && c.Redis.Host == "":
+		return RedisAccount
+	}
+	return ""
+}
+
+// Login returns the credential's account for a driver, or nil. Its password is sealed if the credential's is.
+func (c *Credential) Login(driver string) *Login {
+	switch {
+	case driver == RedisAccount && c.Redis != nil:
+		return &Login{c.Redis.User, c.Redis.Password}
+	case driver != RedisAccount && driver != "" && c.SQL != nil && cmp.Or(c.SQL.Driver, driver) == driver:
+		return &Login{c.SQL.User, c.SQL.Password}
+	}
+	return nil
+}
+
+// NewCredential returns a credential with one account for a driver.
+func NewCredential(name, driver string, l Login) Credential {
+	if driver == RedisAccount {
+		return Credential{Name: name, Redis: &RedisCredential{l.User, l.Password}}
+	}
+	return Credential{Name: name, SQL: &SQLCredential{driver, l.User, l.Password}}
 }
 
 // HasOwnSNMP reports whether a node has a community or user, which precedes any credential.
@@ -158,7 +204,7 @@ func (set CredentialSet) For(c *Check, n *futago.Node, names []string) (found *C
 		switch k := set[name]; {
 		case k == nil:
 			return nil, invalidf("credential %q of node %s does not exist; see futago credential set --help", name, n.ID)
-		case c.SNMP != nil && k.SNMP != nil, c.UsesWinRM() && k.suitsWinRM(n), c.SQL != nil && k.SQL != nil && cmp.Or(k.SQL.Driver, c.SQL.Driver) == c.SQL.Driver:
+		case c.SNMP != nil && k.SNMP != nil, c.UsesWinRM() && k.suitsWinRM(n), k.Login(c.Account()) != nil:
 			return k, nil
 		}
 	}
@@ -189,16 +235,43 @@ func (c *Credential) OnNode(n *futago.Node) *futago.Node {
 	return &with
 }
 
-// SignIn gives an SQL check the credential's user and opened password. A nil credential changes nothing.
+// SignIn gives a check of a database the credential's user and opened password. A nil credential changes nothing.
 func (c *Credential) SignIn(check *Check, keys resource.Keys) error {
-	if c == nil || check.SQL == nil {
+	if c == nil {
 		return nil
 	}
-	login := *c.SQL
-	if err := resource.Open(&login, keys); err != nil {
+	login := c.Login(check.Account())
+	if login == nil {
+		return nil
+	}
+	if err := resource.Open(login, keys); err != nil {
 		return fmt.Errorf("credential %s: %w", c.Name, err)
 	}
-	check.SQL = new(*check.SQL)
-	check.SQL.Login = Login{login.User, login.Password}
+	if check.SQL != nil {
+		check.SQL = new(*check.SQL)
+		check.SQL.Login = *login
+	} else {
+		check.Redis = new(*check.Redis)
+		check.Redis.Login = *login
+	}
 	return nil
+}
+
+// AccountOf returns the first of some credentials that has an account for a driver, or nil.
+func (set CredentialSet) AccountOf(driver string, names []string) *Credential {
+	for _, name := range names {
+		if k := set[name]; k != nil && k.Login(driver) != nil {
+			return k
+		}
+	}
+	return nil
+}
+
+// NewCredentialSet indexes credentials by name.
+func NewCredentialSet(list []Credential) CredentialSet {
+	set := CredentialSet{}
+	for i := range list {
+		set[list[i].Name] = &list[i]
+	}
+	return set
 }

@@ -16,14 +16,31 @@ import (
 
 // A path names one value of a monitor, such as http.contains or thresholds.latency_ms.warning.
 
-func fieldOf(t reflect.Type, name string) reflect.Type {
+// fieldOf returns a field without a type if there is none of that name.
+func fieldOf(t reflect.Type, name string) reflect.StructField {
 	for _, f := range reflect.VisibleFields(t) {
 		key, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		if key == name && key != "" {
-			return f.Type
+			return f
 		}
 	}
-	return nil
+	return reflect.StructField{}
+}
+
+// versionsOf returns the tags since of the fields on a path.
+func versionsOf(path string) (tags []string) {
+	t := reflect.TypeFor[Monitor]()
+	for step := range strings.SplitSeq(path, ".") {
+		if t == nil || t.Kind() != reflect.Struct {
+			break
+		}
+		f := fieldOf(t, step)
+		tags, t = append(tags, f.Tag.Get("since")), f.Type
+		if t != nil && t.Kind() == reflect.Pointer {
+			t = t.Elem()
+		}
+	}
+	return tags
 }
 
 // Settable refuses a path that does not lead to a single value of this monitor, or leads to a secret.
@@ -32,7 +49,7 @@ func (m *Monitor) Settable(path string) error {
 		return err
 	}
 	first, _, _ := strings.Cut(path, ".")
-	if fieldOf(reflect.TypeFor[Check](), first) != nil && first != m.Type().Name {
+	if fieldOf(reflect.TypeFor[Check](), first).Type != nil && first != m.Type().Name {
 		return fmt.Errorf("monitor %s is not a %s check", m.Name, first)
 	}
 	return nil
@@ -46,7 +63,7 @@ func typeAt(path string) (reflect.Type, error) {
 	for step := range strings.SplitSeq(path, ".") {
 		switch t.Kind() {
 		case reflect.Struct:
-			t = fieldOf(t, step)
+			t = fieldOf(t, step).Type
 		case reflect.Map:
 			t = t.Elem()
 		default:

@@ -65,8 +65,8 @@ func (c *Check) WatchesHost() bool {
 	return c.System != nil || c.SystemdUnits != nil || c.RAID != nil || c.Bonds != nil || c.NetworkMounts != nil
 }
 
-// failurePriority is that of a failed check or item.
-func (m *Monitor) failurePriority() alert.Priority {
+// FailurePriority is that of a failed check or item.
+func (m *Monitor) FailurePriority() alert.Priority {
 	if m.WatchesHost() && m.RAID == nil {
 		return cmp.Or(m.Failure, alert.Warning)
 	}

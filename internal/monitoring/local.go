@@ -3,7 +3,6 @@ package monitoring
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
@@ -29,23 +28,9 @@ type Systemd struct {
 	Unit string `json:"unit" vars:"text"`
 }
 
-// Log turns the new lines of files into events.
-type Log struct {
-	Path     string  `json:"path" vars:"text" doc:"The file name may contain * and ?."`
-	Encoding string  `json:"encoding,omitempty" doc:"utf-8 (default), shift_jis, euc-jp or iso-8859-1."`
-	Start    Pattern `json:"start,omitempty" doc:"Matches the first line of a multi-line record."`
-	Match    Pattern `json:"match,omitempty" doc:"Only records that match are sent."`
-	Ignore   Pattern `json:"ignore,omitempty" doc:"Records that match are not sent."`
-	// FromStart applies to the files that exist when the monitor is created.
-	FromStart bool `json:"from_start,omitempty" doc:"Also read what the files already contain."`
-}
-
-func (l *Log) validate() error {
-	dir := l.Path[:strings.LastIndexAny(l.Path, `/\`)+1]
-	return cmp.Or(validatePath("path", l.Path), require(!strings.ContainsAny(dir, "*?"), "path: only the file name may contain wildcards"),
-		require(!strings.HasPrefix(strings.ToLower(l.Encoding), "utf-16"), "encoding: leave it out, because UTF-16 is recognised automatically"),
-		oneOf("encoding", l.Encoding, "utf-8", "shift_jis", "euc-jp", "iso-8859-1"),
-		l.Start.validate("start"), l.Match.validate("match"), l.Ignore.validate("ignore"))
+// Containers checks the containers of Docker or Podman.
+type Containers struct {
+	Socket string `json:"socket,omitempty" vars:"text" doc:"The socket of the runtime's API. Default: that of Docker, or else that of Podman."`
 }
 
 // Command runs a program without a shell.

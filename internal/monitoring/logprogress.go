@@ -2,7 +2,6 @@ package monitoring
 
 import (
 	"encoding/json"
-	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
@@ -28,10 +27,8 @@ type LogReader struct {
 	Epoch uint64 `json:"epoch"`
 }
 
-// Key identifies the position of a check. It stays the same through any edit but that of the directory.
-func (l *Log) Key() string {
-	return resource.Revision([]byte(l.Path[:strings.LastIndexAny(l.Path, `/\`)+1]))
-}
+// Key identifies the position of a check. It stays the same through any edit but that of the directory. The journal has none.
+func (l *Log) Key() string { return resource.Revision([]byte(l.directory())) }
 
 // LogClaim asks for a position, and names the epoch of the agent's own copy.
 type LogClaim struct {
@@ -52,8 +49,10 @@ type LogPart struct {
 	Value json.RawMessage `json:"value,omitempty"`
 }
 
-// LogGap is what a node's new host left unread.
+// LogGap is what a node's new host left unread, or what the journal has deleted before it was read.
 type LogGap struct {
 	File  string `json:"file"`
 	Bytes int64  `json:"bytes"`
+	// Rotated says that the journal no longer has the position.
+	Rotated bool `json:"rotated,omitempty"`
 }

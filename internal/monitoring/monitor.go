@@ -37,9 +37,10 @@ type Monitor struct {
 	Description string            `json:"description,omitempty"`
 	Runbook     string            `json:"runbook,omitzero" since:"3" doc:"What to do, or a link to it. Messages show it."`
 	On          futago.FacilityID `json:"on" doc:"A node or scope."`
-	Via         futago.FacilityID `json:"via,omitzero" since:"3" doc:"The node, or one of the scope, whose agent runs the check; or _leader. Default for network checks: the via of the monitored node."`
+	Via         futago.FacilityID `json:"via,omitzero" since:"3" doc:"The node, or one of the scope, whose agent runs the check; _agent for each node's own agent; or _leader. Default for network checks: the via of the monitored node."`
+	Unit        string            `json:"unit,omitzero" since:"7" doc:"The systemd unit of the service that the node's own agent checks. Its failure becomes part of this monitor's alert."`
 	Disabled    bool              `json:"disabled,omitempty" doc:"Only jobs and tests run a disabled monitor."`
-	Every       futago.Duration   `json:"every,omitempty" doc:"1s to 24h. Default 1m; 1s for log files."`
+	Every       futago.Duration   `json:"every,omitempty" doc:"1s to 24h. Default 1m; 1s for log files, and 10s for the journal."`
 	Timeout     futago.Duration   `json:"timeout,omitempty" doc:"At most 5m. Default 10s."`
 	Calendar    string            `json:"calendar,omitempty" doc:"Checks run only while this calendar operates."`
 	Confirm     int               `json:"confirm,omitempty" doc:"Consecutive bad results before an alert is raised or gets worse. Default 1."`
@@ -65,6 +66,9 @@ type Override struct {
 
 // Interval returns Every or its default.
 func (m *Monitor) Interval() time.Duration {
+	if m.Log.ReadsJournal() {
+		return cmp.Or(m.Every.D(), journalInterval)
+	}
 	if m.Log != nil {
 		return cmp.Or(m.Every.D(), time.Second)
 	}
@@ -117,7 +121,7 @@ func (m *Monitor) Validate() error {
 			return fmt.Errorf("overrides[%d].%w", i, asInvalid(err))
 		}
 	}
-	return cmp.Or(m.validateVia(t), m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics), m.validateRule(), m.validateUses())
+	return cmp.Or(m.validateVia(t), m.validateUnit(), m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics), m.validateRule(), m.validateUses())
 }
 
 // Monitors declares monitors. They can run commands on agents.
@@ -130,7 +134,7 @@ var Monitors = resource.Declare(resource.Declaration[Monitor]{
 	Infer:       (*Monitor).infer,
 	Validate:    (*Monitor).Validate,
 	Complete:    func(next, old *Monitor, _ string) { next.From = origin.Settle(next.Name, next.From, old.From) },
-	Warn:        func(m *Monitor) string { return cmp.Or(m.Command.warning(), m.swappedLimits()) },
+	Warn:        func(m *Monitor) string { return cmp.Or(m.Command.warning(), m.TCP.warning(), m.swappedLimits()) },
 	Estimate:    (*Monitor).estimate,
 	Patterns:    (*Monitor).patternsOfUses,
 	FixedTarget: (*Monitor).fixedTarget,

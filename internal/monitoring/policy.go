@@ -150,7 +150,7 @@ func (p *Policy) judgeOutcome(item Item, used bool) Verdict {
 	case o == NoData || o == Pending:
 		v.Priority, v.NoData, v.Message = alert.Unknown, true, cmp.Or(v.Message, "waiting for the next sample")
 	case o == Failed, o == Absent && !p.allowsZero(item), o == Down && used:
-		v.Priority = p.failurePriority()
+		v.Priority = p.FailurePriority()
 	case o == Down:
 		v.Message, v.Fact = "not in use, and not monitored until it is: "+v.Message, nil
 	case o == Degraded:
@@ -212,7 +212,7 @@ func (p *Policy) optional(metric string, all Thresholds) bool {
 	switch {
 	case len(p.Kind.Metrics) == 0:
 		return false
-	case p.WatchesHost(): // only some of its items have values
+	case p.WatchesHost(), p.Containers != nil, p.Redis != nil: // only some of its items have values
 		return true
 	case metric == "certificate_days": // one monitor may cover http:// and https:// sites
 		return p.HTTP != nil && len(all) > 1

@@ -68,6 +68,12 @@ type Assignment struct {
 	Walk json.RawMessage `json:"walk,omitempty"`
 	// Sweep is a sweep.Request, likewise.
 	Sweep json.RawMessage `json:"sweep,omitempty"`
+	// Survey asks for the host's [Found] instead of a check.
+	Survey bool `json:"survey,omitempty"`
+	// Unit is [Monitor.Unit].
+	Unit string `json:"unit,omitempty"`
+	// Retry says that an operator's test signs in although a rejected password rests.
+	Retry bool `json:"retry,omitempty"`
 }
 
 // Report carries the oldest entries of an agent's outbox, or the reply to a request.
@@ -94,7 +100,7 @@ type Entry struct {
 	Line     *Line             `json:"line,omitempty"`
 	// Incidents accompany the result of a system check.
 	Incidents []Incident `json:"incidents,omitempty"`
-	// Page is the device.WalkPage or sweep.Reply that an assignment asked for.
+	// Page is the device.WalkPage, sweep.Reply or [Found] that an assignment asked for.
 	Page json.RawMessage `json:"page,omitempty"`
 	// Bookmark is the position in a relayed event log after the preceding lines.
 	Bookmark json.RawMessage `json:"bookmark,omitempty"`
@@ -113,6 +119,9 @@ type Line struct {
 	Truncated bool   `json:"truncated,omitempty"`
 	// Level is that of a Windows event.
 	Level int `json:"level,omitempty"`
+	// Severity and At are those of a journal's record, whose File is its unit. At becomes the time of the entry.
+	Severity string    `json:"severity,omitempty"`
+	At       time.Time `json:"-"`
 }
 
 // Presence is what the leader knows about a node's agent.
@@ -128,6 +137,8 @@ type Presence struct {
 	ChecksFiles bool
 	// WatchesHost says that it is connected, and knows the checks of [Check.WatchesHost].
 	WatchesHost bool
+	// Surveys says that it is connected, lists its host's services, and reads the journal and containers.
+	Surveys bool
 	// Expected says that the leader is too new to miss an agent.
 	Expected bool
 	// Without an agent, Mismatch says why a connected one that resembles the node does not serve it,

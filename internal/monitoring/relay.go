@@ -33,7 +33,7 @@ func ViaOf(nodes *repository.Index, n *futago.Node) futago.FacilityID {
 }
 
 func relayOrNone(via futago.FacilityID) futago.FacilityID {
-	if via == relayid.Leader {
+	if via == relayid.Leader || via == relayid.Agent {
 		return ""
 	}
 	return via
@@ -63,14 +63,18 @@ func (c *Check) onLeader() bool {
 
 func (m *Monitor) validateVia(t Type) error {
 	switch {
+	case m.Socket() != "" && m.Via != relayid.Agent:
+		return invalidf("via: must be %s for a check through a socket", relayid.Agent)
 	case m.Via == "":
 		return nil
-	case !relayid.Valid(m.Via):
-		return invalidf("via: must name a node or a scope of nodes, or be %s", relayid.Leader)
+	case !relayid.Valid(m.Via) && m.Via != relayid.Agent:
+		return invalidf("via: must name a node or a scope of nodes, or be %s or %s", relayid.Agent, relayid.Leader)
 	case m.Scrape != nil && m.onLeader():
 		return invalidf("via: a scrape with targets always runs on the leader")
 	case m.onLeader():
 		return invalidf("via: a check of type %s always runs on the leader", t.Name)
+	case m.Via == relayid.Agent:
+		return require(!m.UsesWinRM(), "via: a Windows agent runs this check by itself if the node has no WinRM account")
 	case m.Command != nil:
 		return require(m.Via != relayid.Leader, "via: the leader runs no commands; name a node that has an agent")
 	}
@@ -89,6 +93,8 @@ type Target struct {
 	Secrets map[string]resource.Secret `json:"secrets,omitempty"`
 	// CheckBytes is the size of the check in JSON. See [Assignment.Understood].
 	CheckBytes int `json:"check_bytes"`
+	// Local says that the node is the agent's own.
+	Local bool `json:"local,omitempty"`
 }
 
 // NewTarget selects the variables and credentials that a check uses. Its other variables are filled in.

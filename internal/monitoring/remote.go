@@ -13,6 +13,8 @@ import (
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/host/legacytls"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
@@ -96,13 +98,28 @@ type TCP struct {
 	TLS      bool    `json:"tls,omitempty"`
 	StartTLS string  `json:"starttls,omitzero" since:"3" doc:"Upgrade to TLS as this protocol does: smtp, lmtp, imap, pop3, ftp, nntp, sieve, ldap or postgres."`
 	SSH      bool    `json:"ssh,omitzero" since:"4" doc:"The server must greet as SSH does. On port 22, it must have the host key that the node had."`
+	MySQL    bool    `json:"mysql,omitzero" since:"7" doc:"The server must greet as MariaDB or MySQL does. The check ends the handshake so that the server does not block it. On port 3306, it always does the latter."`
 	Trust
 }
 
 func (t *TCP) validateStartTLS() error {
 	return cmp.Or(oneOf("starttls", t.StartTLS, "smtp", "lmtp", "imap", "pop3", "ftp", "nntp", "sieve", "ldap", "postgres"),
 		require(!t.SSH || (t.Host+t.Send+t.StartTLS == "" && t.Banner == "" && !t.TLS), "ssh: cannot be combined with host, send, banner, tls or starttls"),
+		require(!t.MySQL || t.onlyListens(), "mysql: cannot be combined with send, ssh, tls or starttls"),
 		require(t.StartTLS == "" || !t.TLS, "starttls: cannot be combined with tls, which encrypts from the start"))
+}
+
+// onlyListens reports whether the check sends nothing of its own.
+func (t *TCP) onlyListens() bool { return t.Send == "" && t.StartTLS == "" && !t.TLS && !t.SSH }
+
+// ExpectsMySQL reports whether the check ends the handshake of a MariaDB or MySQL that greets it.
+func (t *TCP) ExpectsMySQL() bool { return t.MySQL || t.Port == MySQLPort && t.onlyListens() }
+
+func (t *TCP) warning() string {
+	if t == nil || t.Port != MySQLPort || t.onlyListens() {
+		return ""
+	}
+	return fact.Text(inputfact.PortCheckBlocks.New())
 }
 
 // DNS queries a name server.
@@ -265,6 +282,7 @@ func (s SNMP) validate() error {
 type SQL struct {
 	Driver string `json:"driver" doc:"postgres, mysql or sqlserver."`
 	Endpoint
+	Socket   string `json:"socket,omitzero" since:"7" vars:"text" doc:"With via: _agent, the path of a Unix socket to use instead of the port."`
 	Database string `json:"database,omitempty" vars:"text"`
 	Login
 	TLS bool `json:"tls,omitempty"`
@@ -274,7 +292,15 @@ type SQL struct {
 	Key        string   `json:"key,omitempty" doc:"The column that names each row. Without it, the query must return one row."`
 	FirstValue bool     `json:"first_value,omitzero" since:"3" doc:"Use only the first column of the first row, as the metric value."`
 	Expect     Pattern  `json:"expect,omitempty" doc:"Must match the last column."`
+
+	Metrics map[string]string  `json:"metrics,omitzero" since:"7" doc:"Only these columns are metrics, by metric name."`
+	Require map[string]Pattern `json:"require,omitzero" since:"7" doc:"Patterns that columns must match, by column."`
 }
+
+// MySQLPort is the usual port of MariaDB and MySQL.
+const MySQLPort = 3306
+
+var sqlPorts = map[string]uint16{"postgres": 5432, "mysql": MySQLPort, "sqlserver": 1433}
 
 // MinVersion keeps a check without a user from a leader that knows no credentials.
 func (s *SQL) MinVersion() clusterversion.Version {
@@ -286,11 +312,47 @@ func (s *SQL) MinVersion() clusterversion.Version {
 
 func (s *SQL) validate() error {
 	variables := slices.ContainsFunc(futago.ParseJobText(s.Query), func(p futago.JobText) bool { return isNodeVariable(p.Variable) })
-	return cmp.Or(require(s.Driver != "", "driver: is required"), oneOf("driver", s.Driver, "postgres", "mysql", "sqlserver"),
+	for column, p := range s.Require {
+		if err := p.validate("require." + column); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(validateSocket(s.Socket, s.Host, s.TLS), require(s.Socket == "" || s.Driver != "sqlserver", "socket: needs the driver postgres or mysql"),
+		require(!s.FirstValue || len(s.Metrics)+len(s.Require) == 0, "first_value: cannot be combined with metrics or require"),
+		require(s.Driver != "", "driver: is required"), oneOf("driver", s.Driver, "postgres", "mysql", "sqlserver"),
 		require(!s.FirstValue || s.Key == "", "first_value: cannot be combined with key"),
 		require(s.User != "" || s.Password == "", "user: is required"), require(s.User != "" || s.Host == "", "user: is required with host, because a credential only goes to its node's address"),
 		require(!variables, "query: must not contain variables; pass them in args"),
 		require(s.TLS || s.Trust == Trust{}, "tls: must be true for ca and insecure"), s.Expect.validate("expect"), s.Trust.validate())
+}
+
+func validateSocket(socket, host string, encrypted bool) error {
+	if socket == "" {
+		return nil
+	}
+	return cmp.Or(validatePath("socket", socket), require(host == "" && !encrypted, "socket: cannot be combined with host or tls"))
+}
+
+// Redis reads the state of Redis or Valkey.
+type Redis struct {
+	Endpoint
+	Socket string `json:"socket,omitempty" vars:"text" doc:"With via: _agent, the path of a Unix socket to use instead of the port."`
+	Login
+	TLS bool `json:"tls,omitempty"`
+	Trust
+}
+
+const redisPort = 6379
+
+// The items of a Redis check, besides the server itself.
+const (
+	RedisSaveKey   = "save"
+	RedisMasterKey = "master"
+)
+
+func (r *Redis) validate() error {
+	return cmp.Or(validateSocket(r.Socket, r.Host, r.TLS), require(r.User == "" || r.Password != "", "password: is required with user"),
+		require(r.TLS || r.Trust == Trust{}, "tls: must be true for ca and insecure"), r.Trust.validate())
 }
 
 // Samba connects to an SMB share.

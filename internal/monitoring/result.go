@@ -165,6 +165,8 @@ type Item struct {
 	Busiest []Program `json:"busiest,omitempty"`
 	// Host is set in the only item of a system check.
 	Host *HostFacts `json:"host,omitempty"`
+	// SignIn is set in the only item of a check that has not got a session with its service.
+	SignIn SignInFailure `json:"sign_in,omitempty"`
 
 	// lost says that resolving the item's failure accepts it.
 	lost bool
@@ -210,6 +212,15 @@ func (r Result) Searched(s *compiled.Search) Result {
 func Unknown(message string) Result {
 	return Result{{Outcome: NoData, Message: message, Author: ByFutago}}
 }
+
+// WithoutSession marks a result of one item as that of a check which has not got a session with its service.
+func (r Result) WithoutSession(why SignInFailure) Result {
+	r[0].SignIn = why
+	return r
+}
+
+// FailedWhole reports whether the check has failed before it reached any item.
+func (r Result) FailedWhole() bool { return len(r) == 1 && r[0].Key == "" && r[0].Outcome == Failed }
 
 // complete reports whether the result lists every item that exists.
 func (r Result) complete() bool {

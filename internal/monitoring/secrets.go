@@ -143,6 +143,8 @@ func (m *Monitor) fixedTarget() bool {
 		places = append(places, credential.Origin(m.Scrape.URL)+m.Scrape.Proxy)
 	case m.SQL != nil:
 		places = append(places, m.SQL.Host)
+	case m.Redis != nil:
+		places = append(places, m.Redis.Host)
 	case m.Samba != nil:
 		places = append(places, m.Samba.Host)
 	}

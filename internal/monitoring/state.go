@@ -86,7 +86,7 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) bool {
 		i.last = x.last
 	}
 	i.setProblem(x)
-	if !a.NoData && len(x.exceeded) == 0 && a.Priority == p.failurePriority() && !i.lost && !p.WatchesHost() {
+	if !a.NoData && len(x.exceeded) == 0 && a.Priority == p.FailurePriority() && !i.lost && !p.WatchesHost() {
 		s.measured = true
 		s.failures = max(p.Confirm, 1) // an earlier leader has confirmed it
 	}

@@ -88,9 +88,11 @@ func (m *Monitor) Varies(path string) bool {
 		return first == "thresholds"
 	case path == "http.contains":
 		return true
-	case path == "sql.user" || path == "sql.host":
+	case slices.Contains([]string{"sql.user", "sql.host", "redis.user", "redis.host"}, path), strings.HasPrefix(path, first+".alert."):
 		return false
-	case first == m.Type().Name:
+	case path == "unit":
+		return true
+	case first == m.Type().Name, path == "via":
 		return !m.HasSecrets()
 	}
 	return slices.Contains([]string{"thresholds", "every", "failure", "include", "exclude", "allow_empty"}, first)
@@ -140,7 +142,8 @@ func (m *Monitor) validateUse(u NodeUse) error {
 		if err := m.Settable(path); err != nil {
 			return invalidf("%.100s: %v", path, err)
 		}
-		if !m.Varies(path) {
+		namesRelay := path == "via" && relayOrNone(futago.FacilityID(u.Values[path])) != ""
+		if !m.Varies(path) || namesRelay {
 			return inputfact.FieldIsShared.Error(futago.CodeInvalid, path, u.Node)
 		}
 	}

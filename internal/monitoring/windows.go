@@ -59,6 +59,8 @@ type EventLog struct {
 	Match     Pattern `json:"match,omitempty" doc:"Only records whose text matches."`
 	Ignore    Pattern `json:"ignore,omitempty" doc:"No records whose text matches."`
 	FromStart bool    `json:"from_start,omitempty" doc:"Also read what the log already contains."`
+
+	Alert *LogAlert `json:"alert,omitzero" since:"7" doc:"Raise an alert for the records that this monitor sends."`
 }
 
 var (
@@ -75,5 +77,5 @@ func (l *EventLog) Selects(level, id int) bool {
 func (l *EventLog) validate() error {
 	named := logName.MatchString(l.Name) && utf8.RuneCountInString(l.Name) <= 255
 	return cmp.Or(require(named, "name: must name an event log, such as System"), oneOf("level", l.Level, eventLevels...),
-		l.Match.validate("match"), l.Ignore.validate("ignore"))
+		l.Match.validate("match"), l.Ignore.validate("ignore"), l.Alert.validate())
 }

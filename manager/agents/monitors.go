@@ -48,6 +48,7 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 			Connected: true, Doubt: doubt, Capable: list[0].monitors(), Relays: relays, Since: list[0].since, Polled: list[0].last,
 			ChecksFiles: slices.Contains(list[0].poll.Capabilities, capability.FileCheck),
 			WatchesHost: slices.Contains(list[0].poll.Capabilities, capability.HostFaults),
+			Surveys:     slices.Contains(list[0].poll.Capabilities, capability.Services),
 		}
 	}
 	gone := l.absences[node]

@@ -8,7 +8,9 @@ import (
 // An edit of the file name pattern is handled like a move: the agent inherits the replicated position.
 
 // covers reports whether a file is a current or rotated one of a path.
-func covers(path, name string) bool { return roleOf(filepath.Base(path), name, nil) != renamed }
+func covers(path, name string) bool {
+	return roleOf(filepath.Base(path), filepath.Base(name), nil) != renamed
+}
 
 // narrowed returns an inherited state without the files that an edit has excluded. If none is left, the monitor starts over.
 func (s *State) narrowed(path string) State {

@@ -1,4 +1,4 @@
-// Package logtail reads new records from log files, across rotations and restarts. It keeps
+// Package logtail reads new records from log files or the systemd journal, across rotations and restarts. It keeps
 // no file open: all its state is a value that the caller commits together with the records.
 package logtail
 
@@ -48,6 +48,8 @@ type State struct {
 	Elsewhere []Cursor `json:"elsewhere,omitempty"`
 	// Inherits says that this host has seen no file since it took the position over.
 	Inherits bool `json:"inherits,omitempty"`
+	// Journal is the cursor in the systemd journal, which a monitor has instead of files.
+	Journal string `json:"journal,omitempty"`
 }
 
 // Reader reads the files of one monitor.
@@ -58,12 +60,14 @@ type Reader struct {
 	log                  *monitoring.Log
 	encoding             encoding.Encoding
 	start, match, ignore *compiled.Pattern
+	// unitFound says that the host has had the journal's unit.
+	unitFound bool
 }
 
 // New returns the reader of a valid check.
 func New(l *monitoring.Log) *Reader {
 	encodings := map[string]encoding.Encoding{"shift_jis": japanese.ShiftJIS, "euc-jp": japanese.EUCJP, "iso-8859-1": charmap.Windows1252}
-	return &Reader{"", l, encodings[l.Encoding], l.Start.Regexp(), l.Match.Regexp(), l.Ignore.Regexp()}
+	return &Reader{log: l, encoding: encodings[l.Encoding], start: l.Start.Regexp(), match: l.Match.Regexp(), ignore: l.Ignore.Regexp()}
 }
 
 // Batch is the outcome of one call.
@@ -76,6 +80,8 @@ type Batch struct {
 	More bool
 	// Skipped counts the unread bytes of files that the previous host did not have.
 	Skipped int64
+	// Rotated says that the journal may have deleted unread records.
+	Rotated bool
 
 	cost  int
 	moved map[string]bool // the keys of the cursors that have passed Lines
@@ -87,6 +93,9 @@ func (b *Batch) full() bool { return len(b.Lines) >= maxRecords || b.cost >= max
 // error, because one unreadable file must not hold up the others. Once ctx has ended, patterns
 // stop, and the next call continues with the record that they had reached.
 func (r *Reader) Read(ctx context.Context, before State, now time.Time) (Batch, error) {
+	if r.log.Journal != nil {
+		return r.readJournal(ctx, before, now)
+	}
 	search := compiled.NewSearch(ctx)
 	before = before.narrowed(r.log.Path)
 	first := before.Changed.IsZero()
@@ -239,6 +248,9 @@ func (r *Reader) decode(b []byte, form form) string {
 
 // Preview returns the records in the last 16 KiB of the newest file, for a test or a job.
 func (r *Reader) Preview(ctx context.Context) (b Batch, _ error) {
+	if r.log.Journal != nil {
+		return r.previewJournal(ctx)
+	}
 	search := compiled.NewSearch(ctx)
 	files, err := list(r.log.Path, nil)
 	files = slices.DeleteFunc(files, func(f *file) bool { return f.role != current })

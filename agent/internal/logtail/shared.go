@@ -22,6 +22,9 @@ const changedPart = "changed"
 // pathPart holds State.Path.
 const pathPart = "path"
 
+// journalPart holds State.Journal.
+const journalPart = "journal"
+
 // Parts is a state as the managers replicate it: one part for each cursor, so that a growing
 // file rewrites only its own.
 type Parts map[string]json.RawMessage
@@ -42,6 +45,14 @@ func (p Parts) Changes(b *Batch) (changes []monitoring.LogPart, urgent bool) {
 	if !bytes.Equal(p[pathPart], path) {
 		later = append(later, monitoring.LogPart{Key: pathPart, Value: path})
 		urgent = true
+	}
+	if b.State.Journal != "" {
+		cursor, _ := json.Marshal(b.State.Journal)
+		kept[journalPart] = true
+		if !bytes.Equal(p[journalPart], cursor) {
+			later = append(later, monitoring.LogPart{Key: journalPart, Value: cursor})
+			urgent = urgent || len(b.Lines) > 0 || b.Rotated || p[journalPart] == nil
+		}
 	}
 	// After a truncation, a missing cursor may have the key of a live one, which follows it.
 	for _, c := range slices.Backward(slices.Concat(b.State.Elsewhere, b.State.Cursors)) {
@@ -87,7 +98,8 @@ func (p Parts) Inherit() (s State, complete bool) {
 		return s, false
 	}
 	s.Inherits = true
-	_ = json.Unmarshal(p[pathPart], &s.Path) // without one, no edit is assumed
+	_ = json.Unmarshal(p[pathPart], &s.Path)       // without one, no edit is assumed
+	_ = json.Unmarshal(p[journalPart], &s.Journal) // files have none
 	for key, doc := range p {
 		var c Cursor
 		if key != changedPart && json.Unmarshal(doc, &c) == nil && c.Offset >= int64(len(c.Tail)) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/agent/internal/logtail"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -58,6 +59,10 @@ func logResult(l *monitoring.Log, b logtail.Batch, err error) monitoring.Result 
 	switch {
 	case err != nil:
 		return monitoring.Unknown(err.Error())
+	case l.Journal != nil && b.Files == 0:
+		return monitoring.Result{monitoring.Item{Outcome: monitoring.Absent}.Saying(alertfact.UnitMissing.New(l.Journal.Unit))}
+	case l.Journal != nil:
+		return monitoring.Result{{}}
 	case b.Files == 0:
 		return monitoring.Result{monitoring.Item{Outcome: monitoring.Absent, Message: "no file matches " + l.Path, Author: monitoring.ByFutago}.With("files", 0)}
 	}

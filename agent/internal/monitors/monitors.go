@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/agent/internal/containers"
 	"github.com/futago/futago/agent/internal/incidents"
 	"github.com/futago/futago/agent/internal/policy"
 	"github.com/futago/futago/calendar"
@@ -38,16 +39,17 @@ type Monitors struct {
 	// Policy limits command monitors. Set it before Run.
 	Policy policy.Policy
 
-	path      string
-	managers  Managers
-	warn      func(what string, err error)
-	outdated  chan struct{}
-	pauseLogs atomic.Bool
-	revision  atomic.Pointer[string]
-	calendars atomic.Pointer[map[string]*calendar.Calendar]
-	relay     relay
-	incidents *incidents.Watch
-	scheduler monitoring.Scheduler
+	path       string
+	managers   Managers
+	warn       func(what string, err error)
+	outdated   chan struct{}
+	pauseLogs  atomic.Bool
+	revision   atomic.Pointer[string]
+	calendars  atomic.Pointer[map[string]*calendar.Calendar]
+	relay      relay
+	incidents  *incidents.Watch
+	containers *containers.Watch
+	scheduler  monitoring.Scheduler
 	// relayed and plugins count the checks of other nodes that are in flight.
 	relayed, plugins atomic.Int32
 	// rejections counts the reports from which the leader dropped the records of a log.
@@ -63,7 +65,7 @@ type Monitors struct {
 // New creates the monitoring of a data directory.
 func New(dir string, managers Managers, warn func(what string, err error)) *Monitors {
 	m := &Monitors{path: filepath.Join(dir, "monitors.db"), managers: managers, warn: warn, outdated: make(chan struct{}, 1)}
-	m.incidents = incidents.New(dir)
+	m.incidents, m.containers = incidents.New(dir), containers.New(dir)
 	// No leader has this revision, so a stored plan is checked even if the first poll precedes Run.
 	m.revision.Store(new(""))
 	if m.stored() {

@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"time"
@@ -82,7 +83,7 @@ func (p *position) advance(b *logtail.Batch, now time.Time) error {
 	}
 	var entries []monitoring.Entry
 	add := func(e monitoring.Entry, joined bool) {
-		e.At = now
+		e.At = cmp.Or(e.At, now)
 		e.Joined = joined && len(entries) > 0
 		if p.state.Epoch > 0 {
 			e.Reader = p.reader()
@@ -91,15 +92,15 @@ func (p *position) advance(b *logtail.Batch, now time.Time) error {
 	}
 	if p.w.operates(now) {
 		for i := range b.Lines {
-			add(monitoring.Entry{Line: &b.Lines[i]}, true)
+			add(monitoring.Entry{At: b.Lines[i].At, Line: &b.Lines[i]}, true)
 		}
 	}
 	changes := p.changes(b, now)
 	for i := range changes {
 		add(monitoring.Entry{Part: &changes[i]}, i < logtail.MaxParts)
 	}
-	if b.Skipped > 0 {
-		add(monitoring.Entry{Gap: &monitoring.LogGap{File: p.w.Check.Log.Path, Bytes: b.Skipped}}, false)
+	if b.Skipped > 0 || b.Rotated {
+		add(monitoring.Entry{Gap: &monitoring.LogGap{File: p.w.Check.Log.Source(), Bytes: b.Skipped, Rotated: b.Rotated}}, false)
 	}
 	if err := p.w.m.outbox.add(p.w.Assignment, &b.State, entries...); err != nil {
 		return err

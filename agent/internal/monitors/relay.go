@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,16 +23,22 @@ func (m *Monitors) relayRefusal(a *monitoring.Assignment) error {
 	if !a.Understood() {
 		return errOutdated
 	}
+	if c := a.Check.SQL; c != nil && c.Socket != "" {
+		return cmp.Or(m.Policy.CheckRelay(), m.Policy.CheckPeer(c.User))
+	}
 	return m.Policy.CheckRelay()
 }
 
-// relayedChecker returns the check of another node.
+// relayedChecker returns the network check of another node, or of the agent's own.
 func (m *Monitors) relayedChecker(a *monitoring.Assignment) monitoring.Checker {
 	if err := m.relayRefusal(a); err != nil {
 		return monitoring.Constant(err)
 	}
 	if a.Check.Command != nil {
 		return limited(m.hostChecker(a), &m.plugins, maxPlugins)
+	}
+	if a.Target.Local {
+		return withUnit(m.localChecker(a), a.Unit)
 	}
 	return limited(m.relay.checker(a, m.outbox), &m.relayed, maxRelayed)
 }

@@ -14,7 +14,7 @@ type relay struct{}
 func (*relay) setProfiles(json.RawMessage) {}
 
 func (*relay) checker(*monitoring.Assignment, *outbox) monitoring.Checker {
-	return monitoring.Constant(errors.ErrUnsupported)
+	return monitoring.Constant(errors.New("only the Linux agent runs network checks"))
 }
 
 func (*relay) walk(context.Context, *monitoring.Assignment) (json.RawMessage, error) {

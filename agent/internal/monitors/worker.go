@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago/agent/internal/hostchecks"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/run/signin"
 )
 
 const (
@@ -46,7 +47,7 @@ func (m *Monitors) start(ctx context.Context, a *monitoring.Assignment, within t
 // measuresHost reports whether a check only reads the state of the agent's own host, which takes moments.
 func measuresHost(a *monitoring.Assignment) bool {
 	c := &a.Check
-	return a.Target == nil && c.Type().OnAgent && c.Command == nil && c.Log == nil
+	return a.Target == nil && c.Type().OnAgent && c.Command == nil && c.Log == nil && c.Containers == nil
 }
 
 // phaseOf decides when in its interval a check runs. Those that measure the host run
@@ -61,6 +62,9 @@ func phaseOf(a *monitoring.Assignment) string {
 func (m *Monitors) checker(a *monitoring.Assignment) monitoring.Checker {
 	if a.Target != nil {
 		return m.relayedChecker(a)
+	}
+	if a.Check.Containers != nil {
+		return withUnit(m.containers.Checker(a.Check.Containers).Selecting(a.Selection), a.Unit)
 	}
 	if a.Check.EventLog != nil {
 		return m.ownEventLog(a)
@@ -162,6 +166,13 @@ func (m *Monitors) answer(ctx context.Context, a *monitoring.Assignment, schedul
 	if a.Walk != nil || a.Sweep != nil {
 		m.answerWalk(ctx, a)
 		return
+	}
+	if a.Survey {
+		m.answerSurvey(ctx, a)
+		return
+	}
+	if a.Retry {
+		ctx = signin.GateOf(ctx).With(ctx, signin.Retry)
 	}
 	check := scheduled.sharedCheck(a)
 	if check == nil {

@@ -4,6 +4,7 @@ package policy
 
 import (
 	"os/exec"
+	"os/user"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
@@ -14,14 +15,14 @@ import (
 type Policy config.AgentRuns
 
 // Check returns an error unless a command may run as a user. An empty name is the agent's user.
-func (p Policy) Check(user string) error {
+func (p Policy) Check(name string) error {
 	if p.DenyCommands {
 		return futago.Errorf(futago.CodeForbidden, "this host's agent.toml forbids commands (runs.deny_commands)")
 	}
 	if !p.DenyRoot {
 		return nil
 	}
-	root, err := privileged(user)
+	root, err := privileged(name)
 	if err == nil && root {
 		return futago.Errorf(futago.CodeForbidden, "this host's agent.toml forbids acting as root (runs.deny_root)")
 	}
@@ -34,6 +35,16 @@ func (p Policy) CheckRelay() error {
 		return futago.Errorf(futago.CodeForbidden, "this host's agent.toml forbids relaying checks (runs.deny_relay)")
 	}
 	return nil
+}
+
+// CheckPeer returns an error unless the agent may sign in to a database as a user, through a Unix socket.
+// There the agent's own user needs no password, and may be the database's administrator.
+func (p Policy) CheckPeer(name string) error {
+	own, err := user.Current()
+	if err == nil && own.Username != name {
+		return nil
+	}
+	return p.Check("")
 }
 
 // Guard wraps the command that starts a run, so that it fails for a forbidden one. A check

@@ -55,6 +55,15 @@ func (n *Named) Check(ctx context.Context) (monitoring.Result, error) {
 	}
 }
 
+// CheckNow is Check without the wait for a restart in progress, and without values.
+func (n *Named) CheckNow(ctx context.Context) (monitoring.Item, error) {
+	f, err := unitgraph.Read(ctx, n.host.Show, n.name)
+	if err != nil {
+		return monitoring.Item{}, err
+	}
+	return n.judge(ctx, f)
+}
+
 // changing reports whether someone has asked systemd to start or stop a unit.
 func changing(u unitgraph.Unit) bool { return u["Job"] != "" && !awaitsRestart(u) }
 

@@ -69,6 +69,8 @@
   }
   const parameterField = (p, defaults) => ({ key: p.name, type: "string", label: uses.label(p.name), help: t(p.description ?? ""), example: defaults[p.name] });
 
+  const viaField = { key: "via", type: "string", label: t("Checked by"), choices: ["_agent"], help: t("With _agent, each host's own agent checks, so the service may listen only on localhost.") };
+
   // replacedParameters returns the parameters that would have no effect because of an exception, each with the value in force.
   async function replacedParameters(node, use, parameters) {
     const { reply: exceptions } = await ui.api("GET", `${nodePage(node)}/exceptions`, null, { "Futago-Part": "exceptions" }), replaced = new Map();
@@ -88,7 +90,8 @@
     const stored = applied.find((u) => u.template === query.get("template") || u.monitors.includes(monitor));
     if (!stored) return location.replace(monitor ? formOf(monitor) : nodePage(node));
     const isSite = stored.template === "web-site", initial = { ...stored.values };
-    const parameters = (all.find((x) => x.name === stored.template).parameters ?? []).filter((p) => p.variable || p.name in stored.defaults);
+    const definition = all.find((x) => x.name === stored.template), account = accountPart(definition, { optional: true }, () => stored.values.via === "_agent");
+    const parameters = (definition.parameters ?? []).filter((p) => p.variable || p.name in stored.defaults);
     const replaced = await replacedParameters(node, stored, parameters);
     const fields = parameters.filter((p) => !replaced.has(p)).map((p) => ({
       ...parameterField(p, stored.defaults), ...isSite && siteFields.find((f) => f.key === p.name), required: p.variable, example: stored.defaults[p.name],
@@ -102,23 +105,48 @@
       fields.splice(3, 0, ...own);
       Object.assign(initial, stored.http, { name: (await get(page.pathOf("nodes", node))).name });
     }
-    page.form = buildForm({ fields }, initial);
+    if (definition.account) fields.push(viaField);
+    page.form = buildForm({ fields: [...fields, ...account.fields] }, initial);
     document.querySelector("h1").textContent = isSite ? initial.name || node : `${node} · ${stored.template}`;
     function read() {
-      const entered = page.form.read(), [http, { name, ...rest }] = hasRequest ? splitSite(entered) : [undefined, {}];
+      const { account: login, ...entered } = page.form.read(), [http, { name, ...rest }] = hasRequest ? splitSite(entered) : [undefined, {}];
       const changes = Object.entries(hasRequest ? rest : entered).filter(([key, value]) => value !== initial[key]), values = Object.fromEntries(changes);
       if (isSite && values.url) values.url = siteAddress(values.url).href;
+      if (initial.via && !entered.via && initial.unit) changes.push(["unit", undefined]); // only the node's own agent knows its units
       const renamed = hasRequest && name !== initial.name;
-      return { values, unset: changes.filter(([, value]) => value === undefined).map(([key]) => key), http, display_name: renamed ? name ?? "" : undefined };
+      return { values, unset: changes.filter(([, value]) => value === undefined).map(([key]) => key), http, display_name: renamed ? name ?? "" : undefined, account: account.read({ account: login }) };
     }
     const others = h("p", { className: "sub", id: "whole-monitors" }, stored.on === node ? t("All settings:") : t("All settings, for every node of {}:", stored.on),
       ...stored.monitors.flatMap((name) => [" ", link(formOf(name), name)]));
     const inForce = [...replaced].map(([p, value]) => `${uses.label(p.name)}: ${value ?? t("off")}`).join(", ");
     const exceptions = replaced.size > 0 && Object.assign(page.note("", t("An exception sets these values: {}.", inForce), " ", link(`${nodePage(node)}#exceptions`, t("Change or undo it"))), { id: "replaced" });
-    page.show([exceptions, page.form.element, others], fields.length > 0 && t("Save"), async () => {
+    page.show([exceptions, page.form.element, account.element, others], fields.length > 0 && t("Save"), async () => {
       await uses.send(stored.template, [node], read(), call).catch(explain);
       await page.done(t("Saved {}.", node), nodePage(node));
-    }, page.button("test", t("Test"), async () => test(await uses.tests(stored.template, [node], read()))), link(nodePage(node), t("Cancel"), "button quiet"));
+    }, page.button("test", t("Test"), async () => test(account.sign(await uses.tests(stored.template, [node], read()), read().account))), link(nodePage(node), t("Cancel"), "button quiet"));
+    account.watch?.();
+  }
+
+  // offer applies a template to a service that the node's agent has found.
+  async function offer() {
+    const node = query.get("node"), [all, found] = await Promise.all([get("available-templates"), get(`offers?${new URLSearchParams({ node })}`)]);
+    const offered = found.services.flatMap((s) => s.offers ?? []).find((o) => o.template === query.get("template"));
+    if (!offered) return location.replace(nodePage(node));
+    const chosen = all.find((x) => x.name === offered.template), account = accountPart(chosen, offered);
+    const parameters = (chosen.parameters ?? []).map((p) => ({ ...parameterField(p, chosen.defaults), advanced: true }));
+    page.form = buildForm({ fields: [...account.fields, ...parameters] }, { ...offered.values, ...account.initial });
+    document.querySelector("h1").textContent = `${node} · ${chosen.name}`;
+    function read() {
+      const { account: login, ...values } = page.form.read();
+      return { values, account: account.read({ account: login }) };
+    }
+    const check = page.button("test", t("Test"), async () => test(account.sign(await uses.tests(chosen.name, [node], read()), read().account)));
+    page.show([h("p", {}, t(chosen.description ?? "")), page.form.element, account.element], t("Save"), async () => {
+      await uses.send(chosen.name, [node], read(), call).catch(explain);
+      await page.done(t("{} is monitored as {}.", node, chosen.name), nodePage(node));
+    }, check, link(nodePage(node), t("Cancel"), "button quiet"));
+    account.watch?.();
+    if (query.has("test")) check.click();
   }
 
   function site() {
@@ -181,14 +209,26 @@
   async function template(initial = { template: "linux-host", on: query.has("on") ? query.getAll("on") : undefined }) {
     const all = await get("available-templates"), chosen = all.find((x) => x.name === initial.template);
     const parameters = (chosen?.parameters ?? []).map((p) => parameterField(p, chosen.defaults));
+    const overNetwork = chosen?.monitors.some((m) => m.sql || m.redis || m.tcp || m.http) && !parameters.some((p) => p.key === "via");
+    if (overNetwork) parameters.unshift(viaField);
+    const account = accountPart(chosen, { optional: true }, () => input("via")?.value === "_agent");
     page.form = buildForm({ fields: [
       { key: "template", type: "string", label: t("Template"), required: true, choices: all.map((x) => x.name), help: t(chosen?.description ?? "") },
       { key: "on", type: "list", item: { type: "string" }, label: t("Nodes or scopes"), required: true, pick: "nodes scopes" },
-      { key: "values", type: "object", bare: true, fields: parameters },
+      ...account.fields, { key: "values", type: "object", bare: true, fields: parameters },
       { key: "replace", type: "boolean", label: t("Replace its monitors"), help: t("Rewrites the monitors that it already has from this template.") },
     ] }, initial);
-    page.show([page.form.element], t("Apply"), async () => {
-      const v = page.form.read(), intent = { values: v.values, replace: !!v.replace };
+    async function testOne() {
+      const v = page.form.read(), monitors = await uses.tests(v.template, v.on.slice(0, 1), { values: v.values });
+      if (!monitors) throw page.fieldError("on", "A test needs a node, not a scope.");
+      await test(account.sign(monitors, account.read(v)));
+    }
+    page.show([page.form.element, account.element], t("Apply"), async () => {
+      const v = page.form.read(), intent = { values: v.values, replace: !!v.replace, account: account.read(v) };
+      if (intent.account) {
+        const { warning } = await ui.api("POST", "/api/v1/template-uses?dry_run=true", { template: v.template, names: v.on, ...intent });
+        if (warning && !await ui.confirm(t("Use this account?"), await page.messages(ui.warnings(warning)))) return page.report();
+      }
       const rewritten = v.replace ? (await uses.preview(v.template, v.on, intent)).uses : [];
       const reached = rewritten.filter((u) => u.reach > 1).map((u) => t("{}: {} nodes", u.id, u.reach));
       if (reached.length && !await ui.confirm(t("Change the monitors of all these nodes?"), reached)) return page.report();
@@ -198,8 +238,9 @@
       const [first, second] = planned.uses;
       await page.done(planned.uses.some((u) => u.paused) ? t("Saved. Paused checks stay paused.") : `${t("{} is monitored as {}.", v.on.join(", "), v.template)} ${t("Added {} monitors.", planned.added ?? 0)}`,
         second ? "/nodes" : first.scope ? `/nodes?scope=${encodeURIComponent(first.id)}` : nodePage(first.id));
-    }, link(`/config?kind=monitors&new=${encodeURIComponent(JSON.stringify({ on: query.get("on") ?? undefined }))}`, t("Add a single check instead")));
-    input("template").addEventListener("input", () => template({ ...page.form.read(true), values: {} }).then(() => input("template").focus(), page.fail));
+    }, page.button("test", t("Test"), testOne), link(`/config?kind=monitors&new=${encodeURIComponent(JSON.stringify({ on: query.get("on") ?? undefined }))}`, t("Add a single check instead")));
+    account.watch?.();
+    input("template").addEventListener("input", () => template({ ...page.form.read(true), values: {}, account: undefined }).then(() => input("template").focus(), page.fail));
   }
 
   function subnet() {
@@ -243,7 +284,7 @@
   }
 
   const flows = {
-    site, use, template, subnet, agent: () => enrolment.show(query.get("node")),
+    site, use, offer, template, subnet, agent: () => enrolment.show(query.get("node")),
     host: () => host("linux", ["linux-host"], ["ping", "ssh", "nginx"]),
     windows: () => host("windows", ["windows-host"], ["ping", "rdp"], "winrm"),
     switch: () => host("network", ["snmp-switch", "snmp-health"], ["ping"], "snmp"),

@@ -24,6 +24,7 @@
   async function proposed() {
     if (query.has("copy")) return { ...await get(pathOf(query.get("copy"))), [key]: `${query.get("copy").slice(0, 59)}-copy` };
     const given = JSON.parse(query.get("new") || "{}");
+    for (const log of [given.log, given.event_log].filter(Boolean)) log.alert ??= {};
     if (data.flow === "mail") given.name = await page.find(plural, "mail") ? undefined : "mail";
     return { ...{
       channels: { language: document.documentElement.lang, time_zone: zone }, calendars: { time_zone: zone }, "retention-policies": { name: "default" }, endpoints: { name: "default" },
@@ -62,27 +63,6 @@
       if (["command", "job"].includes(target.value)) form.element.querySelector(":checked")?.click();
     });
     return { element: form.element, store: (channel) => store(channel).catch((e) => { page.warnings.push(t("Its route was not created, so it receives no alerts."), e.message); }) };
-  }
-
-  // ruleOffer is for a monitor of a log, whose records raise no alert without a rule.
-  async function ruleOffer(stored, isNew) {
-    const rules = await get("rules").catch((e) => { if (e.status !== 403) throw e; });
-    const isLog = (m) => Boolean(m.log || m.event_log);
-    if (!rules || rules.some((r) => r.event.tag === stored.name && stored.name)) return null;
-    const form = buildForm({ fields: [{ key: "alert", type: "boolean", label: t("Raise an alert"), help: t("Creates a rule that raises a warning for the records that this monitor sends. The alert ends an hour after the last one.") }] }, { alert: isNew });
-    Object.assign(form.element, { id: "rule-offer", hidden: !isLog(stored) });
-    page.root.addEventListener("input", ({ target }) => {
-      if (target.name === "variant") form.element.hidden = !isLog({ [target.value]: true });
-    });
-    async function store(monitor) {
-      if (form.element.hidden || !isLog(monitor) || !form.read().alert) return "";
-      const name = await page.freeName(monitor.name, "rules");
-      await call("PUT", page.pathOf("rules", name), { name, event: { kinds: ["customtrap"], tag: monitor.name }, expire: "1h" }, { "If-None-Match": "*" });
-      page.warnings.length = 0; // the monitor was saved with a warning that it has no rule, so ask again
-      await call("POST", `${plural}?dry_run=true`, [monitor]).catch((e) => page.warnings.push(e.message));
-      return t("Rule {} raises its alerts.", name);
-    }
-    return { element: form.element, store: (monitor) => store(monitor).catch((e) => { page.warnings.push(t("Its rule was not created, so it raises no alerts."), e.message); }) };
   }
 
   // views shows a value as a form or as YAML, and reads it from the one in sight.
@@ -168,8 +148,7 @@
     if (plural === "displays") arrangeDisplay(field, isWall);
     if (plural === "channels") fields.splice(fields.indexOf(field("webhook")), 1, ...webhookChoices(field("webhook")));
     const view = views(initial);
-    let offer = writes && !stored?.reply?.heartbeat ? routeOffer(routes, name) : null;
-    if (writes && plural === "monitors") offer = await ruleOffer(initial, !name);
+    const offer = writes && !stored?.reply?.heartbeat ? routeOffer(routes, name) : null;
     async function read() {
       const value = await view.read();
       if (plural === "displays" && !name) await nameDisplay(value, isWall ? "wall" : "status");

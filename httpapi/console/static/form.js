@@ -166,7 +166,8 @@ const buildForm = (() => {
     const input = h("select", { oninput: show }, ...list.map((x) => h("option", { value: x.choice ?? x.key, selected: isStored(x) }, x.label)));
     const chosen = () => list[input.selectedIndex];
     function show() {
-      const x = chosen(), proposed = x.key === "schedule" ? { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone } : {};
+      const x = chosen(), alerting = { alert: {} };
+      const proposed = { schedule: { time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone }, log: alerting, event_log: alerting }[x.key];
       if (!built.has(x)) built.set(x, members(x, isStored(x) ? value[x.key] : { ...proposed, ...value[x.key], ...x.sets }, context));
       about.textContent = x.help ?? "";
       slot.replaceChildren(built.get(x).main);

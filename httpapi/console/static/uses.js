@@ -4,7 +4,7 @@ const uses = (() => {
   const { h } = ui, current = { "Futago-Forward": "true" };
   const direct = (method, path, ...rest) => ui.api(method, `/api/v1/${path}`, ...rest);
   const of = async (node) => (await direct("GET", `template-uses?${new URLSearchParams({ node })}`)).reply;
-  const siteLabels = { contains: t("Must contain"), every: t("Interval"), slow_ms: t("Warn if slower than"), insecure: t("Skip certificate check"), user: t("User"), status: t("Expected status"), headers: t("Headers") };
+  const siteLabels = { contains: t("Must contain"), every: t("Interval"), slow_ms: t("Warn if slower than"), insecure: t("Skip certificate check"), user: t("User"), status: t("Expected status"), headers: t("Headers"), via: t("Checked by") };
   const label = (name) => siteLabels[name] ?? window.translations?.[`parameter ${name}`] ?? name.replaceAll("_", " ").replace(/^(cpu|url|tls|.)/, (start) => start.toUpperCase());
 
   // withRequest gives a planned monitor a site's settings. A mask stands for a secret only in the node's stored use.

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/promalert"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/record"
@@ -64,6 +65,17 @@ func (v limited) TemplateOwners(ctx context.Context) (templates.Survey, error) {
 	return v.next.TemplateOwners(ctx)
 }
 
+func (v limited) FoundOn(ctx context.Context, node futago.FacilityID) (monitoring.Found, error) {
+	r, err := v.Reach(ctx)
+	if err != nil {
+		return monitoring.Found{}, err
+	}
+	if !r.Covers(node) {
+		return monitoring.Found{}, futago.Errorf(futago.CodeNotFound, "there is no node %q", node)
+	}
+	return v.next.FoundOn(ctx, node)
+}
+
 // Only a role without limits can be granted the routes of these methods.
 
 func (v limited) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monitoring.Status, error) {
@@ -72,6 +84,10 @@ func (v limited) TestMonitor(ctx context.Context, m monitoring.Monitor) ([]monit
 
 func (v limited) UseTemplate(ctx context.Context, a subject.Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error) {
 	return v.next.UseTemplate(ctx, a, in)
+}
+
+func (v limited) DismissOffer(ctx context.Context, a subject.Actor, d discovery.OfferDismissal) error {
+	return v.next.DismissOffer(ctx, a, d)
 }
 
 func (v limited) UpdateTemplate(ctx context.Context, a subject.Actor, in templates.TemplateUpdate) (templates.UpdateOutcome, error) {

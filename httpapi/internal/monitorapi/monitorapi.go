@@ -16,5 +16,6 @@ func Register(router rest.Router) {
 	seriesRoutes(r)
 	deviceRoutes(r)
 	templateRoutes(r)
+	offerRoutes(r)
 	scanRoutes(r)
 }

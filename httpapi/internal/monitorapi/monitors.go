@@ -31,7 +31,7 @@ func monitorRoutes(r routes) {
 		OperationID: "test-monitor", Method: http.MethodPost, Path: monitoring.TestPath, Tags: tags, Summary: "Run a monitor once",
 		Description: "Nothing is stored and no alert is raised. A repeated request checks again. On UNREGISTERED, a check that names its own target runs without a node.",
 	}, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[monitoring.Monitor]) ([]monitoring.Status, error) {
-		if in.Body.Via != "" { // the relay receives the credentials of nodes
+		if monitoring.NamesRelay(in.Body.Via) { // the relay receives the credentials of nodes
 			if err := cmp.Or(r.Caller(ctx).MayWrite(kinds.Nodes.Info), mayRelayCredentials(ctx, r, &in.Body.Check)); err != nil {
 				return nil, err
 			}

@@ -62,6 +62,10 @@ func templateRoutes(r routes) {
 	}
 	rest.Errors(&use, http.StatusPreconditionFailed)
 	rest.Handle(r, use, rest.Writes("monitors"), func(ctx context.Context, monitors subject.Monitors, in *rest.Body[templates.TemplateIntent]) (templates.TemplateOutcome, error) {
+		var err error
+		if in.Body.Offered, err = offeredValues(ctx, r.Caller(ctx), &in.Body); err != nil {
+			return templates.TemplateOutcome{}, err
+		}
 		done, err := monitors.UseTemplate(ctx, r.Actor(ctx), in.Body)
 		for i := 0; err == nil && i < len(done.Differences); i++ {
 			r.Audit(ctx).Changes = append(r.Audit(ctx).Changes, access.ImportChange(done.Differences[i]))
@@ -113,6 +117,10 @@ func planTemplate(ctx context.Context, c rest.Caller, in *templatePlanInput) (no
 	}
 	t, err := templates.FindFor(all, site, in.Template, &request)
 	if err != nil {
+		return none, err
+	}
+	intent := templates.TemplateIntent{Template: in.Template, Names: in.Names, Action: request.Action, Values: templates.ValuesOf(request.Values)}
+	if request.Offered, err = offeredValues(ctx, c, &intent); err != nil {
 		return none, err
 	}
 	plan, err := t.Plan(site, request)

@@ -41,6 +41,8 @@ func init() {
 	advise("postgresql-replication", "Check the standby's log and disk, and its link to the primary.", "スタンバイのログとディスク、プライマリーへの接続を確認してください。")
 	advise("postgresql-databases", "End old transactions and unused replication slots, then run VACUUM on that database.", "古いトランザクションと不要なレプリケーションスロットを終了し、そのデータベースで VACUUM を実行してください。")
 	advise("mariadb-connections", "Find the client that holds the connections with SHOW PROCESSLIST.", "SHOW PROCESSLIST で接続を占有しているクライアントを確認してください。")
+	advise("replica-lag", "Look for a long transaction on the primary, and check the replica's load and disk.", "プライマリーの長いトランザクションと、レプリカの負荷とディスクを確認してください。")
+	advise("redis-memory", "At maxmemory, writes fail. Delete keys, raise the limit or choose an eviction policy.", "maxmemory に達すると書き込みが失敗します。キーを削除するか、上限を上げるか、追い出しポリシーを設定してください。")
 	advise("mariadb-transactions", "Find the oldest transaction with SHOW ENGINE INNODB STATUS, and end it if it is stuck.", "SHOW ENGINE INNODB STATUS で最も古いトランザクションを確認し、止まっていれば終了してください。")
 }
 
@@ -51,6 +53,11 @@ func init() {
 	advise("port-down", "If the host is up, check that the service runs, and read its log.", "ホストが動作していれば、サービスの状態とログを確認してください。")
 	advise("web-down", "Open the page yourself, then read the logs of the web server and its application.", "ページを開いて確認し、Web サーバーとアプリケーションのログを調べてください。")
 	advise("database-down", "Check that the database server runs, and read its log.", "データベースサーバーの状態とログを確認してください。")
+	advise("replica-stopped", "Read the last errors in SHOW REPLICA STATUS, repair their cause, and run START REPLICA.", "SHOW REPLICA STATUS で直前のエラーを確認し、原因を取り除いてから START REPLICA を実行してください。")
+	advise("redis-save", "Read the server's log, and check its disk and the host's free memory.", "サーバーのログと、ディスク、ホストの空きメモリーを確認してください。")
+	advise("redis-master", "Check that the master runs, and read the replica's log.", "マスターの状態と、レプリカのログを確認してください。")
+	advise("container", "Read the container's output with docker logs or podman logs.", "docker logs または podman logs でコンテナーの出力を確認してください。")
+	advise("container-runtime", "Check that Docker or Podman's socket is active, and read its log.", "Docker または Podman のソケットの状態とログを確認してください。")
 	advise("snmp-down", "If the device answers ping, check its SNMP settings and the node's credential.", "機器が ping に応答する場合は、機器の SNMP 設定とノードの認証情報を確認してください。")
 	advise("winrm-down", "If the host is up, check its WinRM service and the node's credential.", "ホストが動作していれば、WinRM サービスとノードの認証情報を確認してください。")
 	advise("link-down", "Check the cable, and the device at its other end.", "ケーブルと、接続先の機器を確認してください。")

@@ -16,6 +16,11 @@ var (
 		English:  "monitor {monitor} skipped {bytes} bytes of {file}, because node {node} moved to agent {agent}, which has different files",
 		Japanese: "ノード {node} の移動先のエージェント {agent} ではファイルが異なるため、監視 {monitor} は {file} の {bytes} バイトをスキップしました",
 	})
+	JournalRotated = fact.Declare(fact.Kind{
+		Code: "journal-rotated", Params: "monitor node",
+		English:  "monitor {monitor} may have missed records, because the journal of node {node} no longer has the position up to which it had read",
+		Japanese: "ノード {node} のジャーナルに読み取り済みの位置が残っていないため、監視 {monitor} はレコードを読み落とした可能性があります",
+	})
 	// LogSuperseded answers a report that was accepted without the records of some logs.
 	LogSuperseded = fact.Declare(fact.Kind{
 		Code:     "log-superseded",

@@ -24,6 +24,8 @@ func New(c *monitoring.Check, n *futago.Node, keys resource.Keys) monitoring.Che
 		return at(c.TCP.Endpoint, n, 0, sshServer(monitoring.HostKeyOf(n.Inventory)))
 	case c.TCP != nil && c.TCP.SSH:
 		return at(c.TCP.Endpoint, n, 0, sshServer(""))
+	case c.TCP != nil && c.TCP.ExpectsMySQL():
+		return at(c.TCP.Endpoint, n, 0, mysqlPort(c.TCP, n))
 	case c.TCP != nil:
 		return at(c.TCP.Endpoint, n, 0, connect(c.TCP, n))
 	case c.DNS != nil:
@@ -38,6 +40,8 @@ func New(c *monitoring.Check, n *futago.Node, keys resource.Keys) monitoring.Che
 		return newSNMP(c.SNMP, n, keys)
 	case c.SQL != nil:
 		return newSQL(c.SQL, n)
+	case c.Redis != nil:
+		return newRedis(c.Redis, cmp.Or(c.Redis.Host, monitoring.Address(n)), c.Endpoint().Port)
 	case c.WindowsService != nil:
 		return windowsService(c.WindowsService).on(n, keys)
 	case c.WindowsResource != nil:

@@ -5,61 +5,155 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/checks/sqlquery"
+	"github.com/futago/futago/internal/run/signin"
 	"github.com/futago/futago/internal/text/compiled"
 	"github.com/futago/futago/probes/network"
 )
 
-// QuerySQL is set at startup by the programs that link the database drivers.
-var QuerySQL func(ctx context.Context, c *monitoring.SQL, host string) (columns []string, rows [][]string, _ error)
-
 func newSQL(c *monitoring.SQL, n *futago.Node) monitoring.Checker {
-	if QuerySQL == nil {
-		return monitoring.Constant(errors.New("the relay's agent-only binary has no SQL drivers; install the full futago there"))
+	if _, linked := sqlquery.Drivers[c.Driver]; !linked {
+		return monitoring.Constant(errors.New("the agent-only program has no driver for SQL Server; install the full futago there"))
 	}
 	host := cmp.Or(c.Host, monitoring.Address(n))
-	expect, booleans := c.Expect.Regexp(), map[string]string{"true": "1", "false": "0"}
-	return func(ctx context.Context) (r monitoring.Result) {
+	server := c.Driver + " at " + cmp.Or(c.Socket, host)
+	rows := sqlRows{SQL: c, expect: c.Expect.Regexp(), required: map[string]*compiled.Pattern{}}
+	for column, p := range c.Require {
+		rows.required[column] = p.Regexp()
+	}
+	return func(ctx context.Context) monitoring.Result {
 		start := time.Now()
-		columns, rows, err := QuerySQL(ctx, c, host)
-		if c.FirstValue && len(columns) > 0 && len(rows) > 0 {
-			columns, rows = []string{"value"}, [][]string{rows[0][:1]}
+		columns, table, why, err := querySQL(ctx, c, host)
+		if err == nil {
+			return rows.result(compiled.NewSearch(ctx), columns, table)
 		}
-		key := slices.IndexFunc(columns, func(name string) bool { return name != "" && name == c.Key })
-		switch {
-		case err != nil:
-			return sqlFailure(c.Driver+" at "+host, time.Since(start), err)
-		case c.Key != "" && key < 0:
-			return monitoring.Unknown(fmt.Sprintf("the query has no column %q, only %q", c.Key, columns))
-		case key < 0 && (len(rows) != 1 || len(columns) == 0):
-			return monitoring.Unknown(fmt.Sprintf("the query returned %d rows of %d columns; without key it must return one row", len(rows), len(columns)))
+		r := serverFailure(server, time.Since(start), err).WithoutSession(why)
+		reply := sqlquery.Reply(err)
+		if why == monitoring.Unreached && reply != "" {
+			r[0].Detail = r[0].Message
+			r[0] = r[0].Saying(alertfact.ClientRefused.New(server, reply))
 		}
-		search := compiled.NewSearch(ctx)
-		for _, row := range rows {
-			item := textItem(search, row[len(row)-1], expect)
-			for i, cell := range row {
-				if v, numeric := monitoring.ParseNumber(cmp.Or(booleans[cell], cell)); i == key {
-					item.Key = cmp.Or(cell, "NULL")
-				} else if numeric {
-					item = item.With(cmp.Or(columns[i], "value"), v)
-				} else if slices.Contains(columns[:i], columns[i]) || slices.Contains(columns[i+1:], columns[i]) {
-					item.Incomplete = append(item.Incomplete, cmp.Or(columns[i], "value"))
-				}
-			}
-			r = append(r, item)
-		}
-		return r.Searched(search)
+		return r
 	}
 }
 
-// sqlFailure says in one sentence why a server cannot be reached, and keeps the driver's chain of errors as the detail.
-func sqlFailure(server string, took time.Duration, err error) monitoring.Result {
+// querySQL also says why it has not got a session, if so.
+func querySQL(ctx context.Context, c *monitoring.SQL, host string) (columns []string, rows [][]string, why monitoring.SignInFailure, _ error) {
+	q := sqlquery.Query{
+		Driver: c.Driver, Host: host, Port: c.Port, Socket: c.Socket, Database: c.Database, User: c.User, Password: string(c.Password),
+		SQL: cmp.Or(c.Query, "SELECT 1 AS value"), Args: c.Args,
+	}
+	if c.TLS {
+		q.TLS = c.Config(host)
+	}
+	listener := host
+	if c.Port != 0 {
+		listener = net.JoinHostPort(host, fmt.Sprint(c.Port))
+	}
+	attempt, err := signin.Begin(ctx, signin.Login{Protocol: c.Driver, User: c.User, Password: q.Password, Host: strings.TrimSuffix(listener+"/"+c.Database, "/")})
+	if _, rests := errors.AsType[*signin.Error](err); rests {
+		return nil, nil, monitoring.Denied, err
+	} else if err != nil {
+		return nil, nil, monitoring.Unreached, err
+	}
+	defer func() { _ = attempt.End(context.Canceled, false) }() // a driver's panic must not keep the turn
+	columns, rows, err = q.Rows(ctx, func(err error, rejected bool) error {
+		if rejected {
+			why = monitoring.Denied
+		} else if err != nil {
+			why = monitoring.Unreached
+		}
+		return attempt.End(err, rejected)
+	})
+	return columns, rows, why, err
+}
+
+// sqlRows turns the rows of a query into items.
+type sqlRows struct {
+	*monitoring.SQL
+	expect   *compiled.Pattern
+	required map[string]*compiled.Pattern
+}
+
+func (c sqlRows) result(search *compiled.Search, columns []string, rows [][]string) (r monitoring.Result) {
+	if c.FirstValue && len(columns) > 0 && len(rows) > 0 {
+		columns, rows = []string{"value"}, [][]string{rows[0][:1]}
+	}
+	named := slices.Concat([]string{c.Key}, slices.Sorted(maps.Values(c.Metrics)), slices.Sorted(maps.Keys(c.Require)))
+	for _, name := range named {
+		if name != "" && !slices.Contains(columns, name) {
+			return monitoring.Unknown(fmt.Sprintf("the query has no column %q, only %q", name, columns))
+		}
+	}
+	if c.Key == "" && (len(rows) != 1 || len(columns) == 0) {
+		return monitoring.Unknown(fmt.Sprintf("the query returned %d rows of %d columns; without key it must return one row", len(rows), len(columns)))
+	}
+	for _, row := range rows {
+		r = append(r, c.item(search, columns, row))
+	}
+	return r.Searched(search)
+}
+
+func (c sqlRows) item(search *compiled.Search, columns, row []string) (item monitoring.Item) {
+	if len(c.Metrics) == 0 || c.expect != nil {
+		item = textItem(search, row[len(row)-1], c.expect)
+	}
+	key := slices.IndexFunc(columns, func(name string) bool { return name != "" && name == c.Key })
+	var differing []*futago.Fact
+	for i, cell := range row {
+		if p := c.required[columns[i]]; p != nil && !search.Match(p, cell) {
+			differing = append(differing, alertfact.ColumnDiffers.New(columns[i], monitoring.OneLine(cmp.Or(cell, "NULL"), maxCell)))
+		}
+		metric := c.metricOf(columns[i])
+		v, numeric := monitoring.ParseNumber(cmp.Or(sqlBooleans[cell], cell))
+		switch {
+		case i == key:
+			item.Key = cmp.Or(cell, "NULL")
+		case metric == "":
+		case numeric:
+			item = item.With(metric, v)
+		case slices.Contains(columns[:i], columns[i]) || slices.Contains(columns[i+1:], columns[i]):
+			item.Incomplete = append(item.Incomplete, metric)
+		}
+	}
+	if differing == nil {
+		return item
+	}
+	item.Outcome, item.Author = monitoring.Failed, monitoring.ByFutago
+	return item.Saying(fact.All(differing...))
+}
+
+// maxCell is how much of a value a message shows.
+const maxCell = 200
+
+var sqlBooleans = map[string]string{"true": "1", "false": "0"}
+
+// metricOf returns "" for a column that is no metric.
+func (c sqlRows) metricOf(column string) string {
+	if len(c.Metrics) == 0 {
+		return cmp.Or(column, "value")
+	}
+	for _, metric := range slices.Sorted(maps.Keys(c.Metrics)) {
+		if c.Metrics[metric] == column {
+			return metric
+		}
+	}
+	return ""
+}
+
+// serverFailure says in one sentence why a server cannot be reached, and keeps the driver's chain of errors as the detail.
+func serverFailure(server string, took time.Duration, err error) monitoring.Result {
 	r := monitoring.Failure(err)
 	dial, failed := errors.AsType[*net.OpError](err)
 	undialled := failed && dial.Op == "dial"
@@ -70,7 +164,7 @@ func sqlFailure(server string, took time.Duration, err error) monitoring.Result 
 		err = network.Silent(server, took)
 	case !undialled:
 		return r
-	case errors.Is(err, syscall.ECONNREFUSED):
+	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, syscall.ENOENT): // a server removes its socket when it stops
 		err = network.Refused(server)
 	default:
 		err = network.Unreachable(server, dial)

@@ -1,15 +1,3 @@
 package checks
 
-import (
-	"testing"
-
-	"github.com/futago/futago/internal/monitoring/checks/sqldrivers"
-)
-
-func init() { QuerySQL = sqldrivers.Query }
-
-func TestSQL_WithoutDrivers(t *testing.T) {
-	QuerySQL = nil
-	defer func() { QuerySQL = sqldrivers.Query }()
-	expect(t, `^unknown .*install the full futago`, "sql: {driver: postgres, user: u}")
-}
+import _ "github.com/futago/futago/probes/sql" // the driver for SQL Server, as in a manager

@@ -131,9 +131,9 @@ func (p *planner) valuesOn(t *Template, on futago.FacilityID) map[string]string 
 	if on == p.shared() {
 		return values
 	}
-	for _, parameter := range t.Parameters {
+	for _, parameter := range t.AllParameters() {
 		m, path := p.firstField(t, parameter, on)
-		if m != nil && m.Field(path) != "" && m.Field(path) != t.Default(parameter) {
+		if m != nil && m.Field(path) != "" && m.Field(path) != t.Default(parameter) && t.isValue(parameter, m.Field(path)) {
 			values[parameter.Name] = m.Field(path)
 		}
 	}
@@ -143,7 +143,10 @@ func (p *planner) valuesOn(t *Template, on futago.FacilityID) map[string]string 
 // known leaves out the values of parameters that the template lacks.
 func (t *Template) known(values map[string]string) map[string]string {
 	values = maps.Clone(values)
-	maps.DeleteFunc(values, func(name, _ string) bool { return !t.hasParameter(name) })
+	maps.DeleteFunc(values, func(name, _ string) bool {
+		_, found := t.settable(name)
+		return !found
+	})
 	return values
 }
 
@@ -155,7 +158,7 @@ func (p *planner) usesOn(t *Template, on futago.FacilityID) map[futago.FacilityI
 			uses[u.Node] = monitoring.NodeUse{Node: u.Node, Paused: u.Paused || uses[u.Node].Paused, Values: map[string]string{}}
 		}
 	}
-	for _, parameter := range t.Parameters {
+	for _, parameter := range t.AllParameters() {
 		m, path := p.firstField(t, parameter, on)
 		for i := 0; m != nil && i < len(m.Uses); i++ {
 			value, own := m.Uses[i].Values[path]

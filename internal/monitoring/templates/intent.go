@@ -21,12 +21,18 @@ type TemplateIntent struct {
 	Create      bool                     `json:"create,omitempty" doc:"For one node: it must not exist yet. Otherwise the response is 412."`
 	DisplayName *string                  `json:"display_name,omitempty" doc:"For one node: its name for people."`
 	HTTP        *monitoring.HTTPSettings `json:"http,omitempty" doc:"For one node, if the template is one HTTP request: replaces the node's own login, headers and expected status."`
+
+	Account *monitoring.Login `json:"account,omitempty" doc:"The database account of the template's checks. It is stored as a credential of each named node or scope."`
+	Offer   bool              `json:"offer,omitempty" doc:"Take the values that are not given from each node's offer. Without it, that is done only for a service which listens only on localhost."`
+	// Offered has those values, by name.
+	Offered map[string]map[string]string `json:"-"`
 }
 
 // Request returns the intent for a planner. recordsUses says that the monitors can hold the nodes' values.
 func (in *TemplateIntent) Request(recordsUses bool) Request {
 	r := Request{Names: in.Names, Values: map[string]string{}, Replace: in.Replace, Action: in.Action, Unset: in.Unset}
 	r.Create, r.DisplayName, r.HTTP = in.Create, in.DisplayName, in.HTTP
+	r.Account, r.Offered = in.Account, in.Offered
 	for name, value := range in.Values {
 		r.Values[name] = string(value)
 	}

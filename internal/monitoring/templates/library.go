@@ -24,11 +24,12 @@ type Available struct {
 	Version  string               `json:"version,omitempty" doc:"A number for a shipped template, and a hash for one of the site's."`
 	Update   string               `json:"update,omitempty" doc:"The version that an update would give its monitors. It is missing if they have it."`
 	Versions map[string]*Template `json:"versions,omitempty" doc:"Other definitions, by version: those that its monitors come from, and that of update."`
+	Account  string               `json:"account,omitempty" doc:"The driver of the account that its checks take from the node's credentials. That for redis is optional."`
 	Recorded bool                 `json:"recorded,omitempty" doc:"Monitors record their template in from. Otherwise it is inferred from their names."`
 }
 
 func available(t Template, version string, shipped bool) Available {
-	a := Available{Template: t, Shipped: shipped, Version: version, Defaults: map[string]string{}}
+	a := Available{Template: t, Shipped: shipped, Version: version, Account: t.account(), Defaults: map[string]string{}}
 	for _, p := range t.Parameters {
 		a.Defaults[p.Name] = t.Default(p)
 	}
@@ -102,13 +103,16 @@ func versionsInUse(monitors []monitoring.Monitor) map[string][]string {
 }
 
 // installed returns the oldest version that is in use, or else the newest.
+// What decides no monitor is always that of the newest.
 func (h history) installed(inUse []string) Available {
-	for i := range h {
-		if slices.ContainsFunc(inUse, func(v string) bool { return cmp.Or(v, firstVersion) == h[i].Version }) {
-			return h[i]
+	newest := h[len(h)-1]
+	for _, a := range h {
+		if slices.ContainsFunc(inUse, func(v string) bool { return cmp.Or(v, firstVersion) == a.Version }) {
+			a.Discover, a.Grant = newest.Discover, newest.Grant
+			return a
 		}
 	}
-	return h[len(h)-1]
+	return newest
 }
 
 // addVersions gives a template the other definitions that its monitors come from, and its update.

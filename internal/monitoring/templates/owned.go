@@ -23,6 +23,7 @@ import (
 
 // Writes are the objects that change together with nodes and scopes.
 type Writes struct {
+	Credentials  []monitoring.Credential
 	Monitors     []monitoring.Monitor
 	Dependencies []alert.Dependency
 	// Removals are paths below /api/v1/.
@@ -34,6 +35,7 @@ type Writes struct {
 
 // Add adds a template's plan to the writes and to the edit of the repository.
 func (w *Writes) Add(p *Plan, e *repository.Edit) error {
+	w.Credentials = append(w.Credentials, p.Accounts...)
 	w.Monitors = append(w.Monitors, p.Monitors...)
 	w.Dependencies = append(w.Dependencies, p.Dependencies...)
 	w.Removals = append(w.Removals, p.Removals...)

@@ -51,7 +51,7 @@ func (t *Template) fieldsOf(p Parameter) (list []field) {
 // valuesOf turns the values of parameters into those of one monitor's fields.
 func (t *Template) valuesOf(monitor int, values map[string]string) map[string]string {
 	byPath := map[string]string{}
-	for _, p := range t.Parameters {
+	for _, p := range t.AllParameters() {
 		value, given := values[p.Name]
 		if !given {
 			continue
@@ -120,13 +120,12 @@ func ParseValues(pairs []string) (map[string]string, error) {
 
 // checkValues names the first parameter that does not exist, or whose value does not suit its field.
 func (t *Template) checkValues(values map[string]string) error {
-	names := t.parameterNames()
 	for _, name := range slices.Sorted(maps.Keys(values)) {
-		i := slices.Index(names, name)
-		if i < 0 {
+		parameter, found := t.settable(name)
+		if !found {
 			return t.noParameter(name)
 		}
-		for _, f := range t.fieldsOf(t.Parameters[i]) {
+		for _, f := range t.fieldsOf(parameter) {
 			if _, err := t.Monitors[f.monitor].WithFields(map[string]string{f.path: values[name]}); err != nil {
 				return invalidf("parameter %s: %.64q is not a valid %s", name, values[name], f.path[strings.LastIndex(f.path, ".")+1:])
 			}

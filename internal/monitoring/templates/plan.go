@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/text/credential"
@@ -37,6 +38,8 @@ type Site struct {
 	Agents       []futago.AgentStatus
 	Monitors     []monitoring.Monitor
 	Dependencies []alert.Dependency
+	// Credentials are nil if the caller has not read them. Their secrets are not needed.
+	Credentials monitoring.CredentialSet
 	// ExpectedAgents are nodes whose agents are about to be installed.
 	ExpectedAgents []futago.FacilityID
 	// Declarative says that the client leaves out a node's templates on purpose, and needs no warning.
@@ -57,10 +60,12 @@ type Request struct {
 	Action  Action
 	// Unset are the parameters whose own values the nodes give up.
 	Unset []string
-	// Create, DisplayName and HTTP are those of [TemplateIntent].
+	// The rest are those of [TemplateIntent].
 	Create      bool
 	DisplayName *string
 	HTTP        *monitoring.HTTPSettings
+	Account     *monitoring.Login
+	Offered     map[string]map[string]string
 }
 
 // Applies reports whether the request may give the template to a node or scope.
@@ -78,6 +83,8 @@ type Plan struct {
 	Uses         []Use                         `json:"uses"`
 	Added        int                           `json:"added,omitempty" doc:"How many of the monitors are new."`
 	Warnings     []string                      `json:"warnings,omitempty"`
+	// Accounts are the credentials to store for the request's account.
+	Accounts []monitoring.Credential `json:"-"`
 }
 
 // Use says how one of the request's names is monitored afterwards.
@@ -108,8 +115,9 @@ type planner struct {
 	stored map[string]*monitoring.Monitor
 	// installed has the template's stored monitors by their node or scope, then by their name in the template.
 	installed byTarget
-	// nodes are new or changed.
-	nodes []futago.Node
+	// nodes are new or changed, and scopes have received a credential.
+	nodes  []futago.Node
+	scopes []futago.Scope
 	// joining and leaving are the changes of the shared scope. The joining nodes in copied get copies.
 	joining, leaving, copied nodeSet
 	// followed has the nodes and scopes whose planned monitors are from the current definition.
@@ -131,7 +139,7 @@ func (a *Available) planner(s Site) *planner {
 // begin validates a request, and makes it the current one.
 func (p *planner) begin(r Request) error {
 	p.Request = r
-	p.own = slices.ContainsFunc(p.Parameters, func(parameter Parameter) bool {
+	p.own = slices.ContainsFunc(p.AllParameters(), func(parameter Parameter) bool {
 		_, given := r.Values[parameter.Name]
 		return given && !parameter.Variable
 	})
@@ -151,16 +159,21 @@ func (p *planner) begin(r Request) error {
 // planRepository lists the changed nodes, and the shared scope if its members change.
 func (p *planner) planRepository() {
 	moves := len(p.joining)+len(p.leaving) > 0
-	if !moves && len(p.nodes) == 0 {
+	if !moves && len(p.nodes)+len(p.scopes) == 0 {
 		return
 	}
 	r := repository.Masked(futago.Repository{Nodes: p.nodes})
+	r.Scopes = p.scopes
 	if moves {
 		scope, _ := p.Index.Scope(p.shared())
+		if i := slices.IndexFunc(r.Scopes, func(s futago.Scope) bool { return s.ID == p.shared() }); i >= 0 {
+			scope = r.Scopes[i]
+			r.Scopes = slices.Delete(r.Scopes, i, i+1)
+		}
 		members := slices.Compact(slices.Sorted(slices.Values(slices.Concat(scope.Nodes, p.joining.sorted()))))
 		scope.ID = p.shared()
 		scope.Nodes = slices.DeleteFunc(members, func(id futago.FacilityID) bool { return p.leaving[id] })
-		r.Scopes = []futago.Scope{scope}
+		r.Scopes = append(r.Scopes, scope)
 	}
 	p.Repository = new(p.Index.Based(private.Key{}, r))
 }
@@ -186,12 +199,12 @@ func (p *planner) isScope(name string) bool {
 func (p *planner) checkUnset() error {
 	namesScope := slices.ContainsFunc(p.Names, p.isScope)
 	for _, name := range p.Unset {
-		i := slices.Index(p.parameterNames(), name)
+		parameter, found := p.settable(name)
 		_, given := p.Values[name]
 		switch {
-		case i < 0:
+		case !found:
 			return p.noParameter(name)
-		case given || namesScope || p.Parameters[i].Variable || p.Action != Set:
+		case given || namesScope || parameter.Variable || p.Action != Set:
 			return inputfact.CannotUnset.Error(futago.CodeInvalid, name)
 		}
 	}
@@ -301,15 +314,19 @@ func (p *planner) addScope(id futago.FacilityID) error {
 
 // lack describes a node for which lacksAgent is true.
 func (p *planner) lack() string {
-	if slices.ContainsFunc(p.Template.Monitors, func(m Member) bool { return m.Type().OnAgent }) {
+	if slices.ContainsFunc(p.Template.Monitors, p.runsOnAgent) {
 		return "no agent connected, which this template needs"
 	}
 	return "neither a connected agent nor WinRM credentials, and this template needs one of them"
 }
 
+func (p *planner) runsOnAgent(m Member) bool {
+	return m.Type().OnAgent || m.ChecksLocalhost() || m.Relayable() && p.Values[viaParameter] == string(relayid.Agent)
+}
+
 func (p *planner) lacksAgent(n futago.Node) bool {
 	needs := func(m Member) bool {
-		return m.Type().OnAgent || m.OnWindowsAgent() && !monitoring.HasWinRM(&n) && len(monitoring.CredentialsOf(p.Index, &n)) == 0
+		return p.runsOnAgent(m) || m.OnWindowsAgent() && !monitoring.HasWinRM(&n) && len(monitoring.CredentialsOf(p.Index, &n)) == 0
 	}
 	return slices.ContainsFunc(p.Template.Monitors, needs) && !p.hasAgent(n.ID)
 }

@@ -88,14 +88,31 @@ func (p *planner) command(r Request) error {
 		return err
 	}
 	for _, name := range p.scopesFirst() {
+		if len(r.Offered) > 0 {
+			if err := p.begin(r.withOffer(name)); err != nil {
+				return err
+			}
+		}
 		if err := p.add(name); err != nil {
 			return err
 		}
+	}
+	if err := p.planAccounts(); err != nil {
+		return err
 	}
 	if p.HTTP == nil {
 		return nil
 	}
 	return p.planHTTP(p.Uses[0])
+}
+
+// withOffer returns the request for one name, with the offered values that it does not give itself.
+func (r Request) withOffer(name string) Request {
+	values := map[string]string{}
+	maps.Copy(values, r.Offered[name])
+	maps.Copy(values, r.Values)
+	r.Values = values
+	return r
 }
 
 // setUsage makes a node use the template with exactly these values, or ends its own use.

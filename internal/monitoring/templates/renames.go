@@ -107,8 +107,8 @@ func (p *planner) exceptionsOf(stored *monitoring.Monitor) (e exceptions) {
 		}
 	}
 	everyParameter := map[string]string{}
-	for _, name := range base.parameterNames() {
-		everyParameter[name] = ""
+	for _, parameter := range base.AllParameters() {
+		everyParameter[parameter.Name] = ""
 	}
 	ofParameters := base.valuesOf(i, everyParameter)
 	for _, u := range stored.Uses {

@@ -20,6 +20,7 @@ const (
 	maxMonitors   = 50
 	maxParameters = 50
 	maxFields     = 50 // that one parameter sets
+	maxGrant      = 4 << 10
 )
 
 // Template is a set of monitors that is applied to nodes and scopes.
@@ -30,7 +31,8 @@ type Template struct {
 	Monitors    []Member    `json:"monitors" doc:"Without on. Their values are the parameters' defaults."`
 	Down        string      `json:"down,omitempty" doc:"The monitor whose critical alert withholds the node's other alerts, or agent-connection."`
 	Service     bool        `json:"service,omitempty" doc:"down withholds only the alerts of this template's monitors."`
-	Discover    []string    `json:"discover,omitempty" doc:"Discovery proposes the template for hosts with all these traits, such as snmp or port-6379. no- negates one."`
+	Discover    []string    `json:"discover,omitempty" doc:"Discovery proposes the template for hosts with all these traits, such as snmp, port-6379 or runs-nginx. no- negates one, and | separates alternatives."`
+	Grant       string      `json:"grant,omitzero" since:"7" doc:"The statements that create the account of its checks, with {{user}}, {{password}} and {{host}}."`
 }
 
 // Member is a monitor that has no target yet.
@@ -52,12 +54,12 @@ var Templates = resource.Declare(resource.Declaration[Template]{
 	Info: resource.Info{
 		Name: "template", Plural: "templates", Class: "monitor template", Write: futago.RoleOperator, Limit: 200, Since: clusterversion.V3,
 		Doc: "A template is a set of monitors with parameters, for futago monitor add. It replaces a shipped template of the same name.",
-		Example: `name: redis
+		Example: `name: memcached
 parameters:
-- {name: port, sets: [redis-ping.tcp.port]}
+- {name: port, sets: [memcached-version.tcp.port]}
 monitors:
-- name: redis-ping
-  tcp: {port: 6379, send: "PING\r\n", banner: PONG|NOAUTH}`,
+- name: memcached-version
+  tcp: {port: 11211, send: "version\r\n", banner: ^VERSION}`,
 	},
 	Validate: (*Template).validate,
 	Columns:  []string{"parameters", "description"},
@@ -83,6 +85,8 @@ func (t *Template) validate() error {
 		return invalidf("monitors: needs 1 to %d monitors", maxMonitors)
 	case len(t.Parameters) > maxParameters:
 		return invalidf("parameters: has more than %d entries", maxParameters)
+	case len(t.Grant) > maxGrant:
+		return invalidf("grant: is longer than %d bytes", maxGrant)
 	case t.Service && t.Down == "":
 		return invalidf("service: needs down")
 	case t.Down != "" && t.Down != monitoring.AgentConnection && !t.has(t.Down):

@@ -6,11 +6,20 @@ import (
 	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
 const (
-	plainTraits = "ping snmp interfaces storage tls http nginx ssh rdp smb postgresql winrm agent linux windows network other"
+	plainTraits = "ping snmp interfaces storage tls http nginx ssh rdp smb postgresql winrm agent linux windows network other " + ContainersTrait
 	maxTraits   = 16
+	// maxProgram is the kernel's limit for the name of a process.
+	maxProgram = 15
+)
+
+// The traits that only an agent finds. The name of a listening program follows ProgramTrait.
+const (
+	ProgramTrait    = "runs-"
+	ContainersTrait = "containers"
 )
 
 func (t *Template) validateTraits() error {
@@ -21,24 +30,52 @@ func (t *Template) validateTraits() error {
 		return invalidf("discover: discovery has no value for a parameter with variable: true")
 	}
 	for _, text := range t.Discover {
-		trait := strings.TrimPrefix(text, "no-")
-		kind, value, _ := strings.Cut(trait, "-")
-		port, err := strconv.ParseUint(value, 10, 16)
-		switch {
-		case kind == "port" && err == nil && port > 0:
-		case kind == "object" && strings.Trim(value, "0123456789.") == "" && !slices.Contains(strings.Split(value, "."), ""):
-		case !slices.Contains(strings.Fields(plainTraits), trait):
-			return invalidf("discover: %.64q is not a trait", text).WithAction("use port-NUMBER, object-OID or one of: %s", plainTraits)
+		alternatives, _ := condition(text)
+		if len(alternatives) > maxTraits || slices.ContainsFunc(alternatives, invalidTrait) {
+			return invalidf("discover: %.64q is not a trait", text).WithAction("use port-NUMBER, runs-PROGRAM, object-OID or one of: %s", plainTraits)
 		}
 	}
 	return nil
 }
 
+// condition reads an entry of Discover.
+func condition(text string) (alternatives []string, negated bool) {
+	text, negated = strings.CutPrefix(text, "no-")
+	return strings.Split(text, "|"), negated
+}
+
+func invalidTrait(trait string) bool {
+	switch kind, value, _ := strings.Cut(trait, "-"); kind {
+	case "port":
+		port, err := strconv.ParseUint(value, 10, 16)
+		return err != nil || port == 0
+	case "object":
+		return strings.Trim(value, "0123456789.") != "" || slices.Contains(strings.Split(value, "."), "")
+	case "runs":
+		return value == "" || len(value) > maxProgram
+	}
+	return !slices.Contains(strings.Fields(plainTraits), trait)
+}
+
+// MinVersion keeps the traits that only an agent finds from a leader that would refuse each edit of the template.
+func (t Template) MinVersion() clusterversion.Version {
+	for _, text := range t.Discover {
+		alternatives, _ := condition(text)
+		if len(alternatives) > 1 || alternatives[0] == ContainersTrait || strings.HasPrefix(alternatives[0], ProgramTrait) {
+			return clusterversion.V7
+		}
+	}
+	return clusterversion.V1
+}
+
 // Suits reports whether discovery proposes the template for a host with these traits.
 func (t *Template) Suits(traits []string) bool {
+	has := func(wanted string) bool {
+		return slices.ContainsFunc(traits, func(s string) bool { return s == wanted || strings.HasPrefix(s, wanted+".") })
+	}
 	for _, text := range t.Discover {
-		wanted, negated := strings.CutPrefix(text, "no-")
-		if negated == slices.ContainsFunc(traits, func(s string) bool { return s == wanted || strings.HasPrefix(s, wanted+".") }) {
+		alternatives, negated := condition(text)
+		if negated == slices.ContainsFunc(alternatives, has) {
 			return false
 		}
 	}

@@ -56,7 +56,7 @@ func (p *planner) applied(n *futago.Node, on futago.FacilityID) AppliedTemplate 
 	}
 	t := p.definitionOn(on)
 	a.Outdated = p.Update != "" && (p.Update != p.Version || t != &p.Template)
-	for _, parameter := range t.Parameters {
+	for _, parameter := range t.AllParameters() {
 		if parameter.Variable {
 			a.Values[parameter.Name] = n.Variables[parameter.Name]
 			continue
@@ -70,9 +70,11 @@ func (p *planner) applied(n *futago.Node, on futago.FacilityID) AppliedTemplate 
 		if on == n.ID && !own { // its copy of the monitor holds its values
 			value = inherited
 			inherited = t.Default(parameter)
-			own = value != inherited
+			own = value != inherited && t.isValue(parameter, value)
 		}
-		a.Defaults[parameter.Name] = inherited
+		if inherited != "" || t.hasParameter(parameter.Name) {
+			a.Defaults[parameter.Name] = inherited
+		}
 		if own {
 			a.Values[parameter.Name] = value
 		}

@@ -26,10 +26,13 @@ const FileCheck = "file-check"
 // HostFaults covers the checks that find the faults of a Linux host without settings.
 const HostFaults = "host-faults"
 
+// Services covers the list of a host's services, their checks on localhost, containers and the journal. Only Linux agents have it.
+const Services = "services"
+
 // Own returns the capabilities of this build's agent.
 func Own() []string {
 	if runtime.GOOS == "linux" {
-		return []string{Jobs, Monitors, RealServer, Relay, FileCheck, HostFaults}
+		return []string{Jobs, Monitors, RealServer, Relay, FileCheck, HostFaults, Services}
 	}
 	return []string{Jobs, Monitors, FileCheck, HostFaults}
 }

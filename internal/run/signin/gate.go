@@ -110,6 +110,12 @@ func GateOf(ctx context.Context) *Gate {
 	return p.gate
 }
 
+// PurposeOf returns the purpose of a context's sign-ins.
+func PurposeOf(ctx context.Context) Purpose {
+	p, _ := ctx.Value(passKey{}).(pass)
+	return p.purpose
+}
+
 // Error is a sign-in that was rejected or not attempted.
 type Error struct {
 	error

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
@@ -76,6 +77,12 @@ func idleMonitor(ctx context.Context, c resource.Catalog, m *monitoring.Monitor)
 		return ""
 	}
 	rules, err := eventrule.Rules.All(ctx, c.Reader)
+	if m.RecordAlert() != nil {
+		if slices.ContainsFunc(rules, func(r eventrule.Rule) bool { return r.Name == m.Name }) {
+			return fact.Text(inputfact.RuleReplacesAlert.New(m.Name))
+		}
+		return ""
+	}
 	selects := func(r eventrule.Rule) bool {
 		ofLogs := r.Event.Trap == "" && (len(r.Event.Kinds) == 0 || slices.Contains(r.Event.Kinds, futago.KindCustomTrap))
 		return ofLogs && !r.Disabled && !r.Ignore && !r.Discard && r.Event.SelectsTag(m.Name)
@@ -83,5 +90,5 @@ func idleMonitor(ctx context.Context, c resource.Catalog, m *monitoring.Monitor)
 	if err != nil || slices.ContainsFunc(rules, selects) {
 		return ""
 	}
-	return fmt.Sprintf("no rule selects its records, so they raise no alert; add one with event: {tag: %s}", m.Name)
+	return fmt.Sprintf("no rule selects its records, so they raise no alert; set alert in its check, or add one with event: {tag: %s}", m.Name)
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/device"
+	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/promalert"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/clusterversion"
@@ -149,6 +150,9 @@ type Monitors interface {
 	UseTemplate(ctx context.Context, a Actor, in templates.TemplateIntent) (templates.TemplateOutcome, error)
 	// UpdateTemplate has a template's monitors follow its newest version, in one log entry.
 	UpdateTemplate(ctx context.Context, a Actor, in templates.TemplateUpdate) (templates.UpdateOutcome, error)
+	// FoundOn asks a node's agent for its host's services, and DismissOffer hides what is offered for one.
+	FoundOn(ctx context.Context, node futago.FacilityID) (monitoring.Found, error)
+	DismissOffer(ctx context.Context, a Actor, d discovery.OfferDismissal) error
 	// TemplateOwners says which templates each node owns.
 	TemplateOwners(ctx context.Context) (templates.Survey, error)
 

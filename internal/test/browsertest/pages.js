@@ -217,6 +217,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       times("#uptime", host ? [host.host.booted_at] : []);
       numbers(".file-systems td:not(.main)", words(".file-systems .main").map((key) => disks.find((i) => i.key === key)).map((i) => [valueOf(i, "used_percent"), valueOf(i, "free_bytes"), i.size_bytes]));
       fixed(".host .system");
+      fixed("#offers"); // TestHostServices compares them with a real host
       times(".checks", checks.map((s) => s.at));
       times("#agent", agents.map((a) => a.since));
       numbers("#agent tr:nth-last-child(3)", agents.map((a) => seconds(a.clock_offset)));

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/relayid"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
@@ -19,6 +20,8 @@ type monitorOutline struct {
 	// where has only the fields that say on which nodes the monitor runs.
 	where                   monitoring.Monitor
 	onAgent, onWindowsAgent bool
+	// via has only the fields that say whether a node's own agent runs a network check.
+	via monitoring.Monitor
 	// checksAgent says that the monitor replaces the built-in check of the agent's connection.
 	checksAgent bool
 }
@@ -41,7 +44,11 @@ func outlineOf(doc record.Doc) (*monitorOutline, error) {
 			o.where.Overrides = append(o.where.Overrides, monitoring.Override{On: x.On, Disabled: x.Disabled})
 		}
 	}
+	o.via.Via = m.Via
 	for _, u := range m.Uses {
+		if via, own := u.Values["via"]; own {
+			o.via.Uses = append(o.via.Uses, monitoring.NodeUse{Node: u.Node, Values: map[string]string{"via": via}})
+		}
 		if u.Paused {
 			o.where.Uses = append(o.where.Uses, monitoring.NodeUse{Node: u.Node, Paused: true})
 		}
@@ -81,8 +88,8 @@ func (c *checks) Of(nodes *repository.Index, id futago.FacilityID) (list []alert
 			}
 			check := o.Check
 			checksAgent = checksAgent || o.checksAgent
-			if o.onAgent || o.onWindowsAgent && agentForWinRM {
-				check.Contacts, hasAgent = false, true
+			if o.onAgent || o.onWindowsAgent && agentForWinRM || o.via.ViaOfNode(id) == relayid.Agent {
+				check.Contacts, check.Ping, hasAgent = false, false, true
 			}
 			list = append(list, check)
 		}

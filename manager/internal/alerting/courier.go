@@ -21,6 +21,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/manager/internal/logalerts"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -130,7 +131,7 @@ func originOf(ctx context.Context, replica *task.Replica, of *alert.Notice) orig
 			m.Advise(n)
 		}
 	case alert.FromRule:
-		rule, _, _ := eventrule.Rules.Records().Get(ctx, replica.Records(), of.Name)
+		rule := logalerts.Rule(ctx, replica.Records(), of.Name)
 		return func(n *alert.Notice) { describeByRule(n, &rule) }
 	case alert.FromSystem:
 		var unit futago.JobUnit

@@ -153,6 +153,10 @@ func sampleKey(m *monitoring.Monitor) string {
 		return "md0"
 	case m.NetworkMounts != nil:
 		return "/mnt/nas"
+	case m.Containers != nil:
+		return "shop"
+	case m.SQL != nil && m.SQL.Require != nil:
+		return "db0"
 	case m.SQL != nil && m.SQL.Key != "":
 		return "orders"
 	case m.SNMP != nil:
@@ -169,6 +173,12 @@ func sampleFailures(s *replicatest.Solo, m *monitoring.Monitor) monitoring.Resul
 		return monitoring.Result{monitoring.Failure(network.Silent("192.0.2.11", 3001*time.Millisecond))[0].With("loss_percent", 100)}
 	case m.TCP != nil:
 		return monitoring.Failure(network.Refused(netip.AddrPortFrom(netip.MustParseAddr("192.0.2.11"), m.TCP.Port)))
+	case m.Redis != nil:
+		return monitoring.Failure(network.Refused("redis at 127.0.0.1:6379"))
+	case m.Containers != nil:
+		return monitoring.Result{item.Saying(alertfact.ContainerExited.New(item.Key, alertfact.ExitedWith.New(2))), item.Saying(alertfact.ContainerUnhealthy.New(item.Key))}
+	case m.SQL != nil && m.SQL.Require != nil:
+		item = item.Saying(alertfact.ColumnDiffers.New(slices.Max(slices.Collect(maps.Keys(m.SQL.Require))), "No"))
 	case m.SQL != nil:
 		return monitoring.Failure(network.Refused(m.SQL.Driver + " at 192.0.2.11"))
 	case m.Systemd != nil:

@@ -84,7 +84,7 @@ func (e Editor) checkCredentialUsers(ctx context.Context, writes []record.Doc) e
 	}
 	for _, w := range writes {
 		var m monitoring.Monitor
-		if w.Class == monitoring.Monitors.Class && json.Unmarshal(w.Value, &m) == nil && m.Via != "" && m.UsesCredential() {
+		if w.Class == monitoring.Monitors.Class && json.Unmarshal(w.Value, &m) == nil && monitoring.NamesRelay(m.Via) && m.UsesCredential() {
 			return fmt.Errorf("monitor %q: via decides who receives the credentials of nodes: %w", w.Name, refusal)
 		}
 		if !kinds.Registration.Stores(w.Class, w.Name) {
@@ -105,7 +105,7 @@ func (e Editor) checkCredentialUsers(ctx context.Context, writes []record.Doc) e
 
 // missingCredentials warns of each name that is no credential. It is no error, because futago
 // apply stores nodes before all other objects.
-func (e Editor) missingCredentials(ctx context.Context, c futago.RepositoryChange) (notes []string) {
+func missingCredentials(ctx context.Context, r record.Reader, c futago.RepositoryChange) (notes []string) {
 	var names []string
 	for i := range c.Nodes {
 		names = append(names, c.Nodes[i].Credentials...)
@@ -115,7 +115,7 @@ func (e Editor) missingCredentials(ctx context.Context, c futago.RepositoryChang
 	}
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		if doc, err := e.Replica.Records().Get(ctx, monitoring.Credentials.Class, name); err == nil && doc == nil {
+		if doc, err := r.Get(ctx, monitoring.Credentials.Class, name); err == nil && doc == nil {
 			notes = append(notes, fmt.Sprintf("credential %q does not exist yet; until it does, the checks that need it have no data", name))
 		}
 	}

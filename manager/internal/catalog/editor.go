@@ -21,6 +21,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/manager/internal/logalerts"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 )
@@ -223,6 +224,9 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 		if err := e.planAlong(ctx, &p); err != nil {
 			return err
 		}
+		if err := e.warnOfSharedPasswords(ctx, &p); err != nil {
+			return err
+		}
 		if err := e.planBeside(ctx, &p, before.beside); err != nil {
 			return err
 		}
@@ -257,6 +261,9 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 func (e Editor) complete(ctx context.Context, b *record.Batch, nodes *command.ChangeRepository) error {
 	start := eventrule.Start{Event: e.Replica.Machine.Applied().NextEvent, Changed: e.Now().UTC()}
 	if err := eventrule.Complete(ctx, e.Replica.Records(), b, start); err != nil {
+		return err
+	}
+	if err := logalerts.Complete(ctx, e.Replica.Records(), b, start); err != nil {
 		return err
 	}
 	if err := destination.Start(ctx, e.Replica.Records(), b, max(start.Event, 1)-1); err != nil {

@@ -102,9 +102,12 @@ func (o *overlay) add(b record.Batch, out resource.Outcome, err error) error {
 	return nil
 }
 
-// addWrites plans the monitors and dependencies of templates.
+// addWrites plans the credentials, monitors and dependencies of templates.
 func (o *overlay) addWrites(ctx context.Context, w *templates.Writes, options resource.Change) error {
 	o.notes = append(o.notes, w.Warnings...)
+	if err := setAll(ctx, o, monitoring.Credentials, w.Credentials, options); err != nil {
+		return err
+	}
 	if err := setAll(ctx, o, monitoring.Monitors, w.Monitors, options); err != nil {
 		return err
 	}

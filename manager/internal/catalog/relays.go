@@ -26,7 +26,7 @@ import (
 func checkRelayedMonitors(writes []record.Doc, mayWrite func(resource.Info) error) error {
 	for _, w := range writes {
 		var m struct{ Via futago.FacilityID }
-		if mayWrite == nil || w.Class != monitoring.Monitors.Class || w.Value == nil || json.Unmarshal(w.Value, &m) != nil || m.Via == "" {
+		if mayWrite == nil || w.Class != monitoring.Monitors.Class || w.Value == nil || json.Unmarshal(w.Value, &m) != nil || !monitoring.NamesRelay(m.Via) {
 			continue
 		}
 		if err := mayWrite(kinds.Nodes.Info); err != nil {

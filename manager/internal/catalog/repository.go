@@ -56,7 +56,7 @@ func (e Editor) planSite(ctx context.Context, x *repository.Index, draft *reposi
 		return p, differences, err
 	}
 	p.batch = o.batch
-	p.notes = slices.Concat(o.notes, missingRelays(x, c), e.missingCredentials(ctx, c))
+	p.notes = slices.Concat(o.notes, missingRelays(x, c), missingCredentials(ctx, o, c))
 	p.removal = len(c.Nodes)+len(c.Scopes)+len(writes.Monitors) == 0
 	return p, differences, nil
 }

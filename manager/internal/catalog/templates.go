@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
@@ -60,6 +61,13 @@ func (e Editor) planIntent(ctx context.Context, x *repository.Index, in *templat
 	}
 	if err := e.addPlanInputs(ctx, &site.Site, request.Applies()); err != nil {
 		return none, err
+	}
+	if t.Account != "" {
+		credentials, err := monitoring.Credentials.All(ctx, e.Replica.Records())
+		if err != nil {
+			return none, err
+		}
+		site.Credentials = monitoring.NewCredentialSet(credentials)
 	}
 	return t.Plan(site.Site, request)
 }

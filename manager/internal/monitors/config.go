@@ -44,6 +44,8 @@ type config struct {
 	contacts func() map[futago.FacilityID][]*instance // see findContacts, which runs on first use
 	// unitChecks is findUnitChecks, likewise.
 	unitChecks func() map[futago.FacilityID][]*instance
+	// speakers is findSpeakers, likewise.
+	speakers func() map[*instance]*instance
 
 	keys     resource.Keys
 	devices  func() (*deviceData, error)               // loads them on first use
@@ -163,6 +165,7 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	c.setCredentials(credentials, old)
 	c.expand(list, old, monitoring.MaxPairs)
 	c.unitChecks = sync.OnceValue(c.findUnitChecks)
+	c.speakers = sync.OnceValue(c.findSpeakers)
 	c.contacts = sync.OnceValue(c.findContacts)
 	c.planAgents()
 	c.planRelays()

@@ -68,6 +68,7 @@ type Engine struct {
 	pauseLogs atomic.Bool
 	requests  requests
 	relay     relayState
+	surveys   surveys
 	reporting sync.Map // IDs of agents with a report in progress, their logs, and targets whose event log is being read
 
 	committing task.Mutex // orders commits; taken before mu

@@ -51,7 +51,7 @@ func (k eventCursor) Commit(at eventlog.Bookmark, records []monitoring.Line) err
 		return err
 	}
 	for i := range records {
-		b.Events = append(b.Events, lineEvent(&monitoring.Entry{Monitor: k.in.monitor, Node: k.in.node, At: k.e.env.Now(), Line: &records[i]}))
+		b.Events = append(b.Events, k.e.config.Load().lineEvent(&monitoring.Entry{Monitor: k.in.monitor, Node: k.in.node, At: k.e.env.Now(), Line: &records[i]}))
 	}
 	return k.e.o.Alerts.Submit(k.e.term, alert.Input{Writes: b.Writes, Events: b.Events})
 }
@@ -75,7 +75,7 @@ func (d delivery) takeRecord(b *record.Batch, in *instance, entry *monitoring.En
 		return nil
 	}
 	if entry.Line != nil {
-		b.Events = append(b.Events, lineEvent(entry))
+		b.Events = append(b.Events, d.c.lineEvent(entry))
 		return nil
 	}
 	const maxBookmark = 2 << 10

@@ -25,17 +25,25 @@ const (
 func (c *config) findUnitChecks() map[futago.FacilityID][]*instance {
 	checks := map[futago.FacilityID][]*instance{}
 	for _, in := range c.instances {
-		if in.assignment != nil && (in.policy.Systemd != nil || in.policy.SystemdUnits != nil) {
+		if in.assignment != nil && (in.namedUnit() != "" || in.policy.SystemdUnits != nil) {
 			checks[in.node] = append(checks[in.node], in)
 		}
 	}
 	return checks
 }
 
+// namedUnit returns the unit whose faults an agent's check reports, or "".
+func (in *instance) namedUnit() string {
+	if named := in.assignment.Check.Systemd; named != nil {
+		return named.Unit
+	}
+	return in.assignment.Unit
+}
+
 // ofHost adds what only the leader knows to the result of a check that watches a host.
 func (e *Engine) ofHost(in *instance, at time.Time, r monitoring.Result) monitoring.Result {
 	if !in.policy.WatchesHost() {
-		return r
+		return e.ofOlderAgent(in, r)
 	}
 	if fromOlderAgent(r) {
 		return monitoring.Result{monitoring.Item{Inapplicable: true}.Saying(alertfact.AgentTooOld.New())}
@@ -45,12 +53,12 @@ func (e *Engine) ofHost(in *instance, at time.Time, r monitoring.Result) monitor
 	}
 	c := e.config.Load()
 	for _, other := range c.unitChecks()[in.node] {
-		named := other.assignment.Check.Systemd
-		if named == nil || !c.operates(other.policy.Calendar, at) {
+		named := other.namedUnit()
+		if named == "" || !c.operates(other.policy.Calendar, at) {
 			continue
 		}
 		for i, item := range r {
-			if item.OwnedBy(named.Unit) {
+			if item.OwnedBy(named) {
 				r[i] = monitoring.Item{Key: item.Key, Inapplicable: true}.Saying(alertfact.UnitOfMonitor.New(other.monitor))
 			}
 		}

@@ -34,6 +34,8 @@ type instance struct {
 	err     error             // why it has no credential, or the relay cannot be given the check
 
 	credential *monitoring.Credential // that the check uses, if any; host has its SNMP settings
+	// lacksAccount says that err is about a database's credential.
+	lacksAccount bool
 
 	inherited bool // it was in this leader's first configuration
 
@@ -60,11 +62,11 @@ type instance struct {
 
 func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {
 	in := &instance{target: target{d.Name, n.ID}, definition: d, policy: p, host: n, awaited: time.Now(), sampling: sampling{began: time.Now()}}
-	if in.onOwnAgent() && d.err == nil {
+	if in.onOwnAgent() && !p.ChecksLocalhost() && d.err == nil {
 		if check, err := d.For(n); err == nil { // otherwise the leader reports the error
 			in.assignment = &monitoring.Assignment{
 				Monitor: d.Name, Node: n.ID, Every: futago.Duration(d.Interval()), Timeout: futago.Duration(d.TimeLimit()),
-				Calendar: d.Calendar, Check: check, Revision: digest(check),
+				Calendar: d.Calendar, Check: check, Revision: digest(check), Unit: d.Unit,
 			}
 			if check.Log == nil {
 				in.assignment.Selection = p.Selection()
@@ -84,7 +86,7 @@ func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance 
 // a Windows node stands in for WinRM if the node has no credentials.
 func (in *instance) onOwnAgent() bool {
 	d := in.definition
-	return d.Kind.OnAgent || d.OnWindowsAgent() && in.host.Platform == futago.PlatformWindows && !monitoring.HasWinRM(in.host)
+	return d.Kind.OnAgent || d.ChecksLocalhost() || d.OnWindowsAgent() && in.host.Platform == futago.PlatformWindows && !monitoring.HasWinRM(in.host)
 }
 
 // relay returns the via of an instance whose node inherits one.
@@ -153,6 +155,7 @@ func (e *Engine) check(ctx context.Context, in *instance, due time.Time) {
 	in.hanging = time.Since(start) >= in.policy.TimeLimit()
 	paused := in.hanging && start.Before(e.o.Outages.Resumed()) // the timeout is this host's fault
 	if ctx.Err() == nil && !paused {
+		result = e.explainRefusal(ctx, in, result)
 		result = in.policy.Select(result) // not in the shared queue, because patterns can be slow
 		cpuqueue.Run(func() { e.evaluate(in, at, result, true) })
 	}
@@ -163,6 +166,11 @@ func (e *Engine) checker(in *instance) monitoring.Checker {
 }
 
 func (e *Engine) checkerOfAll(in *instance) monitoring.Checker {
+	if in.lacksAccount {
+		return func(context.Context) monitoring.Result {
+			return monitoring.Unknown(in.err.Error()).WithoutSession(monitoring.Denied)
+		}
+	}
 	if err := cmp.Or(in.definition.err, in.err); err != nil {
 		return monitoring.Constant(err)
 	}

@@ -39,3 +39,13 @@ func (e *Engine) dividesAlerts() bool {
 func fromOlderAgent(r monitoring.Result) bool {
 	return len(r) == 1 && r[0].Outcome == monitoring.NoData && r[0].Message == "the agent does not know this check; upgrade it"
 }
+
+// ofOlderAgent explains why an agent before 0.7.0 has no data for the journal, which it takes for a file without a path.
+func (e *Engine) ofOlderAgent(in *instance, r monitoring.Result) monitoring.Result {
+	if in.policy.Log.ReadsJournal() && len(r) == 1 && r[0].Outcome == monitoring.NoData {
+		if p := e.o.Agents.Presence(in.node); p.Connected && !p.Surveys {
+			return monitoring.Unknown("the agent does not know this check; upgrade it")
+		}
+	}
+	return r
+}

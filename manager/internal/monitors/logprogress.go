@@ -106,14 +106,17 @@ func (h *heldLogs) covers(entry *monitoring.Entry) bool {
 }
 
 // take adds such an entry to a batch, unless it is a former holder's.
-func (h *heldLogs) take(b *record.Batch, entry *monitoring.Entry) {
+func (h *heldLogs) take(c *config, b *record.Batch, entry *monitoring.Entry) {
 	name := logOf(entry)
 	switch {
 	case h.holders[name] != logHolder{h.agent.ID, entry.Reader.Epoch}:
 	case entry.Line != nil:
-		b.Events = append(b.Events, lineEvent(entry))
+		b.Events = append(b.Events, c.lineEvent(entry))
 	case entry.Gap != nil:
 		skipped := finding.LogSkipped.New(entry.Monitor, entry.Node, h.agent.Name, entry.Gap.Bytes, entry.Gap.File)
+		if entry.Gap.Rotated {
+			skipped = finding.JournalRotated.New(entry.Monitor, entry.Node)
+		}
 		b.Events = append(b.Events, record.Event{Topic: "monitor", Severity: futago.SeverityWarning, Message: fact.Text(skipped)})
 	case entry.Part != nil:
 		doc := record.Doc{Class: logParts, Name: string(name) + entry.Part.Key, Value: entry.Part.Value}

@@ -23,7 +23,7 @@ func (d *definition) masker() *monitoring.Mask {
 // secrets of their own, and use those of the node.
 func (e *Engine) maskOf(in *instance) *monitoring.Mask {
 	d := in.definition
-	if d.SQL != nil && in.credential != nil {
+	if d.Account() != "" && in.credential != nil {
 		check, _ := in.filledCheck(e.o.Keys) // the check reports an error
 		return monitoring.NewMask(&check)
 	}

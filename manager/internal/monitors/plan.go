@@ -39,6 +39,9 @@ func (c *config) planAgents() {
 			if a.Calendar != "" {
 				inputs += calendars
 			}
+			if in.devices != nil {
+				inputs += in.devices.revision
+			}
 			c.plans[in.node] = nodePlan{append(p.assignments, a), resource.Revision([]byte(inputs))}
 		}
 	}

@@ -88,7 +88,7 @@ func (c *config) sameRelay(in *instance) bool {
 	if in.via != in.relay(c.vias[in.node]) {
 		return false
 	}
-	if in.via == "" || !needsDeviceData(&in.policy.Check) {
+	if in.via == "" && !in.policy.ChecksLocalhost() || !needsDeviceData(&in.policy.Check) {
 		return true
 	}
 	data, _ := c.devices() // without any, the instance reports the error
@@ -98,13 +98,17 @@ func (c *config) sameRelay(in *instance) bool {
 // newInstance returns a monitor's instance on a node, with its relay if it has one.
 func (c *config) newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {
 	credential, err := c.credentialFor(&d.Check, n.ID)
-	in := newInstance(d, p, credential.OnNode(n))
-	in.credential, in.err = credential, err
+	host := credential.OnNode(n)
+	if p.ChecksLocalhost() {
+		host = monitoring.AtLocalhost(host)
+	}
+	in := newInstance(d, p, host)
+	in.credential, in.err, in.lacksAccount = credential, err, err != nil && d.Account() != ""
 	if err != nil {
 		in.assignment = nil // the leader reports it
 	}
 	in.via = in.relay(c.vias[n.ID])
-	if in.via != "" && in.err == nil {
+	if (in.via != "" || p.ChecksLocalhost()) && in.err == nil {
 		in.assignment, in.err = c.relayed(in)
 	}
 	return in
@@ -131,9 +135,11 @@ func (c *config) relayed(in *instance) (*monitoring.Assignment, error) {
 	if err != nil {
 		return nil, err
 	}
+	t.Local = d.ChecksLocalhost()
 	return &monitoring.Assignment{
 		Monitor: d.Name, Node: in.node, Every: futago.Duration(d.Interval()), Timeout: futago.Duration(d.TimeLimit()), Calendar: d.Calendar,
 		Check: check, Selection: in.policy.Selection(), Charset: charset.OfNode(in.host.Variables), Target: t, Revision: digest(digest(check) + digest(t)),
+		Unit: d.Unit,
 	}, nil
 }
 

@@ -1,6 +1,7 @@
 package monitors
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -63,14 +64,14 @@ func (e *Engine) Report(ctx context.Context, a futago.Agent, r monitoring.Report
 		}
 		switch in, serves := c.find(target{entry.Monitor, entry.Node}), slices.Contains(nodes, entry.Node); {
 		case logs.covers(&entry):
-			logs.take(&b, &entry)
+			logs.take(c, &b, &entry)
 		case entry.Part != nil, entry.Gap != nil: // of a position that was deleted
 		case (entry.Line != nil || entry.Bookmark != nil) && relay.member(in) != "", entry.Bookmark != nil && serves && in != nil && in.onOwnAgent():
 			if err := relay.takeRecord(&b, in, &entry); err != nil {
 				return err
 			}
 		case entry.Line != nil && (serves || slices.Contains(former, entry.Node)):
-			b.Events = append(b.Events, lineEvent(&entry))
+			b.Events = append(b.Events, c.lineEvent(&entry))
 		case entry.Request != "":
 			e.requests.answer(nodes, &entry)
 		case relay.member(in) == "" && (!serves || in != nil && in.via != ""):
@@ -115,14 +116,25 @@ func (e *Engine) awaitHistory(ctx context.Context, wait func(monitoring.History,
 	return wait(e.o.History, ctx)
 }
 
-func lineEvent(entry *monitoring.Entry) record.Event {
-	l := entry.Line
-	severity, leveled := eventSeverities[l.Level]
-	if !leveled {
-		severity = futago.SeverityInfo
+// severityOf returns the severity that a record's monitor sets, or else the record's own.
+func (c *config) severityOf(entry *monitoring.Entry) futago.Severity {
+	name := entry.Line.Severity
+	if in := c.find(target{entry.Monitor, entry.Node}); in != nil && in.policy.Log != nil {
+		name = cmp.Or(in.policy.Log.Severity, name)
 	}
+	if severity, leveled := eventSeverities[entry.Line.Level]; leveled {
+		return severity
+	}
+	if severity, err := futago.ParseSeverity(cmp.Or(name, "info")); err == nil {
+		return severity
+	}
+	return futago.SeverityInfo
+}
+
+func (c *config) lineEvent(entry *monitoring.Entry) record.Event {
+	l := entry.Line
 	return record.Event{
-		Topic: entry.Monitor, Severity: severity, Message: monitoring.Clip(l.Text, monitoring.MaxLineBytes),
+		Topic: entry.Monitor, Severity: c.severityOf(entry), Message: monitoring.Clip(l.Text, monitoring.MaxLineBytes),
 		Line: &record.Line{Node: entry.Node, File: monitoring.Clip(l.File, maxPath), ReadAt: entry.At.UTC(), Truncated: l.Truncated},
 	}
 }

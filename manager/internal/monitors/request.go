@@ -82,16 +82,19 @@ func (e *Engine) once(ctx context.Context, c *config, d *definition, n *futago.N
 	judge := func(r monitoring.Result) []monitoring.Verdict {
 		return policy.Judge(e.verifyIdentity(in, status.At, r, false))
 	}
+	if in.assignment != nil {
+		in.assignment.Retry = signin.PurposeOf(ctx) == signin.Retry
+	}
 	switch {
 	case n.Unmanaged:
 		status.Items = policy.Judge(monitoring.Unknown("the node is unmanaged"))
 	case in.assignment != nil && in.via != "":
 		status.Items = judge(resultOf(e.askRelay(ctx, c, in.via, *in.assignment)))
 	case in.assignment != nil:
-		status.Items = judge(e.ask(ctx, *in.assignment, patient))
+		status.Items = judge(e.ofOlderAgent(in, e.ask(ctx, *in.assignment, patient)))
 	default:
 		cpuqueue.AwaitTurn()
-		status.Items = judge(e.checker(in).RunOnce(ctx, d.TimeLimit()))
+		status.Items = judge(e.explainRefusal(ctx, in, e.checker(in).RunOnce(ctx, d.TimeLimit())))
 	}
 	return status
 }

@@ -41,7 +41,7 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 // evaluate takes the selected items. Every scheduled result passes here. Unless it comes
 // from a check, the instance stays overdue.
 func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, checked bool) (changed bool) {
-	r = e.verifyIdentity(in, at, r, true)
+	r = e.verifyIdentity(in, at, e.ofService(in, r), true)
 	if slices.ContainsFunc(r, func(item monitoring.Item) bool { return item.Samples != nil }) {
 		e.noteSamples(in)
 		return e.storeSeries(in, at, r)

@@ -1,9 +1,3 @@
 package monitors
 
-import (
-	"github.com/futago/futago/internal/monitoring/checks"
-	"github.com/futago/futago/internal/monitoring/checks/sqldrivers"
-)
-
-// The agent of a binary that contains a manager gets the drivers too.
-func init() { checks.QuerySQL = sqldrivers.Query }
+import _ "github.com/futago/futago/probes/sql" // the driver for SQL Server, also for the agent of a program that contains a manager

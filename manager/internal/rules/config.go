@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/internal/alert/eventrule"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/manager/internal/logalerts"
 	"github.com/futago/futago/manager/internal/safemode"
 	"github.com/futago/futago/manager/internal/task"
 )
@@ -38,6 +39,7 @@ func watchConfig() *task.View[*eventrule.Config] {
 	starts := task.Watch(func(ctx context.Context, r *task.Replica, _ map[string]eventrule.Start) (map[string]eventrule.Start, error) {
 		return eventrule.Starts(ctx, r.Records())
 	}, rules) // they are written in the same batch
+	ofLogs := logalerts.Watch()
 	return task.Watch(func(ctx context.Context, r *task.Replica, _ *eventrule.Config) (*eventrule.Config, error) {
 		var c eventrule.Config
 		var errs [4]error
@@ -50,6 +52,8 @@ func watchConfig() *task.View[*eventrule.Config] {
 			return nil, err
 		}
 		c.Calendars = times.Compiled
-		return &c, nil
-	}, rules, names, calendars, task.Nodes)
+		derived, err := ofLogs.Get(ctx, r)
+		derived.AddTo(&c)
+		return &c, err
+	}, rules, names, calendars, task.Nodes, ofLogs)
 }

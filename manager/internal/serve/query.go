@@ -93,6 +93,7 @@ func (s *Host) Queries() map[string]http.HandlerFunc {
 	return map[string]http.HandlerFunc{
 		balancerQuery.Path: balancerQuery.Handler(s, s.answerBalancer),
 		evidenceQuery.Path: evidenceQuery.Handler(s, s.answerEvidence),
+		foundQuery.Path:    foundQuery.Handler(s, s.answerFound),
 		guestsQuery.Path:   guestsQuery.Handler(s, s.answerGuests),
 		monitorsQuery.Path: monitorsQuery.Handler(s, s.answerMonitors),
 		summaryQuery.Path:  summaryQuery.Handler(s, s.answerSummary),

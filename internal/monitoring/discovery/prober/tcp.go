@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago/internal/host/legacytls"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/checks/mysqlgreeting"
 	"github.com/futago/futago/internal/monitoring/hostkey"
 )
 
@@ -68,6 +69,8 @@ func (h *host) identifyService(ctx context.Context, c net.Conn, to string, port 
 				h.add("http")
 			}
 		}
+	case monitoring.MySQLPort:
+		_, _ = mysqlgreeting.Leave(c) // or else repeated scans would get this host blocked
 	case secureWeb:
 		if tls.Client(c, legacytls.Config(true)).HandshakeContext(ctx) == nil {
 			h.add("tls")

@@ -48,3 +48,288 @@ monitors:
 - name: linux-mounts
   network_mounts: {}
   confirm: 2
+---
+name: nginx
+description: The server answers without a server error.
+discover: [nginx|runs-nginx]
+parameters:
+- {name: page, description: The URL to request., sets: [nginx-page.http.url]}
+- {name: insecure, description: "With true, any certificate is accepted.", sets: [nginx-page.http.insecure]}
+monitors:
+- name: nginx-page
+  http: {url: "http://{{node.address}}/", status: [200, 204, 301, 302, 303, 307, 308, 401, 403, 404]}
+  every: 30s
+  confirm: 3
+  thresholds:
+    latency_ms: {warning: 3000}
+---
+name: postgresql
+description: Connections, long transactions, transaction ID age, replication lag and database sizes. The user needs the role pg_monitor.
+discover: [runs-postgres|runs-postmaster]
+grant: |
+  -- Run this in: sudo -u postgres psql
+  CREATE USER {{user}};
+  ALTER USER {{user}} PASSWORD {{password}};
+  GRANT pg_monitor TO {{user}};
+parameters:
+- {name: port, sets: ["*.sql.port"]}
+- {name: database, description: The database to connect to., sets: ["*.sql.database"]}
+- {name: tls, description: true or false., sets: ["*.sql.tls"]}
+- {name: connections_warning, description: "Percent of max_connections, without the reserved ones.", sets: [postgresql-connections.thresholds.used_percent.warning]}
+- {name: transaction_seconds, description: Age of a transaction that raises a warning., sets: [postgresql-transactions.thresholds.oldest_seconds.warning]}
+- {name: lag_seconds, description: Replication lag that raises a warning., sets: [postgresql-replication.thresholds.lag_seconds.warning]}
+down: postgresql-connections
+service: true
+monitors:
+- name: postgresql-connections
+  sql:
+    driver: postgres
+    port: 5432
+    database: postgres
+    query: |-
+      SELECT sum(numbackends) AS connections,
+        round(100.0 * sum(numbackends) / (current_setting('max_connections')::int
+          - current_setting('superuser_reserved_connections')::int
+          - coalesce(current_setting('reserved_connections', true)::int, 0)), 1) AS used_percent
+      FROM pg_stat_database
+  every: 30s
+  confirm: 3
+  thresholds:
+    used_percent: {warning: 80, critical: 95, recover: 75}
+- name: postgresql-transactions
+  sql:
+    driver: postgres
+    port: 5432
+    database: postgres
+    query: |-
+      SELECT CASE WHEN pg_has_role('pg_read_all_stats', 'usage')
+        THEN coalesce(round(max(extract(epoch FROM clock_timestamp() - xact_start))), 0) END AS oldest_seconds,
+        count(*) FILTER (WHERE wait_event_type = 'Lock') AS waiting
+      FROM pg_stat_activity WHERE backend_type = 'client backend'
+  confirm: 2
+  failure: warning
+  thresholds:
+    oldest_seconds: {warning: 3600}
+- name: postgresql-replication
+  sql:
+    driver: postgres
+    port: 5432
+    database: postgres
+    query: |-
+      SELECT CASE WHEN NOT pg_is_in_recovery() THEN 0
+        WHEN NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming') THEN NULL
+        WHEN pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn() THEN 0
+        ELSE round(extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp())) END AS lag_seconds,
+        pg_is_in_recovery()::int AS standby
+  confirm: 3
+  failure: warning
+  thresholds:
+    lag_seconds: {warning: 300}
+- name: postgresql-databases
+  sql:
+    driver: postgres
+    port: 5432
+    database: postgres
+    key: datname
+    query: |-
+      SELECT datname, round(100.0 * age(datfrozenxid) / 2147483648, 1) AS wraparound_percent,
+        CASE WHEN has_database_privilege(oid, 'connect') OR pg_has_role('pg_read_all_stats', 'usage') THEN pg_database_size(oid) END AS size_bytes
+      FROM pg_database WHERE datallowconn
+  every: 5m
+  confirm: 2
+  failure: warning
+  thresholds:
+    wraparound_percent: {warning: 50, critical: 75}
+---
+name: mariadb
+description: Connections, long transactions and database sizes. The user needs the PROCESS and REFERENCES privileges.
+discover: [runs-mariadbd]
+grant: |
+  -- Run this in: sudo mariadb
+  CREATE USER IF NOT EXISTS {{user}}@{{host}} IDENTIFIED BY {{password}};
+  ALTER USER {{user}}@{{host}} IDENTIFIED BY {{password}};
+  GRANT PROCESS, REFERENCES ON *.* TO {{user}}@{{host}};
+parameters:
+- {name: port, sets: ["*.sql.port"]}
+- {name: socket, description: A Unix socket to use instead of the port., sets: ["*.sql.socket"]}
+- {name: tls, description: true or false., sets: ["*.sql.tls"]}
+- {name: connections_warning, description: Percent of max_connections., sets: [mariadb-connections.thresholds.used_percent.warning]}
+- {name: transaction_seconds, description: Age of a transaction that raises a warning., sets: [mariadb-transactions.thresholds.oldest_seconds.warning]}
+down: mariadb-connections
+service: true
+monitors:
+- name: mariadb-connections
+  sql:
+    driver: mysql
+    port: 3306
+    query: |-
+      SELECT variable_value + 0 AS connections, round(100 * variable_value / @@max_connections, 1) AS used_percent
+      FROM information_schema.global_status WHERE variable_name = 'THREADS_CONNECTED'
+  every: 30s
+  confirm: 3
+  thresholds:
+    used_percent: {warning: 80, critical: 95, recover: 75}
+- name: mariadb-transactions
+  sql:
+    driver: mysql
+    port: 3306
+    query: |-
+      SELECT coalesce(max(timestampdiff(SECOND, trx_started, convert_tz(now(), @@time_zone, 'SYSTEM'))), 0) AS oldest_seconds,
+        coalesce(sum(trx_state = 'LOCK WAIT'), 0) AS waiting
+      FROM information_schema.innodb_trx
+  confirm: 2
+  failure: warning
+  thresholds:
+    oldest_seconds: {warning: 3600}
+- name: mariadb-databases
+  description: Lists only the databases on which the user has a privilege.
+  sql:
+    driver: mysql
+    port: 3306
+    key: name
+    query: |-
+      SELECT table_schema AS name, coalesce(sum(data_length + index_length), 0) AS size_bytes
+      FROM information_schema.tables WHERE table_schema NOT IN ('information_schema', 'performance_schema') GROUP BY table_schema
+  every: 5m
+  timeout: 1m
+  confirm: 2
+  failure: warning
+---
+name: mariadb-replication
+description: A replica of MariaDB receives and applies the changes of its primary.
+discover: [runs-mariadbd]
+grant: |
+  -- Run this in: sudo mariadb
+  CREATE USER IF NOT EXISTS {{user}}@{{host}} IDENTIFIED BY {{password}};
+  ALTER USER {{user}}@{{host}} IDENTIFIED BY {{password}};
+  GRANT REPLICA MONITOR ON *.* TO {{user}}@{{host}};
+parameters:
+- {name: port, sets: ["*.sql.port"]}
+- {name: socket, description: A Unix socket to use instead of the port., sets: ["*.sql.socket"]}
+- {name: tls, description: true or false., sets: ["*.sql.tls"]}
+- {name: lag_seconds, description: Replication lag that raises a warning., sets: [mariadb-replication.thresholds.lag_seconds.warning]}
+monitors:
+- name: mariadb-replication
+  sql:
+    driver: mysql
+    port: 3306
+    query: SHOW ALL REPLICAS STATUS
+    key: Master_Host
+    metrics: {lag_seconds: Seconds_Behind_Master}
+    require: {Slave_IO_Running: ^Yes$, Slave_SQL_Running: ^Yes$}
+  every: 30s
+  confirm: 4
+  allow_empty: true
+  thresholds:
+    lag_seconds: {warning: 300}
+---
+name: mysql
+description: Connections, long transactions and database sizes of MySQL 8 or later. The user needs the PROCESS and REFERENCES privileges.
+discover: [runs-mysqld]
+grant: |
+  -- Run this in: sudo mysql
+  CREATE USER IF NOT EXISTS {{user}}@{{host}} IDENTIFIED BY {{password}};
+  ALTER USER {{user}}@{{host}} IDENTIFIED BY {{password}};
+  GRANT PROCESS, REFERENCES ON *.* TO {{user}}@{{host}};
+parameters:
+- {name: port, sets: ["*.sql.port"]}
+- {name: socket, description: A Unix socket to use instead of the port., sets: ["*.sql.socket"]}
+- {name: tls, description: true or false., sets: ["*.sql.tls"]}
+- {name: connections_warning, description: Percent of max_connections., sets: [mysql-connections.thresholds.used_percent.warning]}
+- {name: transaction_seconds, description: Age of a transaction that raises a warning., sets: [mysql-transactions.thresholds.oldest_seconds.warning]}
+down: mysql-connections
+service: true
+monitors:
+- name: mysql-connections
+  sql:
+    driver: mysql
+    port: 3306
+    query: |-
+      SELECT variable_value + 0 AS connections, round(100 * variable_value / @@max_connections, 1) AS used_percent
+      FROM performance_schema.global_status WHERE variable_name = 'THREADS_CONNECTED'
+  every: 30s
+  confirm: 3
+  thresholds:
+    used_percent: {warning: 80, critical: 95, recover: 75}
+- name: mysql-transactions
+  sql:
+    driver: mysql
+    port: 3306
+    query: |-
+      SELECT coalesce(max(timestampdiff(SECOND, trx_started, convert_tz(now(), @@time_zone, 'SYSTEM'))), 0) AS oldest_seconds,
+        coalesce(sum(trx_state = 'LOCK WAIT'), 0) AS waiting
+      FROM information_schema.innodb_trx
+  confirm: 2
+  failure: warning
+  thresholds:
+    oldest_seconds: {warning: 3600}
+- name: mysql-databases
+  description: Lists only the databases on which the user has a privilege.
+  sql:
+    driver: mysql
+    port: 3306
+    key: name
+    query: |-
+      SELECT table_schema AS name, coalesce(sum(data_length + index_length), 0) AS size_bytes
+      FROM information_schema.tables WHERE table_schema NOT IN ('information_schema', 'performance_schema') GROUP BY table_schema
+  every: 5m
+  timeout: 1m
+  confirm: 2
+  failure: warning
+---
+name: mysql-replication
+description: A replica of MySQL receives and applies the changes of its primary.
+discover: [runs-mysqld]
+grant: |
+  -- Run this in: sudo mysql
+  CREATE USER IF NOT EXISTS {{user}}@{{host}} IDENTIFIED BY {{password}};
+  ALTER USER {{user}}@{{host}} IDENTIFIED BY {{password}};
+  GRANT REPLICATION CLIENT ON *.* TO {{user}}@{{host}};
+parameters:
+- {name: port, sets: ["*.sql.port"]}
+- {name: socket, description: A Unix socket to use instead of the port., sets: ["*.sql.socket"]}
+- {name: tls, description: true or false., sets: ["*.sql.tls"]}
+- {name: lag_seconds, description: Replication lag that raises a warning., sets: [mysql-replication.thresholds.lag_seconds.warning]}
+monitors:
+- name: mysql-replication
+  sql:
+    driver: mysql
+    port: 3306
+    query: SHOW REPLICA STATUS
+    key: Source_Host
+    metrics: {lag_seconds: Seconds_Behind_Source}
+    require: {Replica_IO_Running: ^Yes$, Replica_SQL_Running: ^Yes$}
+  every: 30s
+  confirm: 4
+  allow_empty: true
+  thresholds:
+    lag_seconds: {warning: 300}
+---
+name: redis
+description: Redis or Valkey answers, stays within its memory limit, saves its data and follows its master.
+discover: [runs-redis-server|runs-valkey-server]
+parameters:
+- {name: port, sets: [redis-server.redis.port]}
+- {name: socket, description: A Unix socket to use instead of the port., sets: [redis-server.redis.socket]}
+- {name: tls, description: true or false., sets: [redis-server.redis.tls]}
+- {name: memory_warning, description: "Percent of maxmemory, unless keys are evicted.", sets: [redis-server.thresholds.used_percent.warning]}
+monitors:
+- name: redis-server
+  redis: {port: 6379}
+  every: 30s
+  confirm: 3
+  thresholds:
+    used_percent: {warning: 80, critical: 95, recover: 75}
+---
+name: containers
+description: The containers of Docker or Podman are healthy, and do not crash.
+discover: [containers]
+parameters:
+- {name: socket, description: The socket of the runtime's API., sets: [container-health.containers.socket]}
+- {name: skip_containers, description: A pattern for the containers to leave out., sets: [container-health.exclude]}
+monitors:
+- name: container-health
+  containers: {}
+  every: 30s
+  timeout: 20s
+  confirm: 3

@@ -1,0 +1,119 @@
+package monitors
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/netip"
+	"net/url"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/agent/internal/containers"
+	"github.com/futago/futago/agent/internal/services"
+	"github.com/futago/futago/agent/internal/units"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/failover/unitgraph"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+var hostFiles = os.DirFS("/")
+
+// answerSurvey lists the host's services.
+func (m *Monitors) answerSurvey(ctx context.Context, a *monitoring.Assignment) {
+	limited, cancel := context.WithTimeout(ctx, a.Timeout.D())
+	defer cancel()
+	e := monitoring.Entry{Request: a.Request}
+	listening, err := services.Find(limited, hostFiles)
+	if err == nil {
+		found := monitoring.Found{Services: append(containers.Runtimes(), listening...), DeniesRelay: m.Policy.DenyRelay}
+		e.Page, err = json.Marshal(found.Bounded())
+	}
+	if err != nil {
+		e.Result = monitoring.Unknown(err.Error())
+	}
+	_ = m.sendDirectly(ctx, a, e) // it has been logged
+}
+
+// localChecker returns a network check of the agent's own host. It follows the address at which the service listens.
+func (m *Monitors) localChecker(a *monitoring.Assignment) monitoring.Checker {
+	port := portOf(&a.Check)
+	var check monitoring.Checker
+	var checked netip.Addr
+	return func(ctx context.Context) monitoring.Result {
+		if address := services.Address(hostFiles, port); address != checked {
+			own := *a
+			own.Target = new(*a.Target)
+			own.Target.Node.Addresses = []netip.Addr{address}
+			check, checked = m.relay.checker(&own, m.outbox), address
+		}
+		return withoutAccount(&a.Check, check(ctx))
+	}
+}
+
+// portOf returns the TCP port that a check connects to on its node, or 0.
+func portOf(c *monitoring.Check) uint16 {
+	if c.HTTP == nil {
+		return cmp.Or(c.Endpoint(), &monitoring.Endpoint{}).Port
+	}
+	page, err := url.Parse(strings.ReplaceAll(c.HTTP.Requests()[0].URL, "{{node.address}}", "localhost"))
+	if err != nil {
+		return 0
+	}
+	port, _ := strconv.ParseUint(cmp.Or(page.Port(), map[string]string{"http": "80", "https": "443"}[page.Scheme]), 10, 16)
+	return uint16(port)
+}
+
+// withoutAccount gives a rejected account one result, whether the password has just been tried or rests. It says nothing about the service's health.
+func withoutAccount(c *monitoring.Check, r monitoring.Result) monitoring.Result {
+	if c.SQL == nil || len(r) != 1 || r[0].SignIn != monitoring.Denied {
+		return r
+	}
+	item := monitoring.Item{Outcome: monitoring.NoData, SignIn: monitoring.Denied, Detail: r[0].Message}
+	return monitoring.Result{item.Saying(alertfact.SignInRejected.New(c.SQL.Driver, c.SQL.User))}
+}
+
+// withUnit ties a check to the unit of its service, if it has one.
+func withUnit(check monitoring.Checker, unit string) monitoring.Checker {
+	if unit == "" || !unitgraph.Booted() {
+		return check
+	}
+	named := units.NewNamed(units.System{}, unit)
+	return func(ctx context.Context) monitoring.Result {
+		r := check(ctx)
+		if ctx.Err() != nil {
+			return r
+		}
+		ofUnit, err := named.CheckNow(ctx)
+		if err != nil {
+			return r
+		}
+		return tied(r, ofUnit, unit)
+	}
+}
+
+// tied reports a unit's fault in place of the check's result, because systemd_units leaves that unit to this monitor.
+// A unit that is only stopped or gone explains a failure, but is none: the service may have moved to another unit.
+func tied(r monitoring.Result, ofUnit monitoring.Item, unit string) monitoring.Result {
+	if ofUnit.Outcome != monitoring.Failed {
+		return r
+	}
+	item := monitoring.Item{Outcome: monitoring.Failed, SignIn: monitoring.Unreached}
+	unanswered := r.FailedWhole() || len(r) == 1 && r[0].SignIn != ""
+	if unanswered {
+		item.Detail = r[0].Message
+	}
+	var said *futago.Fact
+	switch {
+	case fact.Is(ofUnit.Fact, alertfact.UnitFailed, alertfact.UnitCrashing):
+		said = ofUnit.Fact
+	case unanswered && ofUnit.Fact == nil:
+		said = alertfact.UnitStopped.New(unit)
+	default:
+		return r
+	}
+	return monitoring.Result{item.Saying(said)}
+}

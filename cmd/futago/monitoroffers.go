@@ -1,0 +1,101 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/textfile"
+)
+
+type monitorOffersCmd struct {
+	Node string `arg:"" help:"ID of the node."`
+}
+
+// Run lists a host's services, each with the command that accepts its offer.
+func (c *monitorOffersCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *discovery.NodeOffers) error {
+		return cl.Get(e.ctx, discovery.OffersPath, url.Values{"node": {c.Node}}, out)
+	}, func(t *tabwriter.Writer, found discovery.NodeOffers) {
+		if found.DeniesRelay {
+			fmt.Fprintln(e.err, "Warning: the host's agent.toml forbids network checks (runs.deny_relay), so they are not offered.")
+		}
+		row(t, "PROGRAM", "LISTENS", "TEMPLATE", "STATE", "ACCEPT WITH")
+		for _, s := range found.Services {
+			program := cmp.Or(printable(s.Program), "-")
+			if len(s.Offers) == 0 {
+				row(t, program, listens(&s.FoundService), "-", cmp.Or(strings.Join(s.Monitors, ","), "-"), "")
+			}
+			for i := range s.Offers {
+				row(t, program, listens(&s.FoundService), s.Offers[i].Template, s.Offers[i].State, c.command(&s.Offers[i]))
+			}
+		}
+	})
+}
+
+func listens(s *monitoring.FoundService) string {
+	var places []string
+	for _, port := range s.Ports {
+		if slices.Contains(s.LocalOnly, port) {
+			places = append(places, fmt.Sprint("localhost:", port))
+		} else {
+			places = append(places, fmt.Sprint(port))
+		}
+	}
+	return cmp.Or(strings.Join(places, ","), printable(strings.Join(s.Sockets, ",")), "-")
+}
+
+func (c *monitorOffersCmd) command(o *discovery.Offer) string {
+	if o.State != discovery.Offered {
+		return ""
+	}
+	command := fmt.Sprintf("futago monitor add %s %s --offer", o.Template, c.Node)
+	if o.Account != "" && o.Account != monitoring.RedisAccount && o.Credential == "" {
+		command += " --user futago"
+	}
+	return command
+}
+
+type monitorDismissCmd struct {
+	Template string            `arg:"" help:"See futago monitor offers."`
+	Node     futago.FacilityID `arg:"" help:"ID of the node."`
+	Undo     bool              `help:"Offer it again."`
+}
+
+// Run dismisses an offer.
+func (c *monitorDismissCmd) Run(e *env) error {
+	return call(e, func(cl *client.Client, out *discovery.OfferDismissal) error {
+		return cl.Do(e.ctx, http.MethodPost, discovery.DismissalsPath, newKey(), discovery.OfferDismissal{Node: c.Node, Template: c.Template, Undo: c.Undo}, out)
+	}, func(t *tabwriter.Writer, d discovery.OfferDismissal) {
+		state := "no longer offered"
+		if d.Undo {
+			state = "offered again"
+		}
+		row(t, fmt.Sprintf("Template %s is %s for node %s.", d.Template, state, d.Node))
+	})
+}
+
+// account returns the account that the flags give, or nil.
+func (c *monitorAddCmd) account(e *env) (account *monitoring.Login, err error) {
+	var password string
+	switch {
+	case c.PasswordFile != "":
+		var text []byte
+		text, err = readFile(c.PasswordFile)
+		password, _, _ = strings.Cut(textfile.TrimBOM(text), "\n")
+	case c.User != "":
+		password, err = readPassword(e)
+	default:
+		return account, nil
+	}
+	return &monitoring.Login{User: c.User, Password: resource.Secret(strings.TrimSuffix(password, "\r"))}, err
+}

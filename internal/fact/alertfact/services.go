@@ -1,0 +1,96 @@
+package alertfact
+
+import "github.com/futago/futago/internal/fact"
+
+// What checks say about databases.
+var (
+	ReportedByMonitor = fact.Declare(fact.Kind{
+		Code: "reported-by-monitor", Params: "monitor",
+		English:  "it cannot sign in to the service; monitor {monitor} reports why",
+		Japanese: "サービスに接続できません。原因は監視 {monitor} が報告します",
+	})
+	SignInRejected = fact.Declare(fact.Kind{
+		Code: "sign-in-rejected", Params: "server user",
+		English: "{server} rejects the account {user}", Advice: "create it or correct the node's credential, then test the monitor",
+		Japanese: "{server} がアカウント {user} を拒否します", JapaneseAdvice: "アカウントを作成するかノードの認証情報を修正し、監視をテストしてください",
+	})
+	PasswordNeeded = fact.Declare(fact.Kind{
+		Code: "password-needed", Params: "server",
+		English: "{server} needs a password", Advice: "enter it in the node's template, or give the node a credential",
+		Japanese: "{server} にはパスワードが必要です", JapaneseAdvice: "ノードのテンプレートに入力するか、ノードに認証情報を設定してください",
+	})
+	ClientRefused = fact.Declare(fact.Kind{
+		Code: "client-refused", Params: "server reply",
+		English:  "{server} refuses the client: {reply}",
+		Japanese: "{server} が接続を拒否します: {reply}",
+	})
+	OnlyOnLocalhost = fact.Declare(fact.Kind{
+		Code: "listens-only-on-localhost", Params: "program port",
+		English: "{program} listens on port {port} only on localhost", Advice: "have the node's agent check it, with via: _agent",
+		Japanese: "{program} はポート {port} を localhost でのみ待ち受けています", JapaneseAdvice: "via: _agent を指定し、ノードのエージェントから監視してください",
+	})
+	ColumnDiffers = fact.Declare(fact.Kind{
+		Code: "column-differs", Params: "column value",
+		English:  "{column} is {value}",
+		Japanese: "{column} が {value} です",
+	})
+	RedisLoading = fact.Declare(fact.Kind{
+		Code: "redis-is-loading", Params: "server",
+		English:  "{server} is still loading its data",
+		Japanese: "{server} はまだデータを読み込んでいます",
+	})
+	RedisSaveFailed = fact.Declare(fact.Kind{
+		Code:     "redis-save-failed",
+		English:  "the last attempt to save the data to disk has failed",
+		Japanese: "直前のディスクへのデータ保存に失敗しました",
+	})
+	RedisSaves = fact.Declare(fact.Kind{
+		Code:     "redis-saves",
+		English:  "the last save has not failed",
+		Japanese: "直前の保存は失敗していません",
+	})
+	RedisMasterLost = fact.Declare(fact.Kind{
+		Code: "redis-master-lost", Params: "master",
+		English:  "the replica has lost its master {master}",
+		Japanese: "レプリカとマスター {master} の接続が切れています",
+	})
+	RedisSynchronising = fact.Declare(fact.Kind{
+		Code: "redis-synchronising", Params: "master",
+		English:  "the replica is copying all data from its master {master}",
+		Japanese: "レプリカはマスター {master} から全データをコピーしています",
+	})
+	RedisReplicates = fact.Declare(fact.Kind{
+		Code: "redis-replicates", Params: "master",
+		English:  "the replica is connected to its master {master}",
+		Japanese: "レプリカはマスター {master} に接続しています",
+	})
+)
+
+// What checks say about containers.
+var (
+	ContainerRuns = fact.Declare(fact.Kind{
+		Code: "container-runs", Params: "container",
+		English:  "container {container} is running",
+		Japanese: "コンテナー {container} は動作しています",
+	})
+	ContainerUnhealthy = fact.Declare(fact.Kind{
+		Code: "container-unhealthy", Params: "container",
+		English:  "container {container} fails its health check",
+		Japanese: "コンテナー {container} のヘルスチェックが失敗しています",
+	})
+	ContainerRestarting = fact.Declare(fact.Kind{
+		Code: "container-keeps-restarting", Params: "container",
+		English:  "container {container} keeps restarting",
+		Japanese: "コンテナー {container} が再起動を繰り返しています",
+	})
+	ContainerExited = fact.Declare(fact.Kind{
+		Code: "container-exited", Params: "container how",
+		English:  "container {container} has failed: {how}",
+		Japanese: "コンテナー {container} が異常終了しました: {how}",
+	})
+	NoContainerRuntime = fact.Declare(fact.Kind{
+		Code:    "no-container-runtime",
+		English: "this host has no socket of Docker or Podman", Advice: "for Podman, run systemctl enable --now podman.socket",
+		Japanese: "このホストには Docker や Podman のソケットがありません", JapaneseAdvice: "Podman では systemctl enable --now podman.socket を実行してください",
+	})
+)

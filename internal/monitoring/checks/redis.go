@@ -1,0 +1,183 @@
+package checks
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+// maxRedisReply is far above the size of INFO's default sections.
+const maxRedisReply = 1 << 20
+
+// redisError is an error reply.
+type redisError string
+
+func (e redisError) Error() string { return string(e) }
+
+var errNotRedis = errors.New("it does not answer as Redis does")
+
+func newRedis(c *monitoring.Redis, host string, port uint16) monitoring.Checker {
+	server := "redis at " + cmp.Or(c.Socket, net.JoinHostPort(host, strconv.Itoa(int(port))))
+	return func(ctx context.Context) monitoring.Result {
+		start := time.Now()
+		info, err := redisInfo(ctx, c, host, port)
+		if reply, answered := errors.AsType[redisError](err); answered {
+			return redisRefusal(server, cmp.Or(c.User, "default"), string(reply))
+		}
+		if err != nil {
+			err = fmt.Errorf("cannot read the state of %s: %w", server, cmp.Or(ctx.Err(), err))
+			return serverFailure(server, time.Since(start), err).WithoutSession(monitoring.Unreached)
+		}
+		return parseRedisInfo(info).result(server, latency(start))
+	}
+}
+
+func redisRefusal(server, user, reply string) monitoring.Result {
+	item := monitoring.Item{Outcome: monitoring.NoData, SignIn: monitoring.Denied, Detail: reply}
+	switch code, _, _ := strings.Cut(reply, " "); code {
+	case "NOAUTH":
+		return monitoring.Result{item.Saying(alertfact.PasswordNeeded.New(server))}
+	case "WRONGPASS", "NOPERM":
+		return monitoring.Result{item.Saying(alertfact.SignInRejected.New(server, user))}
+	}
+	item = monitoring.Item{Outcome: monitoring.Failed, SignIn: monitoring.Unreached}
+	return monitoring.Result{item.Saying(alertfact.ClientRefused.New(server, monitoring.OneLine(reply, maxCell)))}
+}
+
+func redisInfo(ctx context.Context, c *monitoring.Redis, host string, port uint16) (string, error) {
+	network, address := "tcp", net.JoinHostPort(host, strconv.Itoa(int(port)))
+	if c.Socket != "" {
+		network, address = "unix", c.Socket
+	}
+	plain, err := new(net.Dialer).DialContext(ctx, network, address)
+	if err != nil {
+		return "", err
+	}
+	defer plain.Close()
+	defer context.AfterFunc(ctx, func() { _ = plain.SetDeadline(time.Unix(1, 0)) })()
+	conn := plain
+	if c.TLS {
+		conn = tls.Client(plain, c.Config(host))
+	}
+	replies := bufio.NewReader(conn)
+	var authFailure error
+	if c.Password != "" {
+		command := []string{"AUTH", string(c.Password)}
+		if c.User != "" {
+			command = []string{"AUTH", c.User, string(c.Password)}
+		}
+		_, authFailure = redisCall(conn, replies, command...)
+	}
+	// A server without a password refuses AUTH, and answers all the same.
+	info, err := redisCall(conn, replies, "INFO")
+	if err != nil {
+		return "", cmp.Or(authFailure, err)
+	}
+	return info, nil
+}
+
+func redisCall(to io.Writer, replies *bufio.Reader, command ...string) (string, error) {
+	request := fmt.Appendf(nil, "*%d\r\n", len(command))
+	for _, word := range command {
+		request = fmt.Appendf(request, "$%d\r\n%s\r\n", len(word), word)
+	}
+	_, unsent := to.Write(request) // a full server has replied and closed already
+	reply, err := readRedisReply(replies)
+	if _, answered := errors.AsType[redisError](err); answered {
+		return "", err
+	}
+	return reply, cmp.Or(unsent, err)
+}
+
+// readRedisReply reads a simple string, an error or a bulk string.
+func readRedisReply(r *bufio.Reader) (string, error) {
+	line, err := r.ReadSlice('\n')
+	if errors.Is(err, bufio.ErrBufferFull) {
+		return "", errNotRedis
+	} else if err != nil {
+		return "", err
+	}
+	text := strings.TrimSpace(string(line[1:]))
+	size, err := strconv.Atoi(text)
+	switch {
+	case line[0] == '+':
+		return text, nil
+	case line[0] == '-':
+		return "", redisError(text)
+	case line[0] != '$' || err != nil || size < 0 || size > maxRedisReply:
+		return "", errNotRedis
+	}
+	body := make([]byte, size+len("\r\n"))
+	_, err = io.ReadFull(r, body)
+	return string(body[:size]), err
+}
+
+// redisState has the fields of INFO.
+type redisState map[string]string
+
+func parseRedisInfo(info string) redisState {
+	state := redisState{}
+	for line := range strings.Lines(info) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
+		state[name] = value
+	}
+	return state
+}
+
+func (s redisState) number(name string) float64 {
+	v, _ := monitoring.ParseNumber(s[name])
+	return v
+}
+
+func (s redisState) result(server string, item monitoring.Item) monitoring.Result {
+	if s["used_memory"] == "" {
+		return monitoring.Unknown(server + ": " + errNotRedis.Error())
+	}
+	if s["loading"] == "1" {
+		return monitoring.Result{monitoring.Item{Outcome: monitoring.Failed}.Saying(alertfact.RedisLoading.New(server))}
+	}
+	item = item.With("memory_bytes", s.number("used_memory")).With("clients", s.number("connected_clients"))
+	// A cache that evicts keys is meant to be full.
+	if limit := s.number("maxmemory"); limit > 0 && s["maxmemory_policy"] == "noeviction" {
+		item = item.With("used_percent", 100*(s.number("used_memory")-s.number("mem_not_counted_for_evict"))/limit)
+	}
+	r := monitoring.Result{item, s.save()}
+	if s["master_link_status"] != "" {
+		r = append(r, s.master())
+	}
+	return r
+}
+
+func (s redisState) save() monitoring.Item {
+	item := monitoring.Item{Key: monitoring.RedisSaveKey}
+	appendFailed := s["aof_enabled"] == "1" && (s["aof_last_write_status"] == "err" || s["aof_last_bgrewrite_status"] == "err")
+	if s["rdb_last_bgsave_status"] != "err" && !appendFailed {
+		return item.Saying(alertfact.RedisSaves.New())
+	}
+	item.Outcome = monitoring.Failed
+	return item.Saying(alertfact.RedisSaveFailed.New())
+}
+
+func (s redisState) master() monitoring.Item {
+	item, master := monitoring.Item{Key: monitoring.RedisMasterKey}, net.JoinHostPort(s["master_host"], s["master_port"])
+	switch {
+	case s["master_link_status"] == "up":
+		return item.Saying(alertfact.RedisReplicates.New(master))
+	case s["master_sync_in_progress"] == "1":
+		item.Outcome = monitoring.Degraded
+		return item.Saying(alertfact.RedisSynchronising.New(master))
+	}
+	item.Outcome = monitoring.Failed
+	return item.Saying(alertfact.RedisMasterLost.New(master))
+}

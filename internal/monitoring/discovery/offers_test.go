@@ -1,0 +1,68 @@
+package discovery
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/repository"
+	"github.com/futago/futago/yamljson"
+)
+
+func TestOffers(t *testing.T) {
+	own, err := yamljson.Read[templates.Template]([]byte("{name: cache, discover: [port-11211], monitors: [{name: c, tcp: {port: 11211}}]}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	node := futago.Node{ID: "db1", Platform: futago.PlatformLinux}
+	site := templates.Site{Index: repository.Of(futago.Repository{Nodes: []futago.Node{node}}), Monitors: []monitoring.Monitor{
+		{Name: "by-hand", On: "db1", Check: monitoring.Check{TCP: &monitoring.TCP{Endpoint: monitoring.Endpoint{Port: 22}}}},
+	}}
+	found := monitoring.Found{Dismissed: []string{"mysql-replication"}, Services: []monitoring.FoundService{
+		{Program: "podman", Runtime: true, Sockets: []string{"/run/podman/podman.sock"}},
+		{Program: "memcached", Ports: []uint16{11211}},
+		{Program: "mysqld", Unit: "mysql.service", Ports: []uint16{3306, 33060}, Sockets: []string{"/run/mysqld.sock", "/run/mysqlx.sock"}},
+		{Program: "nginx", Ports: []uint16{443}},
+		{Program: "postgres", Ports: []uint16{5433}},
+		{Program: "postgres", Ports: []uint16{5434}},
+		{Program: "sshd", Ports: []uint16{22}},
+		{Program: "valkey-server", Ports: []uint16{6379}},
+		{Program: "dbus-daemon", Sockets: []string{"/run/dbus"}},
+	}}
+	list := func() string {
+		var lines []string
+		for _, s := range OffersOf(templates.All(own), site, &node, found).Services {
+			lines = append(lines, fmt.Sprint(s.Program, s.Monitors))
+			for _, o := range s.Offers {
+				lines = append(lines, fmt.Sprint("  ", o.Template, " ", o.State, " ", o.Values))
+			}
+		}
+		return strings.Join(lines, "\n")
+	}
+	const want = `podman[]
+  containers offered map[socket:/run/podman/podman.sock]
+memcached[]
+  cache offered map[via:_agent]
+mysqld[]
+  mysql offered map[socket:/run/mysqld.sock unit:mysql.service via:_agent]
+  mysql-replication dismissed map[socket:/run/mysqld.sock unit:mysql.service via:_agent]
+nginx[]
+  nginx offered map[insecure:true page:https://{{node.address}}/ via:_agent]
+postgres[]
+  postgresql offered map[port:5433 via:_agent]
+postgres[]
+sshd[by-hand]
+  ssh monitored map[via:_agent]
+valkey-server[]
+  redis offered map[via:_agent]`
+	if got := list(); got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+	found.DeniesRelay = true
+	if got := list(); strings.Count(got, "offered") != 1 {
+		t.Errorf("a host that forbids network checks is offered\n%s", got)
+	}
+}

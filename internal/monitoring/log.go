@@ -1,0 +1,105 @@
+package monitoring
+
+import (
+	"cmp"
+	"strings"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/replica/clusterversion"
+)
+
+// journalInterval is longer than that of files, because each check of the journal starts a program.
+const journalInterval = 10 * time.Second
+
+// Log turns the new records of files, or of the systemd journal, into events.
+type Log struct {
+	Path     string   `json:"path,omitempty" vars:"text" doc:"The files. The names of directories and files may contain * and ?."`
+	Journal  *Journal `json:"journal,omitzero" since:"7" doc:"Read the systemd journal instead of files."`
+	Encoding string   `json:"encoding,omitempty" doc:"utf-8 (default), shift_jis, euc-jp or iso-8859-1."`
+	Start    Pattern  `json:"start,omitempty" doc:"Matches the first line of a multi-line record."`
+	Match    Pattern  `json:"match,omitempty" doc:"Only records that match are sent."`
+	Ignore   Pattern  `json:"ignore,omitempty" doc:"Records that match are not sent."`
+	// FromStart applies to the files that exist when the monitor is created.
+	FromStart bool `json:"from_start,omitempty" doc:"Also read what the files already contain."`
+
+	Severity string    `json:"severity,omitzero" since:"7" doc:"The severity of its events. Default: that of a journal's record, and otherwise info."`
+	Alert    *LogAlert `json:"alert,omitzero" since:"7" doc:"Raise an alert for the records that this monitor sends."`
+}
+
+// Journal selects records of the systemd journal.
+type Journal struct {
+	Unit     string `json:"unit,omitempty" vars:"text" doc:"Only the records of this unit, and systemd's about it. It may contain * and ?."`
+	Priority string `json:"priority,omitempty" doc:"Only records of this syslog severity or worse, such as err."`
+}
+
+// LogAlert is the alert that the records of a log raise without an event rule.
+type LogAlert struct {
+	Priority alert.Priority  `json:"priority,omitempty" enum:"critical,warning" doc:"Default: warning."`
+	Expire   futago.Duration `json:"expire,omitempty" doc:"The alert ends this long after the last record. Default 1h."`
+	Again    bool            `json:"again,omitempty" doc:"Notify further records while the alert is open."`
+}
+
+// ReadsJournal is false for a nil check.
+func (l *Log) ReadsJournal() bool { return l != nil && l.Journal != nil }
+
+// Source names what the check reads, for people.
+func (l *Log) Source() string {
+	if l.Journal != nil {
+		return cmp.Or(l.Journal.Unit, "journal")
+	}
+	return l.Path
+}
+
+func (l *Log) directory() string { return l.Path[:strings.LastIndexAny(l.Path, `/\`)+1] }
+
+// MinVersion keeps wildcards in directories from a leader that would refuse each edit of the monitor.
+func (l Log) MinVersion() clusterversion.Version {
+	if strings.ContainsAny(l.directory(), "*?") {
+		return clusterversion.V7
+	}
+	return clusterversion.V1
+}
+
+func (l *Log) validate() error {
+	return cmp.Or(l.validateSource(), validateSeverity("severity", l.Severity), l.Alert.validate(),
+		require(!strings.HasPrefix(strings.ToLower(l.Encoding), "utf-16"), "encoding: leave it out, because UTF-16 is recognised automatically"),
+		oneOf("encoding", l.Encoding, "utf-8", "shift_jis", "euc-jp", "iso-8859-1"),
+		l.Start.validate("start"), l.Match.validate("match"), l.Ignore.validate("ignore"))
+}
+
+func (l *Log) validateSource() error {
+	if l.Journal == nil {
+		return cmp.Or(validatePath("path", l.Path), require(!strings.Contains(l.directory(), "**"), "path: ** is not supported; write one * for each level of directories"))
+	}
+	return cmp.Or(require(l.Path == "" && l.Start == "" && l.Encoding == "", "journal: cannot be combined with path, start or encoding"),
+		require(l.Journal.Unit == "" || validUnit(l.Journal.Unit), "journal.unit: is not a valid name of a unit"), validateSeverity("journal.priority", l.Journal.Priority))
+}
+
+func validateSeverity(field, name string) error {
+	return oneOf(field, name, "emerg", "alert", "crit", "err", "warning", "notice", "info", "debug")
+}
+
+func (a *LogAlert) validate() error {
+	const longest = 32 * 24 * time.Hour // as in an event rule
+	if a == nil {
+		return nil
+	}
+	return cmp.Or(oneOf("alert.priority", string(a.Priority), string(alert.Critical), string(alert.Warning)),
+		require(a.Lifetime() >= time.Second && a.Lifetime() <= longest, "alert.expire: must be between 1s and 768h"))
+}
+
+// Lifetime returns Expire or its default.
+func (a *LogAlert) Lifetime() time.Duration { return cmp.Or(a.Expire.D(), time.Hour) }
+
+// RecordAlert returns the alert that the records of a check raise, or nil.
+func (c *Check) RecordAlert() *LogAlert {
+	switch {
+	case c.Log != nil:
+		return c.Log.Alert
+	case c.EventLog != nil:
+		return c.EventLog.Alert
+	}
+	return nil
+}

@@ -1,0 +1,131 @@
+package monitoring
+
+import (
+	"net/netip"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring/relayid"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/text/lazy"
+)
+
+// A monitor with via: _agent is a network check that each node's own agent runs against its own host.
+// The agent is then the relay of its own node.
+
+// SignInFailure is why a check has not got a session with its service.
+type SignInFailure string
+
+// The failures.
+const (
+	// Unreached: the service is down, full or refuses the host.
+	Unreached SignInFailure = "unreached"
+	// Denied: the credential is missing or rejected.
+	Denied SignInFailure = "denied"
+)
+
+// Relayable reports whether the node's own agent can run a check that would otherwise go over the network.
+func (c *Check) Relayable() bool { return !c.Type().OnAgent && !c.onLeader() && !c.UsesWinRM() }
+
+// ChecksLocalhost reports whether the monitor is a network check that the node's own agent runs.
+func (m *Monitor) ChecksLocalhost() bool { return m.Via == relayid.Agent && m.Relayable() }
+
+// ViaOfNode returns the monitor's via, or the one that a node has of its own.
+func (m *Monitor) ViaOfNode(node futago.FacilityID) futago.FacilityID {
+	via, own := m.UseOf(node).Values["via"]
+	if own {
+		return futago.FacilityID(via)
+	}
+	return m.Via
+}
+
+// NamesRelay reports whether via decides which other host receives the credentials of nodes.
+func NamesRelay(via futago.FacilityID) bool { return via != "" && via != relayid.Agent }
+
+// AtLocalhost returns the node as its own agent reaches it.
+func AtLocalhost(n *futago.Node) *futago.Node {
+	local := *n
+	local.Addresses = []netip.Addr{netip.AddrFrom4([4]byte{127, 0, 0, 1})}
+	return &local
+}
+
+// unitName is a unit's name or a pattern of names. It cannot be taken for an option.
+var unitName = lazy.MustCompile(`^[A-Za-z0-9_@:.\\*?{][A-Za-z0-9_@:.\\*?{}-]*$`)
+
+func validUnit(name string) bool { return len(name) <= 255 && unitName.MatchString(name) }
+
+func (m *Monitor) validateUnit() error {
+	if m.Unit == "" {
+		return nil
+	}
+	if !validUnit(m.Unit) || strings.ContainsAny(m.Unit, "*?{") {
+		return invalidf("unit: must name one unit")
+	}
+	return require(m.ChecksLocalhost() || m.Containers != nil, "unit: needs a network check with via: _agent, or a check of type containers")
+}
+
+// MinVersion keeps the node's own agent from a leader that would take it for a relay's name, and a node's value from
+// one that lacks its field.
+func (m Monitor) MinVersion() clusterversion.Version {
+	if m.Via == relayid.Agent || slices.ContainsFunc(m.Uses, NodeUse.needsV7) {
+		return clusterversion.V7
+	}
+	return clusterversion.V1
+}
+
+func (u NodeUse) needsV7() bool {
+	for path := range u.Values {
+		if path == "via" || slices.Contains(versionsOf(path), "7") {
+			return true
+		}
+	}
+	return false
+}
+
+// Endpoint returns the server of a check that connects to one port, or nil.
+func (c *Check) Endpoint() *Endpoint {
+	switch {
+	case c.TCP != nil:
+		return &c.TCP.Endpoint
+	case c.SQL != nil:
+		return c.SQL.Endpoint.withDefault(sqlPorts[c.SQL.Driver])
+	case c.Redis != nil:
+		return c.Redis.Endpoint.withDefault(redisPort)
+	}
+	return nil
+}
+
+func (e Endpoint) withDefault(port uint16) *Endpoint {
+	if e.Port == 0 {
+		e.Port = port
+	}
+	return &e
+}
+
+// Session is equal for checks of one node that sign in to the same service in the same way. It is empty for other checks.
+func (c *Check) Session() string {
+	var parts []string
+	switch {
+	case c.SQL != nil:
+		parts = []string{c.SQL.Driver, c.SQL.Socket, c.SQL.Database, c.SQL.User, string(c.SQL.Password), strconv.FormatBool(c.SQL.TLS)}
+	case c.Redis != nil:
+		parts = []string{RedisAccount, c.Redis.Socket, c.Redis.User, string(c.Redis.Password), strconv.FormatBool(c.Redis.TLS)}
+	default:
+		return ""
+	}
+	server := c.Endpoint()
+	return strings.Join(append(parts, server.Host, strconv.Itoa(int(server.Port))), "\x00")
+}
+
+// Socket returns the Unix socket through which a network check connects, or "".
+func (c *Check) Socket() string {
+	switch {
+	case c.SQL != nil:
+		return c.SQL.Socket
+	case c.Redis != nil:
+		return c.Redis.Socket
+	}
+	return ""
+}

@@ -1,0 +1,98 @@
+package serve
+
+import (
+	"context"
+	"net/url"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/repository"
+)
+
+var foundQuery = Query[monitoring.Found]{"/peer/v1/found-services", "the services of hosts"}
+
+func (s *Host) answerFound(ctx context.Context, params url.Values) (monitoring.Found, error) {
+	e, err := s.monitors()
+	if err != nil {
+		return monitoring.Found{}, err
+	}
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return monitoring.Found{}, err
+	}
+	found, err := e.Found(ctx, futago.FacilityID(params.Get("node")))
+	if err == nil {
+		found.Dismissed, _, err = discovery.Dismissals.Get(ctx, replica.Records(), params.Get("node"))
+	}
+	return found, err
+}
+
+func (s Monitors) FoundOn(ctx context.Context, node futago.FacilityID) (monitoring.Found, error) {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return monitoring.Found{}, err
+	}
+	if replica.Machine.Version(private.Key{}) < clusterversion.V7 { // no offer could be accepted, and the leader may not know the query
+		return monitoring.Found{}, inputfact.CannotSurvey.Error(futago.CodeConflict, node)
+	}
+	return foundQuery.Ask(ctx, s.Host, url.Values{"node": {string(node)}}, s.answerFound)
+}
+
+func (s Monitors) DismissOffer(ctx context.Context, a subject.Actor, d discovery.OfferDismissal) error {
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return err
+	}
+	if err := s.RequireVersion(ctx, clusterversion.V7); err != nil {
+		return err
+	}
+	survey, err := s.TemplateOwners(ctx)
+	if err != nil {
+		return err
+	}
+	if _, err := templates.Find(survey.Available(), d.Template); err != nil && !d.Undo {
+		return err
+	}
+	return s.WriteRecords(ctx, a, discovery.Sequence, func(b *record.Batch) error {
+		return dismiss(ctx, replica.Records(), replica.Machine.Index(private.Key{}), b, d)
+	})
+}
+
+// dismiss also deletes some dismissals of removed nodes.
+func dismiss(ctx context.Context, r record.Reader, x *repository.Index, b *record.Batch, d discovery.OfferDismissal) error {
+	const maxPruned = 100
+	if _, exists := x.Node(d.Node); !exists {
+		return futago.Errorf(futago.CodeNotFound, "there is no node %q", d.Node)
+	}
+	docs, err := r.Scan(ctx, string(discovery.Dismissals), record.Range{})
+	if err != nil {
+		return err
+	}
+	for _, doc := range docs {
+		if _, exists := x.Node(futago.FacilityID(doc.Name)); !exists && len(b.Writes) < maxPruned {
+			discovery.Dismissals.Delete(b, doc.Name)
+		}
+	}
+	names, _, err := discovery.Dismissals.Get(ctx, r, string(d.Node))
+	if err != nil {
+		return err
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return name == d.Template })
+	if !d.Undo {
+		names = append(names, d.Template)
+	}
+	if len(names) == 0 {
+		discovery.Dismissals.Delete(b, string(d.Node))
+		return nil
+	}
+	slices.Sort(names)
+	return discovery.Dismissals.Put(b, string(d.Node), names)
+}
