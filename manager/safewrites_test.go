@@ -36,7 +36,8 @@ var unrepeatedWrites = map[string]string{
 	"it is a compare-and-swap of a revision; its PATCH is covered":              "put-intake-settings put-registration",
 	"it needs an outdated template; TestRandomEditsOfTemplates covers it":       "update-template",
 	"it needs a finished scan":                                                  "accept-scan",
-	"it stores nothing":                                                         "test-channel test-draft-channel test-directory test-monitor test-oidc test-rules walk-snmp",
+	"it changes no configuration; TestSimDismissalStays covers it":              "dismiss-offer",
+	"it stores nothing": "test-channel test-draft-channel test-directory test-monitor test-oidc test-rules walk-snmp",
 	"it issues or revokes a credential": `create-agent-token delete-agent-token delete-agent create-join-token create-login
 		create-call-url end-oidc-session change-own-password`,
 	"it operates the cluster": `confirm-clock confirm-fence drill drill-fence put-maintenance end-maintenance end-safe-mode
@@ -52,7 +53,6 @@ var writeBodies = map[string]string{
 	"put-repository":    `{"nodes":[{"id":"$NEW","platform":"other"}],"scopes":[]}`,
 	"remove-facilities": `["$NEW"]`,
 	"use-template":      `{"template":"web-site","names":["site-$NEW"],"values":{"url":"http://127.0.0.1:1/","contains":"$NEW"}}`,
-	"dismiss-offer":     `{"node":"$NODE","template":"redis"}`,
 	"remove-silences":   `["$NODE"]`,
 	"load-probe":        `{"name":"$NEW","memory":{}}`,
 	"upload-mibs":       `[{"name":"m","text":"M-$NEW DEFINITIONS ::= BEGIN\nIMPORTS enterprises FROM SNMPv2-SMI;\n$NEW OBJECT IDENTIFIER ::= { enterprises 32473 9 $NUMBER }\nEND"}]`,
