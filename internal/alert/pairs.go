@@ -1,6 +1,7 @@
 package alert
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -13,8 +14,12 @@ import (
 // GroupHosts is the stored class of [Config.Hosts].
 const GroupHosts record.Class[futago.GroupHostState] = "group host"
 
-// maintenanceSettles is how long an alert that a maintenance has withheld gets to recover after it.
-const maintenanceSettles = 2 * time.Minute
+const (
+	// maintenanceSettles is how long an alert that a maintenance has withheld gets to recover after it.
+	maintenanceSettles = 2 * time.Minute
+	// maintenanceEcho is how long after a maintenance a new alert may still come from a check that began in it.
+	maintenanceEcho = 30 * time.Second
+)
 
 // mayBeOfPair reports whether the alerts of a name can have the nodes of a pair.
 func mayBeOfPair(name string) bool { return strings.HasPrefix(name, "group-") || name == "host-reset" }
@@ -68,18 +73,38 @@ func maintainedNodes(hosts []futago.GroupHostState, now time.Time) (ends map[str
 	return ends
 }
 
+// noteMaintenance replaces the current maintenances, and notes those that have ended.
+func (p *policy) noteMaintenance(current map[string]time.Time) {
+	for node, until := range p.maintained {
+		if !current[node].IsZero() {
+			continue
+		}
+		if p.returned == nil {
+			p.returned = map[string]time.Time{}
+		}
+		p.returned[node] = slices.MinFunc([]time.Time{p.now, until}, time.Time.Compare)
+	}
+	maps.DeleteFunc(p.returned, func(_ string, at time.Time) bool { return passed(p.now, at.Add(maintenanceSettles), maintenanceSettles) })
+	p.maintained = current
+}
+
 // maintainedNode returns the node whose maintenance withholds an alert, or "". Only one node of a pair can be
 // in maintenance, so an alert about a group itself has none.
 func (s *State) maintainedNode(p *policy, a *Alert) string {
-	unaffected := len(p.maintained) == 0 && a.Hold != holdMaintenance
+	unaffected := len(p.maintained)+len(p.returned) == 0 && a.Hold != holdMaintenance
 	if unaffected || s.Version < holdMaintenance.MinVersion() {
 		return ""
 	}
 	owners := a.owners()
 	inService := func(node string) bool { return p.maintained[node].IsZero() }
+	returned := p.returned[owners[0]]
+	echoes := len(owners) == 1 && !a.Since.Before(returned) && a.Since.Before(returned.Add(maintenanceEcho))
 	switch {
 	case !slices.ContainsFunc(owners, inService):
 		a.settlesAt = time.Time{}
+		return owners[0]
+	case echoes:
+		a.settlesAt = returned.Add(maintenanceSettles)
 		return owners[0]
 	case a.Hold != holdMaintenance, !slices.Contains(owners, a.WithheldBy):
 		return ""

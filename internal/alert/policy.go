@@ -39,6 +39,8 @@ type policy struct {
 
 	// maintained has the end of each node's current maintenance.
 	maintained map[string]time.Time
+	// returned has the time at which each recent one was seen to have ended.
+	returned map[string]time.Time
 
 	routing      routing
 	silencing    silencing
@@ -54,11 +56,11 @@ func (c *Config) at(now time.Time) *policy {
 // update forgets what no longer holds. The lists of a Config are immutable.
 func (p *policy) update(c *Config, now time.Time) {
 	if p.Config == nil || p.Nodes != c.Nodes || len(p.scopes) > 2*MaxLive {
-		*p = policy{scopes: map[string][]futago.FacilityID{}, open: map[string]bool{}}
+		*p = policy{scopes: map[string][]futago.FacilityID{}, open: map[string]bool{}, maintained: p.maintained, returned: p.returned}
 	}
 	p.Config, p.now, p.work = new(*c), now, 0
 	clear(p.open)
-	p.maintained = maintainedNodes(c.Hosts, now)
+	p.noteMaintenance(maintainedNodes(c.Hosts, now))
 	p.routing.update(c.Routes)
 	p.silencing.update(p)
 	p.dependencies.update(c.Dependencies)

@@ -3,12 +3,15 @@ package coordinator_test
 import (
 	"encoding/json"
 	"fmt"
+	"context"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/task/tasktest"
@@ -68,6 +71,38 @@ func TestSimPatchDay(t *testing.T) {
 		}
 		time.Sleep(5 * time.Minute)
 		s.pagedNobody(s.ops, "group-standby", "group-down", "group-failover", "group-link", "group-host")
+	}))
+}
+
+// A check that began in the maintenance fails just after it. A fault that lasts is still sent.
+func TestSimCheckThatSpansTheEndOfMaintenance(t *testing.T) {
+	tasktest.Run(t, withPairs(func(s *pairSite) {
+		var down atomic.Bool
+		s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
+			if down.Load() {
+				return monitoring.Result{{Outcome: monitoring.Failed}}
+			}
+			return monitoring.Result{{}}
+		})
+		s.Set(monitoring.Monitors, `{"name":"ping","on":"fs2","every":"5s","confirm":1,"ping":{}}`)
+		failAfterMaintenance := func(length time.Duration) {
+			s.maintain("fs2", time.Hour)
+			time.Sleep(time.Minute)
+			s.maintain("fs2", 0)
+			down.Store(true)
+			time.Sleep(length)
+		}
+		failAfterMaintenance(20 * time.Second)
+		if len(s.Alerts(alert.Query{Name: "ping"})) != 1 {
+			s.Fatal("the check has opened no alert")
+		}
+		down.Store(false)
+		time.Sleep(5 * time.Minute)
+		s.pagedNobody(s.ops, "ping")
+		failAfterMaintenance(130 * time.Second)
+		if len(s.ops.Notices("ping")) != 1 {
+			s.Errorf("a lasting fault was sent as %+v", s.ops.Notices("ping"))
+		}
 	}))
 }
 
