@@ -64,6 +64,10 @@ type AgentPoll struct {
 	Trial bool `json:"trial,omitempty"`
 	// Stopping accompanies Trial, and says that this process is being stopped in order.
 	Stopping bool `json:"stopping,omitempty"`
+	// Newest is the latest start that a leader has granted to the agent.
+	Newest RunReceipt `json:"newest,omitzero"`
+	// Lost is the latest [AgentOrders.Lost] that it has taken.
+	Lost Period `json:"lost,omitzero"`
 }
 
 // AgentOrders answers an [AgentPoll].
@@ -88,6 +92,8 @@ type AgentOrders struct {
 	Prompted bool `json:"prompted,omitempty"`
 	// Registers tells a trial poll which node a registration rule will add for the host.
 	Registers FacilityID `json:"registers,omitempty"`
+	// Lost is a part of the history that the managers lack. The agent sends what it remembers of it.
+	Lost Period `json:"lost,omitzero"`
 }
 
 // PollEnd is how a poll ends without orders.
@@ -188,12 +194,28 @@ type RunStart struct {
 	// Agent is who asks. The manager fills it in.
 	Agent string    `json:"agent,omitempty"`
 	At    time.Time `json:"at"`
+	// Newest is as in [AgentPoll]. It is checked before the grant, and not logged.
+	Newest RunReceipt `json:"newest,omitzero" since:"7"`
+}
+
+// RunReceipt is an agent's proof that a leader has granted it a start. A leader whose log has
+// never held that start has gone back in time.
+type RunReceipt struct {
+	Run     string `json:"run,omitempty"`
+	Request string `json:"request,omitempty"`
+	Agent   string `json:"agent,omitempty"`
+	// Work is the piece of work that the run's job belongs to, if any.
+	Work string `json:"work,omitempty"`
+	// At is the time of the grant in the log.
+	At time.Time `json:"at,omitzero"`
 }
 
 // RunGrant answers a [RunStart].
 type RunGrant struct {
 	Granted bool   `json:"granted"`
 	Reason  string `json:"reason,omitempty"` // when it is not
+	// Receipt is zero below cluster version 7.
+	Receipt RunReceipt `json:"receipt,omitzero"`
 }
 
 // RunEnd is how a run ended.

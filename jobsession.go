@@ -177,6 +177,9 @@ type SessionJob struct {
 	ElseDue    time.Time `json:"else_due,omitzero" since:"5"`
 	// Retried, on the first job of a session with a file, lasts from an operator's retry until the next job has run.
 	Retried bool `json:"retried,omitzero" since:"6"`
+	// Lost, on the first job, is the time from which a lost part of the history may have continued the
+	// session. What it has not done since is unknown, also after a stop. A release clears it.
+	Lost time.Time `json:"lost,omitzero" since:"7"`
 }
 
 // SessionRun is the state of one job of a session on one node.

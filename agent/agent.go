@@ -25,6 +25,7 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/run/capability"
+	"github.com/futago/futago/internal/run/evidence"
 	"github.com/futago/futago/quiet"
 	"github.com/futago/futago/version"
 )
@@ -48,6 +49,8 @@ type agent struct {
 	runs  *runs.Runs
 	files *watch.Watches
 	awake *awake
+	// history outlives the runs and files in it, for managers that lose theirs.
+	history *evidence.Journal
 
 	monitors *monitors.Monitors
 	server   *realserver.Host
@@ -89,7 +92,9 @@ func serve(ctx context.Context, o Options, j *journal.Journal) (err error) {
 	defer cancel()
 	limits := policy.Policy(o.Config.Runs)
 	a.tell = reporter{up: a.up, unseen: make(chan struct{})}
+	a.history = evidence.Open(o.Config.DataDir, a.log)
 	a.runs, err = runs.New(ctx, runs.Options{
+		History: a.history,
 		Journal: j, Dir: o.Config.DataDir, Managers: a.tell, Shim: limits.Guard(o.Shim), Instance: a.status.Instance,
 		Most: o.Config.Runs.Most, KeepTail: int64(o.Config.Runs.KeepTail), KeepFiles: int64(o.Config.Runs.KeepFiles), Logger: o.Logger,
 		Precondition: func(node futago.FacilityID, order *futago.RunOrder) error {
@@ -99,7 +104,7 @@ func serve(ctx context.Context, o Options, j *journal.Journal) (err error) {
 	if err != nil {
 		return err
 	}
-	if a.files, err = watch.New(ctx, watch.Options{Dir: o.Config.DataDir, Managers: a.up, Logger: a.log}); err != nil {
+	if a.files, err = watch.New(ctx, watch.Options{Dir: o.Config.DataDir, Managers: a.history.Watching(a.up), Logger: a.log}); err != nil {
 		return err
 	}
 	a.status.save(o.Config.DataDir, a.runs, a.files, a.awake) // the previous one is of another process or identity
@@ -109,6 +114,7 @@ func serve(ctx context.Context, o Options, j *journal.Journal) (err error) {
 	var monitoring sync.WaitGroup
 	monitoring.Go(func() { a.monitors.Run(ctx) })
 	monitoring.Go(func() { a.serveGuests(ctx) })
+	monitoring.Go(func() { a.history.Answer(ctx, a.up) })
 	a.server = realserver.New(o.Config.DataDir, a.up, a.warn)
 	monitoring.Go(func() { a.server.Run(ctx) })
 	monitoring.Go(func() {
@@ -167,6 +173,7 @@ func (a *agent) Say(ctx context.Context, changed func()) futago.AgentPoll {
 	p := introduce(a.cfg, &a.status, h)
 	p.AwakePort, p.Runs, p.Watching = a.awake.port(), a.runs.Names(), a.files.Revision()
 	p.Monitoring, p.RealServer = a.monitors.Revision(), a.server.Revision()
+	p.Newest, p.Lost = a.history.Newest(), a.history.Taken()
 	return p
 }
 
@@ -174,6 +181,7 @@ func (a *agent) Say(ctx context.Context, changed func()) futago.AgentPoll {
 func (a *agent) Take(ctx context.Context, manager string, said *futago.AgentPoll, in *polls.Answer) polls.Taken {
 	o := &in.AgentOrders
 	a.answered(manager, o)
+	a.history.Take(o)
 	if len(a.cfg.Managers) == 0 && len(o.Managers) > 0 {
 		a.up.SetManagers(o.Managers)
 		if err := a.id.SetManagers(o.Managers); err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago/internal/failover/lb"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/internal/run/evidence"
 )
 
 // These routes serve enrolled agents, which have no role.
@@ -86,6 +87,9 @@ func (a *API) agentProgressRoutes(r chi.Router) {
 	r.Post(consumed.ReportPath, agentCall(a, consumed.MaxReportBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in consumed.Report) {
 		holder, err := b.ReportFiles(r.Context(), who, in)
 		a.reply(w, r, holder, err)
+	}))
+	r.Post(evidence.Path, agentCall(a, evidence.MaxAccountBytes, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in evidence.Account) {
+		a.reply(w, r, nil, b.TakeAccount(r.Context(), who, in))
 	}))
 	r.Post(monitoring.LogClaimPath, agentCall(a, maxAgentOutput, func(w http.ResponseWriter, r *http.Request, who futago.Agent, in monitoring.LogClaim) {
 		progress, err := b.ClaimLog(r.Context(), who, in)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/batch"
 )
 
 // look has a job take all steps that it can take now.
@@ -279,29 +280,7 @@ func (s *session) title(i int) string {
 
 // statusOf sorts an end value.
 func (s *session) statusOf(def *futago.Job, value int) futago.JobStatus {
-	normal, warning := futago.JobValues("0"), futago.JobValues("")
-	switch {
-	case def.HTTP != nil:
-		normal = "200..299"
-	case def.Jobs != nil, def.Start != nil, def.Monitor != nil && s.runsMonitors():
-		warning = "1"
-	}
-	if def.Ends != nil {
-		if def.Ends.Normal != "" {
-			normal = def.Ends.Normal
-		}
-		if def.Ends.Warning != "" {
-			warning = def.Ends.Warning
-		}
-	}
-	switch {
-	case normal.Has(value):
-		return futago.JobNormal
-	case warning.Has(value):
-		return futago.JobWarning
-	default:
-		return futago.JobAbnormal
-	}
+	return batch.StatusOf(def, value, s.runsMonitors())
 }
 
 // reset makes a job as it was at first, except for what must not happen twice.

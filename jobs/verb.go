@@ -75,7 +75,7 @@ func (s *session) operate(i int, op futago.JobOperation) *futago.Error {
 	case futago.JobVerbRelease:
 		switch {
 		case j.Held: // and is skipped now, if somebody said that, too
-			j.Held, j.WasHeld = false, false
+			j.Held, j.WasHeld, j.Lost = false, false, time.Time{}
 		case j.Skip:
 			j.Skip, j.Detail = false, ""
 		case s.jobs[0].HeldBy != "":

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -85,6 +86,17 @@ func (e *Engine) otherAttempt(s *futago.JobSession) *futago.Error {
 		return nil
 	}
 	return refuse("session %s is still open for the same work", open).WithAction("wait for that session, or stop it")
+}
+
+// HeldAttempt returns the session of the same work that a lost history has held, or "".
+func (e *Engine) HeldAttempt(_ private.Key, s *futago.JobSession) (held string) {
+	for id, other := range e.sessions {
+		whole := &other.jobs[0]
+		if whole.Held && !whole.Lost.IsZero() && !other.over() && sameWork(s, &other.JobSession) {
+			held = max(held, id)
+		}
+	}
+	return held
 }
 
 func sameWork(a, b *futago.JobSession) bool {

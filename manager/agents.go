@@ -7,10 +7,12 @@ import (
 	"errors"
 	"net/netip"
 	"net/url"
+	"slices"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/run/capability"
 	"github.com/futago/futago/manager/agents"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/rulesoff"
@@ -143,6 +145,9 @@ func (s service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, 
 	term := s.m.leadership.Load()
 	if term != nil && !p.Trial {
 		term.Survivors.Report(a.ID, p.Runs)
+		if slices.Contains(p.Capabilities, capability.Account) {
+			term.Accounts.Polled(a, &p)
+		}
 	}
 	return s.m.agents.Poll(a, p, from, func(o futago.AgentOrders, err error) {
 		if err == nil {
@@ -158,7 +163,7 @@ func (s service) PollAgent(a futago.Agent, p futago.AgentPoll, from netip.Addr, 
 		}
 		current := s.m.leadership.Load() // the poll may have been parked
 		if current != nil {
-			o.Term = current.Number()
+			o.Term, o.Lost = current.Number(), current.Accounts.Lost()
 		}
 		answer(o, s.ofLeader(err))
 	})

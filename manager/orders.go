@@ -94,8 +94,13 @@ func (o orders) StartRun(ctx context.Context, a futago.Agent, s futago.RunStart)
 	if err != nil {
 		return futago.RunGrant{}, err
 	}
+	newest := s.Newest
+	s.Newest = futago.RunReceipt{}
 	term := o.m.leadership.Load()
 	if term != nil { // otherwise the proposal fails
+		if err := term.Accounts.CheckStart(ctx, ses.replica, a, newest); err != nil {
+			return futago.RunGrant{}, err
+		}
 		refusal, err := term.Files.Check(ctx, ses.replica, s.Facility, s.Run)
 		if refusal != "" || err != nil {
 			return futago.RunGrant{Reason: refusal}, err
@@ -110,7 +115,11 @@ func (o orders) StartRun(ctx context.Context, a futago.Agent, s futago.RunStart)
 	err = o.decide(ctx, a, s.Run, &command.StartRun{Start: s}, func(r *futago.Run) (bool, *futago.Error) { return runs.Start(r, &s, o.m.now()) })
 	switch futago.CodeOf(err) {
 	case "":
-		return futago.RunGrant{Granted: true}, nil
+		grant := futago.RunGrant{Granted: true}
+		if term != nil {
+			grant.Receipt = term.Accounts.Receipt(ctx, ses.replica, s.Run)
+		}
+		return grant, nil
 	case futago.CodeConflict, futago.CodeNotFound:
 		return futago.RunGrant{Granted: o.m.off.StartGrantAll, Reason: err.Error()}, nil
 	default:

@@ -20,6 +20,7 @@ const (
 	usersPath    = "/api/v1/users"
 	tokensPath   = "/api/v1/tokens"
 	agentsPath   = "/api/v1/agents"
+	alertsPath   = "/api/v1/alerts"
 
 	repositoryPath   = "/api/v1/repository"
 	registrationPath = "/api/v1/settings/registration"

@@ -30,6 +30,8 @@ type Report struct {
 	// ever carried over. ChangesKnown is whether it could be told who made them.
 	Differences  []Difference `json:"differences"`
 	ChangesKnown bool         `json:"changes_known"`
+	// Alerts are those of event rules that the missing events would have raised or ended.
+	Alerts []RuleAlert `json:"alerts,omitempty"`
 	// Problems are what could not be read of the other history, in sentences.
 	Problems []string `json:"problems,omitempty"`
 	// Files hold this report, as JSON and as text; none in a dry run.
@@ -83,6 +85,7 @@ func (r *Report) Table(w io.Writer) {
 		row("Known events", fmt.Sprintf("%d %s the copies that manager %s received", e.Known, get, e.Member))
 		row("Arrived", stamp(e.First)+" to "+stamp(e.Last))
 	}
+	r.alertRows(row)
 	for _, p := range r.Problems {
 		row("Unreadable", printable(p))
 	}

@@ -122,6 +122,9 @@ func Run(ctx context.Context, h *History, c Cluster, o Options) (*Report, error)
 	if r.Differences, err = h.differences(ctx, c); err != nil {
 		return nil, err
 	}
+	if r.Alerts, err = h.ruleAlerts(ctx, c, time.Unix(0, last)); err != nil {
+		return nil, err
+	}
 	s := &sender{h: h, c: c, o: o, total: total, at: futago.Replay{History: h.ID, Member: h.Member}}
 	if o.Send {
 		err = s.run(ctx, r)

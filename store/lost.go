@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -37,17 +36,6 @@ type Loss struct {
 // notes reports whether the cluster version has the notes of a gap. Below it, nothing would consume
 // them, and after an upgrade every run since the restore would count as unknown.
 func (l *Loss) notes() bool { return l.Version >= clusterversion.V4 }
-
-// runDetail is why a run is indeterminate.
-func (l *Loss) runDetail() string {
-	if l.Restored() {
-		return "the managers were restored from a backup taken while it was in progress"
-	}
-	if l.Abandoned {
-		return "it was in progress while the other manager had a history of its own"
-	}
-	return "it was in progress when the history that a forced takeover has lost began"
-}
 
 // lostSteps has the step of each class that is declared [lost.Unknown].
 var lostSteps = map[string]func(*Tx, *Loss) error{
@@ -133,42 +121,6 @@ func (tx *Tx) loseFinalActions(*Loss) error {
 		h.Unconfirmed = h.Unconfirmed || h.Agent != "" // either node of a pair may have a lost grant or hold
 		h.PeerUnchecked = h.Agent != ""
 		err = errors.Join(err, tx.PutGroupHost(h))
-	}
-	return err
-}
-
-func (tx *Tx) loseSessions(l *Loss) error {
-	return tx.EachOpenSession(private.Key{}, func(v Session) (err error) {
-		if !l.Knows(v.Start.StartedAt) {
-			return nil
-		}
-		for _, j := range v.Jobs {
-			if j.Job == cmp.Or(v.Start.Job, v.Start.Unit.ID) {
-				j.Held = true
-				err = errors.Join(err, tx.PutSessionJob(j))
-			}
-		}
-		for _, r := range v.Runs {
-			ordered := r.Node != "" || r.Start != nil && r.Child == ""
-			if r.State == futago.JobRunning && r.End == "" && ordered {
-				r.End, r.Detail = futago.RunIndeterminate, l.runDetail()+", and the jobs after it may have run too"
-				err = errors.Join(err, tx.PutSessionRun(r))
-			}
-		}
-		return err
-	})
-}
-
-func (tx *Tx) loseRuns(l *Loss) error {
-	names, err := tx.runNames("WHERE " + openRun + " ORDER BY r.number")
-	for _, name := range names {
-		r, _, readErr := tx.Run(name)
-		if readErr == nil && !l.Knows(r.Batch.OrderedAt) {
-			continue
-		}
-		r.State, r.EndedAt = futago.RunStateIndeterminate, l.From
-		r.Result = &futago.RunResult{Run: name, Facility: r.Facility, Request: r.Request, End: futago.RunIndeterminate, Detail: l.runDetail()}
-		err = errors.Join(err, readErr, l.PutRun(&r))
 	}
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"strings"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/futago/futago/agent/output"
 	"github.com/futago/futago/agent/process"
 	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/internal/run/runoutput"
 )
 
 // How often the agent looks after a run: one whose shim it cannot hear, or is to hear of a
@@ -45,7 +47,7 @@ func (x *run) carryOut(ctx context.Context) (futago.RunResult, error) {
 		return futago.RunResult{}, context.Cause(ctx)
 	}
 	if x.runs.finished.has(x.name) {
-		return x.result(futago.RunIndeterminate, "the agent has already finished this run and does not repeat it; the managers lost its result, probably in a revert"), nil
+		return x.earlierResult(), nil
 	}
 	if err := x.precondition(); err != nil {
 		if ctx.Err() != nil {
@@ -62,12 +64,30 @@ func (x *run) carryOut(ctx context.Context) (futago.RunResult, error) {
 	return x.await(ctx, said)
 }
 
+// earlierResult answers an order that the agent has carried out before. It remembers no output and
+// no staged files, so a run that others need those of stays indeterminate.
+func (x *run) earlierResult() futago.RunResult {
+	const detail = "the agent has already finished this run and does not repeat it; the managers lost its result, probably in a revert"
+	order := x.rec.Run
+	order.Env = maps.Clone(order.Env)
+	_, patterns := runoutput.Take(&order)
+	earlier, remembered := x.runs.o.History.Result(x.name)
+	if !remembered || len(patterns) > 0 || order.Task != nil {
+		return x.result(futago.RunIndeterminate, detail)
+	}
+	result := x.result(earlier.End, detail)
+	result.ExitCode, result.Signal = earlier.ExitCode, earlier.Signal
+	return result
+}
+
 // ask asks the managers whether the run may start now, and returns why not. The same
 // request gets the same answer, so it does not matter whether it was made before.
 func (x *run) ask(ctx context.Context) (no string) {
 	var g futago.RunGrant
 	send := func() error {
-		return x.runs.o.Managers.Send(x.stopped, "/agent/v1/runs/start", x.rec.Start, &g) //nolint:contextcheck // it ends with ctx, too
+		start := x.rec.Start
+		start.Newest = x.runs.o.History.Newest()
+		return x.runs.o.Managers.Send(x.stopped, "/agent/v1/runs/start", start, &g) //nolint:contextcheck // it ends with ctx, too
 	}
 	err := send()
 	// That is about the agent, and says nothing of the run.
@@ -87,6 +107,7 @@ func (x *run) ask(ctx context.Context) (no string) {
 	case !g.Granted:
 		return "the managers did not grant its start: " + g.Reason
 	}
+	x.runs.o.History.Granted(x.rec.Start.Facility, g.Receipt)
 	return ""
 }
 

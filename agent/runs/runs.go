@@ -19,6 +19,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/journal"
+	"github.com/futago/futago/internal/run/evidence"
 )
 
 // Managers is the way to them. Send returns nil when a manager has taken the request, an
@@ -45,6 +46,8 @@ type Options struct {
 	Logger              *slog.Logger
 	// Precondition, if set, is called between the grant and the start. A run does not start after an error.
 	Precondition func(futago.FacilityID, *futago.RunOrder) error
+	// History, if set, records each start and end.
+	History *evidence.Journal
 }
 
 // Runs is safe for concurrent use.
@@ -291,9 +294,11 @@ func (r *Runs) carry(x *run, out func(context.Context) (futago.RunResult, error)
 		return
 	}
 	x.log.Info("a run has ended", "end", res.End, "exit_code", res.ExitCode, "signal", res.Signal, "detail", res.Detail)
+	stopped := x.stopped.Err() != nil
 	if x.report(r.ctx, res) != nil {
 		return
 	}
+	r.o.History.Ended(&res, stopped)
 	if x.rec != nil {
 		r.mu.Lock()
 		f := x.follow

@@ -42,7 +42,7 @@ func (c *sessionLogCmd) Run(e *env) error {
 	if err != nil {
 		return err
 	}
-	said := false
+	said, asked := false, 0
 	runs := c.runs(top)
 	if runs == nil && c.Node != "" {
 		if err := knownNode(e, cl, c.Node); err != nil {
@@ -58,6 +58,10 @@ func (c *sessionLogCmd) Run(e *env) error {
 			return err
 		}
 		noteEarlierRun(e, cl, a.paper, top, &run)
+		if run.State == futago.RunStateGranted && !c.Raw && asked < maxSoFar {
+			asked++
+			writeSoFar(e, cl, run.Name, e.runPen(a.paper, run.Name, c.prefix(top, r)))
+		}
 		if run.Result == nil {
 			a.paper.note("%s: %s%s", logName(r), outcome(run), map[bool]string{false: "; -f follows its output"}[run.State.Over()])
 			said = true

@@ -20,7 +20,7 @@ type repairFlags struct {
 	DryRun  bool   `help:"Only say what would run and what is kept."`
 	Wait    bool   `short:"w" help:"Wait for completion and show progress."`
 
-	Set map[string]string `xor:"all" mapsep:"none" help:"Value of a variable that an accepted or kept job should have found in its output." placeholder:"NAME=VALUE"`
+	Set map[string]string `xor:"all" mapsep:"none" help:"A corrected input, or the value of a variable that an accepted or kept job should have found in its output." placeholder:"NAME=VALUE"`
 }
 
 // repair returns the request of an operation. each selects the work for --all.

@@ -16,7 +16,7 @@ type replayCmd struct {
 // Help says when, and shows the steps.
 func (*replayCmd) Help() string {
 	return "Imports the events that one manager recorded before the cluster continued without it (futago seize). Each is imported once, " +
-		"marked as replayed. Differing settings are only listed, in a report beside PATH. After an interruption, repeat the command. " +
+		"marked as replayed. Differing settings, and the alerts that those events would raise or end, are only listed, in a report beside PATH. After an interruption, repeat the command. " +
 		"See futago help reference-recovery.\n\n" + examples(
 		"futago replay /var/lib/futago.lost          # what there is to import",
 		"futago replay /var/lib/futago.lost --yes",

@@ -52,6 +52,7 @@ var BuiltIn = []string{
 	"job-not-started",
 	"job-result",
 	"job-started",
+	"job-unknown",
 	"job-waiting",
 	"no-quorum",
 	"oidc-failing",

@@ -208,6 +208,9 @@ func (d *director) start(s futago.JobSession) (out jobs.Effects, refused *futago
 	if v := d.t.m.version; v > clusterversion.V1 { // version 1 stores no such field
 		s.ClusterVersion = v
 	}
+	if err := d.stopHeldAttempt(&s); err != nil {
+		return out, nil, err
+	}
 	if out, refused = d.t.m.jobs.Start(d.now, s); refused == nil {
 		s.Kept = nil // they are among the effects
 		err = errors.Join(d.t.tx.InsertSession(d.pool.Entry, s), d.noteStart(&s))

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/jobs"
@@ -16,7 +17,10 @@ import (
 )
 
 // loseHistory applies the step of package lost, and reloads what the machine keeps of the state.
-func (t *transaction) loseHistory(index uint64, p entry.LoseHistory) error {
+func (t *transaction) loseHistory(index uint64, p entry.LoseHistory, at time.Time) error {
+	if p.Reverted {
+		return t.noteRevert(p, at)
+	}
 	last, err := t.latestGap()
 	if err != nil || p.Takeover == "" || last.Takeover == p.Takeover {
 		return err
@@ -33,6 +37,35 @@ func (t *transaction) loseHistory(index uint64, p entry.LoseHistory) error {
 	}
 	t.m.pending.loads++ // any class may have changed
 	t.groups = true
+	return t.reloadSessions()
+}
+
+// noteRevert puts the work of some units in doubt, because an agent has shown that the log has gone back.
+func (t *transaction) noteRevert(p entry.LoseHistory, at time.Time) error {
+	gap := lost.Gap{From: p.Parted, Until: p.At}
+	loss := store.Loss{Gap: gap, Version: t.m.version, PutRun: runTable{t.tx, t}.PutRun}
+	if err := t.tx.LoseUnits(private.Key{}, loss, p.Units, at.UTC()); err != nil {
+		return err
+	}
+	t.touch(string(work.Reverts))
+	t.touch(string(work.Unannounced))
+	return t.reloadSessions()
+}
+
+// markHeldSessions marks those that a loss below cluster version 7 has held, and that still wait for a decision.
+func (t *transaction) markHeldSessions() error {
+	gap, err := t.latestGap()
+	if err != nil || gap.From.IsZero() || gap.Decided {
+		return err
+	}
+	if err := t.tx.MarkHeldSessions(private.Key{}, gap); err != nil {
+		return err
+	}
+	return t.reloadSessions()
+}
+
+// reloadSessions gives the engine the open sessions as the store has changed them.
+func (t *transaction) reloadSessions() error {
 	t.starts = true
 	t.m.world.tx = t.tx
 	t.m.jobs = jobs.New(t.m.world)
@@ -63,19 +96,61 @@ func (t *transaction) latestGap() (gap lost.Gap, _ error) {
 	return gap, err
 }
 
-// withholdRepeat turns the start for an event from before a takeover into unknown work. This host's
-// spool may deliver the event only now, although the lost manager has started a session for its own copy.
+// withholdRepeat turns a start that a lost history may have made too into unknown work.
 func (t *transaction) withholdRepeat(p *command.StepTrigger, before futago.TriggerState) error {
-	if p.Session == nil || p.Session.Work == nil || p.Session.Trigger.Kind != "event" {
+	if p.Session == nil || p.Session.Work == nil {
 		return nil
 	}
-	gap, err := t.latestGap()
-	arrived, undated := time.Parse(time.RFC3339, p.Session.Trigger.Values["at"])
-	if err != nil || gap.Restored() || undated != nil || arrived.After(gap.Until) {
+	repeats, err := t.mayRepeat(p.Session)
+	if err != nil || !repeats {
 		return err
 	}
 	p.Missed = append(p.Missed, *work.NewMissed(p.Session, work.Unknown, nil))
 	p.Session = nil
 	p.State.Session = before.Session
 	return nil
+}
+
+// mayRepeat reports whether a session is for an event from before a takeover, or was due in a reverted period.
+// This host's spool may deliver the event only now, although the lost manager has had its own copy.
+func (t *transaction) mayRepeat(s *futago.JobSession) (bool, error) {
+	if s.Trigger.Kind == "event" {
+		gap, err := t.latestGap()
+		arrived, undated := time.Parse(time.RFC3339, s.Trigger.Values["at"])
+		return !gap.Restored() && undated == nil && !arrived.After(gap.Until), err
+	}
+	if t.m.version < clusterversion.V7 || s.Trigger.Due.IsZero() {
+		return false, nil
+	}
+	reverts, err := t.tx.Reverts(private.Key{})
+	return slices.ContainsFunc(reverts, func(r work.Revert) bool { return !r.Units[s.Unit.ID].IsZero() && r.Within(s.Trigger.Due) }), err
+}
+
+// stopHeldAttempt ends the session that a lost history has held, because a new one takes its work over.
+func (d *director) stopHeldAttempt(s *futago.JobSession) error {
+	held := d.t.m.jobs.HeldAttempt(private.Key{}, s)
+	if held == "" {
+		return nil
+	}
+	// If the stop is refused, so is the start.
+	out, _ := d.t.m.jobs.Operate(d.now, futago.JobOperation{Session: held, Verb: futago.JobVerbStop, By: s.Trigger.By, Comment: "continued in session " + s.ID})
+	return d.follow(out)
+}
+
+// noteLateResult passes the result of a run that the log has given up to its job, which may still wait for a decision.
+func (d *director) noteLateResult(p command.Proposal) error {
+	end, isEnd := p.(*command.EndRun)
+	if !isEnd || d.t.m.version < clusterversion.V7 {
+		return nil
+	}
+	result := &end.Result
+	if result.End != futago.RunExited && result.End != futago.RunSignalled {
+		return nil
+	}
+	run, _, err := d.t.tx.Run(result.Run)
+	isIts := run.Facility == result.Facility && (run.Request == "" || run.Request == result.Request)
+	if run.State == futago.RunStateIndeterminate && run.Stop == nil && run.Batch.Order.Session != "" && isIts {
+		d.ends = append(d.ends, result)
+	}
+	return err
 }

@@ -84,7 +84,7 @@ func (t *transaction) perform(e *Entry, p command.Proposal, res *Result) (refuse
 	case entry.Of[entry.WriteSamples]:
 		return t.writeSamples(meta, p.Content())
 	case entry.Of[entry.LoseHistory]:
-		return nil, t.loseHistory(e.Index, p.Content())
+		return nil, t.loseHistory(e.Index, p.Content(), meta.At)
 	case *command.PutIntakeSettings:
 		return t.putSettings(p)
 	case *command.PutUser:

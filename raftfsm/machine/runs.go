@@ -25,6 +25,8 @@ func (t *transaction) runs(p command.Proposal, entry uint64) (refused *futago.Er
 	d := t.director(p, entry)
 	if e, ok := p.(*command.EndRun); ok && e.Result.Facility == "" {
 		d.ends = append(d.ends, &e.Result) // a session that a job ordered, and that cannot be started
+	} else if err := d.noteLateResult(p); err != nil {
+		return nil, err
 	} else if refused, err = change(d.pool, p); err != nil {
 		return nil, err
 	}

@@ -39,6 +39,11 @@ func (t *transaction) raiseVersion(to clusterversion.Version, now time.Time) err
 			return err
 		}
 	}
+	if t.m.version < clusterversion.V7 && to >= clusterversion.V7 {
+		if err := t.markHeldSessions(); err != nil {
+			return err
+		}
+	}
 	t.m.version = to
 	return t.tx.PutState(clusterversion.StateName, clusterversion.Encode(to))
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/internal/run/evidence"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/internal/site/subject"
@@ -54,6 +55,10 @@ func (v limited) ClaimFiles(context.Context, futago.Agent, consumed.Claim) (cons
 
 func (v limited) ReportFiles(context.Context, futago.Agent, consumed.Report) (consumed.Holder, error) {
 	return consumed.Holder{}, v.Closed("ReportFiles")
+}
+
+func (v limited) TakeAccount(context.Context, futago.Agent, evidence.Account) error {
+	return v.Closed("TakeAccount")
 }
 
 func (v limited) ClaimLog(context.Context, futago.Agent, monitoring.LogClaim) (monitoring.LogProgress, error) {

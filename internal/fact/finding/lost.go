@@ -14,9 +14,9 @@ var (
 	LostWork = fact.Declare(fact.Kind{
 		Code: "lost-history-work", Params: "since count",
 		English:        "the history from {since} is lost, and some work has an unknown outcome ({count})",
-		Advice:         "see futago job owed, then waive or retry each",
+		Advice:         "see futago job owed, then accept, retry or waive each",
 		Japanese:       "{since} 以降の履歴が失われており、結果が不明な作業があります（{count} 件）",
-		JapaneseAdvice: "futago job owed で確認し、それぞれ免除または再試行してください",
+		JapaneseAdvice: "futago job owed で確認し、それぞれ完了扱い、再試行、または免除してください",
 	})
 	LostRun = fact.Declare(fact.Kind{
 		Code: "lost-history-run", Params: "run",

@@ -8,6 +8,9 @@ var (
 	LogNotReceived = declare("log-not-received", "node",
 		"the whole log has not arrived from the agent of {node}, which sends it after the result, and only from version 0.6.0",
 		"{node} のエージェントからログ全体が届いていません。エージェントは 0.6.0 以降で、結果の後にログを送信します")
+	LogNotRestored = declare("log-not-restored", "",
+		"the run precedes the backup that the managers were restored from, and a backup has no logs",
+		"この実行は復元に使われたバックアップより前のもので、バックアップにログは含まれません")
 	LogNotRecorded = declare("log-not-recorded", "",
 		"the leader that ended this run has stored no log of it",
 		"この実行を終了したリーダーは、そのログを保存していません")

@@ -95,8 +95,6 @@ var (
 	LeftUnknown = declare("left-out-unknown", "", "left out: it is no longer known whether this day's run took place; to run it anyway, omit --missing", "この日の実行が行われたかは記録に残っていないため除外します。実行するには --missing を外してください")
 	ReportGap   = declare("report-gap", "from until", "sessions[ from {from}] until {until} are not known", "[{from} から ]{until} までのセッションは記録に残っていません")
 
-	Doubted = advise("doubted", "work", "work {work} may have been continued in a lost part of the history", "check the result; if all of it has run, use futago job waive {work}, and otherwise undo what must not happen twice and use futago job retry {work} --unknown",
-		"作業 {work} は履歴が失われた期間に続行された可能性があります", "結果を確認し、すべて実行済みなら futago job waive {work}、そうでなければ重複してはならない処理を元に戻してから futago job retry {work} --unknown を実行してください")
 	Renamed = advise("renamed", "added gone work", "{added} may be a new name for {gone}, which has already run for work {work}",
 		"if so, name it in futago job accept {work} JOB; if it is another job, use futago job retry {work} --unknown",
 		"{added} は作業 {work} で実行済みの {gone} の新しい名前である可能性があります",

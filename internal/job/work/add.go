@@ -28,7 +28,13 @@ func (r *Record) Add(s *batch.Session) {
 		r.supersede(s)
 	}
 	if whole(&s.Start) == r.Unit && s.Start.Unit.Revision > r.Revision {
-		r.DropRemoved(func(id futago.JobID) bool { return a.byID[id] != nil }, s.Start.StartedAt)
+		isOwn := s.Start.Work.ID == r.ID
+		r.drop(func(j *JobRecord) bool {
+			if j.inDoubt() {
+				return isOwn && a.byID[j.Job] == nil
+			}
+			return j.Session != "" && a.byID[j.Job] == nil
+		}, s.Start.StartedAt)
 	}
 	r.settle()
 }
@@ -41,7 +47,13 @@ func (r *Record) addOwn(a *attempt) {
 	for _, j := range a.jobs {
 		old := byID[j.Job]
 		seen, says := a.observeAny(j, old)
+		inDoubt := says && a.doubts(j, &seen)
 		switch {
+		case inDoubt && seen.Net: // it was only stopped
+		case inDoubt && old == nil:
+			added = append(added, a.inDoubt(j, seen, nil))
+		case inDoubt:
+			a.addDoubt(j, old, seen)
 		case old == nil && (says || !seen.Net):
 			seen.Nodes = a.mergeNodes(j, &seen, nil, true)
 			added = append(added, seen)
@@ -78,6 +90,7 @@ func (r *Record) noteSession(a *attempt) {
 	}
 	if a.Number >= r.LatestNumber {
 		r.Latest, r.LatestNumber = s.ID, a.Number
+		r.noteCorrections(s)
 	}
 	if r.Part != "" && batch.Find(batch.Find(&s.Unit.Job, r.Part), whole(s)) == nil {
 		r.Part = "" // its sessions cover more than one part
@@ -95,6 +108,40 @@ func (r *Record) noteSession(a *attempt) {
 			r.Held = append(r.Held, j.Job)
 		}
 	}
+}
+
+// noteCorrections takes over the inputs that a retry has corrected, so that the next one uses them too.
+func (r *Record) noteCorrections(s *futago.JobSession) {
+	for _, v := range s.Unit.Variables {
+		value, given := s.Given[v.Name]
+		if !given || !IsInput(&v) || value == r.Given[v.Name] {
+			continue
+		}
+		r.Given, r.Inputs = with(r.Given, v.Name, value), maps.Clone(r.Inputs)
+		delete(r.Inputs, v.Name)
+		if input, isInput := Inputs(s)[v.Name]; isInput {
+			r.Inputs = with(r.Inputs, v.Name, input)
+		}
+	}
+}
+
+// IsInput reports whether a variable is given at the start of a session, and is no secret.
+func IsInput(v *futago.JobVariable) bool {
+	return v.Ask != "" && v.Job == "" && v.Type != futago.JobTypeSecret
+}
+
+// Correct replaces an input for one request.
+func (r *Record) Correct(name, value string) { r.Given = with(r.Given, name, value) }
+
+// with returns a copy of some values that has one more.
+func with(values map[string]string, name, value string) map[string]string {
+	next := map[string]string{name: value}
+	for other, value := range values {
+		if other != name {
+			next[other] = value
+		}
+	}
+	return next
 }
 
 // noteFailure ends a waiver that precedes a failure.
@@ -120,7 +167,7 @@ func (a *attempt) replace(j *job, old *JobRecord, seen JobRecord) {
 	case seen.State == Unneeded && old.Failed() && !seen.Net:
 		*old = JobRecord{Job: seen.Job, At: seen.At, Result: Result{State: Waived, Why: NotNeeded, Session: seen.Session}}
 	case seen.Pending && (old.State == Owed || old.State == Unknown): // its failure stands until it ends
-		old.State, old.Pending, old.Session = seen.State, true, seen.Session
+		old.State, old.Pending, old.Session, old.Lost = seen.State, true, seen.Session, false
 		old.begun = seen.begun
 		if another {
 			old.At = seen.At
@@ -186,18 +233,29 @@ func (a *attempt) mergeNodes(j *job, seen *JobRecord, before []NodeResult, own b
 			byNode[node] = group.Result
 		}
 	}
+	added := 0
 	for i := range j.runs {
 		node, result := j.runs[i].Node, a.resultOfRun(&j.runs[i])
 		tried[node] = true
+		if _, known := byNode[node]; !known {
+			added++
+		}
 		better := result.State == Done && byNode[node].left() && (byNode[node].State != Done || !result.left())
 		if own || better {
 			byNode[node] = result
 		}
 	}
 	complete := j.Reason == futago.JobRan || j.Reason == futago.JobFailed // it has reached all its nodes
+	var removed []futago.FacilityID
 	for node, result := range byNode {
 		if complete && !tried[node] && result.left() {
-			byNode[node] = Result{State: Waived, Why: NodeRemoved, Session: a.Start.ID}
+			removed = append(removed, node)
+		}
+	}
+	for _, node := range removed {
+		byNode[node] = Result{State: Waived, Why: NodeRemoved, Session: a.Start.ID}
+		if own && added >= len(removed) { // the job has moved
+			delete(byNode, node)
 		}
 	}
 	groups := groupNodes(byNode)
@@ -259,6 +317,7 @@ func (r *Record) Follow(id futago.JobID, nested *Record) {
 		if nested.Waiver != nil {
 			j.By = nested.Waiver.By
 		}
+	case nested.Doubted() && j.Lost:
 	case nested.Troubled && nested.Worst() == futago.JobWarning:
 		j.State, j.Status, j.Value = Done, futago.JobWarning, 1
 	case nested.Troubled:

@@ -1,6 +1,7 @@
 package work
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -50,6 +51,12 @@ func (r *Record) LostFiles() bool {
 	return r.Start == Unknown && r.Cause.Kind == "file" && !r.IsArrival()
 }
 
+// InDoubt says that a lost history may have continued the work, and how to decide about it.
+func (r *Record) InDoubt() *futago.Fact { return owed.Doubted.New(r.ID, r.Whole()) }
+
+// Whole returns the job that stands for all of the work.
+func (r *Record) Whole() futago.JobID { return cmp.Or(r.Part, r.Unit) }
+
 // LacksFile reports whether a retry is known to be refused, because the file is replaced or gone.
 func (r *Record) LacksFile() bool {
 	return fact.Is(r.Obstacle, owed.Replaced) || (r.First == "" && fact.Is(r.Obstacle, owed.Gone))
@@ -58,12 +65,13 @@ func (r *Record) LacksFile() bool {
 // Rest names the work, the jobs that are left, and the command that deals with them. count is
 // how many pieces of work share its alert, and since the oldest business day among them.
 // refused says that one of them has lost its file, so they cannot all be retried.
-func (r *Record) Rest(count int, since string, refused bool) *futago.Fact {
+// outer is the outermost work that has failed with it, which a retry continues too, or "".
+func (r *Record) Rest(count int, since string, refused bool, outer string) *futago.Fact {
 	w := r.Listed(false)
 	unknown, warned := r.jobsWhere(func(j JobRecord) bool { return j.State == Unknown }), r.Warned()
 	progress, _ := r.Progress()
 	waived := r.BehindWaiver()
-	next, all := owed.Continue.New(r.ID), owed.DecideAll
+	next, all := owed.Continue.New(cmp.Or(outer, r.ID)), owed.DecideAll
 	switch {
 	case r.First == "" && r.LacksFile():
 		next = owed.Deliver.New(r.ID)
@@ -73,6 +81,8 @@ func (r *Record) Rest(count int, since string, refused bool) *futago.Fact {
 		next = fact.All(r.Obstacle, owed.Deliver.New(r.ID))
 	case waived != nil:
 		next = owed.AcceptOrWaive.New(r.ID, Arguments(waived))
+	case r.Doubted():
+		next = r.InDoubt()
 	case w.State == "unknown" && r.First == "":
 		next = owed.Verify.New(r.ID)
 	case w.State == "unknown":

@@ -47,7 +47,7 @@ func (r *Record) Listed(running bool) UnfinishedWork {
 		w.State = "unknown"
 	case running:
 		w.State = "running"
-	case r.First == "":
+	case r.First == "" && r.Last().Session == "":
 		w.State = "missed"
 	case r.Worst() == futago.JobWarning:
 		w.State = "warning"
@@ -93,7 +93,7 @@ type WorkOperation struct { //nolint:revive // the name of its schema
 	DryRun  bool           `json:"dry_run,omitempty" doc:"Only say what would happen."`
 	Comment string         `json:"comment,omitempty" maxLength:"1000"`
 
-	Variables map[string]string `json:"variables,omitempty" maxProperties:"100" doc:"Values for the variables that an accepted or kept job should have found in its output."`
+	Variables map[string]string `json:"variables,omitempty" maxProperties:"100" doc:"Corrected inputs, and values for the variables that an accepted or kept job should have found in its output."`
 }
 
 // WorkOutcome answers a [WorkOperation].

@@ -102,6 +102,8 @@ type JobRecord struct {
 	Output map[string]string `json:"output,omitempty"`
 	// Nested is the unit that it started, while it follows that work because it failed.
 	Nested futago.JobID `json:"nested,omitempty"`
+	// Lost says that a lost part of the history may have run it. It is then unknown, or as its agents remember it.
+	Lost bool `json:"lost,omitzero" since:"7" doc:"A lost part of the history may have run it, so it is unknown or as its agents remember it."`
 
 	// begun says that a session has started the job, which has no result of that yet.
 	begun bool
@@ -380,10 +382,15 @@ func (r *Record) Waive(w Waiver) {
 }
 
 // DropRemoved waives what is left of the jobs that a unit no longer has.
+// One that is in doubt stays until the next attempt, because it may only have been renamed.
 func (r *Record) DropRemoved(has func(futago.JobID) bool, now time.Time) {
+	r.drop(func(j *JobRecord) bool { return j.Session != "" && !j.inDoubt() && !has(j.Job) }, now)
+}
+
+func (r *Record) drop(removed func(*JobRecord) bool, now time.Time) {
 	for i := range r.Jobs {
 		j := &r.Jobs[i]
-		if j.left() && !j.Pending && j.Session != "" && !has(j.Job) {
+		if j.left() && !j.Pending && removed(j) {
 			*j = JobRecord{Job: j.Job, Net: j.Net, Result: Result{State: Waived, Why: JobRemoved}, At: now}
 		}
 	}
@@ -394,7 +401,7 @@ func (r *Record) DropRemoved(has func(futago.JobID) bool, now time.Time) {
 func (r *Record) settle() {
 	failed := slices.ContainsFunc(r.Jobs, func(j JobRecord) bool { return j.Failed() })
 	left := slices.ContainsFunc(r.Jobs, func(j JobRecord) bool { return j.left() })
-	r.Troubled = failed || (r.Troubled && left)
+	r.Troubled = failed || r.Doubted() || (r.Troubled && left)
 	if !r.Troubled {
 		r.Waiver = nil
 	}

@@ -3,6 +3,7 @@ package entry
 import (
 	"time"
 
+	"github.com/futago/futago"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -18,10 +19,18 @@ type LoseHistory struct {
 	At       time.Time `json:"at"`
 	// Parted is set for an abandoned history, and is when the two parted. At is then when it ended.
 	Parted time.Time `json:"parted,omitzero"`
+	// Reverted says that an agent has shown the loss from Parted until At. It concerns only the work of Units.
+	Reverted bool           `json:"reverted,omitzero" since:"7"`
+	Units    []futago.JobID `json:"units,omitzero" since:"7"`
 }
 
 // Type implements [Payload].
 func (LoseHistory) Type() Number { return TypeLoseHistory }
 
 // MinVersion implements [Payload].
-func (LoseHistory) MinVersion() clusterversion.Version { return clusterversion.V6 }
+func (l LoseHistory) MinVersion() clusterversion.Version {
+	if l.Reverted {
+		return clusterversion.V7
+	}
+	return clusterversion.V6
+}

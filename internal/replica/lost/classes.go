@@ -30,7 +30,7 @@ type Declaration struct {
 var Classes = []Declaration{
 	{Unknown, "A host may run it under a lost grant or hold, and either copy of its mirror may have served alone.", []string{"group state"}},
 	{Unknown, "Its final action may have been done, and a node may follow orders that are lost.", []string{"group host"}},
-	{Unknown, "It may have continued, so it is held.", []string{"sessions"}},
+	{Unknown, "It may have continued, so it is held, and the jobs that it has left are unknown.", []string{"sessions"}},
 	{Unknown, "It may have run, so it ends as indeterminate.", []string{"runs"}},
 	{Unknown, "What was due may have been started, so it becomes unknown work.", []string{"trigger state"}},
 	{Unknown, "Unfinished work from before the gap may have been continued.", []string{"restored period"}},
@@ -44,9 +44,10 @@ var Classes = []Declaration{
 	{Guarded, "The restored period makes the work unknown, so it continues only when an operator says so.", []string{
 		"active work", "missed work", "waiting arrival", "job day", "unfinished day", "last job session", "job days known", "job days begun",
 	}},
-	{Guarded, "The agent's own record has the files of the gap, and the trigger gets unknown work for them.", []string{
+	{Guarded, "The agent's own record has the files of the gap, and each becomes unknown work.", []string{
 		"file mark", "file watch", "consumed file", "path history", "waiting files", "ignored files",
 	}},
+	{Guarded, "The agents are asked again about each new gap.", []string{"reverted period", "lost outcome", "accounted node"}},
 	{Guarded, "The steps of triggers and of the outbox write them.", []string{"restored schedule", "unannounced restore"}},
 
 	{Undone, "Credentials stay valid, so a revocation has to be repeated.", []string{
@@ -85,7 +86,7 @@ var Classes = []Declaration{
 	{Continues, "Positions in the logs of nodes: the lines of the gap are read again, or are missing.", []string{
 		"monitor cursor", "monitor bookmark", "monitor receipt", "log reader", "log position", "guest cursor",
 	}},
-	{Continues, "Calls of the gap are missing. The gap is an outage, which extends their grace.", []string{"monitor calls", "call uptime"}},
+	{Continues, "Calls of the gap are missing, so one that was due then is unknown until the next is due.", []string{"monitor calls", "call uptime"}},
 	{Continues, "Positions in this history, which went back with it. A destination keeps what it got in the gap.", []string{
 		"destination cursor", "sample cursor", "event rule cursor", "report cursor", "built-in alert cursor", "job session cursor",
 	}},

@@ -80,7 +80,7 @@ func Decisions(site *Inventory, restore bool) (list []string) {
 	}
 	add("A running group that was created or changed in the lost time", "held as it is. Repeat that futago groups set, then run futago groups release.")
 	add(mirrors, "the other copy may be newer, so it starts only after both copies are compared, or after futago groups accept-loss.")
-	add(sessions, "held, with their runs indeterminate. Their later jobs may have run too. Check each, then run futago session release or stop.")
+	add(sessions, heldWork)
 	if site == nil || site.Triggers > 0 {
 		add("Triggers", "what was due in the lost time is unknown, and is not started. See futago job owed.")
 	}
@@ -90,6 +90,8 @@ func Decisions(site *Inventory, restore bool) (list []string) {
 	return append(list, revocations)
 }
 
+const heldWork = "held. Their unfinished jobs are unknown, unless an agent remembers the result. See futago job owed, then accept, retry or waive each."
+
 const revocations = "Users, tokens and agents: they stay valid, and later revocations are undone. Repeat those, and other changes of configuration."
 
 // DecisionsAfterAbandoning lists what will need an operator once a manager's own history of a period is abandoned.
@@ -97,7 +99,7 @@ func DecisionsAfterAbandoning(p futago.Period) []string {
 	from, until := p.From.UTC().Format(time.RFC3339), p.Until.UTC().Format(time.RFC3339)
 	return []string{
 		fmt.Sprintf("Jobs: both managers may have started what was due from %s to %s. Check those sessions.", from, until),
-		"Job sessions that are open since then: held, with their runs indeterminate. Check each, then run futago session release or stop.",
+		"Job sessions that are open since then: " + heldWork,
 		"Work that had failed before then: unknown, because it may have been retried. See futago job owed.",
 		"A group with a mirror: a copy that has served alone is overwritten only after futago groups accept-loss.",
 		revocations,

@@ -29,12 +29,15 @@ const HostFaults = "host-faults"
 // Services covers the list of a host's services, their checks on localhost, containers and the journal. Only Linux agents have it.
 const Services = "services"
 
+// Account covers the agent's record of its recent runs and files, which it sends after a lost history.
+const Account = "account"
+
 // Own returns the capabilities of this build's agent.
 func Own() []string {
 	if runtime.GOOS == "linux" {
-		return []string{Jobs, Monitors, RealServer, Relay, FileCheck, HostFaults, Services}
+		return []string{Jobs, Monitors, RealServer, Relay, FileCheck, HostFaults, Services, Account}
 	}
-	return []string{Jobs, Monitors, FileCheck, HostFaults}
+	return []string{Jobs, Monitors, FileCheck, HostFaults, Account}
 }
 
 // Of returns the capabilities of a polling agent. The first release reports none.

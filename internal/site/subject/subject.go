@@ -34,6 +34,7 @@ import (
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/internal/run/evidence"
 	"github.com/futago/futago/internal/run/fleet"
 	"github.com/futago/futago/internal/run/winrm"
 	"github.com/futago/futago/internal/trap/mib"
@@ -231,6 +232,8 @@ type Agents interface {
 	ClaimFiles(ctx context.Context, a futago.Agent, c consumed.Claim) (consumed.Record, error)
 	ReportFiles(ctx context.Context, a futago.Agent, r consumed.Report) (consumed.Holder, error)
 	ClaimLog(ctx context.Context, a futago.Agent, c monitoring.LogClaim) (monitoring.LogProgress, error)
+	// TakeAccount takes what an agent remembers of a lost part of the history.
+	TakeAccount(ctx context.Context, a futago.Agent, account evidence.Account) error
 }
 
 // Cluster serves the managers themselves.

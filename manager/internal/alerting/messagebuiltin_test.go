@@ -165,6 +165,7 @@ func jobSamples() []builtInSample {
 		{"job-not-started", "nightly", alert.Critical, fact.All(owed.Missed.New("nightly", due, owed.TooLate.New()), day, retry), complete},
 		{"job-result", "nightly/load", alert.Critical, fact.All(failed, see), jobfact.Succeeded.New(job)},
 		{"job-started", "nightly/load", alert.Info, fact.All(jobfact.Started.New(job), see), nil},
+		{"job-unknown", "", alert.Critical, owed.AllUnknown.New("2027-01-04T09:00:00Z", 3, "nightly, import"), owed.NoneUnknown.New()},
 		{"job-waiting", "nightly/load", alert.Warning, fact.All(jobfact.AwaitsApproval.New(job), jobfact.Answer.New("s41", "load")), jobfact.Because.New(job, jobfact.WaitsNoLonger.New())},
 	}
 }

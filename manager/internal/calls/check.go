@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/outages"
@@ -58,12 +59,16 @@ func Checker(env task.Env, watch *outages.Watch, c *monitoring.Call, monitor str
 		if err != nil {
 			return monitoring.Unknown(err.Error())
 		}
+		losses, err := work.ReadLosses(ctx, replica.Records())
+		if err != nil {
+			return monitoring.Unknown(err.Error())
+		}
 		l, found, err := logs.Get(ctx, replica.Records(), nameOf(monitor, node))
 		switch {
 		case err != nil:
 			return monitoring.Unknown(err.Error())
 		case found:
-			return monitoring.Result{expected.Judge(&l, unavailable, now)}
+			return monitoring.Result{expected.JudgeAfterLoss(&l, unavailable, losses.Periods(), now)}
 		case time.Since(began) < setupTime:
 			return monitoring.Result{monitoring.CallItem(monitoring.Pending, jobfact.CallUnissued.New(monitor))}
 		}

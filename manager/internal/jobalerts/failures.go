@@ -79,7 +79,8 @@ func (r *round) failures(ctx context.Context, s *session, x *work.Record, before
 		}
 	}
 	causes := slices.DeleteFunc(s.causes(s.whole), (*job).kept)
-	if len(causes) == 0 && s.reported != nil && !before.Told { // it was repaired before it could be read
+	// It was repaired before it could be read. A session also ends abnormal if it leaves jobs in doubt.
+	if len(causes) == 0 && s.reported != nil && !before.Told && !x.Doubted() {
 		note.Told = true
 		if s.reported.job != s.whole.Job {
 			note.Failed[s.reported.job] = s.reported.at
@@ -170,7 +171,7 @@ func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []fa
 // too long, the failure is cut.
 func (g *group) failedSignal() alert.Signal {
 	x := g.speaker
-	rest, failure := x.Rest(g.count, g.since, g.lacksFile), owed.Failed.New(x.Unit)
+	rest, failure := x.Rest(g.count, g.since, g.lacksFile, g.outer), owed.Failed.New(x.Unit)
 	if x.Caution() == nil {
 		rest = fact.All(g.caution, rest)
 	}

@@ -23,6 +23,8 @@ type group struct {
 	priority alert.Priority
 	affects  alert.Affected
 	caution  *futago.Fact // of the work around the speaker
+	// outer is the outermost work that has failed with the speaker, or "".
+	outer string
 	// lacksFile says that a retry of one of them would be refused.
 	lacksFile bool
 }
@@ -62,8 +64,11 @@ func (r *round) groupOf(s alert.Subject, x *work.Record) *group {
 		}
 	}
 	add(x)
-	for o := g.speaker; o != nil && g.caution == nil; {
-		g.caution = o.Caution()
+	for o := g.speaker; o != nil; {
+		g.caution = cmp.Or(g.caution, o.Caution())
+		if o != g.speaker && o.Unfinished() {
+			g.outer = o.ID
+		}
 		if o.Parent == x.ID { // it may not be active yet
 			o = x
 		} else {

@@ -37,6 +37,10 @@ type Runner struct {
 	Agents monitoring.Agents
 	// Agentless returns a test for the nodes whose commands the leader runs itself.
 	Agentless func(context.Context, task.Env, *repository.Index) func(futago.FacilityID) bool
+	// Conclude ends what a lost history has left of a piece of work that is over.
+	Conclude func(ctx context.Context, replica *task.Replica, work string) error
+	// Survives reports whether a process of a session still runs, although the log has given it up.
+	Survives func(session string) bool
 }
 
 // Run works until ctx is done.
@@ -51,6 +55,7 @@ type watch struct {
 	jobs    jobWatch
 	records
 	stuck
+	doubts    doubts
 	owedDays  mirror[string]
 	converted bool // see convertLegacy
 	late      map[alert.Subject]lateJob
@@ -86,7 +91,7 @@ func (r Runner) serve(ctx context.Context, replica *task.Replica) error {
 }
 
 func (w *watch) load(ctx context.Context) (err error) {
-	w.alerts, err = w.replica.Alerts(ctx, w.Sink, jobWaiting, jobFailed, jobResult, jobLate, jobDelayed, jobNotStarted)
+	w.alerts, err = w.replica.Alerts(ctx, w.Sink, jobWaiting, jobFailed, jobResult, jobLate, jobDelayed, jobNotStarted, jobUnknown)
 	if err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/store"
 	"github.com/futago/futago/triggers"
@@ -89,6 +90,7 @@ type round struct {
 	more     bool                             // an inbox has more than one page
 	units    map[futago.JobID]*futago.JobUnit // see unit
 	reports  map[sessionJob][]report          // in the events that this round has read
+	swept    bool                             // it has also checked what no event reports
 	outputs  int                              // job-result signals with a job's output
 }
 
@@ -96,8 +98,9 @@ type round struct {
 func (w *watch) jobAlerts(ctx context.Context) error {
 	j := &w.jobs
 	changes := w.replica.Store.RunChanges()
-	changed := !j.loaded || j.backlog || changes != j.changes
+	changed := !j.loaded || j.backlog || changes != j.changes || lossSources.Revision(w.replica) != w.doubts.scanned
 	if changed {
+		w.doubts.scanned = lossSources.Revision(w.replica)
 		if err := w.scanOpen(ctx); err != nil {
 			return err
 		}
@@ -117,14 +120,17 @@ func (w *watch) jobAlerts(ctx context.Context) error {
 	if err := r.store(); err != nil {
 		return err
 	}
-	return w.submit(ctx, r.batch.Writes...)
+	if err := w.submit(ctx, r.batch.Writes...); err != nil || !r.swept {
+		return err
+	}
+	return w.conclude(ctx)
 }
 
 func (r *round) run(ctx context.Context, changed bool) error {
 	if err := r.convertLegacy(ctx); err != nil || !r.converted {
 		return err
 	}
-	for _, step := range []func(context.Context) error{r.takeClosings, r.readEvents, r.takeMissed, r.takeWaivers} {
+	for _, step := range []func(context.Context) error{r.takeClosings, r.readEvents, r.takeMissed, r.takeWaivers, r.weighAll} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -136,8 +142,8 @@ func (r *round) run(ctx context.Context, changed bool) error {
 	}
 	sweep := time.Since(r.jobs.swept) >= sweepInterval
 	if sweep {
-		r.jobs.swept = time.Now()
-		if err := errors.Join(r.dropRemoved(ctx), r.noteReplaced(ctx), r.pruneClosed(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx), r.tendDays(ctx), r.pruneBacklogs(ctx)); err != nil {
+		r.jobs.swept, r.swept = time.Now(), true
+		if err := errors.Join(r.dropRemoved(ctx), r.noteReplaced(ctx), r.pruneClosed(ctx), r.pruneNotes(ctx), r.pruneWithdrawn(ctx), r.delays(ctx), r.closeLate(ctx), r.tendDays(ctx), r.pruneBacklogs(ctx), r.pruneEvidence(ctx), r.reportUnknown(ctx)); err != nil {
 			return err
 		}
 	}
@@ -191,6 +197,7 @@ func (w *watch) loadJobs(ctx context.Context) error {
 func (w *watch) scanOpen(ctx context.Context) error {
 	var waiting []sessionJob
 	unfollowed := w.jobs.unfollowed
+	w.doubts.held = nil
 	w.jobs.repairs, w.jobs.unfollowed = map[string]uint64{}, map[string]bool{}
 	for q := (futago.SessionQuery{Open: true, Limit: futago.MaxPage}); ; {
 		page, err := w.replica.Store.Sessions(ctx, q)
@@ -199,7 +206,10 @@ func (w *watch) scanOpen(ctx context.Context) error {
 		}
 		for _, s := range page.Sessions {
 			w.jobs.noteRepair(&s.SessionStart)
-			if unfollowed[s.ID] {
+			if ledger.HeldByLoss(&s.Whole) {
+				w.doubts.held = append(w.doubts.held, s.ID)
+				w.jobs.following[s.ID] = true
+			} else if unfollowed[s.ID] {
 				w.jobs.unfollowed[s.ID] = true
 			} else if s.Number <= w.jobs.newest { // an operator may have reopened it
 				w.jobs.following[s.ID] = true
@@ -290,7 +300,7 @@ func (r *round) jobEvent(ctx context.Context, event *futago.Event) (handled bool
 	}
 	s.event = e.ID
 	// A command's failure counts although the next round of its net has replaced it.
-	if j := s.job(e.job); failed(e.status) && (e.whole || j != nil && j.repeated && e.namesNodes()) {
+	if j := s.job(e.job); failed(e.status) && !s.lost() && (e.whole || j != nil && j.repeated && e.namesNodes()) {
 		s.reported = &failure{e.job, e.status, e.At, e.end()}
 	}
 	if s.whole == nil && s.reported != nil {
@@ -339,7 +349,7 @@ func (r *round) readSessions(ctx context.Context) error {
 		if r.reviewed[start.ID] == nil {
 			delete(j.following, start.ID)
 			s, err := r.session(ctx, start.ID)
-			if err == nil && s != nil && s.notifies() {
+			if err == nil && s != nil && (s.notifies() || s.lost()) {
 				err = r.review(ctx, s)
 			} else {
 				j.unfollowed[start.ID] = true
@@ -397,7 +407,7 @@ func (r *round) enter(ctx context.Context, s *session, before, note *sessionNote
 	if err != nil {
 		return err
 	}
-	return r.update(ctx, x, s, func() error {
+	err = r.update(ctx, x, s, func() error {
 		err := r.catchUp(ctx, x)
 		if err != nil {
 			return err
@@ -415,6 +425,10 @@ func (r *round) enter(ctx context.Context, s *session, before, note *sessionNote
 		}
 		return err
 	})
+	if err == nil && s.lost() && !stored && r.changed[x.ID] == nil { // agents have settled it, which its sessions do not show
+		err = r.publish(ctx, x)
+	}
+	return err
 }
 
 // pruneNotes deletes the oldest notes if their sessions have expired.

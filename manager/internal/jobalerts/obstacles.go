@@ -14,6 +14,7 @@ import (
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/ledger"
 )
 
 const (
@@ -91,6 +92,9 @@ func (f *finder) add(s *session, j *job, kind string, said *futago.Fact, nodes [
 }
 
 func (f *finder) inSession(ctx context.Context, s *session) error {
+	if ledger.HeldByLoss(&s.whole.SessionJob) { // job-unknown covers it
+		return nil
+	}
 	before := len(f.found)
 	for _, j := range s.jobs {
 		if j.State != futago.JobRunning {

@@ -153,6 +153,9 @@ func (r *round) update(ctx context.Context, x *work.Record, s *session, change f
 			err = r.follow(ctx, x, j.Job)
 		}
 	}
+	if err == nil {
+		err = r.weigh(ctx, x)
+	}
 	if err != nil {
 		return err
 	}
@@ -164,7 +167,12 @@ func (r *round) update(ctx context.Context, x *work.Record, s *session, change f
 		return err
 	}
 	r.size += len(after)
-	err = r.save(ctx, x)
+	return r.publish(ctx, x)
+}
+
+// publish saves a record, and makes the work around it follow.
+func (r *round) publish(ctx context.Context, x *work.Record) error {
+	err := r.save(ctx, x)
 	if err != nil || x.Parent == "" {
 		return err
 	}

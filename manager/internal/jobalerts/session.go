@@ -87,6 +87,14 @@ func findJob(j *futago.Job, id futago.JobID) *futago.Job {
 
 func (s *session) over() bool { return s.whole.State == futago.JobEnded }
 
+// lost reports whether a lost part of the history may have continued the session.
+func (s *session) lost() bool { return s.whole != nil && !s.whole.Lost.IsZero() }
+
+// onlyStopped reports whether a job of such a session was ended without a result of its own.
+func (s *session) onlyStopped(j *job) bool {
+	return s.lost() && j.EndedAt.After(s.whole.Lost) && !work.OwnEnd(&j.SessionJob, j.def, s.whole.Lost)
+}
+
 func (s *session) notifies() bool {
 	return slices.ContainsFunc(s.jobs, func(j *job) bool { return len(j.def.Notify) > 0 })
 }
@@ -139,7 +147,7 @@ func (s *session) causes(j *job) (list []*job) {
 		worst = max(worst, jobPriority[k.Status].Rank())
 	}
 	passedOver := j != s.whole && (j.Reason == futago.JobUnmet || j.Reason == futago.JobSkipped)
-	if j.State == futago.JobEnded && !passedOver && jobPriority[j.Status].Rank() > worst {
+	if j.State == futago.JobEnded && !passedOver && !s.onlyStopped(j) && jobPriority[j.Status].Rank() > worst {
 		list = append(list, j)
 	}
 	return list

@@ -25,6 +25,9 @@ func (r *round) followStart(x *work.Record) {
 		}
 		return
 	}
+	if before == "" && x.SpansLoss() { // job-unknown covers it, and job-failed a failure that an agent remembers
+		return
+	}
 	news := before == "" && r.groups() && r.joinStart(x)
 	x.Alerts.NotStarted = (&group{speaker: x}).startSignal().Message
 	if x.Alerts.NotStarted == before {
@@ -57,11 +60,11 @@ func (r *round) joinStart(x *work.Record) (news bool) {
 func (g *group) startSignal() alert.Signal {
 	x := g.speaker
 	due := x.Due.Format("2006-01-02 15:04 MST")
-	missed, rest := owed.Missed.New(x.Unit, due, x.Obstacle), x.Rest(g.count, g.since, g.lacksFile)
+	missed, rest := owed.Missed.New(x.Unit, due, x.Obstacle), x.Rest(g.count, g.since, g.lacksFile, "")
 	switch {
 	case x.LostFiles():
 		missed, rest = owed.Failed.New(x.Unit), owed.LostFiles.New(x.Cause.By, x.ID)
-	case x.Start == work.Unknown:
+	case x.Start == work.Unknown, x.Doubted():
 		missed = owed.Restored.New(x.Unit, due)
 	}
 	room := alert.MaxText - len("; "+fact.Text(rest))

@@ -94,6 +94,7 @@ type Term struct {
 	Groups   *coordinator.Coordinator // nil on a third member
 
 	Survivors *takeover.Survivors
+	Accounts  *takeover.Accounts
 
 	ctx  context.Context
 	host Host
@@ -117,6 +118,7 @@ func New(ctx context.Context, h Host) *Term {
 	h.Monitors.Alerts, h.Monitors.History = t.Alerts, t.Samples
 	t.Monitors = monitors.New(ctx, h.Env, h.Monitors)
 	t.Survivors = takeover.NewSurvivors(h.Env, h.Agents.News)
+	t.Accounts = takeover.NewAccounts(h.Env, h.Agents, t.Outages)
 	t.Calls = calls.New(h.Env)
 
 	t.Files = filecheck.New(h.Env, h.Agents)
@@ -135,6 +137,7 @@ func New(ctx context.Context, h Host) *Term {
 	h.JobAlerts.Env, h.JobAlerts.Sink = h.Env, t.Alerts
 	h.JobAlerts.Agentless = remote.Serves
 	h.JobAlerts.Agents = h.Agents
+	h.JobAlerts.Conclude, h.JobAlerts.Survives = h.Scheduler.Conclude, t.Survivors.Survives
 	h.Backups.Env, h.Backups.Keys, h.Backups.Alerts = h.Env, h.Keys, t.Alerts
 	t.ctx, t.host = ctx, h
 	return t
@@ -170,6 +173,7 @@ func (t *Term) tasks() []func(context.Context) {
 	everywhere := []func(context.Context){
 		h.Scheduler.Run,
 		t.Triggers.Run,
+		t.Accounts.Run,
 		expiry.Runs{Env: env, Keep: h.KeepRuns}.Run,
 	}
 	if env.Member == futago.MemberW { // it has no API, and leads only until it can transfer leadership

@@ -128,6 +128,8 @@ type Entry struct {
 	*work.Record
 	// Open are the sessions that work on it now: its own, and those by hand with the same inputs.
 	Open []string
+	// Held are its own sessions that a lost history has held. They are not among Open.
+	Held []string
 	// Nested has the work that its failed jobs have started, by job.
 	Nested map[futago.JobID]*Entry
 }
@@ -191,7 +193,7 @@ func (l Ledger) Load(ctx context.Context, unit futago.JobID, day, id string) (*E
 			return nil, err
 		}
 		if s != nil {
-			e.add(s, id, h.Whole.State != futago.JobEnded)
+			e.add(s, id, &h.Whole)
 		}
 		if s != nil && s.Start.Work.ID != id {
 			others = append(others, s)
@@ -204,10 +206,10 @@ func (l Ledger) Load(ctx context.Context, unit futago.JobID, day, id string) (*E
 	for i := 0; i < len(others) && len(e.Nested) > 0; i++ { // they may now settle what follows the nested work
 		e.Add(others[i])
 	}
-	return e, cmp.Or(err, l.waive(ctx, e.Record))
+	return e, cmp.Or(err, l.Weigh(ctx, e.Record), l.waive(ctx, e.Record))
 }
 
-func (e *Entry) add(s *batch.Session, id string, open bool) {
+func (e *Entry) add(s *batch.Session, id string, whole *futago.SessionJob) {
 	own := s.Start.Work.ID == id
 	if e.Record == nil && own {
 		e.Record = work.New(&s.Start)
@@ -215,7 +217,13 @@ func (e *Entry) add(s *batch.Session, id string, open bool) {
 	if e.Record == nil || !e.Counts(s) {
 		return
 	}
-	if open && (own || s.Start.Trigger.Kind == "manual") {
+	switch {
+	case whole.State == futago.JobEnded:
+	case HeldByLoss(whole):
+		if own && !slices.Contains(e.Held, s.Start.ID) {
+			e.Held = append(e.Held, s.Start.ID)
+		}
+	case own || s.Start.Trigger.Kind == "manual":
 		e.Open = append(e.Open, s.Start.ID)
 	}
 	e.Add(s)
@@ -320,7 +328,7 @@ func (l Ledger) Unfinished(ctx context.Context, unit futago.JobID) ([]*Entry, er
 	for _, e := range list {
 		records = append(records, e.Record)
 	}
-	err = l.waive(ctx, records...)
+	err = cmp.Or(l.Weigh(ctx, records...), l.waive(ctx, records...))
 	list = slices.DeleteFunc(list, func(e *Entry) bool {
 		undecided := slices.ContainsFunc(e.Jobs, func(j work.JobRecord) bool { return j.Pending && j.State == work.Unknown })
 		return !e.Unfinished() && !undecided
@@ -333,7 +341,7 @@ func (l Ledger) Unfinished(ctx context.Context, unit futago.JobID) ([]*Entry, er
 func (l Ledger) addListed(ctx context.Context, byID map[string]*Entry, h *futago.SessionHead) error {
 	open := h.Whole.State != futago.JobEnded
 	undecided := slices.ContainsFunc(h.Persons, func(w futago.JobWait) bool { return w.Node != "" })
-	troubled := undecided || h.Worst != "" || (!open && h.Whole.Status != futago.JobNormal)
+	troubled := undecided || !h.Whole.Lost.IsZero() || h.Worst != "" || (!open && h.Whole.Status != futago.JobNormal)
 	if open && !troubled && byID[h.Work] == nil {
 		return nil
 	}
@@ -354,7 +362,7 @@ func (l Ledger) addListed(ctx context.Context, byID map[string]*Entry, h *futago
 	}
 	for _, e := range byID {
 		if e.ID == id || !open {
-			e.add(s, e.ID, open)
+			e.add(s, e.ID, &h.Whole)
 		}
 	}
 	return nil

@@ -11,25 +11,9 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 )
 
-// Doubted reports whether work was unfinished in a restored backup, and has had no attempt since.
-// The lost cluster may have continued it.
-func (l Ledger) Doubted(ctx context.Context, e *Entry) (bool, error) {
-	restores, err := work.Restores.Scan(ctx, l.Records(), record.Range{})
-	return e.doubted(restores), err
-}
-
-func (e *Entry) doubted(restores []futago.Period) bool {
-	before := func(p futago.Period) bool { return !e.Since.After(p.From) && !e.Last().At.After(p.From) }
-	return slices.ContainsFunc(restores, before) && e.Troubled && len(e.Open) == 0 && len(e.Runnable()) > 0
-}
-
 // List returns the work of a unit, or of all for "", that is unfinished, is stuck or waits for its trigger. The oldest comes first.
 func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.UnfinishedWork, _ error) {
 	entries, err := l.Unfinished(ctx, unit)
-	if err != nil {
-		return nil, err
-	}
-	restores, err := work.Restores.Scan(ctx, l.Records(), record.Range{})
 	if err != nil {
 		return nil, err
 	}
@@ -53,9 +37,8 @@ func (l Ledger) List(ctx context.Context, unit futago.JobID) (list []work.Unfini
 			w.Obstacle = owed.Changed.New()
 		case e.LostFiles():
 			w.Obstacle = owed.LostFiles.New(e.Cause.By, e.ID)
-		case e.doubted(restores):
-			w.State = "unknown"
-			w.Obstacle = owed.Doubted.New(e.ID)
+		case e.Doubted():
+			w.Obstacle = e.InDoubt()
 		}
 		if w.Obstacle == nil && file.state == FileGone {
 			w.Obstacle = owed.Gone.New("")

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
+	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/run/runlog"
 	"github.com/futago/futago/manager/internal/task"
@@ -167,10 +168,22 @@ func (s *Store) Open(ctx context.Context, run *futago.Run) (io.ReadCloser, *futa
 		return nil, jobfact.LogNoSpace.New(s.o.Env.Member)
 	case futago.CodeOf(errPeer) == futago.CodeUnavailable && !s.o.Single():
 		return nil, jobfact.LogOnPeer.New(s.o.Env.Member.Peer())
+	case s.precedesRestore(ctx, run):
+		return nil, jobfact.LogNotRestored.New()
 	case run.Agent == s.o.Agentless:
 		return nil, jobfact.LogNotRecorded.New()
 	}
 	return nil, jobfact.LogNotReceived.New(run.Facility)
+}
+
+// precedesRestore reports whether a run is known to have ended before a restored backup.
+func (s *Store) precedesRestore(ctx context.Context, run *futago.Run) bool {
+	replica, err := s.o.Env.Replica()
+	if err != nil {
+		return false
+	}
+	gap, found, _ := lost.Gaps.Get(ctx, replica.Records(), lost.Latest) // it only chooses the explanation
+	return found && gap.Restored() && !run.EndedAt.After(gap.From)
 }
 
 // Run deletes the logs of expired runs, and fetches missing ones, until ctx is done. Both managers call it.

@@ -64,7 +64,7 @@ func (s *Scheduler) nextAttempt(ctx context.Context, r Request, of *work.Record,
 // or that waived work keeps from doing anything.
 func continueIn(e *ledger.Entry, js *futago.JobSession, replica *task.Replica) (work.Plan, error) {
 	plan := e.Continue(js, members(replica))
-	return plan, cmp.Or(refuseUnknown(e, plan), refuseRenamed(e, js, plan), refuseWaived(e, plan))
+	return plan, cmp.Or(refuseUnknown(e, plan), refuseRenamed(e, js, plan), refuseNewJobs(e, plan), refuseWaived(e, plan))
 }
 
 // refuseWaived refuses a retry whose jobs all need nested work that was waived, at any depth.

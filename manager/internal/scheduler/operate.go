@@ -176,6 +176,9 @@ func refuseOvertaken(ctx context.Context, l ledger.Ledger, s *batch.Session) err
 	if err != nil {
 		return err
 	}
+	if e.Doubted() {
+		return refuseDoubted(e)
+	}
 	err = refuseOpen(e, s.Start.ID)
 	job, by := e.Overtaken(s)
 	switch {

@@ -3,6 +3,7 @@ package scheduler
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/futago/futago"
@@ -71,6 +72,8 @@ type repairPlan struct {
 	marks   *futago.Fact
 	// doneWithFile are the jobs that have had a replaced file, if none of those to run gets it.
 	doneWithFile []futago.JobID
+	// corrections names the inputs that have new values.
+	corrections *futago.Fact
 }
 
 func (x *repair) accepts() bool { return x.op.Verb == work.VerbAccept }
@@ -88,6 +91,11 @@ func (x *repair) load(ctx context.Context, target string) (err error) {
 	}
 	if err := refuseUnsafe(ctx, x.l, x.e, x.op); err != nil {
 		return err
+	}
+	for _, held := range x.e.Held {
+		if x.Survives != nil && x.Survives(held) {
+			return owed.StillRuns.Error(futago.CodeConflict, held)
+		}
 	}
 	if x.latest, err = x.l.Session(ctx, x.e.Latest); err != nil {
 		return err
@@ -169,22 +177,25 @@ func (x *repair) decide(ctx context.Context) (plan repairPlan, _ command.Proposa
 	if x.latest != nil {
 		has, resumes = x.e.Covers(x.latest)
 	}
-	wantsCurrent := x.op.Current || x.op.Again || (x.changed && !x.open && (retries || x.accepts()))
+	corrected, err := x.correctInputs(ctx)
+	if err != nil {
+		return plan, nil, err
+	}
+	wantsCurrent := corrected != nil || x.op.Current || x.op.Again || (x.changed && !x.open && (retries || x.accepts()))
 	plan.current = wantsCurrent || !has
 	js, err := x.prepareSession(ctx, &plan)
 	if err != nil {
 		return plan, nil, err
 	}
-	if err := x.setValues(&js); err != nil {
+	if err := x.setValues(&js, corrected); err != nil {
 		return plan, nil, err
 	}
+	plan.corrections = corrections(&js, plan.Plan, corrected)
 	plan.doneWithFile = x.file.doneWith(&js, plan.Plan)
 	if plan.doneWithFile == nil {
 		js.Work.File = x.file.check
 	}
-	newFileRule := x.file.check != nil && x.op.AsIs && !x.open // only the start of a session records that
-	needsNew := plan.current || newFileRule || len(x.op.Variables) > 0 || x.undone || plan.Undone != nil || x.op.From != "" || x.latest.Start.ClusterVersion < clusterversion.V3
-	if !needsNew {
+	if x.situation(plan).NeedsSession() == work.InLatest {
 		op, err := x.inPlace(ctx, plan.Plan, resumes)
 		if op != nil {
 			return plan, &command.OperateSession{Operation: *op}, cmp.Or(err, x.refuseMissingValue(&js, plan.Plan, x.latest.Runs))
@@ -195,6 +206,23 @@ func (x *repair) decide(ctx context.Context) (plan repairPlan, _ command.Proposa
 		err = access.CheckApprover(&js.Unit, x.User, "accept a job in a new session")
 	}
 	return plan, &command.StartSession{Session: js}, cmp.Or(err, x.refuseMissingValue(&js, plan.Plan, js.Kept))
+}
+
+// situation returns what decides between the latest session and a new one.
+func (x *repair) situation(plan repairPlan) work.Repair {
+	return work.Repair{
+		NoSession:   x.latest == nil || x.latest.Start.ClusterVersion < clusterversion.V3,
+		SpansLoss:   spansLoss(x.e),
+		Current:     plan.current,
+		NewValues:   len(x.op.Variables) > 0,
+		NewFileRule: x.file.check != nil && x.op.AsIs && !x.open,
+		Repeats:     x.op.From != "" || x.undone || plan.Undone != nil,
+	}
+}
+
+// spansLoss reports whether a lost history concerns some work, or that within it.
+func spansLoss(e *ledger.Entry) bool {
+	return e.SpansLoss() || len(e.Held) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(e.Nested)), spansLoss)
 }
 
 // undecided returns the jobs of a session that wait for a decision about an unknown outcome. s may be nil.
@@ -356,13 +384,17 @@ func (x *repair) describe(ctx context.Context, plan repairPlan, starts bool) (*f
 	if e.Waiver != nil && !e.Superseded() {
 		notes = append(notes, owed.WasWaived.New(e.Waiver.By, e.Waiver.Comment))
 	}
-	if plan.Left != nil {
+	switch {
+	case plan.Left == nil:
+	case slices.ContainsFunc(plan.Left, func(id futago.JobID) bool { return e.Job(id).State == work.Unknown }):
+		notes = append(notes, owed.StaysUnknown.New(work.Names(plan.Left)))
+	default:
 		notes = append(notes, owed.StaysOwed.New(work.Names(plan.Left)))
 	}
 	if plan.GivenUp != nil {
 		notes = append(notes, owed.NestedWaived.New(work.Names(plan.GivenUp)))
 	}
-	notes = append(notes, redoes(plan.Plan), plan.marks)
+	notes = append(notes, redoes(plan.Plan), plan.marks, plan.corrections)
 	switch {
 	case x.changed && plan.current:
 		notes = append(notes, owed.NewUnit.New(e.Unit))

@@ -15,19 +15,20 @@ import (
 
 // refuseUnsafe refuses to continue work that may be done, that is no longer needed, or whose trigger runs alone and is busy.
 func refuseUnsafe(ctx context.Context, l ledger.Ledger, e *ledger.Entry, op work.WorkOperation) error {
-	doubted, err := l.Doubted(ctx, e)
 	switch {
-	case err != nil:
-		return err
 	case e.LostFiles():
 		return owed.LostFiles.Error(futago.CodeConflict, e.Cause.By, e.ID)
 	case op.Again:
 	case e.Superseded() && len(e.Open) == 0:
 		return owed.Outdated.Error(futago.CodeConflict, e.ID, e.Waiver.Session)
-	case doubted && !op.Unknown:
-		return owed.Doubted.Error(futago.CodeConflict, e.ID)
+	case e.Doubted() && !op.Unknown && op.Verb != work.VerbAccept:
+		return refuseDoubted(e)
 	}
 	return refuseOverlap(ctx, l, e)
+}
+
+func refuseDoubted(e *ledger.Entry) error {
+	return owed.Doubted.Error(futago.CodeConflict, e.ID, e.Whole())
 }
 
 // refuseRenamed refuses a plan that may repeat a job under its new name.

@@ -26,6 +26,8 @@ type Request struct {
 	// ID is that of its first proposal. A repeated request names the same sessions.
 	ID   command.ID
 	User string
+	// Survives reports whether a process of a session is known to run, although the log has given it up. It may be nil.
+	Survives func(session string) bool
 }
 
 // StartByHand prepares a session for the present, or one for each requested day. Each waits for
@@ -152,10 +154,6 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 	if e == nil || (past.doneIn != "" && !e.Troubled && len(e.Open) == 0) {
 		return past.note(req, day), nil
 	}
-	doubted, err := l.Doubted(ctx, e)
-	if err != nil {
-		return false, err
-	}
 	finished, err := finishedWhole(ctx, l, e, js.Job)
 	if err != nil {
 		return false, err
@@ -177,8 +175,8 @@ func attach(ctx context.Context, known *knownWork, js *futago.JobSession, start 
 	case req.Missing && (finished || len(plan.Runs)+len(plan.Unknown) == 0):
 		day.Note = fact.Text(owed.LeftOut.New())
 		return false, nil
-	case doubted && !req.Again:
-		return false, owed.Doubted.Error(futago.CodeConflict, e.ID)
+	case e.Doubted() && !req.Again:
+		return false, refuseDoubted(e)
 	case req.Missing || (unfinished && !req.Again && keepsResults(l.Replica)):
 		*js, day.Continues = next, e.ID
 		notes = append(notes, continues(e.Record, plan), redoes(plan), e.Caution())
@@ -223,11 +221,16 @@ func continues(r *work.Record, plan work.Plan) *futago.Fact {
 
 // Missed returns the record of a start that a trigger did not make, or is not known to have made.
 func (s *Scheduler) Missed(ctx context.Context, replica *task.Replica, start futago.JobStart, miss work.Miss, state work.State) (*work.Record, error) {
+	return s.MissedAt(ctx, replica, start, miss, state, s.env.Now().UTC())
+}
+
+// MissedAt is [Scheduler.Missed] for a start at an earlier time.
+func (s *Scheduler) MissedAt(ctx context.Context, replica *task.Replica, start futago.JobStart, miss work.Miss, state work.State, at time.Time) (*work.Record, error) {
 	u, err := replica.Store.JobUnit(ctx, start.Unit)
 	if err != nil {
 		return nil, err
 	}
-	js := futago.JobSession{ID: sessionID(task.NewID()), Unit: u, Job: start.Job, Trigger: miss.Cause, StartedAt: s.env.Now().UTC()}
+	js := futago.JobSession{ID: sessionID(task.NewID()), Unit: u, Job: start.Job, Trigger: miss.Cause, StartedAt: at}
 	home, errZone := zone.Load(cmp.Or(u.TimeZone, "UTC"))
 	js.Given, err = s.seal(&u, start.Variables)
 	if err != nil || errZone != nil {

@@ -1,10 +1,13 @@
 package scheduler
 
 import (
+	"context"
 	"maps"
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/jobs"
@@ -40,9 +43,41 @@ func (x *repair) missingValue(job futago.JobID, v futago.JobVariable) error {
 	return err.WithAction("repeat this command with --set %s=VALUE; or undo what must not happen twice and run %s again with futago job retry %s --from %s", v.Name, v.Job, x.e.ID, v.Job)
 }
 
+// correctInputs gives the work the operator's values for its inputs, and returns their names. The new session checks them.
+func (x *repair) correctInputs(ctx context.Context) (names []string, _ error) {
+	if len(x.op.Variables) == 0 {
+		return nil, nil
+	}
+	u, err := x.l.Store.JobUnit(ctx, x.e.Unit)
+	for _, v := range u.Variables {
+		value, given := x.op.Variables[v.Name]
+		if given && work.IsInput(&v) {
+			x.e.Correct(v.Name, value)
+			names = append(names, v.Name)
+		}
+	}
+	return names, err
+}
+
+// corrections names the kept jobs that have used each corrected input.
+func corrections(js *futago.JobSession, plan work.Plan, corrected []string) *futago.Fact {
+	var notes []*futago.Fact
+	for _, name := range corrected {
+		users := slices.DeleteFunc(slices.Clone(plan.Kept), func(id futago.JobID) bool {
+			return !work.UsesVariable(batch.Find(&js.Unit.Job, id), func(used string) bool { return used == name })
+		})
+		notes = append(notes, owed.Corrected.New(name, work.Names(users)))
+	}
+	return fact.All(notes...)
+}
+
 // setValues enters the operator's values as the output of the jobs that a new session does not run.
-func (x *repair) setValues(js *futago.JobSession) error {
+// It leaves out the corrected inputs.
+func (x *repair) setValues(js *futago.JobSession, corrected []string) error {
 	for _, name := range slices.Sorted(maps.Keys(x.op.Variables)) {
+		if slices.Contains(corrected, name) {
+			continue
+		}
 		i := slices.IndexFunc(js.Unit.Variables, func(v futago.JobVariable) bool { return v.Name == name })
 		if i < 0 || js.Unit.Variables[i].Type == futago.JobTypeSecret {
 			return futago.Errorf(futago.CodeInvalid, "unit %s has no variable %q, or it is a secret", js.Unit.ID, name)
@@ -57,7 +92,7 @@ func (x *repair) setValues(js *futago.JobSession) error {
 		n := slices.IndexFunc(js.Kept, func(r futago.SessionRun) bool { return r.Job == v.Job && r.State == futago.JobEnded })
 		_, given := js.Given[name]
 		if n < 0 || given {
-			return futago.Errorf(futago.CodeInvalid, "variable %s does not come from a job that is accepted or kept", name)
+			return futago.Errorf(futago.CodeInvalid, "variable %s is no input, and does not come from a job that is accepted or kept", name)
 		}
 		output := map[string]string{}
 		maps.Copy(output, js.Kept[n].Output)

@@ -7,6 +7,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/consumed"
+	"github.com/futago/futago/internal/run/evidence"
 	"github.com/futago/futago/manager/internal/leader"
 	"github.com/futago/futago/manager/internal/remote"
 )
@@ -51,6 +52,21 @@ func (s Agents) ReportFiles(ctx context.Context, a futago.Agent, r consumed.Repo
 		return consumed.Holder{}, nil
 	}
 	return term.Triggers.ReportFiles(ctx, a.Name, r)
+}
+
+func (s Agents) TakeAccount(ctx context.Context, a futago.Agent, account evidence.Account) error {
+	if err := account.Check(); err != nil {
+		return err
+	}
+	term := s.Term()
+	if term == nil {
+		return s.notLeading()
+	}
+	err := term.Accounts.Take(ctx, a, &account, term.Triggers.RecordLostFiles)
+	if futago.CodeOf(err) == futago.CodeConflict { // with an earlier attempt
+		return futago.Errorf(futago.CodeUnavailable, "the report may not have been committed").Wrap(err).WithAction("retry")
+	}
+	return err
 }
 
 func (s Agents) ClaimLog(ctx context.Context, a futago.Agent, c monitoring.LogClaim) (monitoring.LogProgress, error) {

@@ -178,5 +178,9 @@ func (s Jobs) request(a subject.Actor) (scheduler.Request, error) {
 	if err != nil {
 		return scheduler.Request{}, err
 	}
-	return scheduler.Request{Replica: replica, ID: a.Proposal, User: a.Name}, nil
+	r := scheduler.Request{Replica: replica, ID: a.Proposal, User: a.Name}
+	if term := s.Term(); term != nil {
+		r.Survives = term.Survivors.Survives
+	}
+	return r, nil
 }

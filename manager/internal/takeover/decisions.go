@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
@@ -48,8 +49,11 @@ func Record(ctx context.Context, env task.Env, t groupdef.Takeover) {
 // for a start or for a host say that themselves.
 func Decisions(ctx context.Context, r *task.Replica) (list []*futago.Fact, _ error) {
 	gap, found, err := lost.Gaps.Get(ctx, r.Records(), lost.Latest)
-	if err != nil || !found || gap.Decided {
+	if err != nil {
 		return nil, err
+	}
+	if !found || gap.Decided {
+		return decisionsAfterRevert(ctx, r)
 	}
 	since := gap.From.UTC().Format(time.RFC3339)
 	states, statesErr := r.Store.GroupStates(ctx)
@@ -69,13 +73,27 @@ func Decisions(ctx context.Context, r *task.Replica) (list []*futago.Fact, _ err
 	return list, cmp.Or(statesErr, heldErr, unknownErr)
 }
 
+func decisionsAfterRevert(ctx context.Context, r *task.Replica) ([]*futago.Fact, error) {
+	reverts, err := work.Reverts.Scan(ctx, r.Records(), record.Range{})
+	if len(reverts) == 0 {
+		return nil, err
+	}
+	unknown, err := unknownWork(ctx, r)
+	if unknown == 0 {
+		return nil, err
+	}
+	since := work.Losses{Reverts: reverts}.Latest().From
+	return []*futago.Fact{finding.LostWork.New(since.UTC().Format(time.RFC3339), unknown)}, err
+}
+
+// heldSessions counts those that need a release or a stop: of job channels, and below cluster version 7 all.
 func heldSessions(ctx context.Context, r *task.Replica, gap lost.Gap) (held int, _ error) {
 	for q := (futago.SessionQuery{Open: true, Limit: futago.MaxPage}); ; {
 		page, err := r.Store.Sessions(ctx, q)
 		for _, s := range page.Sessions {
 			beganBefore := !s.StartedAt.After(gap.From) || !s.StartedAt.After(gap.Until)
 			mayRepeat := s.Trigger.Values[lost.MayRepeat] != ""
-			if s.Whole.Held && (beganBefore || mayRepeat) {
+			if s.Whole.Held && s.Whole.Lost.IsZero() && (beganBefore || mayRepeat) {
 				held++
 			}
 		}

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
-	"github.com/futago/futago/internal/replica/lost"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/repository"
 )
@@ -35,7 +34,7 @@ func (s *Survivors) Ended(agent, run string) {
 
 // orphans returns the runs that agents have of sessions which only a lost history knew.
 func (s *Survivors) orphans(ctx context.Context, r *task.Replica) (list []string, _ error) {
-	_, found, err := lost.Gaps.Get(ctx, r.Records(), lost.Latest)
+	found, err := hasLoss(ctx, r)
 	s.intact.Store(err == nil && !found)
 	if err != nil || !found {
 		return nil, err

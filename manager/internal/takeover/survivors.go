@@ -4,13 +4,16 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/lost"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -63,6 +66,29 @@ func (s *Survivors) Report(agent string, runs []string) {
 	s.polled[agent] = time.Now()
 }
 
+// Survives reports whether an agent still has a run of a session.
+func (s *Survivors) Survives(session string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for agent, runs := range s.reported {
+		isOfSession := func(run string) bool { return strings.HasPrefix(run, session+"~") }
+		if time.Since(s.polled[agent]) < reportLife && slices.ContainsFunc(runs, isOfSession) {
+			return true
+		}
+	}
+	return false
+}
+
+// hasLoss reports whether a part of the history is gone, by any procedure or by a revert.
+func hasLoss(ctx context.Context, r *task.Replica) (bool, error) {
+	_, found, err := lost.Gaps.Get(ctx, r.Records(), lost.Latest)
+	if found || err != nil {
+		return found, err
+	}
+	reverts, err := work.Reverts.Scan(ctx, r.Records(), record.Range{Limit: 1})
+	return len(reverts) > 0, err
+}
+
 // Topics returns the stop orders for some nodes.
 func (s *Survivors) Topics(nodes []futago.FacilityID) (topics []futago.Topic) {
 	s.mu.Lock()
@@ -106,7 +132,7 @@ func stoppedRuns(ctx context.Context, r *task.Replica, runs []string) (map[futag
 	if len(runs) == 0 {
 		return stops, nil
 	}
-	_, found, err := lost.Gaps.Get(ctx, r.Records(), lost.Latest)
+	found, err := hasLoss(ctx, r)
 	if err != nil || !found {
 		return stops, err
 	}

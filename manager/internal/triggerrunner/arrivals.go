@@ -80,6 +80,7 @@ func (r *Runner) recordArrival(ctx context.Context, f foundFile) (err error) {
 	if err != nil {
 		return err
 	}
+	x.ID = work.ArrivalID(&f.FileFound)
 	entry, err := r.arrivalEntry(ctx, a, &f, x)
 	if err := cmp.Or(err, r.noteBacklog(ctx, &f.FileFound, nil)); err != nil {
 		return err
@@ -245,10 +246,10 @@ func (r *Runner) attach(ctx context.Context, a *activeTrigger, arrival string, j
 // judge reports whether an arrival cannot start by itself any more, and notes why in its record.
 func (r *Runner) judge(ctx context.Context, a *activeTrigger, x *work.Record) (missed bool, _ error) {
 	file, errFile := ledger.Ledger{Replica: r.replica}.FileState(ctx, x)
-	restores, errRestores := work.Restores.Scan(ctx, r.replica.Records(), record.Range{})
+	losses, errLosses := work.ReadLosses(ctx, r.replica.Records())
 	switch {
 	case x.Obstacle != nil:
-	case slices.ContainsFunc(restores, func(p futago.Period) bool { return !x.Since.After(p.From) }): // the lost cluster may have run it
+	case losses.Precedes(x.Unit, x.Since): // the lost history may have run it
 		x.Start = work.Unknown
 	case file == ledger.FileReplaced:
 		x.Obstacle = owed.Replaced.New()
@@ -259,9 +260,9 @@ func (r *Runner) judge(ctx context.Context, a *activeTrigger, x *work.Record) (m
 	case x.Since.Before(a.state.Seen): // which is when the trigger was last enabled
 		x.Obstacle = owed.WasDisabled.New(a.Name)
 	default:
-		return false, cmp.Or(errFile, errRestores)
+		return false, cmp.Or(errFile, errLosses)
 	}
-	return true, cmp.Or(errFile, errRestores)
+	return true, cmp.Or(errFile, errLosses)
 }
 
 // unitIsFree reports whether a trigger's unit can take another session. One that would only wait

@@ -1,0 +1,37 @@
+package monitoring
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/jobfact"
+)
+
+// JudgeAfterLoss is [Expectation.Judge] for a history that lacks some periods. An overdue call that
+// may have arrived in one of them is unknown, until the next one is overdue too.
+func (x Expectation) JudgeAfterLoss(l *CallLog, outages, lost []futago.Period, now time.Time) Item {
+	item := x.Judge(l, outages, now)
+	if l.Failed || item.Outcome != Failed {
+		return item
+	}
+	due := cmp.Or(l.Started, x.next(cmp.Or(l.Ended, l.Since)))
+	lastKnown := cmp.Or(l.Started, l.Ended, l.Since)
+	var gap futago.Period
+	for _, p := range lost {
+		until := cmp.Or(p.Until, now)
+		mayHaveCalled := !due.After(until) && !due.Add(x.grace).Before(p.From) && lastKnown.Before(until)
+		if mayHaveCalled && until.After(gap.Until) {
+			gap = futago.Period{From: p.From, Until: until}
+		}
+	}
+	if gap.Until.IsZero() {
+		return item
+	}
+	later := x.Judge(&CallLog{Since: gap.Until}, outages, now)
+	if later.Outcome == Failed {
+		return later
+	}
+	zone := due.Location()
+	return CallItem(NoData, jobfact.CallInLostTime.New(due, gap.From.In(zone), gap.Until.In(zone), x.next(gap.Until)))
+}
