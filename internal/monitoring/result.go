@@ -117,6 +117,8 @@ type Item struct {
 	CertificateOf string `json:"certificate_of,omitempty"`
 	// LongName is the name that Key abbreviates, for include and exclude. An older agent omits it.
 	LongName string `json:"long_name,omitempty"`
+	// Index is the ifIndex of an interface, by which traps name it. An older relay omits it.
+	Index string `json:"index,omitempty"`
 	// Empty says that the check ran and has no data because it found no items.
 	Empty bool `json:"empty,omitempty"`
 	// Incomplete lists the metrics in Values of which another value was unreadable or cut off.

@@ -17,7 +17,7 @@ const (
 
 func (s *snmpCheck) appendInterface(r monitoring.Result, row snmpRow) monitoring.Result {
 	const up, down, unknown, dormant = "1", "2", "4", "5"
-	item, alias := monitoring.Item{Key: cmp.Or(row.text(ifName), row.text(ifDescr), row.index)}, ""
+	item, alias := monitoring.Item{Key: cmp.Or(row.text(ifName), row.text(ifDescr), row.index), Index: row.index}, ""
 	if row.text(ifAdminStatus) == down {
 		return r
 	}

@@ -195,7 +195,7 @@ func (t *Term) tasks() []func(context.Context) {
 		t.Remote.Run,
 		t.Guests.Run,
 		t.Alerts.Run,
-		rules.Runner{Env: env, Sink: t.Alerts}.Run,
+		rules.Runner{Env: env, Sink: t.Alerts, PortName: t.Monitors.PortName}.Run,
 		h.ClusterAlerts.Run,
 		h.JobAlerts.Run,
 		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups}.Run,

@@ -75,8 +75,9 @@ type Engine struct {
 	doubtful   *queuePart // of a failed commit; guarded by committing
 
 	mu       sync.Mutex // guards the rest, and the mutable fields of instances
-	problems int        // open alerts as of the last sweep
-	divides  bool       // see dividesAlerts
+	ports    portNames
+	problems int  // open alerts as of the last sweep
+	divides  bool // see dividesAlerts
 	signals  []alert.Signal
 	writes   []record.Doc
 	// inventories are what devices have reported, and their nodes lack.

@@ -67,6 +67,7 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 	if checked {
 		in.at, in.awaited, in.inquiry = at, time.Now(), inquiry{}
 	}
+	e.notePorts(in.node, r)
 	wasUp := in.state.Answers(in.policy)
 	in.state.Undivided = !e.dividesAlerts()
 	changes := in.state.Observe(in.policy, r)
