@@ -76,5 +76,5 @@ func (l *List) mismatch(id futago.FacilityID) string {
 	if s == nil {
 		return ""
 	}
-	return fmt.Sprintf("agent %s is connected, but does not match node %s: %s", s.agent.Name, id, cmp.Or(s.renaming(id), s.problem))
+	return fmt.Sprintf("agent %s is connected, but does not match node %s: %s", s.agent.Name, id, cmp.Or(s.renaming(id), l.readdressing(s, id), s.problem))
 }

@@ -97,7 +97,11 @@ func TestPresence_Mismatch(t *testing.T) {
 				}
 			}
 			expect("", "")
-			if o, _ := h.must(); c.resembles {
+			o, _ := h.must()
+			if c.name == "hosta" {
+				o.Problem = "its host now has the address 192.0.2.77; if that is the right host, run futago node set A --address 192.0.2.77"
+			}
+			if c.resembles {
 				expect("agent "+c.name+" is connected, but does not match node A: "+o.Problem, c.name)
 			} else {
 				expect("", c.name)

@@ -62,3 +62,17 @@ func (s *session) renaming(node futago.FacilityID) string {
 	return fmt.Sprintf("its host is called %s; if that is the right host, run futago node set %s --host %[1]s, and enrol the host again with futago token agent --facility %[2]s",
 		s.poll.HostNames[0], node)
 }
+
+// readdressing returns the repair for a host with a new address whose token named no node, or "".
+func (l *List) readdressing(s *session, node futago.FacilityID) string {
+	n, exists := l.o.Index.Node(node)
+	i := slices.IndexFunc(s.poll.Addresses, netip.Addr.IsGlobalUnicast)
+	if len(s.agent.Facilities) > 0 || !exists || i < 0 || !l.isCalled(s.poll, n) || !l.hasMoved(s.poll, []futago.FacilityID{node}) {
+		return ""
+	}
+	if slices.Contains(s.poll.Addresses, s.from) { // of several, the one that it connects from
+		i = slices.Index(s.poll.Addresses, s.from)
+	}
+	address := s.poll.Addresses[i].Unmap().WithZone("")
+	return fmt.Sprintf("its host now has the address %s; if that is the right host, run futago node set %s --address %[1]s", address, node)
+}
