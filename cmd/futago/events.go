@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/text/textfile"
+	"github.com/futago/futago/internal/trap/late"
 	"github.com/futago/futago/internal/trap/trapview"
 )
 
@@ -136,7 +137,7 @@ func eventHeader(t *tabwriter.Writer) {
 
 // explainMisses says on standard error what a search may have missed.
 func explainMisses(e *env, cl *client.Client, q futago.EventQuery, empty bool) {
-	if at := trapview.FirstLate(warning.Ignore(e.ctx), q, cl.Events); !at.IsZero() {
+	if at := late.First(warning.Ignore(e.ctx), q, cl.Events); !at.IsZero() {
 		fmt.Fprintf(e.err, "Note: %s; add --late to list them.\n", fact.Text(finding.LateEvents.New(at.Local().Format(time.DateTime))))
 	}
 	if empty && q.Text != "" && !strings.Contains(q.Text, "*") && e.global.Output != "json" {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert/eventnote"
+	"github.com/futago/futago/internal/trap/late"
 	"github.com/futago/futago/internal/trap/trapview"
 )
 
@@ -171,7 +172,7 @@ func (c *console) events(ctx context.Context, who Caller, r *http.Request) (even
 		return b, err
 	}
 	b.Complete = p.Complete
-	if !trapview.FirstLate(ctx, q, c.o.Backend.Events).IsZero() {
+	if !late.First(ctx, q, c.o.Backend.Events).IsZero() {
 		late := b.Form
 		late.Late = true
 		b.Late = late.link(0)

@@ -11478,6 +11478,9 @@ components:
             - "null"
         listing:
           type: boolean
+        lost:
+          format: date-time
+          type: string
         met:
           items:
             format: int64
@@ -11696,6 +11699,9 @@ components:
             - "null"
         listing:
           type: boolean
+        lost:
+          format: date-time
+          type: string
         met:
           items:
             format: int64
@@ -13593,6 +13599,9 @@ components:
           pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
           x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
           type: string
+        lost:
+          description: A lost part of the history may have run it, so it is unknown or as its agents remember it.
+          type: boolean
         nested:
           description: ID of a job or a job unit.
           maxLength: 64
@@ -13805,7 +13814,7 @@ components:
         variables:
           additionalProperties:
             type: string
-          description: Values for the variables that an accepted or kept job should have found in its output.
+          description: Corrected inputs, and values for the variables that an accepted or kept job should have found in its output.
           maxProperties: 100
           type: object
         verb:

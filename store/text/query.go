@@ -11,6 +11,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/trap/mib"
+	"github.com/futago/futago/internal/trap/trapview"
 )
 
 // MaxClauses bounds a query: what goes beyond is ignored.
@@ -147,6 +148,8 @@ type Matcher struct {
 	scratch  []byte
 	// addresses says that a clause could be part of one.
 	addresses bool
+	// phrases says that a clause could span the tag and the text of a syslog message, as a list shows them.
+	phrases bool
 }
 
 // NewMatcher makes a matcher for q.
@@ -154,6 +157,7 @@ func NewMatcher(q Query) *Matcher {
 	m := &Matcher{q: q, required: q.required(), missing: make([]bool, len(q))}
 	for _, c := range q {
 		m.addresses = m.addresses || inAddress(strings.Join(c.Tokens, ""))
+		m.phrases = m.phrases || len(c.Tokens) > 1
 	}
 	return m
 }
@@ -181,6 +185,9 @@ func (m *Matcher) Match(t *futago.Trap) bool {
 		return false
 	}
 	m.fields(t, m.field)
+	if m.phrases && m.left > 0 && t.Syslog != nil {
+		m.field(trapview.Line(t))
+	}
 	holds := true // the term so far
 	for i, c := range m.q {
 		if !c.Or && !holds {

@@ -93,6 +93,15 @@ func TestMatch(t *testing.T) {
 	}
 }
 
+func TestMatch_LineOfTheList(t *testing.T) {
+	trap := &futago.Trap{Message: "Failed password", Syslog: &futago.SyslogFields{App: "sshd", ProcID: "7"}}
+	for typed, want := range map[string]bool{`"sshd[7]: Failed password"`: true, `-"sshd[7]: Failed"`: false, `"cron[7]: Failed"`: false} {
+		if got := NewMatcher(Parse(typed)).Match(trap); got != want {
+			t.Errorf("%q: %v", typed, got)
+		}
+	}
+}
+
 func TestMatch_FieldsStayApart(t *testing.T) {
 	trap := &futago.Trap{
 		Message: "one two", Host: "three",

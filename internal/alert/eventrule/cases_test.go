@@ -109,6 +109,10 @@ func TestWarnings(t *testing.T) {
 		`event: {pattern: '(?P<key>left|right) down'}, clear: {pattern: '(left|right) up'}`:   "all keys",
 		`event: {pattern: 'slot (?P<slot>\d+) down'}, expire: 1h`:                             "share one alert",
 		`event: {severity: err}`: "only a person",
+		`event: {pattern: 'fan \d+ bad'}, clear: {pattern: 'fan (?P<key>\d+) good'}`:               "ends no alert",
+		`event: {kinds: [syslog], trap: coldStart}, expire: 1h`:                                    "leave out SNMP traps",
+		`event: {pattern: 'tunnel down', exclude: tunnel}, expire: 1h`:                             "exclude also matches",
+		`event: {pattern: 'tunnel \d+ down', exclude: 'tunnel 0'}, expire: 1h`:                     "",
 		`event: {pattern: gateway unreachable}, clear: {pattern: '\breachable'}`:                   "",
 		`event: {pattern: failed}, clear: {pattern: '^failed$'}`:                                   "",
 		`event: {pattern: 'errors=\d+'}, clear: {pattern: errors=0}`:                               "",
@@ -225,5 +229,32 @@ func TestOrderIsBounded(t *testing.T) {
 	}
 	if _, kept := s.courses.get(down.Subject); !kept || len(s.courses.young)+len(s.courses.old) > 2*maxCourses+1 {
 		t.Errorf("it has %d and %d courses, and that of the open alert: %t", len(s.courses.young), len(s.courses.old), kept)
+	}
+}
+
+func TestUnregisteredNamesakesEndTheirAlertTogether(t *testing.T) {
+	set := must(NewSet(config(parseRules(`{name: a, event: {pattern: down}, clear: {pattern: up}}`)...)))
+	for name, c := range map[string]struct{ events, want string }{
+		"two hosts":                   {"29 down,30 down,30 up,29 up", "3"},
+		"one host with two addresses": {"29 down,30 up", "1"},
+		"a second outage":             {"29 down,30 down,30 up,29 up,30 down,30 up", "3,5"},
+	} {
+		s := newState()
+		var ends []string
+		for i, event := range strings.Split(c.events, ",") {
+			sender, text, _ := strings.Cut(event, " ")
+			trap := packstest.Receive("<14>k: " + text)
+			trap.Host, trap.Source = "stranger", netip.MustParseAddrPort("198.51.100."+sender+":514")
+			o := Occurrence{Event: uint64(i + 1), Trap: trap, At: minute(i), Count: 1}
+			for _, h := range set.Match(o, &compiled.Allowance{}) {
+				s.Apply(h)
+			}
+			if slices.ContainsFunc(must(s.Flush()).Signals, func(sig alert.Signal) bool { return sig.Priority == alert.OK }) {
+				ends = append(ends, fmt.Sprint(i))
+			}
+		}
+		if got := strings.Join(ends, ","); got != c.want {
+			t.Errorf("%s: the events %s have ended the alert, want %s", name, got, c.want)
+		}
 	}
 }

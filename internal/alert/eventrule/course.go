@@ -64,11 +64,15 @@ func (s *State) Apply(h Hit) (effect string) {
 		return s.applyGap(h)
 	case h.Priority != alert.OK:
 		s.inheritRecoveries(&h)
+		s.noteNamesake(&h)
 		return s.follow(h)
 	}
 	effect = effectSuperseded
 	own := h.Subject
 	for _, h.Subject = range s.endedBy(&h) {
+		if s.leavesNamesake(&h) {
+			continue
+		}
 		if result := s.follow(h); h.Subject == own || h.Key == allKeys {
 			effect = result
 		}

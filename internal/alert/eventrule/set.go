@@ -121,14 +121,16 @@ func (o Occurrence) since(start Start) uint64 {
 // Hit is one rule's match for one node.
 type Hit struct {
 	alert.Signal
-	rule     *Compiled
-	at       time.Time
-	stamp    time.Time // the sender's, if any
-	count    uint64
-	clears   bool
-	syslog   bool
-	origin   futago.Origin
-	arrivals Arrivals
+	rule   *Compiled
+	at     time.Time
+	stamp  time.Time // the sender's, if any
+	count  uint64
+	clears bool
+	syslog bool
+	// unregistered says that its sender is no node.
+	unregistered bool
+	origin       futago.Origin
+	arrivals     Arrivals
 	// endsKeyless says that a recovery also ends the alert without a key.
 	endsKeyless bool
 }
@@ -178,6 +180,7 @@ func (s *Set) hits(o Occurrence, v view, nodes []futago.FacilityID, candidates [
 			}
 			values := variables{v, m, groups}
 			h := newHit(r, node, o, values)
+			h.unregistered = node == "" || node == futago.ScopeUnregistered
 			s.nameHost(&h, node, o.Trap)
 			s.namePort(&h, node, values)
 			if h.Priority == alert.OK || s.operates(r, o.At) {

@@ -52,8 +52,9 @@ type State struct {
 	courses  recent[alert.Subject, *course]
 	contests map[alert.Subject]*contest
 	// places has the groups of each source, and joined the groups on bare addresses by that of their node.
-	places recent[source, []alert.Subject]
-	joined map[alert.Subject][]alert.Subject
+	places    recent[source, []alert.Subject]
+	joined    map[alert.Subject][]alert.Subject
+	namesakes namesakes
 	// recalling says that hits change no alert and no tally; see [State.Recall].
 	recalling bool
 	refusals  map[futago.FacilityID]*refusal

@@ -18,6 +18,10 @@ func (r *Rule) Warnings() (list []string) {
 		return nil
 	}
 	switch some, all := c.clearsOwnFault(); {
+	case c.wantsTrapInSyslog():
+		list = append(list, "it can never raise an alert, because it names a trap, and its kinds leave out SNMP traps")
+	case c.excludesItself():
+		list = append(list, "it can never raise an alert, because exclude also matches its pattern")
 	case all:
 		list = append(list, "it can never raise an alert, because clear also matches its own event and is tried first")
 	case some:
@@ -46,12 +50,33 @@ func (r *Rule) NeverRaises() bool {
 	return all
 }
 
+func (c *Compiled) wantsTrapInSyslog() bool {
+	return c.Event.Trap != "" && len(c.Event.Kinds) > 0 && !slices.Contains(c.Event.Kinds, futago.KindSNMPTrap)
+}
+
+// excludesItself tries exclude on samples of the event's text, each within a longer line.
+func (c *Compiled) excludesItself() bool {
+	re, err := syntax.Parse(string(c.Event.Pattern), syntax.Perl)
+	if err != nil || c.event.pattern == nil || c.event.exclude == nil {
+		return false
+	}
+	excluded := func(text string) bool { return c.event.exclude.FindStringSubmatchIndex("~ "+text+" ~") != nil }
+	for branch := range maxBranches {
+		if !excluded(sample(re, branch, false)) || !excluded(sample(re, branch, true)) {
+			return false
+		}
+	}
+	return true
+}
+
 func (c *Compiled) keyWarning() string {
 	const advice = "write (?P<key>...) for the key, or (?:...) for a group that is none"
 	keyed := c.Key != "" || c.event.captures("key") || c.Event.Trap != ""
 	switch {
 	case !keyed && len(c.strayCaptures(c.event)) > 0:
 		return "event has a capture that is not the key, so all its events on a node share one alert: " + advice
+	case !keyed && c.clear != nil && c.clear.captures("key"):
+		return "clear has a key and event has none, so clear ends no alert: write (?P<key>...) in both"
 	case c.clear == nil || c.clear.captures("key"):
 		return ""
 	case c.clear.keyGroup > 0 && c.hasKeys():

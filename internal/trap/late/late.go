@@ -1,4 +1,5 @@
-package trapview
+// Package late finds the events that a search of a period misses, because they arrived after its end.
+package late
 
 import (
 	"context"
@@ -7,16 +8,16 @@ import (
 	"github.com/futago/futago"
 )
 
-// lateBudget bounds [FirstLate], because the search that it accompanies waits for it.
-const lateBudget = 500 * time.Millisecond
+// budget bounds [First], because the search that it accompanies waits for it.
+const budget = 500 * time.Millisecond
 
-// FirstLate returns when the first event arrived that a search of a period misses because it came late.
+// First returns when the first event arrived that a search of a period misses because it came late.
 // It returns zero if it finds none in time, and for a page after the first.
-func FirstLate(ctx context.Context, q futago.EventQuery, search func(context.Context, futago.EventQuery) (futago.EventPage, error)) time.Time {
+func First(ctx context.Context, q futago.EventQuery, search func(context.Context, futago.EventQuery) (futago.EventPage, error)) time.Time {
 	if q.To.IsZero() || q.Late || q.Before != 0 {
 		return time.Time{}
 	}
-	ctx, cancel := context.WithTimeout(ctx, lateBudget)
+	ctx, cancel := context.WithTimeout(ctx, budget)
 	defer cancel()
 	q.Late, q.Ascending, q.Limit = true, true, 1
 	page, err := search(ctx, q)
