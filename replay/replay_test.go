@@ -16,6 +16,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/backup"
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/intake/spool"
@@ -351,6 +352,11 @@ func TestBehind(t *testing.T) {
 		if (err == nil) != tt.ready {
 			t.Errorf("%s: %v", tt.name, err)
 		}
+	}
+	single := &futago.ClusterStatus{Members: []futago.MemberStatus{member("a", true, 7, none), member("b", false, 0, none)}}
+	finding.Advise(single, finding.SingleHost.New())
+	if err := (&History{Member: "a"}).behind(single, last, 7); err != nil {
+		t.Errorf("a single host: %v", err)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/finding"
 )
 
 // settlePatience bounds the wait for the other manager's spool.
@@ -41,10 +42,11 @@ func (h *History) settled(ctx context.Context, c Cluster, last time.Time) error 
 
 // behind returns what is still to come, nil for nothing.
 func (h *History) behind(st *futago.ClusterStatus, last time.Time, applied uint64) error {
+	single := finding.First(st, finding.SingleHost) != nil
 	for _, m := range st.Members {
 		sp := m.Local.Spool
 		switch {
-		case m.Member == futago.MemberW:
+		case m.Member == futago.MemberW, single && !m.Reachable:
 		case !m.Reachable && m.Member == h.Member:
 			// Its place may be empty, or taken by a new directory that knows nothing
 			// of that time.

@@ -123,7 +123,7 @@ func (t *transaction) mayRepeat(s *futago.JobSession) (bool, error) {
 		return false, nil
 	}
 	reverts, err := t.tx.Reverts(private.Key{})
-	return slices.ContainsFunc(reverts, func(r work.Revert) bool { return !r.Units[s.Unit.ID].IsZero() && r.Within(s.Trigger.Due) }), err
+	return slices.ContainsFunc(reverts, func(r work.Revert) bool { return !r.Units[s.Unit.ID].IsZero() && r.MayHaveRun(s.Trigger.Due) }), err
 }
 
 // stopHeldAttempt ends the session that a lost history has held, because a new one takes its work over.

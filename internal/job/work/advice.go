@@ -52,7 +52,30 @@ func (r *Record) LostFiles() bool {
 }
 
 // InDoubt says that a lost history may have continued the work, and how to decide about it.
-func (r *Record) InDoubt() *futago.Fact { return owed.Doubted.New(r.ID, r.Whole()) }
+func (r *Record) InDoubt() *futago.Fact {
+	if failed := r.FailedBeforeDoubt(); failed != nil {
+		return owed.DoubtedAfter.New(r.ID, Names(failed))
+	}
+	return owed.Doubted.New(r.ID, r.Whole())
+}
+
+// FailedBeforeDoubt returns the jobs of doubted work that are known to have failed.
+func (r *Record) FailedBeforeDoubt() []futago.JobID {
+	return r.jobsWhere(func(j JobRecord) bool { return j.State == Owed && j.Failed() })
+}
+
+// Remembered describes the failures that only agents remember. It returns nil if there are none.
+func (r *Record) Remembered() *futago.Fact {
+	var parts []*futago.Fact
+	for _, j := range r.Jobs {
+		for _, group := range j.Nodes {
+			if j.Lost && group.Failed() && group.State != Unknown && len(parts) < maxNamed {
+				parts = append(parts, owed.Remembered.New(j.Job, r.Unit, Names(group.Nodes), group.Value))
+			}
+		}
+	}
+	return fact.All(parts...)
+}
 
 // Whole returns the job that stands for all of the work.
 func (r *Record) Whole() futago.JobID { return cmp.Or(r.Part, r.Unit) }

@@ -21,8 +21,12 @@ type Revert struct {
 	Units map[futago.JobID]time.Time `json:"units,omitempty"`
 }
 
-// Within reports whether a due time lies in the period.
-func (r *Revert) Within(due time.Time) bool { return due.After(r.From) && !due.After(r.Until) }
+// Within reports whether a time lies in the period.
+func (r *Revert) Within(t time.Time) bool { return t.After(r.From) && !t.After(r.Until) }
+
+// MayHaveRun reports whether the period may have run what was due at a time, which is zero for a start
+// by hand. A retry has the due time of its work, which may precede the period.
+func (r *Revert) MayHaveRun(due time.Time) bool { return !due.IsZero() && !due.After(r.Until) }
 
 // Losses are the lost parts of a history.
 type Losses struct {
@@ -71,7 +75,7 @@ func (l Losses) mayHaveRun(r *Record, j *JobRecord) bool {
 	restored := func(p futago.Period) bool { return !r.Since.After(p.From) && !j.At.After(p.From) }
 	reverted := func(revert Revert) bool {
 		found := revert.Units[r.Unit]
-		concerned := !found.IsZero() && (!r.Since.After(revert.From) || revert.Within(r.Cause.Due))
+		concerned := !found.IsZero() && (!r.Since.After(revert.From) || revert.MayHaveRun(r.Cause.Due))
 		return concerned && (j.Session == "" || !j.At.After(found))
 	}
 	return slices.ContainsFunc(l.Restores, restored) || slices.ContainsFunc(l.Reverts, reverted)

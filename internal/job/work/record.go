@@ -366,8 +366,11 @@ func (r *Record) MadeUpBy(session string) string {
 			last = j
 		}
 	}
-	if r.Last().Session == session {
+	if r.Last().Session == session && !r.Last().Lost {
 		return ""
+	}
+	if r.SpansLoss() && r.Last().Lost && r.Latest != session { // the session that did it is gone
+		return r.Latest
 	}
 	return last.Session
 }

@@ -171,11 +171,11 @@ func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []fa
 // too long, the failure is cut.
 func (g *group) failedSignal() alert.Signal {
 	x := g.speaker
-	rest, failure := x.Rest(g.count, g.since, g.lacksFile, g.outer), owed.Failed.New(x.Unit)
+	rest, failure := x.Rest(g.count, g.since, g.lacksFile, g.outer), cmp.Or(x.Remembered(), owed.Failed.New(x.Unit))
 	if x.Caution() == nil {
 		rest = fact.All(g.caution, rest)
 	}
-	if x.Alerts.Failure != "" {
+	if x.Alerts.Failure != "" && x.Remembered() == nil {
 		room := alert.MaxText - len("; "+fact.Text(rest)+alert.SessionPointer+x.Alerts.Session)
 		failure = fit(cmp.Or(x.Alerts.FailureFact, fact.Sentence(x.Alerts.Failure)), max(room, 0))
 	}

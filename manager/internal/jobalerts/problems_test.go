@@ -162,7 +162,9 @@ func TestSimRestoreIsToldOnce(t *testing.T) {
 		wantNotices(s, ops, "restored", "info")
 		s.Transfer()
 		wantNotices(s, ops, "restored", "info")
-		wantNotices(s, ops, "job-not-started", "critical critical") // of each trigger
+		ops.Await("job-unknown", alert.Critical)
+		wantNotices(s, ops, "job-unknown", "critical") // for both triggers
+		wantNotices(s, ops, "job-not-started", "")
 		if ops.Notices("restored")[0].ID <= lost.ID || listed(s, "pay")[0].State != "unknown" {
 			s.Errorf("got %+v and %+v, want a new ID and unknown files", ops.Notices("restored"), listed(s, "pay"))
 		}

@@ -359,8 +359,9 @@ func TestSimRunsBeforeARestoreAreUnknown(t *testing.T) {
 		setTrigger(s, "{name: t, start: {unit: u}, schedule: {cron: '0 2 * * *', time_zone: UTC}}")
 		time.Sleep(2 * time.Second)
 		s.Restore(s.Backup(), 3*time.Hour)
-		if n := ops.Await("job-not-started", alert.Critical); !strings.Contains(n.Message, "may or may not have run") || !strings.Contains(n.Message, "2027-01-04 02:00") {
-			s.Errorf("got %q, want the run of 02:00", n.Message)
+		wantText(s, ops.Await("job-unknown", alert.Critical).Message, "unknown whether some jobs of u have run")
+		if due := unfinished(s, "u")[0].Due; !due.Equal(tasktest.Epoch.Add(2 * time.Hour)) {
+			s.Errorf("got %v, want the run of 02:00", due)
 		}
 		id := unfinished(s, "u")[0].ID
 		if _, err := tryContinue(s, id, work.WorkOperation{}); err == nil {
@@ -369,7 +370,8 @@ func TestSimRunsBeforeARestoreAreUnknown(t *testing.T) {
 		next, err := tryContinue(s, id, work.WorkOperation{Again: true})
 		s.Must(err)
 		play(s, next)
-		wantNotices(s, ops, "job-not-started", "critical ok")
+		ops.Await("job-unknown", alert.OK)
+		wantNotices(s, ops, "job-unknown", "critical ok")
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/owed"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/manager/internal/ledger"
 	"github.com/futago/futago/manager/internal/task"
@@ -67,4 +68,24 @@ func refuseNewJobs(e *ledger.Entry, plan work.Plan) error {
 		return nil
 	}
 	return owed.NewInDoubt.Error(futago.CodeConflict, work.Names(added), e.ID, work.Arguments(added))
+}
+
+// refuseStartInDoubt refuses to start a job of a session that does not know what a lost history has run.
+func refuseStartInDoubt(ctx context.Context, l ledger.Ledger, s *batch.Session) error {
+	e, err := l.Of(ctx, s)
+	if err != nil {
+		return err
+	}
+	return refuseAfterLoss(e)
+}
+
+// refuseAfterLoss refuses to go on in a session if only the record of its work knows of a lost history.
+func refuseAfterLoss(e *ledger.Entry) error {
+	switch {
+	case e.Doubted():
+		return refuseDoubted(e)
+	case e.SpansLoss():
+		return owed.KnownToAgents.Error(futago.CodeConflict, e.ID)
+	}
+	return nil
 }

@@ -93,6 +93,9 @@ func (s *Scheduler) refuseOverruling(ctx context.Context, r Request, session *ba
 	if !closes || session.Start.Trigger.Run != "" {
 		err = refuseReplanned(ctx, l, session, s.env.Now())
 	}
+	if err == nil && op.Verb == futago.JobVerbStart {
+		err = refuseStartInDoubt(ctx, l, session)
+	}
 	if err == nil && (repeats || (ended && !closes)) {
 		err = refuseOtherFile(ctx, l, work.New(&session.Start))
 	}
@@ -142,7 +145,7 @@ func isUndone(r *work.Record, s *batch.Session) bool {
 
 // isOvertaken reports whether a session was refused because it would run a job that is done or was given up.
 func isOvertaken(err error) bool {
-	return err != nil && (fact.Is(fact.Of(err), owed.Overtaken) || fact.Is(fact.Of(err), owed.NeedsWaived))
+	return err != nil && fact.Is(fact.Of(err), owed.Overtaken, owed.NeedsWaived, owed.KnownToAgents)
 }
 
 // asSettled returns a copy of a session in which some jobs count as ended normal.
@@ -176,8 +179,8 @@ func refuseOvertaken(ctx context.Context, l ledger.Ledger, s *batch.Session) err
 	if err != nil {
 		return err
 	}
-	if e.Doubted() {
-		return refuseDoubted(e)
+	if err := refuseAfterLoss(e); err != nil {
+		return err
 	}
 	err = refuseOpen(e, s.Start.ID)
 	job, by := e.Overtaken(s)

@@ -170,6 +170,9 @@ func (x *repair) decide(ctx context.Context) (plan repairPlan, _ command.Proposa
 	if retries && !x.e.Troubled && unknown == nil && len(x.e.Open) > 0 { // nothing has failed yet
 		return plan, nil, refuseOpen(x.e, "")
 	}
+	if x.op.Unknown && x.e.Doubted() && len(x.e.Open) > 0 {
+		return plan, nil, refuseOpen(x.e, "")
+	}
 	if x.op.Unknown && len(x.e.Open) == 0 {
 		x.e.OweUnknown()
 	}

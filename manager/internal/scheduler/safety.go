@@ -28,6 +28,9 @@ func refuseUnsafe(ctx context.Context, l ledger.Ledger, e *ledger.Entry, op work
 }
 
 func refuseDoubted(e *ledger.Entry) error {
+	if failed := e.FailedBeforeDoubt(); failed != nil {
+		return owed.DoubtedAfter.Error(futago.CodeConflict, e.ID, work.Names(failed))
+	}
 	return owed.Doubted.Error(futago.CodeConflict, e.ID, e.Whole())
 }
 

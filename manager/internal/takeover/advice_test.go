@@ -43,7 +43,8 @@ func (n *night) run(line string) string {
 	}
 	var out work.WorkOutcome
 	if words[0] == "session" {
-		_, err = n.Services().Jobs.OperateSession(n.Context(), tasktest.Actor(), futago.JobOperation{Session: id, Verb: futago.JobVerb(verb)})
+		op := futago.JobOperation{Session: id, Verb: futago.JobVerb(verb), Job: futago.JobID(strings.Join(rest, ""))}
+		_, err = n.Services().Jobs.OperateSession(n.Context(), tasktest.Actor(), op)
 	} else {
 		op := work.WorkOperation{Verb: verb, Unknown: unknown}
 		for _, job := range rest {
@@ -60,6 +61,8 @@ func (n *night) run(line string) string {
 	return out.Note
 }
 
+func inDoubt(j work.JobRecord) bool { return j.Lost && j.State == work.Unknown }
+
 // choices returns what Futago advises for a piece of work, and what an operator may try besides.
 func (n *night) choices(w work.UnfinishedWork) (printed, unasked []string) {
 	printed = commandsIn(fact.Text(w.Obstacle))
@@ -71,6 +74,9 @@ func (n *night) choices(w work.UnfinishedWork) (printed, unasked []string) {
 	unasked = []string{"job retry " + w.ID, "job waive " + w.ID}
 	for _, job := range w.Troubles() {
 		unasked = append(unasked, "job accept "+w.ID+" "+string(job))
+		if w.State == "unknown" && w.Session != "" && slices.ContainsFunc(w.Jobs, inDoubt) {
+			unasked = append(unasked, "session start "+w.Session+" "+string(job), "session resume "+w.Session)
+		}
 	}
 	if slices.Contains(n.held(), w.Session) {
 		unasked = append(unasked, "session stop "+w.Session, "session stop "+w.Session, "session release "+w.Session)
@@ -91,7 +97,7 @@ func (n *night) decideAtRandom() {
 				n.files[path] = true
 			}
 			printed, unasked := n.choices(w)
-			if w.State == "unknown" && len(printed) == 0 && slices.ContainsFunc(w.Jobs, func(j work.JobRecord) bool { return j.Lost && j.State == work.Unknown }) {
+			if w.State == "unknown" && len(printed) == 0 && slices.ContainsFunc(w.Jobs, inDoubt) {
 				n.Errorf("no advice for %+v", w)
 			}
 			if w.State == "running" {
@@ -165,6 +171,11 @@ func TestSimAdvice(t *testing.T) {
 			}
 		}
 		n.pass(5*time.Second + s.Within(30*time.Second))
+		for _, w := range n.owed() { // nothing may have shown a revert yet
+			if w.State == "failed" {
+				n.run("job retry " + w.ID)
+			}
+		}
 		for _, w := range n.agents {
 			w.away = false
 		}
@@ -208,6 +219,12 @@ func TestSimAgentsSettleTheLostTime(t *testing.T) {
 				}
 				sessions, err := ledger.Sessions(s.Context(), n.Replica(), futago.SessionQuery{Unit: "chain"})
 				s.Must(err)
+				interrupted := sessions[len(sessions)-1].ID
+				for _, line := range []string{"session start " + interrupted + " a", "session resume " + interrupted} {
+					if n.run(line) == "" {
+						s.Errorf("%s is accepted", line)
+					}
+				}
 				succeeded := slices.DeleteFunc(sessions, func(h futago.SessionHead) bool { return h.Whole.Status != futago.JobNormal })
 				if len(succeeded) < 2 {
 					s.Errorf("%d sessions have succeeded, want one for each settled due time", len(succeeded))
@@ -266,6 +283,35 @@ func TestSimDoubtOutlastsAStop(t *testing.T) {
 		n.pass(5 * time.Second)
 		if slices.ContainsFunc(n.owed(), func(w work.UnfinishedWork) bool { return w.ID == stopped.ID }) || n.succeeded[stopped.ID+" b2"] > 0 {
 			s.Errorf("after accepting the whole: %+v", n.owed())
+		}
+	})
+}
+
+// The lost time has retried the work. The operator does so again before the agent returns.
+func TestSimRetryBeforeTheRevertShows(t *testing.T) {
+	tier.Long(t)
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		n := newNight(s)
+		defer n.close()
+		n.feeding, n.failures = false, 100
+		n.untilRunning("a")
+		n.pass(20 * time.Second)
+		n.quiet()
+		failed := n.owed()[slices.IndexFunc(n.owed(), func(w work.UnfinishedWork) bool { return w.Unit == "chain" })]
+		retry := func() {
+			edited := strings.Replace(chainUnit, "command: a", "command: corrected", 1)
+			s.Must(s.Propose(&command.PutJobUnit{Unit: read[futago.JobUnit](s, edited)}))
+			n.run("job retry " + failed.ID)
+		}
+		old := n.Backup()
+		retry()
+		n.pass(time.Minute)
+		losses["revert"](n, old)
+		retry()
+		n.pass(time.Minute)
+		n.wantNoRepeat()
+		if n.succeeded[failed.ID+" c"] != 1 || slices.ContainsFunc(n.owed(), func(w work.UnfinishedWork) bool { return w.ID == failed.ID }) {
+			s.Errorf("successes %v, owed %+v", n.succeeded, n.owed())
 		}
 	})
 }

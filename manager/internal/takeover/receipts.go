@@ -73,7 +73,8 @@ func (a *Accounts) noteKnown(agent, request string) {
 func (a *Accounts) needsCheck(agent futago.Agent, receipt futago.RunReceipt) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return receipt.Agent == agent.ID && receipt.Request != a.known[agent.ID] // another ID is of another enrolment
+	isOwn := receipt.Request != "" && receipt.Agent == agent.ID // another ID is of another enrolment
+	return isOwn && receipt.Request != a.known[agent.ID]
 }
 
 // CheckStart records a revert that an agent's newest receipt shows, before that agent gets another start.
