@@ -111,6 +111,8 @@ func TestWarnings(t *testing.T) {
 		`event: {severity: err}`: "only a person",
 		`event: {pattern: 'fan \d+ bad'}, clear: {pattern: 'fan (?P<key>\d+) good'}`:               "ends no alert",
 		`event: {kinds: [syslog], trap: coldStart}, expire: 1h`:                                    "leave out SNMP traps",
+		`event: {pattern: vpn down}, clear: {pattern: vpn up, exclude: up}`:                        "clear can never match",
+		`event: {pattern: vpn down}, clear: {kinds: [syslog], trap: coldStart}`:                    "clear can never match",
 		`event: {pattern: 'tunnel down', exclude: tunnel}, expire: 1h`:                             "exclude also matches",
 		`event: {pattern: 'tunnel \d+ down', exclude: 'tunnel 0'}, expire: 1h`:                     "",
 		`event: {pattern: gateway unreachable}, clear: {pattern: '\breachable'}`:                   "",
@@ -235,9 +237,10 @@ func TestOrderIsBounded(t *testing.T) {
 func TestUnregisteredNamesakesEndTheirAlertTogether(t *testing.T) {
 	set := must(NewSet(config(parseRules(`{name: a, event: {pattern: down}, clear: {pattern: up}}`)...)))
 	for name, c := range map[string]struct{ events, want string }{
-		"two hosts":                   {"29 down,30 down,30 up,29 up", "3"},
-		"one host with two addresses": {"29 down,30 up", "1"},
-		"a second outage":             {"29 down,30 down,30 up,29 up,30 down,30 up", "3,5"},
+		"two hosts":                       {"29 down,30 down,30 up,29 up", "3"},
+		"one host with two addresses":     {"29 down,30 up", "1"},
+		"repeated and foreign recoveries": {"29 down,30 down,30 up,30 up,31 up,29 up", "5"},
+		"a second outage":                 {"29 down,30 down,30 up,29 up,30 down,30 up", "3,5"},
 	} {
 		s := newState()
 		var ends []string

@@ -18,10 +18,10 @@ func (r *Rule) Warnings() (list []string) {
 		return nil
 	}
 	switch some, all := c.clearsOwnFault(); {
-	case c.wantsTrapInSyslog():
-		list = append(list, "it can never raise an alert, because it names a trap, and its kinds leave out SNMP traps")
-	case c.excludesItself():
-		list = append(list, "it can never raise an alert, because exclude also matches its pattern")
+	case c.event.contradiction() != "":
+		list = append(list, "it can never raise an alert, because "+c.event.contradiction())
+	case c.clear.contradiction() != "":
+		list = append(list, "clear can never match, because "+c.clear.contradiction())
 	case all:
 		list = append(list, "it can never raise an alert, because clear also matches its own event and is tried first")
 	case some:
@@ -50,17 +50,25 @@ func (r *Rule) NeverRaises() bool {
 	return all
 }
 
-func (c *Compiled) wantsTrapInSyslog() bool {
-	return c.Event.Trap != "" && len(c.Event.Kinds) > 0 && !slices.Contains(c.Event.Kinds, futago.KindSNMPTrap)
+// contradiction says why no event meets all the conditions, or returns "". m may be nil.
+func (m *matcher) contradiction() string {
+	switch {
+	case m == nil:
+	case m.Trap != "" && len(m.Kinds) > 0 && !slices.Contains(m.Kinds, futago.KindSNMPTrap):
+		return "it names a trap, and its kinds leave out SNMP traps"
+	case m.excludesItself():
+		return "exclude also matches its pattern"
+	}
+	return ""
 }
 
-// excludesItself tries exclude on samples of the event's text, each within a longer line.
-func (c *Compiled) excludesItself() bool {
-	re, err := syntax.Parse(string(c.Event.Pattern), syntax.Perl)
-	if err != nil || c.event.pattern == nil || c.event.exclude == nil {
+// excludesItself tries exclude on samples of the pattern, each within a longer line.
+func (m *matcher) excludesItself() bool {
+	re, err := syntax.Parse(string(m.Pattern), syntax.Perl)
+	if err != nil || m.pattern == nil || m.exclude == nil {
 		return false
 	}
-	excluded := func(text string) bool { return c.event.exclude.FindStringSubmatchIndex("~ "+text+" ~") != nil }
+	excluded := func(text string) bool { return m.exclude.FindStringSubmatchIndex("~ "+text+" ~") != nil }
 	for branch := range maxBranches {
 		if !excluded(sample(re, branch, false)) || !excluded(sample(re, branch, true)) {
 			return false
