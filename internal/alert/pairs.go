@@ -14,12 +14,13 @@ import (
 // GroupHosts is the stored class of [Config.Hosts].
 const GroupHosts record.Class[futago.GroupHostState] = "group host"
 
-const (
-	// maintenanceSettles is how long an alert that a maintenance has withheld gets to recover after it.
-	maintenanceSettles = 2 * time.Minute
-	// maintenanceEcho is how long after a maintenance a new alert may still come from a check that began in it.
-	maintenanceEcho = 30 * time.Second
-)
+// maintenanceSettles is how long a node's alerts get to recover after its maintenance. That includes new
+// ones, which may come from a check that began in it.
+const maintenanceSettles = 2 * time.Minute
+
+// Maintained reports whether a node's maintenance withholds the alert. Its check is repeated meanwhile,
+// so that no old result is sent afterwards.
+func (a *Alert) Maintained() bool { return a.Hold == holdMaintenance }
 
 // mayBeOfPair reports whether the alerts of a name can have the nodes of a pair.
 func mayBeOfPair(name string) bool { return strings.HasPrefix(name, "group-") || name == "host-reset" }
@@ -84,7 +85,9 @@ func (p *policy) noteMaintenance(current map[string]time.Time) {
 		}
 		p.returned[node] = slices.MinFunc([]time.Time{p.now, until}, time.Time.Compare)
 	}
-	maps.DeleteFunc(p.returned, func(_ string, at time.Time) bool { return passed(p.now, at.Add(maintenanceSettles), maintenanceSettles) })
+	maps.DeleteFunc(p.returned, func(_ string, at time.Time) bool {
+		return passed(p.now, at.Add(maintenanceSettles), maintenanceSettles)
+	})
 	p.maintained = current
 }
 
@@ -98,7 +101,7 @@ func (s *State) maintainedNode(p *policy, a *Alert) string {
 	owners := a.owners()
 	inService := func(node string) bool { return p.maintained[node].IsZero() }
 	returned := p.returned[owners[0]]
-	echoes := len(owners) == 1 && !a.Since.Before(returned) && a.Since.Before(returned.Add(maintenanceEcho))
+	echoes := len(owners) == 1 && !returned.IsZero() && !a.Since.Before(returned)
 	switch {
 	case !slices.ContainsFunc(owners, inService):
 		a.settlesAt = time.Time{}
@@ -111,7 +114,7 @@ func (s *State) maintainedNode(p *policy, a *Alert) string {
 	case a.settlesAt.IsZero():
 		a.settlesAt = p.now.Add(maintenanceSettles)
 	}
-	if passed(p.now, a.settlesAt, maintenanceSettles) {
+	if passed(p.now, a.settlesAt, maintenanceSettles) && !a.Quiet() { // the reboots have made it flap
 		return ""
 	}
 	return a.WithheldBy

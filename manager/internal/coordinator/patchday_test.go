@@ -1,9 +1,9 @@
 package coordinator_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
-	"context"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -99,6 +99,18 @@ func TestSimCheckThatSpansTheEndOfMaintenance(t *testing.T) {
 		down.Store(false)
 		time.Sleep(5 * time.Minute)
 		s.pagedNobody(s.ops, "ping")
+
+		s.Set(monitoring.Monitors, `{"name":"slow","on":"fs2","every":"10m","confirm":1,"ping":{}}`)
+		s.maintain("fs2", time.Hour)
+		down.Store(true)
+		for len(s.Alerts(alert.Query{Name: "slow"})) == 0 {
+			time.Sleep(10 * time.Second)
+		}
+		down.Store(false)
+		s.maintain("fs2", 0)
+		time.Sleep(30 * time.Minute)
+		s.pagedNobody(s.ops, "ping", "slow")
+
 		failAfterMaintenance(130 * time.Second)
 		if len(s.ops.Notices("ping")) != 1 {
 			s.Errorf("a lasting fault was sent as %+v", s.ops.Notices("ping"))

@@ -318,7 +318,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 		if a.AwaitsCheck() {
 			in := c.owner(t)
 			stale[in] = append(stale[in], a.SignalledAs())
-		} else if a.AwaitsParents() {
+		} else if a.AwaitsParents() || a.Maintained() {
 			waiting[c.owner(t)] = true
 		}
 	}); err != nil {
