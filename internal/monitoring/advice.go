@@ -22,7 +22,7 @@ type shippedQuery struct {
 var shippedQueries = map[string]shippedQuery{
 	"postgresql-connections":  {metric: "used_percent", measure: "connections"},
 	"postgresql-transactions": {metric: "oldest_seconds", measure: "oldest-transaction", noData: "postgresql-hidden"},
-	"postgresql-replication":  {metric: "lag_seconds", measure: "replication-lag", noData: "postgresql-not-streaming"},
+	"postgresql-replication":  {metric: "lag_seconds", measure: "replication-lag", noData: "postgresql-not-streaming", failed: "postgresql-replication"},
 	"postgresql-databases":    {metric: "wraparound_percent", measure: "transaction-ids"},
 	"mariadb-connections":     {metric: "used_percent", measure: "connections"},
 	"mariadb-transactions":    {metric: "oldest_seconds", measure: "oldest-transaction"},

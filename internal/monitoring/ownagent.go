@@ -90,9 +90,9 @@ func (c *Check) Endpoint() *Endpoint {
 	case c.TCP != nil:
 		return &c.TCP.Endpoint
 	case c.SQL != nil:
-		return c.SQL.Endpoint.withDefault(sqlPorts[c.SQL.Driver])
+		return c.SQL.withDefault(sqlPorts[c.SQL.Driver])
 	case c.Redis != nil:
-		return c.Redis.Endpoint.withDefault(redisPort)
+		return c.Redis.withDefault(redisPort)
 	}
 	return nil
 }

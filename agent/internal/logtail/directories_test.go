@@ -33,7 +33,8 @@ func TestWildcardsInDirectories(t *testing.T) {
 			got = append(got, filepath.ToSlash(name)+" "+line.Text)
 		}
 		slices.Sort(got)
-		if state = b.State; err != nil || b.Files != files || !slices.Equal(got, want) {
+		state = b.State
+		if err != nil || b.Files != files || !slices.Equal(got, want) {
 			t.Fatalf("got %q from %d files (%v), want %q from %d", got, b.Files, err, want, files)
 		}
 	}

@@ -11,6 +11,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/run/signin"
@@ -162,6 +164,7 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 	}
 	ctx = signin.GateOf(e.term).With(ctx, purpose) //nolint:contextcheck // only the gate is the term's
 	shortened, began := m.TimeLimit() > testCheckLimit, time.Now()
+	mayRest := purpose == signin.Test && m.SQL != nil
 	m.Timeout = futago.Duration(min(m.TimeLimit(), testCheckLimit))
 	d, list := &definition{Policy: monitoring.NewPolicy(m)}, make([]monitoring.Status, len(nodes))
 	d = d.withUses(nil)
@@ -172,6 +175,10 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 			if items := list[i].Items; shortened && time.Since(began) >= testCheckLimit && len(items) == 1 && items[0].Priority != alert.OK {
 				items[0].Priority, items[0].NoData = alert.Unknown, true
 				items[0].Message += fmt.Sprintf("; a test allows only %s, unlike the stored monitor", testCheckLimit)
+			}
+			if items := list[i].Items; mayRest && len(items) == 1 && fact.Is(items[0].Fact, alertfact.SignInRejected) {
+				items[0].Message += "; a test of several nodes does not try a rejected password again, so test this node alone with --on"
+				items[0].Fact = nil
 			}
 		})
 	}

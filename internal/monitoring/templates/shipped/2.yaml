@@ -120,7 +120,10 @@ monitors:
         WHEN NOT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming') THEN NULL
         WHEN pg_last_wal_replay_lsn() >= pg_last_wal_receive_lsn() THEN 0
         ELSE round(extract(epoch FROM clock_timestamp() - pg_last_xact_replay_timestamp())) END AS lag_seconds,
+        CASE WHEN NOT pg_is_in_recovery() THEN 'not needed'
+        WHEN EXISTS (SELECT FROM pg_stat_wal_receiver) THEN 'connected' ELSE 'not connected to the primary' END AS replication,
         pg_is_in_recovery()::int AS standby
+    require: {replication: ^(not needed|connected)$}
   confirm: 3
   failure: warning
   thresholds:
