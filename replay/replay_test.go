@@ -354,7 +354,7 @@ func TestBehind(t *testing.T) {
 		}
 	}
 	single := &futago.ClusterStatus{Members: []futago.MemberStatus{member("a", true, 7, none), member("b", false, 0, none)}}
-	finding.Advise(single, finding.SingleHost.New())
+	single.Findings, single.FindingFacts = []string{"one host"}, []*futago.Fact{finding.SingleHost.New()}
 	if err := (&History{Member: "a"}).behind(single, last, 7); err != nil {
 		t.Errorf("a single host: %v", err)
 	}

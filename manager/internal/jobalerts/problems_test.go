@@ -162,15 +162,15 @@ func TestSimRestoreIsToldOnce(t *testing.T) {
 		wantNotices(s, ops, "restored", "info")
 		s.Transfer()
 		wantNotices(s, ops, "restored", "info")
-		ops.Await("job-unknown", alert.Critical)
-		wantNotices(s, ops, "job-unknown", "critical") // for both triggers
-		wantNotices(s, ops, "job-not-started", "")
 		if ops.Notices("restored")[0].ID <= lost.ID || listed(s, "pay")[0].State != "unknown" {
 			s.Errorf("got %+v and %+v, want a new ID and unknown files", ops.Notices("restored"), listed(s, "pay"))
 		}
 		id, err := tryContinue(s, listed(s, "u")[0].ID, work.WorkOperation{Unknown: true})
 		s.Must(err)
 		wantRuns(s, id, "a n1")
+		ops.Await("job-unknown", alert.Critical)
+		wantNotices(s, ops, "job-unknown", "critical") // for both triggers
+		wantNotices(s, ops, "job-not-started", "")
 	})
 }
 
