@@ -27,7 +27,10 @@ func (f *Facts) cluster() Plan {
 	moved := f.reported(finding.Unreachable)
 	fault := finding.Sick(st)
 	device := finding.First(st, finding.FenceFailing, finding.FenceUnchecked)
+	registerSilent := f.Vote.Register && !f.Vote.Isolation && f.Vote.State == VoteSilent
 	switch {
+	case st.Redundancy == futago.RedundancyFull && registerSilent: // the manager's last check is older than this command's
+		return f.unlessPasses(f.vote())
 	case st.Redundancy == futago.RedundancyFull && len(st.Findings) > 0:
 		return Plan{Pattern: Healthy, Found: "The redundancy is FULL, and there is nothing for this command to repair.", Person: sentence(strings.Join(st.Findings, "; "))}
 	case st.Redundancy == futago.RedundancyFull:
@@ -226,7 +229,7 @@ func (f *Facts) vote() Plan {
 		}
 	default:
 		return Plan{
-			Pattern: VoteUnheard, Found: fmt.Sprintf("The third vote is missing: %s does not answer (%s).", where, f.Status.ThirdVote.Problem),
+			Pattern: VoteUnheard, Found: fmt.Sprintf("The third vote is missing: %s does not answer (%s).", where, cmp.Or(f.Status.ThirdVote.Problem, v.Problem)),
 			Person: "Bring its host back. If that is lost: " + newRegister(""),
 		}
 	}

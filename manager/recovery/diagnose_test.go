@@ -154,6 +154,9 @@ func TestDiagnose(t *testing.T) {
 		{"record gone", func(f *Facts) { voteless(f, VoteLost) }, VoteGone, []Action{RenewVote}, ""},
 		{"record damaged", func(f *Facts) { voteless(f, VoteDamaged) }, VoteUnheard, nil, "remove the file"},
 		{"register silent", func(f *Facts) { voteless(f, VoteSilent) }, VoteUnheard, nil, "futago recover --witness"},
+		{"register silent since the manager's last check", func(f *Facts) {
+			f.Vote.State, f.Vote.Problem = VoteSilent, "refused"
+		}, VoteUnheard, nil, "does not answer (refused)"},
 		{"register lost, new one", func(f *Facts) { voteless(f, VoteSilent); f.Register = true }, VoteUnheard, []Action{MoveVote}, ""},
 		{"record gone, working alone", func(f *Facts) { voteless(f, VoteLost); otherGone(f); f.Lost = true }, Elsewhere, []Action{Rest, Seize, Resume}, "nothing: this manager leads"},
 		{"isolation", func(f *Facts) { voteless(f, VoteSilent); f.Vote.Isolation = true }, VoteUnheard, nil, "own record"},
