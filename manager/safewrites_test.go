@@ -182,6 +182,7 @@ func (t safeWrites) requestOfKind(op writeOperation, n int) configWrite {
 	}
 	name := fmt.Sprint(info.Plural, n)
 	body = strings.Replace(body, `:"x"`, fmt.Sprintf(":%q", name), 1)
+	body = strings.NewReplacer(`"/m"`, `"/`+name+`"`, `"//a/s"`, `"//a/`+name+`"`).Replace(body) // a mount has one group
 	fixed, err := info.NameOf([]byte(body))
 	if err == nil { // a user's sample has no name
 		name = fixed
