@@ -173,6 +173,12 @@ func TestTokens_WarnOfTheSameName(t *testing.T) {
 	if warnings != "" {
 		t.Errorf("an allowed duplicate causes %q", warnings)
 	}
+	for range 10 {
+		_, warnings = create(ci, "")
+	}
+	if strings.Count(warnings, "futago token remove") != 5 || !strings.Contains(warnings, "more API tokens are named") {
+		t.Errorf("got %q, want five tokens and a hint at the others", warnings)
+	}
 }
 
 func TestJoinTokens(t *testing.T) {

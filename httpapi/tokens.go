@@ -7,8 +7,10 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/hex"
+	"math"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -18,6 +20,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 )
@@ -90,7 +93,7 @@ func createMissingToken(ctx context.Context, w write, n NewToken) (id string, re
 			return err
 		}
 		own, _, _ := w.deriveToken(w.who)
-		found, err := namesakes(ctx, w, futago.Token{ID: own, Name: n.Name})
+		found, err := namesakes(ctx, w, futago.Token{ID: own, Name: n.Name}, math.MaxInt)
 		if err != nil {
 			return err
 		}
@@ -141,24 +144,43 @@ func createToken(ctx context.Context, w write, n NewToken) (id string, _ Created
 // warnOfNamesakes names the valid tokens that have a new token's name. A script that creates
 // its token on every run would otherwise collect them unnoticed.
 func warnOfNamesakes(ctx context.Context, w write, created futago.Token) error {
-	found, err := namesakes(ctx, w, created)
+	found, err := namesakes(ctx, w, created, maxNamesakes+1)
 	request := resource.RequestOf(ctx)
-	for _, t := range found {
+	for _, t := range found[:min(len(found), maxNamesakes)] {
 		request.Notes = append(request.Notes, fact.Text(inputfact.TokenNameTaken.New(t.Name, t.ID)))
+	}
+	if len(found) > maxNamesakes {
+		request.Notes = append(request.Notes, fact.Text(inputfact.MoreTokensNamed.New(created.Name)))
 	}
 	return err
 }
 
-// namesakes returns the other valid tokens that have a new token's name.
-func namesakes(ctx context.Context, w write, created futago.Token) (found []futago.Token, _ error) {
-	all, err := w.to.Tokens(ctx)
-	for _, t := range all {
-		expired := !t.ExpiresAt.IsZero() && !w.o.Now().Before(t.ExpiresAt)
-		repeated := t.ID == created.ID // by a request with the same idempotency key
-		if t.Name == created.Name && !expired && !repeated {
-			found = append(found, t)
+// maxNamesakes is how many tokens that warning names.
+const maxNamesakes = 5
+
+// tokenFinder is implemented by a Backend that has its tokens in memory.
+type tokenFinder interface {
+	FindTokens(_ private.Key, limit int, matches func(*futago.Token) bool) ([]futago.Token, error)
+}
+
+// namesakes returns other valid tokens that have a new token's name. It may stop once it has enough.
+func namesakes(ctx context.Context, w write, created futago.Token, enough int) (found []futago.Token, err error) {
+	now := w.o.Now()
+	matches := func(t *futago.Token) bool {
+		if t.Name != created.Name {
+			return false
 		}
+		expired := !t.ExpiresAt.IsZero() && !now.Before(t.ExpiresAt)
+		repeated := t.ID == created.ID // by a request with the same idempotency key
+		return !expired && !repeated
 	}
+	if finder, inMemory := w.to.Backend.(tokenFinder); inMemory {
+		found, err = finder.FindTokens(private.Key{}, enough, matches)
+	} else {
+		found, err = w.to.Tokens(ctx)
+		found = slices.DeleteFunc(slices.Clone(found), func(t futago.Token) bool { return !matches(&t) })
+	}
+	slices.SortFunc(found, func(a, b futago.Token) int { return strings.Compare(a.ID, b.ID) })
 	return found, err
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/httpapi"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/failover/fence/rule"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/raftfsm/command"
@@ -280,6 +281,15 @@ func (s service) Tokens(ctx context.Context) ([]futago.Token, error) {
 		return nil, err
 	}
 	return ses.store.Tokens(ctx)
+}
+
+// FindTokens answers from memory, so that creating a token does not read all the others.
+func (s service) FindTokens(key private.Key, limit int, matches func(*futago.Token) bool) ([]futago.Token, error) {
+	ses, err := s.m.session()
+	if err != nil {
+		return nil, err
+	}
+	return ses.machine.FindTokens(key, limit, matches), nil
 }
 
 // Token answers from memory: most requests ask for one.

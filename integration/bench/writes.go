@@ -156,8 +156,8 @@ func withLeader(ctx context.Context, o *options, use func(*testCluster, *client.
 	return nil
 }
 
-// benchToken is the body of a measured write. It skips the search for tokens of the same name, which grows with their number.
-var benchToken = json.RawMessage(`{"name":"bench","role":"viewer","allow_duplicate":true}`)
+// benchToken is the body of a measured write.
+var benchToken = json.RawMessage(`{"name":"bench","role":"viewer"}`)
 
 func tokenWrite(api *client.Client) func(context.Context) error {
 	return func(ctx context.Context) error {

@@ -79,7 +79,11 @@ func (m *Machine) Agent(id string) (a futago.Agent, enrolled bool) { return m.ag
 
 // FindAgent returns one of the enrolled agents that match, which must not change it. It answers from memory.
 func (m *Machine) FindAgent(_ private.Key, matches func(*futago.Agent) bool) (a futago.Agent, found bool) {
-	return m.agents.find(matches)
+	list := m.agents.find(1, matches)
+	if len(list) == 0 {
+		return a, false
+	}
+	return list[0], true
 }
 
 // Enrolled is how many agents there are.

@@ -48,15 +48,19 @@ func (m *mirror[T]) get(id string) (v T, found bool) {
 	return v, false
 }
 
-func (m *mirror[T]) find(matches func(*T) bool) (v T, found bool) {
+// find returns up to limit documents that match, in no order.
+func (m *mirror[T]) find(limit int, matches func(*T) bool) (found []T) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	for _, known := range m.all {
+		if len(found) == limit {
+			break
+		}
 		if matches(known) {
-			return *known, true
+			found = append(found, *known)
 		}
 	}
-	return v, false
+	return found
 }
 
 func (m *mirror[T]) len() int {

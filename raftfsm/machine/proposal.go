@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/raftfsm/command"
@@ -260,4 +261,9 @@ func (t *transaction) internal(when time.Time, own futago.InternalField, severit
 	m.counters.Events++
 	m.buf = appendEvent(m.buf, &row[0])
 	return row[0].ID, t.tx.InsertEvents(row[:])
+}
+
+// FindTokens returns up to limit API tokens that match, which must not change them. It answers from memory.
+func (m *Machine) FindTokens(_ private.Key, limit int, matches func(*futago.Token) bool) []futago.Token {
+	return m.tokens.find(limit, matches)
 }

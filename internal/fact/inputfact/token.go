@@ -9,6 +9,13 @@ var TokenNameTaken = fact.Declare(fact.Kind{
 	Japanese: "{token} という名前の API トークンは他にもあり、futago token remove {id} を実行するまで有効です",
 })
 
+// MoreTokensNamed follows the first few of those warnings.
+var MoreTokensNamed = fact.Declare(fact.Kind{
+	Code: "more-tokens-named", Params: "token",
+	English:  "more API tokens are named {token}; futago token list lists them",
+	Japanese: "{token} という名前の API トークンは他にもあります。futago token list で一覧できます",
+})
+
 // TokenRoleDiffers refuses to take an existing API token for one with another role.
 var TokenRoleDiffers = fact.Declare(fact.Kind{
 	Code: "token-role-differs", Params: "name role",
