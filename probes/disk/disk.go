@@ -22,7 +22,7 @@ import (
 )
 
 // File is the name of the one file that a probe keeps in its directory, unless it has
-// another one. It is empty between looks.
+// another one. It is empty between looks, except for that of [InPlace].
 const File = "disk.probe"
 
 // blockSize is a page, which every common disk takes as a unit.
@@ -35,6 +35,8 @@ type Probe struct {
 	// File is the name of the probe's file there, "" for [File]. Two probes must not have the
 	// same one.
 	File string
+
+	keepsBlock bool // see [InPlace]
 
 	mu   sync.Mutex // guards last
 	last *access    // nil before the first look
@@ -55,7 +57,10 @@ func (p *Probe) Look(ctx context.Context) error {
 		p.mu.Unlock()
 		return a.hangs(p.Dir)
 	}
-	a = &access{began: time.Now(), done: make(chan struct{})}
+	a = &access{began: time.Now(), done: make(chan struct{}), keepsBlock: p.keepsBlock}
+	if p.last != nil && p.last.err == nil {
+		a.allocated = p.last.allocated
+	}
 	p.last = a
 	p.mu.Unlock()
 	go func() {
@@ -78,6 +83,10 @@ type access struct {
 	step  atomic.Value // string: what it waits for
 	done  chan struct{}
 	err   error // valid after done
+
+	keepsBlock bool
+	// allocated is when this or an earlier access last allocated a block, with no failure since.
+	allocated time.Time
 }
 
 func (a *access) over() bool {
@@ -137,27 +146,32 @@ func (a *access) exchange(path string, direct int) error {
 	out, in := pages[:blockSize], pages[blockSize:]
 	_, _ = rand.Read(out) // it never fails
 	a.step.Store("write")
-	if _, err := f.WriteAt(out, 0); err != nil {
+	p := a.planOf(f, st.Size)
+	if _, err := f.WriteAt(out, p.offset); err != nil {
 		return err
 	}
 	a.step.Store("flush")
-	if err := f.Sync(); err != nil {
+	if err := p.flush(f); err != nil {
 		return err
 	}
 	a.step.Store("read")
 	if direct == 0 {
-		if err := unix.Fadvise(int(f.Fd()), 0, blockSize, unix.FADV_DONTNEED); err != nil {
+		if err := unix.Fadvise(int(f.Fd()), p.offset, blockSize, unix.FADV_DONTNEED); err != nil {
 			return err
 		}
 	}
-	if _, err := f.ReadAt(in, 0); err != nil {
+	if _, err := f.ReadAt(in, p.offset); err != nil {
 		return err
 	}
 	if !bytes.Equal(in, out) {
 		return errChanged
 	}
+	if !p.allocates {
+		return nil
+	}
+	a.allocated = a.began
 	a.step.Store("truncate")
-	return f.Truncate(0)
+	return f.Truncate(p.keep)
 }
 
 // explain puts an error of the system into an operator's words.
