@@ -19,9 +19,9 @@ import (
 // longer means that pages written again and again are copied once.
 const checkpointEvery = time.Second
 
-// Commits that only append samples get a checkpoint after deferredFor, or once they have deferredBytes.
+// Commits that only append samples or advance a watermark get a checkpoint after deferredFor, or once they have deferredBytes.
 const (
-	deferredFor   = 30 * time.Second
+	deferredFor   = time.Minute
 	deferredBytes = 4 << 20
 )
 
@@ -75,8 +75,8 @@ func (k *checkpointer) committedSamples(bytes int64) {
 	}
 }
 
-// DeferCheckpoint says that the transaction only appends batches of samples, of this size. After a
-// power cut they return from the log, and nothing depends on them until then.
+// DeferCheckpoint says that the transaction only appends samples or advances watermarks, with this size.
+// After a power cut they return from the log, and nothing depends on them until then.
 func (tx *Tx) DeferCheckpoint(_ private.Key, bytes int) { tx.deferred = int64(bytes) }
 
 func (k *checkpointer) run(ctx context.Context) {

@@ -120,7 +120,7 @@ func (m *Machine) commit(tx *store.Tx, entries []Entry, decoded []command.Entry)
 	if len(t.now) == 0 {
 		return results, nil
 	}
-	tx.DeferCheckpoint(private.Key{}, onlyBatchBytes(decoded))
+	tx.DeferCheckpoint(private.Key{}, deferrableBytes(decoded))
 	if err := t.finish(); err != nil {
 		return nil, err
 	}

@@ -23,10 +23,18 @@ func (t *transaction) writeSamples(meta *command.Meta, p entry.WriteSamples) (re
 	return nil, t.tx.WriteSamples(private.Key{}, &p.Change)
 }
 
-// onlyBatchBytes returns the size of the batches of samples in some entries, or 0 if one is of
-// another kind or creates series.
-func onlyBatchBytes(entries []command.Entry) (bytes int) {
+// watermarkBytes stands for the size of an entry that only advances a manager's watermark.
+const watermarkBytes = 64
+
+// deferrableBytes returns the size of the batches of samples and the watermarks in some entries,
+// or 0 if one is of another kind or creates series.
+func deferrableBytes(entries []command.Entry) (bytes int) {
 	for _, e := range entries {
+		traps, ok := e.(*command.TrapBatch)
+		if ok && len(traps.Copies) == 0 && len(traps.Bodies) == 0 {
+			bytes += watermarkBytes
+			continue
+		}
 		write, ok := e.(entry.Of[entry.WriteSamples])
 		if !ok {
 			return 0
