@@ -37,7 +37,7 @@ func Adopt(all []Available, s Site, written []monitoring.Monitor) (warnings []st
 	for i := range written {
 		isWritten[written[i].Name] = true
 	}
-	after := slices.Clone(written)
+	after := slices.Grow(slices.Clone(written), len(s.Monitors))
 	for i := range s.Monitors {
 		isStored[s.Monitors[i].Name] = true
 		if !isWritten[s.Monitors[i].Name] {

@@ -216,7 +216,7 @@ func errTaken(monitor string, on futago.FacilityID) error {
 }
 
 func (p *planner) findInstalled() {
-	p.stored, p.installed = map[string]*monitoring.Monitor{}, p.monitorsIn(p.Site.Monitors)
+	p.stored, p.installed = make(map[string]*monitoring.Monitor, len(p.Site.Monitors)), p.monitorsIn(p.Site.Monitors)
 	for i := range p.Site.Monitors {
 		s := &p.Site.Monitors[i]
 		if p.stored[s.Name] == nil {

@@ -23,9 +23,8 @@ func NewSurvey(all []Available, s Site) Survey {
 	s = s.WithOrigins(all)
 	survey := Survey{all: all}
 	for i := range all {
-		p := all[i].planner(s)
-		if len(p.installed) > 0 {
-			survey.inUse = append(survey.inUse, p)
+		if len(all[i].monitorsIn(s.Monitors)) > 0 { // a planner indexes every monitor
+			survey.inUse = append(survey.inUse, all[i].planner(s))
 		}
 	}
 	return survey
