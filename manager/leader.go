@@ -39,6 +39,14 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	m.agents.Begin()
 }
 
+// commitSamples stores the samples that the leader has held back, which would end with its term.
+func (m *Manager) commitSamples(ctx context.Context) {
+	l := m.leadership.Load()
+	if l != nil {
+		l.Samples.CatchUp(ctx)
+	}
+}
+
 // taskHost returns what the leader tasks need from this manager.
 func (m *Manager) taskHost(term raftfsm.Reign) leader.Host {
 	timers, agents := m.cfg.Timing.Timers(), m.agents.Monitored(private.Key{})

@@ -116,6 +116,9 @@ func (m *Manager) transferLeadership(ctx context.Context, why gift) error {
 	if err != nil {
 		return err
 	}
+	if why.Cause == futago.CausePlanned {
+		m.commitSamples(ctx)
+	}
 	m.reigns.mu.Lock()
 	why.Term, why.begun = s.raft.Proof().Term, time.Now()
 	m.reigns.gave = &why

@@ -41,7 +41,12 @@ type History interface {
 	// Throttle waits until there is space for more samples, and Commit until those added are stored.
 	Throttle(ctx context.Context) error
 	Commit(ctx context.Context) error
+	// CatchUp waits briefly until the samples that are over a second old are stored. Call it before a query.
+	CatchUp(ctx context.Context)
 }
+
+// SharedInterval is how long samples that nothing waits for are collected for one commit.
+const SharedInterval = 5 * time.Second
 
 // Rounded removes the digits of a built-in measurement that are only noise, which would
 // take most of its storage. Values that a target reports stay exact.

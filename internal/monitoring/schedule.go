@@ -30,11 +30,34 @@ type Schedule struct {
 // Add starts a schedule. Start times are spread over the interval by name, the same way on
 // every host. The first call comes no later than after the time given as first.
 func (c *Scheduler) Add(name string, every, first time.Duration, run func(due time.Time)) *Schedule {
-	s := &Schedule{scheduler: c, every: every, phase: time.Duration(hash(name)%uint64(every/slot)) * slot, run: run}
+	return c.add(&Schedule{scheduler: c, every: every, phase: phaseOf(name, every), run: run}, first)
+}
+
+// Queries start from queryLag after the history's shared commit, over a time of querySpread.
+const (
+	queryLag    = 200 * time.Millisecond
+	querySpread = 600 * time.Millisecond
+)
+
+// AddQuery is Add for a call that reads the history. Its start times follow the shared commits,
+// where it finds current samples without a commit of its own.
+func (c *Scheduler) AddQuery(name string, every, first time.Duration, run func(due time.Time)) *Schedule {
+	phase := phaseOf(name, every)
+	if every%SharedInterval == 0 {
+		phase = phase.Truncate(SharedInterval) + queryLag + phase%SharedInterval%querySpread
+	}
+	return c.add(&Schedule{scheduler: c, every: every, phase: phase, run: run}, first)
+}
+
+func phaseOf(name string, every time.Duration) time.Duration {
+	return time.Duration(hash(name)%uint64(every/slot)) * slot
+}
+
+func (c *Scheduler) add(s *Schedule, first time.Duration) *Schedule {
 	now := time.Now()
 	s.due = s.next(now)
-	if first < every {
-		s.due = now.Add(time.Duration(float64(first) * float64(s.phase) / float64(every)))
+	if first < s.every {
+		s.due = now.Add(time.Duration(float64(first) * float64(s.phase) / float64(s.every)))
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

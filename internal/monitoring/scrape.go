@@ -135,4 +135,6 @@ type SeriesSet struct {
 	// Done, if set, is called once the samples are committed, with an error if some were dropped.
 	// It must not block, and is not called if the leadership ends first.
 	Done func(dropped error)
+	// Urgent says that a verdict may depend on Done, so the set is committed within a second.
+	Urgent bool
 }

@@ -91,6 +91,9 @@ func EncodeBatch(list []Sample) []byte {
 
 // DecodeBatch appends the samples of a batch to a list.
 func DecodeBatch(list []Sample, data []byte) ([]Sample, error) {
+	if len(data) > 0 && data[0] == compressedMark {
+		return decodeCompressed(list, data[1:])
+	}
 	d, s := decoder{rest: data}, Sample{}
 	for len(d.rest) > 0 {
 		s.Series += uint32(d.varint())

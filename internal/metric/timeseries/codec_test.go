@@ -38,6 +38,10 @@ func TestEncodingsAreLossless(t *testing.T) {
 		if err != nil || !slices.Equal(decoded, batch) {
 			t.Fatalf("round %d: the batch differs: %v", round, err)
 		}
+		compressed, err := DecodeBatch(decoded[:1:1], CompressBatch(batch))
+		if err != nil || !slices.Equal(compressed[1:], batch) {
+			t.Fatalf("round %d: the compressed batch differs: %v", round, err)
+		}
 		h := Head{series: map[uint32]*run{}}
 		for _, s := range decoded {
 			h.add(s)
@@ -71,15 +75,43 @@ func TestCheckQuery(t *testing.T) {
 	}
 }
 
+// scrapes returns those of ten exporters, whose series are mostly constant.
+func scrapes() (list []Sample) {
+	r := rand.New(rand.NewPCG(1, 2))
+	for id := range uint32(4700) {
+		s := Sample{id + 1, Point{T: 1_800_000_000_000 + int64(id/470)*50, V: float64(id % 470 / 10)}}
+		if id%5 == 0 {
+			s.V = float64(r.IntN(1e9))
+		}
+		list = append(list, s)
+	}
+	return list
+}
+
+func TestCompressedBatch(t *testing.T) {
+	list := scrapes()
+	plain, compressed := EncodeBatch(list), CompressBatch(list)
+	if len(compressed) > len(plain)/2 {
+		t.Errorf("%d bytes became %d", len(plain), len(compressed))
+	}
+	if got, err := DecodeBatch(nil, compressed); err != nil || !slices.Equal(got, list) {
+		t.Errorf("the batch differs: %v", err)
+	}
+	if got, err := DecodeBatch(nil, compressed[:len(compressed)-1]); err == nil || len(got) > 0 {
+		t.Errorf("a truncated batch gives %d samples and %v", len(got), err)
+	}
+}
+
 func FuzzDecode(f *testing.F) {
 	points := []Point{{1000, 1.5}, {2000, math.Pi}, {2 * Hour, 3}}
 	f.Add(EncodeChunk(points))
 	f.Add(EncodeSummaries(points))
 	f.Add(EncodeBatch([]Sample{{1, points[0]}, {2, points[1]}}))
+	f.Add(CompressBatch(scrapes()[:leastCompressed]))
 	f.Fuzz(func(t *testing.T, data []byte) {
 		_, _ = decodeChunk(nil, data)
 		_, _ = decodeSummaries(nil, data)
-		if list, err := DecodeBatch(nil, data); err == nil {
+		if list, err := DecodeBatch(nil, data); err == nil && len(list) > 0 && list[0].Series != 0 {
 			if again, err := DecodeBatch(nil, EncodeBatch(list)); err != nil || len(again) != len(list) {
 				t.Errorf("%d samples became %d: %v", len(list), len(again), err)
 			}

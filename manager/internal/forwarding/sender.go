@@ -32,6 +32,7 @@ const (
 	lossAlert  = time.Hour
 
 	batchBytes     = 256 << 10
+	roundSamples   = 50_000 // compressed batches of that size may have many more
 	requestSamples = 5000
 	maxSplits      = 4
 )
@@ -182,6 +183,9 @@ func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, err e
 			return 0, false, err
 		}
 		last, size = b.Number, size+len(b.Data)
+		if len(list) >= roundSamples {
+			break
+		}
 	}
 	s.encoder.Reader, s.encoder.Labels = s.replica.Metrics, s.to.RemoteWrite.Labels
 	for part := range slices.Chunk(list, requestSamples) {
@@ -189,7 +193,7 @@ func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, err e
 			return 0, false, err
 		}
 	}
-	return last, size >= batchBytes, nil
+	return last, size >= batchBytes || len(list) >= roundSamples, nil
 }
 
 // sendRequest sends samples. Prometheus rejects a whole request for one late sample, so a rejected

@@ -59,7 +59,9 @@ type appender struct {
 	// sources reports whether the cluster version lets labelled series have a source and their own
 	// node, and lets the log keep released series and losses.
 	sources func() bool
-	lost    *lostSamples
+	// encode writes a batch in the form that the cluster version allows.
+	encode func([]timeseries.Sample) []byte
+	lost   *lostSamples
 	// reported has the sorted series of each source's last set.
 	reported map[string][]uint32
 	// inherited stands in for reported until a target's first scrape.
@@ -70,7 +72,7 @@ func newAppender(ctx context.Context, l sampleLog, counter *prometheus.CounterVe
 	s, err := openSequence(ctx, l, classAppended, "samples")
 	return &appender{
 		sequence: s, counter: counter, seeds: [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()}, reported: map[string][]uint32{},
-		sources: func() bool { return true }, lost: &lostSamples{},
+		sources: func() bool { return true }, encode: timeseries.CompressBatch, lost: &lostSamples{},
 	}, err
 }
 
@@ -270,7 +272,7 @@ func (d *draft) commit(ctx context.Context) error {
 	}
 	if len(d.batch) > 0 {
 		d.doc.Batch++
-		d.change.Batch = samples.Batch{Number: d.doc.Batch, Data: timeseries.EncodeBatch(d.batch)}
+		d.change.Batch = samples.Batch{Number: d.doc.Batch, Data: d.encode(d.batch)}
 	}
 	if len(d.batch)+len(with.Writes) > 0 {
 		if err := d.write(ctx, d.change, with.Writes...); err != nil {

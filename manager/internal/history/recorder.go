@@ -26,7 +26,7 @@ const (
 	maxPending = 8_000_000
 	// sharedSamples leave space in their entry, even if each creates a series.
 	sharedSamples = samples.MaxRows / 2
-	// Samples are committed at flushInterval, or after minInterval if an agent waits.
+	// Samples are committed after minInterval if an agent waits, and at flushInterval if a verdict does. See sharing.go for the rest.
 	flushInterval = time.Second
 	minInterval   = 50 * time.Millisecond
 	// maxStall is how long agents wait for a recorder that commits nothing. Their results
@@ -60,6 +60,7 @@ type Recorder struct {
 	setsAdded, setsHandled uint64
 	progressAt             time.Time
 	progress               chan struct{} // closed when handled rises
+	sharing                sharing
 }
 
 // NewRecorder creates the recorder of the leadership term that ends with term.
@@ -157,9 +158,19 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 	r.lost.resave()
 	a, err := newAppender(ctx, logOf(r.env, replica), r.counter)
 	a.lost, a.sources = &r.lost, func() bool { return replica.Machine.Version(private.Key{}) >= clusterversion.V4 }
+	a.encode = func(list []timeseries.Sample) []byte {
+		if replica.Machine.Version(private.Key{}) < clusterversion.V7 {
+			return timeseries.EncodeBatch(list)
+		}
+		return timeseries.CompressBatch(list)
+	}
+	woken := true
 	for alerted, reviewed := (time.Time{}), (time.Time{}); err == nil; {
 		start := time.Now()
-		err = r.flushAll(ctx, a)
+		if r.beginRound(woken) {
+			err = r.flushAll(ctx, a)
+		}
+		woken = false
 		if err == nil && !r.paused.Load() {
 			err = a.appendTraps(ctx, replica, r.env)
 		}
@@ -172,6 +183,9 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 		select {
 		case <-time.After(min(task.Beat(flushInterval), flushInterval-time.Since(start))):
 		case request := <-r.deletions:
+			if err == nil {
+				err = r.flushAll(ctx, a) // or its queued samples would create the series again
+			}
 			if err == nil {
 				err = a.delete(ctx, request.series)
 			}
@@ -186,6 +200,7 @@ func (r *Recorder) serve(ctx context.Context, replica *task.Replica) error {
 			}
 			close(reply)
 		case <-r.wake:
+			woken = true
 			task.Sleep(ctx, minInterval-time.Since(start))
 		case <-replica.Closed:
 			return nil

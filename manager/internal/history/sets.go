@@ -66,6 +66,7 @@ func (r *Recorder) enqueue(s monitoring.SeriesSet) (outcome string) {
 		return overloaded
 	}
 	r.setBytes.Add(holder, size)
+	r.sharing.urgent = r.sharing.urgent || s.Urgent
 	r.sets, r.setsAdded = append(r.sets, s), r.setsAdded+1
 	return stored
 }

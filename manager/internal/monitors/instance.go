@@ -114,9 +114,14 @@ func (in *instance) stop() {
 }
 
 func (e *Engine) start(ctx context.Context, in *instance, within time.Duration) {
-	if in.assignment == nil {
-		in.schedule = e.scheduler.Add(in.String(), in.policy.Interval(), within, func(due time.Time) { e.guardedCheck(ctx, in, e.afterResuming(ctx, in, due)) })
+	if in.assignment != nil {
+		return
 	}
+	add := e.scheduler.Add
+	if in.policy.PromQL != nil {
+		add = e.scheduler.AddQuery
+	}
+	in.schedule = add(in.String(), in.policy.Interval(), within, func(due time.Time) { e.guardedCheck(ctx, in, e.afterResuming(ctx, in, due)) })
 }
 
 // wall converts the time of a timer to the manager's clock, which a simulation may have stepped.

@@ -52,8 +52,10 @@ func (e *Engine) queueSeries(in *instance, at time.Time, r monitoring.Result, se
 	}
 	var sources []seriesSource
 	waiting := 0
+	unsettled := in.at.IsZero() || in.demand != nil || !in.state.Settled() || len(in.state.Open()) > 0
 	for i, set := range sets {
 		healthy := r[i].Outcome == ""
+		set.Urgent = healthy && (unsettled || len(in.policy.ThresholdsOf(r[i].Key)) > 0)
 		set.Done = func(dropped error) {
 			e.mu.Lock()
 			if healthy {

@@ -131,6 +131,9 @@ func (q *query) run(ctx context.Context, unfed *bool) ([]timeseries.Element, err
 		return nil, err
 	}
 	defer done()
+	if q.o.History != nil {
+		q.o.History.CatchUp(ctx)
+	}
 	source, err := q.source(q.own())
 	if err != nil {
 		return nil, err

@@ -15,8 +15,11 @@ func (s Monitors) SeriesCensus(ctx context.Context) (timeseries.Census, error) {
 	return l.Samples.Census(ctx)
 }
 
-// MetricHistory returns this manager's copy of the history.
+// MetricHistory returns this manager's copy of the history. The leader first commits the samples that it has held back.
 func (s Monitors) MetricHistory(ctx context.Context) (timeseries.Source, error) {
+	if l := s.Term(); l != nil {
+		l.Samples.CatchUp(ctx)
+	}
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return timeseries.Source{}, err
