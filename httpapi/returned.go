@@ -22,7 +22,19 @@ func markAlwaysReturned(schemas huma.Registry) {
 			returned := field.Tag.Get("required") == "false" && !strings.Contains(options, "omit")
 			if returned && !slices.Contains(schema.Required, key) {
 				schema.Required = append(schema.Required, key)
+				markOptional(schema.Properties[key])
 			}
 		}
 	}
+}
+
+// markOptional tells tools that a request may omit a required field.
+func markOptional(property *huma.Schema) {
+	if property == nil {
+		return
+	}
+	if property.Extensions == nil {
+		property.Extensions = map[string]any{}
+	}
+	property.Extensions["x-futago-optional"] = true
 }

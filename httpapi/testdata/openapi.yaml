@@ -812,6 +812,7 @@ components:
           type:
             - array
             - "null"
+          x-futago-optional: true
         only:
           description: "The alerts that are withheld; * and ? are wildcards. Default: all."
           items:
@@ -830,6 +831,7 @@ components:
           type:
             - array
             - "null"
+          x-futago-optional: true
         wait:
           description: How long an alert waits for its parents' next check, and after their recovery. Default 1m.
           examples:
@@ -7428,12 +7430,15 @@ components:
         path:
           description: The files. The names of directories and files may contain * and ?.
           type: string
+          x-futago-optional: true
         severity:
           description: "The severity of its events. Default: that of a journal's record, and otherwise info."
           type: string
         start:
           description: Matches the first line of a multi-line record.
           type: string
+      required:
+        - path
       type: object
     MonitoringLogAlert:
       additionalProperties: false
@@ -8274,6 +8279,7 @@ components:
         url:
           description: The URL to send the request to.
           type: string
+          x-futago-optional: true
         user:
           description: The account to sign in as.
           type: string

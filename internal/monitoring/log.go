@@ -15,7 +15,7 @@ const journalInterval = 10 * time.Second
 
 // Log turns the new records of files, or of the systemd journal, into events.
 type Log struct {
-	Path     string   `json:"path,omitempty" vars:"text" doc:"The files. The names of directories and files may contain * and ?."`
+	Path     string   `json:"path" required:"false" vars:"text" doc:"The files. The names of directories and files may contain * and ?."`
 	Journal  *Journal `json:"journal,omitzero" since:"7" doc:"Read the systemd journal instead of files."`
 	Encoding string   `json:"encoding,omitempty" doc:"utf-8 (default), shift_jis, euc-jp or iso-8859-1."`
 	Start    Pattern  `json:"start,omitempty" doc:"Matches the first line of a multi-line record."`

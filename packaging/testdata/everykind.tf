@@ -139,6 +139,12 @@ resource "futago_monitor" "page" {
   on   = futago_node.templated.id
   http = { url = "http://127.0.0.1:9/?token=secret" }
 }
+resource "futago_monitor" "journal" {
+  name     = "journal"
+  on       = futago_node.templated.id
+  disabled = true
+  log      = { journal = { priority = "err" } }
+}
 resource "futago_discovery" "d" {
   name     = "d"
   disabled = true

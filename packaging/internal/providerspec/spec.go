@@ -79,6 +79,7 @@ type schema struct {
 	Format      string
 	Description string
 	OwnFormat   string `yaml:"x-futago-format"`
+	Optional    bool   `yaml:"x-futago-optional"` // in requests, although it is listed as required
 	ReadOnly    bool   `yaml:"readOnly"`
 	WriteOnly   bool   `yaml:"writeOnly"`
 	Enum        []string
@@ -201,7 +202,8 @@ func (d *document) properties(s *schema, within []string) (list []Field, recurs 
 		if again && topLevel {
 			f = Field{Type: "document", Sensitive: f.holdsSecret(), Description: strings.TrimSpace(f.Description + " YAML or JSON, which is compared by meaning.")}
 		}
-		f.Name, f.Key, f.Required = key, key, slices.Contains(s.Required, key)
+		f.Name, f.Key = key, key
+		f.Required = slices.Contains(s.Required, key) && !s.Properties[key].Optional
 		masked := len(within) > 0 && maskedFields[within[len(within)-1]] == key
 		f.Sensitive = f.Sensitive || masked || credential.Bearing(key)
 		list, recurs = append(list, f), recurs || again
