@@ -27,8 +27,8 @@ const (
 	maxRows    = 20_000
 	maxOutages = 100
 	timeLimit  = 14 * time.Second // below the CLI's timeout
-	// storeDelay covers an ordinary check, and the commit of its result.
-	storeDelay = 5 * time.Second
+	// storeDelay covers an ordinary check, and the commit of its result. The standby cannot ask for an earlier one.
+	storeDelay = 5*time.Second + monitoring.SharedInterval
 )
 
 // Query selects what an availability report covers.
