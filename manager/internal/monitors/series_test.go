@@ -14,9 +14,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/metric/exposition"
-	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
-	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
@@ -45,8 +43,9 @@ func exporters(s *tasktest.Sim) (serve func(node futago.FacilityID, page string)
 func expectSeries(s *tasktest.Sim, query string, want ...string) {
 	s.Helper()
 	time.Sleep(12 * time.Second)
-	r := s.Standby()
-	list, err := timeseries.Source{DB: r.Metrics, Nodes: r.Machine.Index(private.Key{})}.Instant(s.Context(), query, time.Now())
+	source, err := s.Services().Monitors.MetricHistory(s.Context())
+	s.Must(err)
+	list, err := source.Instant(s.Context(), query, time.Now())
 	var got []string
 	for _, e := range list {
 		got = append(got, fmt.Sprint(e.Labels, " ", e.Value))

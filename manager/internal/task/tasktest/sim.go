@@ -13,6 +13,7 @@ package tasktest
 import (
 	"bytes"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"log/slog"
@@ -160,7 +161,7 @@ func run(t *testing.T, seed uint64, database func(path string) error, test func(
 func runAt(t *testing.T, start time.Time, seed uint64, database func(path string) error, test func(*Sim)) {
 	collectLess()
 	empty, err := emptyDatabase()
-	if err != nil {
+	if err = errors.Join(err, startCodec()); err != nil {
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {

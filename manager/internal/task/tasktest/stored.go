@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/store"
 )
@@ -100,4 +101,10 @@ var emptyDatabase = sync.OnceValues(func() ([]byte, error) {
 		return nil, err
 	}
 	return os.ReadFile(path)
+})
+
+// startCodec uses the shared codec of batches outside any bubble. Its channels would belong to the first one.
+var startCodec = sync.OnceValue(func() error {
+	_, err := timeseries.DecodeBatch(nil, timeseries.CompressBatch(make([]timeseries.Sample, 1000)))
+	return err
 })
