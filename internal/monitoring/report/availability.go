@@ -27,7 +27,7 @@ const (
 	maxRows    = 20_000
 	maxOutages = 100
 	timeLimit  = 14 * time.Second // below the CLI's timeout
-	// storeDelay covers an ordinary check, and the commit of its result. The standby cannot ask for an earlier one.
+	// storeDelay covers an ordinary check, and the commit of its result, even if the reader could not bring that forward.
 	storeDelay = 5*time.Second + monitoring.SharedInterval
 )
 

@@ -11,8 +11,8 @@ import (
 const (
 	// maxSharedBytes of queued sets fill several entries, so waiting for more would save nothing.
 	maxSharedBytes = 2 << 20
-	// maxCatchUp is how long a query waits for a commit. Without a quorum, it then reads what is stored.
-	maxCatchUp = 250 * time.Millisecond
+	// MaxCatchUp is how long a query waits for a commit. Without a quorum, it then reads what is stored.
+	MaxCatchUp = 250 * time.Millisecond
 )
 
 // sharing holds back samples that nothing waits for. Every entry costs each manager some flushed
@@ -49,8 +49,15 @@ func (r *Recorder) CatchUp(ctx context.Context) {
 	waits := !current()
 	r.mu.Unlock()
 	if waits {
-		ctx, cancel := context.WithTimeout(ctx, maxCatchUp)
+		ctx, cancel := context.WithTimeout(ctx, MaxCatchUp)
 		defer cancel()
 		_ = r.await(ctx, current) // the query reads what has been stored
 	}
+}
+
+// Flush commits all queued samples before a term ends on purpose. It waits no longer than a query.
+func (r *Recorder) Flush(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, MaxCatchUp)
+	defer cancel()
+	_ = r.Commit(ctx) // the term must end without a quorum too
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/manager/internal/serve"
 	"github.com/futago/futago/manager/internal/task/tasktest"
 )
 
@@ -71,7 +72,13 @@ func TestSimRulesFindCurrentSamples(t *testing.T) {
 }
 
 func TestSimReadersFindCurrentSamples(t *testing.T) {
+	t.Run("leader", func(t *testing.T) { readCurrentSamples(t, (*tasktest.Sim).Services) })
+	t.Run("standby", func(t *testing.T) { readCurrentSamples(t, (*tasktest.Sim).StandbyServices) })
+}
+
+func readCurrentSamples(t *testing.T, services func(*tasktest.Sim) *serve.Services) {
 	calmSite(t, func(s *site) {
+		s.AnnounceCommitsPromptly()
 		s.scrapeEverySecond()
 		late := func(source timeseries.Source) bool {
 			found, err := source.Instant(s.Context(), freshness, s.Leader().Env.Now())
@@ -85,7 +92,7 @@ func TestSimReadersFindCurrentSamples(t *testing.T) {
 			nodes, err := leader.Replica.Repository(s.Context())
 			s.Must(err)
 			stored = append(stored, late(timeseries.Source{DB: leader.Replica.Metrics, Nodes: nodes}))
-			source, err := s.Services().Monitors.MetricHistory(s.Context())
+			source, err := services(s.Sim).Monitors.MetricHistory(s.Context())
 			s.Must(err)
 			if late(source) {
 				s.Errorf("a reader gets old samples at %v", leader.Env.Now())

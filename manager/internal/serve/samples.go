@@ -2,8 +2,12 @@ package serve
 
 import (
 	"context"
+	"net/url"
+	"time"
 
 	"github.com/futago/futago/internal/metric/timeseries"
+	"github.com/futago/futago/manager/internal/history"
+	"github.com/futago/futago/manager/internal/task"
 )
 
 // SeriesCensus returns the leader's count of series. It fails on the standby.
@@ -15,15 +19,47 @@ func (s Monitors) SeriesCensus(ctx context.Context) (timeseries.Census, error) {
 	return l.Samples.Census(ctx)
 }
 
+// committedSamples names the log entry up to which a copy has all samples that the leader had held back.
+type committedSamples struct {
+	Index uint64 `json:"index"`
+}
+
+var heldSamplesQuery = Query[committedSamples]{"/peer/v1/held-samples", "the newest samples"}
+
+// answerHeldSamples commits the samples that the leader has held back.
+func (s *Host) answerHeldSamples(ctx context.Context, _ url.Values) (committedSamples, error) {
+	l := s.Term()
+	if l == nil {
+		return committedSamples{}, s.notLeading()
+	}
+	replica, err := s.Env.Replica()
+	if err != nil {
+		return committedSamples{}, err
+	}
+	l.Samples.CatchUp(ctx)
+	return committedSamples{Index: replica.Machine.Applied().Index}, nil
+}
+
+// awaitHeldSamples waits briefly until this manager's copy has the samples that the leader has held back.
+func (s *Host) awaitHeldSamples(ctx context.Context, replica *task.Replica) {
+	ctx, cancel := context.WithTimeout(ctx, history.MaxCatchUp)
+	defer cancel()
+	committed, err := heldSamplesQuery.Ask(ctx, s, nil, s.answerHeldSamples)
+	if err != nil {
+		return // there is no leader, or one of a release that holds nothing back
+	}
+	for replica.Machine.Applied().Index < committed.Index && ctx.Err() == nil {
+		task.Sleep(ctx, 2*time.Millisecond)
+	}
+}
+
 // MetricHistory returns this manager's copy of the history. The leader first commits the samples that it has held back.
 func (s Monitors) MetricHistory(ctx context.Context) (timeseries.Source, error) {
-	if l := s.Term(); l != nil {
-		l.Samples.CatchUp(ctx)
-	}
 	replica, err := s.Env.Replica()
 	if err != nil {
 		return timeseries.Source{}, err
 	}
+	s.awaitHeldSamples(ctx, replica)
 	nodes, err := replica.Repository(ctx)
 	return timeseries.Source{DB: replica.Metrics, Nodes: nodes}, err
 }

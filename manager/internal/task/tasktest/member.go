@@ -111,8 +111,19 @@ func (m *member) config() *raft.Config {
 	c := raft.DefaultConfig()
 	c.LocalID, c.Logger = raft.ServerID(m.id), hclog.NewNullLogger()
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout, c.CommitTimeout = heartbeat, heartbeat, heartbeat, heartbeat/2
+	if m.sim.prompt.Load() {
+		c.CommitTimeout = heartbeat / 20
+	}
 	c.SnapshotThreshold, c.SnapshotInterval = 1<<62, time.Hour
 	return c
+}
+
+// AnnounceCommitsPromptly restarts the managers. A standby then learns of a commit as soon as
+// a real one does, instead of within a second. That makes the simulation slower.
+func (s *Sim) AnnounceCommitsPromptly() {
+	s.prompt.Store(true)
+	s.Restart(A)
+	s.Restart(B)
 }
 
 func (m *member) now() time.Time { return time.Now().Add(time.Duration(m.clock.Load())) }

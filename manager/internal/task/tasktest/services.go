@@ -3,6 +3,8 @@ package tasktest
 import (
 	"context"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"time"
 
 	"github.com/futago/futago"
@@ -16,6 +18,11 @@ import (
 
 // Services returns the request code of the manager that leads.
 func (s *Sim) Services() *serve.Services { return s.Leader().process.services }
+
+// StandbyServices returns the services of the manager that does not lead.
+func (s *Sim) StandbyServices() *serve.Services {
+	return s.members[s.Leader().Env.Member.Peer()].process.Load().services
+}
 
 // Actor returns the user "test" with the ID of a new request.
 func Actor() subject.Actor { return subject.Actor{Name: "test", Proposal: task.NewID()} }
@@ -31,7 +38,7 @@ func (p *process) newServices() *serve.Services {
 		Propose:   p.proposeFor,
 		Leads:     func() error { return nil },
 		AgentSkew: func(string) time.Duration { return 0 },
-		Fetch:     func(context.Context, futago.MemberID, string) (io.ReadCloser, error) { return nil, errLink },
+		Fetch:     p.fetch,
 		Term: func() *leader.Term {
 			t := p.term.Load()
 			if t == nil {
@@ -40,6 +47,17 @@ func (p *process) newServices() *serve.Services {
 			return t.Term
 		},
 	})
+}
+
+// fetch asks another member one of the services' queries.
+func (p *process) fetch(ctx context.Context, member futago.MemberID, uri string) (io.ReadCloser, error) {
+	peer := p.sim.members[member].process.Load()
+	if peer == nil || peer.cut.Load() || p.cut.Load() {
+		return nil, errLink
+	}
+	request, reply := httptest.NewRequestWithContext(ctx, http.MethodGet, uri, nil), httptest.NewRecorder()
+	peer.services.Queries()[request.URL.Path](reply, request)
+	return io.NopCloser(reply.Body), nil
 }
 
 // proposeFor commits a request. Like a client, it repeats the proposal until its outcome is known.

@@ -71,6 +71,7 @@ type Sim struct {
 	fencer  atomic.Pointer[FenceFunc]
 	backup  atomic.Pointer[BackupFunc]
 	agents  atomic.Pointer[monitoring.Agents]
+	prompt  atomic.Bool // see AnnounceCommitsPromptly
 	logs    logBuffer
 	log     *slog.Logger
 
