@@ -43,7 +43,16 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 func (m *Manager) commitSamples(ctx context.Context) {
 	l := m.leadership.Load()
 	if l != nil {
-		l.Samples.CatchUp(ctx)
+		l.Samples.Flush(ctx)
+	}
+}
+
+// windDown ends the leader's checks and stores their samples, before the API closes.
+func (m *Manager) windDown(ctx context.Context) {
+	l := m.leadership.Load()
+	if l != nil {
+		l.StopWatching()
+		l.Samples.Flush(ctx)
 	}
 }
 

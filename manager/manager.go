@@ -227,7 +227,7 @@ func (m *Manager) Close() error {
 }
 
 // Run serves until ctx ends or something fails that a restart of the process
-// must mend. The API closes first. Raft stops last, and hands leadership over; the
+// must mend. The checks end first, and then the API closes. Raft stops last, and hands leadership over; the
 // controller hears of it to the end.
 func (m *Manager) Run(ctx context.Context) error {
 	membership, leave := context.WithCancel(context.WithoutCancel(ctx))
@@ -261,7 +261,15 @@ func (m *Manager) Run(ctx context.Context) error {
 		inner.Go(func() { m.logs.Run(membership) })
 		inner.Go(func() { alerting.WatchQuorum(membership, m.taskEnv(), m.courier(), m.dir.Path(alerting.AlarmFile)) })
 		inner.Go(func() { m.fence.Run(ctx) })
-		g.Go(func() error { return m.api.run(ctx) })
+		serving, closeAPI := context.WithCancel(membership)
+		defer closeAPI()
+		g.Go(func() error {
+			<-ctx.Done()
+			m.windDown(membership)
+			closeAPI()
+			return nil
+		})
+		g.Go(func() error { return m.api.run(serving) })
 	}
 	err := g.Wait()
 	m.flushAudit(membership, auditPatience)

@@ -96,14 +96,19 @@ type Term struct {
 	Survivors *takeover.Survivors
 	Accounts  *takeover.Accounts
 
-	ctx  context.Context
-	host Host
+	ctx context.Context
+	// watching ends with ctx, or earlier at [Term.StopWatching].
+	watching     context.Context
+	stopWatching context.CancelFunc
+	host         Host
 }
 
 // New creates the tasks of a term that lasts until ctx is done. It does not block.
 func New(ctx context.Context, h Host) *Term {
 	t := &Term{SignIns: &signin.Gate{Alerts: true}, Alerts: alerting.New(h.Env, h.Courier)}
 	ctx = t.SignIns.With(ctx, signin.Routine)
+	watching, stopWatching := context.WithCancel(ctx)
+	t.watching, t.stopWatching = watching, stopWatching
 	t.Outages = outages.New(h.Env, h.Term)
 	h.Monitors.Outages = t.Outages
 	t.Senders = senders.New(h.Env, t.Alerts, t.Outages)
@@ -111,12 +116,12 @@ func New(ctx context.Context, h Host) *Term {
 	h.Monitors.Senders = t.Senders
 	t.Triggers = triggerrunner.New(h.Env, h.Scheduler, h.Agents.News)
 	t.Triggers.Alerts = t.Alerts
-	t.Guests = guests.New(ctx, h.Env, t.Alerts)
+	t.Guests = guests.New(watching, h.Env, t.Alerts)
 	t.Samples = history.NewRecorder(ctx, h.Env, t.Alerts, history.Counter(h.Metrics))
 
 	h.Monitors.Keys, h.Monitors.Agents, h.Monitors.Metrics = h.Keys, h.Agents, monitors.NewMetrics(h.Metrics)
 	h.Monitors.Alerts, h.Monitors.History = t.Alerts, t.Samples
-	t.Monitors = monitors.New(ctx, h.Env, h.Monitors)
+	t.Monitors = monitors.New(watching, h.Env, h.Monitors)
 	t.Survivors = takeover.NewSurvivors(h.Env, h.Agents.News)
 	t.Accounts = takeover.NewAccounts(h.Env, h.Agents, t.Outages)
 	t.Calls = calls.New(h.Env)
@@ -162,9 +167,33 @@ func (t *Term) startTasks(spawn func(func())) {
 	for _, run := range t.tasks() {
 		spawn(func() { t.host.Env.Lead(t.ctx, run) })
 	}
+	for _, run := range t.watchers() {
+		spawn(func() { t.host.Env.Lead(t.watching, run) })
+	}
 }
 
-// tasks lists every leader task. To add one, add a line.
+// StopWatching ends the watchers. A manager that is shutting down calls it before it closes its API,
+// or they would report every agent as lost while it still leads.
+func (t *Term) StopWatching() { t.stopWatching() }
+
+// watchers lists the leader tasks that raise alerts about what reaches the API, or fails to.
+func (t *Term) watchers() []func(context.Context) {
+	h, env := &t.host, t.host.Env
+	if env.Member == futago.MemberW {
+		return nil
+	}
+	return []func(context.Context){
+		t.Monitors.Run,
+		t.Calls.Run,
+		scans.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Probe: t.probe}.Run,
+		task.Jobs{Env: env, Kinds: []func(*futago.RunOrder) task.Job{t.Monitors.Job, t.Balancer.Job}}.Run,
+		t.Guests.Run,
+		h.ClusterAlerts.Run,
+		h.JobAlerts.Run,
+	}
+}
+
+// tasks lists the other leader tasks. To add one, add a line.
 //
 // A task is called once a term, and returns when its context is done. It may briefly overlap
 // with the previous term's call, and may start before the replica is available: see [task.Env.Loop].
@@ -183,21 +212,14 @@ func (t *Term) tasks() []func(context.Context) {
 		t.Groups.Run,
 		t.Outages.Run,
 		t.Outages.Record,
-		t.Monitors.Run,
-		t.Calls.Run,
-		scans.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Probe: t.probe}.Run,
 		t.Balancer.Run,
-		task.Jobs{Env: env, Kinds: []func(*futago.RunOrder) task.Job{t.Monitors.Job, t.Balancer.Job}}.Run,
 		t.Samples.Run,
 		env.Unless(safemode.Compaction, history.Compactor{Env: env, Recorder: t.Samples, Forwarded: destination.Forwarded, Free: h.Free}.Run),
 		env.Unless(safemode.Compaction, history.Settler{Env: env}.Run),
 		forwarding.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Dial: h.Dial}.Run,
 		t.Remote.Run,
-		t.Guests.Run,
 		t.Alerts.Run,
 		rules.Runner{Env: env, Sink: t.Alerts, PortName: t.Monitors.PortName}.Run,
-		h.ClusterAlerts.Run,
-		h.JobAlerts.Run,
 		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups}.Run,
 		h.ResealStarts,
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,
