@@ -93,6 +93,11 @@ func TestKills(t *testing.T) {
 	h.must(h.watch.Stop())
 	h.start("2")
 	h.expect("a", "rebooted") // a container does not count its neighbours' kills
+	delete(h.root, "sys/fs/cgroup/memory.events")
+	h.write("run/systemd/container", "lxc\n")
+	h.must(h.watch.Stop())
+	h.start("3")
+	h.expect("a", "rebooted") // nor does one without a memory controller
 }
 
 const killLog = `oom-kill:constraint=CONSTRAINT_MEMCG,nodemask=(null),oom_memcg=/a,task_memcg=/system.slice/a.service,task=my (app),pid=7,uid=0

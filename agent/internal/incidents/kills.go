@@ -16,16 +16,23 @@ import (
 const maxPrograms = 5
 
 // countKills returns how many processes the kernel has killed for lack of memory since the boot.
-// Only a container has memory.events at the top of its control groups, and there vmstat would count its neighbours too.
+// Only a container has memory.events at the top of its control groups. There vmstat would count its neighbours too,
+// and since the boot of their host, so a container without that file counts nothing.
 func countKills(root fs.FS) int {
 	text, err := fs.ReadFile(root, "sys/fs/cgroup/memory.events")
-	if err != nil {
+	if err != nil && !inContainer(root) {
 		text, _ = fs.ReadFile(root, "proc/vmstat") // without it, nothing is counted
 	}
 	_, after, _ := strings.Cut(string(text), "\noom_kill ")
 	count, _, _ := strings.Cut(after, "\n")
 	n, _ := strconv.Atoi(count)
 	return n
+}
+
+// inContainer reports whether systemd has found that it runs in a container.
+func inContainer(root fs.FS) bool {
+	_, err := fs.Stat(root, "run/systemd/container")
+	return err == nil
 }
 
 // kill is what the kernel has logged about one.
