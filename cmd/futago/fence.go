@@ -169,17 +169,19 @@ func awaitFenceDrill(e *env, cl *client.Client, before *futago.ClusterStatus, ta
 		member := func(s *futago.ClusterStatus, id futago.MemberID) futago.MemberStatus {
 			return s.Members[max(0, slices.IndexFunc(s.Members, func(m futago.MemberStatus) bool { return m.Member == id }))]
 		}
-		if now := member(&st, before.Leader); !r.Done && (st.Leader == standby || now.Reachable && !now.Local.StartedAt.Equal(member(before, before.Leader).Local.StartedAt)) {
-			return fmt.Errorf("manager %s stopped instead: check that the device does not control its host", before.Leader)
-		}
+		// The result comes first: after a drill that has worked, a standby that boots quickly can win the election.
 		var reply fenceReply
-		if err := cl.Get(e.ctx, fencePath, nil, &reply); err != nil {
-			return err
-		}
+		err = cl.Get(e.ctx, fencePath, nil, &reply)
 		for _, h := range reply.Hosts {
 			if h.Drill != nil && h.Drill.StartedAt.Equal(r.StartedAt) {
 				*r = *h.Drill
 			}
+		}
+		if now := member(&st, before.Leader); !r.Done && (st.Leader == standby || now.Reachable && !now.Local.StartedAt.Equal(member(before, before.Leader).Local.StartedAt)) {
+			return fmt.Errorf("manager %s stopped instead: check that the device does not control its host", before.Leader)
+		}
+		if err != nil {
+			return err
 		}
 		rejoined := st.Leader != "" && member(&st, standby).Role == "follower" && !st.ThirdVote.Solo
 		switch {
