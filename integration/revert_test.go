@@ -116,12 +116,11 @@ func (r *reverter) revert(host string, how int) {
 			r.t.Fatal("an old copy leads")
 		}
 		r.use(host)
-		r.Await(time.Minute, "the agent refuses the finished run", func() error {
-			if w := waits(r.session(pending).Whole); len(w) == 0 || !strings.Contains(w[0].Detail, "already finished") {
-				return fmt.Errorf("the session waits for %+v", w)
-			}
-			return nil
-		})
+		// The agent answers with the result that it remembers. The count of starts below shows that it repeats nothing.
+		settled := r.ended(pending, time.Minute).Whole
+		if settled.Status != futago.JobNormal {
+			r.t.Errorf("the finished run was settled as %+v", settled)
+		}
 	}
 	if how != besideRunningPeer {
 		r.start(peer(host))
