@@ -64,6 +64,7 @@ const breakKernel = `
 `
 
 const repairKernel = `
+	echo 1 >/sys/block/md0/md/sync_speed_min
 	echo 1 >/sys/block/md0/md/sync_speed_max
 	mdadm /dev/md0 --remove /dev/loop1
 	mdadm --zero-superblock /dev/loop1

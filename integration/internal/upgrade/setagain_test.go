@@ -222,8 +222,14 @@ func TestEarlierProgramsAndThisRelease(t *testing.T) {
 	s.write("unit.yaml", "{id: chatty, jobs: [{id: a, on: web1, run: {command: 'seq 100000'}}]}")
 	s.run(old, "job set unit.yaml --dir a")
 	s.run(old, "job run chatty --wait --dir a")
-	_, err := s.try(current, "job log chatty --dir a")
-	s.wantFault(err, "upgrade both managers to "+version.Number)
+	advice := "upgrade both managers to " + version.Number
+	shown, err := s.command(t.Context(), current, "job log chatty --dir a").CombinedOutput()
+	s.must(err)
+	if !strings.Contains(string(shown), advice) {
+		t.Errorf("the end of the log comes without the advice: %.500s", shown)
+	}
+	_, err = s.try(current, "job log chatty --raw --dir a")
+	s.wantFault(err, advice)
 
 	s.must(s.upgradeFirst(current))
 	s.restart("a", current)
