@@ -48,6 +48,7 @@ func TestGroups_PatchDay(t *testing.T) {
 	ask := "PGCONNECT_TIMEOUT=2 " + p.postgres + "/psql -h 192.0.2.21 -U postgres -Atc 'select pg_postmaster_start_time()'"
 	p.await("w", ask)
 	p.start("nsenter", "--net=/run/netns/"+p.net+"w", "bash", "-c", "while sleep 0.5; do "+ask+" >>"+seen+"; done")
+	p.await("w", "test -s "+seen) // or the first move could come before the first query
 
 	script := regexp.MustCompile("(?s)## Patch both nodes\n\n```sh\n(.*?)```").FindStringSubmatch(read(t, "../docs/groups.md"))
 	write(t, filepath.Join(p.shared, "patch.sh"), patchAndReboot+script[1]+"touch /srv/patched\n")
