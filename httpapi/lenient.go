@@ -63,5 +63,18 @@ func rewriteBody(ctx huma.Context, rewrite func([]byte) []byte) {
 		request.Body = io.NopCloser(io.MultiReader(bytes.NewReader(doc), request.Body))
 		return
 	}
-	request.Body = io.NopCloser(bytes.NewReader(rewrite(doc)))
+	request.Body = bufferedBody{bytes.NewReader(rewrite(doc)), ctx.SetReadDeadline}
+}
+
+// bufferedBody is a body that has already been read from its connection. The framework still sets a
+// deadline for reading it, which would cancel a request that takes longer.
+type bufferedBody struct {
+	io.Reader
+	setReadDeadline func(time.Time) error
+}
+
+// Close removes that deadline.
+func (b bufferedBody) Close() error {
+	_ = b.setReadDeadline(time.Time{}) // not every connection has deadlines
+	return nil
 }
