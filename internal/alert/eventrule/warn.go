@@ -63,12 +63,13 @@ func (m *matcher) contradiction() string {
 }
 
 // excludesItself tries exclude on samples of the pattern, each within a longer line.
+// A sample that is too costly to try proves nothing.
 func (m *matcher) excludesItself() bool {
 	re, err := syntax.Parse(string(m.Pattern), syntax.Perl)
 	if err != nil || m.pattern == nil || m.exclude == nil {
 		return false
 	}
-	excluded := func(text string) bool { return m.exclude.FindStringSubmatchIndex("~ "+text+" ~") != nil }
+	excluded := func(text string) bool { return compiled.Brief().Match(m.exclude, "~ "+text+" ~") }
 	for branch := range maxBranches {
 		if !excluded(sample(re, branch, false)) || !excluded(sample(re, branch, true)) {
 			return false
@@ -127,11 +128,13 @@ func (c *Compiled) clearsOwnFault() (some, all bool) {
 }
 
 // clearsSample reports whether a text is a fault that clear matches, also within a longer line.
+// It reports false if that is too costly to find out, because every other edit waits meanwhile.
 func (c *Compiled) clearsSample(text string) bool {
-	matches := func(p *compiled.Pattern, s string) bool { return p != nil && p.FindStringSubmatchIndex(s) != nil }
+	search := compiled.Brief()
+	matches := func(p *compiled.Pattern, s string) bool { return p != nil && search.Match(p, s) }
 	for _, line := range []string{"~ " + text + " ~", text + " ~", "~ " + text, text} {
 		if matches(c.event.pattern, line) {
-			return matches(c.clear.pattern, line) && !matches(c.event.exclude, line)
+			return matches(c.clear.pattern, line) && !matches(c.event.exclude, line) && search.Err() == nil
 		}
 	}
 	return false
