@@ -60,7 +60,7 @@ func TestConsoleInTokyo(t *testing.T) {
 	b.Click("#save", "")
 	b.See(".note.good", " 22:00, ")
 
-	for _, added := range []string{"Added 4 monitors", "Added 0 monitors"} {
+	for _, added := range []string{"Added 10 monitors", "Added 0 monitors"} {
 		b.Open(base + "/config?kind=monitors&on=n1")
 		b.Click("#save", "")
 		b.See(".note.good", added)
@@ -73,6 +73,6 @@ func TestConsoleInTokyo(t *testing.T) {
 	b.Click("#save", "")
 	b.See(".note.good", "shop is monitored as web-site")
 	b.Open(base + "/nodes/shop")
-	b.See("#health", "unknown")
+	b.See("#health", "critical") // as its row is, even before the alert
 	b.Until("!document.querySelector('#agent .bad')")
 }

@@ -91,7 +91,7 @@ func TestConsoleShift(t *testing.T) {
 
 	b.Open(base + "/config?kind=monitors&on=n1")
 	b.Click("#save", "")
-	b.See(".note.good", "Added 4 monitors")
+	b.See(".note.good", "Added 10 monitors")
 	b.Open(base + "/add/check")
 	b.Fill("[name=name]", "shop")
 	b.Fill("[name=on]", "web1")
@@ -184,7 +184,7 @@ func TestConsoleShift(t *testing.T) {
 	event := s.recorded(at, "=disk 12 (sda) failed")
 	b.Open(base + "/events")
 	b.See("#histogram", "Choose a bar")
-	if file := b.Eval("fetch('/events.csv?text=sda').then(r => r.text())"); !strings.HasSuffix(file, `,1,app: =disk 12 (sda) failed\r\n"`) || strings.Count(file, `\n`) != 2 {
+	if file := b.Eval("fetch('/events.csv?text=sda').then(r => r.text())"); !strings.HasSuffix(file, `:04:05Z,\r\n"`) || !strings.Contains(file, `,1,app: =disk 12 (sda) failed,`) || strings.Count(file, `\n`) != 2 {
 		t.Errorf("CSV: %s", file)
 	}
 	b.Click("#histogram a", "")
