@@ -52,8 +52,8 @@ func (m *Manager) windDown(ctx context.Context) {
 	l := m.leadership.Load()
 	if l != nil {
 		l.StopWatching()
-		l.Samples.Flush(ctx)
 	}
+	m.commitSamples(ctx)
 }
 
 // taskHost returns what the leader tasks need from this manager.

@@ -227,8 +227,8 @@ func (m *Manager) Close() error {
 }
 
 // Run serves until ctx ends or something fails that a restart of the process
-// must mend. The checks end first, and then the API closes. Raft stops last, and hands leadership over; the
-// controller hears of it to the end.
+// must repair. The checks end first, and then the API closes. Raft stops last,
+// and hands leadership over; the controller hears of it to the end.
 func (m *Manager) Run(ctx context.Context) error {
 	membership, leave := context.WithCancel(context.WithoutCancel(ctx))
 	defer leave()

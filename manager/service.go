@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
 )
@@ -152,9 +153,7 @@ const (
 func (s *session) await(ctx context.Context, index uint64) {
 	ctx, cancel := context.WithTimeout(ctx, awaitPatience)
 	defer cancel()
-	for s.machine.Applied().Index < index && ctx.Err() == nil {
-		sleep(ctx, 2*time.Millisecond)
-	}
+	task.AwaitApplied(ctx, s.machine, index)
 }
 
 // standby names the leader if it is the other manager.

@@ -17,15 +17,8 @@ func (r *Rule) Warnings() (list []string) {
 	if err != nil || r.Disabled || r.mutes() || r.Absent != 0 {
 		return nil
 	}
-	switch some, all := c.clearsOwnFault(); {
-	case c.event.contradiction() != "":
-		list = append(list, "it can never raise an alert, because "+c.event.contradiction())
-	case c.clear.contradiction() != "":
-		list = append(list, "clear can never match, because "+c.clear.contradiction())
-	case all:
-		list = append(list, "it can never raise an alert, because clear also matches its own event and is tried first")
-	case some:
-		list = append(list, "some of its events raise no alert, because clear also matches them and is tried first")
+	if warning := c.matchWarning(); warning != "" {
+		list = append(list, warning)
 	}
 	if warning := c.keyWarning(); warning != "" {
 		list = append(list, warning)
@@ -35,6 +28,23 @@ func (r *Rule) Warnings() (list []string) {
 		list = append(list, "only a person can end its alert, and further events are not notified until then: add clear, expire or again")
 	}
 	return list
+}
+
+// matchWarning says why event or clear cannot match as written, or returns "".
+func (c *Compiled) matchWarning() string {
+	if reason := c.event.contradiction(); reason != "" {
+		return "it can never raise an alert, because " + reason
+	}
+	if reason := c.clear.contradiction(); reason != "" {
+		return "clear can never match, because " + reason
+	}
+	switch some, all := c.clearsOwnFault(); {
+	case all:
+		return "it can never raise an alert, because clear also matches its own event and is tried first"
+	case some:
+		return "some of its events raise no alert, because clear also matches them and is tried first"
+	}
+	return ""
 }
 
 // NeverRaises reports whether each event of an enabled rule counts as its own recovery.

@@ -55,9 +55,13 @@ func (r *Recorder) CatchUp(ctx context.Context) {
 	}
 }
 
-// Flush commits all queued samples before a term ends on purpose. It waits no longer than a query.
+// Flush commits all queued samples before a term ends on purpose. It waits no longer than a query,
+// because the term must end without a quorum too.
 func (r *Recorder) Flush(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, MaxCatchUp)
 	defer cancel()
-	_ = r.Commit(ctx) // the term must end without a quorum too
+	err := r.Commit(ctx)
+	if err != nil {
+		r.env.Log.Warn("the newest samples may be lost: they were not committed before the leader stepped down", "err", err)
+	}
 }

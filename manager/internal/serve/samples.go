@@ -3,7 +3,6 @@ package serve
 import (
 	"context"
 	"net/url"
-	"time"
 
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/manager/internal/history"
@@ -48,9 +47,7 @@ func (s *Host) awaitHeldSamples(ctx context.Context, replica *task.Replica) {
 	if err != nil {
 		return // there is no leader, or one of a release that holds nothing back
 	}
-	for replica.Machine.Applied().Index < committed.Index && ctx.Err() == nil {
-		task.Sleep(ctx, 2*time.Millisecond)
-	}
+	task.AwaitApplied(ctx, replica.Machine, committed.Index)
 }
 
 // MetricHistory returns this manager's copy of the history. The leader first commits the samples that it has held back.

@@ -184,7 +184,7 @@ func TestSimHealthySiteIsAlwaysFullyAvailable(t *testing.T) {
 	})
 }
 
-// Two checks are due at different moments, so each is awaited while the other's time goes on.
+// Two checks are due at different moments, so each is awaited while the other's time passes.
 func TestSimMeanAvailabilityHasNoDips(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		s.AddNodes("shop", "blog")

@@ -139,5 +139,12 @@ func Sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
+// AwaitApplied waits until m has applied an entry of the log, or until ctx is done.
+func AwaitApplied(ctx context.Context, m *machine.Machine, index uint64) {
+	for m.Applied().Index < index && ctx.Err() == nil {
+		Sleep(ctx, 2*time.Millisecond)
+	}
+}
+
 // Beat returns the time until the next round of a periodic check. See package beat.
 func Beat(interval time.Duration) time.Duration { return beat.Until(interval) }
