@@ -8,10 +8,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/futago/futago/agent/internal/changes"
 	"github.com/futago/futago/config"
 )
 
-// lookPause is how often a poll that is held is compared with the host. An address that
+// lookPause is how soon a poll that is held learns of a change of the host. An address that
 // comes to this host may bring a node with it.
 const lookPause = 5 * time.Second
 
@@ -61,19 +62,9 @@ const clockJump = 2 * time.Second
 // watch calls moved when the host's names or addresses have changed, or its clock was set, and returns then or
 // when ctx ends.
 func (h host) watch(ctx context.Context, moved func()) {
-	tick := time.NewTicker(lookPause)
-	defer tick.Stop()
 	began := time.Now()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
-		if h.moved() || jumped(began, time.Now()) {
-			moved()
-			return
-		}
+	if changes.Await(ctx, changes.Host(), lookPause, func() bool { return h.moved() || jumped(began, time.Now()) }) {
+		moved()
 	}
 }
 

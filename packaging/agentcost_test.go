@@ -35,6 +35,7 @@ const startAgents = `
 	unit host zabbix.service '[Service]\nExecStart=/usr/local/bin/zabbix_agent2 -c /etc/zabbix.conf'
 	unit host exporter.service '[Service]\nExecStart=prometheus-node-exporter --collector.systemd --collector.systemd.private'
 	at host systemctl start zabbix exporter
+	await says ':10050 ' at host ss -Hltn
 	await says 'linux-units +host.* ok' m monitor status
 	await says 'node_systemd_unit_state' curl -sS --noproxy '*' "http://$HOST:9100/metrics"
 `

@@ -18,7 +18,7 @@ func (id *Identity) ID(private.Key) string { return id.agent }
 // Replaced reports whether the data directory holds the identity of a later enrolment.
 func (id *Identity) Replaced(private.Key) bool {
 	var r record
-	b, err := atomicfile.ReadSummed(filepath.Join(id.dir, file))
+	b, err := atomicfile.ReadSummed(id.Path(private.Key{}))
 	return err == nil && json.Unmarshal(b, &r) == nil && r.ID != id.agent
 }
 
@@ -35,10 +35,13 @@ func (id *Identity) Readdressed(private.Key) bool {
 	id.mu.Lock()
 	defer id.mu.Unlock()
 	var r record
-	b, err := atomicfile.ReadSummed(filepath.Join(id.dir, file))
+	b, err := atomicfile.ReadSummed(id.Path(private.Key{}))
 	if err != nil || json.Unmarshal(b, &r) != nil {
 		return false
 	}
 	added := len(r.Managers) - len(id.rec.Managers)
 	return added > 0 && slices.Equal(r.Managers[added:], id.rec.Managers)
 }
+
+// Path returns the file that stores the identity.
+func (id *Identity) Path(private.Key) string { return filepath.Join(id.dir, file) }
