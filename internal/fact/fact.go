@@ -78,6 +78,14 @@ func (k *Kind) New(values ...any) *futago.Fact {
 	return f
 }
 
+// With returns a copy of a fact that has one more part.
+func With(f *futago.Fact, name string, part *futago.Fact) *futago.Fact {
+	extended := *f
+	extended.Parts = maps.Clone(f.Parts)
+	setParts(&extended, name, []*futago.Fact{part})
+	return &extended
+}
+
 func setArg(f *futago.Fact, name, value string) {
 	if value == "" {
 		return

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/text/compiled"
 )
@@ -107,11 +108,20 @@ func (all Thresholds) Reached(item Item) bool {
 	return false
 }
 
-// describeBusiest names the programs that use most of a host's CPUs or memory, or returns nil.
-func (p *Policy) describeBusiest(item Item) *futago.Fact {
-	if len(item.Busiest) == 0 {
-		return nil
+// withBusiest adds the busiest programs to the last value that is beyond its threshold.
+// They are a part of that fact, so that its code and arguments stay where scripts read them.
+func (p *Policy) withBusiest(reasons []*futago.Fact, item Item) []*futago.Fact {
+	for i, reason := range slices.Backward(reasons) {
+		if len(item.Busiest) > 0 && fact.Is(reason, alertfact.Beyond) {
+			reasons[i] = fact.With(reason, "busiest", p.describeBusiest(item))
+			break
+		}
 	}
+	return reasons
+}
+
+// describeBusiest names the programs that use most of a host's CPUs or memory.
+func (p *Policy) describeBusiest(item Item) *futago.Fact {
 	metric := "used_percent"
 	if p.Memory != nil {
 		metric = "used_bytes"

@@ -80,7 +80,7 @@ func (m *Monitor) Measure(metric string) *futago.Fact {
 func (p *Policy) describe(item Item, b breach) *futago.Fact {
 	metric, measure := b.Metric, p.measureOf(b.Metric)
 	if measure == nil {
-		return alertfact.Beyond.New(metric, item.Key, fact.Output(metric), b.quantity(b.Value.Value), b.side().New(b.quantity(b.limit)))
+		return alertfact.Beyond.New(metric, item.Key, fact.Output(metric), b.quantity(b.Value.Value), b.side().New(b.quantity(b.limit)), nil)
 	}
 	value, limit := b.shownValue(), b.side().New(b.shownLimit())
 	switch {
@@ -93,7 +93,7 @@ func (p *Policy) describe(item Item, b breach) *futago.Fact {
 	case metric == "certificate_days":
 		return alertfact.CertificateLeft.New(metric, item.Key, daysLeft(b.Value.Value), b.side().New(number(b.limit)), item.certificateEnd(), item.CertificateOf)
 	}
-	return alertfact.Beyond.New(metric, item.Key, measure, value, limit)
+	return alertfact.Beyond.New(metric, item.Key, measure, value, limit, nil)
 }
 
 // describeMissing says that a metric with a threshold has no value, or lacks one of several.

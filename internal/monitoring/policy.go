@@ -130,7 +130,7 @@ func (p *Policy) judge(item Item, before *itemState) finding {
 		reasons = slices.Insert(reasons, 0, fact.Sentence("the exact value is no longer reported, so check df and resolve the alert if it is over"))
 	}
 	if reasons != nil {
-		f.whole.say(append(reasons, p.describeBusiest(item), v.Said())...)
+		f.whole.say(append(p.withBusiest(reasons, item), v.Said())...)
 		f.limits = f.whole
 	}
 	f.limits.Priority, f.limits.NoData = priority, priority == alert.Unknown

@@ -117,6 +117,10 @@ func TestLargestPrograms(t *testing.T) {
 			t.Errorf("at %v%%: %v, %v", used, r[0].Busiest, err)
 		}
 		monitoringtest.Expect(t, m, r, want)
+		said := monitoring.NewPolicy(m).Judge(r)[0].Fact
+		if used == 95 && (said.Code != "beyond-threshold" || said.Args["metric"] != "used_percent") {
+			t.Errorf("scripts read the code and the metric of %+v", said)
+		}
 	}
 }
 

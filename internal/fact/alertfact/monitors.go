@@ -25,9 +25,9 @@ var (
 // The thresholds. Each has the metric as an argument, whether its sentence names it or not.
 var (
 	Beyond = fact.Declare(fact.Kind{
-		Code: "beyond-threshold", Params: "metric item measure value limit",
-		English:  "{measure} is {value} ({limit})",
-		Japanese: "{measure}: {value}（{limit}）",
+		Code: "beyond-threshold", Params: "metric item measure value limit busiest",
+		English:  "{measure} is {value} ({limit})[; {busiest}]",
+		Japanese: "{measure}: {value}（{limit}）[。{busiest}]",
 		Brief:    "{measure} is {value}", JapaneseBrief: "{measure} {value}",
 	})
 	DiskFull = fact.Declare(fact.Kind{
