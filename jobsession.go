@@ -60,6 +60,8 @@ type JobWork struct {
 	LogNames []string `json:"log_names,omitzero" since:"6"`
 	// File is the arrival that the work is for, if any.
 	File *SessionFile `json:"file,omitzero" since:"6"`
+	// Arrived is when the file that has started this work, or the work around it, was reported.
+	Arrived time.Time `json:"arrived,omitzero" since:"7"`
 }
 
 // SessionFile is the file of a session, as its trigger has found it. The node's agent compares

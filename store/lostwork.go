@@ -124,7 +124,7 @@ func (tx *Tx) LoseUnits(_ private.Key, l Loss, units []futago.JobID, now time.Ti
 	}
 	held := map[string]bool{}
 	errSessions := tx.EachOpenSession(private.Key{}, func(v Session) error {
-		wasOpenOrDue := !v.Start.StartedAt.After(revert.From) || revert.MayHaveRun(v.Start.Trigger.Due)
+		wasOpenOrDue := !v.Start.StartedAt.After(revert.From) || revert.MayHaveRun(v.Start.Work, v.Start.Trigger)
 		if !wasOpenOrDue || !slices.Contains(units, v.Start.Unit.ID) {
 			return nil
 		}

@@ -111,7 +111,7 @@ func (t *transaction) withholdRepeat(p *command.StepTrigger, before futago.Trigg
 	return nil
 }
 
-// mayRepeat reports whether a session is for an event from before a takeover, or was due in a reverted period.
+// mayRepeat reports whether a session is for an event from before a takeover, or for work of a reverted period.
 // This host's spool may deliver the event only now, although the lost manager has had its own copy.
 func (t *transaction) mayRepeat(s *futago.JobSession) (bool, error) {
 	if s.Trigger.Kind == "event" {
@@ -119,11 +119,12 @@ func (t *transaction) mayRepeat(s *futago.JobSession) (bool, error) {
 		arrived, undated := time.Parse(time.RFC3339, s.Trigger.Values["at"])
 		return !gap.Restored() && undated == nil && !arrived.After(gap.Until), err
 	}
-	if t.m.version < clusterversion.V7 || s.Trigger.Due.IsZero() {
+	if t.m.version < clusterversion.V7 {
 		return false, nil
 	}
 	reverts, err := t.tx.Reverts(private.Key{})
-	return slices.ContainsFunc(reverts, func(r work.Revert) bool { return !r.Units[s.Unit.ID].IsZero() && r.MayHaveRun(s.Trigger.Due) }), err
+	concerns := func(r work.Revert) bool { return !r.Units[s.Unit.ID].IsZero() && r.MayHaveRun(s.Work, s.Trigger) }
+	return slices.ContainsFunc(reverts, concerns), err
 }
 
 // stopHeldAttempt ends the session that a lost history has held, because a new one takes its work over.

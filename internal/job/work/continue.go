@@ -44,7 +44,10 @@ func (r *Record) Continue(s *futago.JobSession, members Members) Plan {
 // Repeat makes a prepared session an attempt at the record that runs every job. One for a part
 // of the unit is given the values that the jobs outside it have found.
 func (r *Record) Repeat(s *futago.JobSession) {
-	s.Work = &futago.JobWork{ID: r.ID, Uses: s.Work.Uses, LogNames: s.Work.LogNames, Parent: r.Parent, MakeUp: s.Work.MakeUp, ByHand: s.Work.ByHand}
+	s.Work = &futago.JobWork{
+		ID: r.ID, Parent: r.Parent, Arrived: r.Arrived,
+		Uses: s.Work.Uses, LogNames: s.Work.LogNames, MakeUp: s.Work.MakeUp, ByHand: s.Work.ByHand,
+	}
 	top, given := batch.Find(&s.Unit.Job, s.Job), map[string]string{}
 	for _, v := range s.Unit.Variables {
 		source := r.Job(v.Job)
@@ -217,10 +220,13 @@ func (r *Record) Overtaken(s *batch.Session) (_ futago.JobID, by string) {
 	return "", ""
 }
 
-// mayRun reports whether a repair of its session may run a job.
+// mayRun reports whether a repair of its session may run a job. That includes a failure which the session has only kept.
 func (j *job) mayRun() bool {
-	if j.kept() || j.skipper() != nil || !j.ended() {
+	if j.skipper() != nil || !j.ended() {
 		return false
+	}
+	if j.kept() {
+		return j.runs[0].Status == futago.JobAbnormal
 	}
 	return j.Reason == futago.JobUnmet || j.Status == futago.JobAbnormal || j.Status == ""
 }
@@ -266,7 +272,8 @@ func (r *Record) Covers(s *batch.Session) (has, resumes bool) {
 		if j == nil || j.skipper() != nil {
 			return false, false
 		}
-		resumes = resumes && j.around(handles) == nil && (!j.ended() || j.mayRun())
+		getsTurn := !j.ended() || (j.mayRun() && !j.kept()) // a kept failure lacks its results by node
+		resumes = resumes && j.around(handles) == nil && getsTurn
 	}
 	return true, resumes
 }

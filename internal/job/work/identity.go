@@ -94,6 +94,7 @@ func Identify(s *futago.JobSession, uses []string, parent *futago.JobWork) *futa
 	switch {
 	case parent != nil && len(run) > 1:
 		w.ID, w.Parent, w.MakeUp = ChildID(parent.ID, futago.JobID(run[1])), parent.ID, parent.MakeUp
+		w.Arrived = parent.Arrived
 		if parent.Helps != "" {
 			w.Helps = ChildID(parent.Helps, futago.JobID(run[1]))
 		}

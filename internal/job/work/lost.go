@@ -24,9 +24,12 @@ type Revert struct {
 // Within reports whether a time lies in the period.
 func (r *Revert) Within(t time.Time) bool { return t.After(r.From) && !t.After(r.Until) }
 
-// MayHaveRun reports whether the period may have run what was due at a time, which is zero for a start
-// by hand. A retry has the due time of its work, which may precede the period.
-func (r *Revert) MayHaveRun(due time.Time) bool { return !due.IsZero() && !due.After(r.Until) }
+// MayHaveRun reports whether some work was due, or its file had arrived, by the end of the period.
+// A retry has the times of its work, and a new start by hand has neither. w may be nil.
+func (r *Revert) MayHaveRun(w *futago.JobWork, cause futago.JobTrigger) bool {
+	byItsEnd := func(t time.Time) bool { return !t.IsZero() && !t.After(r.Until) }
+	return byItsEnd(cause.Due) || (w != nil && byItsEnd(w.Arrived))
+}
 
 // Losses are the lost parts of a history.
 type Losses struct {
@@ -75,7 +78,7 @@ func (l Losses) mayHaveRun(r *Record, j *JobRecord) bool {
 	restored := func(p futago.Period) bool { return !r.Since.After(p.From) && !j.At.After(p.From) }
 	reverted := func(revert Revert) bool {
 		found := revert.Units[r.Unit]
-		concerned := !found.IsZero() && (!r.Since.After(revert.From) || revert.MayHaveRun(r.Cause.Due))
+		concerned := !found.IsZero() && (!r.Since.After(revert.From) || revert.MayHaveRun(&r.JobWork, r.Cause))
 		return concerned && (j.Session == "" || !j.At.After(found))
 	}
 	return slices.ContainsFunc(l.Restores, restored) || slices.ContainsFunc(l.Reverts, reverted)

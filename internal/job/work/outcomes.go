@@ -60,6 +60,7 @@ type Evidence struct {
 // Weigh settles the unknown jobs for which there is evidence. A success settles a job on its node,
 // and a failure is an ordinary one. A job without a record stays unknown.
 func (r *Record) Weigh(e Evidence) {
+	r.doubtBranches(e.Unit)
 	w := weighing{Evidence: e, record: r, byJob: map[futago.JobID][]Outcome{}}
 	for _, o := range e.Outcomes {
 		w.byJob[o.Job] = append(w.byJob[o.Job], o)
@@ -77,6 +78,36 @@ func (r *Record) Weigh(e Evidence) {
 		}
 	}
 	r.settle()
+}
+
+// doubtBranches makes the branches unknown that were not taken after a job which is now unknown.
+// The lost history may have retried that job with another result.
+func (r *Record) doubtBranches(u *futago.JobUnit) {
+	later := followers(u, r.jobsWhere(JobRecord.inDoubt))
+	branches := slices.DeleteFunc(conditionalLeaves(u), func(id futago.JobID) bool { return !later[id] })
+	onBranch := followers(u, branches)
+	for _, id := range branches {
+		onBranch[id] = true
+	}
+	for i := range r.Jobs {
+		j := &r.Jobs[i]
+		if onBranch[j.Job] && j.State == Unneeded && !j.Net && !j.Lost {
+			j.doubt()
+		}
+	}
+}
+
+// conditionalLeaves returns the error handlers of a unit, and its branches for an end value other than 0.
+func conditionalLeaves(u *futago.JobUnit) (list []futago.JobID) {
+	batch.First(&u.Job, func(def *futago.Job) bool {
+		def.When.Each(func(c *futago.JobCondition) {
+			if c.Job != "" && !def.Skip && !acceptsSuccess(c) {
+				list = append(list, Leaves(def)...)
+			}
+		})
+		return false
+	})
+	return list
 }
 
 // NoFiles closes the record that stands for a trigger's files, because its agents have named them all.

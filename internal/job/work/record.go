@@ -206,7 +206,7 @@ type Alerts struct {
 // New returns the empty record of a session's work.
 func New(s *futago.JobSession) *Record {
 	r := &Record{
-		JobWork: futago.JobWork{ID: s.Work.ID, Uses: s.Work.Uses, LogNames: s.Work.LogNames, Parent: s.Work.Parent},
+		JobWork: futago.JobWork{ID: s.Work.ID, Uses: s.Work.Uses, LogNames: s.Work.LogNames, Parent: s.Work.Parent, Arrived: s.Work.Arrived},
 		Unit:    s.Unit.ID, Revision: s.Unit.Revision, Cause: s.Trigger, Given: s.Given, Inputs: Inputs(s),
 		Day: s.Day, Due: s.Due(), Since: s.StartedAt,
 	}

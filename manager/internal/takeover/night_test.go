@@ -41,6 +41,8 @@ type night struct {
 	agents []*worker
 	// failures is how many in 100 runs fail.
 	failures int
+	// failing is a job that always fails.
+	failing string
 	// succeeded counts the successes of each job of a piece of work, and allowed has the work that an operator has had repeated.
 	succeeded map[string]int
 	allowed   map[string]bool
@@ -201,11 +203,12 @@ func (w *worker) start(term *tasktest.Term, r *futago.Run) {
 		result: futago.RunResult{Run: r.Name, Facility: w.node, Request: start.Request, End: futago.RunExited},
 		job:    s.Start.Work.ID + " " + r.Batch.Order.Job, ends: time.Now().Add(2*time.Second + n.Within(12*time.Second)),
 	}
-	if n.Rand.IntN(100) < n.failures {
+	if n.Rand.IntN(100) < n.failures || r.Batch.Order.Job == n.failing {
 		p.result.ExitCode = 1
 	} else {
 		n.succeeded[p.job]++
 	}
+	n.Note("%s runs %s in session %s until %s, with exit code %d", w.node, p.job, r.Batch.Order.Session, p.ends.UTC().Format(time.TimeOnly), p.result.ExitCode)
 	if n.succeeded[p.job] > 1 && !n.allowed[s.Start.Work.ID] && !n.allowed[s.Start.Work.Parent] {
 		n.repeated = append(n.repeated, p.job)
 	}

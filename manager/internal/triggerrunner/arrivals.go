@@ -236,6 +236,13 @@ func (r *Runner) attach(ctx context.Context, a *activeTrigger, arrival string, j
 		return owed.CalendarClosed.Error(futago.CodeInvalid, work.Names(closed))
 	}
 	js.Work.ID = arrival
+	if r.replica.Machine.Version(private.Key{}) >= clusterversion.V7 {
+		waiting, _, err := work.Waiting.Get(ctx, r.replica.Records(), arrival)
+		if err != nil {
+			return err
+		}
+		js.Work.Arrived = waiting.Since
+	}
 	js.Work.File, _, err = l.SessionFile(ctx, work.New(js))
 	if js.Work.File != nil {
 		js.Work.File.EachChange = a.File.Changed
