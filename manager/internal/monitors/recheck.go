@@ -87,8 +87,43 @@ func (e *Engine) recheck(c *config, in *instance) {
 	at := e.wall(time.Now())
 	entry, err := e.await(ctx, agent, *in.assignment)
 	if current := e.config.Load().find(in.target); err == nil && current != nil && current.assignment != nil && current.assignment.Revision == in.assignment.Revision {
-		e.observe(current, at, current.definition.masker().Result(entry.Result))
+		e.observeRecheck(current, at, current.definition.masker().Result(entry.Result))
 	}
+}
+
+// observeRecheck evaluates an agent's answer. That bypasses the agent's outbox and has the leader's time, so it is
+// in no order with the scheduled results. Prometheus refuses a series out of order, so the history gets it only if it must.
+func (e *Engine) observeRecheck(in *instance, at time.Time, r monitoring.Result) {
+	r = in.policy.Select(e.ofHost(in, at, r))
+	r = e.verifyIdentity(in, at, e.ofService(in, r), true)
+	if e.historyNeeds(in, at, r) {
+		e.recordAndJudge(in, at, r, true)
+		return
+	}
+	r = slices.Clone(r)
+	for i := range r {
+		r[i].Samples = nil
+	}
+	e.judge(in, at, r, true)
+}
+
+// historyNeeds reports whether the history cannot wait for the next scheduled result.
+func (e *Engine) historyNeeds(in *instance, at time.Time, r monitoring.Result) bool {
+	missedScrape := in.storesSeries() && e.queries.MayHaveMissed(in.policy)
+	up, known := in.policy.Up(r)
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if in.storesSeries() {
+		// Rules wait for first and missed scrapes. Only storing a scrape shows whether its samples still exceed a limit.
+		first := !in.inherited && len(in.sources) == 0
+		if first || missedScrape || len(in.state.Open()) > 0 {
+			return true
+		}
+	}
+	wasUp, _ := in.state.LastUp()
+	doubted := !in.doubted.IsZero() // the history has a failure that the state has not
+	changesAvailability := known && (doubted || (up == 1) != wasUp)
+	return changesAvailability && at.After(in.at)
 }
 
 // satisfy releases the alerts that awaited a result, after its changes were queued. The caller holds mu.

@@ -41,7 +41,11 @@ func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (chang
 // evaluate takes the selected items. Every scheduled result passes here. Unless it comes
 // from a check, the instance stays overdue.
 func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, checked bool) (changed bool) {
-	r = e.verifyIdentity(in, at, e.ofService(in, r), true)
+	return e.recordAndJudge(in, at, e.verifyIdentity(in, at, e.ofService(in, r), true), checked)
+}
+
+// recordAndJudge takes the verified items.
+func (e *Engine) recordAndJudge(in *instance, at time.Time, r monitoring.Result, checked bool) (changed bool) {
 	if slices.ContainsFunc(r, func(item monitoring.Item) bool { return item.Samples != nil }) {
 		e.noteSamples(in)
 		return e.storeSeries(in, at, r)
@@ -52,8 +56,13 @@ func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, check
 		e.endSeries(in)
 		e.mu.Unlock()
 	}
-	e.o.Metrics.results.Inc()
 	e.record(in, at, r)
+	return e.judge(in, at, r, checked)
+}
+
+// judge updates the state and the alerts of an instance, but not the history.
+func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked bool) (changed bool) {
+	e.o.Metrics.results.Inc()
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if in.stopped && in.assignment != nil { // replaced during an agent's report

@@ -70,6 +70,11 @@ func (f *Feed) awaited(resumed, date time.Time, missed time.Duration) bool {
 // negligible reports whether an outage can have cost at most one sample of an interval, as a switchover does.
 func negligible(missed, interval time.Duration) bool { return missed <= min(interval, scrapeRound) }
 
+// MayHaveMissed reports whether the last outage can have cost a monitor more than one sample.
+func (r *Runner) MayHaveMissed(p *monitoring.Policy) bool {
+	return !negligible(r.o.Outages.Missed(), p.Interval())
+}
+
 // round is what the waiting queries share, so that each of them need not visit every feed.
 type round struct {
 	mu       sync.Mutex
