@@ -39,11 +39,12 @@ func (m *Manager) establishLeadership(term raftfsm.Reign) {
 	m.agents.Begin()
 }
 
-// commitSamples stores the samples that the leader has held back, which would end with its term.
+// commitSamples stores the samples that the leader has held back, which would end with its term,
+// and the cursors of those that it has forwarded.
 func (m *Manager) commitSamples(ctx context.Context) {
 	l := m.leadership.Load()
 	if l != nil {
-		l.Samples.Flush(ctx)
+		l.PrepareHandover(ctx)
 	}
 }
 

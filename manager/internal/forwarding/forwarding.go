@@ -27,6 +27,7 @@ type Runner struct {
 	Env    task.Env
 	Keys   resource.Keys
 	Alerts alert.Sink
+	Gate   *Gate
 	Dial   destination.Dial // nil except in simulations
 }
 

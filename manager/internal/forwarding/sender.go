@@ -34,7 +34,6 @@ const (
 	batchBytes     = 256 << 10
 	roundSamples   = 50_000 // compressed batches of that size may have many more
 	requestSamples = 5000
-	maxSplits      = 4
 )
 
 // sender serves one destination.
@@ -141,6 +140,10 @@ func (s *sender) lost(ctx context.Context, message string) {
 func (s *sender) step(ctx context.Context) (more bool, err error) {
 	send, next := s.sendEvents, s.cursor
 	if s.cursor.Samples {
+		if !s.Gate.enter() {
+			return false, nil
+		}
+		defer s.Gate.leave()
 		send = s.sendSamples
 	}
 	if next.Last, more, err = send(ctx); err != nil {
@@ -189,38 +192,11 @@ func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, err e
 	}
 	s.encoder.Reader, s.encoder.Labels = s.replica.Metrics, s.to.RemoteWrite.Labels
 	for part := range slices.Chunk(list, requestSamples) {
-		if err := s.sendRequest(ctx, part, maxSplits); err != nil {
+		if err := s.sendRequest(ctx, part); err != nil {
 			return 0, false, err
 		}
 	}
 	return last, size >= batchBytes || len(list) >= roundSamples, nil
-}
-
-// sendRequest sends samples. Prometheus rejects a whole request for one late sample, so a rejected
-// one is sent again as the two halves of its time span, up to splits times. What is still rejected
-// is dropped, but only if the receiver takes other samples.
-func (s *sender) sendRequest(ctx context.Context, list []timeseries.Sample, splits int) error {
-	body, err := s.encoder.Encode(ctx, list)
-	if err == nil {
-		err = s.client.SendSamples(ctx, body)
-	}
-	if !errors.Is(err, destination.ErrRejected) {
-		return err
-	}
-	slices.SortStableFunc(list, func(a, b timeseries.Sample) int { return cmp.Compare(a.T, b.T) })
-	first, last := list[0].T, list[len(list)-1].T
-	if splits == 0 || last-first < time.Minute.Milliseconds() {
-		if err := s.client.Probe(ctx, time.UnixMilli(last), s.Env.Now()); err != nil {
-			return err
-		}
-		s.lost(ctx, err.Error())
-		return nil
-	}
-	newer := slices.IndexFunc(list, func(x timeseries.Sample) bool { return x.T > (first+last)/2 })
-	if err := s.sendRequest(ctx, list[:newer], splits-1); err != nil {
-		return err
-	}
-	return s.sendRequest(ctx, list[newer:], splits-1)
 }
 
 func (s *sender) sendEvents(ctx context.Context) (last uint64, more bool, err error) {

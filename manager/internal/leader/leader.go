@@ -4,6 +4,7 @@ package leader
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -101,6 +102,7 @@ type Term struct {
 	watching     context.Context
 	stopWatching context.CancelFunc
 	host         Host
+	forwarding   forwarding.Gate
 }
 
 // New creates the tasks of a term that lasts until ctx is done. It does not block.
@@ -176,6 +178,17 @@ func (t *Term) startTasks(spawn func(func())) {
 // or they would report every agent as lost while it still leads.
 func (t *Term) StopWatching() { t.stopWatching() }
 
+// PrepareHandover commits what would be lost or repeated when the term ends: the queued samples, and the
+// cursors of the samples that are being forwarded. It waits no longer than [history.MaxCatchUp].
+func (t *Term) PrepareHandover(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, history.MaxCatchUp)
+	defer cancel()
+	var draining sync.WaitGroup
+	draining.Go(func() { t.forwarding.Drain(ctx) })
+	t.Samples.Flush(ctx)
+	draining.Wait()
+}
+
 // watchers lists the leader tasks that raise alerts about what reaches the API, or fails to.
 func (t *Term) watchers() []func(context.Context) {
 	h, env := &t.host, t.host.Env
@@ -216,7 +229,7 @@ func (t *Term) tasks() []func(context.Context) {
 		t.Samples.Run,
 		env.Unless(safemode.Compaction, history.Compactor{Env: env, Recorder: t.Samples, Forwarded: destination.Forwarded, Free: h.Free}.Run),
 		env.Unless(safemode.Compaction, history.Settler{Env: env}.Run),
-		forwarding.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Dial: h.Dial}.Run,
+		forwarding.Runner{Env: env, Keys: h.Keys, Alerts: t.Alerts, Gate: &t.forwarding, Dial: h.Dial}.Run,
 		t.Remote.Run,
 		t.Alerts.Run,
 		rules.Runner{Env: env, Sink: t.Alerts, PortName: t.Monitors.PortName}.Run,
