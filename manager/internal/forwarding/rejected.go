@@ -105,7 +105,7 @@ func (r *salvage) sendSpan(ctx context.Context, list []timeseries.Sample, splits
 }
 
 // splitSpan sends rejected samples as the two halves of their time span, which finds those that are too late.
-// It goes on to drop samples only if the receiver takes others.
+// It drops samples only if the receiver takes others.
 func (r *salvage) splitSpan(ctx context.Context, list []timeseries.Sample, splits int, rejection error) error {
 	slices.SortStableFunc(list, func(a, b timeseries.Sample) int {
 		return cmp.Or(cmp.Compare(a.T, b.T), cmp.Compare(a.Series, b.Series))
