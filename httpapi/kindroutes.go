@@ -273,7 +273,7 @@ func (r kindRoutes) registerPut() {
 
 // registerSetter registers an operation that sets the object in its path, and replies as the kind's PUT.
 func (r kindRoutes) registerSetter(op huma.Operation, set func(context.Context, write, json.RawMessage) (shown, error)) {
-	op.Middlewares = append(op.Middlewares, ignoreReport)
+	op.Middlewares = append(op.Middlewares, ignoreReadOnly(r.put.request))
 	r.addLenience(&op, r.put.request)
 	put := func(ctx context.Context, who Actor, in *body[json.RawMessage]) (*objectOutput, error) {
 		name, err := r.nameOf(ctx)
@@ -300,7 +300,7 @@ func (r kindRoutes) registerPutMany() {
 	s := r.putMany
 	op := r.operation(cmp.Or(s.id, "set-"+r.Plural), http.MethodPost, "Set several "+r.Plural, "Sets all of them or none.", s.request, s.reply)
 	op.MaxBodyBytes = s.maxBytes
-	op.Middlewares = append(op.Middlewares, ignoreReport)
+	op.Middlewares = append(op.Middlewares, ignoreReadOnly(r.put.request))
 	r.addOption(&op, s.option)
 	schema := op.RequestBody.Content["application/json"].Schema
 	schema.MinItems, schema.MaxItems = new(1), new(record.MaxWrites)

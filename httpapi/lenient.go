@@ -42,7 +42,7 @@ func respellBody(ctx huma.Context, t reflect.Type, extra []string) (refusal erro
 		if !json.Valid(doc) {
 			return doc
 		}
-		respelt, field, err := yamljson.Respell(private.Key{}, withoutReport(doc), t, extra)
+		respelt, field, err := yamljson.Respell(private.Key{}, withoutReadOnly(t, doc), t, extra)
 		if err != nil {
 			p := fieldProblem("body."+field, err.Error())
 			p.Action, p.Fact = "", nil // the message has the advice

@@ -26,7 +26,7 @@ func (r *deadlineRecorder) SetReadDeadline(t time.Time) error {
 // A read deadline that passes after the body has been read cancels the request.
 func TestRewrittenBodyLeavesNoReadDeadline(t *testing.T) {
 	router, w := chi.NewRouter(), &deadlineRecorder{ResponseRecorder: httptest.NewRecorder()}
-	op := huma.Operation{Method: http.MethodPut, Path: "/thing", Middlewares: huma.Middlewares{ignoreReport}}
+	op := huma.Operation{Method: http.MethodPut, Path: "/thing", Middlewares: huma.Middlewares{ignoreReadOnly(nil)}}
 	type input struct {
 		Body struct {
 			Name string `json:"name"`

@@ -66,7 +66,9 @@ func readList(file []byte, list reflect.Value, resolve func(secretref.Reference)
 	}
 	r := reader{left: maxAliased, fields: map[reflect.Type]map[string][]int{}, resolve: resolve}
 	for _, n := range docs {
-		r.dropReport(n, list.Type().Elem())
+		if err := r.dropReadOnly(n, list.Type().Elem()); err != nil {
+			return err
+		}
 		next := reflect.New(list.Type()).Elem()
 		next.Set(reflect.MakeSlice(list.Type(), 1, 1))
 		into := next.Index(0)

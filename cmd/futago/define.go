@@ -27,14 +27,22 @@ func define[T any](e *env, cl *client.Client, f dryRunFlag, path, first string, 
 // defined returns what "set -o json" prints after [define]: a single object as it is now stored,
 // and otherwise an empty one.
 func defined(e *env, cl *client.Client, f dryRunFlag, path, first string, count int) json.RawMessage {
+	if f.DryRun || count > 1 {
+		return json.RawMessage("{}")
+	}
+	return storedObject(e, cl, path+"/"+url.PathEscape(first), first)
+}
+
+// storedObject reads an object that was just set. It is empty if the output is a table, or the read fails.
+func storedObject(e *env, cl *client.Client, path, name string) json.RawMessage {
 	empty := json.RawMessage("{}")
-	if e.global.Output != "json" || f.DryRun || count > 1 {
+	if !e.structured() {
 		return empty
 	}
 	var stored json.RawMessage
-	err := cl.Get(e.ctx, path+"/"+url.PathEscape(first), url.Values{"consistency": {"strong"}}, &stored)
+	err := cl.Get(e.ctx, path, url.Values{"consistency": {"strong"}}, &stored)
 	if err != nil {
-		fmt.Fprintf(e.err, "Warning: %s was set, but cannot be shown: %s\n", first, printable(err.Error()))
+		fmt.Fprintf(e.err, "Warning: %s was set, but cannot be shown: %s\n", name, printable(err.Error()))
 		return empty
 	}
 	return stored

@@ -33,6 +33,7 @@ type env struct {
 	ctx         context.Context //nolint:containedctx // the life of one command
 	out, err    io.Writer
 	global      *globals
+	command     string // such as "futago node set"
 	clients     []*client.Client
 	login       *savedLogin     // nil unless the command uses it
 	written     effect.Receiver // what the last write did
@@ -48,12 +49,12 @@ func run(ctx context.Context, args []string, out, errw io.Writer) int {
 	l := program.Line{Args: args, Out: out, Err: errw, Grammar: &c, Overview: overview, Vars: vars(), ReadGrammar: []string{"help", "completion"}}
 	return program.Run(ctx, l, func(k *kong.Context) error {
 		c.settle()
-		e := &env{ctx: ctx, out: out, err: errw, global: &c.globals}
+		e := &env{ctx: ctx, out: out, err: errw, global: &c.globals, command: program.Path(k.Selected())}
 		e.ctx = warning.WithReceiver(ctx, func(w string) { fmt.Fprintf(e.err, "Warning: %s\n", printable(e.secrets.Hide(w))) })
 		e.ctx = effect.WithReceiver(e.ctx, &e.written)
 		e.secrets.StoredUnit = e.storedUnit
 		e.useLogin(k.Command())
-		defer showElapsed(e, program.Path(k.Selected()))()
+		defer showElapsed(e, e.command)()
 		err := k.Run(e, &agentcmd.Env{Ctx: ctx, Out: out, Globals: &c.Globals})
 		err = explainOldManager(e, err)
 		// Exit code 5 promises that nothing was changed.

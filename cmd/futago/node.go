@@ -6,8 +6,6 @@ import (
 	"maps"
 	"net/netip"
 	"net/url"
-	"os"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strconv"
@@ -126,7 +124,7 @@ func (c *nodeShowCmd) Run(e *env) error {
 
 type nodeSetCmd struct {
 	dryRunFlag
-	ID          string             `arg:"" help:"Id of the node, or a file as for futago repository import."`
+	ID          string             `arg:"" help:"Id of the node, or a file from futago node show or futago repository export."`
 	Name        *string            `help:"Display name."`
 	Description *string            `help:"Description."`
 	Platform    string             `help:"linux, windows, network or other; a new node is other until its agent reports one." enum:"linux,windows,network,other," default:"" placeholder:"PLATFORM"`
@@ -153,8 +151,9 @@ func (*nodeSetCmd) Help() string {
 
 // Run changes what was given, and adds a node that is not there.
 func (c *nodeSetCmd) Run(e *env) error {
-	if c.namesFile() {
-		return (&repositoryImportCmd{File: c.ID, DryRun: c.DryRun}).Run(e)
+	noFields := reflect.DeepEqual(*c, nodeSetCmd{dryRunFlag: c.dryRunFlag, ID: c.ID})
+	if noFields && namesFile(c.ID) {
+		return setFacilityFile(e, c.dryRunFlag, c.ID, nodesPath, func(n *httpapi.NodeView) futago.FacilityID { return n.ID })
 	}
 	fields, err := c.fields()
 	if err != nil {
@@ -164,16 +163,7 @@ func (c *nodeSetCmd) Run(e *env) error {
 		path: nodesPath + "/" + url.PathEscape(c.ID), fields: fields, dryRun: c.DryRun,
 		blank: mergepatch.Object{"id": c.ID, "platform": futago.PlatformOther},
 	}
-	return change(e, func(cl *client.Client, out *httpapi.Imported) error { return p.send(e, cl, out) })
-}
-
-// namesFile reports whether the argument is a file of nodes. An ID may have dots too, so the file
-// must exist and no field may be given.
-func (c *nodeSetCmd) namesFile() bool {
-	noFields := reflect.DeepEqual(*c, nodeSetCmd{dryRunFlag: c.dryRunFlag, ID: c.ID})
-	isData := slices.Contains([]string{".yaml", ".yml", ".json", ".csv"}, strings.ToLower(filepath.Ext(c.ID)))
-	_, err := os.Stat(c.ID)
-	return noFields && (c.ID == "-" || isData && err == nil)
+	return changeFacility(e, c.dryRunFlag, p.path, func(cl *client.Client, out *httpapi.Imported) error { return p.send(e, cl, out) })
 }
 
 // fields returns the flags that were given, as a patch.

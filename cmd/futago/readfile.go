@@ -5,10 +5,14 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/limits"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource/readonly"
 	"github.com/futago/futago/internal/site/configdir"
+	"github.com/futago/futago/yamljson"
 )
 
 // readLimited reads a file, or standard input for "-". It rejects an oversized one before
@@ -28,12 +32,27 @@ func readLimited(name string) (b []byte, err error) {
 	return b, err
 }
 
+// readDefinitions reads a file of objects to set. It refuses the output of a write that has no
+// object, and names the command that prints one.
+func readDefinitions(e *env, name string) ([]byte, error) {
+	text, err := readFile(name)
+	if err != nil || !readonly.OnlyReport(yamljson.FirstFields(private.Key{}, text)) {
+		return text, err
+	}
+	noun := e.command[:strings.LastIndex(e.command, " ")+1]
+	printer := noun + "show -o json"
+	if strings.HasSuffix(e.command, " import") {
+		printer = noun + "export"
+	}
+	return nil, readonly.NoObject().WithAction("use the output of %s", printer)
+}
+
 // readObjectFiles returns the objects of all files, with their secret references resolved.
 // validate may be nil.
 func readObjectFiles[T any](e *env, names []string, validate func(*T) error) (all []T, _ error) {
 	var origins []string
 	for _, name := range names {
-		text, err := readFile(name)
+		text, err := readDefinitions(e, name)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}

@@ -99,10 +99,14 @@ func (*repositoryImportCmd) Help() string {
 
 // Run sends the file.
 func (c *repositoryImportCmd) Run(e *env) error {
-	doc, err := readFile(c.File)
+	doc, err := readDefinitions(e, c.File)
 	if err != nil {
 		return err
 	}
+	return c.send(e, doc)
+}
+
+func (c *repositoryImportCmd) send(e *env, doc []byte) error {
 	format := formatOf(c.Format, c.File)
 	if format != "csv" {
 		resolved, err := resolveDocument[futago.Repository](e, c.File, doc)
@@ -127,26 +131,28 @@ func (c *repositoryImportCmd) Run(e *env) error {
 
 // change changes the repository, and shows what that did.
 func change(e *env, request func(*client.Client, *httpapi.Imported) error) error {
-	return call(e, request, func(t *tabwriter.Writer, done httpapi.Imported) {
-		count := map[repository.Effect]int{}
-		for _, d := range done.Differences {
-			count[d.Effect]++
-			kind := "node"
-			if d.Scope {
-				kind = "scope"
-			}
-			row(t, d.Effect, kind, d.ID, short(strings.Join(fieldTexts(d.Fields), ", ")))
+	return call(e, request, showDifferences)
+}
+
+func showDifferences(t *tabwriter.Writer, done httpapi.Imported) {
+	count := map[repository.Effect]int{}
+	for _, d := range done.Differences {
+		count[d.Effect]++
+		kind := "node"
+		if d.Scope {
+			kind = "scope"
 		}
-		if err := t.Flush(); err != nil {
-			return // the end fails the same way
-		}
-		switch {
-		case len(done.Differences) == 0:
-			fmt.Fprintln(t, "Nothing differs.")
-		case done.DryRun:
-			fmt.Fprintf(t, "To be added %d, changed %d, removed %d. Nothing was changed.\n", count[repository.Added], count[repository.Changed], count[repository.Removed])
-		}
-	})
+		row(t, d.Effect, kind, d.ID, short(strings.Join(fieldTexts(d.Fields), ", ")))
+	}
+	if err := t.Flush(); err != nil {
+		return // the end fails the same way
+	}
+	switch {
+	case len(done.Differences) == 0:
+		fmt.Fprintln(t, "Nothing differs.")
+	case done.DryRun:
+		fmt.Fprintf(t, "To be added %d, changed %d, removed %d. Nothing was changed.\n", count[repository.Added], count[repository.Changed], count[repository.Removed])
+	}
 }
 
 // fieldTexts tells how fields differ.
@@ -211,7 +217,7 @@ func (*rulesApplyCmd) Help() string {
 
 // Run replaces the rules.
 func (c *rulesApplyCmd) Run(e *env) error {
-	doc, err := readFile(c.File)
+	doc, err := readDefinitions(e, c.File)
 	if err != nil {
 		return err
 	}

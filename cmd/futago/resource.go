@@ -124,7 +124,7 @@ type objectFile[T any] struct {
 }
 
 func readObjects[T any](e *env, path string) (f objectFile[T], err error) {
-	f.text, err = readFile(path)
+	f.text, err = readDefinitions(e, path)
 	if err != nil {
 		return f, err
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"net/url"
+	"reflect"
 	"strings"
 	"text/tabwriter"
 
@@ -57,7 +58,7 @@ func (c *scopeShowCmd) Run(e *env) error {
 
 type scopeSetCmd struct {
 	dryRunFlag
-	ID          string             `arg:"" help:"Id of the scope."`
+	ID          string             `arg:"" help:"Id of the scope, or a file from futago scope show or futago repository export."`
 	Name        *string            `help:"Display name."`
 	Description *string            `help:"Description."`
 	Parent      *string            `help:"Parent scope; \"\" for none."`
@@ -74,6 +75,10 @@ func (*scopeSetCmd) Help() string {
 
 // Run changes what was given, and adds a scope that is not there.
 func (c *scopeSetCmd) Run(e *env) error {
+	noFields := reflect.DeepEqual(*c, scopeSetCmd{dryRunFlag: c.dryRunFlag, ID: c.ID})
+	if noFields && namesFile(c.ID) {
+		return setFacilityFile(e, c.dryRunFlag, c.ID, scopesPath, func(s *futago.Scope) futago.FacilityID { return s.ID })
+	}
 	fields := mergepatch.Object{}
 	put(fields, "name", c.Name)
 	put(fields, "description", c.Description)
@@ -84,7 +89,7 @@ func (c *scopeSetCmd) Run(e *env) error {
 	putList(fields, mergepatch.DropNodes, c.Drop)
 	removeEmpty(fields, "parent", "via")
 	p := patch{path: scopesPath + "/" + url.PathEscape(c.ID), fields: fields, dryRun: c.DryRun, blank: mergepatch.Object{"id": c.ID}}
-	return change(e, func(cl *client.Client, out *httpapi.Imported) error { return p.send(e, cl, out) })
+	return changeFacility(e, c.dryRunFlag, p.path, func(cl *client.Client, out *httpapi.Imported) error { return p.send(e, cl, out) })
 }
 
 type scopeRemoveCmd struct {

@@ -8,14 +8,17 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/text/textfile"
+	"github.com/futago/futago/yamljson"
 )
 
 const settingsPath = "/api/v1/settings/intake"
 
 type settingsCmd struct {
 	Show settingsShowCmd  `cmd:"" default:"1" help:"Show the settings of trap intake."`
-	Set  settingsApplyCmd `cmd:"" aliases:"apply" help:"Replace the settings with a JSON document (a file, or - for standard input)."`
+	Set  settingsApplyCmd `cmd:"" aliases:"apply" help:"Replace the settings with a JSON or YAML document (a file, or - for standard input)."`
 }
 
 type settingsShowCmd struct{}
@@ -60,34 +63,48 @@ func describe(r *futago.DedupRule) string {
 
 type settingsApplyCmd struct {
 	dryRunFlag
-	File string `arg:"" help:"JSON as settings show -o json prints it. Masked secrets stay as they are."`
+	File string `arg:"" help:"JSON or YAML as settings show prints it with -o. Masked secrets stay as they are."`
 }
 
 // Run replaces the settings. The revision in the document guards against
 // overwriting a change made meanwhile.
 func (c *settingsApplyCmd) Run(e *env) error {
-	b, err := readFile(c.File)
+	doc, err := c.document(e)
 	if err != nil {
 		return err
-	}
-	text, err := textfile.Decode(b)
-	if err != nil {
-		return err
-	}
-	var doc json.RawMessage
-	if err := json.Unmarshal([]byte(text), &doc); err != nil {
-		return futago.Errorf(futago.CodeInvalid, "%s is not a valid JSON document", c.File).Wrap(err)
-	}
-	resolved, err := resolveDocument[futago.IntakeSettings](e, c.File, b)
-	if err != nil {
-		return err
-	}
-	if resolved != nil {
-		doc = resolved
 	}
 	return call(e, func(cl *client.Client, out *futago.IntakeSettings) error {
 		return cl.Do(e.ctx, http.MethodPut, settingsPath+c.request(e), newKey(), doc, out)
 	}, func(t *tabwriter.Writer, s futago.IntakeSettings) {
 		row(t, "Settings "+c.outcome("replaced")+"; revision", fmt.Sprint(s.Revision, e.did()))
 	})
+}
+
+// document returns the file as JSON, with its secret references resolved.
+func (c *settingsApplyCmd) document(e *env) (json.RawMessage, error) {
+	b, err := readDefinitions(e, c.File)
+	if err != nil {
+		return nil, err
+	}
+	text, err := textfile.Decode(b)
+	if err != nil {
+		return nil, err
+	}
+	var doc json.RawMessage
+	notJSON := json.Unmarshal([]byte(text), &doc)
+	if notJSON != nil && yamljson.FirstFields(private.Key{}, b) == nil {
+		return nil, futago.Errorf(futago.CodeInvalid, "%s is not a valid JSON document", c.File).Wrap(notJSON)
+	}
+	resolved, err := resolveDocument[futago.IntakeSettings](e, c.File, b)
+	if err != nil || resolved != nil {
+		return resolved, err
+	}
+	if notJSON == nil {
+		return doc, nil
+	}
+	settings, err := yamljson.ReadOne[futago.IntakeSettings](b)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", c.File, err)
+	}
+	return configdir.Encode(&settings)
 }
