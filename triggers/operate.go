@@ -61,7 +61,7 @@ func (x *Trigger) selectRun(s futago.TriggerState, op batch.PlanOperation, now t
 	}
 	switch {
 	case len(runs) == 0:
-		return none, futago.Errorf(futago.CodeNotFound, "trigger %s has no run to come at that time, within 400 days", x.Name).
+		return none, x.noRunAt(s, op.At, now).
 			WithAction("see futago trigger plan; for a run that has started, use futago session; %s", makeUpAdvice)
 	case len(runs) > 1 && !op.At.IsZero():
 		return none, invalid("trigger %s has several runs then", x.Name).WithAction("give the date and time from futago trigger plan")
@@ -71,6 +71,19 @@ func (x *Trigger) selectRun(s futago.TriggerState, op batch.PlanOperation, now t
 		return none, invalid("trigger %s already has a run at %s", x.Name, clock(x.local(op.To))).WithAction("choose another time, or cancel this run")
 	}
 	return c, nil
+}
+
+// noRunAt shows both times with their offsets, because the caller's zone may not be the trigger's.
+func (x *Trigger) noRunAt(s futago.TriggerState, at, now time.Time) *futago.Error {
+	const layout = "2006-01-02 15:04 -07:00"
+	if !at.IsZero() {
+		next, err := x.selectRun(s, batch.PlanOperation{}, now)
+		if err == nil {
+			return futago.Errorf(futago.CodeNotFound, "trigger %s has no run to come at %s, within 400 days; its next run is at %s",
+				x.Name, at.Format(layout), x.local(next.At).Format(layout))
+		}
+	}
+	return futago.Errorf(futago.CodeNotFound, "trigger %s has no run to come at that time, within 400 days", x.Name)
 }
 
 func checkOperation(c *batch.Change, op batch.PlanOperation, now time.Time) error {
