@@ -50,7 +50,7 @@ func setFacilityFile[T any](e *env, f dryRunFlag, file, collection string, idOf 
 	}
 	path := collection + "/" + url.PathEscape(string(idOf(&object)))
 	return changeFacility(e, f, path, func(cl *client.Client, out *httpapi.Imported) error {
-		return cl.Do(e.ctx, http.MethodPut, path+dryRunQuery(f.DryRun), newKey(), json.RawMessage(doc), out)
+		return cl.Do(e.ctx, http.MethodPut, path+dryRunQuery(f.DryRun), newKey(), doc, out)
 	})
 }
 

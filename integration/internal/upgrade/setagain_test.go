@@ -248,9 +248,9 @@ func (s *site) wantUnchanged(bin, command string) {
 // refuseMisspelt checks that ignoring read-only fields hides no mistake.
 func (s *site) refuseMisspelt(bin string, o storedSample) {
 	shown := s.run(bin, o.noun+" show "+o.name+" -o json --dir a")
-	s.write("misspelt.json", strings.Replace(shown, "{", `{"descripton":"d",`, 1))
+	s.write("misspelt.json", strings.Replace(shown, "{", `{"descrption":"d",`, 1))
 	_, err := s.try(bin, o.noun+" set misspelt.json --dir a")
-	if err == nil || !strings.Contains(err.Error(), "descripton") {
+	if err == nil || !strings.Contains(err.Error(), "descrption") {
 		s.t.Errorf("%s set does not name a misspelt field: %v", o.noun, err)
 	}
 }
