@@ -12,8 +12,14 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/futago/futago/atomicfile"
+	"github.com/futago/futago/integration/vm"
 	"github.com/futago/futago/internal/test/tier"
 )
+
+func TestMain(m *testing.M) {
+	vm.Main()
+	os.Exit(m.Run())
+}
 
 func must(t *testing.T, err error) {
 	t.Helper()
@@ -63,6 +69,20 @@ func TestHost(t *testing.T) {
 	wantNotified(t, Host(), func() error { return unix.Sethostname([]byte("renamed")) })
 	for _, address := range []string{"192.0.2.1/24", "2001:db8::1/64"} {
 		wantNotified(t, Host(), exec.CommandContext(t.Context(), "ip", "address", "add", address, "dev", "lo").Run)
+	}
+}
+
+// No namespace has a wall clock of its own, so this needs a virtual machine.
+func TestClock(t *testing.T) {
+	if !vm.Inside() {
+		vm.Run(t, vm.Options{Run: "^TestClock$", Limit: 2 * time.Minute})
+		return
+	}
+	for _, step := range []time.Duration{time.Hour, -2 * time.Hour} {
+		wantNotified(t, Host(), func() error {
+			to := unix.NsecToTimeval(time.Now().Add(step).UnixNano())
+			return unix.Settimeofday(&to)
+		})
 	}
 }
 
