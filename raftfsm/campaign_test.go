@@ -31,7 +31,7 @@ func TestCampaign_LeaderGone(t *testing.T) {
 		}
 		wait(t, "the standby to lead", b.node.Acting)
 		r.propose(b, user(2, "after"))
-		g, _ := told.of(b.node.Proof().Term)
+		_, g := told.next(t, term, b)
 		if g.Acting.Sub(g.Heard) > patient {
 			tier.Latef(t, "%+v: the election took longer than %s", g, patient)
 		}
@@ -118,8 +118,7 @@ func TestCampaign_LeaderAlive(t *testing.T) {
 			t.Fatal(err)
 		}
 		r.propose(l, user(2, "after"))
-		n := r.leader()
-		g, _ := told.of(n.node.Proof().Term)
+		n, g := told.next(t, term, l, b)
 		if !g.Transferred {
 			tier.Latef(t, "%s leads after an election timeout: %+v", n.id, g)
 		}

@@ -112,6 +112,21 @@ func (s *reigns) of(term uint64) (g raftfsm.Reign, l raftfsm.Loss) {
 	return g, l
 }
 
+// next waits until one of some members acts after a term, and has reported that. It acts a moment before it reports.
+func (s *reigns) next(t testing.TB, after uint64, among ...*member) (leader *member, g raftfsm.Reign) {
+	t.Helper()
+	wait(t, "report of the next leader", func() bool {
+		for _, leader = range among {
+			g, _ = s.of(leader.node.Proof().Term)
+			if g.Term > after && leader.node.Acting() {
+				return true
+			}
+		}
+		return false
+	})
+	return leader, g
+}
+
 // writers make one change after another, each through one of the members, over whatever
 // happens to the leader. begun returns how many there were so far, and stop in the end. Each
 // one must have been acknowledged.

@@ -24,7 +24,7 @@ func TestSwitch_UnderLoad(t *testing.T) {
 			}
 			wait(t, "the other manager to lead", func() bool { return r.other(l).node.Acting() && begun() > before+20 })
 			require(t, "the old leader's word that it gave up the lead", func() bool { _, lost := told.of(term); return lost.Why == raftfsm.LostHandedOver })
-			if g, _ := told.of(r.other(l).node.Proof().Term); g.From != l.id || !g.Transferred {
+			if _, g := told.next(t, term, r.other(l)); g.From != l.id || !g.Transferred {
 				t.Errorf("the new one: %+v", g)
 			}
 		}
