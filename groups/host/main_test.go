@@ -203,6 +203,8 @@ func (s *site) start(change func(*Options)) (h *Host, stop func()) {
 			if err := errors.Join(<-end, h.Close()); err != nil {
 				s.t.Error(err)
 			}
+			// A process that another test has forked keeps the lock until it has started its program.
+			s.require("the journal is unlocked", func() bool { return !locked(o.Dir, lockName) })
 		}
 	}
 	s.t.Cleanup(func() {

@@ -227,7 +227,7 @@ func TestHost_ReleaseIsNoFailure(t *testing.T) {
 }
 
 func TestHost_ReportsAHoldAtOnceAfterARestart(t *testing.T) {
-	// Not parallel: a process that another test forks would briefly keep the journal's lock.
+	t.Parallel()
 	s := newSite(t)
 	_, stop := s.start(nil)
 	held := run(1, files(0, s.script("disk")))
