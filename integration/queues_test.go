@@ -69,7 +69,8 @@ func (s *site) sendToBoth(ctx context.Context, c realclient.Client, text string)
 	if err != nil {
 		return err
 	}
-	return errors.Join(r.Log(ctx, text), r.Stop(ctx))
+	// It runs until the lab ends. Stopped in the middle of a delivery, rsyslog can send the message twice.
+	return r.Log(ctx, text)
 }
 
 // Real senders deliver their queues after pair_within has passed.

@@ -65,7 +65,8 @@ func TestAgentHost(t *testing.T) {
 	t.Parallel()
 	bin, s := guestBinary(t), newSite(t, shortDir(t))
 	s.futago("node", "set", "kvm", "--platform", "linux", "--address", "192.0.2.99") // that of another host
-	s.Enrol("kvm", nil) // a token for this node alone would keep it despite the address
+	// A token for this node alone would keep it despite the address.
+	s.Enrol("kvm", nil)
 	service, name := probedHost(t, bin, filepath.Join(s.Path("kvm"), qemu.Subdirectory), "kvm")
 	s.Start("kvm")
 	s.futago("probe", "load", "kvm", "process", name, "--name", "service", "--wait", "0s")
