@@ -23,13 +23,15 @@ type Gate struct {
 }
 
 // Drain lets no page of samples start for a while, and waits for those in flight or until ctx is done.
-func (g *Gate) Drain(ctx context.Context) {
+// It reports whether none is left.
+func (g *Gate) Drain(ctx context.Context) bool {
 	g.mu.Lock()
 	g.closedUntil = time.Now().Add(drainedFor)
 	g.mu.Unlock()
 	for ctx.Err() == nil && g.busy() {
 		task.Sleep(ctx, drainPoll)
 	}
+	return !g.busy()
 }
 
 func (g *Gate) busy() bool {

@@ -2,6 +2,7 @@ package history
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -111,11 +112,24 @@ func (r *Recorder) notify() {
 
 // Throttle waits until the queue is at most half full.
 func (r *Recorder) Throttle(ctx context.Context) error {
-	return r.await(ctx, func() bool { return r.added-r.handled <= maxQueued/2 && r.setBytes.Total() <= maxSetBytes()/2 })
+	halfEmpty := func() bool { return r.added-r.handled <= maxQueued/2 && r.setBytes.Total() <= maxSetBytes()/2 }
+	return ignoreStall(r.await(ctx, halfEmpty))
 }
 
-// Commit waits until the samples that are queued now are committed.
-func (r *Recorder) Commit(ctx context.Context) error {
+// Commit waits until the samples that are queued now are committed, or the recorder has stalled.
+func (r *Recorder) Commit(ctx context.Context) error { return ignoreStall(r.awaitQueued(ctx)) }
+
+// errStalled ends the wait for a recorder that has committed nothing for [maxStall].
+var errStalled = errors.New("the metric history has stalled")
+
+func ignoreStall(err error) error {
+	if errors.Is(err, errStalled) {
+		return nil
+	}
+	return err
+}
+
+func (r *Recorder) awaitQueued(ctx context.Context) error {
 	r.mu.Lock()
 	added, sets := r.added, r.setsAdded
 	r.mu.Unlock()
@@ -127,8 +141,11 @@ func (r *Recorder) await(ctx context.Context, done func() bool) error {
 		r.mu.Lock()
 		ok, progress, left := done(), r.progress, maxStall-time.Since(r.progressAt)
 		r.mu.Unlock()
-		if ok || left <= 0 {
+		if ok {
 			return nil
+		}
+		if left <= 0 {
+			return errStalled
 		}
 		r.notify()
 		select {

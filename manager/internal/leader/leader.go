@@ -184,7 +184,11 @@ func (t *Term) PrepareHandover(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, history.MaxCatchUp)
 	defer cancel()
 	var draining sync.WaitGroup
-	draining.Go(func() { t.forwarding.Drain(ctx) })
+	draining.Go(func() {
+		if !t.forwarding.Drain(ctx) {
+			t.host.Env.Log.Warn("a destination may get its newest samples twice: it had not replied before the leader stepped down")
+		}
+	})
 	t.Samples.Flush(ctx)
 	draining.Wait()
 }
