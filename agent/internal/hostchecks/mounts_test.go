@@ -98,9 +98,13 @@ func TestNetworkMounts(t *testing.T) {
 			r, _ := prober.check(ctx)
 			return r
 		})
-		for range 5 {
+		for i := range 5 {
+			began := time.Now()
 			monitoringtest.Expect(t, m, check.Run(t.Context(), m.TimeLimit()),
 				`^/hung warning  /hung hangs, because nas:/a does not answer\n/kerberos ok.*\n/stale warning .*\n/users/u ok[^\n]*$`)
+			if took := time.Since(began); (took > 0) != (i == 0) {
+				t.Errorf("check %d took %s; only the first must wait for the hung mount", i, took)
+			}
 			time.Sleep(time.Minute)
 		}
 		if hungProbes.Load() != 1 || automountProbes.Load() != 1 {

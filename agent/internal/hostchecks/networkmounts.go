@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -22,6 +23,8 @@ var networkTypes = []string{"nfs", "nfs4", "cifs", "smb3"}
 type mountProbe struct {
 	began time.Time
 	done  chan struct{}
+	// overdue is true once the probe has outlasted a check.
+	overdue atomic.Bool
 	// took and err are valid once done is closed.
 	took time.Duration
 	err  error
@@ -33,6 +36,18 @@ func (p *mountProbe) ended() bool {
 		return true
 	default:
 		return false
+	}
+}
+
+// await waits for the end of the probe, or of ctx. It does not wait again for an overdue probe, which would only delay the alert.
+func (p *mountProbe) await(ctx context.Context) {
+	if p.overdue.Load() {
+		return
+	}
+	select {
+	case <-p.done:
+	case <-ctx.Done():
+		p.overdue.Store(errors.Is(ctx.Err(), context.DeadlineExceeded))
 	}
 }
 
@@ -56,10 +71,7 @@ func (mp *mountProber) check(ctx context.Context) (r monitoring.Result, _ error)
 			r = append(r, monitoring.Item{Key: m.point, Inapplicable: true}.Saying(alertfact.TooManyMounts.New(maxNetworkMounts)))
 			continue
 		}
-		select {
-		case <-probes[i].done:
-		case <-ctx.Done():
-		}
+		probes[i].await(ctx)
 		r = append(r, judgeMount(m, probes[i]))
 	}
 	return r.OrNothingToCheck(), nil
