@@ -90,4 +90,6 @@ func (p *bootedPair) restartManagersWithoutStandby() {
 	time.Sleep(8 * time.Second)
 	p.onBoth("systemctl start futago")
 	p.await("a", isFull)
+	// This node is patched next. A leader that had not yet seen its agent would wait 70 s for it.
+	p.await("a", "futago agents | grep -E '^db[12] +db[12] '")
 }
