@@ -225,6 +225,8 @@ func (s *site) start(change func(*Options)) (h *Host, stop func()) {
 func (s *site) spawn() *exec.Cmd {
 	s.t.Helper()
 	cmd := child("host", s.dir)
+	// In the test's process group, a frozen host would get SIGCONT when the shell of a background run exits.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := cmd.Start(); err != nil {
 		s.t.Fatal(err)
 	}
