@@ -102,7 +102,8 @@ func TestNetworkMounts(t *testing.T) {
 			began := time.Now()
 			monitoringtest.Expect(t, m, check.Run(t.Context(), m.TimeLimit()),
 				`^/hung warning  /hung hangs, because nas:/a does not answer\n/kerberos ok.*\n/stale warning .*\n/users/u ok[^\n]*$`)
-			if took := time.Since(began); (took > 0) != (i == 0) {
+			took := time.Since(began)
+			if (took > 0) != (i == 0) {
 				t.Errorf("check %d took %s; only the first must wait for the hung mount", i, took)
 			}
 			time.Sleep(time.Minute)

@@ -16,7 +16,8 @@ func TestNestedWorkArrivesWithItsParent(t *testing.T) {
 	for after, want := range map[time.Duration]bool{-time.Minute: true, 2 * time.Hour: false} {
 		parent := &futago.JobWork{ID: "outer", Arrived: snapshot.Add(after)}
 		w := work.Identify(nested, nil, parent)
-		if got := revert.MayHaveRun(w, nested.Trigger); got != want {
+		got := revert.MayHaveRun(w, nested.Trigger)
+		if got != want {
 			t.Errorf("the file arrived %s after the snapshot: may have run: %t, want %t", after, got, want)
 		}
 	}

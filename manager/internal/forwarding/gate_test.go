@@ -14,7 +14,8 @@ func TestDrainReportsAPageInFlight(t *testing.T) {
 		time.AfterFunc(3*time.Second, g.leave)
 		for _, want := range []bool{false, true} {
 			ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-			if drained := g.Drain(ctx); drained != want {
+			drained := g.Drain(ctx)
+			if drained != want {
 				t.Errorf("drained: %t, want %t", drained, want)
 			}
 			cancel()

@@ -32,7 +32,8 @@ func TestFlushWarnsOfUncommittedSamples(t *testing.T) {
 				}
 				time.Sleep(c.age)
 				r.Flush(t.Context())
-				if warned := strings.Contains(log.String(), "may be lost"); warned != c.queued {
+				warned := strings.Contains(log.String(), "may be lost")
+				if warned != c.queued {
 					t.Errorf("a sample is queued: %t; the log has %q", c.queued, &log)
 				}
 			})
