@@ -126,8 +126,8 @@ test-features: deps build ## lab: the part of test-lab that CI runs: at least on
 compat: ## check: compare the Go API, REST API and command line with each release
 	$(COMPILE) integration/compat.sh
 
-# The release that bench-site and bench-reads compare with: 0.6.0.
-BASELINE ?= build/release/9c1f68a8/bin/futago
+# The release that bench-site and bench-reads compare with: 0.7.0.
+BASELINE ?= build/release/22baa2c2/bin/futago
 
 build/release/%/bin/futago:
 	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && git archive $* | tar -x -C "$$source" && \

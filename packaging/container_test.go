@@ -72,7 +72,7 @@ const upgradedContainer = `
 	old --rm $image init --single --name plant1 --cluster 127.0.0.1:7701 --address "$ADDRESS:7700"
 	old -d --name m $image controller
 	inside() { podman exec -i m futago "$@"; }
-	await says 'cluster version 6' inside status -v
+	await says 'cluster version 7' inside status -v
 	await inside monitor add web-site self --url "https://$ADDRESS:7700/healthz" --set insecure=true
 	inside user add admin --role admin <<<'a long password'
 	inside channel set - <<<'{name: chat, webhook: {url: "http://127.0.0.1:9/s3cret"}}'
@@ -85,7 +85,7 @@ const upgradedContainer = `
 
 	run -d --name m -v old:/data $image
 	await podman healthcheck run m
-	await says 'cluster version ([7-9]|[1-9][0-9])' inside status -v
+	await says 'cluster version ([89]|[1-9][0-9])' inside status -v
 	whoami 'a long password'
 	stored | diff before -
 	says 'before the upgrade' inside events
@@ -95,14 +95,14 @@ const upgradedContainer = `
 	run --rm -v old:/data $image verify
 `
 
-// lastRelease returns the program of release 0.6.0. FUTAGO_RELEASE_BIN replaces the build.
+// lastRelease returns the program of release 0.7.0. FUTAGO_RELEASE_BIN replaces the build.
 func lastRelease(t *testing.T) string {
 	t.Helper()
 	program := filepath.Join(t.TempDir(), "futago")
 	shell(t, `[ -z "${FUTAGO_RELEASE_BIN:-}" ] || exec install "$FUTAGO_RELEASE_BIN" "$OUT"
 		# The upgrade test builds from this path, so Go's build cache applies.
-		source=${XDG_CACHE_HOME:-$HOME/.cache}/futago-9c1f68a8
-		[ -d "$source" ] || { source=$OUT.source && mkdir "$source" && git archive 9c1f68a8 | tar -x -C "$source"; }
+		source=${XDG_CACHE_HOME:-$HOME/.cache}/futago-22baa2c2
+		[ -d "$source" ] || { source=$OUT.source && mkdir "$source" && git archive 22baa2c2 | tar -x -C "$source"; }
 		CGO_ENABLED=0 go build -C "$source" -buildvcs=false -pgo=off -o "$OUT" ./cmd/futago`, "OUT="+program)
 	return program
 }

@@ -24,19 +24,20 @@ type Release struct {
 
 // The releases.
 var (
-	First  = Release{"5137cdf", "0.1.0", clusterversion.V1}
-	Second = Release{"49042ad", "0.1.0", clusterversion.V2}
-	Third  = Release{"f5aa50a2", "0.3.0", clusterversion.V3}
-	Fourth = Release{"9a576699", "0.4.0", clusterversion.V4}
-	Fifth  = Release{"be66d99d", "0.5.0", clusterversion.V5}
-	Sixth  = Release{"9c1f68a8", "0.6.0", clusterversion.V6}
+	First   = Release{"5137cdf", "0.1.0", clusterversion.V1}
+	Second  = Release{"49042ad", "0.1.0", clusterversion.V2}
+	Third   = Release{"f5aa50a2", "0.3.0", clusterversion.V3}
+	Fourth  = Release{"9a576699", "0.4.0", clusterversion.V4}
+	Fifth   = Release{"be66d99d", "0.5.0", clusterversion.V5}
+	Sixth   = Release{"9c1f68a8", "0.6.0", clusterversion.V6}
+	Seventh = Release{"22baa2c2", "0.7.0", clusterversion.V7}
 
-	Latest = Sixth
+	Latest = Seventh
 )
 
 // Each runs a subtest for each release, oldest first.
 func Each(t *testing.T, test func(*testing.T, Release)) {
-	for _, r := range []Release{First, Second, Third, Fourth, Fifth, Sixth} {
+	for _, r := range []Release{First, Second, Third, Fourth, Fifth, Sixth, Seventh} {
 		t.Run(r.Commit, func(t *testing.T) { test(t, r) })
 	}
 }

@@ -25,10 +25,12 @@ const (
 	V5 Version = 5
 	// V6 is release 0.6.0, commit 9c1f68a8.
 	V6 Version = 6
-	// V7 is release 0.7.0.
+	// V7 is release 0.7.0, commit 22baa2c2.
 	V7 Version = 7
+	// V8 is release 0.8.0.
+	V8 Version = 8
 	// Supported is the highest version that this build can apply.
-	Supported = V7
+	Supported = V8
 )
 
 // StateName is the database's state row that holds the version.

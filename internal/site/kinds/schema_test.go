@@ -22,8 +22,8 @@ import (
 
 // The last release: its cluster version, and the fields and enumerated values of its kinds.
 const (
-	released       = clusterversion.V6
-	releasedSchema = "testdata/schema-6.txt"
+	released       = clusterversion.V7
+	releasedSchema = "testdata/schema-7.txt"
 )
 
 var release = flag.Bool("release", false, "write the schema of this build as the released one")
@@ -146,11 +146,11 @@ func (c colour) MinVersion() clusterversion.Version {
 type sample struct {
 	Name     string `json:"name"`
 	Colour   colour `json:"colour,omitempty" enum:"red,green,blue"`
-	Gated    int    `json:"gated,omitzero" since:"7"`
-	Always   int    `json:"always" since:"7"`
-	Stale    int    `json:"stale,omitzero" since:"6"`
+	Gated    int    `json:"gated,omitzero" since:"8"`
+	Always   int    `json:"always" since:"8"`
+	Stale    int    `json:"stale,omitzero" since:"7"`
 	Untagged []struct {
-		Inner int `json:"inner,omitzero" since:"7"`
+		Inner int `json:"inner,omitzero" since:"8"`
 	} `json:"untagged,omitzero"`
 }
 
@@ -170,7 +170,7 @@ func TestSchema_FindsFaults(t *testing.T) {
 func TestBatchNeedsItsObjectsVersion(t *testing.T) {
 	c := resource.Catalog{Kinds: []resource.Kind{samples}, Reader: &recordtest.Memory{}}
 	for doc, want := range map[string]clusterversion.Version{
-		`{"name":"a"}`: 6, `{"name":"a","gated":1}`: 7, `{"name":"a","colour":"green"}`: 7, `{"name":"a","untagged":[{},{"inner":1}]}`: 7,
+		`{"name":"a"}`: 7, `{"name":"a","gated":1}`: 8, `{"name":"a","colour":"green"}`: 8, `{"name":"a","untagged":[{},{"inner":1}]}`: 8,
 	} {
 		b, _, err := c.Plan(t.Context(), samples, resource.Change{Set: []json.RawMessage{[]byte(doc)}})
 		if got := clusterversion.Needed(b); err != nil || got != want {
@@ -178,7 +178,7 @@ func TestBatchNeedsItsObjectsVersion(t *testing.T) {
 		}
 	}
 	var b record.Batch
-	if err := samples.Records().Put(&b, "a", sample{Gated: 1}); err != nil || clusterversion.Needed(b) != 7 {
+	if err := samples.Records().Put(&b, "a", sample{Gated: 1}); err != nil || clusterversion.Needed(b) != 8 {
 		t.Errorf("a task's document needs %d: %v", clusterversion.Needed(b), err)
 	}
 }
