@@ -14,7 +14,7 @@ LDFLAGS := -s -w -X github.com/futago/futago/version.Build=$(VERSION)
 .PHONY: help build agent install uninstall image image-test demo lab test test-lab compat check fmt vet lint arch race short bench bench-agents bench-failover bench-groups bench-probes bench-rules profile deps fuzz clean main-test jobs-test soak
 
 # A target's comment begins with its section. An unknown section is an error.
-HELP_SECTIONS := 'start:Start here' 'build:Build and package' 'try:Try it in virtual machines' 'check:Check a change' \
+HELP_SECTIONS := 'start:Start here' 'build:Build and package' 'try:Try one system' 'check:Check a change' \
 	'lab:Test with real servers' 'faults:Test under faults' 'bench:Benchmarks' 'upkeep:Maintenance'
 
 help: ## upkeep: this list
@@ -94,8 +94,20 @@ demo: build ## start: two managers, a witness and sample traps on loopback
 lab: ## try: two managers and a witness in three virtual machines; vagrant up alone starts two
 	FUTAGO_LAB_WITNESS=vm vagrant up
 
+.PHONY: demo-lb demo-winrm deps-vm
+demo-lb: deps-vm build ## try: the IPVS load balancer in a virtual machine: a real server dies and returns, and the director fails over
+	@FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(COMPILE) $(GO) test ./integration/internal/lbtest -vet=off -count=1 -v -timeout 15m -run TestDemo -cluster
+
+# Without a package argument, go test prints the narration at once, and needs no -v.
+demo-winrm: ## try: a command over WinRM on a simulated Windows host; needs only Go and no root
+	@echo 'Compiling Futago with the simulated Windows host of its tests.'
+	@$(COMPILE) $(GO) test -C cmd/futago -vet=off -count=1 -run '^TestScripts$$/^winrmdemo$$' -narrate
+
 deps: ## upkeep: the Debian packages that the lab tier uses
 	@integration/deps.sh
+
+deps-vm:
+	@integration/deps.sh vm
 
 test: ## start: the quick tier, which needs only Go and no root: PKGS="./manager ./store"
 	integration/test.sh quick $(PKGS)
@@ -306,8 +318,9 @@ GUESTLAB := FUTAGO_BIN=$(CURDIR)/$(BIN)/futago $(GO) test ./integration/internal
 guest: ## build: bin/futago-guest, which runs the probes inside a virtual machine
 	$(BUILD) -o $(BIN)/futago-guest ./cmd/futago-guest
 
-demo-guest: deps build ## try: two virtual machines fail over when a probe sees their web server die, as root
-	$(GUESTLAB) -run TestEvaluation
+demo-guest: deps-vm build ## try: two virtual machines fail over when a probe sees their web server die, as root
+	@[ "$$(id -u)" -eq 0 ] || { echo 'make demo-guest needs root, because it creates network namespaces' >&2; exit 1; }
+	@$(GUESTLAB) -vet=off -run TestEvaluation
 
 bench-guest: deps ## bench: detection time, overhead and throughput of guest probes, as root
 	$(GUESTLAB) -run '^$$' -bench . -benchtime 1x

@@ -3,7 +3,10 @@
 # rsyslog, Samba, nfs-ganesha, monit and others, and what the lab is made of. Unpacks Debian's
 # kernel for virtual machines, and what serves NFS there. Does nothing when everything is there; needs root only
 # to install.
+#
+# With the argument vm, it provides only what make demo-lb and make demo-guest need.
 set -euo pipefail
+subset=${1:-all}
 declare -A need=(
 	[ip]=iproute2 [nft]=nftables [snmptrap]=snmp [snmptrapd]=snmptrapd [rsyslogd]=rsyslog [logger]=bsdutils [curl]=curl
 	[mkfs.ext4]=e2fsprogs [mkfs.btrfs]=btrfs-progs [smbd]=samba [qemu-system-x86_64]=qemu-system-x86
@@ -37,6 +40,9 @@ compgen -G '/usr/share/rubygems-integration/all/gems/vagrant-libvirt-*' >/dev/nu
 # So is what nfs-ganesha exports.
 compgen -G '/usr/lib/*/ganesha/libfsalmem.so' >/dev/null || missing+=(nfs-ganesha-mem)
 compgen -G '/usr/lib/*/ganesha/libfsalvfs.so' >/dev/null || missing+=(nfs-ganesha-vfs)
+if [ "$subset" = vm ]; then
+	mapfile -t missing < <(printf '%s\n' "${missing[@]}" | grep -xE 'iproute2|nftables|ipvsadm|qemu-system-x86')
+fi
 sudo=
 [ "$(id -u)" -eq 0 ] || sudo=sudo
 if [ ${#missing[@]} -gt 0 ]; then
@@ -61,6 +67,10 @@ unpack_kernel() {
 }
 if ! compgen -G "$kernel/boot/vmlinuz-*" >/dev/null; then
 	unpack_kernel || echo "$0: no kernel for virtual machines; their tests will say so" >&2
+fi
+if [ "$subset" = vm ]; then
+	compgen -G "$kernel/boot/vmlinuz-*" >/dev/null # a demo fails without the kernel
+	exit
 fi
 
 # The tests of guest probes build modules for exactly that kernel.

@@ -70,6 +70,8 @@ func TestScripts(t *testing.T) {
 			"await":    cmdAwait,
 			"agent":    cmdAgent,
 			"windows":  cmdWindows,
+			"say":      cmdSay,
+			"show":     cmdShow,
 
 			"passwords": cmdPasswords,
 

@@ -6,6 +6,7 @@ import (
 	"debug/elf"
 	"errors"
 	"fmt"
+	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -46,6 +47,9 @@ type Options struct {
 	// Resets tells that the tests have the machine reset itself. Whatever else ends it, also the
 	// end of the tests, is a failure.
 	Resets bool
+	// Console receives the machine's output as it is written. Without it, a verbose test logs
+	// that output when the machine has stopped.
+	Console io.Writer
 }
 
 // emulatedCPU omits features that are slow to emulate, such as AVX and fast string moves.
@@ -93,16 +97,20 @@ func Run(t *testing.T, o Options) {
 	line = append(line, tier.GuestEnv()...)
 	line = append(line, "--", "-test.v", "-test.run="+o.Run)
 	processors := strconv.Itoa(cmp.Or(o.Processors, 1))
-	out, err := exec.CommandContext(ctx, qemu, "-accel", "tcg,thread=multi", "-cpu", emulatedCPU, "-smp", processors, "-m", "2048",
+	machine := exec.CommandContext(ctx, qemu, "-accel", "tcg,thread=multi", "-cpu", emulatedCPU, "-smp", processors, "-m", "2048",
 		"-display", "none", "-monitor", "none", "-serial", "stdio", "-no-reboot",
-		"-kernel", k.image, "-initrd", initrd, "-append", strings.Join(line, " ")).CombinedOutput()
-	said, want := string(out), marker+"<nil>"
+		"-kernel", k.image, "-initrd", initrd, "-append", strings.Join(line, " "))
+	var out strings.Builder
+	console := io.MultiWriter(&out, cmp.Or(o.Console, io.Discard))
+	machine.Stdout, machine.Stderr = console, console
+	err = machine.Run()
+	said, want := out.String(), marker+"<nil>"
 	if o.Resets {
 		want = resetting
 	}
 	if err != nil || !strings.Contains(said, want) || o.Resets && strings.Contains(said, marker) {
 		t.Errorf("no %q: %v\n%s", want, errors.Join(err, ctx.Err()), said)
-	} else if testing.Verbose() {
+	} else if testing.Verbose() && o.Console == nil {
 		t.Log(said)
 	}
 }

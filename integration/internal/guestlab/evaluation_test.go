@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/netip"
 	"path/filepath"
+	"regexp"
 	"testing"
 	"time"
 
@@ -39,7 +40,10 @@ func get(c *http.Client, url string) (string, error) {
 // Two guests, one on each manager's host, serve HTTP as one cluster. make demo-guest runs this.
 func TestEvaluation(t *testing.T) {
 	say := func(format string, args ...any) { fmt.Fprintf(t.Output(), format+"\n", args...) }
-	say("Starting two managers, and on each host a virtual machine with a web server.")
+	say("A hypervisor sees that a virtual machine runs, but not that the web server inside it has died.")
+	say("Futago loads probes into the kernel of that machine, the guest, and they report a fault as it happens.")
+	say("\n1. Starting two Futago managers, a and b. The host of each runs a guest with a web server: web-a and web-b.")
+	say("The guests are emulated, so they take a while to boot.")
 	image, dir := buildImage(t), shortDir(t)
 	s := newSite(t, dir)
 	guests := map[string]*machine{}
@@ -54,7 +58,9 @@ func TestEvaluation(t *testing.T) {
 	healthy := func() string {
 		return s.shows(`^GUEST.*\n(web-. +running .*\+console .* loaded *(httpd)?\n){4}$`, "probe", "list")
 	}
-	say("$ futago probe list\n%s", healthy())
+	probes := healthy()
+	say("Each guest now has two probes: httpd reports the exit of the web server, and memory reports a lack of memory.")
+	say("\n$ futago probe list\n%s", probes)
 
 	address := func(last byte) netip.Addr {
 		a := s.Lab.Addr("a").As4()
@@ -62,6 +68,9 @@ func TestEvaluation(t *testing.T) {
 		return netip.AddrFrom4(a)
 	}
 	probed, alive := address(240), address(241)
+	say("2. Creating two failover groups to compare. Each has one address, which moves to the other host when its monitor fails.")
+	say("The group \"probed\" (%s) uses the probes.", probed)
+	say("The group \"alive\" (%s) only checks that the hypervisor still runs the guest.", alive)
 	s.set("group", fmt.Sprintf(groupsYAML, netip.PrefixFrom(probed, 24), netip.PrefixFrom(alive, 24)))
 	client := &http.Client{Timeout: 500 * time.Millisecond, Transport: &http.Transport{DialContext: s.Lab.Host("d1").DialContext, DisableKeepAlives: true}}
 	served := func(at netip.Addr, by string) {
@@ -76,36 +85,40 @@ func TestEvaluation(t *testing.T) {
 	}
 	served(probed, "web-a")
 	served(alive, "web-a")
-	say("A client reaches web-a at %s (failover by probe) and at %s (failover by a guest-alive check).", probed, alive)
+	say("A client requests a page at both addresses, and web-a answers at both.")
 
-	for _, fault := range []struct{ title, guest, command, survivor, reason string }{
+	for i, fault := range []struct{ title, guest, command, survivor, reason string }{
 		{"Killing the web server", "web-a", "kill httpd", "web-b", `guest web-a: process httpd \(pid \d+\) was killed by signal 9`},
-		{"Leaking memory until the OOM killer strikes", "web-b", "get /leak", "web-a", `guest web-b: (Out of memory: Killed process|process httpd \(pid \d+\) was killed)`},
+		{"Leaking memory until the kernel kills the web server", "web-b", "get /leak", "web-a", `guest web-b: (Out of memory: Killed process|process httpd \(pid \d+\) was killed)`},
 		{"Causing a kernel panic", "web-a", "write /proc/sysrq-trigger c", "web-b", `guest web-a: Kernel panic`},
 	} {
-		say("\n%s in %s.", fault.title, fault.guest)
+		say("\n%d. %s in %s.", 3+i, fault.title, fault.guest)
 		m := guests[fault.guest]
 		m.do("pid httpd")
 		s.shows(`monitor web +ok`, "group", "show", "probed")
 		start := time.Now()
 		m.send(fault.command)
 		served(probed, fault.survivor)
-		say("%s serves the client after %s.", fault.survivor, time.Since(start).Round(time.Millisecond))
-		s.shows(fault.reason, "group", "why", "probed")
+		say("The group \"probed\" has moved its address: %s answers the client after %s.", fault.survivor, time.Since(start).Round(time.Millisecond))
+		why := s.shows(fault.reason, "group", "why", "probed")
+		say("Futago gives the reason: %s", regexp.MustCompile(fault.reason+".*").FindString(why))
 		if fault.guest == "web-a" {
 			if got, err := get(client, "http://"+alive.String()); err == nil {
 				t.Errorf("%s answers in group alive", got)
 			}
 			s.shows(`alive +running +a\b`, "group", "list")
-			say("The guest-alive check has seen nothing: its address still leads to web-a, and its client gets no answer.")
+			say("The group \"alive\" has noticed nothing: its address still leads to web-a, and the client gets no answer there.")
 		}
 		if fault.command != "write /proc/sysrq-trigger c" {
 			m.reply()
 			m.do("start httpd")
 			healthy()
 			s.futago("group", "clear", "probed")
+			say("The web server in %s has been started again, so that guest can take over next time.", fault.guest)
 		}
 	}
+	say("\n6. Futago has stored each report as an event of its guest. Rules can raise alerts from these events.")
 	say("\n$ futago probe events web-a\n%s", s.shows("Kernel panic", "probe", "events", "web-a"))
 	say("$ futago probe events web-b\n%s", s.shows("Out of memory", "probe", "events", "web-b"))
+	say("The probes caught all three faults. The demo now removes its guests and managers. To probe your own guests, see docs/guests.md.")
 }

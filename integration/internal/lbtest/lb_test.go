@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	whole = flag.Bool("cluster", false, "run TestLoadBalancer")
+	whole = flag.Bool("cluster", false, "run the tests that need a whole cluster")
 	pair  = flag.String("pair", "", "name of a pair whose nodes are the directors")
 )
 
@@ -231,9 +231,7 @@ func (s *site) failsOver() {
 	s.must(err)
 	s.table(s.first, "-r 10.78.0.13:8080 -m -w 0")
 	for _, c := range held {
-		s.shows("the replicated connections", func() string {
-			return strings.Join(strings.Fields(s.run(s.second, "ipvsadm", "-Lnc")), " ")
-		}, "ESTABLISHED "+c.LocalAddr().String())
+		s.awaitReplication(c)
 	}
 	s.must(s.Lab.Host(s.first).PowerOff())
 	s.table(s.second, "-a -t 10.77.0.100:80 -r 10.77.0.13:80 -g -w 1", "-a -t 10.77.0.100:81 -r 10.78.0.13:8080 -m -w 0")

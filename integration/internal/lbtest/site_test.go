@@ -69,18 +69,24 @@ func outside(t *testing.T, env []string, programs ...string) bool {
 	if vm.Inside() {
 		return false
 	}
+	vm.Run(t, machine(t, env, programs...))
+	return true
+}
+
+// machine describes a virtual machine that runs the test t.
+func machine(t *testing.T, env []string, programs ...string) vm.Options {
+	t.Helper()
 	modules := []string{"ipip", "ip6_tunnel", "nft_meta_bridge"}
 	for _, s := range futago.VirtualSchedulers {
 		modules = append(modules, "ip_vs_"+string(s))
 	}
-	vm.Run(t, vm.Options{
+	return vm.Options{
 		Processors: 2,
 
 		Run: "^" + t.Name() + "$", Env: append(env, "FUTAGO_BIN=/futago", "FUTAGO_AGENT_BIN=/agent"), Modules: modules,
 		Files:    map[string]string{"/futago": rig.Binary(t), "/agent": rig.AgentBinary(t)},
 		Programs: append(programs, "sh", "sleep", "unshare", "mount", "ip", "ipvsadm"),
-	})
-	return true
+	}
 }
 
 // site has the directors a (10.77.0.10) and b (.11), the real servers r1 (.13) and r2 (.14) in
@@ -337,11 +343,13 @@ func (s *site) once(host, network, address string) string {
 }
 
 // reaches checks which servers answer four new connections, such as "map[r1:2 r2:2]".
-func (s *site) reaches(host, network, address, want string) {
+// It returns their names in the order of the answers.
+func (s *site) reaches(host, network, address, want string) (names []string) {
 	s.t.Helper()
 	got := map[string]int{}
 	for range 4 {
 		name := s.once(host, network, address)
+		names = append(names, name)
 		got[name]++
 		if len(name) > 2 {
 			break
@@ -350,6 +358,7 @@ func (s *site) reaches(host, network, address, want string) {
 	if fmt.Sprint(got) != want {
 		s.t.Errorf("%s %s reaches %v, want %s", network, address, got, want)
 	}
+	return names
 }
 
 // hold returns an established connection to one server.
@@ -365,4 +374,12 @@ func (s *site) hold(host, address, server string) *connection {
 	}
 	s.t.Fatalf("%s does not lead to %s", address, server)
 	return nil
+}
+
+// awaitReplication waits until the second director knows an established connection.
+func (s *site) awaitReplication(c *connection) {
+	s.t.Helper()
+	s.shows("the replicated connections", func() string {
+		return strings.Join(strings.Fields(s.run(s.second, "ipvsadm", "-Lnc")), " ")
+	}, "ESTABLISHED "+c.LocalAddr().String())
 }
