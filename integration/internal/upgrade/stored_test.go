@@ -128,6 +128,10 @@ func TestStoreCluster(t *testing.T) {
 	s.leaveFilesWaiting(bin)
 	s.editTemplates(bin)
 	s.openAlerts(bin, receiver.URL)
+	s.exemptNode(bin)
+	s.shareScope(bin)
+	s.losePort(bin)
+	s.findVariable(bin)
 	s.holdSession(bin)
 	s.recordMirror(bin)
 	s.definePair(bin)
@@ -151,7 +155,7 @@ func TestStoreCluster(t *testing.T) {
 		s.until(want, bin, "alerts --dir a")
 	}
 	s.eventually(func() error {
-		if s.number("b", `SELECT count(*) FROM docs WHERE class = 'alert' AND (instr(doc, '"job-') OR instr(doc, '"group-') OR instr(doc, '"app1"') OR instr(doc, '"slot"')) AND NOT instr(doc, '"notified"')`) > 0 {
+		if s.number("b", `SELECT count(*) FROM docs WHERE class = 'alert' AND (instr(doc, '"job-') OR instr(doc, '"group-') OR instr(doc, '"app1"') OR instr(doc, '"slot"') OR instr(doc, '"sw1"')) AND NOT instr(doc, '"notified"')`) > 0 {
 			return errors.New("an alert is not notified yet")
 		}
 		return nil

@@ -389,7 +389,7 @@ func TestRandomEditsOfTemplates(t *testing.T) {
 
 // The same holds in the cluster of an earlier release, whose upgrade changes no check.
 func TestRandomEditsOfTemplatesAfterAnUpgrade(t *testing.T) {
-	for seed, stored := range []replicatest.Stored{replicatest.StoredV3, replicatest.StoredV4, replicatest.StoredV5, replicatest.StoredV6} {
+	for seed, stored := range []replicatest.Stored{replicatest.StoredV3, replicatest.StoredV4, replicatest.StoredV5, replicatest.StoredV6, replicatest.StoredV7} {
 		t.Run(string(stored), func(t *testing.T) {
 			o := &owners{Solo: replicatest.NewSoloFrom(t, stored)}
 			before := o.running()

@@ -27,6 +27,8 @@ type Device struct {
 	Neighbours []string
 	// FanFailed, if set, reports whether a switch's second fan has stopped.
 	FanFailed func() bool
+	// LinkLost, if set, reports whether a port has lost its link. Ports are numbered from 1.
+	LinkLost func(port int) bool
 }
 
 const (
@@ -98,13 +100,23 @@ func (d Device) addHost(t *table, ports int) {
 		t.number(column(3), 6)
 		add(t, column(5), gosnmp.Gauge32, func() uint32 { return 1e8 })
 		t.number(column(7), 1)
-		t.number(column(8), 1+port/7)
+		add(t, column(8), gosnmp.Integer, func() int { return d.operStatus(port) })
 		for n, rate := range map[int]float64{10: 1e5, 16: 4e4, 14: 0, 20: 0} { // octets and errors, in and out
 			add(t, column(n), gosnmp.Counter32, func() uint32 {
 				return uint32(math.Mod(rate*float64(port)*(uptime()+50*math.Sin(uptime()/100)), 1<<32))
 			})
 		}
 	}
+}
+
+// operStatus returns a port's ifOperStatus.
+func (d Device) operStatus(port int) int {
+	const up, down, lastUsed = 1, 2, 6
+	isLost := d.LinkLost != nil && d.LinkLost(port)
+	if isLost || port > lastUsed {
+		return down
+	}
+	return up
 }
 
 func (d Device) addStorage(t *table, index, kind, name string) {

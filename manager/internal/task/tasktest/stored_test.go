@@ -20,7 +20,7 @@ import (
 // content lists the open alerts of jobs, groups, checks and rules, the sessions and the groups' states.
 func content(s *tasktest.Sim) (lines []string) {
 	for _, a := range s.Alerts(alert.Query{}) {
-		if a.Unit != "" || a.Key == "broken" || a.Key == "sick" || isOfCheckOrRule(a.Subject) {
+		if a.Unit != "" || a.Key == "broken" || a.Key == "sick" || isOfCheckOrRule(a.Subject) || isOfPort(a.Subject) {
 			lines = append(lines, fmt.Sprint("alert ", a.ID, a.Title(), a.Priority, a.Since, len(a.Notified)))
 		}
 	}
@@ -42,6 +42,7 @@ func TestSimStoredClusterUpgradesWhole(t *testing.T) {
 	t.Run("0.4.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV4, clusterversion.V4) })
 	t.Run("0.5.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV5, clusterversion.V5) })
 	t.Run("0.6.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV6, clusterversion.V6) })
+	t.Run("0.7.0", func(t *testing.T) { upgradeWhole(t, replicatest.StoredV7, clusterversion.V7) })
 }
 
 func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversion.Version) {
@@ -74,10 +75,16 @@ func upgradeWhole(t *testing.T, stored replicatest.Stored, version clusterversio
 			wantEditedTemplates(s)
 			wantPairAndHeldSession(s)
 		}
+		if version >= clusterversion.V7 {
+			wantExemptedNode(s)
+			wantSharedScope(s)
+			wantAlertsOfPort(s)
+			wantFoundVariable(s)
+		}
 		for _, m := range ops.Accepted() {
 			n := m.Alerts[0]
 			groupRecovered := n.Priority.Closes() && strings.HasPrefix(n.Name, "group-")
-			if n.Unit != "" || groupRecovered || isOfCheckOrRule(n.Subject) {
+			if n.Unit != "" || groupRecovered || isOfCheckOrRule(n.Subject) || isOfPort(n.Subject) {
 				s.Errorf("the upgrade has sent %+v", m)
 			}
 		}

@@ -92,8 +92,11 @@ func wantHoldAndMirror(s *tasktest.Sim) {
 	}
 }
 
-// answerAsStored gives the checks of app1 the results that they had when the cluster was stored.
+// answerAsStored gives the checks of app1 and sw1 the results that they had when the cluster was stored.
 func answerAsStored(_ context.Context, c *monitoring.Check, _ *futago.Node) monitoring.Result {
+	if c.SNMP != nil {
+		return storedPorts()
+	}
 	if c.TCP != nil {
 		return monitoring.Failure(errors.New("connection refused"))
 	}
@@ -129,19 +132,26 @@ func wantEditedTemplates(s *tasktest.Sim) {
 	if cpu.Interval() != 5*time.Minute || len(disk.Overrides) != 1 || !network.Disabled {
 		s.Errorf("the edits are lost: %+v, %+v, %+v", cpu, disk, network)
 	}
+	ports := checkedPorts(s)
+	if !slices.Equal(ports["h1"], []uint16{22}) || !slices.Equal(ports["h2"], []uint16{2222}) {
+		s.Errorf("the checked ports are %v, want 22 on h1 and 2222 on h2", ports)
+	}
+}
+
+// checkedPorts returns the ports of the TCP monitors that cover each node and do not exempt it.
+func checkedPorts(s *tasktest.Sim) map[futago.FacilityID][]uint16 {
 	monitors, err := monitoring.Monitors.All(s.Context(), s.Records())
 	s.Must(err)
 	ports := map[futago.FacilityID][]uint16{}
 	for _, m := range monitors {
 		for _, node := range s.Replica().Machine.Index(private.Key{}).Nodes(m.On) {
-			if m.TCP != nil {
+			exempts := func(o monitoring.Override) bool { return o.On == node && o.Disabled }
+			if m.TCP != nil && !slices.ContainsFunc(m.Overrides, exempts) {
 				ports[node] = append(ports[node], m.TCP.Port)
 			}
 		}
 	}
-	if !slices.Equal(ports["h1"], []uint16{22}) || !slices.Equal(ports["h2"], []uint16{2222}) {
-		s.Errorf("the checked ports are %v, want 22 on h1 and 2222 on h2", ports)
-	}
+	return ports
 }
 
 func wantPairAndHeldSession(s *tasktest.Sim) {

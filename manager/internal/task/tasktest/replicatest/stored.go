@@ -56,6 +56,14 @@ const (
 	//   - the pair "fs" of fs1 and fs2, with the stopped group "share";
 	//   - a session of unit paused (ask, b) that an operator has held.
 	StoredV6 Stored = "0.6.0"
+	// StoredV7 is at cluster version 7. It has all that, and:
+	//
+	//   - the template shop on h3 and h4. h3 is exempt from shop-port, and its copy checks port 10;
+	//   - the site's scope nginx with h5, which the job rotate uses. The template nginx has added h6 to it;
+	//   - the template snmp-switch on sw1, whose port eth2 has lost its link, and the pack "standard".
+	//     The monitor switch-ports and the rule standard-link each have an alert for that port;
+	//   - an open session of unit dump (a, ask, c), in which a found FILE=shop.sql, and ask waits for its approval.
+	StoredV7 Stored = "0.7.0"
 )
 
 // CallSecret returns the last part of the call URL, of which the database has only a hash.
