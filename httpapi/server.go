@@ -39,6 +39,9 @@ func (s server) Wrap(op *huma.Operation, route rest.Route, f handler) handler {
 		op.Middlewares = append(huma.Middlewares{s.a.prepare}, op.Middlewares...)
 	case rest.Local:
 	}
+	if needsFounding(op, route.Mode) {
+		f = s.a.afterFounding(f)
+	}
 	return s.a.wrap(op, route.Need, route.Output, f)
 }
 

@@ -80,6 +80,7 @@ func (m *Manager) openSession(ctx context.Context) (_ *session, err error) {
 		Dir: m.dir, Link: m.link, Timing: m.timing(), Store: s.store, Machine: s.machine, Logger: m.log,
 		LocalStatus: func() any { return m.localStatus() }, Now: m.now, KeepLog: int64(m.cfg.Log.Keep),
 	}
+	cfg.FoundWith(private.Key{}, m.initialDocuments)
 	cfg.OnLeader, cfg.OnActing, cfg.OnLost = m.tether.now, m.acts, m.lost
 	if m.node.ThirdVote == cluster.ThirdVoteRegister {
 		vote, reg, err := m.register()

@@ -2,6 +2,7 @@ package raftfsm
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"time"
 
@@ -77,3 +78,15 @@ func (n *Node) RefusedVoteForTest(q *raft.RequestVoteRequest) { n.standInstead(q
 
 // FailForTest reports a failure, as the state machine does after a failed write.
 func (n *Node) FailForTest(err error) { n.fail(err) }
+
+// FoundAtVersion1ForTest begins the log in a data directory as the first release does, with only the voters.
+func FoundAtVersion1ForTest(dir string) error {
+	logs, err := openBolt(dir)
+	if err != nil {
+		return err
+	}
+	conf := raft.DefaultConfig()
+	conf.LocalID = raft.ServerID(futago.MemberA)
+	err = raft.BootstrapCluster(conf, logs, logs, raft.NewDiscardSnapshotStore(), nil, voters())
+	return errors.Join(err, logs.Close())
+}

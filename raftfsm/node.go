@@ -19,6 +19,7 @@ import (
 	"github.com/futago/futago/cluster"
 	"github.com/futago/futago/cluster/link"
 	"github.com/futago/futago/intake/forward"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/machine"
 	"github.com/futago/futago/raftfsm/thirdvote"
@@ -52,6 +53,8 @@ type Config struct {
 	KeepLog int64
 	// OpenLog opens the log in the data directory; raft-boltdb when nil.
 	OpenLog func(dir string) (LogStore, error)
+
+	initialDocuments func() (record.Batch, error) // see FoundWith
 }
 
 // Node is one Raft member: log, state machine, transport, forwarding to the
@@ -75,8 +78,7 @@ type Node struct {
 	voter     *thirdvote.Voter // nil for the manager kind
 	peers     map[futago.MemberID]*peer
 
-	founded bool                       // this replica created the cluster, which has no older members to wait for
-	off     struct{ VersionGate bool } // see package rulesoff
+	off struct{ VersionGate bool } // see package rulesoff
 
 	compactMu sync.Mutex // guards compactor and the order of local batches
 	compactor *forward.Compactor
@@ -212,20 +214,6 @@ func (n *Node) start(ctx context.Context, node cluster.Node) (err error) {
 	n.tasks.Go(func() { n.report(n.serveTraps(run)) })
 	n.tasks.Go(func() { n.report(n.serveRPC(run)) })
 	return nil
-}
-
-// bootstrap writes the fixed configuration of three voters into an empty log.
-// Only the founder's first directory does; everybody else gets it from the log.
-func (n *Node) bootstrap(node cluster.Node, conf *raft.Config, trans raft.Transport) error {
-	if !node.Founder {
-		return nil
-	}
-	has, err := raft.HasExistingState(n.logs, n.logs, n.snapshots)
-	if err != nil || has {
-		return err
-	}
-	n.founded = true
-	return raft.BootstrapCluster(conf, n.logs, n.logs, n.snapshots, trans, voters())
 }
 
 // finishInstall takes over a received snapshot, if one waits.

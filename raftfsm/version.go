@@ -2,7 +2,6 @@ package raftfsm
 
 import (
 	"context"
-	"crypto/rand"
 	"maps"
 	"slices"
 	"time"
@@ -18,11 +17,11 @@ import (
 // version, and how long a member has to answer.
 const versionInterval = time.Second
 
-// Founded reports whether this replica created its cluster, which then has no older history.
-func (n *Node) Founded(private.Key) bool { return n.founded }
-
 // admit refuses a proposal that some member could not apply.
 func (n *Node) admit(ctx context.Context, p command.Proposal) error {
+	if err := n.AwaitFounding(ctx, private.Key{}); err != nil {
+		return err
+	}
 	have := n.machine.Version(private.Key{})
 	if have == clusterversion.Supported {
 		return nil
@@ -68,7 +67,7 @@ func (n *Node) raiseVersion(ctx context.Context, need clusterversion.Version) er
 	if need > to {
 		return futago.Errorf(futago.CodeIncompatible, "this change needs cluster version %d, and this build supports up to %d", need, to)
 	}
-	if !n.founded && !n.off.VersionGate {
+	if !n.off.VersionGate {
 		for _, id := range n.replicas() {
 			supports, err := n.checkUpgraded(ctx, id, need)
 			if err != nil {
@@ -78,8 +77,7 @@ func (n *Node) raiseVersion(ctx context.Context, need clusterversion.Version) er
 		}
 	}
 	p := command.Of(entry.RaiseVersion{To: to})
-	*p.Header() = command.Meta{At: n.cfg.Now().UTC(), By: string(n.member)}
-	_, _ = rand.Read(p.Header().ID[:]) // never fails
+	n.stamp(p)
 	if _, err := n.propose(ctx, p); err != nil {
 		return err
 	}

@@ -8,6 +8,8 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	payload "github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/raftfsm"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/register/registertest"
 )
@@ -21,16 +23,52 @@ func newerEntry() command.Proposal {
 func TestVersion_NewCluster(t *testing.T) {
 	r := newRig(t, registertest.New())
 	a := r.start(futago.MemberA)
-	r.propose(a, newerEntry())
+	r.propose(a, user(1, "old entry type"))
 	if v := a.mach.Version(private.Key{}); v != clusterversion.Supported {
 		t.Errorf("a new cluster is at version %d", v)
 	}
 }
 
+// The founder restarts before the first election, w never starts, and the leadership moves to b.
+func TestFounding_SurvivesRestartAndAnotherLeader(t *testing.T) {
+	const notes record.Class[string] = "note"
+	r := newRig(t, nil)
+	calls := 0
+	r.configure = func(c *raftfsm.Config) {
+		c.FoundWith(private.Key{}, func() (record.Batch, error) {
+			calls++
+			b := record.Batch{Sequence: record.Configuration}
+			err := notes.Put(&b, "first", "founded")
+			return b, err
+		})
+	}
+	r.start(futago.MemberA)
+	r.kill(futago.MemberA)
+	a, b := r.start(futago.MemberA), r.start(futago.MemberB)
+	r.propose(b, newerEntry())
+	wait(t, "b as the leader", func() bool {
+		if a.node.Acting() {
+			_ = a.node.Switch(t.Context()) // repeated until b has caught up
+		}
+		return b.node.Acting()
+	})
+	for _, m := range []*member{a, b} {
+		note, _, err := notes.Get(t.Context(), m.store.Records(private.Key{}), "first")
+		v := m.mach.Version(private.Key{})
+		if err != nil || note != "founded" || v != clusterversion.Supported {
+			t.Errorf("%s has %q at version %d: %v", m.id, note, v, err)
+		}
+	}
+	if calls != 1 {
+		t.Errorf("the initial documents were created %d times", calls)
+	}
+}
+
 func TestVersion_WaitsForAllMembers(t *testing.T) {
 	r := newRig(t, nil)
-	r.start(futago.MemberA)
-	r.kill(futago.MemberA) // after a restart, the cluster no longer counts as new
+	if err := raftfsm.FoundAtVersion1ForTest(r.dirs[futago.MemberA]); err != nil {
+		t.Fatal(err)
+	}
 	a, b := r.start(futago.MemberA), r.start(futago.MemberB)
 	r.propose(a, user(1, "old entry type"))
 	for _, m := range []*member{a, b} {

@@ -250,6 +250,8 @@ type Cluster interface {
 	// Applied reports whether a proposal has taken effect within the last day.
 	Applied(ctx context.Context, id command.ID) bool
 	ClusterVersion() clusterversion.Version
+	// AwaitFounding waits until this manager has the state that the cluster began with, or fails with CodeUnavailable.
+	AwaitFounding(ctx context.Context) error
 	// CutOff reports whether the accounts that this manager knows may be out of date.
 	CutOff() bool
 	// Endpoint returns the last known outside addresses and proxies, and never nil.

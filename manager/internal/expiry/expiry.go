@@ -102,29 +102,7 @@ func (e Enforcer) repeat(ctx context.Context, name string, interval time.Duratio
 }
 
 func (w *worker) pass(ctx context.Context) error {
-	return errors.Join(w.initialPolicy(ctx), w.expireEvents(ctx), w.expireMilestones(ctx), w.expireRecords(ctx))
-}
-
-// initialised marks that a new cluster got its policy, which an operator may remove.
-const initialised record.Class[bool] = "retention initialised"
-
-func (w *worker) initialPolicy(ctx context.Context) error {
-	if !w.replica.Raft.Founded(private.Key{}) {
-		return nil
-	}
-	return w.write(ctx, record.Configuration, func(b *record.Batch) error {
-		done, _, err1 := initialised.Get(ctx, w.replica.Records(), retention.PolicyName)
-		_, set, err2 := Policy(ctx, w.replica)
-		free, err3 := w.Free()
-		err := errors.Join(err1, err2, err3)
-		if err != nil || done {
-			return err
-		}
-		if !set {
-			err = retention.Policies.Records().Put(b, retention.PolicyName, retention.Initial(free))
-		}
-		return errors.Join(err, initialised.Put(b, retention.PolicyName, true))
-	})
+	return errors.Join(w.expireEvents(ctx), w.expireMilestones(ctx), w.expireRecords(ctx))
 }
 
 func (w *worker) write(ctx context.Context, sequence string, fill func(*record.Batch) error) error {

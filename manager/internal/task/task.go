@@ -38,7 +38,6 @@ type Raft interface {
 	Propose(context.Context, command.Proposal) (machine.Result, error)
 	VerifyRead(context.Context) error
 	Leader() (futago.MemberID, bool)
-	Founded(private.Key) bool
 }
 
 // Replica is a manager's database and Raft node, from one start of Raft until it stops.

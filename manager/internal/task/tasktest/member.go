@@ -40,6 +40,8 @@ const (
 	proposeTimeout = 10 * time.Second
 	// latency is that of a message with entries, each way. Faults need time to hit a commit.
 	latency = 2 * time.Millisecond
+	// initialFree is the free space of each member's disk, in bytes.
+	initialFree = 100 << 30
 )
 
 var (
@@ -87,7 +89,7 @@ func (s *Sim) found(database func(path string) error) {
 	dir := replicatest.MemoryDir(s)
 	s.founding.Lock()
 	for _, id := range all {
-		s.members[id] = &member{sim: s, id: id, path: filepath.Join(dir, string(id)+".db"), log: raft.NewInmemStore(), disk: disk{free: 100 << 30}}
+		s.members[id] = &member{sim: s, id: id, path: filepath.Join(dir, string(id)+".db"), log: raft.NewInmemStore(), disk: disk{free: initialFree}}
 		voters.Servers = append(voters.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
 	}
 	s.founding.Unlock()
@@ -289,9 +291,6 @@ func (p *process) Leader() (futago.MemberID, bool) {
 	_, id := p.raft.LeaderWithID()
 	return futago.MemberID(id), id != ""
 }
-
-// Founded implements task.Raft.
-func (p *process) Founded(private.Key) bool { return p.id == A }
 
 // Apply implements raft.FSM. A restarted member gets the whole log again.
 func (p *process) Apply(l *raft.Log) any {

@@ -30,6 +30,7 @@ import (
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
+	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/raftfsm/command"
@@ -143,9 +144,13 @@ func eachSeed(t *testing.T, count int, test func(t *testing.T, seed uint64)) {
 	}
 }
 
+// upgraded commits what the log of a new cluster begins with, and then runs the test.
 func upgraded(test func(*Sim)) func(*Sim) {
 	return func(s *Sim) {
 		s.RaiseVersion()
+		documents, err := catalog.Initial(initialFree)
+		s.Must(err)
+		s.Must(s.Propose(command.Of(entry.WriteRecords(documents))))
 		test(s)
 	}
 }

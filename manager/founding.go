@@ -1,0 +1,37 @@
+package manager
+
+import (
+	"context"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/finding"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/manager/internal/catalog"
+)
+
+// initialDocuments returns the configuration of a cluster that this manager creates.
+func (m *Manager) initialDocuments() (record.Batch, error) {
+	free, err := freeBytes(m.dir.Path())
+	if err != nil {
+		return record.Batch{}, err
+	}
+	return catalog.Initial(free)
+}
+
+// AwaitFounding implements [subject.Cluster].
+func (s clusterService) AwaitFounding(ctx context.Context) error {
+	ses, err := s.m.session()
+	if err != nil {
+		return nil //nolint:nilerr // each request reports a stopped replica itself, and a purge restarts it
+	}
+	ctx, cancel := context.WithTimeout(ctx, proposeTimeout)
+	defer cancel()
+	if ses.raft.AwaitFounding(ctx, private.Key{}) == nil {
+		return nil
+	}
+	if _, known := ses.raft.Leader(); known {
+		return finding.Starting.Error(futago.CodeUnavailable)
+	}
+	return futago.Errorf(futago.CodeUnavailable, "there is no leader").WithAction("see futago status for what is missing")
+}
