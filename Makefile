@@ -88,7 +88,7 @@ image-test: ## lab: test-appliance without Vagrant
 $(BIN)/futago:
 	$(MAKE) build
 
-demo: build ## start: two managers, a witness and sample traps on loopback
+demo: build ## start: two managers, a witness, a failover group and sample traps on loopback
 	$(BIN)/futago demo
 
 lab: ## try: two managers and a witness in three virtual machines; vagrant up alone starts two

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/config"
@@ -30,14 +31,16 @@ func (d *demo) startAgents(ctx context.Context) error {
 		return err
 	}
 	scope := []string{"scope", "set", "SHOP", "--name", "The shop"}
+	var starts errgroup.Group
 	for _, h := range hosts {
 		if err := d.set(ctx, "node", "set", string(h.id), "--platform", "linux", "--host", string(h.id), "--address", d.net+h.address); err != nil {
-			return err
+			return errors.Join(err, starts.Wait())
 		}
-		if err := d.startAgent(ctx, h.id); err != nil {
-			return err
-		}
+		starts.Go(func() error { return d.startAgent(ctx, h.id) })
 		scope = append(scope, "--add", string(h.id))
+	}
+	if err := starts.Wait(); err != nil {
+		return err
 	}
 	if err := d.set(ctx, scope...); err != nil {
 		return err

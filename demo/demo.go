@@ -1,6 +1,6 @@
-// Package demo runs a whole cluster on loopback: a witness, two managers, two agents
-// and a trickle of sample traps, each a process of its own, so that one can be killed
-// and watched.
+// Package demo runs a whole cluster on loopback: a witness, two managers, two agents,
+// a failover group and a trickle of sample traps. The parts are separate processes, so that
+// one can be killed and watched.
 package demo
 
 import (
@@ -86,11 +86,17 @@ func Run(ctx context.Context, o Options) (err error) {
 	}
 	stopping := context.AfterFunc(ctx, func() { fmt.Fprintln(o.Out, "\nStopping …") })
 	defer stopping()
+	if o.Dir, err = filepath.Abs(o.Dir); err != nil {
+		return err
+	}
 	d.o = o
 	var running context.Context
 	d.parts, running = errgroup.WithContext(ctx)
 	d.parts.Go(func() error { return d.start(running) })
 	err = d.parts.Wait()
+	if left := d.awaitGuards(); left != nil {
+		return left
+	}
 	if ctx.Err() != nil {
 		// Whatever was under way broke off because of the signal.
 		fmt.Fprintln(o.Out, end)
@@ -102,6 +108,9 @@ func Run(ctx context.Context, o Options) (err error) {
 // start brings the parts up in the order in which an operator would.
 func (d *demo) start(ctx context.Context) error {
 	fmt.Fprintf(d.o.Out, "Starting a witness, two managers and two agents in %s …\n", d.o.Dir)
+	if err := d.linkProgram(); err != nil {
+		return err
+	}
 	if err := d.startShop(ctx); err != nil {
 		return err
 	}
@@ -126,14 +135,22 @@ func (d *demo) start(ctx context.Context) error {
 			}
 		}
 		d.supervise(ctx, "manager "+m.name, "controller", "--config", config)
-	}
-	if err := d.addUser(ctx); err != nil {
-		return err
+		d.supervise(ctx, groupService(m.name), "groups", "serve", "--config", config)
 	}
 	if err := d.retry(ctx, func() error { return d.full(ctx) }); err != nil {
 		return err
 	}
-	if err := d.startAgents(ctx); err != nil {
+	// These do not depend on each other, and mostly wait.
+	steps, stepping := errgroup.WithContext(ctx)
+	steps.Go(func() error { return d.addUser(stepping) })
+	steps.Go(func() error { return d.writeShellFile(stepping) })
+	newGroup := false
+	steps.Go(func() (err error) {
+		newGroup, err = d.addGroup(stepping)
+		return err
+	})
+	steps.Go(func() error { return d.startAgents(ctx) }) // the agents outlive this step
+	if err := steps.Wait(); err != nil {
 		return err
 	}
 	if err := d.startSite(ctx); err != nil {
@@ -144,6 +161,11 @@ func (d *demo) start(ctx context.Context) error {
 	}
 	if err := d.startDevices(ctx); err != nil {
 		return err
+	}
+	if newGroup {
+		if err := d.awaitGroup(ctx); err != nil {
+			return err
+		}
 	}
 	d.explain()
 	return d.trickle(ctx)
@@ -194,32 +216,4 @@ func (d *demo) retry(ctx context.Context, f func() error) error {
 		case <-time.After(100 * time.Millisecond):
 		}
 	}
-}
-
-func (d *demo) explain() {
-	fmt.Fprintf(d.o.Out, `
-Two managers and a witness are running, sample traps arrive at both, and two hosts have an agent.
-
-  Console     https://%[1]s:7700/  or  https://%[2]s:7700/   (the demo's own CA: accept the certificate)
-  User        %[3]s      Password  %[4]s
-
-Get an alert, in another terminal:
-  touch %[6]s/shop-broken    # breaks a monitored service; a mail arrives in %[6]s/mailbox
-  %[5]s alerts --dir %[6]s/b
-  kill -9 $(cat %[6]s/manager-a.pid)    # the leader, unless status names manager b
-  rm %[6]s/shop-broken    # the recovery mail still arrives, once
-
-%[11]sMore to try:
-  %[5]s status --dir %[6]s/a
-  %[5]s events -f --dir %[6]s/b
-  for m in %[1]s %[2]s; do logger -n $m -P %[8]s -d --rfc3164 -t demo "disk 3 failed"; done
-  for m in %[1]s %[2]s; do snmptrap -v 2c -c public $m:%[9]s '' 1.3.6.1.6.3.1.1.5.3 1.3.6.1.2.1.2.2.1.1.7 i 7; done
-  for m in %[1]s %[2]s; do curl -s http://$m:%[10]s/ -d '{"DATA":[{"TYPE":"STRING","KEY":"door","MSG":"open"}]}'; done
-  curl -s --cacert %[6]s/a/pki/ca.crt -u %[3]s:%[4]s 'https://%[2]s:7700/api/v1/events?limit=3'
-  %[5]s run SHOP --dir %[6]s/a -- uptime
-  %[5]s jobs run shop --wait --dir %[6]s/a    # a job net; its definition is %[6]s/shop.yaml
-  kill -9 $(cat %[6]s/manager-a.pid)     # the other one takes over, jobs too; a comes back after %[7]s
-
-Logs are in %[6]s. Ctrl-C ends everything.
-`, d.hostA, d.hostB, d.user, d.secret, d.exe, d.o.Dir, d.o.Restart, portSyslog, portSNMP, portCustom, d.explainSite()+d.explainDevices())
 }

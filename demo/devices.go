@@ -99,15 +99,3 @@ func (d *demo) quickenSensors(ctx context.Context) error {
 func (d *demo) deviceRange(count int) string {
 	return fmt.Sprintf("%s.%d-%d", d.net, firstDevice, firstDevice+count-1)
 }
-
-func (d *demo) explainDevices() string {
-	if d.o.Rate <= 0 {
-		return ""
-	}
-	return fmt.Sprintf(`Two simulated switches and a UPS are monitored, and two more devices wait to be found:
-  %[1]s discover %[3]s --credential demo --no-tcp --dir %[2]s/b
-  %[1]s discover accept --dir %[2]s/b
-  touch %[2]s/fan-broken    # stops a fan of core-sw; a mail names it
-
-`, d.exe, d.o.Dir, d.deviceRange(5))
-}

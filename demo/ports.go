@@ -20,7 +20,7 @@ import (
 // checkPorts finds out whether something holds the demonstration's ports:
 // another demonstration, most likely.
 func (d *demo) checkPorts(ctx context.Context) error {
-	want := []struct{ network, host, port string }{{"tcp", d.hostW, portWitness}, {"tcp", d.hostW, portMail}, {"tcp", d.hostW, portShop}}
+	want := []struct{ network, host, port string }{{"tcp", d.hostW, portWitness}, {"tcp", d.hostW, portMail}, {"tcp", d.hostW, portShop}, {"tcp", d.net + pageHost, portPage}}
 	for _, h := range []string{d.hostA, d.hostB} {
 		for _, p := range []string{portAPI, portCluster, portController, portSyslog, portSyslogTLS, portCustom, portCustomTLS} {
 			want = append(want, struct{ network, host, port string }{"tcp", h, p})

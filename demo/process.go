@@ -54,12 +54,16 @@ func (d *demo) supervise(ctx context.Context, name string, args ...string) {
 		// command), so this one must not, and must be the same throughout.
 		runtime.LockOSThread()
 		defer runtime.UnlockOSThread()
-		file := d.path(strings.ReplaceAll(name, " ", "-"))
+		file := d.partFile(name)
 		log, err := os.OpenFile(file+".log", os.O_CREATE|os.O_APPEND|os.O_RDWR, 0o600)
 		if err != nil {
 			return err
 		}
 		defer log.Close()
+		// The part and its descendants inherit the lock with the file; see awaitDescendants.
+		if err := syscall.Flock(int(log.Fd()), syscall.LOCK_SH); err != nil {
+			return err
+		}
 		for {
 			started := time.Now()
 			err := d.runOnce(ctx, file+".pid", log, args)
@@ -78,6 +82,29 @@ func (d *demo) supervise(ctx context.Context, name string, args ...string) {
 			}
 		}
 	})
+}
+
+// partFile is the path of a part's log and PID file, without the extension.
+func (d *demo) partFile(name string) string { return d.path(strings.ReplaceAll(name, " ", "-")) }
+
+// awaitDescendants waits until the processes that a stopped part has left behind have closed its log.
+func (d *demo) awaitDescendants(name string) error {
+	log, err := os.Open(d.partFile(name) + ".log")
+	if errors.Is(err, os.ErrNotExist) {
+		return nil // it never started
+	}
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	deadline := time.Now().Add(stopLimit)
+	for syscall.Flock(int(log.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil {
+		if time.Now().After(deadline) {
+			return fmt.Errorf("processes of %q still run after %s: %s", name, stopLimit, lastLine(log))
+		}
+		time.Sleep(20 * time.Millisecond)
+	}
+	return nil
 }
 
 // runOnce runs a part to its end. pidFile is for kill $(cat …).

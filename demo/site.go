@@ -131,13 +131,6 @@ func (d *demo) quickenRates(ctx context.Context) error {
 	return err
 }
 
-func (d *demo) explainSite() string {
-	if !d.hasSite() {
-		return ""
-	}
-	return "The hosts in Tokyo and Osaka are simulated: their values and history are sample data.\n\n"
-}
-
 // aboutSamples reports whether a mail's subject names a monitor or the failing job unit of the sample site.
 func aboutSamples(subject string) bool {
 	return strings.Contains(subject, "] server-") || strings.Contains(subject, "[billing]")

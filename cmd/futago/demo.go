@@ -12,6 +12,8 @@ type demoCmd struct {
 	Small   bool          `help:"Leave out the simulated hosts and their sample history."`
 	Restart time.Duration `help:"Delay before a killed process restarts." default:"20s"`
 	Net     string        `help:"First three bytes of the loopback addresses; change them to run a second demo at the same time." default:"127.0.0"`
+
+	ServePage string `hidden:"" help:"Only serve the page of the failover group at this address; started by the demo."`
 }
 
 // Help shows examples.
@@ -21,5 +23,8 @@ func (*demoCmd) Help() string {
 
 // Run shows a whole cluster on loopback.
 func (c *demoCmd) Run(e *env) error {
+	if c.ServePage != "" {
+		return serveDemoPage(e.ctx, c.ServePage)
+	}
 	return demo.Run(e.ctx, demo.Options{Dir: c.Data, Out: e.out, Rate: c.Rate, Restart: c.Restart, Net: c.Net, Small: c.Small})
 }

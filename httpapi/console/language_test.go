@@ -54,7 +54,7 @@ func TestTranslatedTemplates(t *testing.T) {
 
 func TestTemplatesHaveNoUntranslatedText(t *testing.T) {
 	// Names and terms that Japanese operators use as they are.
-	kept := regexp.MustCompile(`Futago|English|JavaScript|Linux|[Ss]yslog|ProcID|MsgID|inform|generic|specific|ActiveConn|InActConn|OutBPS|begin\*|nodes/web1|&quot;`)
+	kept := regexp.MustCompile(`Futago|English|JavaScript|Linux|Raft|SQLite|[Ss]yslog|ProcID|MsgID|inform|generic|specific|ActiveConn|InActConn|OutBPS|begin\*|nodes/web1|&quot;`)
 	code, tags := regexp.MustCompile(`\{\{.*?\}\}|<code>.*?</code>`), regexp.MustCompile(`<[^>]*>`)
 	attributes, english := regexp.MustCompile(`(?:label|placeholder|title)="([^"]*)"`), regexp.MustCompile(`[A-Za-z ]*[a-z]{2}[A-Za-z ]*`)
 	for _, name := range slices.Concat(templateNames()) {

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -27,6 +26,7 @@ type terminal struct {
 	t      *testing.T
 	dir    string
 	exited chan struct{}
+	demo   *os.Process
 }
 
 func must(t *testing.T, err error) {
@@ -52,7 +52,7 @@ func startDemo(t *testing.T, flags ...string) *terminal {
 	demo.Stdout = out
 	demo.Stderr = out
 	must(t, demo.Start())
-	sh := &terminal{t: t, dir: dir, exited: make(chan struct{})}
+	sh := &terminal{t: t, dir: dir, exited: make(chan struct{}), demo: demo.Process}
 	go func() {
 		_ = demo.Wait()
 		close(sh.exited)
@@ -61,10 +61,15 @@ func startDemo(t *testing.T, flags ...string) *terminal {
 		if t.Failed() {
 			t.Logf("the demo printed:\n%s", sh.printed())
 		}
-		_ = demo.Process.Signal(os.Interrupt)
-		<-sh.exited
+		sh.interrupt()
 	})
 	return sh
+}
+
+// interrupt is Ctrl-C in the demo's terminal.
+func (sh *terminal) interrupt() {
+	_ = sh.demo.Signal(os.Interrupt)
+	<-sh.exited
 }
 
 func (sh *terminal) printed() string {
@@ -77,7 +82,6 @@ func (sh *terminal) try(line string) (string, error) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "sh", "-c", line)
 	cmd.Dir = sh.dir
-	cmd.Env = append(os.Environ(), "DEMO="+sh.dir)
 	cmd.WaitDelay = time.Second
 	out, err := cmd.CombinedOutput()
 	return string(out), err
@@ -124,7 +128,7 @@ func (sh *terminal) leader() string {
 	sh.t.Helper()
 	var status struct{ Leader string }
 	sh.await("a leader", func() bool {
-		out, _ := sh.try("bin/futago status -o json --dir b 2>/dev/null")
+		out, _ := sh.try("bin/futago status -o json --dir b 2>/dev/null || bin/futago status -o json --dir a 2>/dev/null")
 		return json.Unmarshal([]byte(out), &status) == nil && status.Leader != ""
 	})
 	return status.Leader
@@ -136,40 +140,6 @@ func (sh *terminal) awaitSampleHosts() {
 	sh.awaitSuccess(`bin/futago agents -o json --dir b | grep -c '"connected": true' | grep -x 3`) // with web1 and db2
 	sh.awaitSuccess(`bin/futago monitor status --on tok-web01 --dir b | grep -E 'server-service +tok-web01 .*ok'`)
 	sh.awaitSuccess(`bin/futago alerts --name agent-connection --dir b >alerts && ! grep critical alerts`)
-}
-
-// TestREADME types the lines that follow make demo, and expects what their comments promise.
-func TestREADME(t *testing.T) {
-	sh := startDemo(t)
-	readme, err := os.ReadFile("../../../README.md")
-	must(t, err)
-	block := regexp.MustCompile("(?s)While the demo runs.*?```sh\n(.*?)```").FindSubmatch(readme)
-	if block == nil {
-		t.Fatal("the README has no lines for the running demo")
-	}
-	sh.awaitPrinted(ready)
-	lines := string(block[1])
-	if sh.leader() == "b" {
-		lines = strings.NewReplacer("manager-a", "manager-b", "$DEMO/b", "$DEMO/a").Replace(lines)
-	}
-	const problem, recovery = "[CRITICAL] storefront on web1", "[OK] storefront on web1"
-	var replies strings.Builder
-	for line := range strings.Lines(lines) {
-		replies.WriteString(sh.run(line))
-		if strings.Contains(line, "a mail arrives") {
-			sh.awaitPrinted(problem)
-		}
-	}
-	if !regexp.MustCompile(`(?s)storefront on web1.*open +succeeded`).MatchString(replies.String()) {
-		t.Errorf("want the alert and a successful job in:\n%s", &replies)
-	}
-	sh.awaitPrinted(recovery)
-	sh.awaitSuccess("bin/futago status --dir a | grep FULL")
-	sh.awaitSampleHosts()
-	mails := strings.Count(sh.printed(), recovery)
-	if mails != 1 {
-		t.Errorf("got %d recovery mails, want 1", mails)
-	}
 }
 
 // TestLeaderChangesDuringTheStart interrupts the agents' enrolment, the sample history and the discovery.

@@ -370,7 +370,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
       const s = await get("status"), vote = s.third_vote, switches = await get("switches");
       numbers(".meaning", s.cluster_version);
       // A receiver's drops include what the spool refused.
-      numbers(".card :is(dd, td.n)", s.members.map(({ local: { spool, receivers, free_bytes }, ...m }) => [m.lag, spool.depth, Math.max(spool.overflowed, sum(receivers.map((r) => r.dropped))),
+      numbers(".card :is(dd, td.n)", s.members.map(({ local: { spool, receivers, free_bytes }, ...m }) => [m.applied, m.lag, spool.depth, Math.max(spool.overflowed, sum(receivers.map((r) => r.dropped))),
         seconds(m.clock_offset), free_bytes, receivers.map((r) => [r.received, r.dropped, r.refused, r.unparsed])]), vote.version, vote.term);
       times("#status", s.leader_since, s.members.map((m) => [s.maintenance?.find((w) => w.member === m.member)?.until, m.local.spool.oldest_at]), vote.read_at);
       numbers("#what-if td.n", (await get("what-if")).outcomes.map((o) => Math.max(seconds(o.writes?.about), seconds(o.address?.about)) || null));

@@ -1,0 +1,24 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"time"
+)
+
+// serveDemoPage is the service of the demo's failover group: a page that names its host and process.
+func serveDemoPage(ctx context.Context, address string) error {
+	page := func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
+		fmt.Fprintf(w, "Group %s runs on host %s, as process %d.\n", os.Getenv("FUTAGO_GROUP"), os.Getenv("FUTAGO_HOST"), os.Getpid())
+	}
+	server := &http.Server{Addr: address, Handler: http.HandlerFunc(page), ReadHeaderTimeout: time.Minute}
+	context.AfterFunc(ctx, func() { _ = server.Close() })
+	if err := server.ListenAndServe(); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}
