@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/integration/internal/release"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
@@ -71,15 +72,21 @@ func commandsOf(k resource.Kind, name string) fileCommands {
 	return c
 }
 
-// TestOutputCanBeSetAgain passes what show, set -o json and export print, in the last release and
+// TestOutputCanBeSetAgain passes what show, set -o json and export print, in an earlier release and
 // in this one, to this release. Each must be accepted, and change nothing.
 func TestOutputCanBeSetAgain(t *testing.T) {
+	for _, from := range []release.Release{release.Sixth, release.Latest} {
+		t.Run(from.Commit, func(t *testing.T) { setOutputAgain(t, from) })
+	}
+}
+
+func setOutputAgain(t *testing.T, from release.Release) {
 	tier.Lab(t)
-	old, current := binaries(t, release.Latest, "")
+	old, current := binaries(t, from, "")
 	s := newSite(t, old)
 	s.setSampleNeeds()
-	objects := s.setSamples(func(info resource.Info) bool { return info.Since <= release.Latest.ClusterVersion })
-	printed := s.printObjects(old, objects, false)
+	objects := s.setSamples(func(info resource.Info) bool { return info.Since <= from.ClusterVersion })
+	printed := s.printObjects(old, objects, from.ClusterVersion >= clusterversion.V7)
 	s.run(old, "export old --dir a")
 
 	s.must(s.upgradeFirst(current))
@@ -92,7 +99,7 @@ func TestOutputCanBeSetAgain(t *testing.T) {
 	for _, p := range printed {
 		s.setUnchanged(current, p)
 	}
-	objects = append(objects, s.setSamples(func(info resource.Info) bool { return info.Since > release.Latest.ClusterVersion })...)
+	objects = append(objects, s.setSamples(func(info resource.Info) bool { return info.Since > from.ClusterVersion })...)
 	if len(objects)+len(withoutFiles) != len(kinds.All) {
 		t.Errorf("%d kinds have a sample and %d have no files, but there are %d", len(objects), len(withoutFiles), len(kinds.All))
 	}
@@ -194,8 +201,9 @@ type printedObject struct {
 	onlyReport bool
 }
 
-// printObjects returns every form in which a program prints each object.
-func (s *site) printObjects(bin string, objects []storedSample, isCurrent bool) (printed []printedObject) {
+// printObjects returns every form in which a program prints each object. Before 0.7.0, set printed
+// only a report for most kinds, so printsObjects is false for those programs.
+func (s *site) printObjects(bin string, objects []storedSample, printsObjects bool) (printed []printedObject) {
 	for _, o := range objects {
 		keep := func(command string, onlyReport bool) string {
 			text, err := s.try(bin, command+" --dir a")
@@ -219,8 +227,8 @@ func (s *site) printObjects(bin string, objects []storedSample, isCurrent bool) 
 				keep(o.export+format, false)
 			}
 			s.write("shown.json", s.run(bin, cmp.Or(o.export, show)+" -o json --dir a"))
-			onlyReport := !isCurrent && !o.setPrints
-			if isCurrent || !o.hasFlags {
+			onlyReport := !printsObjects && !o.setPrints
+			if printsObjects || !o.hasFlags {
 				keep(o.noun+" set shown.json"+format, onlyReport)
 			}
 			if o.hasFlags {
