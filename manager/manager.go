@@ -65,6 +65,7 @@ type Manager struct {
 	registry  *prometheus.Registry
 	startedAt time.Time
 	ledBefore time.Time // when an earlier process last led; zero if none has
+	wasLost   bool      // the last process ended without a shutdown, as in a power loss
 
 	dir       *cluster.Dir
 	node      cluster.Node
@@ -230,6 +231,7 @@ func (m *Manager) Close() error {
 // must repair. The checks end first, and then the API closes. Raft stops last,
 // and hands leadership over; the controller hears of it to the end.
 func (m *Manager) Run(ctx context.Context) error {
+	m.wasLost = markRunning(m)
 	membership, leave := context.WithCancel(context.WithoutCancel(ctx))
 	defer leave()
 	var inner sync.WaitGroup
@@ -279,6 +281,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	if err != nil {
 		m.log.Error("manager exiting", "err", err)
 	} else {
+		markShutDown(m)
 		m.log.Info("manager exiting")
 	}
 	return err

@@ -263,6 +263,8 @@ func (m *Manager) startedAnew(s *futago.Switch, r raftfsm.Reign) {
 			s.From, s.Cause, s.Detail = last, futago.CauseSilent, "it has not answered since this manager started"
 		case alone && last == m.node.Member && !forced:
 			explainRestart(m, ses, s, r)
+		case m.wasLost && !forced:
+			explainLossOfAll(m, ses, s, r, last)
 		case last == m.node.Member && !forced: // there is no other manager, or it has started too
 			s.From = last
 		}

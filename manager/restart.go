@@ -52,3 +52,33 @@ func explainRestart(m *Manager, ses *session, s *futago.Switch, r raftfsm.Reign)
 		s.Detect = futago.Duration(max(0, r.Campaign.Sub(m.ledBefore)))
 	}
 }
+
+// runningFile is an empty file that exists from a manager's start until it is shut down in order.
+const runningFile = "running"
+
+// markRunning creates runningFile, and reports whether an earlier process has left it behind.
+func markRunning(m *Manager) (wasLost bool) {
+	path := m.dir.Path(runningFile)
+	_, err := os.Stat(path)
+	wasLost = err == nil
+	if err := os.WriteFile(path, nil, 0o600); err != nil {
+		m.log.Warn("cannot note that this manager runs", "err", err)
+	}
+	return wasLost
+}
+
+func markShutDown(m *Manager) {
+	if err := os.Remove(m.dir.Path(runningFile)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		m.log.Warn("cannot note that this manager was shut down", "err", err)
+	}
+}
+
+// explainLossOfAll describes an outage in which no manager ran, and which this one did not begin with a shutdown.
+func explainLossOfAll(m *Manager, ses *session, s *futago.Switch, r raftfsm.Reign, lastLeader futago.MemberID) {
+	if lastLeader == m.node.Member {
+		explainRestart(m, ses, s, r)
+	} else {
+		s.From, s.Cause = lastLeader, futago.CauseSilent
+	}
+	s.Detail = "no manager was running, and this one had not been shut down"
+}

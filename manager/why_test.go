@@ -2,11 +2,15 @@ package manager_test
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/alert"
 )
 
 // A manager process that leads at once after its start tells whether the cluster has
@@ -89,4 +93,31 @@ func TestWhy_NamesTheRestartOfBoth(t *testing.T) {
 	s.awaitWord(l.Peer(), futago.RedundancyStoppedSafe)
 	s.start(l)
 	s.leadsFor(l, before, futago.Switch{From: l, Cause: futago.CauseStarted})
+}
+
+// Unlike a planned restart of both managers, their loss is notified when one of them leads again.
+func TestWhy_ReportsTheLossOfBoth(t *testing.T) {
+	t.Parallel()
+	s := newPair(t)
+	l := s.leader(futago.MemberA)
+	await := s.routeAll(l)
+	s.mustStop(l.Peer())
+	s.awaitWord(l, futago.RedundancyNoSpare)
+	s.must(s.custom(l, "alone"))
+	s.recorded(l, "k=alone")
+	before := s.newest(l)
+	// A power loss leaves the file of a running manager behind.
+	marker := filepath.Join(s.dir(l), "running")
+	s.must(os.Link(marker, marker+".kept"))
+	s.mustStop(l)
+	stopped := time.Now()
+	s.must(os.Rename(marker+".kept", marker))
+	s.start(l.Peer())
+	s.awaitWord(l.Peer(), futago.RedundancyStoppedSafe)
+	s.start(l)
+	s.leadsFor(l, before.Term, futago.Switch{From: l, Cause: futago.CauseRestarted})
+	s.outageBegan(l, before.At, stopped)
+	if n := await("failover", alert.Warning); !strings.Contains(n.Message, "no manager was running") {
+		t.Errorf("got %q", n.Message)
+	}
 }

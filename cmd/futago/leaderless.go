@@ -13,3 +13,10 @@ func warnIfLeaderless(e *env, cl *client.Client) {
 		fmt.Fprintln(e.err, "Warning: this manager has no leader, so this list may be out of date; see futago status")
 	}
 }
+
+// lacksLeader reports whether a read has failed only because no manager answers as leader now.
+// A command that follows something repeats such a read.
+func lacksLeader(err error) bool {
+	code := futago.CodeOf(err)
+	return code == futago.CodeUnavailable || code == futago.CodeNotLeader
+}

@@ -161,7 +161,7 @@ func (c *sessionLogCmd) follow(a *audience, id string) error {
 		switch {
 		case a.ctx.Err() != nil:
 			return a.ctx.Err()
-		case futago.CodeOf(err) == futago.CodeUnavailable: // others may still be at it
+		case lacksLeader(err): // others may still be at it
 		case err != nil:
 			return err
 		default:

@@ -46,8 +46,8 @@ func await(e *env, cl *client.Client, id string) error {
 			fmt.Fprintf(e.err, "\nSession %[1]s continues in the background. See futago session %[1]s, or end it with futago session stop %[1]s\n", id)
 			return e.ctx.Err()
 		}
-		switch code := futago.CodeOf(err); {
-		case code == futago.CodeUnavailable: // a switch of the managers changes nothing
+		switch {
+		case lacksLeader(err): // a switch of the managers changes nothing
 		case err != nil:
 			return err
 		default:

@@ -207,10 +207,10 @@ func (w *waiter) wait() error {
 		case w.paper.torn() != nil && len(w.runs) < w.count:
 			w.goesOn()
 			return fmt.Errorf("the output cannot be written: %w", w.paper.torn())
-		case futago.CodeOf(err) == futago.CodeUnavailable && !told:
+		case lacksLeader(err) && !told:
 			told = true
 			fmt.Fprintf(w.err, "futago: %v\nStill waiting for %s.\n", err, w.name())
-		case futago.CodeOf(err) == futago.CodeUnavailable:
+		case lacksLeader(err):
 		case err != nil || len(w.runs) == w.count:
 			return err
 		}
