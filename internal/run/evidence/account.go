@@ -52,7 +52,7 @@ type Account struct {
 	Now   time.Time `json:"now"`
 	Runs  []Run     `json:"runs,omitempty"`
 	Files []File    `json:"files,omitempty"`
-	// Complete marks the last part, if the journal began before the period.
+	// Complete marks the last part, if the journal began before the period and has lost no line since.
 	Complete bool `json:"complete,omitempty"`
 }
 

@@ -42,6 +42,9 @@ func (j *Journal) Answer(ctx context.Context, m Managers) {
 	for {
 		select {
 		case <-ctx.Done():
+			j.mu.Lock()
+			j.storeGap()
+			j.mu.Unlock()
 			return
 		case <-j.changed:
 		case <-again:
@@ -81,7 +84,9 @@ func (j *Journal) accounts() (parts []Account) {
 	for part := range slices.Chunk(files, MaxRecords) {
 		parts = append(parts, Account{Lost: j.lost, Files: part})
 	}
-	if !all.since.IsZero() && !all.since.After(from) && !j.hasGap {
+	beganBefore := !all.since.IsZero() && !all.since.After(from)
+	hasGap := j.isUnreadable || j.gap.After(from.Add(-Slack))
+	if beganBefore && !hasGap {
 		parts = append(parts, Account{Lost: j.lost, Complete: true})
 	}
 	return parts

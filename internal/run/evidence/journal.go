@@ -18,6 +18,8 @@ import (
 const (
 	currentFile = "history"
 	earlierFile = "history.1"
+	// gapFile is empty, so that a full disk takes it. Its modification time is that of the last line that was lost.
+	gapFile = "history.gap"
 	// fileLimit holds about 6,000 runs.
 	fileLimit = 2 << 20
 )
@@ -44,13 +46,20 @@ type Journal struct {
 	lost   futago.Period
 	ahead  time.Duration   // of the leader's clock
 	open   map[string]bool // the requests of those runs
-	// hasGap says that a line could not be written.
-	hasGap bool
+	// gap is when a line was last lost. isGapStored says that gapFile has that time.
+	gap         time.Time
+	isGapStored bool
+	// isUnreadable says that the last read has failed.
+	isUnreadable bool
 }
 
 // Open reads the journal in an agent's data directory, or begins one.
 func Open(dir string, log *slog.Logger) *Journal {
 	j := &Journal{dir: dir, log: log, changed: make(chan struct{}, 1)}
+	info, err := os.Stat(filepath.Join(dir, gapFile))
+	if err == nil {
+		j.gap, j.isGapStored = info.ModTime(), true
+	}
 	all := j.read()
 	if len(all.runs) > 0 {
 		j.newest = all.runs[len(all.runs)-1].RunReceipt
@@ -131,10 +140,25 @@ func (j *Journal) wake() {
 // write adds a line. The caller holds mu.
 func (j *Journal) write(l line) {
 	err := j.appendLine(l)
-	if err != nil && !j.hasGap {
-		j.log.Warn("cannot write the history of runs and files", "err", err)
+	if err != nil {
+		if time.Since(j.gap) > warningPause {
+			j.log.Warn("cannot write the history of runs and files", "err", err)
+		}
+		j.gap, j.isGapStored = time.Now(), false
 	}
-	j.hasGap = j.hasGap || err != nil
+	j.storeGap()
+}
+
+// warningPause is how long writes must have succeeded before another failure is logged.
+const warningPause = time.Hour
+
+// storeGap records a gap for the agent's next process. If that fails too, the next call tries again. The caller holds mu.
+func (j *Journal) storeGap() {
+	if j.gap.IsZero() || j.isGapStored {
+		return
+	}
+	path := filepath.Join(j.dir, gapFile)
+	j.isGapStored = os.WriteFile(path, nil, 0o600) == nil && os.Chtimes(path, time.Time{}, j.gap) == nil
 }
 
 func (j *Journal) appendLine(l line) error {
@@ -175,12 +199,13 @@ type contents struct {
 
 // read returns what the files have. The caller holds mu.
 func (j *Journal) read() contents {
+	j.isUnreadable = false
 	var text []byte
 	for _, name := range []string{earlierFile, currentFile} {
 		part, err := os.ReadFile(filepath.Join(j.dir, name))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			j.log.Warn("cannot read the history of runs and files", "err", err)
-			j.hasGap = true
+			j.isUnreadable = true
 		}
 		text = append(text, part...)
 	}

@@ -1,12 +1,15 @@
 package evidence
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/futago/futago"
@@ -78,6 +81,38 @@ func FuzzParse(f *testing.F) {
 		all := parse(text)
 		if lines := strings.Count(string(text), "\n") + 1; len(all.runs)+len(all.files) > lines {
 			t.Errorf("%d lines gave %+v", lines, all)
+		}
+	})
+}
+
+func TestJournal_RemembersAGapAfterARestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		path := filepath.Join(dir, currentFile)
+		isComplete := func(from time.Time) bool {
+			j := Open(dir, silent)
+			j.Take(&futago.AgentOrders{Now: time.Now(), Lost: futago.Period{From: from, Until: time.Now()}})
+			return slices.ContainsFunc(j.accounts(), func(part Account) bool { return part.Complete })
+		}
+		j := Open(dir, silent)
+		time.Sleep(time.Hour)
+		beforeGap := time.Now()
+		if !isComplete(beforeGap) {
+			t.Error("a journal without a gap is incomplete")
+		}
+		if err := errors.Join(os.Rename(path, path+".away"), os.Mkdir(path, 0o700)); err != nil {
+			t.Fatal(err)
+		}
+		j.Reported(futago.FileFound{Path: "/in/one.dat"})
+		if err := errors.Join(os.Remove(path), os.Rename(path+".away", path)); err != nil {
+			t.Fatal(err)
+		}
+		time.Sleep(time.Hour)
+		if isComplete(beforeGap) {
+			t.Error("the account of a period with a lost line is complete")
+		}
+		if !isComplete(time.Now()) {
+			t.Error("the account of a later period is incomplete")
 		}
 	})
 }
