@@ -572,6 +572,13 @@ components:
         expires_at:
           format: date-time
           type: string
+        explainers:
+          description: The alerts that would report the same fault. It is withheld from the channels that get one of them.
+          items:
+            $ref: "#/components/schemas/AlertExplainer"
+          type:
+            - array
+            - "null"
         fact:
           $ref: "#/components/schemas/Fact"
           description: What the message says, for programs.
@@ -948,6 +955,34 @@ components:
             type: string
           description: Values of variables, by name.
           type: object
+      type: object
+    AlertExplainer:
+      properties:
+        awaited:
+          description: A message of the alert waits for it now.
+          type: boolean
+        explained:
+          description: It has been open beside the alert.
+          type: boolean
+        only_if_sent:
+          description: Its silence does not cover the alert.
+          type: boolean
+        priority:
+          description: The priority that it would have.
+          enum:
+            - critical
+            - warning
+            - unknown
+          type: string
+        subject:
+          $ref: "#/components/schemas/AlertSubject"
+        until:
+          description: Up to when the alert waits for it to open.
+          format: date-time
+          type: string
+      required:
+        - subject
+        - priority
       type: object
     AlertLoss:
       properties:

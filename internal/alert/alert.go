@@ -5,191 +5,14 @@ package alert
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 )
-
-// Priority is how bad a state is.
-type Priority string
-
-// The priorities.
-const (
-	Critical Priority = "critical"
-	Warning  Priority = "warning"
-	Unknown  Priority = "unknown"
-	OK       Priority = "ok"
-	// Removed closes an alert without a recovery: what it was about is no longer monitored.
-	Removed Priority = "removed"
-	// Info reports something once, through the routes that list it. It opens no alert and has no recovery.
-	Info Priority = "info"
-)
-
-// Closes reports whether the priority ends an alert.
-func (p Priority) Closes() bool { return p == OK || p == Removed }
-
-// MinVersion implements [clusterversion.Gated].
-func (p Priority) MinVersion() clusterversion.Version {
-	if p == Removed || p == Info {
-		return clusterversion.V3
-	}
-	return clusterversion.V1
-}
-
-// Rank orders priorities from 0 for OK to 3 for Critical. Removed and Info, like an invalid one, have -1.
-func (p Priority) Rank() int { return slices.Index([]Priority{OK, Unknown, Warning, Critical}, p) }
-
-// Source is the kind of thing that raises an alert.
-type Source string
-
-// The sources.
-const (
-	FromMonitor Source = "monitor"
-	FromRule    Source = "rule"
-	FromSystem  Source = "system"
-	// FromPrometheus alerts arrive through Alertmanager's API.
-	FromPrometheus Source = "prometheus"
-)
-
-// MinVersion implements [clusterversion.Gated].
-func (s Source) MinVersion() clusterversion.Version {
-	if s == FromPrometheus {
-		return clusterversion.V3
-	}
-	return clusterversion.V1
-}
-
-// Subject is what an alert is about. A subject has at most one open alert.
-type Subject struct {
-	Source Source `json:"source" enum:"monitor,rule,system,prometheus"`
-	// Name is that of the monitor, rule or built-in alert.
-	Name string `json:"name"`
-	// Node is a node's ID, the name or address of an unregistered sender, or empty.
-	Node string `json:"node"`
-	// Key tells apart the items of one node, such as ports or file systems.
-	Key string `json:"key"`
-	// Work tells apart the alerts of one job unit.
-	Work string `json:"work,omitzero" since:"4" doc:"The piece of work that has opened a job alert. While the alert is open, the API names the oldest that is still owed instead."`
-	// Host tells apart the unregistered hosts whose syslog messages one node relays.
-	Host string `json:"host,omitzero" since:"6" doc:"The host name in a syslog message, if it is not one of the node's."`
-	// Concern tells apart the failure of a check from its thresholds.
-	Concern Concern `json:"concern,omitzero" since:"7" enum:"failure,threshold" doc:"Which problem of a monitor's item it is. In a silence, the default is both."`
-}
-
-// Title names the subject for people.
-func (s Subject) Title() string {
-	title := s.Name
-	s = s.shownWith(nil)
-	if s.Key != "" {
-		title += " [" + s.Key + "]"
-	}
-	if s.Node != "" {
-		title += " on " + s.Node
-	}
-	return title
-}
-
-// Clipped returns the subject as it is stored: valid UTF-8 of bounded length.
-func (s Subject) Clipped() Subject {
-	s.Node, s.Key = clip(s.Node, maxKey), clip(s.Key, maxKey)
-	s.Host = clip(s.Host, maxKey)
-	return s
-}
-
-// Signal reports the current state of a subject. OK or Removed without an open alert does nothing.
-type Signal struct {
-	Subject
-	Priority Priority
-	Message  string
-	// Fact is what Message says. Without one, only the message of a built-in alert is translated.
-	Fact *futago.Fact
-	Kind SignalKind
-	// NoData says that the state cannot be determined. It raises an unknown alert, but
-	// never lowers the priority of an open one.
-	NoData bool
-	// Event is the ID of the event that caused the signal, if any.
-	Event uint64
-	// Onset is the earliest time at which the reported change can have happened, or zero if that is unknown.
-	Onset time.Time
-	// Expire resolves the alert after this long without another signal.
-	Expire time.Duration
-	// Exceeded, Exact and Degraded are stored in the alert; see [Alert].
-	Exceeded []string
-	Exact    bool
-	Degraded bool
-	// Detail is longer text, such as a job's last lines. Its last MaxDetail bytes are kept.
-	Detail string
-	// Unit is the job unit that routes and silences select by.
-	Unit string
-	// Affects is what they select by besides. Its empty lists leave an open alert's as they are.
-	Affects Affected
-	// Renews says that the problem has spread or returned, which ends the alert's acknowledgement and its own silence.
-	Renews bool
-	// Sender is the caller that has posted the alert, if any.
-	Sender string
-	// Session is the ID of the job session that the signal reports, if any.
-	Session string
-	// Labels are those of an alert in the manner of Prometheus. Nil leaves an open alert's as they are.
-	Labels map[string]string
-	// Annotations accompany Labels. Nil leaves them as they are.
-	Annotations map[string]string
-	// Answered and OwnHost are stored in the alert; see [Alert].
-	Answered, OwnHost bool
-	// Target is the exporter that a scrape has checked, if any.
-	Target *Target
-}
-
-// SignalKind is what a signal does to an open alert.
-type SignalKind uint8
-
-// The kinds.
-const (
-	// Current is the subject's state, which is notified if its priority has changed.
-	Current SignalKind = iota
-	// Again is a further occurrence, which is notified although the priority is unchanged.
-	Again
-	// Refresh only replaces the message and the labels.
-	Refresh
-	// Confirm only says that the subject was checked after its alert began to await that; see [Alert.AwaitsCheck].
-	Confirm
-	// Answer only says whether the check gets an answer now; see [Alert.Answered].
-	Answer
-	// Claim only says that the item's alert, which has not known its [Concern], is that of the signal's.
-	Claim
-)
-
-// System returns the signal of a built-in alert.
-func System(name, key string, p Priority, f *futago.Fact) Signal {
-	return Signal{Subject: Subject{Source: FromSystem, Name: name, Key: key}, Priority: p}.Saying(f)
-}
-
-// Saying returns the signal with a fact, and its sentence as the message.
-func (s Signal) Saying(f *futago.Fact) Signal {
-	s.Message, s.Fact = fact.Text(f), f
-	return s
-}
-
-// Said returns what a message says, for translation. A message without a fact that this program
-// knows is Futago's own only in a built-in alert: others may be a plugin's or a device's.
-func Said(source Source, message string, f *futago.Fact) *futago.Fact {
-	switch {
-	case fact.Known(f):
-		return f
-	case source == FromSystem:
-		return fact.Sentence(message)
-	default:
-		return fact.Output(message)
-	}
-}
 
 // Limits.
 const (
@@ -203,21 +26,6 @@ const (
 	maxKey     = 256
 	maxHistory = 10 << 10 // bytes
 )
-
-// Input is committed atomically with the alert changes that it causes.
-type Input struct {
-	Signals []Signal
-	// Writes and Events are the source's own, such as its cursor.
-	Writes []record.Doc
-	Events []record.Event
-}
-
-// Sink is the leader's alert engine as monitors and rules see it.
-type Sink interface {
-	// Submit returns once the input is committed. After an error it may or may not have
-	// been: the source must read its state again.
-	Submit(ctx context.Context, in Input) error
-}
 
 // Alert is one incident, from the first problem of a subject to its recovery.
 type Alert struct {
@@ -258,7 +66,8 @@ type Alert struct {
 	Degraded bool    `json:"degraded,omitzero" since:"7" doc:"Its check reports a warning of its own, and has not failed."`
 	Easing   *Easing `json:"easing,omitzero" since:"6" doc:"The lower priority that the subject of a flapping alert has now."`
 	// Forwarded never changes, because labels are an alert's identity at an Alertmanager.
-	Forwarded map[string]string `json:"forwarded,omitzero" since:"6" doc:"The variables and series labels that Alertmanager channels got with it."`
+	Forwarded  map[string]string `json:"forwarded,omitzero" since:"6" doc:"The variables and series labels that Alertmanager channels got with it."`
+	Explainers []Explainer       `json:"explainers,omitzero" since:"8" doc:"The alerts that would report the same fault. It is withheld from the channels that get one of them."`
 	// Protections is never stored; see [Protections].
 	Protections []Protection `json:"protections,omitzero" doc:"The rules that delay its messages now. Only a request for one alert has them."`
 
@@ -292,7 +101,7 @@ type Alert struct {
 	Pending   []string  `json:"pending,omitzero" since:"3" doc:"The channels whose first message about the latest occurrence is not queued yet."`
 	Clocks    []Clock   `json:"clocks,omitzero" since:"3" doc:"The time that counts for each route's escalation."`
 	Relapse   uint64    `json:"relapse,omitzero" since:"4" doc:"The alert whose escalation it continues."`
-	// Outcomes is never stored; see [List] and [Explain].
+	// Outcomes is never stored; see [ArchiveIndex.List] and [Explain].
 	Outcomes []Outcome `json:"outcomes,omitzero" doc:"What became of the latest message on each channel."`
 	// Notified are the channels that were told of the problem and not yet of its end.
 	Notified []Notified `json:"notified,omitempty"`
@@ -405,7 +214,7 @@ func (a *Alert) ending() string {
 	return Resolved
 }
 
-// Status summarises how an alert that [List] or [Explain] returned is being handled.
+// Status summarises how an alert that [ArchiveIndex.List] or [Explain] returned is being handled.
 func (a *Alert) Status() string {
 	var parts []string
 	delivery := a.deliveryStatus()
@@ -455,121 +264,6 @@ func (a *Alert) LastProblem() Problem {
 // current returns what the alert says now.
 func (a *Alert) current() Problem { return Problem{a.Priority, a.Message, a.Fact, a.Session} }
 
-// Message is one notification, and the default body of a webhook.
-type Message struct {
-	// ID is the same in every attempt, on either manager.
-	ID      string    `json:"id"`
-	Status  string    `json:"status" enum:"firing,resolved,removed,info"`
-	Route   string    `json:"route"`
-	Channel string    `json:"channel"`
-	At      time.Time `json:"at"`
-	// Digest says that a rate limit or a backlog has merged several notifications.
-	Digest bool     `json:"digest,omitempty"`
-	Alerts []Notice `json:"alerts"`
-	// Done names the parts that earlier attempts finished, such as a mail's recipients.
-	Done []string `json:"-"`
-	// Only, if set, names the recipients of this attempt. The others await an earlier message.
-	Only []string `json:"-"`
-	// ValidUntil, if set, is a time before which a receiver that forgets gets its open alerts again.
-	ValidUntil time.Time `json:"-"`
-	// Groups is set for a channel with [Traits.Grouped].
-	Groups Groups `json:"-"`
-	// RenewsToken says that nothing is sent, and only the channel's refresh token is used.
-	RenewsToken bool `json:"-"`
-}
-
-// The statuses of a message. It is Resolved if all its alerts are, "removed" if they are closed but not all resolved,
-// and "info" if none is a problem or its end.
-const (
-	Firing   = "firing"
-	Resolved = "resolved"
-)
-
-// The reasons of a notice whose alert ended without a recovery, besides "removed".
-const (
-	// Expired says that the time which its source allows for another occurrence has passed.
-	Expired = "expired"
-	// Closed says that an operator ended it.
-	Closed = "closed"
-)
-
-// Acknowledged is the reason of a notice that only says who has taken an alert.
-const Acknowledged = "acknowledged"
-
-// Notice is an alert as a message reports it. The priority of a recovery is OK.
-type Notice struct {
-	ID uint64 `json:"id"`
-	Subject
-	Priority Priority `json:"priority"`
-	// Previous is the priority that this channel was last told.
-	Previous Priority     `json:"previous,omitempty"`
-	Message  string       `json:"message"`
-	Fact     *futago.Fact `json:"fact,omitzero" since:"4" doc:"What the message says, for programs."`
-	Session  string       `json:"session,omitzero" since:"4" doc:"The job session that the message is about."`
-	Since    time.Time    `json:"since"`
-	Reason   string       `json:"reason" enum:"new,changed,again,reminder,escalation,acknowledged,resolved,expired,closed,removed,info"`
-	NoData   bool         `json:"no_data,omitempty"`
-	Flapping bool         `json:"flapping,omitempty"`
-	Detail   string       `json:"detail,omitzero" since:"3"`
-	Unit     string       `json:"unit,omitzero" since:"3"`
-	// Labels are stored only if they are Prometheus's; see [Notice.AllLabels].
-	Labels      map[string]string `json:"labels,omitzero" since:"4"`
-	Annotations map[string]string `json:"annotations,omitzero" since:"5"`
-	// MoreLabels are those of a scrape's series. For an Alertmanager, they are [Alert.Forwarded].
-	MoreLabels map[string]string `json:"more_labels,omitzero" since:"6"`
-	Beside     bool              `json:"beside,omitzero" since:"7" doc:"It opened beside the item's other problem, so it has the label concern and its own fingerprint."`
-	// Reopens says that the receiver's incident may be acknowledged, although the alert no longer is.
-	Reopens bool `json:"reopens,omitzero" since:"6"`
-	// Group is that of [Notified].
-	Group string `json:"group,omitzero" since:"5"`
-	Owner string `json:"owner,omitzero" since:"4" doc:"Who has acknowledged it."`
-	// ChangedAt is when the reported occurrence, change of priority or end took place; see [Notice.At].
-	ChangedAt time.Time `json:"changed_at,omitzero" since:"3"`
-	// EndedAt is set in a recovery or removal, and if the problem is already over.
-	EndedAt time.Time `json:"ended_at,omitzero" since:"3"`
-	// Onset is that of the [Signal]. It is not stored.
-	Onset time.Time `json:"-"`
-	// MayRepeat says that a lost part of the history may have started a job for the same change.
-	MayRepeat bool `json:"-"`
-	Context
-}
-
-// At is the time of what the notice reports. Since is that of the alert's first problem.
-func (n Notice) At() time.Time {
-	if n.ChangedAt.IsZero() {
-		return n.Since
-	}
-	return n.ChangedAt
-}
-
-// BaseName is the name without the "@2" that numbers related rules.
-func (n Notice) BaseName() string {
-	if base, numbered := strings.CutSuffix(strings.TrimRight(n.Name, "0123456789"), "@"); numbered && n.Source == FromRule {
-		return base
-	}
-	return n.Name
-}
-
-// SessionPointer precedes the session's ID at the end of a job alert's message.
-const SessionPointer = "; see futago session show "
-
-// saying replaces the notice's message.
-func (n *Notice) saying(f *futago.Fact) { n.Message, n.Fact = fact.Text(f), fact.Bounded(f) }
-
-// Label is the priority as people read it: an alert that expired, or was acknowledged or closed by hand, says so.
-func (n Notice) Label() Priority {
-	if n.Reason == Expired || n.Reason == Closed || n.Reason == Acknowledged {
-		return Priority(n.Reason)
-	}
-	if n.Priority == OK && fact.Is(n.Fact, alertfact.FailedAgain) {
-		return "failed again"
-	}
-	if n.Priority == OK && fact.Is(n.Fact, alertfact.PartlyOK) {
-		return "partly ok"
-	}
-	return n.Priority
-}
-
 // The stored classes. Documents are named by [DocName].
 const (
 	// Live holds open alerts, and resolved ones with notifications still due.
@@ -579,42 +273,6 @@ const (
 
 // DocName names a numbered document so that names sort like numbers.
 func DocName(n uint64) string { return fmt.Sprintf("%016d", n) }
-
-// clip returns valid UTF-8 that takes at most about limit bytes in JSON.
-func clip(s string, limit int) string {
-	s = strings.ToValidUTF8(s, "\uFFFD")
-	for i, r := range s {
-		limit -= jsonSize(r)
-		if limit < 0 {
-			return s[:i] + "…"
-		}
-	}
-	return s
-}
-
-// clipStart is clip for text whose end matters most.
-func clipStart(s string, limit int) string {
-	s = strings.ToValidUTF8(s, "\uFFFD")
-	for end := len(s); end > 0; {
-		r, size := utf8.DecodeLastRuneInString(s[:end])
-		limit -= jsonSize(r)
-		if limit < 0 {
-			return "…" + s[end:]
-		}
-		end -= size
-	}
-	return s
-}
-
-func jsonSize(r rune) int {
-	switch {
-	case strings.ContainsRune("\"\\\n\t", r):
-		return 2
-	case r < ' ' || strings.ContainsRune("<>&\u2028\u2029", r):
-		return 6
-	}
-	return utf8.RuneLen(r)
-}
 
 func invalidf(format string, args ...any) *futago.Error {
 	return futago.Errorf(futago.CodeInvalid, format, args...)

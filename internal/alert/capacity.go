@@ -102,7 +102,7 @@ func (s *State) admit(now time.Time, sig Signal) bool {
 // displace ends an alert for good. Only the channels that were told of it hear more.
 func (s *State) displace(a *Alert, now time.Time) {
 	if a.Open() {
-		s.close(a, now, string(Removed), Signal{}.Saying(alertfact.Displaced.New()))
+		s.closeUnsignalled(a, now, string(Removed), alertfact.Displaced.New())
 	}
 	a.Earlier, a.Peak = nil, nil
 	s.withhold(a, now, withholding{hold: holdDisplaced, reason: "too many alerts are open"})

@@ -19,6 +19,8 @@ type cause struct {
 	parts [][]*Alert
 	// everywhere says that it withholds from all channels; see [Dependency.Inhibit].
 	everywhere bool
+	// sameFault says that it is the alert of an [Explainer], and onlyIfSent is that explainer's.
+	sameFault, onlyIfSent bool
 }
 
 // blocking is the causes of an alert, and the longest wait of its dependencies.
@@ -50,8 +52,10 @@ type dependencies struct {
 	known    findings[blocking]
 	causes   map[causeKey]*cause // nil where there is none
 	places   map[placeKey][][]*Alert
-	cycles   components
-	horizons map[horizonKey]time.Time // for one Plan
+	// explainers has the state of each subject that was looked up as an explainer.
+	explainers map[Subject]explainerState
+	cycles     components
+	horizons   map[horizonKey]time.Time // for one Plan
 }
 
 // placeKey is a node or scope, with the Alerts of a dependency that has it as a parent.
@@ -91,12 +95,13 @@ func (p *policy) isParent(node string) bool {
 // blockingOf returns the causes that an alert has now.
 func (p *policy) blockingOf(a *Alert) blocking {
 	x := &p.dependencies
-	if len(x.list) == 0 {
+	if len(x.list)+len(a.Explainers) == 0 {
 		return blocking{}
 	}
 	if x.outdated {
 		x.outdated, x.known, x.cycles = false, findings[blocking]{}, components{}
 		x.causes, x.places = map[causeKey]*cause{}, map[placeKey][][]*Alert{}
+		x.explainers = map[Subject]explainerState{}
 		clear(x.horizons)
 	}
 	return x.known.of(a, func() (b blocking) {
@@ -122,6 +127,7 @@ func (p *policy) blockingOf(a *Alert) blocking {
 				b.wait = max(b.wait, d.wait())
 			}
 		}
+		b.causes = append(b.causes, p.explainerCauses(a)...)
 		return b
 	})
 }
@@ -300,7 +306,7 @@ func (p *policy) causeHorizon(key horizonKey) time.Time {
 			if a.ID >= key.before || best.Equal(forever) {
 				break
 			}
-			h := p.alertHorizon(a, key.channel)
+			h := p.alertHorizon(a, key.channel, key.cause)
 			if h.After(best) {
 				best = h
 			}
@@ -318,8 +324,11 @@ func (p *policy) causeHorizon(key horizonKey) time.Time {
 
 // alertHorizon is zero unless a channel has been told of an alert, is about to be, would be but for
 // a silence, or knows the alert's own cause. An acknowledgement covers only what began before it.
-func (p *policy) alertHorizon(a *Alert, channel string) (horizon time.Time) {
+func (p *policy) alertHorizon(a *Alert, channel string, c *cause) (horizon time.Time) {
 	p.work += 4
+	if c.sameFault {
+		return p.sameFaultHorizon(a, channel, c.onlyIfSent)
+	}
 	i := a.notified(channel)
 	if i >= 0 && a.Notified[i].Lost == nil {
 		horizon = forever
@@ -333,8 +342,7 @@ func (p *policy) alertHorizon(a *Alert, channel string) (horizon time.Time) {
 }
 
 func (p *policy) untoldHorizon(a *Alert, channel string) time.Time {
-	routes, _ := p.routesOf(a)
-	routed := p.tells(a, channel) && slices.Contains(p.channelsOf(a, routes), channel)
+	routed := p.leadsToChannel(a, channel)
 	if routed && p.silence(a) != "" {
 		return forever
 	}
@@ -346,6 +354,12 @@ func (p *policy) untoldHorizon(a *Alert, channel string) time.Time {
 		return forever
 	}
 	return horizon
+}
+
+// leadsToChannel reports whether a route leads an alert to a channel now.
+func (p *policy) leadsToChannel(a *Alert, channel string) bool {
+	routes, _ := p.routesOf(a)
+	return p.tells(a, channel) && slices.Contains(p.channelsOf(a, routes), channel)
 }
 
 // channelsOf returns the channels that routes lead an alert to now. It may repeat one.

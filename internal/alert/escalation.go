@@ -118,6 +118,9 @@ func (s *State) Shift(by time.Duration) {
 		if a.Ack != nil {
 			shift(&a.Ack.Until)
 		}
+		for i := range a.Explainers {
+			shift(&a.Explainers[i].Until)
+		}
 		for i := range a.Clocks {
 			shift(&a.Clocks[i].Since)
 		}

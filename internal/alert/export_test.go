@@ -1,7 +1,10 @@
 package alert
 
 import (
+	"context"
+
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/repository"
 )
 
@@ -15,4 +18,9 @@ func (PingEverywhere) Of(*repository.Index, futago.FacilityID) []Check {
 // SetLimit lowers MaxLive and the reserve, so that a test need not raise 50,000 alerts.
 func (s *State) SetLimit(limit, reserve int64) {
 	s.capacity.pool.Limit, s.capacity.pool.Reserve = limit, reserve
+}
+
+// List is [ArchiveIndex.List] without an index from earlier calls.
+func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
+	return new(ArchiveIndex).List(ctx, r, nodes, q, evidence)
 }

@@ -78,12 +78,14 @@ func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
 		s.touch(a)
 	}
 	var channels []string
-	if a.Blocked || a.WithheldFrom != nil {
+	if a.Blocked || a.WithheldFrom != nil || a.Explainers != nil {
 		channels = p.audience(a, routes)
 	}
 	w := s.causeWithholding(p, a, b, channels)
-	if name := p.silence(a); name != "" {
-		return withholding{hold: holdSilence, reason: "silence " + name, by: name}
+	silence := p.silence(a)
+	waiting, explainer := s.awaitExplainers(p, a, routes, silence != "" || a.Maintained())
+	if silence != "" {
+		return withholding{hold: holdSilence, reason: "silence " + silence, by: silence}
 	}
 	node := s.maintainedNode(p, a)
 	switch {
@@ -95,6 +97,8 @@ func (s *State) withheld(p *policy, a *Alert, routes []*Route) withholding {
 		return withholding{hold: holdParentCheck, reason: "waiting in case the node or its parents are down"}
 	case p.awaitsCause(a, b.wait):
 		return withholding{hold: holdParentCheck, reason: awaitingParents}
+	case waiting != nil:
+		return w.alsoAwaiting(waiting, explainer, channels)
 	}
 	return w
 }
@@ -139,6 +143,10 @@ func (s *State) causeWithholding(p *policy, a *Alert, b blocking, channels []str
 			}
 		}
 	case len(a.WithheldFrom) == 0:
+	case a.wasExplainedIncident():
+		w = withholding{hold: holdCauseOpen, reason: "the alert of its service has reported this fault", only: a.WithheldFrom}
+	case a.Stale && a.Open() && a.Explainers != nil:
+		w = withholding{hold: holdParentRecovery, reason: "its cause has ended; waiting for the next check", only: a.WithheldFrom}
 	case a.Stale && a.Open():
 		w = withholding{hold: holdParentRecovery, reason: "the node's parents have recovered; waiting for the next check", only: a.WithheldFrom}
 	case ended || b.wait > 0 && !passed(p.now, a.HoldUntil, b.wait):
@@ -167,7 +175,8 @@ func (a *Alert) AwaitsCheck() bool { return a.Stale && !a.Blocked }
 // AwaitsParents reports whether the alert is withheld until the node's parents have been checked.
 func (a *Alert) AwaitsParents() bool { return a.Hold == holdParentCheck }
 
-func (s *State) confirm(a *Alert) {
+func (s *State) confirm(a *Alert, sig Signal) {
+	s.followExplainers(a, sig)
 	if a.AwaitsCheck() && !a.Quiet() {
 		a.Stale = false
 		s.touch(a)

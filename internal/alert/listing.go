@@ -10,7 +10,7 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 )
 
-// listing is one call of [List]. It orders the stored alerts by their heads, and then decodes
+// listing is one call of [ArchiveIndex.List]. It orders the stored alerts by their heads, and then decodes
 // only those of the page.
 type listing struct {
 	query   Query

@@ -117,7 +117,7 @@ func (s *State) Operate(now time.Time, r Request) {
 			text = "silence ended by " + r.By
 		case ActionResolve:
 			text = "closed by " + r.By
-			s.close(a, now, Closed, Signal{}.Saying(alertfact.ClosedByHand.New()))
+			s.closeUnsignalled(a, now, Closed, alertfact.ClosedByHand.New())
 			s.noteClosing(a, now, r)
 		}
 		if r.Comment != "" {

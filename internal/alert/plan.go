@@ -149,10 +149,10 @@ func (s *State) expire(a *Alert, now time.Time) {
 	switch {
 	case a.ExpiresAt.IsZero() || now.Before(a.ExpiresAt) || now.Before(s.ExpireFrom):
 	case a.Quiet():
-		s.close(a, now, Resolved, Signal{}.Saying(alertfact.Settled.New(flapQuiet)))
+		s.closeUnsignalled(a, now, Resolved, alertfact.Settled.New(flapQuiet))
 	case s.awaitsSender(a, now):
 	default:
-		s.close(a, now, Expired, Signal{}.Saying(alertfact.Expired.New()))
+		s.closeUnsignalled(a, now, Expired, alertfact.Expired.New())
 	}
 }
 

@@ -86,6 +86,8 @@ func (p *policy) holds(a *Alert) []Protection {
 		return []Protection{{"silence", a.WithheldBy, p.silenceEnd(a.WithheldBy)}}
 	case a.Hold == holdMaintenance:
 		return []Protection{{"maintenance", a.WithheldBy, p.ahead(p.maintained[a.WithheldBy].Add(maintenanceSettles))}}
+	case a.Hold == holdParentCheck && a.explainerWaitEnd().After(a.waitsSince().Add(p.blockingOf(a).wait)):
+		return []Protection{{"dependency-wait", "", p.ahead(a.explainerWaitEnd())}}
 	case a.Hold == holdParentCheck:
 		return []Protection{{"dependency-wait", "", p.ahead(a.waitsSince().Add(p.blockingOf(a).wait))}}
 	case a.WithheldFrom == nil && !a.Hold.ofCause():

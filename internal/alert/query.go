@@ -90,11 +90,6 @@ const maxScan = 50_000
 const defaultLimit = 100
 
 // List returns a page of alerts. A node counts as ok only if the evidence, which may be nil, says so.
-func List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
-	return new(ArchiveIndex).List(ctx, r, nodes, q, evidence)
-}
-
-// List is [List] for repeated calls on one replica.
 func (x *ArchiveIndex) List(ctx context.Context, r record.Reader, nodes *repository.Index, q Query, evidence Evidence) (Page, error) {
 	on := futago.FacilityID(q.On)
 	if !q.namesUnknown(nodes) {

@@ -19,6 +19,6 @@ func (s *State) followNode(now time.Time, a *Alert, nodes *repository.Index) {
 		a.Registered = true
 		s.touch(a)
 	case !exists && a.Registered:
-		s.close(a, now, string(Removed), Signal{}.Saying(alertfact.NodeRemoved.New()))
+		s.closeUnsignalled(a, now, string(Removed), alertfact.NodeRemoved.New())
 	}
 }

@@ -47,7 +47,7 @@ func (s *State) signal(now time.Time, sig Signal) {
 	case answered:
 		s.noteAnswer(a, now, sig)
 	case confirmed:
-		s.confirm(a)
+		s.confirm(a, sig)
 	case refreshed:
 		s.refresh(a, sig)
 	case removed:
@@ -151,6 +151,7 @@ func (s *State) refresh(a *Alert, sig Signal) {
 	a.say(sig)
 	if a.Source == FromMonitor { // it belongs to the message
 		a.Detail = sig.Detail
+		s.followExplainers(a, sig)
 	}
 	s.label(a, sig)
 	s.touch(a)
@@ -197,6 +198,11 @@ func (s *State) update(a *Alert, now time.Time, sig Signal, c change, again bool
 		s.noteData(a, now, sig.NoData)
 	}
 	s.adopt(a, now, sig)
+	if c == opened || c == worsened || a.Source != FromMonitor {
+		s.setExplainers(a, sig.Explainers, true)
+	} else {
+		s.followExplainers(a, sig)
+	}
 	if a.unanswered() != wasUnanswered {
 		s.policy.nodeChanged(a.Node)
 	}

@@ -56,6 +56,8 @@ type State struct {
 
 	// announced is the start of the last lost history that the channels have heard of.
 	announced time.Time
+	// endedRules is what [State.TakeEndedRules] returns.
+	endedRules []Subject
 
 	policy    policy
 	sweep     []uint64 // sorted alerts that the current sweep has yet to evaluate
@@ -133,6 +135,7 @@ func (s *State) Flush() (b record.Batch, changed bool, err error) {
 
 // storable leaves out what a leader below the current version knows only until a failover.
 func (s *State) storable(a Alert) Alert {
+	a.Explainers = s.storableExplainers(&a)
 	if s.Version < clusterversion.V6 {
 		a.Answered, a.Easing = false, nil
 	}
@@ -301,7 +304,10 @@ func (s *State) index(a *Alert) {
 	}
 }
 
-func (s *State) touch(a *Alert) { s.dirty[a.ID], s.active[a.ID] = true, true }
+func (s *State) touch(a *Alert) {
+	s.dirty[a.ID], s.active[a.ID] = true, true
+	s.policy.noteExplainer(a)
+}
 
 // logSignal adds a signal's message to an alert's history, after the state that it has brought.
 func (s *State) logSignal(a *Alert, now time.Time, state string, sig Signal) {

@@ -56,8 +56,11 @@ type Incident struct {
 	At   time.Time    `json:"at"`
 	// Program is the one that was killed, if it is known.
 	Program string `json:"program,omitempty"`
-	// UnitFailed says that its service has failed with it, and so has an alert of its own.
+	// UnitFailed says that its service has failed with it.
 	UnitFailed bool `json:"unit_failed,omitempty"`
+	// Unit is that service, and Owners are as in [Item]. An older agent omits both.
+	Unit   string   `json:"unit,omitempty"`
+	Owners []string `json:"owners,omitempty"`
 }
 
 // WatchesHost reports whether the check is one of those that find a Linux host's faults without settings. What fails there

@@ -59,16 +59,28 @@ func victims(ctx context.Context, n int) (list []monitoring.Incident) {
 	kills := parseKills(kernelMessages())
 	kills = slices.Compact(kills[max(0, len(kills)-n):])
 	for _, k := range kills[max(0, len(kills)-monitoring.MaxIncidents):] {
-		list = append(list, monitoring.Incident{Program: k.program, UnitFailed: failedWith(ctx, k.group)})
+		incident := monitoring.Incident{Program: k.program}
+		unit := failedUnit(ctx, k.group)
+		if unit != nil {
+			incident.UnitFailed, incident.Unit, incident.Owners = true, unit.Name(), unit.Owners()
+		}
+		list = append(list, incident)
 	}
 	return list
 }
 
-// failedWith reports whether a control group is that of a lasting service, which systemd has left failed.
-func failedWith(ctx context.Context, group string) bool {
+// failedUnit returns the lasting service of a control group if systemd has left it failed after a kill, and otherwise nil.
+func failedUnit(ctx context.Context, group string) unitgraph.Unit {
 	if !strings.HasPrefix(group, "/system.slice/") || !strings.HasSuffix(group, ".service") {
-		return false
+		return nil
 	}
 	shown, err := unitgraph.Systemctl(ctx, path.Base(group))
-	return err == nil && shown[0].Failed() && shown[0]["Result"] == "oom-kill" && shown[0]["Transient"] != "yes"
+	if err != nil {
+		return nil
+	}
+	unit := shown[0]
+	if !unit.Failed() || unit["Result"] != "oom-kill" || unit["Transient"] == "yes" {
+		return nil
+	}
+	return unit
 }

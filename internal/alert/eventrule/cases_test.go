@@ -243,11 +243,16 @@ func TestUnregisteredNamesakesEndTheirAlertTogether(t *testing.T) {
 		"two hosts":                       {"29 down,30 down,30 up,29 up", "3"},
 		"one host with two addresses":     {"29 down,30 up", "1"},
 		"repeated and foreign recoveries": {"29 down,30 down,30 up,30 up,31 up,29 up", "5"},
+		"an alert that was resolved":      {"29 down,30 down,resolve,30 down,30 up", "4"},
 		"a second outage":                 {"29 down,30 down,30 up,29 up,30 down,30 up", "3,5"},
 	} {
 		s := newState()
 		var ends []string
 		for i, event := range strings.Split(c.events, ",") {
+			if event == "resolve" {
+				s.NoteEnded([]alert.Subject{{Source: alert.FromRule, Name: "a", Node: "stranger"}})
+				continue
+			}
 			sender, text, _ := strings.Cut(event, " ")
 			trap := packstest.Receive("<14>k: " + text)
 			trap.Host, trap.Source = "stranger", netip.MustParseAddrPort("198.51.100."+sender+":514")

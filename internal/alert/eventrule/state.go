@@ -43,8 +43,7 @@ type State struct {
 	hosts map[alert.Subject]map[string]bool
 
 	tallies map[alert.Subject]*tally
-	// open is by subject without its key, then by key. It still lists alerts that expired,
-	// or that an operator resolved, after the state was loaded.
+	// open is by subject without its key, then by key.
 	open   map[alert.Subject]map[string]alert.Priority
 	raised int
 	skips  map[string]skips // by the key of the alert
@@ -96,6 +95,18 @@ func Load(ctx context.Context, r record.Reader) (*State, error) {
 		s.refusals[futago.FacilityID(a.Node)] = &refusal{refused: a.ExpiresAt.Add(-refusalLife)}
 	})
 	return s, errors.Join(err, errTallies, errRefusals)
+}
+
+// NoteEnded forgets the alerts that have ended without a signal, as by expiry or an operator.
+func (s *State) NoteEnded(subjects []alert.Subject) {
+	for _, subject := range subjects {
+		_, isSignalled := s.last[subject] // that signal decides what is open next
+		if !isSignalled {
+			s.setPriority(subject, alert.OK)
+			s.noteOwnHost(subject, false)
+		}
+		delete(s.namesakes, subject)
+	}
 }
 
 // Pending reports whether there is anything to flush.

@@ -32,7 +32,7 @@ func TestManyAlertsCostAboutOnePage(t *testing.T) {
 	s := site()
 	listed := 0
 	s.Alerts = func(ctx context.Context, q alert.Query) (alert.Page, error) {
-		page, err := alert.List(ctx, &log, s.Nodes, q, nil)
+		page, err := new(alert.ArchiveIndex).List(ctx, &log, s.Nodes, q, nil)
 		listed += len(page.Alerts)
 		return page, err
 	}

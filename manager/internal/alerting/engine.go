@@ -33,6 +33,7 @@ type Engine struct {
 	inputs  chan submission
 	results chan alert.Attempt
 	wake    chan struct{}
+	ended   endedRules
 	// Senders is [alert.State.Senders]. It is set before Run.
 	Senders func(name string) peer.Standing
 	// Open and Queued count open alerts and queued messages.
@@ -128,6 +129,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 		if err := e.commit(ctx, log, state); err != nil {
 			return err
 		}
+		e.ended.add(state.TakeEndedRules())
 		e.reply(nil)
 		// Waiting for the next sweep would add up to a second to each pause, and waste a rate limit.
 		var resume <-chan time.Time
@@ -141,6 +143,7 @@ func (e *Engine) serve(ctx context.Context, replica *task.Replica) error {
 			e.waiting = in.done
 			state.Version = replica.Machine.Version(private.Key{}) // the source may already use a new one
 			clock.follow(state)
+			e.ended.withdraw(in.Signals)
 			state.Accept(e.now(), in.Input)
 		case a := <-e.results:
 			e.attempts = append(e.attempts, a)

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/calendar"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/trap/mib"
@@ -42,10 +43,9 @@ type config struct {
 	alerting map[target]bool
 
 	contacts func() map[futago.FacilityID][]*instance // see findContacts, which runs on first use
-	// unitChecks is findUnitChecks, likewise.
-	unitChecks func() map[futago.FacilityID][]*instance
-	// speakers is findSpeakers, likewise.
-	speakers func() map[*instance]*instance
+	// primaries is findPrimaries, likewise.
+	primaries func() primaries
+	templates []templates.Template // the site's own
 
 	keys     resource.Keys
 	devices  func() (*deviceData, error)               // loads them on first use
@@ -105,6 +105,7 @@ type views struct {
 	calendars   *task.View[*task.Calendars]
 	devices     *task.View[*deviceData]
 	credentials *task.View[[]*monitoring.Credential]
+	templates   *task.View[[]templates.Template]
 	all         task.Sources // these and the nodes
 	keys        resource.Keys
 }
@@ -121,7 +122,8 @@ func newViews(keys resource.Keys, names *task.View[*mib.Table]) views {
 	}, suspended)
 	calendars, devices := task.WatchCalendars(), watchDeviceData(names)
 	credentials := task.WatchAll(record.Class[*monitoring.Credential](monitoring.Credentials.Class))
-	return views{monitors, calendars, devices, credentials, task.From(monitors, calendars, devices, credentials, task.Nodes), keys}
+	own := task.WatchAll(templates.Templates.Records())
+	return views{monitors, calendars, devices, credentials, own, task.From(monitors, calendars, devices, credentials, own, task.Nodes), keys}
 }
 
 // outdated reports whether anything that c was made from has changed.
@@ -153,10 +155,12 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	list, nodes, err := v.monitorsAndNodes(ctx, replica)
 	calendars, errCalendars := v.calendars.Get(ctx, replica)
 	credentials, errCredentials := v.credentials.Get(ctx, replica)
-	if err := errors.Join(err, errCalendars, errCredentials); err != nil {
+	own, errTemplates := v.templates.Get(ctx, replica)
+	if err := errors.Join(err, errCalendars, errCredentials, errTemplates); err != nil {
 		return nil, err
 	}
 	c.nodes, c.stored, c.calendars = nodes, calendars.Stored, calendars.Compiled
+	c.templates = own
 	for _, d := range list {
 		c.monitors[d.Name] = d
 	}
@@ -164,8 +168,7 @@ func (v views) load(ctx context.Context, replica *task.Replica, old *config) (*c
 	c.devices = sync.OnceValues(func() (*deviceData, error) { return v.devices.Get(ctx, replica) })
 	c.setCredentials(credentials, old)
 	c.expand(list, old, monitoring.MaxPairs)
-	c.unitChecks = sync.OnceValue(c.findUnitChecks)
-	c.speakers = sync.OnceValue(c.findSpeakers)
+	c.primaries = sync.OnceValue(c.findPrimaries)
 	c.contacts = sync.OnceValue(c.findContacts)
 	c.planAgents()
 	c.planRelays()

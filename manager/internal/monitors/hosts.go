@@ -17,51 +17,19 @@ import (
 const (
 	// incidentLife is how long the alert of an incident stays open, so that the morning's shift sees that of the night.
 	incidentLife = 24 * time.Hour
+	// outOfMemory is the name of the alert about a process that the kernel has killed.
+	outOfMemory = "out-of-memory"
 	// maxNamedNodes is how many nodes a finding lists.
 	maxNamedNodes = 5
 )
 
-// findUnitChecks returns the checks of systemd units on each node.
-func (c *config) findUnitChecks() map[futago.FacilityID][]*instance {
-	checks := map[futago.FacilityID][]*instance{}
-	for _, in := range c.instances {
-		if in.assignment != nil && (in.namedUnit() != "" || in.policy.SystemdUnits != nil) {
-			checks[in.node] = append(checks[in.node], in)
-		}
-	}
-	return checks
-}
-
-// namedUnit returns the unit whose faults an agent's check reports, or "".
-func (in *instance) namedUnit() string {
-	if named := in.assignment.Check.Systemd; named != nil {
-		return named.Unit
-	}
-	return in.assignment.Unit
-}
-
-// ofHost adds what only the leader knows to the result of a check that watches a host.
-func (e *Engine) ofHost(in *instance, at time.Time, r monitoring.Result) monitoring.Result {
+// ofAgent words the result of an agent that is too old for the check.
+func (e *Engine) ofAgent(in *instance, r monitoring.Result) monitoring.Result {
 	if !in.policy.WatchesHost() {
 		return e.ofOlderAgent(in, r)
 	}
 	if fromOlderAgent(r) {
 		return monitoring.Result{monitoring.Item{Inapplicable: true}.Saying(alertfact.AgentTooOld.New())}
-	}
-	if in.policy.SystemdUnits == nil {
-		return r
-	}
-	c := e.config.Load()
-	for _, other := range c.unitChecks()[in.node] {
-		named := other.namedUnit()
-		if named == "" || !c.operates(other.policy.Calendar, at) {
-			continue
-		}
-		for i, item := range r {
-			if item.OwnedBy(named) {
-				r[i] = monitoring.Item{Key: item.Key, Inapplicable: true}.Saying(alertfact.UnitOfMonitor.New(other.monitor))
-			}
-		}
 	}
 	return r
 }
@@ -131,10 +99,10 @@ func (e *Engine) signalOf(in *instance, incident monitoring.Incident) (s alert.S
 	case monitoring.OutOfMemory:
 		program := monitoring.OneLine(incident.Program, maxProgram)
 		said = alertfact.OutOfMemory.New(program)
-		toldByUnit := incident.UnitFailed && slices.ContainsFunc(e.config.Load().unitChecks()[in.node], watchesAllUnits)
 		excluded := len(in.policy.Select(monitoring.Result{{Key: program}})) == 0
-		if !toldByUnit && !excluded {
-			s = alert.System("out-of-memory", program, alert.Warning, said)
+		if !excluded {
+			s = alert.System(outOfMemory, program, alert.Warning, said)
+			s.Explainers = e.config.Load().explainersOfKill(in.node, incident, e.env.Now())
 		}
 	}
 	s.Node, s.Expire, s.Message = string(in.node), incidentLife, fact.Text(said)
@@ -143,5 +111,3 @@ func (e *Engine) signalOf(in *instance, incident monitoring.Incident) (s alert.S
 
 // maxProgram is above the kernel's limit for the name of a process.
 const maxProgram = 64
-
-func watchesAllUnits(in *instance) bool { return in.policy.SystemdUnits != nil }

@@ -158,7 +158,15 @@ func TestSimUnitsThatHadAlreadyFailed(t *testing.T) {
 
 		s.Set(monitoring.Monitors, `{"name":"own","on":"n1","systemd":{"unit":"b"}}`)
 		h.results["own"] = monitoring.Result{{Outcome: monitoring.Failed}}
-		h.tells("critical own ", "removed systemd_units b.service")
+		h.tells("critical own ")
+		s.Set(monitoring.Monitors, `{"name":"own","on":"n1","disabled":true,"systemd":{"unit":"b"}}`)
+		h.tells("removed own ")
+		h.failedUnits("a.service")
+		h.tells("ok systemd_units b.service")
+
+		s.Set(monitoring.Monitors, `{"name":"own","on":"n1","systemd":{"unit":"b"}}`)
+		h.failedUnits("a.service", "b.service")
+		h.tells("critical own ")
 		s.Set(monitoring.Monitors, `{"name":"own","on":"n1","disabled":true,"systemd":{"unit":"b"}}`)
 		h.tells("removed own ", "warning systemd_units b.service")
 	})
@@ -195,15 +203,18 @@ func TestSimIncidents(t *testing.T) {
 		h := newLinuxHost(s, "system", "systemd_units")
 		h.results["system"] = monitoring.Result{{}}
 		h.failedUnits()
-		h.incidents = []monitoring.Incident{{Kind: monitoring.Rebooted}, {Kind: monitoring.OutOfMemory, Program: "db", UnitFailed: true}, {Kind: "later"}}
+		h.incidents = []monitoring.Incident{{Kind: monitoring.Rebooted}, {Kind: "later"}}
 		h.tells()
+		h.incidents = []monitoring.Incident{{Kind: monitoring.OutOfMemory, Program: "db", UnitFailed: true, Unit: "db.service", Owners: []string{"db.service"}}}
+		h.failedUnits("db.service")
+		h.tells("warning systemd_units db.service")
 		h.incidents = []monitoring.Incident{{Kind: monitoring.Crashed}, {Kind: monitoring.OutOfMemory, Program: "java"}}
 		h.tells("warning host-crashed ", "warning out-of-memory java")
 		s.Transfer()
 		h.incidents = []monitoring.Incident{{Kind: monitoring.Crashed}, {Kind: monitoring.OutOfMemory, Program: "java"}}
 		h.tells("warning host-crashed ")
 		for _, a := range s.Alerts(alert.Query{On: "n1"}) {
-			if left := time.Until(a.ExpiresAt); left < 23*time.Hour || left > 24*time.Hour {
+			if left := time.Until(a.ExpiresAt); a.Source == alert.FromSystem && (left < 23*time.Hour || left > 24*time.Hour) {
 				s.Errorf("%s expires in %s", a.Name, left)
 			}
 		}

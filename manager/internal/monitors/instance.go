@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/host/cpuqueue"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/checks"
@@ -56,8 +57,14 @@ type instance struct {
 	demand    *demand        // for a fresh result, if any
 	sources   []seriesSource // that have reported its labelled series
 	sampling  sampling
-	newCause  bool // another device has just been found, which an open alert must notify
+	newCause  bool // the problem has another cause now, which an open alert must notify
 	stopped   bool
+	// explainers are those of the latest result's items, by key.
+	explainers map[string][]alert.Explainer
+	// isHurried says that another alert's message waits for this instance; see [config.hurry].
+	isHurried bool
+	// failedWithSession says that the latest check has failed although it could sign in.
+	failedWithSession bool
 }
 
 func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {

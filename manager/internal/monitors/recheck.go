@@ -94,8 +94,8 @@ func (e *Engine) recheck(c *config, in *instance) {
 // observeRecheck evaluates an agent's answer. That bypasses the agent's outbox and has the leader's time, so it is
 // in no order with the scheduled results. Prometheus refuses a series out of order, so the history gets it only if it must.
 func (e *Engine) observeRecheck(in *instance, at time.Time, r monitoring.Result) {
-	r = in.policy.Select(e.ofHost(in, at, r))
-	r = e.verifyIdentity(in, at, e.ofService(in, r), true)
+	r = in.policy.Select(e.ofAgent(in, r))
+	r = e.verifyIdentity(in, at, r, true)
 	if e.historyNeeds(in, at, r) {
 		e.recordAndJudge(in, at, r, true)
 		return
@@ -138,7 +138,7 @@ func (e *Engine) satisfy(in *instance, at time.Time, r monitoring.Result) {
 		return
 	}
 	for _, subject := range d.alerts {
-		e.signals = append(e.signals, alert.Signal{Subject: subject, Kind: alert.Confirm})
+		e.signals = append(e.signals, alert.Signal{Subject: subject, Kind: alert.Confirm, Explainers: in.explainersOf(subject.Key, subject.Concern)})
 		e.notify()
 	}
 	in.demand = nil

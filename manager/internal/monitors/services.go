@@ -1,58 +1,189 @@
 package monitors
 
 import (
-	"cmp"
+	"slices"
+	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/monitoring/templates"
 )
 
-// Several monitors sign in to one service. If that fails, one of them speaks for all, so that there is one alert.
+// Several monitors notice that one service has failed. Each keeps its own result and alert, and names the service's
+// primary monitors as its [alert.Explainer]. The alert engine then decides which channel gets which alert.
 
-// session is what those monitors have in common.
-type session struct {
-	node, via futago.FacilityID
-	login     string
+// confirmationMargin is the time that a confirmed result takes to reach the alert engine.
+const confirmationMargin = 2*sweepInterval + time.Second
+
+// primaries has the primary monitors of each node's services, and its monitors of all units.
+type primaries struct {
+	ofServices map[futago.FacilityID][]*instance
+	ofAllUnits map[futago.FacilityID][]*instance
 }
 
-// findSpeakers returns the instance that speaks for each other one. It is that with the highest
-// priority, and then the shortest interval. A site's own monitors on the leader or a relay have none.
-func (c *config) findSpeakers() map[*instance]*instance {
-	groups := map[session][]*instance{}
+func (c *config) findPrimaries() primaries {
+	downOf := map[string]string{}
+	for _, t := range templates.All(c.templates) {
+		downOf[t.Name] = t.Down
+	}
+	found := primaries{map[futago.FacilityID][]*instance{}, map[futago.FacilityID][]*instance{}}
 	for _, in := range c.instances {
-		p := in.policy
-		if login := p.Session(); login != "" && p.Calendar == "" && (p.ChecksLocalhost() || p.From.Owner() != "") {
-			key := session{in.node, p.Via, login}
-			groups[key] = append(groups[key], in)
+		if in.isPrimary(downOf) {
+			found.ofServices[in.node] = append(found.ofServices[in.node], in)
+		} else if in.policy.SystemdUnits != nil {
+			found.ofAllUnits[in.node] = append(found.ofAllUnits[in.node], in)
 		}
 	}
-	speakers := map[*instance]*instance{}
-	for _, group := range groups {
-		first := group[0]
-		for _, in := range group {
-			if cmp.Or(first.policy.FailurePriority().Rank()-in.policy.FailurePriority().Rank(), cmp.Compare(in.policy.Interval(), first.policy.Interval())) < 0 {
-				first = in
-			}
-		}
-		for _, in := range group {
-			if in != first {
-				speakers[in] = first
-			}
-		}
-	}
-	return speakers
+	return found
 }
 
-// ofService leaves a failed sign-in to the monitor that speaks for the service. If a service
-// cannot be reached over the network, its template's dependency does that.
-func (e *Engine) ofService(in *instance, r monitoring.Result) monitoring.Result {
-	if len(r) != 1 || r[0].SignIn == "" || r[0].SignIn == monitoring.Unreached && !in.policy.ChecksLocalhost() {
-		return r
+// isPrimary reports whether an instance stands for a whole service: it is its template's down monitor, or a unit's own.
+// An SQL query can fail for its own reasons, so it stands for a service only as down.
+func (in *instance) isPrimary(downOf map[string]string) bool {
+	p := in.policy
+	if in.namedUnit() == "" && p.Session() == "" {
+		return false
 	}
-	speaker := e.config.Load().speakers()[in]
-	if speaker == nil {
-		return r
+	template := p.From.Owner()
+	if downOf[template] != "" {
+		return p.From.Member == downOf[template]
 	}
-	return monitoring.Result{monitoring.Item{Outcome: monitoring.Pending}.Saying(alertfact.ReportedByMonitor.New(speaker.monitor))}
+	return p.SQL == nil && (template != "" || in.namedUnit() != "")
+}
+
+// namedUnit returns the unit whose faults an agent's check reports, or "".
+func (in *instance) namedUnit() string {
+	switch {
+	case in.assignment == nil:
+		return ""
+	case in.assignment.Check.Systemd != nil:
+		return in.assignment.Check.Systemd.Unit
+	}
+	return in.assignment.Unit
+}
+
+// showsSameFault reports whether a primary monitor fails for the same reason as an item of another monitor.
+func (in *instance) showsSameFault(other *instance, item monitoring.Item) bool {
+	unit := in.namedUnit()
+	switch item.SignIn {
+	case monitoring.Denied:
+		return in.via == other.via && in.policy.Session() != "" && in.policy.Session() == other.policy.Session()
+	case monitoring.Unreached:
+		isSameUnit := unit != "" && unit == other.namedUnit()
+		return isSameUnit || in.via == other.via && in.hasSameServer(other)
+	}
+	return unit != "" && item.OwnedBy(unit)
+}
+
+// hasSameServer reports whether two checks sign in to one server, with whichever accounts.
+func (in *instance) hasSameServer(other *instance) bool {
+	a, b := in.policy, other.policy
+	if a.Session() == "" || b.Session() == "" || a.Socket() != b.Socket() {
+		return false
+	}
+	return a.Socket() != "" || a.Endpoint().Host == b.Endpoint().Host && a.Endpoint().Port == b.Endpoint().Port
+}
+
+// explainersOf returns the explainers of a result's items, by key.
+func (c *config) explainersOf(in *instance, at time.Time, r monitoring.Result) (byKey map[string][]alert.Explainer) {
+	for _, item := range r {
+		if item.SignIn == "" && item.Owners == nil {
+			continue
+		}
+		candidates := c.primaries().ofServices[in.node]
+		if slices.ContainsFunc(candidates, func(primary *instance) bool { return primary.target == in.target }) {
+			return nil
+		}
+		for _, primary := range candidates {
+			if !primary.showsSameFault(in, item) || !c.operates(primary.policy.Calendar, at) {
+				continue
+			}
+			own, expected := in.policy.FailurePriority(), primary.policy.FailurePriority()
+			if item.Outcome == monitoring.NoData {
+				own, expected = alert.Unknown, alert.Unknown
+			}
+			if byKey == nil {
+				byKey = map[string][]alert.Explainer{}
+			}
+			byKey[item.Key] = append(byKey[item.Key], primary.asExplainer("", expected, own, at))
+		}
+	}
+	return byKey
+}
+
+// explainersOfKill returns the alerts that report a unit which has failed because the kernel killed its process.
+func (c *config) explainersOfKill(node futago.FacilityID, incident monitoring.Incident, now time.Time) (list []alert.Explainer) {
+	if len(incident.Owners) == 0 {
+		return nil
+	}
+	unit := monitoring.Item{Owners: incident.Owners}
+	for _, in := range c.primaries().ofServices[node] {
+		if in.namedUnit() != "" && unit.OwnedBy(in.namedUnit()) && c.operates(in.policy.Calendar, now) {
+			list = append(list, in.asExplainer("", in.policy.FailurePriority(), alert.Warning, now))
+		}
+	}
+	for _, in := range c.primaries().ofAllUnits[node] {
+		isSelected := len(in.policy.Select(monitoring.Result{{Key: incident.Unit}})) > 0
+		if isSelected && c.operates(in.policy.Calendar, now) {
+			e := in.asExplainer(incident.Unit, in.policy.FailurePriority(), alert.Warning, now)
+			e.OnlyIfSent = true
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// asExplainer describes the alert that an item would have with an expected priority, for a problem of its own priority.
+// A milder problem waits for the usual confirmation. One that is as bad waits only for the check that hurry starts.
+func (in *instance) asExplainer(key string, expected, own alert.Priority, now time.Time) alert.Explainer {
+	p := in.policy
+	wait := time.Duration(max(p.Confirm, 1)) * p.Interval()
+	if own == expected {
+		wait = min(p.Interval(), shortInterval)
+	}
+	wait = min(wait+p.TimeLimit()+confirmationMargin, alert.MaxExplainerWait)
+	return alert.Explainer{Subject: in.subject(key), Priority: expected, Until: now.Add(wait).UTC()}
+}
+
+// urgentExplainers returns the instances for which a message waits that is as bad as their own would be.
+func (c *config) urgentExplainers(a *alert.Alert) (list []*instance) {
+	for _, e := range a.Explainers {
+		in := c.find(target{e.Subject.Name, futago.FacilityID(e.Subject.Node)})
+		if in != nil && e.Awaited && e.Priority == a.Priority {
+			list = append(list, in)
+		}
+	}
+	return list
+}
+
+// hurry has the urgent explainers checked at once. The waiting problem is the confirmation of their
+// next failure, so the service's one message is no later than that problem's own would be. The caller holds mu.
+func (c *config) hurry(urgent map[*instance]bool) {
+	for _, in := range c.instances {
+		if urgent[in] && !in.isHurried && in.demand == nil {
+			in.demand = &demand{since: time.Now()}
+		}
+		in.isHurried = urgent[in]
+	}
+}
+
+// policyFor returns the policy that judges a result. The caller holds mu.
+func (in *instance) policyFor(r monitoring.Result) *monitoring.Policy {
+	fails := func(item monitoring.Item) bool { return item.Outcome == monitoring.Failed || item.SignIn != "" }
+	if !in.isHurried || !slices.ContainsFunc(r, fails) {
+		return in.policy
+	}
+	p, m := *in.policy, *in.policy.Monitor
+	m.Confirm, p.Monitor = 1, &m
+	return &p
+}
+
+// noteOutage has an open alert notified again when its service stops answering, after a failure that it had answered,
+// unless another monitor reports that. It may explain the others from then on, so its channels must know. The caller holds mu.
+func (in *instance) noteOutage(r monitoring.Result) {
+	isUnreached := len(r) == 1 && r[0].SignIn == monitoring.Unreached
+	isNewOutage := isUnreached && in.failedWithSession && in.explainers == nil
+	in.newCause = in.newCause || isNewOutage
+	in.failedWithSession = r.FailedWhole() && r[0].SignIn == "" && in.policy.Session() != ""
 }

@@ -41,7 +41,7 @@ func (h *linuxHost) plan() (plan monitoring.Plan) {
 	return plan
 }
 
-// openAfter reports one result for all network checks for some minutes, and returns the names of the node's open alerts.
+// openAfter reports one result for all network checks for some minutes, and returns the names of the node's open alerts that nothing withholds.
 func (h *linuxHost) openAfter(item monitoring.Item) (names []string) {
 	for range 12 {
 		var r monitoring.Report
@@ -57,7 +57,7 @@ func (h *linuxHost) openAfter(item monitoring.Item) (names []string) {
 		time.Sleep(time.Minute)
 	}
 	for _, a := range h.s.Alerts(alert.Query{}) {
-		if a.Node == "n1" {
+		if a.Node == "n1" && a.Withheld == "" {
 			names = append(names, string(a.Priority)+" "+a.Name)
 		}
 	}

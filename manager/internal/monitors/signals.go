@@ -35,13 +35,13 @@ const (
 
 // observe evaluates a result of the leader or an agent.
 func (e *Engine) observe(in *instance, at time.Time, r monitoring.Result) (changed bool) {
-	return e.evaluate(in, at, in.policy.Select(e.ofHost(in, at, r)), true)
+	return e.evaluate(in, at, in.policy.Select(e.ofAgent(in, r)), true)
 }
 
 // evaluate takes the selected items. Every scheduled result passes here. Unless it comes
 // from a check, the instance stays overdue.
 func (e *Engine) evaluate(in *instance, at time.Time, r monitoring.Result, checked bool) (changed bool) {
-	return e.recordAndJudge(in, at, e.verifyIdentity(in, at, e.ofService(in, r), true), checked)
+	return e.recordAndJudge(in, at, e.verifyIdentity(in, at, r, true), checked)
 }
 
 // recordAndJudge takes the verified items.
@@ -79,7 +79,9 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 	e.notePorts(in.node, r)
 	wasUp := in.state.Answers(in.policy)
 	in.state.Undivided = !e.dividesAlerts()
-	changes := in.state.Observe(in.policy, r)
+	in.explainers = e.config.Load().explainersOf(in, e.env.Now(), r)
+	in.noteOutage(r)
+	changes := in.state.Observe(in.policyFor(r), r)
 	targetOf := in.targetsOf(r, changes)
 	for _, v := range changes {
 		s := in.signal(v, alert.Current)
@@ -106,7 +108,16 @@ func (in *instance) signal(v monitoring.Verdict, kind alert.SignalKind) alert.Si
 	return alert.Signal{
 		Subject: in.subject(v.Key).Of(v.Concern), Kind: kind, Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(),
 		Detail: v.Detail, Exceeded: v.Exceeded, Exact: v.Exact, Degraded: v.Degraded, Labels: v.Labels, Annotations: v.Annotations, Renews: v.Returned && kind == alert.Current,
+		Explainers: in.explainersOf(v.Key, v.Concern),
 	}
+}
+
+// explainersOf returns those that the latest result has given an item's problem. The caller holds mu.
+func (in *instance) explainersOf(key string, concern alert.Concern) []alert.Explainer {
+	if concern == alert.Threshold {
+		return nil
+	}
+	return in.explainers[key]
 }
 
 // record adds the selected items to the history.
@@ -298,6 +309,14 @@ func eachProblem(ctx context.Context, r record.Reader, visit func(target, *alert
 	})
 }
 
+// eachOpen is eachProblem, and also visits the alerts of the incidents that may have explainers.
+func eachOpen(ctx context.Context, r record.Reader, visit func(target, *alert.Alert)) error {
+	if err := eachProblem(ctx, r, visit); err != nil {
+		return err
+	}
+	return alert.EachOpen(ctx, r, alert.FromSystem, []string{outOfMemory}, func(a *alert.Alert) { visit(target{}, a) })
+}
+
 // restore continues from what earlier leaders stored. No check is running yet.
 func (e *Engine) restore(ctx context.Context, r record.Reader, c *config) error {
 	e.mu.Lock()
@@ -322,7 +341,14 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 	e.committing.Lock()
 	defer e.committing.Unlock()
 	stale, waiting := map[*instance][]alert.Subject{}, map[*instance]bool{}
-	if err := eachProblem(ctx, r, func(t target, a *alert.Alert) {
+	urgent := map[*instance]bool{}
+	if err := eachOpen(ctx, r, func(t target, a *alert.Alert) {
+		for _, in := range c.urgentExplainers(a) {
+			urgent[in] = true
+		}
+		if a.Source != alert.FromMonitor {
+			return
+		}
 		open[a.SignalledAs()] = true
 		if a.AwaitsCheck() {
 			in := c.owner(t)
@@ -342,6 +368,7 @@ func (e *Engine) sweep(ctx context.Context, r record.Reader) error {
 			open[s.Subject] = true
 		}
 	}
+	c.hurry(urgent)
 	e.demandResults(c, stale, waiting) //nolint:contextcheck // a repeated check outlives the sweep
 	e.items, e.problems = 0, len(open)
 	for _, in := range c.instances {

@@ -28,6 +28,8 @@ const (
 type Runner struct {
 	Env  task.Env
 	Sink alert.Sink
+	// Ended returns the subjects whose alerts have ended without a signal, since its last call. It is optional.
+	Ended func() []alert.Subject
 	// PortName is that of [eventrule.Config].
 	PortName func(node futago.FacilityID, index string) string
 }
@@ -113,6 +115,9 @@ func (x *run) step(ctx context.Context) (wait time.Duration, err error) {
 	}
 	if err := x.prepareState(ctx); err != nil {
 		return 0, err
+	}
+	if x.Ended != nil {
+		x.state.NoteEnded(x.Ended())
 	}
 	x.state.Reconsider(news.copied)
 	if err := x.scan(ctx, news); err != nil {
