@@ -23,7 +23,11 @@ type Policy struct {
 
 // NewPolicy compiles a valid monitor.
 func NewPolicy(m *Monitor) *Policy {
-	return &Policy{Monitor: m, Kind: m.Type(), selector: Selection{Include: m.Include, Exclude: m.Exclude}.compile()}
+	p := &Policy{Monitor: m, Kind: m.Type(), selector: Selection{Include: m.Include, Exclude: m.Exclude}.compile()}
+	if m.SystemdUnits != nil {
+		p.summary = AlreadyFailedKey
+	}
+	return p
 }
 
 // ForNode applies a node's overrides, and reports whether they and its use leave the monitor enabled.

@@ -24,10 +24,12 @@ type selector struct {
 	include, exclude *compiled.Pattern
 	keys             map[string]bool
 	excludeText      string
+	// summary is the key of an item that stands for other items. Include selects those items, and not this key.
+	summary string
 }
 
 func (s Selection) compile() selector {
-	return selector{s.Include.Regexp(), s.Exclude.Regexp(), s.Keys, string(s.Exclude)}
+	return selector{include: s.Include.Regexp(), exclude: s.Exclude.Regexp(), keys: s.Keys, excludeText: string(s.Exclude)}
 }
 
 func (s selector) selects(search *compiled.Search, key, longName string) bool {
@@ -42,7 +44,9 @@ func (s selector) selects(search *compiled.Search, key, longName string) bool {
 	matches := func(text string) bool {
 		return search.Match(s.include, text) || unnumbered(text) != text && search.Match(s.include, unnumbered(text))
 	}
-	if included := s.include == nil || s.keys[name] || matches(key) || full != key && matches(full); !included || s.exclude == nil {
+	exempt := s.include == nil || s.keys[name] || key == s.summary
+	included := exempt || matches(key) || full != key && matches(full)
+	if !included || s.exclude == nil {
 		return included
 	}
 	// Only a pattern that spells out the hash sees it, so that none excludes an item by chance.
