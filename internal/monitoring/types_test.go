@@ -1,0 +1,119 @@
+package monitoring
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/alertfact"
+)
+
+var update = flag.Bool("update", false, "rewrite testdata/types.txt")
+
+// variants are the settings that change what a type of check declares.
+var variants = map[string][]string{
+	"tcp":              {`{"port":22,"ssh":true}`, `{"port":2222,"ssh":true}`, `{"port":3306,"send":"x"}`},
+	"http":             {`{"url":"http://a/","user":"u","json":{"queue":"size"}}`},
+	"sql":              {`{"driver":"postgres"}`, `{"driver":"mysql","socket":"/s"}`, `{"driver":"sqlserver","host":"h","port":1,"user":"u"}`},
+	"redis":            {`{"socket":"/s"}`, `{"host":"h"}`, `{"password":"p"}`},
+	"samba":            {`{"host":"h","share":"s"}`},
+	"prometheus":       {`{"url":"http://a/","metric":"m"}`},
+	"scrape":           {`{"url":"http://a/"}`, `{"targets":{}}`},
+	"windows_service":  {`{"name":"Spooler"}`},
+	"windows_resource": {`{"type":"cpu"}`, `{"type":"memory"}`, `{"type":"disk"}`},
+	"disk":             {`{"path":"/d"}`, `{"path":"d"}`},
+	"containers":       {`{"socket":"s"}`},
+	"log":              {`{"journal":{},"alert":{}}`},
+	"event_log":        {`{"name":"System","alert":{}}`},
+	"command":          {`{"run":["a","|","{{b}}"]}`},
+	"snmp": {
+		`{"table":"system"}`, `{"table":"cpu"}`, `{"table":"memory"}`, `{"table":"sensors"}`, `{"table":"storage"}`,
+		`{"table":"interfaces"}`, `{"table":"processes"}`,
+	},
+}
+
+// TestAnswersOfTypes records what the rest of Futago learns about each type of check.
+func TestAnswersOfTypes(t *testing.T) {
+	const golden = "testdata/types.txt"
+	var got strings.Builder
+	for field := range reflect.TypeFor[Check]().Fields() {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		for _, settings := range append([]string{"{}"}, variants[name]...) {
+			m := Monitor{Name: "m", On: "n"}
+			if err := json.Unmarshal(fmt.Appendf(nil, "{%q:%s}", name, settings), &m); err != nil {
+				t.Fatal(err)
+			}
+			fmt.Fprintf(&got, "%s %s\n%s", name, settings, answersOf(&m))
+		}
+	}
+	if *update {
+		if err := os.WriteFile(golden, []byte(got.String()), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(golden)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(string(want), got.String()); diff != "" {
+		t.Errorf("%s is stale; run make generate, and read what has changed:\n%s", golden, diff)
+	}
+}
+
+// answersOf omits the answers that are false or empty.
+func answersOf(m *Monitor) string {
+	p := NewPolicy(m)
+	var lines strings.Builder
+	line := func(title string, pairs ...any) {
+		var words []string
+		for i := 0; i < len(pairs); i += 2 {
+			switch value := fmt.Sprint(pairs[i+1]); value {
+			case "", "false", "<nil>":
+			case "true":
+				words = append(words, fmt.Sprint(pairs[i]))
+			default:
+				words = append(words, fmt.Sprint(pairs[i], "=", value))
+			}
+		}
+		if words != nil {
+			fmt.Fprintf(&lines, "\t%s: %s\n", title, strings.Join(words, " "))
+		}
+	}
+	advice := func(problem Problem) string {
+		if f := m.Advice(problem); f != nil {
+			return strings.TrimPrefix(string(f.Code), "advice-")
+		}
+		return ""
+	}
+	line("runs", "every", m.Interval(), "on-agent", p.Kind.OnAgent, "on-leader", m.onLeader(), "relayable", m.Relayable(), "winrm", m.UsesWinRM(),
+		"on-windows-agent", m.OnWindowsAgent(), "asks-target", p.asksTarget(), "bytes", m.estimate().Spreads[0].Bytes)
+	line("judged", "failure", m.FailurePriority(), "watches-host", m.WatchesHost(), "remembers-items", m.RemembersItems(), "one-problem", m.hasOneProblem(),
+		"disks", m.DiskSource(), "identity", m.IdentitySource(), "quotes", p.itemFact(Item{Message: "x"}) != nil, "record-alert", m.RecordAlert() != nil)
+	line("signs in", "credential", m.UsesCredential(), "account", m.Account(), "session", m.Session() != "", "endpoint", m.Endpoint(), "socket", m.Socket(),
+		"basic-auth", m.login() != nil, "fixed-target", m.fixedTarget())
+	line("settings", "error", m.Validate(), "warning", cmpWarning(m) != "")
+	line("advice", "failure", advice(Problem{}), "item", advice(Problem{Key: RedisSaveKey}), "summary", advice(Problem{Key: AlreadyFailedKey}))
+	var summary Summary
+	summary.Add(&m.Check, &Status{Items: []Verdict{{Key: "/", Values: []Value{{Metric: "used_percent"}, {Metric: "latency_ms"}}}, {Key: "Swap", Values: []Value{{Metric: "used_percent", Value: 1}}}}})
+	n := summary.Nodes[0]
+	line("summary", "cpu", n.CPU != nil, "memory", n.Memory != nil, "disk", n.Disk, "response", n.Response != nil)
+	for _, metric := range p.Kind.Metrics {
+		breach := alertfact.Beyond.New(metric, "", nil, "", nil, nil)
+		measure := m.measureOf(metric)
+		if measure == nil {
+			measure = &futago.Fact{}
+		}
+		line(metric, "judged", true, "measure", measure.Code, "advice", advice(Problem{Fact: breach}),
+			"optional", p.optional(metric, Thresholds{metric: {}}), "optional-beside-others", p.optional(metric, Thresholds{metric: {}, "other": {}}))
+	}
+	return lines.String()
+}
+
+func cmpWarning(m *Monitor) string { return m.Command.warning() + m.TCP.warning() }
