@@ -183,6 +183,13 @@ console-vendor: ## upkeep: refresh the console's pinned libraries and icons (nee
 test-openapi: build ## lab: lint the OpenAPI document and drive the demo with a generated client; needs npm
 	integration/openapi.sh
 
+.PHONY: generate check-generated
+generate: ## check: refresh every generated file
+	$(COMPILE) integration/generated.sh -update
+
+check-generated: ## check: fail if a generated file is stale
+	$(COMPILE) integration/generated.sh
+
 check: fmt vet lint race ## check: format, vet, lint, race tests with the architecture test
 
 fmt: $(LINT)
