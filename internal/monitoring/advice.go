@@ -9,39 +9,6 @@ import (
 	"github.com/futago/futago/internal/fact/alertfact"
 )
 
-// shippedQuery is what a shipped SQL monitor measures. Only its query knows that.
-type shippedQuery struct {
-	metric, measure string
-	// noData names the advice for a result without that metric.
-	noData string
-	// exceeded and failed name the advice for the threshold, if that has another name, and for a row that fails.
-	exceeded, failed string
-}
-
-// shippedQueries are by the name of the monitor, which also names the advice for its threshold.
-var shippedQueries = map[string]shippedQuery{
-	"postgresql-connections":  {metric: "used_percent", measure: "connections"},
-	"postgresql-transactions": {metric: "oldest_seconds", measure: "oldest-transaction", noData: "postgresql-hidden"},
-	"postgresql-replication":  {metric: "lag_seconds", measure: "replication-lag", noData: "postgresql-not-streaming", failed: "postgresql-replication"},
-	"postgresql-databases":    {metric: "wraparound_percent", measure: "transaction-ids"},
-	"mariadb-connections":     {metric: "used_percent", measure: "connections"},
-	"mariadb-transactions":    {metric: "oldest_seconds", measure: "oldest-transaction"},
-	"mariadb-databases":       {noData: "mariadb-hidden"},
-	"mariadb-replication":     {metric: "lag_seconds", measure: "replication-lag", exceeded: "replica-lag", failed: "replica-stopped"},
-	"mysql-connections":       {metric: "used_percent", measure: "connections", exceeded: "mariadb-connections"},
-	"mysql-transactions":      {metric: "oldest_seconds", measure: "oldest-transaction", exceeded: "mariadb-transactions"},
-	"mysql-databases":         {noData: "mariadb-hidden"},
-	"mysql-replication":       {metric: "lag_seconds", measure: "replication-lag", exceeded: "replica-lag", failed: "replica-stopped"},
-}
-
-// shippedQuery is empty for any other monitor.
-func (m *Monitor) shippedQuery() shippedQuery {
-	if m.SQL == nil {
-		return shippedQuery{}
-	}
-	return shippedQueries[m.shippedName()]
-}
-
 // shippedName is the monitor's name in its template. The copy for one node has another of its own.
 func (m *Monitor) shippedName() string {
 	if m.From == nil {
@@ -93,90 +60,24 @@ func (m *Monitor) Advice(p Problem) *futago.Fact {
 	return alertfact.Advice(m.failureAdvice(p))
 }
 
+// sharedAdvice is for the metrics that mean the same in each type of check.
+var sharedAdvice = map[string]string{"certificate_days": "certificate", "errors_per_second": "link-errors"}
+
 func (m *Monitor) thresholdAdvice(metric string) string {
-	resource := m.resource()
+	t, query := m.Type(), m.shippedQuery()
 	switch {
-	case m.SQL != nil && metric == m.shippedQuery().metric:
-		return cmp.Or(m.shippedQuery().exceeded, m.shippedName())
-	case !m.Type().defines(metric):
+	case query.metric != "" && metric == query.metric:
+		return cmp.Or(query.exceeded, m.shippedName())
+	case !t.defines(metric):
 		return ""
-	case metric == "certificate_days":
-		return "certificate"
-	case metric == "inodes_percent":
-		return "linux-inodes"
-	case metric == "errors_per_second":
-		return "link-errors"
-	case m.Ping != nil:
-		return "packet-loss"
-	case m.Redis != nil && metric == "used_percent":
-		return "redis-memory"
-	case m.HTTP != nil && metric == "latency_ms":
-		return "slow-server"
-	case m.CPU != nil, m.Memory != nil, m.Disk != nil:
-		return "linux-" + resource
-	case resource == "disk":
-		return "disk"
-	case resource == "link", m.Network != nil:
-		return "link-usage"
-	case resource == "sensors":
-		return "sensor"
-	case m.WindowsResource != nil:
-		return "windows-" + resource
-	case m.SNMP != nil:
-		return "device-" + resource
 	}
-	return ""
+	return cmp.Or(t.metricAdvice[metric], sharedAdvice[metric], t.thresholdAdvice)
 }
 
 func (m *Monitor) failureAdvice(p Problem) string {
-	ofItem := p.Key != ""
-	switch {
-	case m.Agent != nil:
-		return agentAdvice(p.Fact)
-	case m.Ping != nil:
-		return "host-down"
-	case m.TCP != nil, m.Samba != nil, m.NFS != nil:
-		return "port-down"
-	case m.HTTP != nil:
-		return "web-down"
-	case (m.SQL != nil || m.Redis != nil) && !ofItem:
-		return "database-down"
-	case m.SQL != nil:
-		return m.shippedQuery().failed
-	case m.Redis != nil:
-		return "redis-" + p.Key
-	case m.Containers != nil && ofItem:
-		return "container"
-	case m.Containers != nil:
-		return "container-runtime"
-	case m.SNMP != nil && !ofItem:
-		return "snmp-down"
-	case m.WindowsResource != nil:
-		return "winrm-down"
-	case p.Key == AlreadyFailedKey && m.SystemdUnits != nil:
-		return "already-failed"
-	case m.Systemd != nil:
-		return "unit-down"
-	case fact.Find(p.Fact, alertfact.ArrayRebuilding) != nil:
-		return "raid-rebuilding"
-	case m.RAID != nil:
-		return "raid"
-	case m.NetworkMounts != nil:
-		return "network-mount"
-	case m.Bonds != nil, m.Network != nil, m.resource() == "link":
-		return "link-down"
-	case m.resource() == "sensors":
-		return "sensor"
+	t := m.Type()
+	if t.chooseAdvice != nil {
+		return t.chooseAdvice(m, p)
 	}
-	return ""
-}
-
-// agentAdvice sends the reader to the host if that has gone, and otherwise to the agent.
-func agentAdvice(f *futago.Fact) string {
-	hostIsUp := fact.Find(f, alertfact.HostAnswers) != nil
-	hostIsGone := cmp.Or(fact.Find(f, alertfact.HostFailsToo), fact.Find(f, alertfact.AgentSilent)) != nil
-	if hostIsGone && !hostIsUp {
-		return "host-down"
-	}
-	return "agent-down"
+	return t.failureAdvice
 }

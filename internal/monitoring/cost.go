@@ -35,20 +35,7 @@ func (m *Monitor) estimate() (c resource.Cost) {
 	if m.Type().OnAgent || m.Via != "" { // each agent is sent the check
 		each += resource.Size(&m.Check)
 	}
-	if m.WQL != nil {
-		each += expandedBytes(m.WQL.Query) + 64*int64(len(m.WQL.Expect))
-	}
-	if m.Scrape != nil {
-		each += resource.Size(&m.Scrape.Headers)
-		for _, value := range m.Scrape.Labels {
-			each += 32 + expandedBytes(value)
-		}
-	}
-	if m.HTTP != nil {
-		for _, s := range m.HTTP.Requests() {
-			each += 256 + expandedBytes(s.URL) + int64(len(s.Body)) + expandedBytes(s.Body) + resource.Size(&s.Headers)
-		}
-	}
+	each += ask(m.Type().bytesPerNode, &m.Check)
 	c.Spreads = []resource.Spread{{On: m.On, Bytes: each, Pair: true}}
 	if len(m.Uses) > 0 { // each has a compiled copy of the monitor
 		c.Bytes = int64(len(m.Uses))*(PairBytes+resource.Size(&m.Check)+resource.Size(&m.Thresholds)+int64(len(m.common()))) + resource.Size(&m.Uses)

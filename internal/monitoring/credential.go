@@ -157,17 +157,6 @@ func (c *Check) UsesCredential() bool {
 	return c.SNMP != nil || c.UsesWinRM() || c.Account() != ""
 }
 
-// Account returns the driver of the database account that the check takes from its node's credentials, or "".
-func (c *Check) Account() string {
-	switch {
-	case c.SQL != nil && c.SQL.User == "" && c.SQL.Host == "":
-		return c.SQL.Driver
-	case c.Redis != nil && c.Redis.Password == "" && c.Redis.Host == "":
-		return RedisAccount
-	}
-	return ""
-}
-
 // Login returns the credential's account for a driver, or nil. Its password is sealed if the credential's is.
 func (c *Credential) Login(driver string) *Login {
 	switch {
@@ -208,8 +197,8 @@ func (set CredentialSet) For(c *Check, n *futago.Node, names []string) (found *C
 			return k, nil
 		}
 	}
-	if c.SQL != nil {
-		return nil, invalidf("the check names no user, and node %s has no credential for %s; see futago credential set --help, then futago node set %[1]s --credential NAME", n.ID, c.SQL.Driver)
+	if s, _ := c.signIn(); s.needsLogin {
+		return nil, invalidf("the check names no user, and node %s has no credential for %s; see futago credential set --help, then futago node set %[1]s --credential NAME", n.ID, s.driver)
 	}
 	return found, nil
 }
@@ -247,13 +236,7 @@ func (c *Credential) SignIn(check *Check, keys resource.Keys) error {
 	if err := resource.Open(login, keys); err != nil {
 		return fmt.Errorf("credential %s: %w", c.Name, err)
 	}
-	if check.SQL != nil {
-		check.SQL = new(*check.SQL)
-		check.SQL.Login = *login
-	} else {
-		check.Redis = new(*check.Redis)
-		check.Redis.Login = *login
-	}
+	check.declared().setLogin(check, *login)
 	return nil
 }
 

@@ -14,7 +14,7 @@ var lowIsBad = []string{
 }
 
 // LowIsBad reports whether low values of a metric are the problem, unless its threshold says otherwise.
-func (t Type) LowIsBad(metric string) bool {
+func (t *Type) LowIsBad(metric string) bool {
 	return t.defines(metric) && slices.Contains(lowIsBad, metric)
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
-	"github.com/futago/futago/internal/text/compiled"
 )
 
 // Limits of what an agent says about its host.
@@ -63,18 +62,9 @@ type Incident struct {
 	Owners []string `json:"owners,omitempty"`
 }
 
-// WatchesHost reports whether the check is one of those that find a Linux host's faults without settings. What fails there
-// is a part of a host that still works, and a host may have no such part. Only agents with capability.HostFaults know them.
-func (c *Check) WatchesHost() bool {
-	return c.System != nil || c.SystemdUnits != nil || c.RAID != nil || c.Bonds != nil || c.NetworkMounts != nil
-}
-
 // FailurePriority is that of a failed check or item.
 func (m *Monitor) FailurePriority() alert.Priority {
-	if m.WatchesHost() && m.RAID == nil {
-		return cmp.Or(m.Failure, alert.Warning)
-	}
-	return cmp.Or(m.Failure, alert.Critical)
+	return cmp.Or(m.Failure, m.declared().failure, alert.Critical)
 }
 
 // NothingToCheck is the result of a check on a host that lacks its subject.
@@ -126,7 +116,7 @@ func (p *Policy) withBusiest(reasons []*futago.Fact, item Item) []*futago.Fact {
 // describeBusiest names the programs that use most of a host's CPUs or memory.
 func (p *Policy) describeBusiest(item Item) *futago.Fact {
 	metric := "used_percent"
-	if p.Memory != nil {
+	if p.Kind.shows == memoryUsage {
 		metric = "used_bytes"
 	}
 	var programs []*futago.Fact
@@ -147,26 +137,4 @@ func (i *Item) boundHost() {
 		i.Host.OS = OneLine(i.Host.OS, maxHostText)
 		i.Host.Kernel = OneLine(i.Host.Kernel, maxHostText)
 	}
-}
-
-// withLostLinks fails the links that have been up in a bond and have left it, as one does whose card has
-// died. Resolving that alert retires the link.
-func (s *State) withLostLinks(p *Policy, r Result) Result {
-	if p.Bonds == nil || !r.complete() {
-		return r
-	}
-	at, brief := positions(r), compiled.Brief()
-	var lost Result
-	for k := range s.items {
-		i := &s.items[k]
-		_, listed := at[i.last.Key]
-		wasUp := i.used && i.last.Key != ""
-		if wasUp && !listed && !i.lossAccepted() && len(lost) < maxVanished && p.keeps(brief, i) {
-			lost = append(lost, Item{Key: i.last.Key}.lostSaying(alertfact.BondLinkGone.New(i.last.Key)))
-		}
-	}
-	if len(r) == 1 && r[0].Absent && lost != nil {
-		return lost
-	}
-	return append(slices.Clip(r), lost...)
 }

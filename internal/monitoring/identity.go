@@ -74,19 +74,6 @@ const (
 	FromSSH  IdentitySource = "ssh"
 )
 
-// IdentitySource returns how the check identifies a device, or "" if it does not. Only the
-// SSH server on the standard port identifies its host: others may be containers with their own keys.
-func (c *Check) IdentitySource() IdentitySource {
-	const standardSSHPort = 22
-	switch {
-	case c.SNMP != nil && c.SNMP.Table == "system":
-		return FromSNMP
-	case c.TCP != nil && c.TCP.SSH && c.TCP.Port == standardSSHPort:
-		return FromSSH
-	}
-	return ""
-}
-
 // Replace returns an inventory that has the source's fields of seen, and the others of had. Both may be nil.
 func (s IdentitySource) Replace(had, seen *futago.Inventory) *futago.Inventory {
 	bySNMP, bySSH := seen, had

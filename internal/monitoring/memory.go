@@ -33,25 +33,18 @@ func (m Memory) Equal(other Memory) bool {
 		m.Baseline.equal(other.Baseline)
 }
 
-// RemembersItems reports whether a verdict depends on what earlier results had.
-func (c *Check) RemembersItems() bool {
-	parts := c.SNMP != nil && (c.SNMP.Table == "interfaces" || c.SNMP.Profiled() && c.SNMP.Table != "system")
-	services := c.WindowsService != nil && c.WindowsService.Name == ""
-	return parts || services || c.SystemdUnits != nil || c.Bonds != nil || c.DiskSource() != ""
-}
-
 // Memory returns what the next leader needs to reach the same verdicts.
 func (s *State) Memory(p *Policy) Memory {
-	if !p.RemembersItems() {
+	if !p.Kind.RemembersItems() {
 		return Memory{}
 	}
-	disks := p.DiskSource() != ""
-	pools := p.SNMP != nil && p.SNMP.Table == "memory"
+	disks := p.Kind.diskSource != ""
+	pools := p.Kind.missing.needsSurvivor
 	m := Memory{Baseline: s.baseline}
-	if p.SystemdUnits == nil { // a unit is listed only while it fails
+	if p.Kind.missing.recovery == nil { // otherwise an item is listed only while it fails
 		m.Used = s.Used()
 	}
-	if disks && !p.measuresPath() { // other file systems may come and go
+	if disks && !p.Kind.measuresPath { // other file systems may come and go
 		m.Used = slices.DeleteFunc(m.Used, func(key string) bool { return !fixedDisk(key) })
 	}
 	for i := range s.items {

@@ -82,9 +82,9 @@ func TestAlertsDoNotDependOnTheLeader(t *testing.T) {
 				for _, key := range keys {
 					item := monitoring.Item{Key: key, MountPoint: new(dice.IntN(4) > 0)}.With(metric, float64(65+10*dice.IntN(4)))
 					item.Outcome = []monitoring.Outcome{"", "", monitoring.Failed, monitoring.NoData}[dice.IntN(4)]
-					if dice.IntN(3) == 0 && p.DiskSource() != "" {
+					if dice.IntN(3) == 0 && p.Kind.DiskSource() != "" {
 						item.ReadOnly = true
-					} else if dice.IntN(3) == 0 && p.DiskSource() == "" {
+					} else if dice.IntN(3) == 0 && p.Kind.DiskSource() == "" {
 						item.Outcome = monitoring.Down
 					}
 					if dice.IntN(5) > 0 {

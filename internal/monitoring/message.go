@@ -28,33 +28,17 @@ func (v *Verdict) replace(p alert.Priority, text string) {
 // itemFact returns the fact of an item's message. It returns nil for Futago's own text, so that
 // the many healthy items need no memory for one.
 func (p *Policy) itemFact(item Item) *futago.Fact {
-	quotes := p.Command != nil || p.Log != nil || p.EventLog != nil || p.PromQL != nil
 	switch {
 	case item.Fact != nil:
 		return item.Fact
-	case item.Author == ByTarget, quotes && item.Author != ByFutago:
+	case item.Author == ByTarget, p.Kind.quotes && item.Author != ByFutago:
 		return fact.Output(item.Message)
 	}
 	return nil
 }
 
-// resource returns what the check's used_percent is a share of: "cpu", "memory", "disk" or "link".
-func (m *Monitor) resource() string {
-	switch {
-	case m.WindowsResource != nil:
-		return m.WindowsResource.Type
-	case m.SNMP != nil && m.SNMP.Table == "storage":
-		return "disk"
-	case m.SNMP != nil && m.SNMP.Table == "interfaces":
-		return "link"
-	case m.SNMP != nil:
-		return m.SNMP.Table
-	}
-	return m.Type().Name
-}
-
 // defines reports whether Futago gives a metric its meaning, rather than a plugin, a query or the target.
-func (t Type) defines(metric string) bool {
+func (t *Type) defines(metric string) bool {
 	return slices.Contains(t.Metrics, metric) && !slices.Contains(t.reported, metric)
 }
 
@@ -66,7 +50,7 @@ func (m *Monitor) measureOf(metric string) *futago.Fact {
 	case !m.Type().defines(metric):
 		return nil
 	case metric == "used_percent":
-		return alertfact.Measure(m.resource())
+		return alertfact.Measure(m.Type().resource)
 	}
 	return alertfact.Measure(metric)
 }
@@ -84,9 +68,9 @@ func (p *Policy) describe(item Item, b breach) *futago.Fact {
 	}
 	value, limit := b.shownValue(), b.side().New(b.shownLimit())
 	switch {
-	case p.resource() == "disk" && metric == "used_percent":
+	case p.Kind.resource == "disk" && metric == "used_percent":
 		return alertfact.DiskFull.New(metric, item.Key, value, limit, item.space())
-	case p.resource() == "disk" && metric == "free_bytes":
+	case p.Kind.resource == "disk" && metric == "free_bytes":
 		return alertfact.DiskFree.New(metric, item.Key, value, limit, item.size())
 	case metric == "certificate_days" && b.Value.Value < 0:
 		return alertfact.CertificateExpired.New(metric, item.Key, item.certificateEnd(), item.CertificateOf)
@@ -142,7 +126,7 @@ func (p *Policy) describeRecovery(item Item, before problem) (statements []*futa
 
 // asksTarget reports whether the check sends a request to its node, and waits for the answer.
 func (p *Policy) asksTarget() bool {
-	return !p.Kind.OnAgent && p.Agent == nil && p.PromQL == nil && p.Call == nil
+	return !p.Kind.OnAgent && !p.Kind.passive
 }
 
 // describeWithin says that a value is no longer beyond its threshold, which may have changed.
@@ -155,7 +139,7 @@ func (p *Policy) describeWithin(item Item, v Value, changed bool) *futago.Fact {
 	switch {
 	case changed:
 		return alertfact.WithinChanged.New(v.Metric, item.Key, measure, value)
-	case known && p.resource() == "disk" && v.Metric == "used_percent":
+	case known && p.Kind.resource == "disk" && v.Metric == "used_percent":
 		return alertfact.DiskWithin.New(v.Metric, item.Key, value, item.space())
 	case known && v.Metric == "certificate_days":
 		return alertfact.CertificateRenewed.New(v.Metric, item.Key, daysLeft(v.Value), item.certificateEnd(), item.CertificateOf)

@@ -66,17 +66,14 @@ type Override struct {
 
 // Interval returns Every or its default.
 func (m *Monitor) Interval() time.Duration {
-	if m.Log.ReadsJournal() {
-		return cmp.Or(m.Every.D(), journalInterval)
+	if m.Every != 0 {
+		return m.Every.D()
 	}
-	if m.Log != nil {
-		return cmp.Or(m.Every.D(), time.Second)
-	}
-	if m.Call != nil {
-		return cmp.Or(m.Every.D(), CallBeat)
-	}
-	return cmp.Or(m.Every.D(), time.Minute)
+	return cmp.Or(m.Type().every, time.Minute)
 }
+
+// Interval is [Monitor.Interval] without a look-up, because every result passes here.
+func (p *Policy) Interval() time.Duration { return cmp.Or(p.Every.D(), p.Kind.every, time.Minute) }
 
 // TimeLimit returns Timeout or its default.
 func (m *Monitor) TimeLimit() time.Duration { return cmp.Or(m.Timeout.D(), 10*time.Second) }
@@ -89,7 +86,7 @@ func (m *Monitor) Validate() error {
 	if m.From.Owner() != "" && m.From.Member == "" {
 		return futago.Errorf(futago.CodeInvalid, "from.member: is required")
 	}
-	types := m.types()
+	types := m.countTypes()
 	switch {
 	case m.Name == AgentConnection:
 		return invalidf("name: %s is a built-in monitor", m.Name)
@@ -109,11 +106,11 @@ func (m *Monitor) Validate() error {
 		return invalidf("runbook: is longer than %d bytes", alert.MaxRunbook)
 	case len(m.Overrides) > maxOverrides:
 		return invalidf("overrides: has more than %d entries", maxOverrides)
-	case len(types) != 1:
-		return invalidf("a monitor needs exactly one check, such as ping: {} or http: {url: ...}; it has %d", len(types))
+	case types != 1:
+		return invalidf("a monitor needs exactly one check, such as ping: {} or http: {url: ...}; it has %d", types)
 	}
-	t := types[0]
-	if err := cmp.Or(m.validate(), m.validateVariables()); err != nil {
+	t := m.Type()
+	if err := cmp.Or(ask(t.validate, &m.Check), m.validateVariables()); err != nil {
 		return fmt.Errorf("%s.%w", t.Name, asInvalid(err))
 	}
 	for i, o := range m.Overrides {
@@ -134,7 +131,7 @@ var Monitors = resource.Declare(resource.Declaration[Monitor]{
 	Infer:       (*Monitor).infer,
 	Validate:    (*Monitor).Validate,
 	Complete:    func(next, old *Monitor, _ string) { next.From = origin.Settle(next.Name, next.From, old.From) },
-	Warn:        func(m *Monitor) string { return cmp.Or(m.Command.warning(), m.TCP.warning(), m.swappedLimits()) },
+	Warn:        func(m *Monitor) string { return cmp.Or(ask(m.Type().warning, &m.Check), m.swappedLimits()) },
 	Estimate:    (*Monitor).estimate,
 	Patterns:    (*Monitor).patternsOfUses,
 	FixedTarget: (*Monitor).fixedTarget,

@@ -3,7 +3,6 @@ package monitoring
 import (
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/futago/futago"
@@ -27,7 +26,10 @@ const (
 )
 
 // Relayable reports whether the node's own agent can run a check that would otherwise go over the network.
-func (c *Check) Relayable() bool { return !c.Type().OnAgent && !c.onLeader() && !c.UsesWinRM() }
+func (c *Check) Relayable() bool {
+	t := c.Type()
+	return !t.OnAgent && !t.OnLeader && !t.UsesWinRM
+}
 
 // ChecksLocalhost reports whether the monitor is a network check that the node's own agent runs.
 func (m *Monitor) ChecksLocalhost() bool { return m.Via == relayid.Agent && m.Relayable() }
@@ -63,7 +65,7 @@ func (m *Monitor) validateUnit() error {
 	if !validUnit(m.Unit) || strings.ContainsAny(m.Unit, "*?{") {
 		return invalidf("unit: must name one unit")
 	}
-	return require(m.ChecksLocalhost() || m.Containers != nil, "unit: needs a network check with via: _agent, or a check of type containers")
+	return require(m.ChecksLocalhost() || m.Type().HasUnit, "unit: needs a network check with via: _agent, or a check of type containers")
 }
 
 // MinVersion keeps the node's own agent from a leader that would take it for a relay's name, and a node's value from
@@ -82,50 +84,4 @@ func (u NodeUse) needsV7() bool {
 		}
 	}
 	return false
-}
-
-// Endpoint returns the server of a check that connects to one port, or nil.
-func (c *Check) Endpoint() *Endpoint {
-	switch {
-	case c.TCP != nil:
-		return &c.TCP.Endpoint
-	case c.SQL != nil:
-		return c.SQL.withDefault(sqlPorts[c.SQL.Driver])
-	case c.Redis != nil:
-		return c.Redis.withDefault(redisPort)
-	}
-	return nil
-}
-
-func (e Endpoint) withDefault(port uint16) *Endpoint {
-	if e.Port == 0 {
-		e.Port = port
-	}
-	return &e
-}
-
-// Session is equal for checks of one node that sign in to the same service in the same way. It is empty for other checks.
-func (c *Check) Session() string {
-	var parts []string
-	switch {
-	case c.SQL != nil:
-		parts = []string{c.SQL.Driver, c.SQL.Socket, c.SQL.Database, c.SQL.User, string(c.SQL.Password), strconv.FormatBool(c.SQL.TLS)}
-	case c.Redis != nil:
-		parts = []string{RedisAccount, c.Redis.Socket, c.Redis.User, string(c.Redis.Password), strconv.FormatBool(c.Redis.TLS)}
-	default:
-		return ""
-	}
-	server := c.Endpoint()
-	return strings.Join(append(parts, server.Host, strconv.Itoa(int(server.Port))), "\x00")
-}
-
-// Socket returns the Unix socket through which a network check connects, or "".
-func (c *Check) Socket() string {
-	switch {
-	case c.SQL != nil:
-		return c.SQL.Socket
-	case c.Redis != nil:
-		return c.Redis.Socket
-	}
-	return ""
 }

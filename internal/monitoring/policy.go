@@ -17,16 +17,14 @@ import (
 type Policy struct {
 	*Monitor
 	selector
-	Kind      Type
+	Kind      *Type
 	overrides []Override // those of one node
 }
 
 // NewPolicy compiles a valid monitor.
 func NewPolicy(m *Monitor) *Policy {
 	p := &Policy{Monitor: m, Kind: m.Type(), selector: Selection{Include: m.Include, Exclude: m.Exclude}.compile()}
-	if m.SystemdUnits != nil {
-		p.summary = AlreadyFailedKey
-	}
+	p.summary = p.Kind.summaryKey
 	return p
 }
 
@@ -213,17 +211,7 @@ func (p *Policy) allowsZero(item Item) bool {
 
 // optional reports whether a healthy target may lack a metric, as a host without swap does.
 func (p *Policy) optional(metric string, all Thresholds) bool {
-	switch {
-	case len(p.Kind.Metrics) == 0:
-		return false
-	case p.WatchesHost(), p.Containers != nil, p.Redis != nil: // only some of its items have values
-		return true
-	case metric == "certificate_days": // one monitor may cover http:// and https:// sites
-		return p.HTTP != nil && len(all) > 1
-	case p.SNMP != nil:
-		return p.SNMP.Table == "interfaces" || p.SNMP.Table == "sensors"
-	}
-	return slices.Contains([]string{"swap_percent", "inodes_percent", "load_per_cpu", "iowait_percent", "steal_percent"}, metric)
+	return p.Kind.optional != nil && p.Kind.optional(metric, all)
 }
 
 // profiled reports whether the check reads device profiles. Without items, it has verified
@@ -233,7 +221,7 @@ func (p *Policy) profiled() bool { return p.SNMP != nil && p.SNMP.Profiled() }
 // orEmpty gives a result without items its one verdict.
 func (p *Policy) orEmpty(r Result) Result {
 	hint := "; allow_empty makes that healthy"
-	if len(r) == 0 && p.WatchesHost() {
+	if len(r) == 0 && p.Kind.PartOfHost {
 		return Result{Item{Inapplicable: true}.Saying(alertfact.AllIgnored.New())}
 	}
 	if len(r) == 0 {
@@ -259,7 +247,7 @@ func (p *Policy) Up(r Result) (up float64, known bool) {
 		if item.Empty && p.profiled() || item.Inapplicable {
 			continue
 		}
-		if item.Outcome == Failed && !overAllNodes && !p.WatchesHost() {
+		if item.Outcome == Failed && !overAllNodes && !p.Kind.PartOfHost {
 			return 0, true
 		}
 		if item.Outcome == Absent {

@@ -30,9 +30,6 @@ type assessment struct {
 	degraded bool // the check itself only warns
 }
 
-// hasOneProblem reports whether a check's failure and its thresholds share an alert.
-func (c *Check) hasOneProblem() bool { return c.Scrape != nil || c.PromQL != nil || c.Call != nil }
-
 // problem returns an item's problem of one concern, which is healthy if it has none.
 func (i *itemState) problem(c alert.Concern) problem {
 	for _, x := range i.problems {
@@ -228,7 +225,7 @@ func (x *problem) outdated() bool {
 // ChangePolicy is called when a monitor is edited. The next result is judged afresh by each threshold that has changed.
 // It returns the ends of the alerts that the new type of check cannot continue.
 func (s *State) ChangePolicy(old, next *Policy) (ended []Verdict) {
-	if old.hasOneProblem() != next.hasOneProblem() {
+	if old.Kind.oneProblem != next.Kind.oneProblem {
 		return s.Retire()
 	}
 	for k := range s.items {

@@ -50,18 +50,13 @@ func (p *Policy) Relay(inherited futago.FacilityID) futago.FacilityID {
 	if p.Via != "" {
 		return relayOrNone(p.Via)
 	}
-	if p.Kind.OnAgent || p.onLeader() {
+	if p.Kind.OnAgent || p.Kind.OnLeader {
 		return ""
 	}
 	return inherited
 }
 
-// onLeader reports whether the check needs what only the leader knows.
-func (c *Check) onLeader() bool {
-	return c.PromQL != nil || c.Agent != nil || c.Call != nil || (c.Scrape != nil && c.Scrape.Targets != nil)
-}
-
-func (m *Monitor) validateVia(t Type) error {
+func (m *Monitor) validateVia(t *Type) error {
 	switch {
 	case m.Socket() != "" && m.Via != relayid.Agent:
 		return invalidf("via: must be %s for a check through a socket", relayid.Agent)
@@ -69,21 +64,16 @@ func (m *Monitor) validateVia(t Type) error {
 		return nil
 	case !relayid.Valid(m.Via) && m.Via != relayid.Agent:
 		return invalidf("via: must name a node or a scope of nodes, or be %s or %s", relayid.Agent, relayid.Leader)
-	case m.Scrape != nil && m.onLeader():
+	case m.Scrape != nil && t.OnLeader:
 		return invalidf("via: a scrape with targets always runs on the leader")
-	case m.onLeader():
+	case t.OnLeader:
 		return invalidf("via: a check of type %s always runs on the leader", t.Name)
 	case m.Via == relayid.Agent:
-		return require(!m.UsesWinRM(), "via: a Windows agent runs this check by itself if the node has no WinRM account")
+		return require(!t.UsesWinRM, "via: a Windows agent runs this check by itself if the node has no WinRM account")
 	case m.Command != nil:
 		return require(m.Via != relayid.Leader, "via: the leader runs no commands; name a node that has an agent")
 	}
 	return require(!t.OnAgent, "via: a check of type "+t.Name+" measures the host that it runs on, so it needs the node's own agent")
-}
-
-// UsesWinRM reports whether the check signs in with the node's WinRM settings.
-func (c *Check) UsesWinRM() bool {
-	return c.WindowsService != nil || c.WindowsResource != nil || c.WQL != nil || c.EventLog != nil
 }
 
 // Target is what a relay learns about a node for one check.

@@ -50,7 +50,7 @@ const SharedInterval = 5 * time.Second
 
 // Rounded removes the digits of a built-in measurement that are only noise, which would
 // take most of its storage. Values that a target reports stay exact.
-func (t Type) Rounded(v Value) Value {
+func (t *Type) Rounded(v Value) Value {
 	switch {
 	case len(t.Metrics) == 0 || v.Metric == "value" || slices.Contains(t.reported, v.Metric) || math.Abs(v.Value) > 1e15:
 	case strings.HasSuffix(v.Metric, "_bps"):

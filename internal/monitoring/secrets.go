@@ -24,7 +24,7 @@ type Mask struct {
 // NewMask returns the mask of an opened check and of its node's credentials, or nil if there are no secrets.
 func NewMask(c *Check, ofNode ...string) *Mask {
 	names := slices.DeleteFunc(slices.Clone(ofNode), func(s string) bool { return len(s) < minToken }) // such as the community "public"
-	if l := c.login(); l != nil {
+	if l := ask(c.declared().basicAuth, c); l != nil {
 		names = append(names, runoutput.BasicAuth(l.User, string(l.Password))...)
 	}
 	all := slices.Clone(names)
@@ -61,18 +61,6 @@ func parsedPieces(secret string) []string {
 	}
 	_, performance, _ := strings.Cut(secret, "|")
 	return append(split(secret, "|,"), split(performance, "|=;' ")...)
-}
-
-func (c *Check) login() *Login {
-	switch {
-	case c.HTTP != nil:
-		return &c.HTTP.Login
-	case c.Prometheus != nil:
-		return &c.Prometheus.Login
-	case c.Scrape != nil:
-		return &c.Scrape.Login
-	}
-	return nil
 }
 
 // Output masks what a program printed, before parsing can split a secret.
@@ -131,22 +119,6 @@ func (c Checker) Masked(m *Mask) Checker {
 
 // fixedTarget reports whether the check names its server without the help of the node.
 func (m *Monitor) fixedTarget() bool {
-	var places []string
-	switch {
-	case m.HTTP != nil:
-		for _, s := range m.HTTP.Requests() {
-			places = append(places, credential.Origin(s.URL)+m.HTTP.Proxy)
-		}
-	case m.Prometheus != nil:
-		places = append(places, credential.Origin(m.Prometheus.URL)+m.Prometheus.Proxy)
-	case m.Scrape != nil:
-		places = append(places, credential.Origin(m.Scrape.URL)+m.Scrape.Proxy)
-	case m.SQL != nil:
-		places = append(places, m.SQL.Host)
-	case m.Redis != nil:
-		places = append(places, m.Redis.Host)
-	case m.Samba != nil:
-		places = append(places, m.Samba.Host)
-	}
+	places := ask(m.declared().secretsGoTo, &m.Check)
 	return len(places) > 0 && !slices.ContainsFunc(places, func(s string) bool { return s == "" || strings.Contains(s, "{{") })
 }

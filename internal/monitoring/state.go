@@ -69,7 +69,7 @@ func (s *State) Len() int { return len(s.items) }
 
 // Adopt continues from an alert that an earlier leader raised. It reports false if the check cannot have such an alert.
 func (s *State) Adopt(p *Policy, a *alert.Alert) bool {
-	if a.Concern != "" && p.hasOneProblem() {
+	if a.Concern != "" && p.Kind.oneProblem {
 		return false
 	}
 	x := problem{concern: a.Concern, priority: a.Priority, message: a.Message, noData: a.NoData, exceeded: a.Exceeded, exact: a.Exact, degraded: a.Degraded, labels: a.Labels}
@@ -86,12 +86,12 @@ func (s *State) Adopt(p *Policy, a *alert.Alert) bool {
 		i.last = x.last
 	}
 	i.setProblem(x)
-	if !a.NoData && len(x.exceeded) == 0 && a.Priority == p.FailurePriority() && !i.lost && !p.WatchesHost() {
+	if !a.NoData && len(x.exceeded) == 0 && a.Priority == p.FailurePriority() && !i.lost && !p.Kind.PartOfHost {
 		s.measured = true
 		s.failures = max(p.Confirm, 1) // an earlier leader has confirmed it
 	}
 	if !s.remembered { // the alert is all that is known of the item
-		i.used = i.used || !p.measuresPath()
+		i.used = i.used || !p.Kind.measuresPath
 		i.writable = a.NoData
 	}
 	return true
@@ -137,9 +137,8 @@ func (s *State) Reconcile(open func(key string, c alert.Concern) bool) {
 func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 	s.countFailure(p, r)
 	renumbered := s.renumbered(r)
-	r = s.withUnmounted(p, s.withVanishedParts(p, s.withVanishedUsage(p, r)))
-	r = p.orEmpty(s.withBaseline(p, s.withLostLinks(p, s.withRemounted(r))))
-	divides := !s.Undivided && !p.hasOneProblem()
+	r = p.orEmpty(s.recall(p, r))
+	divides := !s.Undivided && !p.Kind.oneProblem
 	for _, item := range r {
 		i := s.item(item.Key)
 		i.longName = cmp.Or(item.LongName, i.longName)
@@ -177,12 +176,12 @@ func (s *State) dropUnlisted(p *Policy, complete bool) (ends []Verdict) {
 				end.say(alertfact.AnswersAgain.New())
 			case wholeCheckFailed:
 				end.Message = "the check has data again"
-			case p.SystemdUnits != nil && p.keeps(brief, &i):
-				end.say(unitRecovery(end.Key))
-			case end.Key != "" && p.lists(&i):
-				end.Message = "the query no longer matches"
 			default:
-				end.replace(alert.Removed, "the item no longer exists or is excluded")
+				recovery := p.Kind.missing.recovery
+				hasRecovered := recovery != nil && p.keeps(brief, &i) && recovery(p, &end)
+				if !hasRecovered {
+					end.replace(alert.Removed, "the item no longer exists or is excluded")
+				}
 			}
 			ends = append(ends, end)
 		}
@@ -242,12 +241,6 @@ func (p *Policy) unjudged(item Item, metrics []string) string {
 		}
 	}
 	return ""
-}
-
-// lists reports whether the check returns an item only while it is a problem, so that its
-// absence is the recovery.
-func (p *Policy) lists(i *itemState) bool {
-	return p.PromQL != nil && len(p.ThresholdsOf(i.last.Key)) == 0 && p.keeps(compiled.Brief(), i)
 }
 
 // Open returns the problems whose alerts are open, with their latest messages. It omits those that an operator has resolved.
@@ -349,7 +342,7 @@ func (i *itemState) observe(p *Policy, item Item, divides bool) (changes []Verdi
 // note records what a result shows of an item, whatever its alerts are.
 func (i *itemState) note(p *Policy, item Item, v Verdict) {
 	inUse := item.Outcome != Down && item.Outcome != NoData
-	if p.measuresPath() {
+	if p.Kind.measuresPath {
 		inUse = item.MountPoint != nil && *item.MountPoint
 	}
 	i.last, i.listed, i.used = v, true, i.used || inUse

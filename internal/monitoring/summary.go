@@ -1,7 +1,6 @@
 package monitoring
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -38,6 +37,18 @@ type Usage struct {
 	Problem alert.Priority `json:"p,omitempty"`
 }
 
+// figure is what a type of check contributes to a [NodeSummary].
+type figure uint8
+
+const (
+	noFigure figure = iota
+	responseTime
+	cpuUsage
+	memoryUsage
+	diskUsage
+	storageUsage // the disks of an SNMP agent
+)
+
 var summaryStates = [...]alert.Priority{alert.Unknown, alert.OK, alert.Warning, alert.Critical, alert.NotMonitored}
 
 // Add takes the status of one check. Calls must be grouped by monitor.
@@ -55,25 +66,19 @@ func (s *Summary) Add(c *Check, status *Status) {
 	}
 	n := &s.Nodes[at]
 	n.Results = append(n.Results, (len(s.Monitors)-1)*len(summaryStates)+max(0, slices.Index(summaryStates[:], status.Worst())))
-	switch resource := c.remoteResource(); {
-	case c.HTTP != nil, c.TCP != nil, c.Ping != nil:
+	switch c.Type().shows {
+	case noFigure:
+	case responseTime:
 		n.Response = longestResponse(n.Response, status.Items)
-	case c.CPU != nil, resource == "cpu":
+	case cpuUsage:
 		n.CPU = highestUsage(n.CPU, status.Items)
-	case c.Memory != nil, resource == "memory":
+	case memoryUsage:
 		n.Memory = highestUsage(n.Memory, status.Items)
-	case c.Disk != nil, resource == "disk":
+	case diskUsage:
 		n.Disk = highestUsage(n.Disk, status.Items)
-	case resource == "storage": // it also lists memory and swap, whose names are neither paths nor drives
+	case storageUsage: // it also lists memory and swap, whose names are neither paths nor drives
 		n.Disk = highestUsage(n.Disk, slices.DeleteFunc(slices.Clone(status.Items), func(v Verdict) bool { return !strings.ContainsAny(v.Key, "/:") }))
 	}
-}
-
-func (c *Check) remoteResource() string {
-	if c.SNMP != nil {
-		return c.SNMP.Table
-	}
-	return cmp.Or(c.WindowsResource, &WindowsResource{}).Type
 }
 
 func longestResponse(longest *float64, items []Verdict) *float64 {

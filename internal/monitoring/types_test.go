@@ -4,8 +4,11 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
+	"path/filepath"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,6 +16,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/resource"
 )
 
 var update = flag.Bool("update", false, "rewrite testdata/types.txt")
@@ -92,13 +96,13 @@ func answersOf(m *Monitor) string {
 		}
 		return ""
 	}
-	line("runs", "every", m.Interval(), "on-agent", p.Kind.OnAgent, "on-leader", m.onLeader(), "relayable", m.Relayable(), "winrm", m.UsesWinRM(),
+	line("runs", "every", m.Interval(), "on-agent", p.Kind.OnAgent, "on-leader", p.Kind.OnLeader, "relayable", m.Relayable(), "winrm", m.UsesWinRM(),
 		"on-windows-agent", m.OnWindowsAgent(), "asks-target", p.asksTarget(), "bytes", m.estimate().Spreads[0].Bytes)
-	line("judged", "failure", m.FailurePriority(), "watches-host", m.WatchesHost(), "remembers-items", m.RemembersItems(), "one-problem", m.hasOneProblem(),
-		"disks", m.DiskSource(), "identity", m.IdentitySource(), "quotes", p.itemFact(Item{Message: "x"}) != nil, "record-alert", m.RecordAlert() != nil)
+	line("judged", "failure", m.FailurePriority(), "watches-host", m.WatchesHost(), "remembers-items", p.Kind.RemembersItems(), "one-problem", p.Kind.oneProblem,
+		"disks", p.Kind.DiskSource(), "identity", m.IdentitySource(), "quotes", p.itemFact(Item{Message: "x"}) != nil, "record-alert", m.RecordAlert() != nil)
 	line("signs in", "credential", m.UsesCredential(), "account", m.Account(), "session", m.Session() != "", "endpoint", m.Endpoint(), "socket", m.Socket(),
-		"basic-auth", m.login() != nil, "fixed-target", m.fixedTarget())
-	line("settings", "error", m.Validate(), "warning", cmpWarning(m) != "")
+		"basic-auth", ask(p.Kind.basicAuth, &m.Check) != nil, "fixed-target", m.fixedTarget())
+	line("settings", "error", m.Validate(), "warning", ask(p.Kind.warning, &m.Check) != "")
 	line("advice", "failure", advice(Problem{}), "item", advice(Problem{Key: RedisSaveKey}), "summary", advice(Problem{Key: AlreadyFailedKey}))
 	var summary Summary
 	summary.Add(&m.Check, &Status{Items: []Verdict{{Key: "/", Values: []Value{{Metric: "used_percent"}, {Metric: "latency_ms"}}}, {Key: "Swap", Values: []Value{{Metric: "used_percent", Value: 1}}}}})
@@ -116,4 +120,71 @@ func answersOf(m *Monitor) string {
 	return lines.String()
 }
 
-func cmpWarning(m *Monitor) string { return m.Command.warning() + m.TCP.warning() }
+func TestEveryFieldOfCheckIsDeclared(t *testing.T) {
+	for field := range reflect.TypeFor[Check]().Fields() {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+		file := "check_" + name + ".go"
+		kind := declarations[field.Index[0]]
+		if kind == nil {
+			t.Errorf("Check.%s has no declaration; write var _ = declare(Type{Name: %q}) in %s", field.Name, name, file)
+			continue
+		}
+		if source, _ := os.ReadFile(file); !strings.Contains(string(source), "declare(Type{") {
+			t.Errorf("the declaration of %s belongs in %s", name, file)
+		}
+		if (kind.signIn == nil) != (kind.setLogin == nil) {
+			t.Errorf("%s must declare both signIn and setLogin, or neither", file)
+		}
+		if kind.secretsGoTo == nil && !kind.OnAgent && hasSecret(field.Type) {
+			t.Errorf("the settings of %s have a secret, so %s must declare secretsGoTo", name, file)
+		}
+		for _, advice := range slices.AppendSeq([]string{kind.failureAdvice, kind.thresholdAdvice}, maps.Values(kind.metricAdvice)) {
+			if advice != "" && alertfact.Advice(advice) == nil {
+				t.Errorf("%s names the advice %q; write it in internal/fact/alertfact/advice.go", file, advice)
+			}
+		}
+	}
+}
+
+func hasSecret(settings reflect.Type) bool {
+	return slices.ContainsFunc(reflect.VisibleFields(settings.Elem()), func(f reflect.StructField) bool { return f.Type == reflect.TypeFor[resource.Secret]() })
+}
+
+// The constructors stay in switches, because a registry would link every driver into the agent.
+func TestEveryTypeHasAConstructorAndIsInTheManual(t *testing.T) {
+	const (
+		network = "internal/monitoring/checks/checks.go"
+		host    = "agent/internal/hostchecks/hostchecks.go"
+		worker  = "agent/internal/monitors/worker.go"
+		leader  = "manager/internal/monitors/instance.go"
+	)
+	someHas := func(text string, patterns ...string) bool {
+		for _, pattern := range patterns {
+			files, _ := filepath.Glob("../../" + pattern)
+			for _, file := range files {
+				if source, _ := os.ReadFile(file); strings.Contains(string(source), text) {
+					return true
+				}
+			}
+		}
+		return false
+	}
+	for i, kind := range declarations {
+		if kind == nil {
+			continue // TestEveryFieldOfCheckIsDeclared reports it
+		}
+		places := []string{network, leader}
+		if kind.OnAgent {
+			places = []string{host, worker}
+		} else if kind.OnLeader {
+			places = []string{leader}
+		}
+		selects := "." + reflect.TypeFor[Check]().Field(i).Name + " != nil"
+		if !someHas(selects, places...) {
+			t.Errorf("nothing constructs the checker of %s; add case c%s to %s", kind.Name, selects, places[0])
+		}
+		if !someHas(kind.Name+":", "docs/*.md") && !someHas("`"+kind.Name+"`", "docs/*windows*.md") {
+			t.Errorf("the manual has no example of %s; add one to docs/checks.md", kind.Name)
+		}
+	}
+}

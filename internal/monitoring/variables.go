@@ -98,7 +98,7 @@ func (c Check) For(n *futago.Node) (_ Check, err error) {
 }
 
 func (c Check) validateVariables() (err error) {
-	if c.Command != nil { // arguments may contain other programs' templates
+	if c.declared().foreignTemplates {
 		return nil
 	}
 	rewrite(reflect.ValueOf(&c).Elem(), "", func(tag reflect.StructTag, text string) string {

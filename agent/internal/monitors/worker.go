@@ -46,8 +46,8 @@ func (m *Monitors) start(ctx context.Context, a *monitoring.Assignment, within t
 
 // measuresHost reports whether a check only reads the state of the agent's own host, which takes moments.
 func measuresHost(a *monitoring.Assignment) bool {
-	c := &a.Check
-	return a.Target == nil && c.Type().OnAgent && c.Command == nil && c.Log == nil && c.Containers == nil
+	kind := a.Check.Type()
+	return a.Target == nil && kind.OnAgent && !kind.Slow
 }
 
 // phaseOf decides when in its interval a check runs. Those that measure the host run
@@ -150,8 +150,7 @@ func (m *Monitors) sendDirectly(ctx context.Context, a *monitoring.Assignment, e
 // sharedCheck returns the worker's own check for a request that repeats it, or nil. Some checks remember what a
 // new one could not find, such as the crashes of a unit that is now stopped, and the leader takes that result as the monitor's.
 func (w *worker) sharedCheck(a *monitoring.Assignment) monitoring.Checker {
-	remembers := a.Check.Systemd != nil || a.Check.SystemdUnits != nil || a.Check.RAID != nil
-	if w == nil || !remembers || !reflect.DeepEqual(w.Check, a.Check) {
+	if w == nil || !a.Check.Type().Stateful || !reflect.DeepEqual(w.Check, a.Check) {
 		return nil
 	}
 	return func(ctx context.Context) monitoring.Result {

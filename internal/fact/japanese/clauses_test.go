@@ -81,7 +81,8 @@ internal/alert/outbox.go
 raftfsm/thirdvote/status.go
 internal/alert/attempt.go
 internal/alert/eventrule/allowance.go
-internal/monitoring/vanished.go
+internal/monitoring/check_snmp.go withUnreadParts withVanishedUsage
+internal/monitoring/check_promql.go endUnmatched
 internal/monitoring/device/row.go limited
 manager/internal/history/recorder.go
 manager/internal/scans/schedule.go

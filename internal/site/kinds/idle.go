@@ -73,7 +73,7 @@ func idleMonitor(ctx context.Context, c resource.Catalog, m *monitoring.Monitor)
 		return ""
 	case c.Empty != nil && c.Empty(m.On):
 		return fmt.Sprintf("scope %s has no node, so nothing is checked", m.On)
-	case m.Log == nil && m.EventLog == nil:
+	case !m.Type().ReadsRecords():
 		return ""
 	}
 	rules, err := eventrule.Rules.All(ctx, c.Reader)

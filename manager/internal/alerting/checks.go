@@ -35,9 +35,9 @@ func outlineOf(doc record.Doc) (*monitorOutline, error) {
 	if m.Disabled {
 		return o, nil
 	}
-	listsTargets := m.Scrape != nil && m.Scrape.Targets != nil
-	o.Check = alert.Check{Name: m.Name, Ping: m.Ping != nil, Contacts: m.PromQL == nil && m.Call == nil && !listsTargets}
-	o.onAgent, o.onWindowsAgent = m.Type().OnAgent, m.OnWindowsAgent()
+	kind := m.Type()
+	o.Check = alert.Check{Name: m.Name, Ping: m.Ping != nil, Contacts: !kind.OnLeader || m.Agent != nil}
+	o.onAgent, o.onWindowsAgent = kind.OnAgent, kind.OnWindowsAgent
 	o.checksAgent = m.Agent != nil
 	for _, x := range m.Overrides {
 		if x.Key == "" {

@@ -121,7 +121,7 @@ func sampleItem(m *monitoring.Monitor, exceeded string) monitoring.Item {
 				item.CertificateOf = "192.0.2.11:443"
 			}
 			item.CertificateEnd = problemStart.Add(time.Duration(value * float64(24*time.Hour))).Unix()
-		case metric == "used_percent" && m.DiskSource() != "":
+		case metric == "used_percent" && m.Type().DiskSource() != "":
 			item.SizeBytes = 268_435_456_000
 			item = item.With("free_bytes", float64(item.SizeBytes)*(1-value/100))
 		}

@@ -70,7 +70,7 @@ func (e *Engine) strangerAt(node futago.FacilityID) (_ monitoring.Difference, fo
 
 // reachesNode reports whether the check goes to the node over the network.
 func (in *instance) reachesNode() bool {
-	return !in.onOwnAgent() && in.policy.PromQL == nil && in.policy.Agent == nil && in.policy.Call == nil && !in.followsTargets()
+	return !in.onOwnAgent() && !in.policy.Kind.OnLeader
 }
 
 func (in *instance) followsTargets() bool {

@@ -78,10 +78,10 @@ func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance 
 			if check.Log == nil {
 				in.assignment.Selection = p.Selection()
 			}
-			if check.CPU != nil || check.Memory != nil {
+			if d.Kind.NamesBusiest {
 				in.assignment.Limits = p.ThresholdsOf("")
 			}
-			if check.Log != nil || check.Command != nil {
+			if d.Kind.DecodesText {
 				in.assignment.Charset = charset.OfNode(n.Variables)
 			}
 		}
@@ -93,7 +93,7 @@ func newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance 
 // a Windows node stands in for WinRM if the node has no credentials.
 func (in *instance) onOwnAgent() bool {
 	d := in.definition
-	return d.Kind.OnAgent || d.ChecksLocalhost() || d.OnWindowsAgent() && in.host.Platform == futago.PlatformWindows && !monitoring.HasWinRM(in.host)
+	return d.Kind.OnAgent || d.ChecksLocalhost() || d.Kind.OnWindowsAgent && in.host.Platform == futago.PlatformWindows && !monitoring.HasWinRM(in.host)
 }
 
 // relay returns the via of an instance whose node inherits one.

@@ -27,7 +27,7 @@ func (e *Engine) maskOf(in *instance) *monitoring.Mask {
 		check, _ := in.filledCheck(e.o.Keys) // the check reports an error
 		return monitoring.NewMask(&check)
 	}
-	if d.SNMP == nil && d.WindowsService == nil && d.WindowsResource == nil && d.WQL == nil && d.EventLog == nil {
+	if d.SNMP == nil && !d.Kind.UsesWinRM {
 		return d.masker()
 	}
 	var secrets []string

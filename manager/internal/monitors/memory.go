@@ -51,7 +51,7 @@ func (m memory) equal(other memory) bool {
 
 // remember queues the memory of an instance, if that has changed. The caller holds mu.
 func (e *Engine) remember(in *instance) {
-	if !in.policy.RemembersItems() && in.policy.Scrape == nil {
+	if !in.policy.Kind.RemembersItems() && in.policy.Scrape == nil {
 		e.storeMemory(in, memory{})
 		return
 	}
@@ -121,7 +121,7 @@ func (e *Engine) restoreMemories(ctx context.Context, r record.Reader, c *config
 		if !in.storesSeries() {
 			e.endSeries(in)
 		}
-		if m.whole && in.policy.RemembersItems() {
+		if m.whole && in.policy.Kind.RemembersItems() {
 			in.state.Remember(m.Memory)
 		} else {
 			in.state.SetUsed(m.Used)

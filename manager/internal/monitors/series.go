@@ -144,7 +144,7 @@ func (e *Engine) succeed(in, next *instance) {
 		e.endSeries(in)
 	}
 	next.sources, in.sources = in.sources, nil
-	if in.policy.DiskSource() != next.policy.DiskSource() {
+	if in.policy.Kind.DiskSource() != next.policy.Kind.DiskSource() {
 		next.state.ForgetMounts()
 		e.remember(next)
 	}

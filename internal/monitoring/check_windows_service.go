@@ -6,6 +6,19 @@ import (
 	"strings"
 )
 
+var _ = declare(Type{
+	Name:           "windows_service",
+	UsesWinRM:      true,
+	OnWindowsAgent: true,
+	Metrics:        []string{"running"},
+	refine:         func(t *Type, c *Check) { t.remembers = c.WindowsService.Name == "" },
+})
+
+// WindowsService checks that a service is running.
+type WindowsService struct {
+	Name string `json:"name,omitempty" vars:"text" doc:"The service name, not its display name. Default: all automatic services."`
+}
+
 // Service is a Windows service, as WMI or the service manager reports it.
 type Service struct {
 	Name, State string

@@ -4,10 +4,30 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/text/compiled"
 )
+
+var _ = declare(Type{
+	Name:       "systemd_units",
+	OnAgent:    true,
+	PartOfHost: true,
+	Stateful:   true,
+	Metrics:    []string{"failed"},
+	failure:    alert.Warning,
+	optional:   everyMetric,
+	missing:    recovered(endRepaired),
+	summaryKey: AlreadyFailedKey,
+	rewrite:    (*State).withBaseline,
+	remembers:  true,
+	chooseAdvice: func(_ *Monitor, p Problem) string {
+		if p.Key == AlreadyFailedKey {
+			return "already-failed"
+		}
+		return ""
+	},
+})
 
 // AlreadyFailedKey is the item that stands for the units which had failed at a host's first check.
 const AlreadyFailedKey = "already-failed"
@@ -27,7 +47,7 @@ func (b Baseline) equal(other Baseline) bool {
 
 // withBaseline replaces the items of those units with the one that they share.
 func (s *State) withBaseline(p *Policy, r Result) Result {
-	listsUnits := p.SystemdUnits != nil && len(r) > 0 && r[0].Outcome == "" && !r[0].Inapplicable
+	listsUnits := len(r) > 0 && r[0].Outcome == "" && !r[0].Inapplicable
 	if !listsUnits {
 		return r
 	}
@@ -60,10 +80,12 @@ func (s *State) withBaseline(p *Policy, r Result) Result {
 	return append(r, shared.lostSaying(alertfact.AlreadyFailed.New(names)))
 }
 
-// unitRecovery says why a result no longer lists an item of a host's units.
-func unitRecovery(key string) *futago.Fact {
-	if key == AlreadyFailedKey {
-		return alertfact.NoneAlreadyFailed.New()
+// endRepaired ends the alert of a unit that is no longer listed, because the check lists a unit only while it fails.
+func endRepaired(_ *Policy, end *Verdict) bool {
+	if end.Key == AlreadyFailedKey {
+		end.say(alertfact.NoneAlreadyFailed.New())
+	} else {
+		end.say(alertfact.UnitRecovered.New(end.Key))
 	}
-	return alertfact.UnitRecovered.New(key)
+	return true
 }

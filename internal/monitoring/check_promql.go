@@ -8,6 +8,17 @@ import (
 	"github.com/futago/futago/internal/metric/exposition"
 )
 
+var _ = declare(Type{
+	Name:       "promql",
+	OnLeader:   true,
+	Metrics:    []string{"value"},
+	validate:   func(c *Check) error { return c.PromQL.validate() },
+	passive:    true,
+	quotes:     true,
+	oneProblem: true,
+	missing:    recovered(endUnmatched),
+})
+
 const maxAnnotationBytes = 4096
 
 // PromQL evaluates an expression on the metric history.
@@ -53,3 +64,12 @@ func (m *Monitor) validateRule() error {
 
 // QueryValue is the metric of each item of a PromQL monitor.
 const QueryValue = "value"
+
+// endUnmatched ends the alert of a series that a query without thresholds no longer returns.
+func endUnmatched(p *Policy, end *Verdict) bool {
+	if end.Key == "" || len(p.ThresholdsOf(end.Key)) > 0 {
+		return false
+	}
+	end.Message = "the query no longer matches"
+	return true
+}

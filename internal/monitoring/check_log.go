@@ -10,6 +10,23 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
+var _ = declare(Type{
+	Name:        "log",
+	OnAgent:     true,
+	Slow:        true,
+	DecodesText: true,
+	Metrics:     []string{"files"},
+	validate:    func(c *Check) error { return c.Log.validate() },
+	recordAlert: func(c *Check) *LogAlert { return c.Log.Alert },
+	every:       time.Second,
+	quotes:      true,
+	refine: func(t *Type, c *Check) {
+		if c.Log.ReadsJournal() {
+			t.every = journalInterval
+		}
+	},
+})
+
 // journalInterval is longer than that of files, because each check of the journal starts a program.
 const journalInterval = 10 * time.Second
 
@@ -92,14 +109,3 @@ func (a *LogAlert) validate() error {
 
 // Lifetime returns Expire or its default.
 func (a *LogAlert) Lifetime() time.Duration { return cmp.Or(a.Expire.D(), time.Hour) }
-
-// RecordAlert returns the alert that the records of a check raise, or nil.
-func (c *Check) RecordAlert() *LogAlert {
-	switch {
-	case c.Log != nil:
-		return c.Log.Alert
-	case c.EventLog != nil:
-		return c.EventLog.Alert
-	}
-	return nil
-}

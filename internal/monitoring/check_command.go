@@ -6,32 +6,18 @@ import (
 
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/resource"
-	"github.com/futago/futago/internal/text/lazy"
 )
 
-// Disk measures file systems.
-type Disk struct {
-	Path string `json:"path,omitempty" vars:"text" doc:"Default: discover all local file systems."`
-}
-
-// Process counts the processes that match all given fields.
-type Process struct {
-	Name    string  `json:"name,omitempty" vars:"text" doc:"The exact program name."`
-	Pattern Pattern `json:"pattern,omitempty" doc:"Must match the command line."`
-	User    string  `json:"user,omitempty" vars:"text"`
-}
-
-func (p *Process) validate() error { return p.Pattern.validate("pattern") }
-
-// Systemd checks that a unit does what its type and triggers promise.
-type Systemd struct {
-	Unit string `json:"unit" vars:"text"`
-}
-
-// Containers checks the containers of Docker or Podman.
-type Containers struct {
-	Socket string `json:"socket,omitempty" vars:"text" doc:"The socket of the runtime's API. Default: that of Docker, or else that of Podman."`
-}
+var _ = declare(Type{
+	Name:             "command",
+	OnAgent:          true,
+	Slow:             true,
+	DecodesText:      true,
+	validate:         func(c *Check) error { return c.Command.validate() },
+	warning:          func(c *Check) string { return c.Command.warning() },
+	foreignTemplates: true,
+	quotes:           true,
+})
 
 // Command runs a program without a shell.
 type Command struct {
@@ -49,9 +35,6 @@ func (c *Command) validate() error {
 
 // warning points out a shell operator, which the program would get as an argument and may ignore.
 func (c *Command) warning() string {
-	if c == nil {
-		return ""
-	}
 	for _, operator := range []string{"|", "||", "&&", ">", "2>&1"} {
 		if slices.Contains(c.Run, operator) {
 			return "run has no shell, so " + operator + " is only an argument; use [sh, -c, COMMAND]"
@@ -68,10 +51,4 @@ func (c *Command) MinVersion() clusterversion.Version {
 		return clusterversion.V3
 	}
 	return clusterversion.V1
-}
-
-var absolutePath = lazy.MustCompile(`^(/|\\\\|[A-Za-z]:[/\\]|\{\{)`)
-
-func validatePath(field, path string) error {
-	return require(absolutePath.MatchString(path), field+": must be an absolute path")
 }

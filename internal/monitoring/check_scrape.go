@@ -11,7 +11,19 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/metric/exposition"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/credential"
 )
+
+var _ = declare(Type{
+	Name:         "scrape",
+	Metrics:      []string{"latency_ms", "samples"},
+	validate:     func(c *Check) error { return c.Scrape.validate() },
+	basicAuth:    func(c *Check) *Login { return &c.Scrape.Login },
+	secretsGoTo:  func(c *Check) []string { return []string{credential.Origin(c.Scrape.URL) + c.Scrape.Proxy} },
+	bytesPerNode: func(c *Check) int64 { return c.Scrape.bytesPerNode() },
+	oneProblem:   true,
+	refine:       func(t *Type, c *Check) { t.OnLeader = c.Scrape.Targets != nil },
+})
 
 // Limits of the labels or annotations that a monitor adds.
 const (
@@ -59,6 +71,14 @@ func (s *Scrape) validateAddress() error {
 	}
 	return cmp.Or(require(s.URL == "" && s.Instance == "", "targets: cannot be combined with url or instance"), s.Targets.validate(),
 		(&Step{URL: "http://target/", Headers: s.Headers}).validate(nil))
+}
+
+func (s *Scrape) bytesPerNode() int64 {
+	bytes := resource.Size(&s.Headers)
+	for _, value := range s.Labels {
+		bytes += 32 + expandedBytes(value)
+	}
+	return bytes
 }
 
 func validateLabels(field string, labels map[string]string, limit int) error {

@@ -13,6 +13,16 @@ import (
 	"github.com/futago/futago/internal/text/human"
 )
 
+var _ = declare(Type{
+	Name:       "call",
+	OnLeader:   true,
+	Metrics:    []string{"duration_seconds"},
+	validate:   func(c *Check) error { return c.Call.validate() },
+	every:      CallBeat,
+	passive:    true,
+	oneProblem: true,
+})
+
 const (
 	// CallPath begins the URL of a call. MONITOR/NODE/SECRET follow.
 	CallPath = "/call/"
