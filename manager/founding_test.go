@@ -45,7 +45,7 @@ func (s *site) pruning(dir string) (changes []configdir.Change) {
 	s.t.Helper()
 	s.eventually("a plan", func() error {
 		return s.client(s.leader(futago.MemberA), func(c *client.Client) error {
-			plan, err := configdir.NewPlan(s.t.Context(), c, dir, true)
+			plan, err := planPruning(s.t.Context(), c, dir)
 			if err == nil {
 				changes = plan.Changes
 			}

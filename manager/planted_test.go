@@ -3,6 +3,7 @@ package manager_test
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -279,7 +280,7 @@ func TestPlantedSecrets(t *testing.T) {
 			text, _ := os.ReadFile(filepath.Join(exported, name))
 			search(name, string(text))
 		}
-		if plan, err := configdir.NewPlan(t.Context(), c, exported, true); err != nil || len(plan.Changes) > 0 {
+		if plan, err := planPruning(t.Context(), c, exported); err != nil || len(plan.Changes) > 0 {
 			t.Errorf("the export differs from the cluster: %+v, %v", plan, err)
 		}
 		return err
@@ -388,4 +389,9 @@ func TestGroupHostGetsCredentials(t *testing.T) {
 		return err
 	})
 	admin.await("groups", "cannot get http://u:********@a/?token=********")
+}
+
+// planPruning plans a directory as futago apply --prune does.
+func planPruning(ctx context.Context, c *client.Client, dir string) (*configdir.Plan, error) {
+	return (&configdir.Resolver{StoredUnit: c.JobUnit}).NewPlan(ctx, c, dir, true)
 }

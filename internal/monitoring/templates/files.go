@@ -8,7 +8,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/repository"
@@ -63,7 +62,7 @@ func (f *Files) Read() (futago.Repository, error) {
 		if n.Templates != nil {
 			f.wishes[n.ID] = n.Templates
 		}
-		if err := f.setVariables(n); err != nil {
+		if err := f.readVariables(n); err != nil {
 			return r, fmt.Errorf("node %s: %w", n.ID, err)
 		}
 		n.Templates = nil
@@ -82,37 +81,19 @@ func setOf(ids []futago.FacilityID) nodeSet {
 	return set
 }
 
-func (f *Files) setVariables(n *futago.Node) error {
-	for _, name := range slices.Sorted(maps.Keys(n.Templates)) {
+func (f *Files) readVariables(n *futago.Node) error {
+	old, _ := f.Index.Node(n.ID)
+	w := variableWrite{node: n, stored: old.Variables}
+	for _, name := range w.listed() {
 		t, err := Find(f.Available, name)
 		if err != nil {
 			return err
 		}
-		for _, variable := range t.variables() {
-			value, direct := string(n.Templates[name][variable]), n.Variables[variable]
-			if value == "" {
-				continue
-			}
-			if direct != "" && direct != value {
-				return inputfact.VariableDiffers.Error(futago.CodeInvalid, n.ID, variable, name)
-			}
-			if err := checkVariable(variable, value); err != nil {
-				return err
-			}
-			setVariable(n, variable, value)
+		if err := w.takeFromList(t); err != nil {
+			return err
 		}
 	}
-	old, _ := f.Index.Node(n.ID)
-	for _, p := range f.Stored.inUse {
-		if p.through(n.ID) == "" || p.owns(n.ID) && !f.keeps(p.Name, n.ID) {
-			continue
-		}
-		for _, variable := range p.variables() {
-			if n.Variables[variable] == "" && old.Variables[variable] != "" {
-				setVariable(n, variable, old.Variables[variable])
-			}
-		}
-	}
+	w.keepNeeded(f.Stored, func(template string) bool { return !f.keeps(template, n.ID) })
 	return nil
 }
 

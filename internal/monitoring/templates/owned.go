@@ -119,7 +119,7 @@ func (c *completion) readNodes() error {
 		if n.Templates != nil {
 			c.wishes[n.ID] = n.Templates
 		}
-		if err := c.setVariables(&n); err != nil {
+		if err := c.readVariables(&n); err != nil {
 			return fmt.Errorf("node %s: %w", n.ID, err)
 		}
 		n.Templates = nil
@@ -130,9 +130,10 @@ func (c *completion) readNodes() error {
 	return nil
 }
 
-func (c *completion) setVariables(n *futago.Node) error {
+func (c *completion) readVariables(n *futago.Node) error {
 	old, _ := c.site.Index.Node(n.ID)
-	for _, name := range slices.Sorted(maps.Keys(n.Templates)) {
+	w := variableWrite{node: n, stored: old.Variables, read: old.Variables}
+	for _, name := range w.listed() {
 		t, err := Find(c.all, name)
 		if err != nil && c.site.AssumesTemplates {
 			c.Warnings = append(c.Warnings, err.Error())
@@ -141,47 +142,20 @@ func (c *completion) setVariables(n *futago.Node) error {
 		if err != nil {
 			return err
 		}
-		for _, variable := range t.variables() {
-			if err := c.setVariable(n, &old, name, variable); err != nil {
-				return err
-			}
+		if err := w.takeFromList(t); err != nil {
+			return err
 		}
 	}
-	for _, p := range c.before.inUse {
-		_, named := n.Templates[p.Name]
-		dropped := n.Templates != nil && !named && p.owns(n.ID)
-		if dropped || p.through(n.ID) == "" {
-			continue
-		}
-		for _, variable := range p.variables() {
-			if n.Variables[variable] == "" && old.Variables[variable] != "" {
-				setVariable(n, variable, old.Variables[variable])
-				c.keeping[n.ID] = true
-			}
-		}
+	drops := func(template string) bool {
+		_, named := n.Templates[template]
+		return n.Templates != nil && !named
 	}
+	if w.keepNeeded(c.before, drops) {
+		c.keeping[n.ID] = true
+	}
+	c.Warnings = append(c.Warnings, w.warnings...)
 	c.warnOfCase(n, &old)
 	return nil
-}
-
-// setVariable stores a template's value as a variable. A node as the API shows it has the value in
-// both places, so where the two differ, the one that was edited counts.
-func (c *completion) setVariable(n, old *futago.Node, template, name string) error {
-	value, direct, stored := string(n.Templates[template][name]), n.Variables[name], old.Variables[name]
-	switch {
-	case value == "" || value == direct:
-	case direct == "" || direct == stored:
-		setVariable(n, name, value)
-	case value == stored:
-		c.warn(inputfact.VariableDiffers.New(n.ID, name, template))
-		return nil
-	default:
-		return inputfact.VariableDiffers.Error(futago.CodeInvalid, n.ID, name, template)
-	}
-	if value == "" || value == stored {
-		return nil
-	}
-	return checkVariable(name, value)
 }
 
 // warnOfCase warns of a new variable that differs from one of a template in use only by case.

@@ -73,11 +73,6 @@ type Plan struct {
 
 // NewPlan reads and validates a directory, and compares it with the cluster. A kind without
 // a file is left as it is, even with prune.
-func NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Plan, error) {
-	return (&Resolver{StoredUnit: c.JobUnit}).NewPlan(ctx, c, dir, prune)
-}
-
-// NewPlan is [NewPlan] for a caller that hides the resolved secrets in its messages.
 func (r *Resolver) NewPlan(ctx context.Context, c *client.Client, dir string, prune bool) (*Plan, error) {
 	sources, err := readFiles(ctx, dir, prune)
 	if err != nil {
@@ -95,7 +90,7 @@ func (r *Resolver) NewPlan(ctx context.Context, c *client.Client, dir string, pr
 // source names the files that have the objects of a standard file.
 func (p *Plan) source(file string) string { return cmp.Or(p.sources[file], file) }
 
-// PlanFiles is [NewPlan] for the contents of a directory's files, by name.
+// PlanFiles is [Resolver.NewPlan] for the contents of a directory's files, by name.
 func PlanFiles(ctx context.Context, c *client.Client, files map[string][]byte, prune bool) (*Plan, error) {
 	return (&Plan{client: c, prune: prune}).build(ctx, files)
 }
