@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/agent/internal/crashloop"
 	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
@@ -148,7 +149,7 @@ func TestRestartsAndHealth(t *testing.T) {
 	r.app.RestartCount += 2
 	r.after(time.Minute, "critical .* keeps restarting")
 	r.restartAgent()
-	r.after(restartWindow-time.Second, "critical .* keeps restarting")
+	r.after(crashloop.Window-time.Second, "critical .* keeps restarting")
 	r.after(time.Second, "ok .*")
 	r.app.State.Health.Status = "unhealthy"
 	r.after(time.Minute, "critical .* fails its health check")

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/futago/futago/agent/internal/crashloop"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/monitoring"
@@ -119,8 +120,8 @@ func (a *All) judge(ctx context.Context, shown []unitgraph.Unit) (problems monit
 
 // forgetIfQuiet drops the history of a healthy unit, unless a later check must compare with it.
 func (a *All) forgetIfQuiet(u unitgraph.Unit, h *history, now time.Duration) {
-	restartedLately := h.restarts > 0 && now-u.Time("StateChangeTimestampMonotonic") < crashWindow
-	if !u.Failed() && !restartedLately && !h.crashes.recent(now) {
+	restartedLately := h.restarts > 0 && now-u.Time("StateChangeTimestampMonotonic") < crashloop.Window
+	if !u.Failed() && !restartedLately && !h.crashes.Recent(sinceBoot(now)) {
 		delete(a.histories, u.Name())
 	}
 }

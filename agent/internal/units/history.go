@@ -9,14 +9,12 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/agent/internal/crashloop"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/failover/unitgraph"
 )
 
 const (
-	// A unit keeps crashing from crashLimit crashes within crashWindow, until it has had none for that long.
-	crashLimit  = 3
-	crashWindow = 10 * time.Minute
 	// journalLag is how long the journal may take to have what systemd has logged.
 	journalLag = 5 * time.Second
 	// longestRerun is how long an active service counts as a timer's job that may fail again, and not as a daemon.
@@ -56,31 +54,16 @@ func (e Ending) describe() *futago.Fact {
 
 // crashes are the latest failures of a unit after which systemd has restarted it.
 type crashes struct {
-	times   []time.Duration // at most crashLimit
-	looping bool
-	ending  Ending // of the last
+	crashloop.Counter
+	ending Ending // of the last
 }
 
-func (c *crashes) last() time.Duration {
-	if len(c.times) == 0 {
-		return 0
-	}
-	return c.times[len(c.times)-1]
-}
+// sinceBoot turns a reading of systemd's monotonic clock into a time that is only compared with its like.
+func sinceBoot(d time.Duration) time.Time { return time.Time{}.Add(d) }
 
 func (c *crashes) add(at time.Duration, ending Ending) {
-	if at-c.last() >= crashWindow {
-		*c = crashes{}
-	}
-	c.times = append(c.times[max(0, len(c.times)+1-crashLimit):], at)
+	c.Add(sinceBoot(at))
 	c.ending = ending
-	if len(c.times) == crashLimit && at-c.times[0] <= crashWindow {
-		c.looping = true
-	}
-}
-
-func (c *crashes) recent(now time.Duration) bool {
-	return len(c.times) > 0 && now-c.last() < crashWindow
 }
 
 // history is what a check remembers of one unit.
@@ -125,7 +108,7 @@ func (all histories) update(ctx context.Context, host Host, u unitgraph.Unit) *h
 		h.takePreviousRun(u, runs)
 	}
 	if len(runs) == 0 && u["Restart"] != "on-success" { // without the journal, a restart may hide a failure
-		for range min(added, crashLimit) {
+		for range min(added, crashloop.Limit) {
 			h.crashes.add(now, Ending{})
 		}
 	}
@@ -135,7 +118,7 @@ func (all histories) update(ctx context.Context, host Host, u unitgraph.Unit) *h
 func (h *history) takeRuns(u unitgraph.Unit, runs []Run) {
 	h.failure = Run{}
 	for _, run := range runs {
-		if run.Restarted && run.FailedAt > h.crashes.last() {
+		if run.Restarted && sinceBoot(run.FailedAt).After(h.crashes.Last()) {
 			h.crashes.add(run.FailedAt, run.Ending)
 		}
 		if run.ID == u["InvocationID"] && run.FailedAt != 0 {
@@ -189,7 +172,7 @@ func (h *history) problem(u unitgraph.Unit, now time.Duration) *futago.Fact {
 	case !inTransition(u) && !runsAsJob(u, now):
 		h.reported, h.known = nil, true
 	}
-	if h.reported == nil && h.crashes.looping && h.crashes.recent(now) {
+	if h.reported == nil && h.crashes.Looping && h.crashes.Recent(sinceBoot(now)) {
 		return alertfact.UnitCrashing.New(u.Name(), h.crashes.ending.describe(), shellWord(u.Name()))
 	}
 	return h.reported

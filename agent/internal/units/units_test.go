@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/agent/internal/crashloop"
 	"github.com/futago/futago/internal/failover/owned"
 	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/monitoring"
@@ -214,7 +215,7 @@ func TestCrashes(t *testing.T) {
 			all("")
 		}
 	}
-	h.now += crashWindow
+	h.now += crashloop.Window
 	h.restart("app.service", 1)
 	h.restart("app.service", 1)
 	all("")
