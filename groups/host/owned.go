@@ -2,6 +2,8 @@ package host
 
 import (
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/failover/owned"
 )
 
@@ -14,8 +16,12 @@ func (h *Host) writeOwned() {
 		definitions = append(definitions, g.def, g.order.Group) // they differ until a change is applied
 		g.mu.Unlock()
 	}
+	resources := owned.Resources{
+		Units:  groupdef.NamesOf(groupfact.OwnedUnit, definitions),
+		Mounts: groupdef.NamesOf(groupfact.OwnedMountPoint, definitions),
+	}
 	h.journal.mu.Lock()
-	err := owned.Of(definitions).Write(h.journal.dir)
+	err := resources.Write(h.journal.dir)
 	h.journal.mu.Unlock()
 	if err != nil {
 		h.again.error("cannot list the groups' units and mounts for the agent", "err", err)

@@ -73,6 +73,19 @@ func Things(g *futago.Group) (list []Thing) {
 	return list
 }
 
+// NamesOf returns the sorted names of the things of one kind that groups own, such as [groupfact.OwnedUnit].
+func NamesOf(kind *fact.Kind, groups []futago.Group) (names []string) {
+	for i := range groups {
+		for _, thing := range Things(&groups[i]) {
+			if thing.kind == kind {
+				names = append(names, thing.name)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 func thingsOf(r *futago.GroupResource) (list []Thing) {
 	add := func(kind *fact.Kind, name string) {
 		if name != "" {

@@ -5,11 +5,9 @@ package owned
 import (
 	"encoding/json"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 
-	"github.com/futago/futago"
 	"github.com/futago/futago/atomicfile"
 )
 
@@ -23,25 +21,6 @@ const (
 type Resources struct {
 	Units  []string `json:"units,omitempty"`
 	Mounts []string `json:"mounts,omitempty"`
-}
-
-// Of lists the resources of groups.
-func Of(groups []futago.Group) (r Resources) {
-	for _, g := range groups {
-		for _, resource := range g.Resources {
-			switch {
-			case resource.Unit != nil:
-				r.Units = append(r.Units, resource.Unit.Unit)
-			case resource.Mount != nil:
-				r.Mounts = append(r.Mounts, path.Clean(resource.Mount.Path))
-			case resource.OCF != nil && path.IsAbs(resource.OCF.Params["directory"]): // as for the agent Filesystem
-				r.Mounts = append(r.Mounts, path.Clean(resource.OCF.Params["directory"]))
-			}
-		}
-	}
-	slices.Sort(r.Units)
-	slices.Sort(r.Mounts)
-	return Resources{slices.Compact(r.Units), slices.Compact(r.Mounts)}
 }
 
 // Write stores the list if it has changed. The agent need not run as root, so all may read it.
