@@ -30,16 +30,16 @@ func (u *JobUnit) Validate() error {
 		return Errorf(CodeInvalid, "unit %q must be a plain job net", u.ID).WithAction("give it jobs; conditions are for the jobs in it")
 	}
 	if _, err := time.LoadLocation(u.TimeZone); err != nil || u.TimeZone == "Local" { // that is another one on each host
-		return Errorf(CodeInvalid, "time_zone %q is unknown", u.TimeZone).WithAction(`use an IANA name like "Asia/Tokyo"`)
+		return inField("time_zone", Errorf(CodeInvalid, "time_zone %q is unknown", u.TimeZone).WithAction(`use an IANA name like "Asia/Tokyo"`))
 	}
 	if n := len(u.Variables); n > MaxJobVariables {
 		return Errorf(CodeInvalid, "there are %d variables", n).WithAction("use at most %d", MaxJobVariables)
 	}
 	if u.EveryRun && u.LatestOnly {
-		return Errorf(CodeInvalid, "every_run and latest_only exclude each other")
+		return inField("latest_only", Errorf(CodeInvalid, "every_run and latest_only exclude each other"))
 	}
 	if u.IfBusy != "" && (u.IfBusy != "wait" || !u.Alone) {
-		return Errorf(CodeInvalid, "if_busy can only be wait, together with alone: true")
+		return inField("if_busy", Errorf(CodeInvalid, "if_busy can only be wait, together with alone: true"))
 	}
 	c := jobCheck{unit: u, jobs: map[JobID]*Job{}}
 	if err := c.collect(&u.Job, 0); err != nil {
@@ -72,11 +72,11 @@ func (c *jobCheck) collect(j *Job, depth int) error {
 	for _, id := range ids {
 		switch {
 		case id == "":
-			return Errorf(CodeInvalid, "the unit or one of its jobs has no id")
+			return inField("id", Errorf(CodeInvalid, "the unit or one of its jobs has no id"))
 		case !id.Valid():
-			return Errorf(CodeInvalid, "%q is not a valid job ID", id).WithAction("use 1 to 64 letters, digits and . _ -, a letter or digit first")
+			return inField("id", Errorf(CodeInvalid, "%q is not a valid job ID", id).WithAction("use 1 to 64 letters, digits and . _ -, a letter or digit first"))
 		case c.jobs[id] != nil:
-			return Errorf(CodeInvalid, "job %q appears twice in the unit", id)
+			return inField("id", Errorf(CodeInvalid, "job %q appears twice in the unit", id))
 		}
 		c.jobs[id] = j
 	}
@@ -96,12 +96,12 @@ func (c *jobCheck) collect(j *Job, depth int) error {
 func (c *jobCheck) net(j *Job, siblings []Job) error {
 	for _, check := range [...]func(*Job) error{c.kind, c.place, c.times, c.course, c.texts, c.undoes} {
 		if err := check(j); err != nil {
-			return fmt.Errorf("job %q: %w", j.ID, err)
+			return jobFault{j.ID, err}
 		}
 	}
 	if j.When != nil {
 		if err := c.condition(j.When, j.ID, siblings, 0); err != nil {
-			return fmt.Errorf("job %q: %w", j.ID, err)
+			return jobFault{j.ID, inField("when", err)}
 		}
 	}
 	for i := range j.Jobs {
@@ -119,7 +119,7 @@ func (c *jobCheck) undoes(j *Job) error {
 	}
 	other := c.jobs[j.Undoes]
 	if other == nil || containsJob(other, j.ID) || containsJob(j, j.Undoes) {
-		return Errorf(CodeInvalid, "undoes names %q, which is not another job of this unit", j.Undoes)
+		return inField("undoes", Errorf(CodeInvalid, "undoes names %q, which is not another job of this unit", j.Undoes))
 	}
 	return nil
 }
@@ -139,45 +139,49 @@ func (c *jobCheck) kind(j *Job) error {
 			kinds++
 		}
 	}
-	missing := func(what string) error { return Errorf(CodeInvalid, "%s is missing", what) }
+	missing := func(field, what string) error { return inField(field, Errorf(CodeInvalid, "%s is missing", what)) }
 	switch {
 	case kinds != 1:
 		return Errorf(CodeInvalid, "it specifies %d actions", kinds).
 			WithAction("give it one of run, file, transfer, http, monitor, lb, approval, start and jobs")
 	case j.Run != nil && j.Run.Command == "" && j.Run.Script == "":
-		return missing("the command")
+		return missing("run.command", "the command")
 	case j.Run != nil && len(j.Run.Script) > MaxJobScript:
-		return Errorf(CodeInvalid, "the script has %d bytes", len(j.Run.Script)).WithAction("use at most %d, or a file on the node", MaxJobScript)
+		return inField("run.script", Errorf(CodeInvalid, "the script has %d bytes", len(j.Run.Script)).WithAction("use at most %d, or a file on the node", MaxJobScript))
 	case j.Run != nil && (j.Run.KeepOutput < 0 || j.Run.KeepOutput > MaxKeptOutput):
-		return Errorf(CodeInvalid, "keep_output %d is out of range", j.Run.KeepOutput).WithAction("use 0 to %d; output_file takes everything", MaxKeptOutput)
+		return inField("run.keep_output", Errorf(CodeInvalid, "keep_output %d is out of range", j.Run.KeepOutput).WithAction("use 0 to %d; output_file takes everything", MaxKeptOutput))
 	case j.Run != nil:
-		return CheckEnv(j.Run.Env)
-	case j.File != nil && j.File.Path == "", j.Transfer != nil && j.Transfer.Path == "":
-		return missing("the path")
+		return inField("run.env", CheckEnv(j.Run.Env))
+	case j.File != nil && j.File.Path == "":
+		return missing("file.path", "the path")
+	case j.Transfer != nil && j.Transfer.Path == "":
+		return missing("transfer.path", "the path")
 	case j.File != nil && !slices.Contains([]string{"", "exists", "created", "changed", "deleted"}, j.File.Event):
-		return Errorf(CodeInvalid, "event %q of a file is unknown", j.File.Event).WithAction("use exists, created, changed or deleted")
-	case j.Transfer != nil && (j.Transfer.From == "" || j.Transfer.Directory == ""):
-		return missing("from or the directory")
+		return inField("file.event", Errorf(CodeInvalid, "event %q of a file is unknown", j.File.Event).WithAction("use exists, created, changed or deleted"))
+	case j.Transfer != nil && j.Transfer.From == "":
+		return missing("transfer.from", "from or the directory")
+	case j.Transfer != nil && j.Transfer.Directory == "":
+		return missing("transfer.directory", "from or the directory")
 	case j.Transfer != nil && (j.Transfer.Step != "" || j.Transfer.Sender != ""):
 		return Errorf(CodeInvalid, "step and sender of a transfer are reserved for sessions").WithAction("leave them out")
 	case j.Transfer != nil && j.Transfer.Mode != "":
 		if mode, err := strconv.ParseUint(j.Transfer.Mode, 8, 32); err != nil || mode > 0o7777 {
-			return Errorf(CodeInvalid, "mode %q is not valid", j.Transfer.Mode).WithAction(`write it like "0644"`)
+			return inField("transfer.mode", Errorf(CodeInvalid, "mode %q is not valid", j.Transfer.Mode).WithAction(`write it like "0644"`))
 		}
 	case j.HTTP != nil && !strings.HasPrefix(j.HTTP.URL, "http://") && !strings.HasPrefix(j.HTTP.URL, "https://"):
-		return Errorf(CodeInvalid, "%q is not a valid URL", j.HTTP.URL).WithAction("begin it with http:// or https://")
+		return inField("http.url", Errorf(CodeInvalid, "%q is not a valid URL", j.HTTP.URL).WithAction("begin it with http:// or https://"))
 	case j.Monitor != nil && j.Monitor.Name == "":
-		return missing("the monitor's name")
+		return missing("monitor.name", "the monitor's name")
 	case !j.Balancer.IsZero() && (j.Balancer.Drain == "") == (j.Balancer.Enable == ""):
-		return Errorf(CodeInvalid, "lb needs either drain or enable").WithAction("write it like lb: {drain: GROUP}")
+		return inField("lb.drain", Errorf(CodeInvalid, "lb needs either drain or enable").WithAction("write it like lb: {drain: GROUP}"))
 	case j.Balancer.Timeout != 0 && (j.Balancer.Timeout < 0 || j.Balancer.Timeout >= cmp.Or(j.StartWithin, DefaultJobStart)):
-		return Errorf(CodeInvalid, "the timeout of lb must be positive and shorter than start_within").WithAction("raise start_within, which defaults to 10m")
+		return inField("lb.timeout", Errorf(CodeInvalid, "the timeout of lb must be positive and shorter than start_within").WithAction("raise start_within, which defaults to 10m"))
 	case j.Approval != nil && j.Approval.Question == "":
-		return missing("the question")
+		return missing("approval.question", "the question")
 	case j.Approval != nil && j.Approval.Binding && len(j.Approval.Users) == 0:
-		return Errorf(CodeInvalid, "a binding approval needs users")
+		return inField("approval.users", Errorf(CodeInvalid, "a binding approval needs users"))
 	case j.Start != nil && !j.Start.Unit.Valid():
-		return missing("the unit to start")
+		return missing("start.unit", "the unit to start")
 	case j.Jobs != nil && len(j.Jobs) == 0:
 		return Errorf(CodeInvalid, "the net is empty")
 	}
@@ -189,16 +193,16 @@ func (c *jobCheck) place(j *Job) error {
 	onNodes := j.OnNodes()
 	switch {
 	case onNodes && j.On == "":
-		return Errorf(CodeInvalid, "it has no target node").WithAction("name a node or scope in on")
+		return inField("on", Errorf(CodeInvalid, "it has no target node").WithAction("name a node or scope in on"))
 	case !onNodes && (j.On != "" || j.Nodes != "" || j.StartWithin != 0):
-		return Errorf(CodeInvalid, "this kind of job does not run on a node").WithAction("leave out on, nodes and start_within")
+		return inField("on", Errorf(CodeInvalid, "this kind of job does not run on a node").WithAction("leave out on, nodes and start_within"))
 	case !slices.Contains([]JobNodes{"", JobOnAll, JobOnFailover, JobOnAny}, j.Nodes):
-		return Errorf(CodeInvalid, "nodes %q is unknown", j.Nodes).WithAction("use all, failover or any")
+		return inField("nodes", Errorf(CodeInvalid, "nodes %q is unknown", j.Nodes).WithAction("use all, failover or any"))
 	case j.Transfer != nil && j.Nodes != "" && j.Nodes != JobOnAll:
-		return Errorf(CodeInvalid, "files go to all nodes").WithAction("leave out nodes")
+		return inField("nodes", Errorf(CodeInvalid, "files go to all nodes").WithAction("leave out nodes"))
 	case j.Queue != "" && containsQueue(j, j.Queue):
 		// A net that keeps a place while its jobs wait for one can wait for ever.
-		return Errorf(CodeInvalid, "it holds a slot of queue %s, which a job in it would wait for", j.Queue).WithAction("name the queue on the net or on its jobs, not both")
+		return inField("queue", Errorf(CodeInvalid, "it holds a slot of queue %s, which a job in it would wait for", j.Queue).WithAction("name the queue on the net or on its jobs, not both"))
 	}
 	return nil
 }
@@ -224,14 +228,14 @@ func CheckEnv(env map[string]string) error {
 
 // times checks how long its runs may take for what they do.
 func (c *jobCheck) times(j *Job) error {
-	errs := []error{wait("start_within", j.StartWithin)}
+	errs := []error{inField("start_within", wait("start_within", j.StartWithin))}
 	switch {
 	case j.Run != nil:
-		errs = append(errs, wait("grace", j.Run.Grace))
+		errs = append(errs, inField("run.grace", wait("grace", j.Run.Grace)))
 	case j.File != nil:
-		errs = append(errs, wait("settled", j.File.Settled), wait("timeout", j.File.Timeout))
+		errs = append(errs, inField("file.settled", wait("settled", j.File.Settled)), inField("file.timeout", wait("timeout", j.File.Timeout)))
 	case j.HTTP != nil:
-		errs = append(errs, wait("timeout", j.HTTP.Timeout))
+		errs = append(errs, inField("http.timeout", wait("timeout", j.HTTP.Timeout)))
 	}
 	return cmp.Or(errs...)
 }
@@ -245,31 +249,31 @@ func (j *Job) OnNodes() bool {
 func (c *jobCheck) course(j *Job) error {
 	for _, what := range j.Notify {
 		if what != "start" && what != "end" && what != "failure" && what != "late" {
-			return Errorf(CodeInvalid, "notify: %q is not start, end, failure or late", what)
+			return inField("notify", Errorf(CodeInvalid, "notify: %q is not start, end, failure or late", what))
 		}
 	}
 	if j.Ends != nil {
 		if err := j.Ends.Normal.validate(); err != nil {
-			return err
+			return inField("ends.normal", err)
 		}
 		if err := j.Ends.Warning.validate(); err != nil {
-			return err
+			return inField("ends.warning", err)
 		}
 	}
 	for _, id := range j.DecidedBy {
 		if !slices.ContainsFunc(j.Jobs, func(x Job) bool { return x.ID == id }) {
-			return Errorf(CodeInvalid, "decided_by names %q, which is not a job of this net", id)
+			return inField("decided_by", Errorf(CodeInvalid, "decided_by names %q, which is not a job of this net", id))
 		}
 	}
 	if r := j.Repeat; r != nil {
 		if r.Times < 2 || r.Times > 1000 {
-			return Errorf(CodeInvalid, "it repeats %d times", r.Times).WithAction("use 2 to 1000, the first time included")
+			return inField("repeat.times", Errorf(CodeInvalid, "it repeats %d times", r.Times).WithAction("use 2 to 1000, the first time included"))
 		}
 		if err := statuses(r.Until, JobNormal, JobWarning, JobAbnormal); err != nil {
 			return err
 		}
 		if err := wait("interval", r.Interval); err != nil {
-			return err
+			return inField("repeat.interval", err)
 		}
 	}
 	if n := len(j.Deadlines); n > MaxJobDeadlines {
@@ -293,14 +297,14 @@ func (d *JobDeadline) validate() error {
 	}
 	switch {
 	case allowed == nil:
-		return Errorf(CodeInvalid, "a deadline has the unknown requirement %q", d.Must).WithAction("write start or end")
+		return inField("must", Errorf(CodeInvalid, "a deadline has the unknown requirement %q", d.Must).WithAction("write start or end"))
 	case set != 1 || d.Must == "start" && d.Running != 0:
 		return Errorf(CodeInvalid, "a deadline needs one time").WithAction("give one of time, elapsed and, for an end, running")
 	case !slices.Contains(allowed, d.Else):
-		return Errorf(CodeInvalid, "a job that must %s cannot have else: %q", d.Must, d.Else).WithAction("use one of %q, or nothing to have it reported", allowed[1:])
+		return inField("else", Errorf(CodeInvalid, "a job that must %s cannot have else: %q", d.Must, d.Else).WithAction("use one of %q, or nothing to have it reported", allowed[1:]))
 	case d.Time != "":
 		_, err := d.Time.On(time.Time{})
-		return err
+		return inField("time", err)
 	}
 	return wait("the deadline", d.Elapsed+d.Running)
 }
@@ -437,4 +441,31 @@ func (v *JobVariable) Accepts(value string) error {
 		return Errorf(CodeInvalid, "%q cannot be chosen", value).WithAction("use one of %q", v.Choices)
 	}
 	return nil
+}
+
+// jobFault is a mistake in one job of a unit. Package internal/text/errplace reads it.
+type jobFault struct {
+	job JobID
+	err error
+}
+
+func (f jobFault) Error() string    { return fmt.Sprintf("job %q: %v", f.job, f.err) }
+func (f jobFault) Unwrap() error    { return f.err }
+func (f jobFault) FaultyJob() JobID { return f.job }
+
+// fieldFault is a mistake in one field of a job or unit. It adds nothing to the error's text.
+type fieldFault struct {
+	error
+	field string
+}
+
+func (f fieldFault) Unwrap() error       { return f.error }
+func (f fieldFault) FaultyField() string { return f.field }
+
+// inField gives an error the path of its field. It returns nil for nil.
+func inField(field string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fieldFault{err, field}
 }

@@ -34,13 +34,17 @@ func (p *Problem) inLanguage(acceptLanguage string, setHeader func(name, value s
 	for i, e := range p.Errors {
 		translated.Errors[i].Message = japanese.Language.Text(inputfact.Violation(e.Message))
 	}
+	translated.Fields = slices.Clone(p.Fields)
+	for i, e := range p.Fields {
+		translated.Fields[i].Message = japanese.Sentence(e.Message)
+	}
 	return &translated
 }
 
 // translateProblem is the [huma.Transformer] that applies [Problem.inLanguage].
 func translateProblem(ctx huma.Context, _ string, v any) (any, error) {
 	if p, ok := v.(*Problem); ok {
-		return p.inLanguage(ctx.Header("Accept-Language"), ctx.SetHeader), nil
+		return p.withFields().inLanguage(ctx.Header("Accept-Language"), ctx.SetHeader), nil
 	}
 	return v, nil
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/errplace"
 	"github.com/futago/futago/internal/text/secretref"
 )
 
@@ -31,6 +32,8 @@ type Problem struct {
 	Leader        futago.MemberID `json:"leader,omitempty" doc:"The manager that accepts changes (code not-leader)."`
 	LeaderAddress string          `json:"leader_address,omitempty" doc:"Its API, host:port."`
 	Errors        []FieldError    `json:"errors,omitempty" doc:"Each wrong field (code invalid)."`
+	Fields        []FieldError    `json:"fields,omitempty" doc:"Where the one mistake that detail reports is: its field, and then any field around that. A path may omit its first steps."`
+	Job           futago.JobID    `json:"job,omitempty" doc:"The job of a refused unit that has the mistake."`
 
 	// wait is how long to wait before a repetition, for Retry-After.
 	wait time.Duration
@@ -142,6 +145,7 @@ func (a *API) problem(ctx context.Context, err error) *Problem {
 	// Whoever wrapped the error has said where; the action stands by itself.
 	p.Detail, p.Action, p.Leader = strings.TrimSuffix(err.Error(), "; "+e.Action), e.Action, e.Leader
 	p.Fact = e.Fact
+	p.Job = errplace.JobOf(err)
 	switch code {
 	case futago.CodeNotLeader:
 		leader, address := a.o.Backend.Leader()
@@ -220,7 +224,7 @@ func invalid(field string, err error) error {
 
 func writeProblem(w http.ResponseWriter, r *http.Request, p *Problem) {
 	h := w.Header()
-	p = p.inLanguage(r.Header.Get("Accept-Language"), h.Set)
+	p = p.withFields().inLanguage(r.Header.Get("Accept-Language"), h.Set)
 	maps.Copy(h, p.GetHeaders())
 	h.Set("Content-Type", problemType)
 	h.Set("Cache-Control", "no-store")

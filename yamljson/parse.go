@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/errplace"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
@@ -46,7 +47,9 @@ func syntaxError(text, message string) error {
 	} else if !strings.HasPrefix(message, "line ") && !strings.Contains(message, "control characters") {
 		message = "line 1: " + message // the library omits the number of the first line
 	}
-	e := futago.Errorf(futago.CodeInvalid, "the file is not valid YAML or JSON: %s", message)
+	var line errplace.Line
+	_, _ = fmt.Sscanf(message, "line %d:", &line.Number) // the library gives the number only in its text, if at all
+	e := futago.Errorf(futago.CodeInvalid, "the file is not valid YAML or JSON: %s", message).Wrap(line)
 	if strings.Contains(message, "escape") || strings.Contains(message, "hexdecimal") {
 		return e.WithAction("put a value with backslashes in single quotes")
 	}

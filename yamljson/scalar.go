@@ -14,6 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/errplace"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
@@ -110,7 +111,7 @@ var addressForms = map[reflect.Type]struct{ name, example string }{
 func unusable(n *yaml.Node, t reflect.Type, field string, err error) error {
 	form, known := addressForms[t]
 	if !known {
-		return wrong(n, "this value cannot be used").Wrap(err)
+		return wrong(n, "this value cannot be used").Wrap(errplace.Line{Number: n.Line, Cause: err})
 	}
 	if field != "" {
 		field += ": "
@@ -122,7 +123,7 @@ func unusable(n *yaml.Node, t reflect.Type, field string, err error) error {
 func readBytes(n *yaml.Node, v reflect.Value) error {
 	data, err := base64.StdEncoding.DecodeString(n.Value)
 	if err != nil {
-		return wrong(n, "this value is not Base64").Wrap(err)
+		return wrong(n, "this value is not Base64").Wrap(errplace.Line{Number: n.Line, Cause: err})
 	}
 	v.SetBytes(data)
 	return nil

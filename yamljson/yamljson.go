@@ -20,6 +20,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/text/errplace"
 	"github.com/futago/futago/internal/text/secretref"
 	"github.com/futago/futago/internal/text/textfile"
 )
@@ -97,7 +98,7 @@ func wrong(n *yaml.Node, format string, args ...any) *futago.Error {
 	if n.Line == 0 { // it is not from a file
 		return futago.Errorf(futago.CodeInvalid, format, args...)
 	}
-	return futago.Errorf(futago.CodeInvalid, "line %d: "+format, append([]any{n.Line}, args...)...)
+	return futago.Errorf(futago.CodeInvalid, "line %d: "+format, append([]any{n.Line}, args...)...).Wrap(errplace.Line{Number: n.Line})
 }
 
 // read puts what stands at n into v.

@@ -12,6 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/text/errplace"
 	"github.com/futago/futago/yamljson"
 )
 
@@ -45,20 +46,17 @@ type unitPreview struct {
 }
 
 type draftProblem struct {
-	Text string       `json:"text"`
-	Job  futago.JobID `json:"job,omitempty"`
-	Line int          `json:"line,omitempty"`
+	Text  string       `json:"text"`
+	Job   futago.JobID `json:"job,omitempty"`
+	Field string       `json:"field,omitempty"`
+	Line  int          `json:"line,omitempty"`
 }
 
-// problemOf takes the job or line out of an error's text.
+// problemOf separates an error from its place, which the editor shows as a link.
 func problemOf(err error) *draftProblem {
-	p := &draftProblem{Text: err.Error()}
-	place, rest, _ := strings.Cut(p.Text, ": ")
-	if id, err := strconv.Unquote(strings.TrimPrefix(place, "job ")); err == nil {
-		p.Job, p.Text = futago.JobID(id), rest
-	} else if line, err := strconv.Atoi(strings.TrimPrefix(place, "line ")); err == nil {
-		p.Line, p.Text = line, rest
-	}
+	p := &draftProblem{Job: errplace.JobOf(err), Field: errplace.FieldOf(err), Line: errplace.LineOf(err)}
+	p.Text = strings.TrimPrefix(err.Error(), errplace.JobPrefix(p.Job))
+	p.Text = strings.TrimPrefix(p.Text, "line "+strconv.Itoa(p.Line)+": ")
 	return p
 }
 

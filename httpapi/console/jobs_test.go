@@ -100,13 +100,14 @@ func TestSchedulesInWords(t *testing.T) {
 
 func TestDraftProblemsHaveAPlace(t *testing.T) {
 	for yaml, want := range map[string]draftProblem{
-		"id: u\njobs:\n- {id: a, on: n, run: {}}":           {Job: "a", Text: "the command is missing"},
-		"jobs:\n- {id: a, run: {command: x}}":               {Job: "a", Text: "it has no target node"},
+		"id: u\njobs:\n- {id: a, on: n, run: {}}":           {Job: "a", Field: "run.command", Text: "the command is missing"},
+		"jobs:\n- {id: a, run: {command: x}}":               {Job: "a", Field: "on", Text: "it has no target node"},
 		"id: u\njobs:\n- {id: a, on: n, run: {typo: x}}":    {Line: 3, Text: `there is no field "typo" here`},
 		"id: u\njobs:\n- id: a\n  start_within: a few days": {Line: 4, Text: `"a few days"`},
+		"id: u\nname: a: b":                                 {Line: 2, Text: "not valid YAML"},
 	} {
 		_, err := unitDraft{YAML: yaml}.preview()
-		if got := problemOf(err); got.Job != want.Job || got.Line != want.Line || !strings.Contains(got.Text, want.Text) {
+		if got := problemOf(err); got.Job != want.Job || got.Field != want.Field || got.Line != want.Line || !strings.Contains(got.Text, want.Text) {
 			t.Errorf("%s: got %+v, want %+v", yaml, got, want)
 		}
 	}
@@ -128,7 +129,7 @@ func TestDraftKeepsCommandsAsTyped(t *testing.T) {
 func TestJobScriptsAreTranslated(t *testing.T) {
 	scripts := concatenate(staticFiles, "static", "jobs.js", "editor*.js", "trigger.js", "panel.js", "explore.js", "dashboard.js")
 	translations := string(japaneseScript())
-	texts := regexp.MustCompile(`\bt\("([^"]+)"|"([A-Z][a-z]+(?:[ ,][^"]*)?)"`).FindAllStringSubmatch(string(scripts), -1)
+	texts := regexp.MustCompile(`\bt\(\s*"([^"]+)"|"([A-Z][a-z]+(?:[ ,][^"]*)?)"`).FindAllStringSubmatch(string(scripts), -1)
 	if len(texts) == 0 {
 		t.Fatal("found no texts")
 	}

@@ -9712,6 +9712,19 @@ components:
         fact:
           $ref: "#/components/schemas/Fact"
           description: What detail and action say, for programs. Most errors have only a code.
+        fields:
+          description: "Where the one mistake that detail reports is: its field, and then any field around that. A path may omit its first steps."
+          items:
+            $ref: "#/components/schemas/FieldError"
+          type:
+            - array
+            - "null"
+        job:
+          description: The job of a refused unit that has the mistake.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
         leader:
           description: The manager that accepts changes (code not-leader).
           enum:

@@ -41,14 +41,14 @@ const ui = (() => {
   }
 
   async function api(method, path, body, headers) {
-    // Forms find the field of an error in its English text, and errorText translates the rest.
+    // Forms reword some errors, and errorText translates them afterwards.
     const english = path.startsWith("/api/") && { "Accept-Language": "en" };
     const r = await fetch(path, { method, body: body == null || body instanceof Blob ? body : JSON.stringify(body), headers: { "Content-Type": "application/json", ...english, ...headers } })
       .catch(() => { throw new Error(t("The manager did not respond.")); });
     const reply = r.headers.get("Content-Type")?.includes("json") && r.status !== 204 ? await r.json() : null;
     if (r.ok) return { reply, etag: r.headers.get("ETag"), warning: r.headers.get("Futago-Warning") };
     const message = [reply?.detail ?? `HTTP ${r.status}`, reply?.action].filter(Boolean).join("; ");
-    throw Object.assign(new Error(message), { status: r.status, detail: reply?.detail, errors: reply?.errors, fact: reply?.fact });
+    throw Object.assign(new Error(message), { status: r.status, detail: reply?.detail, action: reply?.action, errors: reply?.errors, fields: reply?.fields, job: reply?.job, fact: reply?.fact });
   }
 
   // temporarily sends a silence that apply does not prune. A cluster below version 6 refuses the field.

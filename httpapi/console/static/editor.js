@@ -36,13 +36,13 @@
     if (select) { yaml.focus(); yaml.setSelectionRange(start, start + (lines[number - 1] ?? "").length); }
     yaml.scrollTop = (number - 3) * parseFloat(getComputedStyle(yaml).lineHeight);
   }
-  // A message names its field by a line of the YAML, by its value, or by its key.
+  // culprit returns the input of the problem's field, or of a key in its line of the YAML.
   function culprit() {
     if (!problem || typedYAML && problem.line || (find(problem.job) ?? unit) !== job) return null;
-    const inputs = [...fields.querySelectorAll("[name]")], text = problem.line ? yaml.value.split("\n")[problem.line - 1] : problem.english;
-    const named = (key) => inputs.find((input) => input.name.split(".").at(-1) === key);
-    return inputs.find((input) => input.value && input.name !== "id" && problem.english.includes(`"${input.value}"`))
-      ?? (text.toLowerCase().match(/\w+/g) ?? []).map((word) => named(word === "node" ? "on" : word)).find(Boolean);
+    const inputs = [...fields.querySelectorAll("[name]")];
+    if (!problem.line) return inputs.find((input) => input.name === problem.field);
+    const words = yaml.value.split("\n")[problem.line - 1]?.match(/\w+/g) ?? [];
+    return words.map((key) => inputs.find((input) => input.name.split(".").at(-1) === key)).find(Boolean);
   }
   function showProblem() {
     fields.querySelector(".warn")?.remove();
@@ -53,7 +53,7 @@
       input.after(h("span", { className: "warn" }, text));
       input.closest("details")?.setAttribute("open", "");
     }
-    const line = typedYAML && (problem?.line ?? Number(/: line (\d+):/.exec(problem?.english)?.[1])), where = !invalid && (line ? t("Line {}", line) : problem?.job);
+    const line = typedYAML && problem?.line, where = !invalid && (line ? t("Line {}", line) : problem?.job);
     const go = () => line ? showLine(line, true) : showForm(find(problem.job) ?? unit);
     $("verdict").className = `note ${text ? "poor" : ""}`;
     $("verdict").replaceChildren(where ? h("button", { className: "quiet small", onclick: go }, where) : "", " ", text ?? t("Choose a box to edit its job. Nodes, calendars and permissions are checked when you review."));
@@ -64,11 +64,11 @@
     clearTimeout(timer);
     const mine = ++turn;
     const reply = await convert({ ...typedYAML ? { yaml: yaml.value } : { unit }, before: compare }).catch((e) => ({
-      problem: { english: "", text: e.status === 401 ? t("Your session has ended. Sign in again in another tab, and then continue here.") : e.message },
+      problem: { text: e.status === 401 ? t("Your session has ended. Sign in again in another tab, and then continue here.") : e.message },
     }));
     const text = await errorText(reply.problem?.text);
     if (mine !== turn) return null;
-    problem = reply.problem && { english: reply.problem.text, ...reply.problem, text };
+    problem = reply.problem && { ...reply.problem, text };
     if (!typedYAML && reply.yaml) yaml.value = reply.yaml;
     if (!typedYAML && problem?.line) problem.job = jobModel.all(unit).findLast((j) => lineOf(j.id) <= problem.line)?.id;
     if (reply.unit) {
@@ -76,9 +76,9 @@
       if (!reply.graph) $("graph").append(h("p", { className: "empty" }, t("Add the first job.")));
       for (const net of $("graph").querySelectorAll("details")) net.open = true;
       if (typedYAML) { unit = reply.unit; showForm(find(job.id) ?? unit); }
-      if (editing && unit.id !== editing) problem = { english: "id", text: t("A unit's ID cannot change. Use Copy to create another unit.") };
-      else if (!unit.id && (job === unit || !problem)) problem = { english: compare === undefined ? "" : "id", text: t("Give the unit an ID, such as nightly-backup.") };
-      else if (!unit.jobs?.length) problem = { english: "", text: t("Add the first job.") };
+      if (editing && unit.id !== editing) problem = { field: "id", text: t("A unit's ID cannot change. Use Copy to create another unit.") };
+      else if (!unit.id && (job === unit || !problem)) problem = { field: compare === undefined ? "" : "id", text: t("Give the unit an ID, such as nightly-backup.") };
+      else if (!unit.jobs?.length) problem = { text: t("Add the first job.") };
     }
     $("form").inert = $("add-job").disabled = typedYAML && !reply.unit;
     yaml.readOnly = !typedYAML && !reply.yaml;
@@ -132,7 +132,7 @@
         return showReview(draft, await Promise.all(reply.doubts.map((doubt) => errorText(doubt))));
       }
     } catch (e) {
-      problem = { text: await explain(e), english: "", job: /\bjob "([^"]+)"/.exec(e.message)?.[1] };
+      problem = { text: await explain(e), job: e.job };
     }
     showForm(find(problem.job) ?? unit);
     $("verdict").className = "note bad";

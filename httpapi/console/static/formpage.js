@@ -71,22 +71,40 @@ const formPage = (() => {
     return h("div", {}, h("ul", { className: "results" }, ...lines), rows.length > most && h("p", { className: "sub" }, t("{} more are not shown.", rows.length - most)));
   };
 
-  // locate finds the field of an error. A manager names it in a list, or before a colon.
-  async function locate({ field, message }, own) {
-    const fields = page.form?.fields ?? new Map(), parts = own ? [field, message] : [...field && field !== "body" ? [field] : [], ...message.split(": ")];
-    for (let i = parts.length - 2; i >= 0; i--) {
-      const named = parts[i].replace(/^(body\.|parameter )/, "").replace(/^(?:uses\[\d+\]\.)?http\.(?=user|password|status|headers)/, (prefix) => fields.has("http") ? prefix : ""), path = fields.has(named) ? named : named.replace(/\[\d+\]$/, "");
-      const similar = [...fields.keys()].filter((p) => p === path || p.endsWith(`.${path}`)), rest = parts.slice(i + 1).join(": ");
-      const exact = field || i < 2 ? fields.get(path) : undefined, at = path && (similar.length === 1 ? fields.get(similar[0]) : exact);
-      if (at) return { ...at, text: own ? rest : await page.message(rest) };
+  // fieldAt returns the form's field for a path, which may lack its first steps or name one item of a list.
+  function fieldAt(named) {
+    const fields = page.form?.fields ?? new Map();
+    let path = named.replace(/^body\./, "");
+    // The form of a web site has a node's own HTTP settings at its top.
+    if (!fields.has("http")) path = path.replace(/^(?:uses\[\d+\]\.)?http\.(?=user|password|status|headers)/, "");
+    if (!fields.has(path)) path = path.replace(/\[\d+\]$/, "");
+    const similar = [...fields.keys()].filter((p) => p.endsWith(`.${path}`));
+    return fields.get(path) ?? (similar.length === 1 ? fields.get(similar[0]) : undefined);
+  }
+
+  // locate returns the message of the first place that the form has, with its field, or else the whole text.
+  async function locate(places, whole, own) {
+    const place = places.find(({ field }) => field && fieldAt(field));
+    const text = place?.message ?? whole;
+    return { ...(place && fieldAt(place.field)), text: own ? text : await page.message(text) };
+  }
+
+  // mistakesOf resolves to what a failed request or the form itself has found.
+  function mistakesOf(e) {
+    if (!e.errors) {
+      const advised = ({ field, message }) => ({ field, message: e.action ? `${message}; ${e.action}` : message });
+      return Promise.all([locate((e.fields ?? []).map(advised), e.message, e.own)]);
     }
-    return { text: own ? message : await page.message(parts.join(": ")) };
+    return Promise.all(e.errors.map((error) => {
+      const unnamed = e.own || !error.field || error.field === "body";
+      return locate([...(e.fields ?? []), error], unnamed ? error.message : `${error.field}: ${error.message}`, e.own);
+    }));
   }
 
   page.fail = async (e) => {
     if (e.status === 401) return page.report(page.note("bad", t("Your session has ended. Sign in in another tab, then try again here."), " ", h("a", { href: "/sign-in", target: "_blank" }, t("Sign in"))));
     if (e.status === 412) return page.report(page.note("bad", t("It was changed since you opened it, so nothing was saved. Reload the page to see that change.")));
-    const found = await Promise.all((e.errors ?? [{ message: e.message }]).map((error) => locate(error, e.own)));
+    const found = await mistakesOf(e);
     for (const { element, text } of found.filter((f) => f.element)) {
       for (let d = element; (d = d.parentElement?.closest("details"));) d.open = true;
       element.append(h("p", { className: "warn" }, text));

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar/zone"
+	"github.com/futago/futago/internal/text/errplace"
 	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/internal/text/textfile"
 )
@@ -20,7 +21,7 @@ func mapTexts(j futago.Job, f func(text string, shell bool) (string, error)) (ou
 	out = j.MapTexts(func(text string, shell bool) string {
 		text, err := f(text, shell)
 		if err != nil && first == nil {
-			first = futago.Errorf(futago.CodeInvalid, "job %q: %v", j.ID, err)
+			first = errplace.InJob(j.ID, err)
 		}
 		return text
 	})
