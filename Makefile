@@ -198,8 +198,16 @@ fmt: $(LINT)
 vet:
 	$(GO) vet ./...
 
-lint: $(LINT) ## start: go build, go vet and golangci-lint on files added since the first release
+lint: $(LINT) ## start: go build, go vet and golangci-lint on files added since the first release, and lint-console
 	$(COMPILE) integration/lint.sh $(LINT) $(PKGS)
+	$(if $(PKGS),,$(MAKE) lint-console)
+
+.PHONY: lint-console fmt-console
+lint-console: ## check: Prettier, ESLint and the unit tests of the console's scripts; installs npm if it is missing
+	httpapi/console/scripts/check.sh
+
+fmt-console: ## upkeep: format the console's scripts
+	httpapi/console/scripts/check.sh format
 
 .PHONY: lint-packaging
 lint-packaging: deps $(LINT) ## check: the same and the tests for the provider and the image's builder; flake8 and mypy for the Ansible collection

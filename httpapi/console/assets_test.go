@@ -44,7 +44,7 @@ func TestTemplatesNameExistingAssets(t *testing.T) {
 
 func TestSharedScriptsAreTranslated(t *testing.T) {
 	scripts := concatenate(staticFiles, "static", "console.js", "live.js", "table.js", "picker.js", "graphs.js", "threshold.js", "monitoring.js")
-	for _, m := range regexp.MustCompile(`\bt\("([^"]+)"`).FindAllStringSubmatch(string(scripts), -1) {
+	for _, m := range regexp.MustCompile(`\bt\(\s*"([^"]+)"`).FindAllStringSubmatch(string(scripts), -1) {
 		if !regexp.MustCompile(`[" ]` + regexp.QuoteMeta(m[1]) + `"?:`).Match(assets()["ja.js"]().plain) {
 			t.Errorf("%q is not translated", m[1])
 		}

@@ -1,6 +1,7 @@
 "use strict";
 // buildForm turns a field of package forms into controls. What was not edited keeps its value exactly.
 // It returns the element, a reader of the value, and the fields by path as of the last read.
+// buildForm.parse and buildForm.display convert between a value and its text.
 const buildForm = (() => {
   const { h } = ui;
   let ids = 0;
@@ -218,7 +219,7 @@ const buildForm = (() => {
     return { ...built, read };
   }
 
-  return (spec, initial) => {
+  function build(spec, initial) {
     const context = { fields: new Map(), errors: [], metrics: () => [] }, root = field({ type: "object", ...spec, bare: true }, initial, context);
     // A draft may lack required fields.
     function read(draft) {
@@ -229,5 +230,6 @@ const buildForm = (() => {
       return value;
     }
     return { element: root.element, fields: context.fields, read };
-  };
+  }
+  return Object.assign(build, { parse, display });
 })();

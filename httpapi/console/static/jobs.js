@@ -20,7 +20,7 @@
   }
 
   function replan({ replan: trigger, at, unit }) {
-    const form = $("replan").querySelector("form"), { verb, job, to, comment } = form.elements, problem = form.querySelector(".note");
+    const form = $("replan").querySelector("form"), { verb, job, to } = form.elements, problem = form.querySelector(".note");
     const offer = () => {
       for (const [field, verbs] of [[job, ["hold", "release", "skip"]], [to, ["move"]]]) field.disabled = field.closest("label").hidden = !verbs.includes(verb.value);
       job.required = verb.value === "skip";

@@ -1,4 +1,5 @@
 // ui.terminal shows a program's output, live or stored, as a terminal would: with its colours, and with the
+/* eslint no-control-regex: off -- a terminal is steered by control characters */
 // last state of a line that it has rewritten. Other sequences are dropped, and control characters are shown.
 (() => {
   const keptLines = 5000, keptLetters = 20_000; // of one line
