@@ -4,7 +4,14 @@ const { test } = require("node:test");
 const model = require("./load.js")("editor-model.js", "jobModel");
 
 const ids = (jobs) => [...jobs].map((job) => job.id);
-const chain = () => ({ id: "u", jobs: [{ id: "a", on: "n1" }, { id: "b", when: { job: "a" } }, { id: "c", when: { job: "b" } }] });
+const chain = () => ({
+  id: "u",
+  jobs: [
+    { id: "a", on: "n1" },
+    { id: "b", when: { job: "a" } },
+    { id: "c", when: { job: "b" } },
+  ],
+});
 
 test("a new job has a free ID, and follows its predecessor on the same node", () => {
   const unit = chain();
@@ -22,13 +29,24 @@ test("successors include those that wait indirectly, but not for another unit's 
 test("renaming a job updates each reference within its unit", () => {
   const unit = chain();
   Object.assign(unit, { decided_by: ["a", "c"], variables: [{ name: "V", job: "a" }] });
-  Object.assign(unit.jobs[2], { undoes: "a", when: { any: [{ unit: "u", job: "a" }, { unit: "other", job: "a" }] } });
+  Object.assign(unit.jobs[2], {
+    undoes: "a",
+    when: {
+      any: [
+        { unit: "u", job: "a" },
+        { unit: "other", job: "a" },
+      ],
+    },
+  });
   model.rename(unit, unit.jobs[0], "z");
   assert.deepEqual(unit.decided_by, ["z", "c"]);
   assert.equal(unit.variables[0].job, "z");
   assert.deepEqual(unit.jobs[1].when, { job: "z" });
   assert.equal(unit.jobs[2].undoes, "z");
-  assert.deepEqual(unit.jobs[2].when.any, [{ unit: "u", job: "z" }, { unit: "other", job: "a" }]);
+  assert.deepEqual(unit.jobs[2].when.any, [
+    { unit: "u", job: "z" },
+    { unit: "other", job: "a" },
+  ]);
 });
 
 test("a job that waited for a removed one inherits its conditions once", () => {

@@ -1,7 +1,10 @@
 "use strict";
 // A saved dashboard. Its panels load one after another, so that it takes one query slot.
 (() => {
-  const { h } = ui, root = document.getElementById("panels"), { name, writes } = root.dataset, path = `/api/v1/dashboards/${encodeURIComponent(name)}`;
+  const { h } = ui,
+    root = document.getElementById("panels"),
+    { name, writes } = root.dataset,
+    path = `/api/v1/dashboards/${encodeURIComponent(name)}`;
   const fail = async (e) => ui.toast(await errorText(e.message), "bad");
   let drawers = [];
   async function show() {
@@ -10,22 +13,49 @@
   const range = metricPanel.timeRange(show);
 
   function arrange({ reply: dashboard, etag }) {
-    const panels = dashboard.panels ?? [], save = (list) => ui.api("PUT", path, { ...dashboard, panels: list }, { "If-Match": etag }).then(arrange, fail);
-    const button = (label, content, onclick) => writes && h("button", { className: "bare small no-print", title: t(label), ariaLabel: t(label), onclick }, content);
+    const panels = dashboard.panels ?? [],
+      save = (list) => ui.api("PUT", path, { ...dashboard, panels: list }, { "If-Match": etag }).then(arrange, fail);
+    const button = (label, content, onclick) =>
+      writes &&
+      h("button", { className: "bare small no-print", title: t(label), ariaLabel: t(label), onclick }, content);
     document.getElementById("about-dashboard").textContent = dashboard.description ?? "";
     drawers = [];
-    root.replaceChildren(...panels.map((p, i) => {
-      const body = h("div", { className: "metric-panel" }), draw = metricPanel.create(body, 190, range.zoom), title = metricPanel.titleOf(p);
-      drawers.push(() => draw(p, range.current()));
-      return h("section", { className: "panel" }, h("header", {}, h("h2", {}, h("a", { href: `/explore?${new URLSearchParams(p)}` }, title)),
-        button("Edit", ui.icon("pencil"), () => location.assign(`/explore?${new URLSearchParams({ ...p, dashboard: name, panel: i, revision: etag })}`)),
-        i > 0 && button("Move up", "↑", () => save(panels.toSpliced(i - 1, 2, p, panels[i - 1]))),
-        button("Remove", ui.icon("x"), async () => await ui.confirm(t("Remove {}?", title)) && save(panels.toSpliced(i, 1)))), body);
-    }));
+    root.replaceChildren(
+      ...panels.map((p, i) => {
+        const body = h("div", { className: "metric-panel" }),
+          draw = metricPanel.create(body, 190, range.zoom),
+          title = metricPanel.titleOf(p);
+        drawers.push(() => draw(p, range.current()));
+        return h(
+          "section",
+          { className: "panel" },
+          h(
+            "header",
+            {},
+            h("h2", {}, h("a", { href: `/explore?${new URLSearchParams(p)}` }, title)),
+            button("Edit", ui.icon("pencil"), () =>
+              location.assign(`/explore?${new URLSearchParams({ ...p, dashboard: name, panel: i, revision: etag })}`),
+            ),
+            i > 0 && button("Move up", "↑", () => save(panels.toSpliced(i - 1, 2, p, panels[i - 1]))),
+            button(
+              "Remove",
+              ui.icon("x"),
+              async () => (await ui.confirm(t("Remove {}?", title))) && save(panels.toSpliced(i, 1)),
+            ),
+          ),
+          body,
+        );
+      }),
+    );
     if (!panels.length) root.append(h("p", { className: "empty" }, t("This dashboard has no panels.")));
     range.current();
     show();
   }
-  if (writes) document.getElementById("remove-dashboard").onclick = async () => await ui.confirm(t("Remove {}?", name)) && ui.api("DELETE", path).then(() => location.assign("/dashboards"), fail);
-  ui.api("GET", path).then(arrange, async (e) => root.replaceChildren(h("p", { className: "note bad" }, await errorText(e.message))));
+  if (writes)
+    document.getElementById("remove-dashboard").onclick = async () =>
+      (await ui.confirm(t("Remove {}?", name))) &&
+      ui.api("DELETE", path).then(() => location.assign("/dashboards"), fail);
+  ui.api("GET", path).then(arrange, async (e) =>
+    root.replaceChildren(h("p", { className: "note bad" }, await errorText(e.message))),
+  );
 })();

@@ -1,18 +1,38 @@
 "use strict";
 // The job editor. The manager converts between the form's unit and YAML, checks it and draws it.
 (async () => {
-  const { h } = ui, $ = (id) => document.getElementById(id), query = new URLSearchParams(location.search);
-  const fields = $("fields"), yaml = $("yaml"), editing = query.get("unit"), source = editing || query.get("copy");
+  const { h } = ui,
+    $ = (id) => document.getElementById(id),
+    query = new URLSearchParams(location.search);
+  const fields = $("fields"),
+    yaml = $("yaml"),
+    editing = query.get("unit"),
+    source = editing || query.get("copy");
   const path = (id) => `/api/v1/jobs/${encodeURIComponent(id)}`;
   const convert = async (draft) => (await ui.api("POST", "/editor/preview", draft, { "Futago-Part": "preview" })).reply;
-  let unit = { id: "", time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone, jobs: [] }, job;
-  let before = "", untouched, precondition = { "If-None-Match": "*" };
+  let unit = { id: "", time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone, jobs: [] },
+    job;
+  let before = "",
+    untouched,
+    precondition = { "If-None-Match": "*" };
   let typedYAML = false; // the YAML is newer than the form
-  let turn = 0, timer, problem;
-  const history = [], maxHistory = 100, find = (id) => jobModel.all(unit).find((j) => j.id === id);
+  let turn = 0,
+    timer,
+    problem;
+  const history = [],
+    maxHistory = 100,
+    find = (id) => jobModel.all(unit).find((j) => j.id === id);
 
   function showChoice() {
-    const options = (j, depth) => [new Option(j === unit ? t("Unit settings") : "\u2003".repeat(depth) + j.id, j === unit ? "" : j.id, false, j === job), ...(j.jobs ?? []).flatMap((inner) => options(inner, depth + 1))];
+    const options = (j, depth) => [
+      new Option(
+        j === unit ? t("Unit settings") : "\u2003".repeat(depth) + j.id,
+        j === unit ? "" : j.id,
+        false,
+        j === job,
+      ),
+      ...(j.jobs ?? []).flatMap((inner) => options(inner, depth + 1)),
+    ];
     $("choose").replaceChildren(...options(unit, 0));
     $("add-after").hidden = $("remove-job").hidden = job === unit;
     for (const box of $("graph").querySelectorAll("[data-job]")) {
@@ -30,15 +50,20 @@
     input?.select?.();
   }
 
-  const lineOf = (id) => yaml.value.split("\n").findIndex((line) => /^[\s-]*\{?id: "?([^",\s]*)/.exec(line)?.[1] === id) + 1;
+  const lineOf = (id) =>
+    yaml.value.split("\n").findIndex((line) => /^[\s-]*\{?id: "?([^",\s]*)/.exec(line)?.[1] === id) + 1;
   function showLine(number, select) {
-    const lines = yaml.value.split("\n"), start = lines.slice(0, number - 1).join("\n").length + (number > 1);
-    if (select) { yaml.focus(); yaml.setSelectionRange(start, start + (lines[number - 1] ?? "").length); }
+    const lines = yaml.value.split("\n"),
+      start = lines.slice(0, number - 1).join("\n").length + (number > 1);
+    if (select) {
+      yaml.focus();
+      yaml.setSelectionRange(start, start + (lines[number - 1] ?? "").length);
+    }
     yaml.scrollTop = (number - 3) * parseFloat(getComputedStyle(yaml).lineHeight);
   }
   // culprit returns the input of the problem's field, or of a key in its line of the YAML.
   function culprit() {
-    if (!problem || typedYAML && problem.line || (find(problem.job) ?? unit) !== job) return null;
+    if (!problem || (typedYAML && problem.line) || (find(problem.job) ?? unit) !== job) return null;
     const inputs = [...fields.querySelectorAll("[name]")];
     if (!problem.line) return inputs.find((input) => input.name === problem.field);
     const words = yaml.value.split("\n")[problem.line - 1]?.match(/\w+/g) ?? [];
@@ -47,24 +72,36 @@
   function showProblem() {
     fields.querySelector(".warn")?.remove();
     for (const input of fields.querySelectorAll("[aria-invalid]")) input.ariaInvalid = null;
-    const invalid = fields.querySelector("[name]:invalid"), input = invalid ?? culprit(), text = invalid?.validationMessage ?? problem?.text;
+    const invalid = fields.querySelector("[name]:invalid"),
+      input = invalid ?? culprit(),
+      text = invalid?.validationMessage ?? problem?.text;
     if (input) {
       input.ariaInvalid = true;
       input.after(h("span", { className: "warn" }, text));
       input.closest("details")?.setAttribute("open", "");
     }
-    const line = typedYAML && problem?.line, where = !invalid && (line ? t("Line {}", line) : problem?.job);
-    const go = () => line ? showLine(line, true) : showForm(find(problem.job) ?? unit);
+    const line = typedYAML && problem?.line,
+      where = !invalid && (line ? t("Line {}", line) : problem?.job);
+    const go = () => (line ? showLine(line, true) : showForm(find(problem.job) ?? unit));
     $("verdict").className = `note ${text ? "poor" : ""}`;
-    $("verdict").replaceChildren(where ? h("button", { className: "quiet small", onclick: go }, where) : "", " ", text ?? t("Choose a box to edit its job. Nodes, calendars and permissions are checked when you review."));
+    $("verdict").replaceChildren(
+      where ? h("button", { className: "quiet small", onclick: go }, where) : "",
+      " ",
+      text ?? t("Choose a box to edit its job. Nodes, calendars and permissions are checked when you review."),
+    );
   }
 
   // check returns the preview, or nothing if the draft has changed meanwhile or the manager did not answer.
   async function check(compare) {
     clearTimeout(timer);
     const mine = ++turn;
-    const reply = await convert({ ...typedYAML ? { yaml: yaml.value } : { unit }, before: compare }).catch((e) => ({
-      problem: { text: e.status === 401 ? t("Your session has ended. Sign in again in another tab, and then continue here.") : e.message },
+    const reply = await convert({ ...(typedYAML ? { yaml: yaml.value } : { unit }), before: compare }).catch((e) => ({
+      problem: {
+        text:
+          e.status === 401
+            ? t("Your session has ended. Sign in again in another tab, and then continue here.")
+            : e.message,
+      },
     }));
     const text = await errorText(reply.problem?.text);
     if (mine !== turn) return null;
@@ -75,9 +112,14 @@
       $("graph").innerHTML = reply.graph;
       if (!reply.graph) $("graph").append(h("p", { className: "empty" }, t("Add the first job.")));
       for (const net of $("graph").querySelectorAll("details")) net.open = true;
-      if (typedYAML) { unit = reply.unit; showForm(find(job.id) ?? unit); }
-      if (editing && unit.id !== editing) problem = { field: "id", text: t("A unit's ID cannot change. Use Copy to create another unit.") };
-      else if (!unit.id && (job === unit || !problem)) problem = { field: compare === undefined ? "" : "id", text: t("Give the unit an ID, such as nightly-backup.") };
+      if (typedYAML) {
+        unit = reply.unit;
+        showForm(find(job.id) ?? unit);
+      }
+      if (editing && unit.id !== editing)
+        problem = { field: "id", text: t("A unit's ID cannot change. Use Copy to create another unit.") };
+      else if (!unit.id && (job === unit || !problem))
+        problem = { field: compare === undefined ? "" : "id", text: t("Give the unit an ID, such as nightly-backup.") };
       else if (!unit.jobs?.length) problem = { text: t("Add the first job.") };
     }
     $("form").inert = $("add-job").disabled = typedYAML && !reply.unit;
@@ -121,10 +163,21 @@
     $("form").scrollIntoView({ block: "nearest" });
   }
 
-  const explain = async (e) => e.status !== 412 ? errorText(e.message) : t(editing ? "The unit was changed since you opened it. Copy your YAML, and reload the page." : "A unit with this ID already exists.");
-  const leave = (text, to) => { window.onbeforeunload = null; ui.flash(text); location.assign(to); };
+  const explain = async (e) =>
+    e.status !== 412
+      ? errorText(e.message)
+      : t(
+          editing
+            ? "The unit was changed since you opened it. Copy your YAML, and reload the page."
+            : "A unit with this ID already exists.",
+        );
+  const leave = (text, to) => {
+    window.onbeforeunload = null;
+    ui.flash(text);
+    location.assign(to);
+  };
   async function review() {
-    const draft = fields.reportValidity() && await check(before);
+    const draft = fields.reportValidity() && (await check(before));
     if (!draft) return;
     try {
       if (!problem) {
@@ -141,22 +194,32 @@
   function showReview(draft, warnings) {
     const note = (look, text) => h("p", { className: `note ${look}` }, text);
     $("warnings").replaceChildren(...warnings.map((text) => note("poor", text)));
-    $("diff").replaceChildren(...(draft.diff || t("Nothing has changed.")).trimEnd().split("\n")
-      .map((line, i) => line.startsWith("@@") ? i ? h("hr") : "" : h({ "+": "ins", "-": "del" }[line[0]] ?? "span", {}, line)));
+    $("diff").replaceChildren(
+      ...(draft.diff || t("Nothing has changed."))
+        .trimEnd()
+        .split("\n")
+        .map((line, i) =>
+          line.startsWith("@@") ? (i ? h("hr") : "") : h({ "+": "ins", "-": "del" }[line[0]] ?? "span", {}, line),
+        ),
+    );
     $("save").disabled = !draft.diff;
     $("save").onclick = () => {
       $("save").disabled = true;
-      ui.api("PUT", path(unit.id), draft.unit, precondition).then(() => leave(t("Saved {}.", unit.id), `/jobs/${unit.id}`), async (e) => {
-        $("warnings").replaceChildren(note("bad", await explain(e)));
-        $("save").disabled = false;
-      });
+      ui.api("PUT", path(unit.id), draft.unit, precondition).then(
+        () => leave(t("Saved {}.", unit.id), `/jobs/${unit.id}`),
+        async (e) => {
+          $("warnings").replaceChildren(note("bad", await explain(e)));
+          $("save").disabled = false;
+        },
+      );
     };
     $("changes").showModal();
   }
 
   try {
     if (source) {
-      const { reply, etag } = await ui.api("GET", path(source)), stored = await convert({ unit: reply });
+      const { reply, etag } = await ui.api("GET", path(source)),
+        stored = await convert({ unit: reply });
       if (!stored.unit) throw new Error(stored.problem.text);
       unit = stored.unit;
       if (editing) [before, precondition] = [stored.yaml, { "If-Match": etag }];
@@ -167,17 +230,26 @@
   }
   untouched = JSON.stringify(unit);
   remember();
-  window.onbeforeunload = (event) => { if ($("form").inert || JSON.stringify(unit) !== untouched) event.preventDefault(); };
+  window.onbeforeunload = (event) => {
+    if ($("form").inert || JSON.stringify(unit) !== untouched) event.preventDefault();
+  };
   yaml.oninput = () => schedule(true);
   ui.submits(fields, () => {});
   $("choose").oninput = () => choose($("choose").value);
   $("graph").onclick = (event) => {
     const box = event.target.closest("[data-job]");
-    if (box) { event.preventDefault(); choose(box.dataset.job); }
+    if (box) {
+      event.preventDefault();
+      choose(box.dataset.job);
+    }
   };
-  $("add-job").onclick = () => act(() => jobModel.add(unit, job.jobs || job === unit ? job : jobModel.netOf(unit, job)), "id");
+  $("add-job").onclick = () =>
+    act(() => jobModel.add(unit, job.jobs || job === unit ? job : jobModel.netOf(unit, job)), "id");
   $("add-after").onclick = () => act(() => jobModel.add(unit, jobModel.netOf(unit, job), job), "id");
-  $("remove-job").onclick = () => { fields.replaceChildren(); act(() => jobModel.remove(unit, job)); };
+  $("remove-job").onclick = () => {
+    fields.replaceChildren();
+    act(() => jobModel.remove(unit, job));
+  };
   $("undo").onclick = () => {
     remember();
     if (history.length > 1 && !$("form").inert) history.pop();
@@ -186,8 +258,13 @@
     changed();
   };
   $("review").onclick = review;
-  if (editing) $("remove-unit").onclick = async () => await ui.confirm(t("Remove {}?", editing)) && ui.api("DELETE", path(editing), null, precondition)
-    .then(() => leave(t("Removed {}.", editing), "/jobs"), async (e) => ui.toast(await explain(e), "bad"));
+  if (editing)
+    $("remove-unit").onclick = async () =>
+      (await ui.confirm(t("Remove {}?", editing))) &&
+      ui.api("DELETE", path(editing), null, precondition).then(
+        () => leave(t("Removed {}.", editing), "/jobs"),
+        async (e) => ui.toast(await explain(e), "bad"),
+      );
   $("editor").hidden = $("review").disabled = false;
   showForm(find(query.get("job")) ?? unit, !editing && "id");
   await check();

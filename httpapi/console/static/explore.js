@@ -1,15 +1,27 @@
 "use strict";
 // The Metrics page: one panel, described by the URL, which can be saved to a dashboard.
 (async () => {
-  const $ = (id) => document.getElementById(id), form = $("explore"), f = form.elements, query = new URLSearchParams(location.search);
-  let panel = {}, promQL = query.has("query");
-  const range = metricPanel.timeRange(() => draw(panel, range.current())), draw = metricPanel.create($("result"), 300, range.zoom);
+  const $ = (id) => document.getElementById(id),
+    form = $("explore"),
+    f = form.elements,
+    query = new URLSearchParams(location.search);
+  let panel = {},
+    promQL = query.has("query");
+  const range = metricPanel.timeRange(() => draw(panel, range.current())),
+    draw = metricPanel.create($("result"), 300, range.zoom);
 
   function apply() {
     for (const button of $("modes").children) button.ariaPressed = (button.value === "query") === promQL;
     for (const name of ["metric", "on", "query"]) f[name].closest("label").hidden = (name === "query") !== promQL;
-    const text = (name) => !f[name].closest("label").hidden && f[name].value.trim() || undefined;
-    panel = { metric: text("metric"), on: text("on"), query: text("query"), top: Number(f.top.value) || 10, lowest: f.lowest.value ? true : undefined, view: text("view") };
+    const text = (name) => (!f[name].closest("label").hidden && f[name].value.trim()) || undefined;
+    panel = {
+      metric: text("metric"),
+      on: text("on"),
+      query: text("query"),
+      top: Number(f.top.value) || 10,
+      lowest: f.lowest.value ? true : undefined,
+      view: text("view"),
+    };
     if ($("pin")) $("pin").disabled = !panel.metric && !panel.query;
     range.update(panel);
   }
@@ -21,11 +33,24 @@
   ui.submits(form, () => apply()).onchange = () => apply();
 
   async function pin({ dashboard, caption }) {
-    const name = dashboard.value.trim(), path = `/api/v1/dashboards/${encodeURIComponent(name)}`;
-    const { reply = { name }, etag } = await ui.api("GET", path).catch((e) => { if (e.status !== 404) throw e; return {}; });
-    const replaces = query.has("panel") && name === query.get("dashboard"), panels = reply.panels ??= [];
-    panels.splice(replaces ? query.get("panel") : panels.length, 1, { ...panel, title: caption.value.trim() || undefined });
-    await ui.api("PUT", path, reply, etag ? { "If-Match": replaces ? query.get("revision") : etag } : { "If-None-Match": "*" });
+    const name = dashboard.value.trim(),
+      path = `/api/v1/dashboards/${encodeURIComponent(name)}`;
+    const { reply = { name }, etag } = await ui.api("GET", path).catch((e) => {
+      if (e.status !== 404) throw e;
+      return {};
+    });
+    const replaces = query.has("panel") && name === query.get("dashboard"),
+      panels = (reply.panels ??= []);
+    panels.splice(replaces ? query.get("panel") : panels.length, 1, {
+      ...panel,
+      title: caption.value.trim() || undefined,
+    });
+    await ui.api(
+      "PUT",
+      path,
+      reply,
+      etag ? { "If-Match": replaces ? query.get("revision") : etag } : { "If-None-Match": "*" },
+    );
     location.assign(`/dashboards/${encodeURIComponent(name)}`);
   }
   ui.submits($("pinning").querySelector("form"), pin);
@@ -33,14 +58,33 @@
   $("pinning").querySelector("[name=caption]").value = query.get("title") ?? "";
 
   for (const name of ["on", "query", "top", "lowest", "view"]) if (query.has(name)) f[name].value = query.get(name);
-  const asked = query.get("metric"), offer = (names, chosen) => f.metric.replaceChildren(...names.map((name) => new Option(name, name, false, name === chosen)));
+  const asked = query.get("metric"),
+    offer = (names, chosen) =>
+      f.metric.replaceChildren(...names.map((name) => new Option(name, name, false, name === chosen)));
   if (asked) offer([asked], asked);
   if (asked || promQL) apply();
   // The list has the metrics of the chosen node or scope, those of its exporters too.
   async function list(chosen) {
-    const on = JSON.stringify(f.on.value.trim()), only = new URLSearchParams(on === '""' ? [] : [["match[]", `{node=${on}}`], ["match[]", `{scope=${on}}`]]);
-    const names = await ui.api("GET", `/prometheus/api/v1/label/__name__/values?${only}`).then(({ reply }) => reply.data ?? [], async (e) => { ui.toast(await errorText(e.message), "bad"); return []; });
-    offer([...new Set([...names, chosen])].filter(Boolean), chosen || ["disk_used_percent", "http_latency_ms", "ping_latency_ms"].find((name) => names.includes(name)));
+    const on = JSON.stringify(f.on.value.trim()),
+      only = new URLSearchParams(
+        on === '""'
+          ? []
+          : [
+              ["match[]", `{node=${on}}`],
+              ["match[]", `{scope=${on}}`],
+            ],
+      );
+    const names = await ui.api("GET", `/prometheus/api/v1/label/__name__/values?${only}`).then(
+      ({ reply }) => reply.data ?? [],
+      async (e) => {
+        ui.toast(await errorText(e.message), "bad");
+        return [];
+      },
+    );
+    offer(
+      [...new Set([...names, chosen])].filter(Boolean),
+      chosen || ["disk_used_percent", "http_latency_ms", "ping_latency_ms"].find((name) => names.includes(name)),
+    );
   }
   f.on.addEventListener("change", () => list(f.metric.value));
   await list(asked);

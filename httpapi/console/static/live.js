@@ -1,11 +1,16 @@
 // Updates the parts of a page when the manager reports a change. All HTML comes from the manager, escaped there.
 (() => {
-  const $ = (id) => document.getElementById(id), streaming = document.body.dataset.refresh === "yes";
+  const $ = (id) => document.getElementById(id),
+    streaming = document.body.dataset.refresh === "yes";
 
   // Each part names the messages that renew it, and where it comes from.
-  const parts = [...document.querySelectorAll("[data-renew]")], title = document.title;
+  const parts = [...document.querySelectorAll("[data-renew]")],
+    title = document.title;
   const wall = document.querySelector(".wall"); // it is unattended, so nothing may hold up its updates
-  let paused = false, newest = 0, busy = {}, again = {};
+  let paused = false,
+    newest = 0,
+    busy = {},
+    again = {};
 
   function marks() {
     const table = document.querySelector("table.events");
@@ -21,11 +26,14 @@
       button.setAttribute("aria-pressed", paused);
       $("live-mark").textContent = t(paused || table?.querySelector(":checked") ? "paused" : "live");
     }
-    const state = document.querySelector(".state[data-word]"), unhandled = Number($("unhandled")?.firstElementChild?.dataset.count);
-    document.title = (unhandled ? `(${unhandled}) ` : "") + (state ? title.replace(/^\S*/, state.dataset.word || "?") : title);
+    const state = document.querySelector(".state[data-word]"),
+      unhandled = Number($("unhandled")?.firstElementChild?.dataset.count);
+    document.title =
+      (unhandled ? `(${unhandled}) ` : "") + (state ? title.replace(/^\S*/, state.dataset.word || "?") : title);
     for (const e of document.querySelectorAll("[data-load]")) visibility.observe(e);
     const peer = document.querySelector("[data-peer]")?.dataset.peer;
-    if (peer) Object.assign($("gone-peer"), { hidden: false, href: peer + location.pathname.slice(1) + location.search });
+    if (peer)
+      Object.assign($("gone-peer"), { hidden: false, href: peer + location.pathname.slice(1) + location.search });
   }
 
   // What the reader has opened, closed, ticked or typed outlives an update.
@@ -38,14 +46,17 @@
   const callbacks = {
     beforeNodeMorphed(old, fresh) {
       if (!old.dataset) return true;
-      if (old.id && ("static" in old.dataset || old.dataset.load && old.dataset.load === fresh.dataset.load)) return false;
-      if (old.matches("details")) old.open === old.was ? old.was = fresh.open : fresh.open = old.open;
+      if (old.id && ("static" in old.dataset || (old.dataset.load && old.dataset.load === fresh.dataset.load)))
+        return false;
+      if (old.matches("details")) old.open === old.was ? (old.was = fresh.open) : (fresh.open = old.open);
       return !old.matches("dialog[open], select:focus");
     },
     beforeAttributeUpdated(name, e) {
-      if (name === "value" && e.matches("input, textarea")) return e !== document.activeElement && e.value === e.defaultValue;
+      if (name === "value" && e.matches("input, textarea"))
+        return e !== document.activeElement && e.value === e.defaultValue;
       if (name === "checked") return e.checked === e.defaultChecked;
-      if (name === "selected") return [...e.closest("select")?.options ?? []].every((o) => o.selected === o.defaultSelected);
+      if (name === "selected")
+        return [...(e.closest("select")?.options ?? [])].every((o) => o.selected === o.defaultSelected);
       return !(e.dataset.pick && /^(role|aria-)/.test(name));
     },
   };
@@ -71,7 +82,11 @@
   const visibility = new IntersectionObserver((entries) => {
     for (const { target } of entries.filter((e) => e.isIntersecting && !e.target.requested)) {
       target.requested = true;
-      loading = loading.then(() => load(target)).catch(() => { target.textContent = t("not available"); });
+      loading = loading
+        .then(() => load(target))
+        .catch(() => {
+          target.textContent = t("not available");
+        });
     }
   });
 
@@ -83,18 +98,33 @@
 
   // Nor while the pointer is down: a button would be gone before it is clicked.
   let pressed = false;
-  addEventListener("pointerdown", () => { pressed = !wall; });
-  for (const up of ["pointerup", "pointercancel"]) addEventListener(up, () => setTimeout(() => { pressed = false; }));
+  addEventListener("pointerdown", () => {
+    pressed = !wall;
+  });
+  for (const up of ["pointerup", "pointercancel"])
+    addEventListener(up, () =>
+      setTimeout(() => {
+        pressed = false;
+      }),
+    );
 
   // Nor while an input method composes text in it, which would be lost.
   let composing;
-  addEventListener("compositionstart", (e) => { composing = e.target; });
-  addEventListener("compositionend", () => { composing = null; });
+  addEventListener("compositionstart", (e) => {
+    composing = e.target;
+  });
+  addEventListener("compositionend", () => {
+    composing = null;
+  });
 
   // What was left out then is made up for when nothing is selected any more.
   const missed = new Set();
   document.addEventListener("selectionchange", () => {
-    for (const part of missed) if (!selecting(part)) { missed.delete(part); renew(part); }
+    for (const part of missed)
+      if (!selecting(part)) {
+        missed.delete(part);
+        renew(part);
+      }
   });
 
   // A part that cannot be renewed says so, and is tried again.
@@ -106,32 +136,55 @@
 
   async function renew(part) {
     const name = part.id;
-    if (document.hidden && name !== "unhandled" || part.closest("[id^=tab-][hidden]")) return; // a background tab's title still counts alerts
-    if (selecting(part)) { missed.add(part); return; }
+    if ((document.hidden && name !== "unhandled") || part.closest("[id^=tab-][hidden]")) return; // a background tab's title still counts alerts
+    if (selecting(part)) {
+      missed.add(part);
+      return;
+    }
     if (name === "events" && (paused || !$("live-mark"))) return;
     if (name === "events" && part.querySelector(":checked")) return; // the selected rows would leave the page
-    if (busy[name]) { again[name] = true; return; }
+    if (busy[name]) {
+      again[name] = true;
+      return;
+    }
     busy[name] = true;
-    const began = performance.now(), from = part.dataset.from || location.pathname, search = location.search;
+    const began = performance.now(),
+      from = part.dataset.from || location.pathname,
+      search = location.search;
     try {
-      const r = await fetch(from.includes("?") ? from : from + search, { headers: { "Futago-Part": name }, signal: AbortSignal.timeout(10000) });
+      const r = await fetch(from.includes("?") ? from : from + search, {
+        headers: { "Futago-Part": name },
+        signal: AbortSignal.timeout(10000),
+      });
       if (r.status === 401) return ui.signedOut();
-      if (!r.ok) { failed(part); return; }
+      if (!r.ok) {
+        failed(part);
+        return;
+      }
       $("signed-out").hidden = true;
       const html = await r.text();
       delete part.dataset.old;
-      if (search !== location.search || pressed || composing && part.contains(composing)) again[name] = true;
+      if (search !== location.search || pressed || (composing && part.contains(composing))) again[name] = true;
       else if (selecting(part)) missed.add(part);
       else replace(part, html);
-    } catch { failed(part); } finally {
+    } catch {
+      failed(part);
+    } finally {
       busy[name] = false;
       // Large parts are renewed less often, so that the browser stays quick.
-      if (again[name]) { again[name] = false; setTimeout(renew, Math.max(200, 3 * (performance.now() - began)), part); }
+      if (again[name]) {
+        again[name] = false;
+        setTimeout(renew, Math.max(200, 3 * (performance.now() - began)), part);
+      }
     }
   }
-  const renewAll = (what) => { for (const p of parts) if (!what || p.dataset.renew === what) renew(p); };
+  const renewAll = (what) => {
+    for (const p of parts) if (!what || p.dataset.renew === what) renew(p);
+  };
 
-  let source, heard, gone = 0;
+  let source,
+    heard,
+    gone = 0;
   function alive() {
     heard = Date.now();
     if (!gone) return;
@@ -149,19 +202,34 @@
     if (source) source.close();
     heard = heard || Date.now();
     source = new EventSource("/live");
-    source.addEventListener("hello", () => { alive(); renewAll(); });
-    for (const what of ["events", "jobs", "status"]) source.addEventListener(what, () => { alive(); renewAll(what); });
+    source.addEventListener("hello", () => {
+      alive();
+      renewAll();
+    });
+    for (const what of ["events", "jobs", "status"])
+      source.addEventListener(what, () => {
+        alive();
+        renewAll(what);
+      });
     source.addEventListener("sign-in", () => ui.signedOut());
     source.addEventListener("bye", () => lost());
     // The stream does not say why it failed. A part's reply shows whether the sign-in has ended.
-    source.onerror = () => { lost(); if ($("alarm")) renew($("alarm")); source.close(); setTimeout(connect, 2000); };
+    source.onerror = () => {
+      lost();
+      if ($("alarm")) renew($("alarm"));
+      source.close();
+      setTimeout(connect, 2000);
+    };
   }
   addEventListener("pagehide", () => source?.close());
   // The stream says something every two seconds; a cut cable says nothing.
   setInterval(() => {
     if (Date.now() - heard > 8000) {
       lost();
-      if (Date.now() - Math.max(heard, gone) > 5000) { gone = Date.now(); connect(); }
+      if (Date.now() - Math.max(heard, gone) > 5000) {
+        gone = Date.now();
+        connect();
+      }
     }
   }, 1000);
 
@@ -171,7 +239,9 @@
     marks();
     renewAll("events");
   });
-  document.addEventListener("visibilitychange", () => { if (!document.hidden) renewAll(); });
+  document.addEventListener("visibilitychange", () => {
+    if (!document.hidden) renewAll();
+  });
   remember(document);
   marks();
   ui.refresh = (what) => renewAll(what);

@@ -13,7 +13,9 @@
   $("#alert-form")?.addEventListener("click", ({ target: button }) => {
     if (button.name !== "verb") return;
     button.form.elements.comment.required = button.value === "comment";
-    button.form.elements.for.setCustomValidity(button.value === "silence" && !button.form.elements.for.value ? t("A silence needs a duration.") : "");
+    button.form.elements.for.setCustomValidity(
+      button.value === "silence" && !button.form.elements.for.value ? t("A silence needs a duration.") : "",
+    );
   });
   // An alert's timeline follows its history at once.
   let known = $("[data-history]")?.dataset.history;
@@ -46,13 +48,21 @@
   async function testMonitor(name, node) {
     const { reply: monitor } = await ui.api("GET", objectPath("monitors", name));
     const { reply } = await ui.api("POST", "/api/v1/monitor-tests", { ...monitor, on: node });
-    const items = reply.flatMap((s) => s.items), problems = items.filter((i) => i.priority !== "ok" && i.priority !== "not monitored");
-    const describe = (i) => [i.key, t(i.priority), i.message ?? (i.values?.[0] && ui.quantity(i.values[0].metric, i.values[0].value))].filter(Boolean).join(" · ");
-    ui.toast(`${name}: ${(problems.length ? problems : items).slice(0, 4).map(describe).join("; ")}`, problems.length || !items.length ? "poor" : "good");
+    const items = reply.flatMap((s) => s.items),
+      problems = items.filter((i) => i.priority !== "ok" && i.priority !== "not monitored");
+    const describe = (i) =>
+      [i.key, t(i.priority), i.message ?? (i.values?.[0] && ui.quantity(i.values[0].metric, i.values[0].value))]
+        .filter(Boolean)
+        .join(" · ");
+    ui.toast(
+      `${name}: ${(problems.length ? problems : items).slice(0, 4).map(describe).join("; ")}`,
+      problems.length || !items.length ? "poor" : "good",
+    );
   }
   // acceptDevice stores the device that a node's checks have found as its inventory.
   async function acceptDevice(id) {
-    let inventory, after = "";
+    let inventory,
+      after = "";
     do {
       const { reply: page } = await ui.api("GET", `/api/v1/monitor-status?${new URLSearchParams({ on: id, after })}`);
       inventory = page.statuses.find((s) => s.device)?.device;
@@ -70,7 +80,10 @@
     ui.toast(t("Node {} now has the address {}.", id, address));
   }
   // removeCalendar leaves one that something else uses, or that the role may not remove.
-  const removeCalendar = (name) => ui.api("DELETE", objectPath("calendars", name)).catch((e) => { if (e.status !== 409 && e.status !== 403) throw e; });
+  const removeCalendar = (name) =>
+    ui.api("DELETE", objectPath("calendars", name)).catch((e) => {
+      if (e.status !== 409 && e.status !== 403) throw e;
+    });
   document.addEventListener("click", async ({ target }) => {
     const button = target.closest("[data-test], [data-end-silence], [data-accept], [data-address]");
     if (!button) return;
@@ -93,48 +106,69 @@
 
   // moment reads a local time, the next occurrence of a time of day, or a duration after a start.
   function moment(input, start) {
-    const text = input.value.normalize("NFKC").trim(), minutes = { s: 1 / 60, m: 1, h: 60, d: 1440, w: 10080 };
-    if (/^(\d{1,5}(\.\d+)? ?(min|[smhdw]) ?)+$/.test(text)) return new Date([...text.matchAll(/([\d.]+) ?([smhdw])/g)].reduce((at, m) => at + m[1] * minutes[m[2]] * 60e3, +start));
-    const daily = /^\d\d?:\d\d$/.test(text), at = ui.parseTime(daily ? `${ui.formatTime(start).slice(0, 10)} ${text}` : text);
+    const text = input.value.normalize("NFKC").trim(),
+      minutes = { s: 1 / 60, m: 1, h: 60, d: 1440, w: 10080 };
+    if (/^(\d{1,5}(\.\d+)? ?(min|[smhdw]) ?)+$/.test(text))
+      return new Date(
+        [...text.matchAll(/([\d.]+) ?([smhdw])/g)].reduce((at, m) => at + m[1] * minutes[m[2]] * 60e3, +start),
+      );
+    const daily = /^\d\d?:\d\d$/.test(text),
+      at = ui.parseTime(daily ? `${ui.formatTime(start).slice(0, 10)} ${text}` : text);
     if (!at) throw new Error(t("Write a time such as {}, 23:00, or a duration such as 2h.", ui.formatTime(start)));
     if (daily && at <= start) at.setDate(at.getDate() + 1);
     return at;
   }
   function period(f) {
-    const now = new Date(ui.now()), from = f.from.value.trim() ? moment(f.from, now) : now, until = moment(f.until, from);
+    const now = new Date(ui.now()),
+      from = f.from.value.trim() ? moment(f.from, now) : now,
+      until = moment(f.until, from);
     if (until <= Math.max(from, now)) throw new Error(t("The end must be in the future, and after the beginning."));
     return [from, until];
   }
   // weeklyCalendar reads the form's days and hours. An end before the beginning is on the next day.
   function weeklyCalendar(f) {
-    const ticked = [...f.day].filter((box) => box.checked), [opens, closes] = [f.opens.value, f.closes.value];
+    const ticked = [...f.day].filter((box) => box.checked),
+      [opens, closes] = [f.opens.value, f.closes.value];
     if (!ticked.length || !opens || !closes) throw new Error(t("Choose at least one day, a beginning and an end."));
-    const end = closes > opens ? closes : closes.replace(/^\d+/, (hour) => Number(hour) + 24), time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+    const end = closes > opens ? closes : closes.replace(/^\d+/, (hour) => Number(hour) + 24),
+      time_zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
     const description = `${ticked.map((box) => box.parentNode.textContent.trim()).join(", ")} ${opens}–${closes} (${time_zone})`;
     return { description, time_zone, rules: [{ days: ticked.map((box) => box.value), hours: [`${opens}-${end}`] }] };
   }
   // silenceWeekly stores a calendar and a silence of one name, or neither.
   async function silenceWeekly(f, selector) {
-    const name = `weekly-${crypto.randomUUID().slice(0, 8)}`, calendar = { name, ...weeklyCalendar(f) }, isNew = { "If-None-Match": "*" };
+    const name = `weekly-${crypto.randomUUID().slice(0, 8)}`,
+      calendar = { name, ...weeklyCalendar(f) },
+      isNew = { "If-None-Match": "*" };
     await ui.api("PUT", objectPath("calendars", name), calendar, isNew);
     const comment = [calendar.description, f.comment.value].filter(Boolean).join(": ");
-    const { warning } = await ui.api("PUT", objectPath("silences", name), { name, ...selector, comment, calendar: name }, isNew).catch(async (e) => {
-      await removeCalendar(name);
-      throw e;
-    });
+    const { warning } = await ui
+      .api("PUT", objectPath("silences", name), { name, ...selector, comment, calendar: name }, isNew)
+      .catch(async (e) => {
+        await removeCalendar(name);
+        throw e;
+      });
     return [t("Silenced every week: {}.", calendar.description), warning];
   }
   async function silenceOnce(f, selector) {
-    const [from, until] = period(f), name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${crypto.randomUUID().slice(0, 4)}`;
+    const [from, until] = period(f),
+      name = `silence-${ui.formatTime(from).replace(/\D/g, "").slice(0, 8)}-${crypto.randomUUID().slice(0, 4)}`;
     const body = { name, ...selector, comment: f.comment.value, from: f.from.value.trim() ? from : undefined, until };
-    const { warning } = await ui.temporarily(body, (s) => ui.api("PUT", objectPath("silences", name), s, { "If-None-Match": "*" }));
+    const { warning } = await ui.temporarily(body, (s) =>
+      ui.api("PUT", objectPath("silences", name), s, { "If-None-Match": "*" }),
+    );
     return [t("Silenced from {} to {}.", ui.formatTime(from), ui.formatTime(until)), warning];
   }
   function previewSilence() {
-    const f = silence.elements, query = `?${new URLSearchParams({ on: f.on.value, name: f.name.value, priority: f.priority.value })}`;
+    const f = silence.elements,
+      query = `?${new URLSearchParams({ on: f.on.value, name: f.name.value, priority: f.priority.value })}`;
     const weekly = Boolean(f.repeat?.value);
     for (const e of silence.querySelectorAll(".once, .weekly")) e.hidden = e.matches(".weekly") !== weekly;
-    try { f.period.value = weekly ? weeklyCalendar(f).description : period(f).map(ui.formatTime).join(" – "); } catch (e) { f.period.value = e.message; }
+    try {
+      f.period.value = weekly ? weeklyCalendar(f).description : period(f).map(ui.formatTime).join(" – ");
+    } catch (e) {
+      f.period.value = e.message;
+    }
     if (query === location.search) return;
     history.replaceState(null, "", query);
     ui.refresh();
@@ -145,17 +179,26 @@
   ui.submits(silence, async (f) => {
     await ui.resolveNodes(f.on); // its text may come from the page's address
     if (f.on.nodeProblem) throw new Error(f.on.nodeProblem);
-    const on = f.on.value.split(/[\s,]+/).filter(Boolean), alerts = [f.name.value.trim()].filter(Boolean);
+    const on = f.on.value.split(/[\s,]+/).filter(Boolean),
+      alerts = [f.name.value.trim()].filter(Boolean);
     if (!on.length && !alerts.length) throw new Error(t("Choose a node, a scope or an alert name."));
-    const said = await (f.repeat?.value ? silenceWeekly : silenceOnce)(f, { on, alerts, priorities: [f.priority.value].filter(Boolean) });
+    const said = await (f.repeat?.value ? silenceWeekly : silenceOnce)(f, {
+      on,
+      alerts,
+      priorities: [f.priority.value].filter(Boolean),
+    });
     ui.flash(said.filter(Boolean).join(" "));
     location.assign("/silences");
   });
 
   const { selected } = ui;
-  const done = (text) => { ui.flash(text); location.reload(); };
+  const done = (text) => {
+    ui.flash(text);
+    location.reload();
+  };
   // patchEach changes the same fields of several objects, all or none.
-  const patchEach = (plural, names, patch) => ui.api("PATCH", `/api/v1/${plural}`, Object.fromEntries(names.map((name) => [name, patch])));
+  const patchEach = (plural, names, patch) =>
+    ui.api("PATCH", `/api/v1/${plural}`, Object.fromEntries(names.map((name) => [name, patch])));
 
   ui.submits($("#monitor-form"), async (_, verb) => {
     const names = await selected($("#monitor-form"));
@@ -165,7 +208,7 @@
 
   ui.submits($("#end-form"), async () => {
     const names = await selected($("#end-form"));
-    if (!await ui.confirm(t("Remove the selected silences ({})?", names.length))) return;
+    if (!(await ui.confirm(t("Remove the selected silences ({})?", names.length)))) return;
     const most = 1000; // of one request
     for (let i = 0; i < names.length; i += most) {
       await ui.api("POST", "/api/v1/silences/removals", names.slice(i, i + most)).catch((e) => {
@@ -178,13 +221,20 @@
   const nodes = $("#node-form");
   async function removeNodes() {
     const ids = await selected(nodes);
-    if (!await ui.confirm(t("Remove the selected nodes ({})?", ids.length), [ids.slice(0, 20).join(", ") + (ids.length > 20 ? ", …" : ""),
-      t("Their history stays. A new site or host with one of these IDs continues it.")])) return;
+    if (
+      !(await ui.confirm(t("Remove the selected nodes ({})?", ids.length), [
+        ids.slice(0, 20).join(", ") + (ids.length > 20 ? ", …" : ""),
+        t("Their history stays. A new site or host with one of these IDs continues it."),
+      ]))
+    )
+      return;
     await ui.api("POST", "/api/v1/repository/removals", ids);
     done(t("Nodes removed: {}", ids.length));
   }
   ui.submits($("#edit-nodes form"), async (f) => {
-    const ids = await selected(nodes), variable = f.variable.value.trim(), credentials = f.credentials.value.split(/[\s,]+/).filter(Boolean);
+    const ids = await selected(nodes),
+      variable = f.variable.value.trim(),
+      credentials = f.credentials.value.split(/[\s,]+/).filter(Boolean);
     const patch = {};
     if (f.platform.value) patch.platform = f.platform.value;
     if (f.unmanaged.value) patch.unmanaged = f.unmanaged.value === "true";
@@ -195,13 +245,17 @@
   });
   ui.submits(nodes, async (f, verb) => {
     if (verb === "remove") return removeNodes();
-    const query = new URLSearchParams(location.search), wholeScope = f.all.checked && !f.except && !query.get("search") && !query.get("state");
+    const query = new URLSearchParams(location.search),
+      wholeScope = f.all.checked && !f.except && !query.get("search") && !query.get("state");
     const ids = wholeScope ? [nodes.dataset.scope] : await selected(nodes);
     if (ids.length > maxNamed) throw new Error(t("For more than {} nodes, add them to a scope first.", maxNamed));
-    location.assign(verb === "silence" ? `/silences?on=${ids}` : `/add/template?${new URLSearchParams(ids.map((id) => ["on", id]))}`);
+    location.assign(
+      verb === "silence" ? `/silences?on=${ids}` : `/add/template?${new URLSearchParams(ids.map((id) => ["on", id]))}`,
+    );
   });
   ui.submits($("#to-scope form"), async (f) => {
-    const id = f.scope.value.trim(), ids = await selected(nodes);
+    const id = f.scope.value.trim(),
+      ids = await selected(nodes);
     const { reply } = await ui.api("PATCH", `${objectPath("scopes", id)}?create=true`, { add_nodes: ids });
     const joined = reply.differences.find((d) => d.id === id)?.fields?.find((x) => x.field === "nodes")?.new;
     done(t("Nodes added to {}: {}", id, joined?.split(" ").length ?? 0));
@@ -210,12 +264,28 @@
   // The manager detects the file's character set, so it is sent as it is.
   async function upload(file, dryRun) {
     const type = /\.(ya?ml|json)$/i.test(file.name) ? "application/yaml" : "text/csv";
-    return (await ui.api("PUT", `/api/v1/repository?dry_run=${dryRun}`, file, { "Content-Type": type })).reply.differences ?? [];
+    return (
+      (await ui.api("PUT", `/api/v1/repository?dry_run=${dryRun}`, file, { "Content-Type": type })).reply.differences ??
+      []
+    );
   }
-  $("#import [name=file]")?.addEventListener("change", async ({ target: { files: [file] } }) => {
-    const line = (d) => `${d.id}: ${t(d.effect)} ${(d.fields ?? []).map((x) => `${x.field}=${x.new ?? ""}`).join(" ")}`;
-    const text = file && await upload(file, true).then((list) => [t("Changes: {}", list.length), ...list.map(line)].join("\n"), (e) => e.message);
-    Object.assign($("#import pre"), { hidden: !file, textContent: text });
-  });
+  $("#import [name=file]")?.addEventListener(
+    "change",
+    async ({
+      target: {
+        files: [file],
+      },
+    }) => {
+      const line = (d) =>
+        `${d.id}: ${t(d.effect)} ${(d.fields ?? []).map((x) => `${x.field}=${x.new ?? ""}`).join(" ")}`;
+      const text =
+        file &&
+        (await upload(file, true).then(
+          (list) => [t("Changes: {}", list.length), ...list.map(line)].join("\n"),
+          (e) => e.message,
+        ));
+      Object.assign($("#import pre"), { hidden: !file, textContent: text });
+    },
+  );
   ui.submits($("#import form"), async (f) => done(t("Changes: {}", (await upload(f.file.files[0], false)).length)));
 })();

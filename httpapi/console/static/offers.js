@@ -1,13 +1,15 @@
 "use strict";
 // Lists what a node's agent finds on its host, each with the button that monitors it.
 (() => {
-  const { h } = ui, panel = document.getElementById("offers");
+  const { h } = ui,
+    panel = document.getElementById("offers");
   if (!panel) return;
   const { node, writes } = panel.dataset;
   const api = async (method, path, body) => (await ui.api(method, `/api/v1/${path}`, body)).reply;
   const formOf = (offer, query) => `/add/offer?${new URLSearchParams({ node, template: offer.template, ...query })}`;
   const needsAccount = (offer) => offer.account && offer.account !== "redis" && !offer.credential;
-  const places = (s) => (s.ports ?? []).map((port) => s.local_only?.includes(port) ? `localhost:${port}` : port).join(", ");
+  const places = (s) =>
+    (s.ports ?? []).map((port) => (s.local_only?.includes(port) ? `localhost:${port}` : port)).join(", ");
   const title = (s) => [h("b", {}, s.program || t("Unknown program")), h("code", {}, places(s))];
   const button = (value, text, className) => h("button", { className: `${className} small`, value }, text);
 
@@ -18,7 +20,11 @@
     const statuses = (await Promise.all(tests.map((m) => api("POST", "monitor-tests", m)))).flat();
     const fails = (item) => !item.key && !["ok", "not monitored"].includes(item.priority);
     if (statuses.some((s) => s.items.some(fails))) return location.assign(formOf(offer, { test: "yes" }));
-    const { warning } = await ui.api("POST", "/api/v1/template-uses", { template: offer.template, names: [node], values: offer.values });
+    const { warning } = await ui.api("POST", "/api/v1/template-uses", {
+      template: offer.template,
+      names: [node],
+      values: offer.values,
+    });
     const warnings = await Promise.all((warning ? ui.warnings(warning) : []).map((w) => errorText(w)));
     ui.flash([t("{} is monitored as {}.", node, offer.template), ...warnings].join(" "));
     location.reload();
@@ -31,30 +37,73 @@
   }
 
   function offerRow(service, offer) {
-    const buttons = { offered: [button("accept", t("Monitor it"), ""), button("dismiss", t("Dismiss"), "quiet")], dismissed: [button("undo", t("Offer it again"), "quiet")] }[offer.state];
-    const row = h("form", { className: "body use", id: `offer-${offer.template}`, ariaLabel: offer.template }, ...title(service),
-      h("span", { className: "about" }, t("Template {}", offer.template), " ", h("span", { className: "sub" }, t(offer.description ?? ""))),
-      offer.state === "monitored" ? h("span", { className: "is good push" }, t("Already monitored")) : writes && h("span", { className: "buttons push" }, ...buttons));
+    const buttons = {
+      offered: [button("accept", t("Monitor it"), ""), button("dismiss", t("Dismiss"), "quiet")],
+      dismissed: [button("undo", t("Offer it again"), "quiet")],
+    }[offer.state];
+    const row = h(
+      "form",
+      { className: "body use", id: `offer-${offer.template}`, ariaLabel: offer.template },
+      ...title(service),
+      h(
+        "span",
+        { className: "about" },
+        t("Template {}", offer.template),
+        " ",
+        h("span", { className: "sub" }, t(offer.description ?? "")),
+      ),
+      offer.state === "monitored"
+        ? h("span", { className: "is good push" }, t("Already monitored"))
+        : writes && h("span", { className: "buttons push" }, ...buttons),
+    );
     return ui.submits(row, (_, action) => act(offer, action));
   }
 
   // portRow is for a service without a template. Its button opens a port check.
   function portRow(service) {
-    const name = `${node}-port-${service.ports?.[0]}`.slice(-64), monitor = { name, on: node, via: "_agent", unit: service.unit, confirm: 2, tcp: { port: service.ports?.[0] } };
+    const name = `${node}-port-${service.ports?.[0]}`.slice(-64),
+      monitor = { name, on: node, via: "_agent", unit: service.unit, confirm: 2, tcp: { port: service.ports?.[0] } };
     const form = `/config?${new URLSearchParams({ kind: "monitors", new: JSON.stringify(monitor), next: location.pathname })}`;
-    return h("div", { className: "body use" }, ...title(service), service.monitors ? h("span", { className: "is good push" }, t("Already monitored"))
-      : writes && service.ports && h("a", { className: "button quiet small push", href: form }, t("Monitor the port")));
+    return h(
+      "div",
+      { className: "body use" },
+      ...title(service),
+      service.monitors
+        ? h("span", { className: "is good push" }, t("Already monitored"))
+        : writes &&
+            service.ports &&
+            h("a", { className: "button quiet small push", href: form }, t("Monitor the port")),
+    );
   }
 
   async function show() {
-    const found = await api("GET", `offers?${new URLSearchParams({ node })}`), open = [], others = [];
+    const found = await api("GET", `offers?${new URLSearchParams({ node })}`),
+      open = [],
+      others = [];
     for (const service of found.services) {
-      for (const offer of service.offers ?? []) (offer.state === "offered" ? open : others).push(offerRow(service, offer));
+      for (const offer of service.offers ?? [])
+        (offer.state === "offered" ? open : others).push(offerRow(service, offer));
       if (!service.offers) others.push(portRow(service));
     }
-    panel.replaceChildren(...[h("header", {}, h("h2", {}, t("Found on this host"))), ...open,
-      found.denies_relay && h("p", { className: "body sub" }, t("This host's agent.toml forbids network checks, so they are not offered.")),
-      others.length > 0 && h("details", { open: !!panel.querySelector("details[open]") }, h("summary", { className: "body sub" }, t("Monitored, dismissed and other programs")), ...others)].filter(Boolean));
+    panel.replaceChildren(
+      ...[
+        h("header", {}, h("h2", {}, t("Found on this host"))),
+        ...open,
+        found.denies_relay &&
+          h(
+            "p",
+            { className: "body sub" },
+            t("This host's agent.toml forbids network checks, so they are not offered."),
+          ),
+        others.length > 0 &&
+          h(
+            "details",
+            { open: !!panel.querySelector("details[open]") },
+            h("summary", { className: "body sub" }, t("Monitored, dismissed and other programs")),
+            ...others,
+          ),
+      ].filter(Boolean),
+    );
     panel.hidden = !found.services.length;
   }
 

@@ -5,14 +5,22 @@
   // The rows that were unticked after all were selected.
   const exceptions = (form) => [...form.querySelectorAll("[name=except]")];
   function except(box) {
-    exceptions(box.form).find((e) => e.value === box.value)?.remove();
+    exceptions(box.form)
+      .find((e) => e.value === box.value)
+      ?.remove();
     if (!box.checked) box.form.append(ui.h("input", { type: "hidden", name: "except", value: box.value }));
   }
 
   function count(form) {
-    const all = form.elements.all, ticked = boxes(form).filter((b) => b.checked).length, label = form.querySelector(".selected");
+    const all = form.elements.all,
+      ticked = boxes(form).filter((b) => b.checked).length,
+      label = form.querySelector(".selected");
     if (all) all.indeterminate = all.checked ? exceptions(form).length > 0 : ticked > 0;
-    if (label) label.textContent = t("{} selected", all?.checked ? (form.total ?? all.dataset.total) - exceptions(form).length : ticked);
+    if (label)
+      label.textContent = t(
+        "{} selected",
+        all?.checked ? (form.total ?? all.dataset.total) - exceptions(form).length : ticked,
+      );
   }
 
   // selected returns the ticked IDs or, with the box in the heading, those on all pages of the table.
@@ -27,7 +35,9 @@
   let anchor;
   document.addEventListener("click", ({ target, shiftKey }) => {
     if (!target.matches(".tick input") || !target.form) return;
-    const { form, checked } = target, { all, newest } = form.elements, list = boxes(form);
+    const { form, checked } = target,
+      { all, newest } = form.elements,
+      list = boxes(form);
     if (target === all) {
       for (const b of list) b.checked = checked;
       for (const e of exceptions(form)) e.remove();
@@ -53,12 +63,17 @@
     input.value ? url.searchParams.set("search", input.value) : url.searchParams.delete("search");
     history.replaceState(null, "", url);
     for (const b of document.querySelectorAll(".tick input")) b.checked = false;
-    for (const { elements: { next } } of forms()) if (next) next.value = url.pathname + url.search;
+    for (const {
+      elements: { next },
+    } of forms())
+      if (next) next.value = url.pathname + url.search;
     url.searchParams.set("format", "csv");
     for (const a of document.querySelectorAll("a.csv")) a.href = url;
     ui.refresh();
   }
   for (const type of ["input", "compositionend"]) {
-    document.addEventListener(type, (e) => { if (e.target.matches(".filter [name=search]") && !e.isComposing) filter(e.target); });
+    document.addEventListener(type, (e) => {
+      if (e.target.matches(".filter [name=search]") && !e.isComposing) filter(e.target);
+    });
   }
 })();

@@ -1,15 +1,33 @@
 "use strict";
 // The form of a trigger that has a schedule. Fields that it does not show are kept.
 (async () => {
-  const { h } = ui, form = document.getElementById("trigger"), f = form.elements, query = new URLSearchParams(location.search), name = query.get("name");
-  const path = (of) => `/api/v1/triggers/${encodeURIComponent(of)}`, starts = document.getElementById("starts");
+  const { h } = ui,
+    form = document.getElementById("trigger"),
+    f = form.elements,
+    query = new URLSearchParams(location.search),
+    name = query.get("name");
+  const path = (of) => `/api/v1/triggers/${encodeURIComponent(of)}`,
+    starts = document.getElementById("starts");
   const ownZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const fail = async (e) => Object.assign(document.getElementById("refusal"), { hidden: false, textContent: e.status === 412 && !name ? t("A trigger of this name already exists.") : await errorText(e.message) });
-  let stored = { start: { unit: query.get("unit") ?? "" }, schedule: { cron: "0 22 * * *", time_zone: ownZone } }, etag, previews = 0, named = Boolean(name);
+  const fail = async (e) =>
+    Object.assign(document.getElementById("refusal"), {
+      hidden: false,
+      textContent: e.status === 412 && !name ? t("A trigger of this name already exists.") : await errorText(e.message),
+    });
+  let stored = { start: { unit: query.get("unit") ?? "" }, schedule: { cron: "0 22 * * *", time_zone: ownZone } },
+    etag,
+    previews = 0,
+    named = Boolean(name);
 
   function showSchedule({ cron = "", every, from, calendar, time_zone }) {
     const [simple, minute, hour, day, week] = /^(\d+) (\d+) (\*|\d+) \* (\*|1-5|[0-6](?:,[0-6])*)$/.exec(cron) ?? [];
-    f.preset.value = every ? "interval" : !simple || day !== "*" && week !== "*" ? "cron" : day !== "*" ? "monthly" : { "*": "daily", "1-5": "weekdays" }[week] ?? "weekly";
+    f.preset.value = every
+      ? "interval"
+      : !simple || (day !== "*" && week !== "*")
+        ? "cron"
+        : day !== "*"
+          ? "monthly"
+          : ({ "*": "daily", "1-5": "weekdays" }[week] ?? "weekly");
     if (simple) f.time.value = `${hour.padStart(2, 0)}:${minute.padStart(2, 0)}`;
     if (f.preset.value === "monthly") f.day.value = day;
     if (f.preset.value === "weekly") for (const box of f.weekday) box.checked = week.includes(box.value);
@@ -17,25 +35,47 @@
     for (const [field, value] of Object.entries({ cron, from, calendar, time_zone })) f[field].value = value ?? "";
   }
   function readSchedule() {
-    const [hour, minute] = f.time.value.split(":").map(Number), text = (field) => f[field].value.normalize("NFKC").trim() || undefined;
+    const [hour, minute] = f.time.value.split(":").map(Number),
+      text = (field) => f[field].value.normalize("NFKC").trim() || undefined;
     const weekdays = [...f.weekday].filter((box) => box.checked).map((box) => box.value);
-    const days = { daily: "* * *", weekdays: "* * 1-5", weekly: `* * ${weekdays}`, monthly: `${f.day.value} * *` }[f.preset.value];
+    const days = { daily: "* * *", weekdays: "* * 1-5", weekly: `* * ${weekdays}`, monthly: `${f.day.value} * *` }[
+      f.preset.value
+    ];
     if (days && (!f.time.value || days.trim() !== days)) throw new Error(t("Choose a day and a time."));
     if (days) f.cron.value = `${minute} ${hour} ${days}`;
-    return { ...f.preset.value === "interval" ? { every: text("every"), from: text("from") } : { cron: text("cron") }, calendar: text("calendar"), time_zone: text("time_zone") };
+    return {
+      ...(f.preset.value === "interval" ? { every: text("every"), from: text("from") } : { cron: text("cron") }),
+      calendar: text("calendar"),
+      time_zone: text("time_zone"),
+    };
   }
   async function preview() {
     for (const e of form.querySelectorAll("[data-for]")) e.hidden = !e.dataset.for.split(" ").includes(f.preset.value);
     const turn = ++previews;
     let shown;
     try {
-      const { reply } = await ui.api("GET", `/schedule/preview?schedule=${encodeURIComponent(JSON.stringify(readSchedule()))}`, null, { "Futago-Part": "preview" });
+      const { reply } = await ui.api(
+        "GET",
+        `/schedule/preview?schedule=${encodeURIComponent(JSON.stringify(readSchedule()))}`,
+        null,
+        { "Futago-Part": "preview" },
+      );
       if (reply.problem || !reply.starts) throw new Error(reply.problem?.text ?? t("It is not due within ten years."));
-      shown = h("ol", {}, ...reply.starts.map((iso) => {
-        const at = new Date(iso), there = iso.slice(0, 16).replace("T", " ");
-        return h("li", {}, h("b", {}, ui.formatTime(at)), ` ${at.toLocaleDateString(document.documentElement.lang, { weekday: "short" })}`,
-          there !== ui.formatTime(at) && h("div", { className: "sub" }, t("{} in the schedule's zone", there)));
-      }));
+      shown = h(
+        "ol",
+        {},
+        ...reply.starts.map((iso) => {
+          const at = new Date(iso),
+            there = iso.slice(0, 16).replace("T", " ");
+          return h(
+            "li",
+            {},
+            h("b", {}, ui.formatTime(at)),
+            ` ${at.toLocaleDateString(document.documentElement.lang, { weekday: "short" })}`,
+            there !== ui.formatTime(at) && h("div", { className: "sub" }, t("{} in the schedule's zone", there)),
+          );
+        }),
+      );
     } catch (e) {
       shown = h("p", { className: "note bad" }, await errorText(e.message));
     }
@@ -48,18 +88,52 @@
     if (!named) f.name.value = id;
     const unit = id && (await ui.api("GET", `/api/v1/jobs/${encodeURIComponent(id)}`).catch(() => ({}))).reply;
     if (id !== f.unit.value.trim()) return;
-    document.getElementById("questions").replaceChildren(...(unit?.variables ?? []).filter((v) => v.ask).map((v) => h("label", {}, v.ask, h("input", {
-      name: `variable.${v.name}`, type: v.type === "secret" ? "password" : "text", autocomplete: "off", required: v.value === undefined,
-      placeholder: v.value ?? v.choices?.join(", ") ?? "", defaultValue: id === stored.start.unit && stored.start.variables?.[v.name] || "",
-    }))));
+    document.getElementById("questions").replaceChildren(
+      ...(unit?.variables ?? [])
+        .filter((v) => v.ask)
+        .map((v) =>
+          h(
+            "label",
+            {},
+            v.ask,
+            h("input", {
+              name: `variable.${v.name}`,
+              type: v.type === "secret" ? "password" : "text",
+              autocomplete: "off",
+              required: v.value === undefined,
+              placeholder: v.value ?? v.choices?.join(", ") ?? "",
+              defaultValue: (id === stored.start.unit && stored.start.variables?.[v.name]) || "",
+            }),
+          ),
+        ),
+    );
   }
 
-  const leave = (text, unit) => { ui.flash(text); location.assign(`/jobs/${encodeURIComponent(unit)}`); };
+  const leave = (text, unit) => {
+    ui.flash(text);
+    location.assign(`/jobs/${encodeURIComponent(unit)}`);
+  };
   async function save() {
-    const unit = f.unit.value.trim(), start = unit === stored.start.unit ? structuredClone(stored.start) : { unit };
-    for (const input of form.querySelectorAll("#questions input")) if (input.value !== input.defaultValue) (start.variables ??= {})[input.name.slice("variable.".length)] = input.value || undefined;
-    const trigger = { ...stored, name: f.name.value.trim(), start, schedule: readSchedule(), disabled: f.paused.checked, alone: f.busy.value !== "", if_busy: f.busy.value === "wait" ? "wait" : undefined };
-    const { warning } = await ui.api("PUT", path(trigger.name), trigger, name ? { "If-Match": etag } : { "If-None-Match": "*" });
+    const unit = f.unit.value.trim(),
+      start = unit === stored.start.unit ? structuredClone(stored.start) : { unit };
+    for (const input of form.querySelectorAll("#questions input"))
+      if (input.value !== input.defaultValue)
+        (start.variables ??= {})[input.name.slice("variable.".length)] = input.value || undefined;
+    const trigger = {
+      ...stored,
+      name: f.name.value.trim(),
+      start,
+      schedule: readSchedule(),
+      disabled: f.paused.checked,
+      alone: f.busy.value !== "",
+      if_busy: f.busy.value === "wait" ? "wait" : undefined,
+    };
+    const { warning } = await ui.api(
+      "PUT",
+      path(trigger.name),
+      trigger,
+      name ? { "If-Match": etag } : { "If-None-Match": "*" },
+    );
     leave(`${t("Saved {}.", trigger.name)} ${warning ?? ""}`, unit);
   }
 
@@ -69,16 +143,25 @@
     return fail(e);
   }
   if (!stored.schedule) return location.replace(`/config?kind=triggers&name=${encodeURIComponent(name)}`);
-  document.getElementById("zones").append(...["UTC", ...Intl.supportedValuesOf("timeZone")].map((zone) => new Option(zone)));
+  document
+    .getElementById("zones")
+    .append(...["UTC", ...Intl.supportedValuesOf("timeZone")].map((zone) => new Option(zone)));
   showSchedule(stored.schedule);
   f.unit.value = stored.start.unit;
   f.paused.checked = stored.disabled;
   f.busy.value = stored.if_busy ?? (stored.alone ? "skip" : "");
   f.unit.onchange = showUnit;
-  f.name.oninput = () => { named = true; };
+  f.name.oninput = () => {
+    named = true;
+  };
   document.getElementById("timing").addEventListener("input", preview, true);
   ui.submits(form, () => save(), fail);
-  if (name) f.discard.onclick = async () => await ui.confirm(t("Remove {}?", name)) && ui.api("DELETE", path(name), null, { "If-Match": etag }).then(() => leave(t("Removed {}.", name), stored.start.unit), fail);
+  if (name)
+    f.discard.onclick = async () =>
+      (await ui.confirm(t("Remove {}?", name))) &&
+      ui
+        .api("DELETE", path(name), null, { "If-Match": etag })
+        .then(() => leave(t("Removed {}.", name), stored.start.unit), fail);
   await showUnit();
   f.save.disabled = false;
   preview();

@@ -1,19 +1,42 @@
 "use strict";
 // uses does what futago monitor add, pause, resume and drop do, and lists a node's templates on its page.
 const uses = (() => {
-  const { h } = ui, current = { "Futago-Forward": "true" };
+  const { h } = ui,
+    current = { "Futago-Forward": "true" };
   const direct = (method, path, ...rest) => ui.api(method, `/api/v1/${path}`, ...rest);
   const of = async (node) => (await direct("GET", `template-uses?${new URLSearchParams({ node })}`)).reply;
-  const siteLabels = { contains: t("Must contain"), every: t("Interval"), slow_ms: t("Warn if slower than"), insecure: t("Skip certificate check"), user: t("User"), status: t("Expected status"), headers: t("Headers"), via: t("Checked by") };
-  const label = (name) => siteLabels[name] ?? window.translations?.[`parameter ${name}`] ?? name.replaceAll("_", " ").replace(/^(cpu|url|tls|.)/, (start) => start.toUpperCase());
+  const siteLabels = {
+    contains: t("Must contain"),
+    every: t("Interval"),
+    slow_ms: t("Warn if slower than"),
+    insecure: t("Skip certificate check"),
+    user: t("User"),
+    status: t("Expected status"),
+    headers: t("Headers"),
+    via: t("Checked by"),
+  };
+  const label = (name) =>
+    siteLabels[name] ??
+    window.translations?.[`parameter ${name}`] ??
+    name.replaceAll("_", " ").replace(/^(cpu|url|tls|.)/, (start) => start.toUpperCase());
 
   // withRequest gives a planned monitor a site's settings. A mask stands for a secret only in the node's stored use.
   function withRequest({ uses: [use] = [], ...m }, own) {
     const keepsSecret = use && JSON.stringify(own).includes("********");
     if (keepsSecret) return { ...m, uses: [{ node: use.node, http: { ...own, server: use.http.server } }] };
-    const { user, password } = own.user ? own : m.http, names = Object.keys(own.headers ?? {}).map((name) => name.toLowerCase());
+    const { user, password } = own.user ? own : m.http,
+      names = Object.keys(own.headers ?? {}).map((name) => name.toLowerCase());
     const shared = Object.entries(m.http.headers ?? {}).filter(([name]) => !names.includes(name.toLowerCase()));
-    return { ...m, http: { ...m.http, user, password, headers: { ...Object.fromEntries(shared), ...own.headers }, status: own.status ?? m.http.status } };
+    return {
+      ...m,
+      http: {
+        ...m.http,
+        user,
+        password,
+        headers: { ...Object.fromEntries(shared), ...own.headers },
+        status: own.status ?? m.http.status,
+      },
+    };
   }
   // tests resolves to the monitors as an intent would store them for one node.
   async function tests(template, names, { values = {}, unset = [], http }) {
@@ -26,13 +49,19 @@ const uses = (() => {
     return planned.map((m) => withRequest(m, http)); // secrets must stay out of the query
   }
   // send has the leader carry out an intent, in one request.
-  const send = async (template, names, intent, call = direct, query = "") => (await call("POST", `template-uses${query}`, { template, names, ...intent })).reply;
+  const send = async (template, names, intent, call = direct, query = "") =>
+    (await call("POST", `template-uses${query}`, { template, names, ...intent })).reply;
   const preview = (template, names, intent) => send(template, names, intent, direct, "?dry_run=true");
 
   async function operate(node, use, action) {
     if (action === "drop") {
       await preview(use.template, [node], { action }); // a refusal comes before the question
-      if (!await ui.confirm(t("Stop the checks of {} on {}?", use.template, node), [t("It stays in the list of nodes, with its other checks. No other node changes.")])) return;
+      if (
+        !(await ui.confirm(t("Stop the checks of {} on {}?", use.template, node), [
+          t("It stays in the list of nodes, with its other checks. No other node changes."),
+        ]))
+      )
+        return;
     }
     await send(use.template, [node], { action });
     ui.flash(t("Saved {}.", node));
@@ -42,30 +71,87 @@ const uses = (() => {
   // update shows what a template's newest version would change, and applies it if the reader agrees.
   async function update(template) {
     const { reply } = await direct("POST", "template-updates?dry_run=true", { template });
-    const lines = [reply.added && t("Adds {}", reply.added.join(", ")), reply.changed && t("Changes {}", reply.changed.join(", ")), reply.removed && t("Removes {}", reply.removed.join(", "))].filter(Boolean);
-    if (!await ui.confirm(t("Update template {} on all its nodes?", template), lines.concat(await Promise.all((reply.warnings ?? []).map((w) => errorText(w)))))) return;
+    const lines = [
+      reply.added && t("Adds {}", reply.added.join(", ")),
+      reply.changed && t("Changes {}", reply.changed.join(", ")),
+      reply.removed && t("Removes {}", reply.removed.join(", ")),
+    ].filter(Boolean);
+    if (
+      !(await ui.confirm(
+        t("Update template {} on all its nodes?", template),
+        lines.concat(await Promise.all((reply.warnings ?? []).map((w) => errorText(w)))),
+      ))
+    )
+      return;
     await direct("POST", "template-updates", { template });
     ui.flash(t("Saved {}.", template));
     location.reload();
   }
-  const updateOffer = (template, writes) => ui.submits(h("form", { className: "body use update", ariaLabel: t("Template {}", template) },
-    h("span", {}, t("Template {} has a newer version. Its checks stay as they are until you update it.", template)),
-    writes && h("span", { className: "buttons push" }, h("button", { className: "quiet small" }, t("Review the update")))), () => update(template));
+  const updateOffer = (template, writes) =>
+    ui.submits(
+      h(
+        "form",
+        { className: "body use update", ariaLabel: t("Template {}", template) },
+        h("span", {}, t("Template {} has a newer version. Its checks stay as they are until you update it.", template)),
+        writes &&
+          h("span", { className: "buttons push" }, h("button", { className: "quiet small" }, t("Review the update"))),
+      ),
+      () => update(template),
+    );
 
   async function show(panel) {
-    const { node, writes, removes, site } = panel.dataset, list = await of(node);
-    const value = ([name, text]) => h("div", {}, h("dt", {}, label(name)), h("dd", {}, name.endsWith("_ms") && !isNaN(text) ? `${text} ms` : text));
-    const request = ({ user, status, headers } = {}) => Object.entries({ user, status: status?.join(", "), headers: Object.keys(headers ?? {}).join(", ") }).filter(([, text]) => text);
+    const { node, writes, removes, site } = panel.dataset,
+      list = await of(node);
+    const value = ([name, text]) =>
+      h("div", {}, h("dt", {}, label(name)), h("dd", {}, name.endsWith("_ms") && !isNaN(text) ? `${text} ms` : text));
+    const request = ({ user, status, headers } = {}) =>
+      Object.entries({ user, status: status?.join(", "), headers: Object.keys(headers ?? {}).join(", ") }).filter(
+        ([, text]) => text,
+      );
     const isSite = (use) => site && use.template === "web-site"; // its Edit and Remove are in the heading
-    const buttons = (use) => h("span", { className: "buttons push" },
-      !isSite(use) && h("a", { className: "button quiet small", href: `/add/use?${new URLSearchParams({ node, template: use.template })}` }, t("Adjust these checks")),
-      h("button", { className: "quiet small", value: use.paused ? "resume" : "pause" }, use.paused ? t("Resume checks") : t("Pause checks")),
-      !(isSite(use) && removes) && h("button", { className: "quiet small danger", value: "drop" }, t("Stop these checks")));
-    const row = (use) => ui.submits(h("form", { className: "body use", ariaLabel: use.template },
-      h("b", {}, isSite(use) ? t("Web site") : t("Template {}", use.template)), use.paused && h("span", { className: "is" }, t("Checks are paused")),
-      h("dl", {}, ...Object.entries(use.values).sort(([a], [b]) => (b === "url") - (a === "url")).concat(request(use.http)).map(value)), writes && buttons(use)),
-    (_, action) => operate(node, use, action));
-    panel.replaceChildren(...list.flatMap((use) => use.outdated ? [row(use), updateOffer(use.template, writes)] : row(use)));
+    const buttons = (use) =>
+      h(
+        "span",
+        { className: "buttons push" },
+        !isSite(use) &&
+          h(
+            "a",
+            {
+              className: "button quiet small",
+              href: `/add/use?${new URLSearchParams({ node, template: use.template })}`,
+            },
+            t("Adjust these checks"),
+          ),
+        h(
+          "button",
+          { className: "quiet small", value: use.paused ? "resume" : "pause" },
+          use.paused ? t("Resume checks") : t("Pause checks"),
+        ),
+        !(isSite(use) && removes) &&
+          h("button", { className: "quiet small danger", value: "drop" }, t("Stop these checks")),
+      );
+    const row = (use) =>
+      ui.submits(
+        h(
+          "form",
+          { className: "body use", ariaLabel: use.template },
+          h("b", {}, isSite(use) ? t("Web site") : t("Template {}", use.template)),
+          use.paused && h("span", { className: "is" }, t("Checks are paused")),
+          h(
+            "dl",
+            {},
+            ...Object.entries(use.values)
+              .sort(([a], [b]) => (b === "url") - (a === "url"))
+              .concat(request(use.http))
+              .map(value),
+          ),
+          writes && buttons(use),
+        ),
+        (_, action) => operate(node, use, action),
+      );
+    panel.replaceChildren(
+      ...list.flatMap((use) => (use.outdated ? [row(use), updateOffer(use.template, writes)] : row(use))),
+    );
     panel.hidden = !list.length;
   }
   const panel = document.getElementById("uses");
@@ -77,10 +163,13 @@ const uses = (() => {
   }
   const updates = document.getElementById("template-updates");
   if (updates) {
-    direct("GET", "available-templates").then(({ reply }) => {
-      updates.replaceChildren(...reply.filter((x) => x.update).map((x) => updateOffer(x.name, true)));
-      updates.hidden = !updates.children.length;
-    }, async (e) => ui.toast(await errorText(e.message), "bad"));
+    direct("GET", "available-templates").then(
+      ({ reply }) => {
+        updates.replaceChildren(...reply.filter((x) => x.update).map((x) => updateOffer(x.name, true)));
+        updates.hidden = !updates.children.length;
+      },
+      async (e) => ui.toast(await errorText(e.message), "bad"),
+    );
   }
   return { of, label, tests, send, preview };
 })();
