@@ -92,7 +92,7 @@ func answersOf(m *Monitor) string {
 	}
 	advice := func(problem Problem) string {
 		if f := m.Advice(problem); f != nil {
-			return strings.TrimPrefix(string(f.Code), "advice-")
+			return strings.TrimPrefix(f.Code, "advice-")
 		}
 		return ""
 	}
