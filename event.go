@@ -123,6 +123,8 @@ type EventPage struct {
 	// Complete is false when the search ran out of time before the page was
 	// full; Next continues from there.
 	Complete bool `json:"complete"`
+	// Reading says what the operators in the text of the search do.
+	Reading []*Fact `json:"reading,omitempty"`
 }
 
 // ParsePrefix reads an address prefix, or a single address as one of full length.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/resource/retention"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/trap/community"
@@ -88,6 +89,9 @@ func (a *API) eventOperations(api huma.API) {
 			return nil, err
 		}
 		page, err := a.backend(ctx).Events(ctx, q)
+		for i := 0; in.Before+in.After == 0 && i < len(page.Reading); i++ { // only on the first page
+			server{a}.Warn(ctx, fact.Text(page.Reading[i]))
+		}
 		empty := err == nil && len(page.Events) == 0 && page.Next == 0 && in.After == 0
 		rest.WarnOfGap(ctx, server{a}, retention.Events, subject.Search{From: in.From, To: in.To, Empty: empty})
 		page.Events = community.Events(callerOf(ctx).role, page.Events)

@@ -54,6 +54,7 @@ func withRequest(a *API, op *huma.Operation, f handler) handler {
 		request := resource.RequestOf(ctx)
 		c := callerOf(ctx)
 		request.MayWrite, request.Limited = c.mayWrite, c.custom != nil && c.custom.Role.Limited()
+		request.MayRead = c.mayRead
 		request.ListsAllUses = earlierCLI(r)
 		if conditional(r) && singleObject(op.Path) {
 			request.Precondition = a.precondition
@@ -158,6 +159,15 @@ func (c caller) mayWrite(k resource.Info) error {
 		return role.Deny("write all %s", kind)
 	}
 	return nil
+}
+
+// mayRead reports whether the caller can read a kind without limits.
+func (c caller) mayRead(kind string) bool {
+	if c.custom == nil {
+		return true
+	}
+	role := c.custom.needing(rest.Reads(kind).Permission).Role
+	return !role.Limited() && role.Grants(kind, access.Read)
 }
 
 func conditional(r *http.Request) bool {

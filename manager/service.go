@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/manager/internal/task"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/thirdvote/registers"
+	"github.com/futago/futago/store/text"
 )
 
 // service is the manager as the API sees it: it validates, stamps and proposes
@@ -71,6 +72,7 @@ func (s service) Events(ctx context.Context, q futago.EventQuery) (futago.EventP
 	if err != nil {
 		return page, err
 	}
+	page.Reading = text.Parse(q.Text).Reading(private.Key{})
 	return page, ses.locate(ctx, page.Events)
 }
 

@@ -106,6 +106,13 @@ func TestWhy_ReportsTheLossOfBoth(t *testing.T) {
 	s.must(s.custom(l, "alone"))
 	s.recorded(l, "k=alone")
 	before := s.newest(l)
+	s.eventually("a note of its leadership", func() error {
+		led, err := os.Stat(filepath.Join(s.dir(l), "led"))
+		if err == nil && !led.ModTime().After(before.At) {
+			err = fmt.Errorf("it has last led at %s", led.ModTime())
+		}
+		return err
+	})
 	// A power loss leaves the file of a running manager behind.
 	marker := filepath.Join(s.dir(l), "running")
 	s.must(os.Link(marker, marker+".kept"))

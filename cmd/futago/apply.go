@@ -10,6 +10,7 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/cmd/internal/program"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/repository"
 )
@@ -95,7 +96,8 @@ func (c *applyCmd) Run(e *env) error {
 		return err
 	}
 	defer cl.Close()
-	plan, err := e.secrets.NewPlan(e.ctx, cl, c.Directory, c.Prune)
+	ctx := warning.Once(e.ctx) // a request repeats what the plan has said
+	plan, err := e.secrets.NewPlan(ctx, cl, c.Directory, c.Prune)
 	if err != nil {
 		return err
 	}
@@ -116,14 +118,12 @@ func (c *applyCmd) Run(e *env) error {
 	case len(plan.Changes) == 0:
 		fmt.Fprintln(e.err, "No changes.")
 	case c.DryRun:
-		plan.WarnOfWork(e.ctx)
-		plan.WarnOfAlerts(e.ctx)
 		for _, file := range plan.Unchecked {
 			fmt.Fprintf(e.err, "%s depends on pending changes, so it is not fully validated.\n", file)
 		}
 		fmt.Fprintf(e.err, "Dry run. Changes pending: %d. %s\n", len(plan.Changes), outcome.counts())
 	default:
-		if err = plan.Apply(e.ctx); err == nil {
+		if err = plan.Apply(ctx); err == nil {
 			fmt.Fprintf(e.err, "Changes applied: %d. %s\n", len(plan.Changes), outcome.counts())
 		}
 	}

@@ -38,6 +38,8 @@ type eventsBody struct {
 	Action       string
 	// Late links to the events that belong to the period and arrived after it, if there are any.
 	Late string
+	// Reading says what the operators in the search text do.
+	Reading []*futago.Fact
 }
 
 // eventRow is an event with what each manager received of it.
@@ -172,6 +174,7 @@ func (c *console) events(ctx context.Context, who Caller, r *http.Request) (even
 		return b, err
 	}
 	b.Complete = p.Complete
+	b.Reading = p.Reading
 	if !late.First(ctx, q, c.o.Backend.Events).IsZero() {
 		late := b.Form
 		late.Late = true

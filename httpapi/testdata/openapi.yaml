@@ -3196,6 +3196,43 @@ components:
       required:
         - path
       type: object
+    EffectLoss:
+      properties:
+        kind:
+          enum:
+            - alert
+            - silence
+            - pause
+            - history
+            - status-page
+            - url
+            - agent
+            - incident
+            - work
+            - days
+          type: string
+        of:
+          $ref: "#/components/schemas/EffectObject"
+          description: The object whose change or removal ends it.
+        what:
+          description: Its name. For incident, work and days, it is a sentence.
+          type: string
+      required:
+        - kind
+        - of
+        - what
+      type: object
+    EffectObject:
+      properties:
+        kind:
+          description: The collection, as in its path.
+          type: string
+        name:
+          type: string
+      required:
+        - kind
+        - name
+      type: object
     EffectReport:
       properties:
         changes:
@@ -3216,6 +3253,13 @@ components:
             - unchanged
             - removed
           type: string
+        losses:
+          description: What the write ends besides, up to 10,000. The warnings have a line for each kind.
+          items:
+            $ref: "#/components/schemas/EffectLoss"
+          type:
+            - array
+            - "null"
         result:
           description: The operation's own body, if it has one.
         warnings:
@@ -3316,6 +3360,12 @@ components:
           format: int64
           minimum: 0
           type: integer
+        reading:
+          items:
+            $ref: "#/components/schemas/Fact"
+          type:
+            - array
+            - "null"
       required:
         - events
         - complete

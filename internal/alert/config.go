@@ -152,6 +152,13 @@ type Silence struct {
 	Temporary bool `json:"temporary,omitzero" since:"6" doc:"It is operating state: export leaves it out, and apply does not prune it."`
 }
 
+// SelectsAllByMistake reports whether a silence, as it was written, has selectors and all of them are empty.
+func (s *Silence) SelectsAllByMistake() bool {
+	given := s.On != nil || s.Alerts != nil || s.Priorities != nil || s.Keys != nil || s.Units != nil || s.Variables != nil || s.Labels != nil
+	entries := len(s.On) + len(s.Alerts) + len(s.Priorities) + len(s.Keys) + len(s.Units) + len(s.Variables) + len(s.Labels)
+	return given && entries == 0 && s.Subject == nil
+}
+
 // Silences declares silences and maintenance windows.
 var Silences = resource.Declare(resource.Declaration[Silence]{
 	Info: resource.Info{

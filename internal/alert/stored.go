@@ -56,6 +56,18 @@ func eachDecoded[T any](ctx context.Context, r record.Reader, class record.Class
 	})
 }
 
+// EachOpenSubject visits the subjects of all open alerts. It decodes nothing else of them.
+func EachOpenSubject(ctx context.Context, r record.Reader, visit func(Subject)) error {
+	var head Alert
+	return eachDoc(ctx, r, string(Live), record.Range{}, func(doc []byte) error {
+		err := decodeHead(doc, &head)
+		if err == nil && head.Open() {
+			visit(head.Subject)
+		}
+		return err
+	})
+}
+
 // EachOpen visits the open alerts of a source that have one of the names, or any name if
 // there is none. It decodes no others.
 func EachOpen(ctx context.Context, r record.Reader, source Source, names []string, visit func(*Alert)) error {

@@ -36,6 +36,8 @@ type Request struct {
 	Beside *Records
 	// MayWrite refuses a kind whose objects the client may not change by force.
 	MayWrite func(Info) error
+	// MayRead reports whether the client may read all that a permission covers. Nil allows everything.
+	MayRead func(permission string) bool
 	// Precondition is evaluated before each attempt, while no other change is in progress.
 	Precondition func(context.Context) error
 	// Planning is called before each attempt whose precondition holds.

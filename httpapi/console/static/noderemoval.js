@@ -38,7 +38,7 @@ const removeNode = (() => {
   const isOnlyFor = (agent, node) => agent.may_serve?.join() === node.id;
 
   // describe resolves to the sentences of the question. links are the references to the node, if they are known.
-  async function describe(node, links, pages, warning) {
+  async function describe(node, links, pages, { warning, reply }) {
     const [agents, applied] = await Promise.all([
       read("/api/v1/agents"),
       read(`/api/v1/template-uses?${new URLSearchParams({ node: node.id })}`),
@@ -47,7 +47,9 @@ const removeNode = (() => {
       links?.filter((l) => l.kind !== "display" && !(l.kind === "monitor" && l.field === "uses")).map((l) => l.object),
     );
     const inOwnScope = node.scopes?.some((scope) => !applied?.some((use) => use.on === scope));
-    const needsDetails = warning && (!links || others.size > 0 || inOwnScope);
+    // The sentences below cover the history.
+    const endsMore = reply?.losses?.some((loss) => loss.kind !== "history");
+    const needsDetails = warning && (endsMore || !links || others.size > 0 || inOwnScope);
     return [
       t("Its checks stop, and their alerts close."),
       t(
@@ -61,7 +63,7 @@ const removeNode = (() => {
       needsDetails &&
         h(
           "details",
-          { open: !links },
+          { open: endsMore || !links },
           h("summary", {}, t("Each change")),
           ...(await Promise.all(ui.warnings(warning).map(async (w) => h("p", {}, await errorText(w))))),
         ),
@@ -75,10 +77,12 @@ const removeNode = (() => {
     const links = await read(`/api/v1/references?${new URLSearchParams({ to: `nodes/${id}` })}`);
     const names = new Set(links?.filter((l) => l.kind === "display").map((l) => l.object));
     const pages = (await Promise.all([...names].map((page) => read(pathOf("displays", page))))).filter(Boolean);
-    const dry = await ui.api("DELETE", `${path}?dry_run=true`).catch((e) => {
-      if (e.status === 409) return { refusal: e };
-      throw e;
-    });
+    const dry = await ui
+      .api("DELETE", `${path}?dry_run=true`, undefined, { Accept: "application/vnd.futago.report+json" })
+      .catch((e) => {
+        if (e.status === 409) return { refusal: e };
+        throw e;
+      });
     if (dry.refusal) {
       const emptied = pages.filter((page) => (page.services ?? []).every((service) => service.on === id));
       const reasons = emptied.map((page) =>
@@ -89,7 +93,7 @@ const removeNode = (() => {
         reasons.length ? reasons : [await errorText(dry.refusal.detail), t("Change or remove those settings first.")],
       );
     }
-    if (!(await ui.confirm(t("Remove {}?", name), await describe(node, links, pages, dry.warning)))) return;
+    if (!(await ui.confirm(t("Remove {}?", name), await describe(node, links, pages, dry)))) return;
     await ui.api("DELETE", path);
     ui.flash(t("Removed {}.", name));
     location.assign("/nodes");

@@ -11,6 +11,8 @@ import (
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/notify"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
@@ -38,6 +40,10 @@ func (v limited) checkTriggerStarts(ctx context.Context, a subject.Actor, t futa
 	for _, c := range recorder.Report.Changes {
 		if c.Effect != effect.Changed || slices.ContainsFunc(c.Fields, changesStart) {
 			return refusal
+		}
+		if slices.ContainsFunc(c.Fields, func(f effect.Field) bool { return f.Path == "disabled" }) {
+			request := resource.RequestOf(ctx)
+			request.Notes = append(request.Notes, fact.Text(inputfact.CannotEnableAgain.New(v.Role.Name, t.Name, t.Start.Unit)))
 		}
 	}
 	return nil

@@ -3,7 +3,6 @@ package templates
 import (
 	"cmp"
 	"maps"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -49,7 +48,7 @@ func (t *Template) renamedMembers(next *Template) map[string]string {
 				return found && slices.Contains(next.parameter(p.Name).Sets, name+"."+path)
 			})
 		})
-		return reflect.DeepEqual(a.Type(), b.Type()) && (linked || sameJSON(a.Check, b.Check))
+		return a.Type().Name == b.Type().Name && (linked || sameJSON(a.Check, b.Check))
 	})
 }
 

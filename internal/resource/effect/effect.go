@@ -43,6 +43,7 @@ type Report struct {
 	DryRun   bool            `json:"dry_run,omitempty" doc:"Nothing was changed."`
 	Changes  []Change        `json:"changes" doc:"The objects that differ. It is empty for a repeated Idempotency-Key."`
 	Warnings []string        `json:"warnings,omitempty" doc:"The same as the Futago-Warning headers."`
+	Losses   []Loss          `json:"losses,omitempty" doc:"What the write ends besides, up to 10,000. The warnings have a line for each kind."`
 	Result   json.RawMessage `json:"result,omitempty" doc:"The operation's own body, if it has one."`
 }
 

@@ -49,3 +49,14 @@ func Deliver(ctx context.Context, h http.Header) {
 func Ignore(ctx context.Context) context.Context {
 	return WithReceiver(ctx, func(string) {})
 }
+
+// Once returns a context that passes each distinct warning on to the receiver of ctx only once. It is for one goroutine.
+func Once(ctx context.Context) context.Context {
+	seen := map[string]bool{}
+	return WithReceiver(ctx, func(text string) {
+		if !seen[text] {
+			seen[text] = true
+			Add(ctx, text)
+		}
+	})
+}

@@ -34,6 +34,9 @@ type step struct {
 	file string
 	// run may be repeated with the same idempotency key.
 	run func(ctx context.Context, key string) error
+	// preview, if set, is a dry run of it. isPreviewed says that the plan has given the warnings of that.
+	preview     func(ctx context.Context) error
+	isPreviewed bool
 }
 
 const (
@@ -65,7 +68,7 @@ func (s step) persist(ctx context.Context) (err error) {
 func (p *Plan) Apply(ctx context.Context) error {
 	steps := slices.Concat(p.writes, p.owners)
 	if len(p.removals) > 0 {
-		steps = append(steps, step{"pruning", p.remove})
+		steps = append(steps, step{file: "pruning", run: p.remove})
 	}
 	last := p.facilityRemovals
 	if p.heldSteps > 0 { // they may rewrite a template's scope as it was
@@ -75,7 +78,7 @@ func (p *Plan) Apply(ctx context.Context) error {
 		ctx := ctx
 		validated := i < len(p.writes) && !slices.Contains(p.Unchecked, s.file)
 		held := i >= len(steps) && i-len(steps) < p.heldSteps
-		if validated || held {
+		if validated || held || s.isPreviewed {
 			ctx = warning.Ignore(ctx) // the validation gave them, and knew what was to come
 		}
 		if err := s.persist(ctx); err != nil && i > 0 {
@@ -175,6 +178,10 @@ func (p *Plan) remove(ctx context.Context, _ string) error {
 		var inUse []removal
 		var refusal error
 		for _, r := range list {
+			ctx := ctx
+			if r.isPreviewed {
+				ctx = warning.Ignore(ctx)
+			}
 			switch err := p.client.Do(ctx, http.MethodDelete, r.pathOf(r.name), newKey(), nil, nil); futago.CodeOf(err) {
 			case "", futago.CodeNotFound:
 			case futago.CodeConflict:

@@ -11,9 +11,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
-	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/repository"
 )
 
@@ -92,19 +90,5 @@ func TestNodesLeaveScopesLast(t *testing.T) {
 	x = x.Updated(private.Key{}, changeOf(x, last), 0, time.Time{})
 	if !slices.Equal(x.Nodes("WEB"), ids("n1")) {
 		t.Errorf("in the end, WEB has %v", x.Nodes("WEB"))
-	}
-}
-
-func TestWaitingFileIsGivenUpOnlyWithItsTrigger(t *testing.T) {
-	p := Plan{removals: []removal{{section{kind: kinds.Triggers}, "pruned"}}}
-	for _, c := range []struct {
-		state, trigger string
-		want           bool
-	}{{"waiting", "kept", true}, {"waiting", "pruned", false}, {"failed", "kept", false}} {
-		w := work.UnfinishedWork{ID: "w", State: c.state}
-		w.Cause.By = c.trigger
-		if p.outlivesItsUnit(w) != c.want {
-			t.Errorf("%+v: got the opposite", c)
-		}
 	}
 }

@@ -3,18 +3,13 @@ package configdir
 import (
 	"context"
 	"fmt"
-	"maps"
 	"net/url"
 	"slices"
 
 	"github.com/futago/futago"
-	"github.com/futago/futago/internal/alert"
-	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/kinds"
-	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/repository"
 )
 
@@ -94,34 +89,4 @@ func (p *Plan) ends(l resource.Link) bool {
 		}
 	}
 	return slices.ContainsFunc(p.removals, func(r removal) bool { return r.is(l) })
-}
-
-// WarnOfAlerts names the open alerts that were sent to a channel which pruning would remove. The
-// removal itself names them too.
-func (p *Plan) WarnOfAlerts(ctx context.Context) {
-	sent := map[string][]string{}
-	for _, r := range p.removals {
-		if r.info.Class == alert.ClassChannel {
-			sent[r.name] = nil
-		}
-	}
-	query := url.Values{"limit": {"1000"}}
-	for more := len(sent) > 0; more; {
-		var page alert.Page
-		_ = p.client.Get(ctx, "/api/v1/alerts", query, &page) // a role may not read them
-		for i := range page.Alerts {
-			for channel := range sent {
-				if slices.ContainsFunc(page.Alerts[i].Notified, func(n alert.Notified) bool { return n.Channel == channel }) {
-					sent[channel] = append(sent[channel], fmt.Sprint(page.Alerts[i].ID))
-				}
-			}
-		}
-		query.Set("cursor", fmt.Sprint(page.Next))
-		more = page.Next != 0
-	}
-	for _, channel := range slices.Sorted(maps.Keys(sent)) {
-		if sent[channel] != nil {
-			warn(ctx, fact.Text(inputfact.ChannelHasAlerts.New(channel, human.Few(sent[channel]))))
-		}
-	}
 }

@@ -15,10 +15,13 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/alert/eventrule"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/trap/mib"
@@ -61,6 +64,8 @@ type Plan struct {
 	// departures are the nodes that the plan takes out of scopes.
 	departures []resource.Departure
 	templates  templatePlan
+	// losses are what the requests would end, as the manager has answered so far.
+	losses []effect.Loss
 
 	writes []step
 	// owners follow the writes, and give nodes their templates.
@@ -145,7 +150,11 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 			}
 		}
 	}
-	return p, p.warnOfDepartures(ctx)
+	if err := p.warnOfDepartures(ctx); err != nil {
+		return nil, err
+	}
+	p.warnOfLosses(ctx)
+	return p, nil
 }
 
 func (s section) parse(text []byte) (wanted []object, _ error) {
@@ -175,6 +184,9 @@ func (s section) parse(text []byte) (wanted []object, _ error) {
 		if t, ok := reflect.TypeAssert[futago.Trigger](list.Index(i)); ok {
 			fit := kinds.FittingUnit(t.Start.Unit)
 			o.refs = append(o.refs, resource.Ref{Class: fit.Class, Name: fit.Name})
+		}
+		if silence, ok := reflect.TypeAssert[alert.Silence](list.Index(i)); ok {
+			o.selectsAllByMistake = silence.SelectsAllByMistake()
 		}
 		seen[o.name], wanted = true, append(wanted, o)
 	}
@@ -266,17 +278,20 @@ func (p *Plan) addSection(ctx context.Context, c comparison) error {
 	p.Unchanged += len(c.wanted) - len(changed)
 	for _, o := range changed {
 		p.note(c.section, o.name, c.stored[o.name].doc, o.doc)
+		if o.selectsAllByMistake {
+			warn(ctx, fact.Text(inputfact.SilencesEverything.New(o.name)))
+		}
 	}
 	for _, b := range c.batches(changed, p.missing) {
 		b.assumed = append(b.assumed, p.foreseen(c.section)...)
-		p.writes = append(p.writes, step{c.file(), func(ctx context.Context, key string) error {
+		p.writes = append(p.writes, step{file: c.file(), run: func(ctx context.Context, key string) error {
 			_, err := c.send(ctx, p.client, key, b, false)
 			return err
 		}})
 	}
 	for _, name := range c.extra {
 		p.note(c.section, name, c.stored[name].doc, nil)
-		p.removals = append(p.removals, removal{c.section, name})
+		p.removals = append(p.removals, removal{section: c.section, name: name})
 	}
 	return nil
 }
@@ -320,7 +335,10 @@ func (p *Plan) validate(ctx context.Context, s section, b batch) (changed []obje
 	if s.kind == templates.Templates { // the manager would say that their monitors stay
 		ctx = warning.Ignore(ctx)
 	}
-	changed, err = s.send(ctx, p.client, newKey(), b, true)
+	err = p.collectLosses(ctx, func(ctx context.Context) (err error) {
+		changed, err = s.send(ctx, p.client, newKey(), b, true)
+		return err
+	})
 	if futago.CodeOf(err) != futago.CodeInvalid || !p.needsPendingContent(s, b) {
 		return changed, err
 	}

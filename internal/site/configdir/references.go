@@ -120,6 +120,8 @@ func (s section) inOrder(objects []object) (sorted []object) {
 type removal struct {
 	section
 	name string
+	// isPreviewed says that the plan has warned of what it ends.
+	isPreviewed bool
 }
 
 func (r removal) is(l resource.Link) bool { return l.Kind == r.info.Name && l.Object == r.name }

@@ -122,9 +122,14 @@ func (p *Plan) facilityWrites(changed futago.Repository) (steps []step, _ error)
 		Scopes   []json.RawMessage `json:"scopes,omitempty"`
 	}
 	put := func(route string, body []byte) {
-		steps = append(steps, step{repositoryFile, func(ctx context.Context, key string) error {
-			return p.client.Upload(ctx, http.MethodPut, route, key, "application/json", body, nil)
-		}})
+		send := func(ctx context.Context, query, key string) error {
+			return p.client.Upload(ctx, http.MethodPut, route+query, key, "application/json", body, nil)
+		}
+		steps = append(steps, step{
+			file:    repositoryFile,
+			run:     func(ctx context.Context, key string) error { return send(ctx, "", key) },
+			preview: func(ctx context.Context) error { return send(ctx, "?dry_run=true", newKey()) },
+		})
 	}
 	r, size := request{Revision: changed.Revision}, 0
 	flush := func() {
@@ -190,11 +195,21 @@ func (p *Plan) pruneFacilities(stored, wanted futago.Repository) error {
 		}
 	}
 	shown := url.Values{"assume": {resource.AnyDeparture.Class + ":" + resource.AnyDeparture.Name}}
-	batches := slices.AppendSeq(slices.Collect(slices.Chunk(scopes, batchFacilities)), slices.Chunk(nodes, batchFacilities))
-	for _, ids := range batches {
-		p.facilityRemovals = append(p.facilityRemovals, step{repositoryFile, func(ctx context.Context, key string) error {
-			return p.client.Do(ctx, http.MethodPost, repositoryRoute+"/removals?"+shown.Encode(), key, ids, nil)
-		}})
+	route := repositoryRoute + "/removals?" + shown.Encode()
+	removing := func(ids []futago.FacilityID) step {
+		return step{file: repositoryFile, run: func(ctx context.Context, key string) error {
+			return p.client.Do(ctx, http.MethodPost, route, key, ids, nil)
+		}}
+	}
+	for ids := range slices.Chunk(scopes, batchFacilities) { // nothing uses them by then, so they end nothing
+		p.facilityRemovals = append(p.facilityRemovals, removing(ids))
+	}
+	for ids := range slices.Chunk(nodes, batchFacilities) {
+		s := removing(ids)
+		s.preview = func(ctx context.Context) error {
+			return p.client.Do(ctx, http.MethodPost, route+"&dry_run=true&force=true", newKey(), ids, nil)
+		}
+		p.facilityRemovals = append(p.facilityRemovals, s)
 	}
 	return nil
 }

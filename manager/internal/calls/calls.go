@@ -68,6 +68,12 @@ func nodesOf(ctx context.Context, replica *task.Replica, monitor string) ([]futa
 	return replica.Machine.Index(private.Key{}).Nodes(m.On), nil
 }
 
+// HasURL reports whether a URL has been issued for a monitor on a node.
+func HasURL(ctx context.Context, r record.Reader, monitor string, node futago.FacilityID) (bool, error) {
+	_, found, err := logs.Get(ctx, r, nameOf(monitor, node))
+	return found, err
+}
+
 // Issue creates the URL of a monitor on a node, and returns its path. Only a hash of its secret is stored.
 func (r *Registry) Issue(ctx context.Context, monitor string, req monitoring.CallURLRequest) (path string, _ error) {
 	err := r.write(ctx, func(replica *task.Replica, b *record.Batch) error {

@@ -8,39 +8,44 @@ import (
 	"slices"
 
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/alert/notify"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/text/human"
 )
 
 // alertsPerPage is how many stored alerts are in memory at a time.
 const alertsPerPage = 200
 
-// effectsOnAlerting warns of a change that would keep messages from arriving.
-func (e Editor) effectsOnAlerting(ctx context.Context, k resource.Kind, c resource.Change) (notes []string, _ error) {
-	if k.Describe().Class == alert.ClassChannel && c.Remove != "" {
-		open, err := e.alertsSentTo(ctx, c.Remove)
-		if len(open) > 0 {
-			notes = append(notes, fact.Text(inputfact.ChannelHasAlerts.New(c.Remove, human.Few(open))))
-		}
-		return notes, err
-	}
+// warningsOfSilences warns of a silence that would keep all messages from arriving.
+func warningsOfSilences(k resource.Kind, c resource.Change) (notes []string) {
 	for i := 0; k == alert.Silences && i < len(c.Set); i++ {
 		var s alert.Silence
-		if json.Unmarshal(c.Set[i], &s) == nil && selectsAllByMistake(&s) {
+		if json.Unmarshal(c.Set[i], &s) == nil && s.SelectsAllByMistake() {
 			notes = append(notes, fact.Text(inputfact.SilencesEverything.New(s.Name)))
 		}
 	}
-	return notes, nil
+	return notes
 }
 
-// selectsAllByMistake reports whether a silence has selectors, and all of them are empty.
-func selectsAllByMistake(s *alert.Silence) bool {
-	given := s.On != nil || s.Alerts != nil || s.Priorities != nil || s.Keys != nil || s.Units != nil || s.Variables != nil || s.Labels != nil
-	entries := len(s.On) + len(s.Alerts) + len(s.Priorities) + len(s.Keys) + len(s.Units) + len(s.Variables) + len(s.Labels)
-	return given && entries == 0 && s.Subject == nil
+// findIncidents finds the removed channels that have open alerts.
+func (x *aftermath) findIncidents(ctx context.Context) error {
+	for _, w := range x.writes {
+		if w.Class != alert.ClassChannel || w.Value != nil {
+			continue
+		}
+		open, err := x.alertsSentTo(ctx, w.Name)
+		if err != nil {
+			return err
+		}
+		if len(open) > 0 {
+			x.add(effect.LostIncident, objectOf(notify.Channels, w.Name), fact.Text(inputfact.ChannelHasAlerts.New(w.Name, human.Few(open))))
+		}
+	}
+	return nil
 }
 
 // alertsSentTo returns the IDs of the open alerts that a channel was told of.

@@ -20,6 +20,8 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/resource/loss"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/logalerts"
 	"github.com/futago/futago/manager/internal/task"
@@ -119,13 +121,8 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		}
 		if err == nil {
 			var notes []string
-			notes, err = e.effectsOnWork(ctx, p.batch.Writes)
-			p.notes = append(notes, p.notes...)
-		}
-		if err == nil {
-			var notes []string
-			notes, err = e.effectsOnAlerting(ctx, k, c)
-			p.notes = append(p.notes, notes...)
+			notes, err = e.warningsOfTriggers(ctx, p.batch.Writes)
+			p.notes = slices.Concat(notes, p.notes, warningsOfSilences(k, c))
 		}
 		return p, err
 	})
@@ -138,6 +135,7 @@ type plan struct {
 	repository *command.ChangeRepository
 	beside     *record.Batch
 	notes      []string
+	losses     []effect.Loss
 	dryRun     bool
 	removal    bool // it adds nothing
 }
@@ -238,11 +236,14 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 		if err != nil {
 			return err
 		}
+		if p.losses, err = e.lossesOf(ctx, p); err != nil {
+			return err
+		}
 		if err := e.complete(ctx, &p.batch, p.repository); err != nil {
 			return err
 		}
 		if err = e.commitAndRecord(ctx, p, changes, try); err == nil {
-			request.Notes = append(request.Notes, p.notes...)
+			request.Notes = slices.Concat(request.Notes, loss.Warnings(p.losses), p.notes)
 		}
 		if err == nil && request.Committed != nil {
 			request.Committed(ctx)

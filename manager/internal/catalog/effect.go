@@ -55,6 +55,7 @@ func (e Editor) commitAndRecord(ctx context.Context, p plan, changes []effect.Ch
 	err := e.Budget.spend(ctx, e.Replica, p, func() error { return e.commit(ctx, p, try) })
 	if err == nil && recorder != nil {
 		recorder.Record(changes, p.dryRun)
+		recorder.RecordLosses(p.losses)
 	}
 	return err
 }

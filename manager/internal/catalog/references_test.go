@@ -145,6 +145,8 @@ func TestDecommission(t *testing.T) {
 	s, r := newSite(t, clusterversion.Supported), &resource.Request{}
 	s.Must(s.remove(r, kinds.Nodes, "x-old"))
 	want := []string{
+		`this ends these silences, which would not cover another name: x-window`,
+		`this ends these pauses: x-used on x-old`,
 		`this removes monitor "x-own", which uses node "x-old"`,
 		`this removes silence "x-window", which uses node "x-old"`,
 		`this removes rule "x-noise", which uses node "x-old"`,

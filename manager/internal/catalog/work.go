@@ -8,55 +8,114 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/replica/record"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/site/kinds"
 	workledger "github.com/futago/futago/manager/internal/ledger"
 )
 
-// effectsOnWork names the unfinished work that a change of job units gives up, and the files that outlive their trigger.
-func (e Editor) effectsOnWork(ctx context.Context, writes []record.Doc) (notes []string, _ error) {
-	unfinished := sync.OnceValues(func() ([]work.UnfinishedWork, error) { return workledger.Ledger{Replica: e.Replica}.List(ctx, "") })
+// warningsOfTriggers names the triggers that a change enables again without saying so, or that watch another's files.
+func (e Editor) warningsOfTriggers(ctx context.Context, writes []record.Doc) (notes []string, _ error) {
+	request := resource.RequestOf(ctx)
+	namesItsFields := request.Merged && !request.Declarative
 	for _, w := range writes {
-		if w.Class == kinds.Triggers.Class && w.Value != nil {
-			twins, err := e.twinsOf(ctx, w)
-			if err != nil {
-				return nil, err
-			}
-			notes = append(notes, twins...)
-		}
-		removesTrigger := w.Class == kinds.Triggers.Class && w.Value == nil
-		if !removesTrigger && w.Class != kinds.JobUnits.Class {
+		if w.Class != kinds.Triggers.Class || w.Value == nil {
 			continue
 		}
-		list, err := unfinished()
+		var next futago.Trigger
+		if err := json.Unmarshal(w.Value, &next); err != nil {
+			return nil, err
+		}
+		old, err := e.Replica.Store.Trigger(ctx, w.Name)
+		if futago.CodeOf(err) == futago.CodeNotFound {
+			var twins []string
+			twins, err = e.twinsOf(ctx, &next)
+			notes = append(notes, twins...)
+		}
 		if err != nil {
 			return nil, err
 		}
-		var said *futago.Fact
-		if removesTrigger {
-			said = work.FilesOfTrigger(list, w.Name)
-		} else if said, err = e.givenUpWith(ctx, list, w); err != nil {
-			return nil, err
-		}
-		if said != nil {
-			notes = append(notes, fact.Text(said))
+		if old.Disabled && !next.Disabled && !namesItsFields {
+			notes = append(notes, fact.Text(inputfact.EnablesTrigger.New(w.Name)))
 		}
 	}
 	return notes, nil
 }
 
+// findWork finds the unfinished work that a change of job units gives up, and the files that outlive their trigger.
+func (x *aftermath) findWork(ctx context.Context) error {
+	unfinished := sync.OnceValues(func() ([]work.UnfinishedWork, error) { return workledger.Ledger{Replica: x.Replica}.List(ctx, "") })
+	for _, w := range x.writes {
+		removesTrigger := w.Class == kinds.Triggers.Class && w.Value == nil
+		if !removesTrigger && w.Class != kinds.JobUnits.Class {
+			continue
+		}
+		all, err := unfinished()
+		if err != nil {
+			return err
+		}
+		ofUnit := slices.DeleteFunc(slices.Clone(all), func(u work.UnfinishedWork) bool { return u.ID == "" || string(u.Unit) != w.Name })
+		switch {
+		case removesTrigger:
+			x.addSaid(effect.LostWork, objectOf(kinds.Triggers, w.Name), work.FilesOfTrigger(all, w.Name))
+		case w.Value == nil:
+			err = x.findWorkOfUnit(ctx, ofUnit, futago.JobID(w.Name))
+		default:
+			var said *futago.Fact
+			said, err = x.givenUpWith(ctx, ofUnit, w)
+			x.addSaid(effect.LostWork, objectOf(kinds.JobUnits, w.Name), said)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addSaid adds a loss that is a sentence, unless that is nil.
+func (x *aftermath) addSaid(kind effect.LossKind, of effect.Object, said *futago.Fact) {
+	if said != nil {
+		x.add(kind, of, fact.Text(said))
+	}
+}
+
+// ownerOf returns the object without which a piece of work is given up. For a file that still waits, that
+// is its trigger, which could start another unit for it.
+func ownerOf(w *work.UnfinishedWork) effect.Object {
+	if w.State == "waiting" && w.Cause.Kind == "file" {
+		return objectOf(kinds.Triggers, w.Cause.By)
+	}
+	return objectOf(kinds.JobUnits, string(w.Unit))
+}
+
+// findWorkOfUnit finds what a removed unit takes along.
+func (x *aftermath) findWorkOfUnit(ctx context.Context, list []work.UnfinishedWork, unit futago.JobID) error {
+	byOwner := map[effect.Object][]work.UnfinishedWork{}
+	for _, w := range list {
+		owner := ownerOf(&w)
+		byOwner[owner] = append(byOwner[owner], w)
+	}
+	for owner, pieces := range byOwner {
+		x.addSaid(effect.LostWork, owner, work.GivenUp(pieces))
+	}
+	page, err := x.Replica.Store.Sessions(ctx, futago.SessionQuery{Unit: unit, Limit: 10})
+	hadDays := slices.ContainsFunc(page.Sessions, func(h futago.SessionHead) bool { return !h.Trigger.Due.IsZero() && h.Trigger.Run == "" })
+	if hadDays {
+		x.addSaid(effect.LostDays, objectOf(kinds.JobUnits, string(unit)), owed.ForgetsDays.New(unit))
+	}
+	return err
+}
+
 // twinsOf warns of the stored triggers that take the same files as a new one.
-func (e Editor) twinsOf(ctx context.Context, w record.Doc) (notes []string, _ error) {
-	var added futago.Trigger
-	if err := json.Unmarshal(w.Value, &added); err != nil || added.File == nil || added.Disabled {
-		return nil, err
+func (e Editor) twinsOf(ctx context.Context, added *futago.Trigger) (notes []string, _ error) {
+	if added.File == nil || added.Disabled {
+		return nil, nil
 	}
 	stored, err := e.Replica.Store.Triggers(ctx)
-	if slices.ContainsFunc(stored, func(t futago.Trigger) bool { return t.Name == added.Name }) {
-		return nil, err
-	}
 	for _, t := range stored {
 		sameFiles := t.File != nil && t.File.On == added.File.On && t.File.Path == added.File.Path
 		if sameFiles && !t.Disabled {
@@ -66,12 +125,8 @@ func (e Editor) twinsOf(ctx context.Context, w record.Doc) (notes []string, _ er
 	return notes, err
 }
 
-// givenUpWith names the work of a unit that is removed, or what is owed of the jobs that it loses.
-func (e Editor) givenUpWith(ctx context.Context, all []work.UnfinishedWork, unit record.Doc) (*futago.Fact, error) {
-	list := slices.DeleteFunc(slices.Clone(all), func(w work.UnfinishedWork) bool { return w.ID == "" || string(w.Unit) != unit.Name })
-	if unit.Value == nil {
-		return e.lostWithUnit(ctx, list, futago.JobID(unit.Name))
-	}
+// givenUpWith names what is owed of the jobs that a unit loses. list is its unfinished work.
+func (e Editor) givenUpWith(ctx context.Context, list []work.UnfinishedWork, unit record.Doc) (*futago.Fact, error) {
 	var next futago.JobUnit
 	if len(list) == 0 || json.Unmarshal(unit.Value, &next) != nil {
 		return nil, nil //nolint:nilnil,nilerr // nothing is owed, or the commit reports the error
@@ -98,13 +153,4 @@ func (e Editor) givenUpWith(ctx context.Context, all []work.UnfinishedWork, unit
 		said = fact.All(said, owed.RunsNewJobs.New(work.Names(added)))
 	}
 	return said, err
-}
-
-func (e Editor) lostWithUnit(ctx context.Context, list []work.UnfinishedWork, unit futago.JobID) (*futago.Fact, error) {
-	page, err := e.Replica.Store.Sessions(ctx, futago.SessionQuery{Unit: unit, Limit: 10})
-	hadDays := slices.ContainsFunc(page.Sessions, func(h futago.SessionHead) bool { return !h.Trigger.Due.IsZero() && h.Trigger.Run == "" })
-	if !hadDays {
-		return work.GivenUp(list), err
-	}
-	return fact.All(work.GivenUp(list), owed.ForgetsDays.New(unit)), err
 }

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 	"github.com/hashicorp/terraform-plugin-go/tftypes"
 )
@@ -56,13 +57,20 @@ func (p *pending) affects(self pendingObject, body json.RawMessage) bool {
 // ModifyPlan changes nothing. It fails a plan whose apply would be refused, or would leave checks missing.
 func (o *object) ModifyPlan(ctx context.Context, req resource.ModifyPlanRequest, resp *resource.ModifyPlanResponse) {
 	planned, prior := req.Plan.Raw, req.State.Raw
-	if planned.IsNull() || planned.Equal(prior) {
+	if planned.Equal(prior) {
+		return
+	}
+	isRenamed := !planned.IsNull() && !prior.IsNull() && o.kind.Key != "" && o.nameOf(planned) != o.nameOf(prior)
+	if planned.IsNull() || isRenamed {
+		o.previewRemoval(ctx, prior, &resp.Diagnostics)
+	}
+	if planned.IsNull() {
 		return
 	}
 	err := o.checkSelectors(planned)
 	if err == nil && o.api != nil {
 		o.api.pending.add(pendingObject{o.kind.Resource, o.nameOf(planned)})
-		err = o.dryRun(ctx, planned, prior)
+		err = o.dryRun(ctx, planned, prior, &resp.Diagnostics)
 	}
 	if err == nil && o.api != nil && prior.IsNull() {
 		err = o.checkReplacement(ctx, planned)
@@ -99,8 +107,8 @@ func (o *object) checkSelectors(planned tftypes.Value) error {
 	return nil
 }
 
-// dryRun returns the refusal that the apply would get, if that is certain.
-func (o *object) dryRun(ctx context.Context, planned, prior tftypes.Value) error {
+// dryRun passes on the warnings that the apply would get, and returns its refusal if that is certain.
+func (o *object) dryRun(ctx context.Context, planned, prior tftypes.Value, warnings *diag.Diagnostics) error {
 	if !planned.IsFullyKnown() || o.kind.Posted || !o.api.assumes(ctx) {
 		return nil
 	}
@@ -111,14 +119,20 @@ func (o *object) dryRun(ctx context.Context, planned, prior tftypes.Value) error
 	if err != nil {
 		return err
 	}
-	r.path += "&dry_run=true&assume=*:*"
+	r.path += "&dry_run=true"
 	if o.kind.Merged && o.kind.Key != "" {
 		r.path += "&create=true"
 	}
 	if o.kind.Resource == "node" {
 		r.path += "&create_scopes=true"
 	}
-	_, err = o.api.do(ctx, r)
+	assuming := r
+	assuming.path += "&assume=*:*"
+	answer, err := o.api.do(ctx, assuming)
+	if err == nil && answer.header.Get("Futago-Warning") != "" {
+		// Its warnings also name the objects that the plan is yet to create. If there are such, this fails and gives none.
+		_, _ = o.send(ctx, r, warnings)
+	}
 	refusal, refused := errors.AsType[*problem](err)
 	if !refused || refusal.status != http.StatusUnprocessableEntity {
 		return nil // a plan needs neither a leader nor the permission to write

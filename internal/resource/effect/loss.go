@@ -1,0 +1,44 @@
+package effect
+
+// MaxLosses is how many a [Report] lists.
+const MaxLosses = 10_000
+
+// Loss is something that a write ends besides the objects that it names.
+type Loss struct {
+	Kind LossKind `json:"kind" enum:"alert,silence,pause,history,status-page,url,agent,incident,work,days"`
+	Of   Object   `json:"of" doc:"The object whose change or removal ends it."`
+	What string   `json:"what" doc:"Its name. For incident, work and days, it is a sentence."`
+}
+
+// LossKind is what a [Loss] is.
+type LossKind string
+
+// The kinds.
+const (
+	// LostAlert is an open alert that ends without a recovery.
+	LostAlert LossKind = "alert"
+	// LostSilence is a silence that is removed, or that covers nothing any more.
+	LostSilence LossKind = "silence"
+	// LostPause is the pause of a monitor on one node.
+	LostPause LossKind = "pause"
+	// LostHistory is a node or monitor whose samples another name would not continue.
+	LostHistory LossKind = "history"
+	// LostStatusPage is a service of a status page whose past days change.
+	LostStatusPage LossKind = "status-page"
+	// LostURL is the URL of a call monitor, or the link of a display.
+	LostURL LossKind = "url"
+	// LostAgent is an agent whose enrolment names a node that is removed.
+	LostAgent LossKind = "agent"
+	// LostIncident is a channel that will not be told of the end of its open alerts.
+	LostIncident LossKind = "incident"
+	// LostWork is unfinished work that is given up, or that loses its trigger.
+	LostWork LossKind = "work"
+	// LostDays is the record of the business days that a unit has completed.
+	LostDays LossKind = "days"
+)
+
+// RecordLosses adds what a plan ends, within the limit.
+func (r *Recorder) RecordLosses(list []Loss) {
+	room := MaxLosses - len(r.Report.Losses)
+	r.Report.Losses = append(r.Report.Losses, list[:min(len(list), room)]...)
+}
