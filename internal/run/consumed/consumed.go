@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
 	"strings"
 	"time"
 
@@ -60,6 +61,17 @@ type File struct {
 func (f File) SameInode(other File) bool {
 	inode, _, known := strings.Cut(f.Identity, " ")
 	return known && strings.HasPrefix(other.Identity, inode+" ")
+}
+
+// ArrivedAt returns when this version came to its directory. That is the time of the inode's last
+// change where the identity has it, because a copy may keep an older modification time.
+func (f File) ArrivedAt() time.Time {
+	var inode string
+	var seconds, nanoseconds int64
+	if _, err := fmt.Sscanf(f.Identity, "%s %d.%d", &inode, &seconds, &nanoseconds); err != nil {
+		return time.Unix(0, f.ModTime)
+	}
+	return time.Unix(seconds, nanoseconds)
 }
 
 // Entry is a file as the leader stores it.

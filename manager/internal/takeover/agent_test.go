@@ -74,7 +74,10 @@ func (*agent) Presence(futago.FacilityID) monitoring.Presence {
 }
 func (*agent) News(...futago.FacilityID) {}
 func (*agent) Prod(...futago.FacilityID) {}
-func (*agent) Served(futago.Agent) (current, former []futago.FacilityID, err error) {
+func (*agent) Served(a futago.Agent) (current, former []futago.FacilityID, err error) {
+	if len(a.KnownAs) > 0 { // a host of the moving node, which the leader may not have seen there
+		return nil, nil, nil
+	}
 	return []futago.FacilityID{"n1"}, nil, nil
 }
 

@@ -172,6 +172,18 @@ var procedures = map[string]func(*site){
 		w.wantDecisions(finding.LostSessions, finding.LostWork)
 		w.operate(futago.GroupVerbStart, "")
 	},
+	"restore between two moves": func(w *site) {
+		backup := w.backUpAndContinue()
+		w.moveTo(w.a)
+		w.restoreAndAdopt(backup)
+	},
+	"restore, and move before the agent has told": func(w *site) {
+		backup := w.backUpAndContinue()
+		w.mover.silent = true
+		w.restoreAndAdopt(backup)
+		w.moveTo(w.a)
+		w.mover.silent = false
+	},
 	"restore beside a held group": func(w *site) {
 		backup := w.backUpAndContinue()
 		w.operate("hold", "")
@@ -184,6 +196,19 @@ var procedures = map[string]func(*site){
 		}
 		w.operate("release", "")
 	},
+}
+
+func (w *site) moveTo(h *host) {
+	w.operate(futago.GroupVerbMove, h.id)
+	w.until("the move", func() bool { return h.grant != 0 && w.healthy() })
+	w.pass(5*time.Second, 10*time.Second)
+}
+
+// restoreAndAdopt restores the managers so quickly that the group continues.
+func (w *site) restoreAndAdopt(backup []byte) {
+	w.Restore(backup, time.Second)
+	w.pass(10*time.Second, 20*time.Second)
+	w.until("the adoption", w.healthy)
 }
 
 // undisturbed powers either host off with its manager, and brings it back. That loses nothing.
@@ -290,6 +315,7 @@ func (w *site) wantNoDecision() {
 // follow plays a procedure, follows the advice, and uses the other copy. Everything must then work.
 func (w *site) follow(procedure string) {
 	defer w.agent.stop()
+	defer w.mover.stop()
 	procedures[procedure](w)
 	w.until("a healthy mirror", func() bool { return w.healthy() && !w.state().Releasing })
 	if len(w.violations) > 0 {
@@ -317,6 +343,7 @@ func (w *site) follow(procedure string) {
 		name := fmt.Sprint(i, ".csv")
 		w.require(w.ran[name] > 0 || w.waived[name], notLoaded)
 	}
+	w.mover.wantEachFile()
 	w.until("the end of all decisions and lasting alerts", func() bool {
 		lasting := func(a alert.Alert) bool {
 			return a.Open() && (a.Name == "cron" || a.Name == "group-down" || a.Name == "group-mirror" || strings.HasPrefix(a.Name, "job-") && a.Priority == alert.Critical)
@@ -328,7 +355,7 @@ func (w *site) follow(procedure string) {
 // variants repeat most of another procedure, so the quick tier leaves them to make test-sim.
 var variants = []string{
 	"restart a host", "replace a host", "permanent loss, with accept-loss", "restore beside a held group",
-	"takeover after a group was created", "restore after a group was changed",
+	"takeover after a group was created", "restore after a group was changed", "restore, and move before the agent has told",
 }
 
 func TestSimRunbook(t *testing.T) {
@@ -355,6 +382,7 @@ func TestSimRunbookNeedsItsRules(t *testing.T) {
 	}{
 		stamps:     {"revert a manager", []string{fileLost}},
 		hostWait:   {"restore beside a silent host that holds the group", []string{onTwoHosts}},
+		movedNodes: {"restore between two moves", []string{ranTwice}},
 		commonStep: {"permanent loss, and the host returns", []string{fileLost, ranTwice, repairedTwice}},
 	} {
 		t.Run(rule, func(t *testing.T) {

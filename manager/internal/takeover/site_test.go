@@ -40,6 +40,7 @@ const (
 	stamps     = "stamps"
 	commonStep = "the common step"
 	hostWait   = "the wait for a silent host"
+	movedNodes = "the progress of a moving node"
 )
 
 // site is a cluster with a mirrored group, a trigger of each kind, monitors, a rule, job channels and a destination.
@@ -49,6 +50,7 @@ type site struct {
 	without string
 	ops     *tasktest.Receiver
 	agent   *agent
+	mover   *mover
 
 	a, b      *host
 	connected bool
@@ -88,6 +90,7 @@ func newSite(s *tasktest.Sim, without string) *site {
 	w.boot(w.b)
 	s.AddNodes("n1")
 	w.agent = newAgent(s)
+	w.mover = newMover(w)
 	s.OnCheck(func(context.Context, *monitoring.Check, *futago.Node) monitoring.Result {
 		w.checks.Add(1)
 		if w.broken.Load() {
@@ -103,6 +106,7 @@ func newSite(s *tasktest.Sim, without string) *site {
 		&command.PutJobUnit{Unit: read[futago.JobUnit](s, "{id: import, jobs: [{id: f, on: n1, run: {command: 'f {{trigger.path}}'}}]}")},
 		&command.PutJobUnit{Unit: read[futago.JobUnit](s, "{id: repair, jobs: [{id: r, on: n1, run: {command: r}}]}")},
 		&command.PutTrigger{Trigger: read[futago.Trigger](s, "{name: inbox, start: {unit: import}, file: {on: n1, path: '"+w.agent.inbox+"/*.csv', settled: 1s}}")},
+		&command.PutTrigger{Trigger: read[futago.Trigger](s, "{name: shared, start: {unit: import}, file: {on: x, path: '"+w.mover.dir+"/*.dat', settled: 1s}}")},
 		&command.PutTrigger{Trigger: read[futago.Trigger](s, "{name: minutely, start: {unit: load}, schedule: {cron: '* * * * *', time_zone: UTC}}")},
 		&command.PutTrigger{Trigger: read[futago.Trigger](s, "{name: orders, start: {unit: react}, event: {pattern: order}, late: 1h, limit: {sessions: 100, within: 1m}}")},
 	} {
@@ -142,6 +146,7 @@ func (w *site) round() {
 	}
 	w.connect()
 	w.agent.step()
+	w.mover.step()
 	w.runCommands()
 	if time.Since(w.lastEvent) > 20*time.Second {
 		w.lastEvent = time.Now()

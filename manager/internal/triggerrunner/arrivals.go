@@ -76,7 +76,14 @@ func (r *Runner) recordArrival(ctx context.Context, f foundFile) (err error) {
 		miss.Obstacle = owed.TooLate.New()
 	}
 	start := futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(values)}
-	x, err := r.scheduler.Missed(ctx, r.replica, start, miss, work.Owed)
+	if f.doubted, err = r.mayBeTaken(ctx, &f); err != nil {
+		return err
+	}
+	state := work.Owed
+	if f.doubted {
+		state = work.Unknown
+	}
+	x, err := r.scheduler.Missed(ctx, r.replica, start, miss, state)
 	if err != nil {
 		return err
 	}
@@ -255,7 +262,7 @@ func (r *Runner) judge(ctx context.Context, a *activeTrigger, x *work.Record) (m
 	file, errFile := ledger.Ledger{Replica: r.replica}.FileState(ctx, x)
 	losses, errLosses := work.ReadLosses(ctx, r.replica.Records())
 	switch {
-	case x.Obstacle != nil:
+	case x.Obstacle != nil, x.Start == work.Unknown:
 	case losses.Precedes(x.Unit, x.Since): // the lost history may have run it
 		x.Start = work.Unknown
 	case file == ledger.FileReplaced:

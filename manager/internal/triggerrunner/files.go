@@ -33,6 +33,10 @@ type foundFile struct {
 	entry consumed.Entry
 	// replaced says that the agent has already seen a later arrival at its path.
 	replaced bool
+	// moves says that another agent has held the node's record before.
+	moves bool
+	// doubted says that such an agent may have taken the file in a lost part of the history.
+	doubted bool
 }
 
 // mark returns what keeps the file from being taken again.

@@ -44,7 +44,9 @@ func (r *Runner) arrivalEntry(ctx context.Context, a *activeTrigger, f *foundFil
 		err = r.warnOfOpenSession(ctx, a, f, x)
 	} else {
 		x.ID = twin.Work
-		twin.Triggers = append(twin.Triggers, a.Name)
+		if !slices.Contains(twin.Triggers, a.Name) {
+			twin.Triggers = append(twin.Triggers, a.Name)
+		}
 		var holder string
 		holder, err = r.waitsFor(ctx, x.ID)
 		if r.paused[holder] != nil && !a.Disabled {
@@ -69,6 +71,9 @@ func (r *Runner) findTwin(ctx context.Context, a *activeTrigger, f *foundFile, h
 	readKeepers := sync.OnceValues(func() (map[string][]string, error) { return r.keepersAt(ctx, f) })
 	for i, earlier := range h.Arrivals {
 		if slices.Contains(earlier.Triggers, a.Name) {
+			if f.doubted && earlier.Size == found.Size && earlier.ModTime == found.ModTime { // the former host has told of it
+				return &h.Arrivals[i], nil
+			}
 			continue
 		}
 		byArrival, err := readKeepers()

@@ -29,8 +29,9 @@ func (r *Runner) RecordLostFiles(ctx context.Context, files []evidence.File) err
 
 func (r *Runner) recordLostFile(ctx context.Context, f *evidence.File) error {
 	a := cmp.Or(r.active[f.Trigger], r.paused[f.Trigger])
-	watched := slices.ContainsFunc((*r.watches.Load())[f.Facility], func(w futago.FileWatch) bool { return w.Trigger == f.Trigger })
-	if a == nil || !watched {
+	watches := (*r.watches.Load())[f.Facility]
+	watch := slices.IndexFunc(watches, func(w futago.FileWatch) bool { return w.Trigger == f.Trigger })
+	if a == nil || watch < 0 {
 		return nil
 	}
 	values := a.FileValues(&f.FileFound)
@@ -59,7 +60,8 @@ func (r *Runner) recordLostFile(ctx context.Context, f *evidence.File) error {
 	var b record.Batch
 	errMissed := work.Missed.Put(&b, x.ID, *x)
 	errHistory = ledger.Histories.Put(&b, key, ledger.History{Key: key, Updated: r.clock(), Arrivals: arrivals[max(0, len(arrivals)-maxHistory):]})
-	if err := cmp.Or(errMissed, errHistory); err != nil {
+	errConsumed := r.recordConsumed(ctx, &b, watches[watch], f.Path, consumed.Entry{File: found.File, Arrival: x.ID})
+	if err := cmp.Or(errMissed, errHistory, errConsumed); err != nil {
 		return err
 	}
 	return r.writeProgress(ctx, b)

@@ -101,7 +101,7 @@ func (r *Runner) ReportFiles(ctx context.Context, agent string, in consumed.Repo
 		return holder, r.noteWriter(ctx, in.Watch, in.Writer)
 	}
 	if in.Found != nil {
-		f := foundFile{FileFound: *in.Found, replaced: in.Replaced}
+		f := foundFile{FileFound: *in.Found, replaced: in.Replaced, moves: holder.Epoch > 1}
 		if recorded {
 			f.name, f.entry.File = key+f.Path, in.Files[f.Path]
 		}
