@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/jobfact"
 )
 
@@ -26,7 +27,7 @@ func (x Expectation) JudgeAfterLoss(l *CallLog, outages, lost []futago.Period, n
 		}
 	}
 	if gap.Until.IsZero() {
-		return item
+		return x.withEarlyCall(item, futago.Period{From: lastKnown, Until: due}, outages, lost, now)
 	}
 	later := x.Judge(&CallLog{Since: gap.Until}, outages, now)
 	if later.Outcome == Failed {
@@ -34,4 +35,17 @@ func (x Expectation) JudgeAfterLoss(l *CallLog, outages, lost []futago.Period, n
 	}
 	zone := due.Location()
 	return CallItem(NoData, jobfact.CallInLostTime.New(due, gap.From.In(zone), gap.Until.In(zone), x.next(gap.Until)))
+}
+
+// withEarlyCall adds to a missed call that the job may have called early, in a lost period. awaited lasts
+// from the last known call until the missed one was due. The loss stops explaining it once a call
+// at its very end would be overdue too.
+func (x Expectation) withEarlyCall(missed Item, awaited futago.Period, outages, lost []futago.Period, now time.Time) Item {
+	for _, p := range lost {
+		endedEarly := awaited.From.Before(p.Until) && p.Until.Before(awaited.Until)
+		if endedEarly && x.Judge(&CallLog{Since: p.Until}, outages, now).Outcome != Failed {
+			return CallItem(Failed, fact.All(missed.Fact, jobfact.CallMayBeEarly.New(p.From.UTC(), p.Until.UTC())))
+		}
+	}
+	return missed
 }

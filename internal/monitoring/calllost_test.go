@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/jobfact"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -23,10 +25,14 @@ func TestJudgeAfterLoss(t *testing.T) {
 		"the next is missing too":       {at(-22), at(32), monitoring.Failed},
 		"overdue before the lost time":  {at(-30), at(10), monitoring.Failed},
 		"due after the lost time":       {at(-16), at(10), monitoring.Failed},
+		"late even after an early call": {at(-16), at(32), monitoring.Failed},
 		"called after the lost time":    {at(7), at(10), ""},
 		"missing after a call since it": {at(7), at(33), monitoring.Failed},
 	} {
 		got := expected.JudgeAfterLoss(&monitoring.CallLog{Ended: c.ended}, lost, lost, c.now)
+		if namesRestore := fact.Find(got.Fact, jobfact.CallMayBeEarly) != nil; namesRestore != (name == "due after the lost time") {
+			t.Errorf("%s: %s", name, got.Message)
+		}
 		if got.Outcome != c.want {
 			t.Errorf("%s: %q (%s), want %q", name, got.Outcome, got.Message, c.want)
 		}
