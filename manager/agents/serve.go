@@ -2,6 +2,7 @@ package agents
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -63,11 +64,28 @@ func (l *List) mayServe(a futago.Agent, p futago.AgentPoll) (nodes []futago.Faci
 			refused = append(refused, n)
 		}
 	}
+	if len(p.Facilities) == 0 {
+		refused = slices.DeleteFunc(refused, func(n futago.FacilityID) bool { return l.isNamesake(n, kept, p.Addresses) })
+	}
 	if len(refused) == 0 {
-		return nodes, problem
+		return kept, problem
 	}
 	return kept, join(problem, fmt.Sprintf("it may not act for %s: %s; enrol it with a token for them (futago token agent --facility %s)",
 		some(refused), advice, refused[0]))
+}
+
+// isNamesake reports whether a node matches a host by the same address as one of the agent's own nodes.
+// It is then another site's host, and the agent's token has settled which is which.
+func (l *List) isNamesake(id futago.FacilityID, own []futago.FacilityID, ofHost []netip.Addr) bool {
+	other, _ := l.o.Index.Node(id)
+	for _, ownID := range own {
+		n, _ := l.o.Index.Node(ownID)
+		shared := func(a netip.Addr) bool { return slices.Contains(n.Addresses, a) && slices.Contains(other.Addresses, a) }
+		if slices.ContainsFunc(ofHost, shared) {
+			return true
+		}
+	}
+	return false
 }
 
 // assign makes an agent serve nodes, and wakes it when that is news. The caller holds mu.

@@ -1,0 +1,59 @@
+package integration_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/netip"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/config"
+	"github.com/futago/futago/integration/lab"
+	"github.com/futago/futago/integration/rig"
+	"github.com/futago/futago/internal/resource/warning"
+)
+
+// Two sites have a host with the same name and address. One of them is enough to see what its agent does.
+func TestNamesakes(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, rig.Options{Lab: lab.Config{Hosts: []string{"a", "b", "w", "d1", "tokyo", "cloud"}}})
+	c := s.Client("a")
+	defer c.Close()
+	addNode := func(id, host string) (warnings string) {
+		ctx := warning.WithReceiver(t.Context(), func(text string) { warnings += text })
+		node := futago.Node{ID: futago.FacilityID(id), Platform: futago.PlatformLinux, HostNames: []string{"db1"}, Addresses: []netip.Addr{s.Lab.Addr(host)}}
+		s.must(c.Do(ctx, http.MethodPut, "/api/v1/nodes/"+id, "", node, nil))
+		return warnings
+	}
+	serves := func(host string, node futago.FacilityID) {
+		s.Await(time.Minute, host+" serves only "+string(node), func() error {
+			var list []futago.AgentStatus
+			err := c.Get(t.Context(), "/api/v1/agents", nil, &list)
+			if slices.ContainsFunc(list, func(a futago.AgentStatus) bool {
+				return a.Name == host && slices.Equal(a.Serves, []futago.FacilityID{node}) && a.Problem == ""
+			}) {
+				return nil
+			}
+			return errors.Join(err, fmt.Errorf("%+v", list))
+		})
+	}
+	named := func(a *config.Agent) { a.HostName = "db1" }
+
+	addNode("tokyo-db1", "tokyo")
+	s.Enrol("tokyo", named)
+	s.Start("tokyo")
+	serves("tokyo", "tokyo-db1")
+	if got := addNode("twin", "tokyo"); !strings.Contains(got, "agent tokyo serves node tokyo-db1") || !strings.Contains(got, "--facility twin") {
+		t.Errorf("the warnings are %q", got)
+	}
+
+	addNode("cloud-db1", "cloud")
+	addNode("cloud-twin", "cloud")
+	s.Enrol("cloud", named, "cloud-db1")
+	s.Start("cloud")
+	serves("cloud", "cloud-db1")
+}

@@ -1,0 +1,41 @@
+package catalog
+
+import (
+	"net/netip"
+	"strings"
+	"testing"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/repository"
+)
+
+func TestSharedAgent(t *testing.T) {
+	own, ofGroup, other := netip.MustParseAddr("192.168.0.11"), netip.MustParseAddr("192.168.0.20"), netip.MustParseAddr("192.168.0.21")
+	node := func(id futago.FacilityID, address netip.Addr, names ...string) futago.Node {
+		return futago.Node{ID: id, HostNames: names, Addresses: []netip.Addr{address}}
+	}
+	tokyo := node("tokyo-db1", own, "db1")
+	for name, c := range map[string]struct {
+		after []futago.Node
+		token []futago.FacilityID
+		warns bool
+	}{
+		"namesake":           {[]futago.Node{tokyo, node("cloud-db1", own, "db1")}, nil, true},
+		"with a full name":   {[]futago.Node{tokyo, node("cloud-db1", own, "db1", "db1.cloud")}, nil, true},
+		"token for one node": {[]futago.Node{tokyo, node("cloud-db1", own, "db1")}, []futago.FacilityID{"tokyo-db1"}, false},
+		"another name":       {[]futago.Node{tokyo, node("cloud-db2", own, "db2")}, nil, false},
+		"renamed":            {[]futago.Node{node("db1", own, "db1")}, nil, false},
+		"address of a group": {[]futago.Node{tokyo, node("db", ofGroup, "db1")}, nil, false},
+		"floats otherwise":   {[]futago.Node{tokyo, node("db", other, "db1", "db2")}, nil, false},
+	} {
+		agent := futago.AgentStatus{
+			Agent: futago.Agent{Name: "db1", Facilities: c.token}, Connected: true,
+			HostNames: []string{"db1"}, Addresses: []netip.Addr{own, ofGroup, other}, Serves: []futago.FacilityID{"tokyo-db1"},
+		}
+		got := sharedAgent(&agent, repository.New([]futago.Node{tokyo}, nil), repository.New(c.after, nil), []netip.Addr{ofGroup})
+		if text := fact.Text(fact.All(got...)); strings.Contains(text, "--facility cloud-db1") != c.warns || len(got) > 0 != c.warns {
+			t.Errorf("%s: %q", name, text)
+		}
+	}
+}
