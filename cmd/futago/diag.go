@@ -18,6 +18,8 @@ import (
 	"github.com/futago/futago/config"
 	"github.com/futago/futago/diag"
 	"github.com/futago/futago/diary"
+	"github.com/futago/futago/internal/failover/nodehost"
+	"github.com/futago/futago/internal/private"
 )
 
 type diagCmd struct {
@@ -29,7 +31,7 @@ type diagCmd struct {
 
 // Help shows examples.
 func (*diagCmd) Help() string {
-	return "The bundle contains no secrets. If no manager is running, it covers only this host.\n\n" +
+	return "The bundle contains no secrets, unless the scripts of failover groups print them: it has this host's journal of those.\nIf no manager is running, it covers only this host.\n\n" +
 		examples("futago diag --timeline --since 15m", "futago diag plant1.tar.gz --since 6h")
 }
 
@@ -116,11 +118,25 @@ func (c *diagCmd) archive(e *env, since time.Time) error {
 		return err
 	}
 	defer body.Close()
-	return c.write(e, func(w io.Writer) error { _, err := io.Copy(w, body); return err })
+	var scripts []diag.Source
+	if len(e.global.API) == 0 { // the manager's user may not read the journal
+		scripts = diag.GroupScripts(e.ctx, private.Key{}, since)
+	}
+	return c.write(e, func(w io.Writer) error {
+		if scripts == nil {
+			_, err := io.Copy(w, body)
+			return err
+		}
+		a := diag.New(w, time.Now())
+		if err := a.Copy(private.Key{}, body); err != nil {
+			return err
+		}
+		return errors.Join(a.Add("", scripts...), a.Close())
+	})
 }
 
 func (c *diagCmd) archiveAlone(e *env, since time.Time) error {
-	if _, err := os.Stat(e.global.Dir); err != nil {
+	if _, err := os.Stat(e.global.Dir); err != nil && !isNode(c.Config) {
 		return futago.Errorf(futago.CodeNotFound, "data directory %s does not exist", e.global.Dir).WithAction("name it with --dir").Wrap(err)
 	}
 	return c.write(e, func(w io.Writer) error {
@@ -129,9 +145,19 @@ func (c *diagCmd) archiveAlone(e *env, since time.Time) error {
 			r, err := diaryAlone(e, since)
 			return errors.Join(r.WriteTimeline(w, time.UTC), err)
 		}}, diag.Source{Name: "config.toml", Write: func(w io.Writer) error {
-			cfg, err := config.Load(c.Config)
+			cfg, err := loadHostConfig(c.Config)
 			return errors.Join(err, toml.NewEncoder(w).Encode(cfg))
 		}})
+		err = errors.Join(err, a.Add("", diag.GroupScripts(e.ctx, private.Key{}, since)...))
 		return errors.Join(err, a.Add("host", diag.Host(e.global.Dir)...), a.Close())
 	})
+}
+
+// loadHostConfig reads the settings of a manager's host or of a pair's node.
+func loadHostConfig(flag string) (config.Config, error) {
+	if !isNode(flag) {
+		return config.Load(flag)
+	}
+	settings, err := nodehost.Load(nodeConfigPath(flag))
+	return settings.Host(), err
 }
