@@ -71,6 +71,8 @@ type GroupState struct {
 	Moves  int            `json:"moves,omitempty"`
 	// Paused are the monitors that no host runs until an operator continues them.
 	Paused []string `json:"paused,omitzero" since:"3"`
+
+	Checked []string `json:"checked,omitzero" since:"8" doc:"The resources whose scripts have started sambamon or nfsmon. Their next start waits for its verdict."`
 }
 
 // GroupTopic is that of the internal events which tell what has become of groups. Their
@@ -207,6 +209,9 @@ type GroupOnHost struct {
 	// StopFailed says why the last stop had to be forced. Blocked means that the resource still runs.
 	StopFailed string `json:"stop_failed,omitempty"`
 	Blocked    bool   `json:"blocked,omitempty"`
+
+	AwaitsVerdict string `json:"awaits_verdict,omitempty" doc:"The group is starting only because the sambamon or nfsmon of this resource has not passed a check yet."`
+
 	// Held means that the host follows an operator's hold.
 	Held bool `json:"held,omitempty"`
 	// Mirror is the state of its drbd resource, also on the standby.
@@ -290,6 +295,7 @@ type ResourceOnHost struct {
 	Phase   GroupPhase `json:"phase"`
 	Since   time.Time  `json:"since"`
 	Problem string     `json:"problem,omitempty"`
+	Verdict string     `json:"verdict,omitempty" doc:"What the sambamon or nfsmon of its script has found: expected, checking, passed, failing, paused, failed, exited or absent."`
 }
 
 // GroupSurvey is what a host has observed of a group's resources, also while it does not run the group.
@@ -380,6 +386,8 @@ type GroupOrder struct {
 	Survey uint64 `json:"survey,omitempty"`
 	// Unwatched are the resources whose monitors are paused, so that their exit is no failure.
 	Unwatched []string `json:"unwatched,omitempty"`
+	// Checked is that of the [GroupState].
+	Checked []string `json:"checked,omitempty"`
 	// Mirror is that of the [GroupState]. MirrorHeld tells both hosts to leave DRBD as it is.
 	Mirror     MirrorRecord `json:"mirror,omitzero"`
 	MirrorHeld bool         `json:"mirror_held,omitempty"`

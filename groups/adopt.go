@@ -149,6 +149,6 @@ func adopted(g *futago.Group, s futago.GroupState, h futago.MemberID, on futago.
 		Group: s.Group, Step: s.Step, Wanted: true, Host: h, Grant: on.Grant, Event: futago.GroupStart,
 		Within: max(s.Within, futago.Duration(g.Within())), Lease: max(s.Lease, g.Lease), Lapsed: s.Lapsed,
 		Held: on.Held || lostDefinition(g, on), DefinitionLost: lostDefinition(g, on),
-		Exempt: on.Exempt, Mirror: s.Mirror, Paused: s.Paused,
+		Exempt: on.Exempt, Mirror: s.Mirror, Paused: s.Paused, Checked: s.Checked,
 	}
 }

@@ -132,7 +132,7 @@ func (p *planner) otherIsDue(g *futago.Group, s *futago.GroupState, o futago.Gro
 
 // repaired returns the index of a failure that is over on the active host, or -1.
 func repaired(s *futago.GroupState, o futago.GroupOnHost) int {
-	if o.Phase != futago.GroupRunning || o.Retries > 0 {
+	if o.Phase != futago.GroupRunning || o.Retries > 0 || groupdef.UnprovenCommands(&o) != nil {
 		return -1
 	}
 	return slices.IndexFunc(s.Failed, func(f futago.GroupFailure) bool {

@@ -70,7 +70,9 @@ func (p *planner) failureNow(s *futago.GroupState, why *futago.Fact) futago.Grou
 
 // arrival describes a group's start on a host, after its departure from another if there was one.
 func (p *planner) arrival(s *futago.GroupState, h futago.MemberID, departure *futago.Fact) *futago.Fact {
-	switch {
+	switch outage := p.interruption(s); {
+	case outage != nil:
+		return groupfact.Resumes.New(h, departure, outage)
 	case s.Event != futago.GroupFailover, fact.Is(s.WhyFact, groupfact.TriesOther): // a retry is no new incident
 		return groupfact.Starts.New(h, departure)
 	case s.Host == "":

@@ -109,7 +109,7 @@ func (p *planner) staleCopy(g *futago.Group, s *futago.GroupState, h futago.Memb
 func (p *planner) lostCopy(g *futago.Group, s *futago.GroupState) *futago.Fact {
 	c := p.copyOn(g, s.Host)
 	writesLocally := c.Role == mirror.Primary && c.Disk == mirror.UpToDate
-	unreadable := c.Disk == "" && (c.Problem == nil || p.on(s.Host, g.Name).Phase == futago.GroupRunning)
+	unreadable := c.Disk == "" && (c.Problem == nil || hasStarted(p.on(s.Host, g.Name)))
 	if s.Mirror.Outdated != s.Host && !s.Mirror.Lost && (writesLocally || unreadable) {
 		return p.stalledAlone(g, s.Host)
 	}

@@ -32,6 +32,7 @@ func (w *World) Orders(h futago.MemberID) futago.GroupOrders {
 		x.Undecided = s.Adopts && s.Host == ""
 		x.Stopped = stoppedSince(s)
 		x.Survey = surveyRequest(s)
+		x.Checked = s.Checked
 		if x.Undecided {
 			content = append(content, 1)
 		}

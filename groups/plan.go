@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -104,6 +105,7 @@ func (p *planner) run() {
 			p.recordMirror(g, *s)
 			p.recordExemption(g, *s)
 			p.recordOverlap(g, *s)
+			p.recordChecked(g, *s)
 			p.decide(g, *s)
 		}
 	}
@@ -386,12 +388,16 @@ func (p *planner) keep(g *futago.Group, s futago.GroupState) {
 		switch {
 		case mine && o.Problem != "":
 			p.problem(g, groupfact.OfScript(o.Problem))
+		case mine && o.AwaitsVerdict != "":
+			p.problem(g, groupfact.AwaitsVerdict.New(s.Host, o.AwaitsVerdict))
 		case !mine || o.Phase != futago.GroupRunning:
 			p.problem(g, groupfact.Starting.New(s.Host))
 		case len(s.Paused) > 0:
 			p.problem(g, groupfact.Paused.New(strings.Join(s.Paused, ", ")))
+		case groupdef.PausedCommands(&o) != nil:
+			p.problem(g, groupfact.CommandPaused.New(s.Host, strings.Join(groupdef.PausedCommands(&o), ", ")))
 		}
-		p.failback(g, s, mine && o.Phase == futago.GroupRunning)
+		p.failback(g, s, mine && hasStarted(o))
 	}
 	if now := p.state(g.Name); now.Step == s.Step && p.well(s.Host, p.now) {
 		p.again(p.silentFrom(s.Host))

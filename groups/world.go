@@ -32,6 +32,8 @@ type World struct {
 	// heard the present process of theirs.
 	absent map[string]uint64
 
+	waitingMoves map[string]waitingMove // by group, see noteWaitingMoves
+
 	// missed is when each host was first found overdue while the other one reported.
 	missed map[futago.MemberID]time.Time
 
@@ -48,6 +50,7 @@ type World struct {
 	mirrorNotes    bool // see UseMirrorNotes
 	overlaps       bool // see AllowOverlaps
 	nodeExemptions bool // see AllowNodeExemptions
+	recordsChecked bool // see AllowChecked
 
 	takeover groupdef.Takeover // see SetTakeover
 
@@ -69,6 +72,7 @@ func (w *World) Hear(r futago.GroupReport, at time.Time) {
 	if w.heard == nil {
 		w.heard, w.absent = map[futago.MemberID]Heard{}, map[string]uint64{}
 		w.missed = map[futago.MemberID]time.Time{}
+		w.waitingMoves = map[string]waitingMove{}
 	}
 	before := w.heard[r.Host]
 	if at.Before(before.At) {
@@ -87,6 +91,9 @@ func (w *World) Hear(r futago.GroupReport, at time.Time) {
 	other := w.other(r.Host)
 	if w.missed[other].IsZero() && at.Sub(w.last(other)) > w.Lease/2 {
 		w.missed[other] = at
+	}
+	if before.At.IsZero() {
+		w.noteWaitingMoves(r.Host, at)
 	}
 	if r.Instance == before.Instance {
 		return

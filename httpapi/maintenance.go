@@ -1,14 +1,17 @@
 package httpapi
 
 import (
+	"cmp"
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 // NewMaintenance is the body that begins or changes a maintenance.
@@ -29,14 +32,36 @@ func (a *API) maintenanceOperations(api huma.API) {
 		OperationID: "put-maintenance", Method: http.MethodPut, Path: path, Tags: tags, Summary: "Start or change a manager's maintenance",
 		Description: "That manager transfers leadership and leads only if the other one cannot; its absence is expected. " +
 			"The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. " +
-			"It is refused while the other manager is in maintenance. For a node of a pair, it moves the failover groups, and withholds the node's own alerts.",
-	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *putInput) (*body[futago.Maintenance], error) {
+			"It is refused while the other manager is in maintenance. For a node of a pair, it moves the failover groups, and withholds the node's own alerts. " +
+			"The response does not wait for the groups: repeat a GET of this path until evacuation.empty is true.",
+	}, rest.Only(futago.RoleAdmin), func(ctx context.Context, who Actor, in *putInput) (*body[groupdef.MaintenanceStatus], error) {
 		warn := a.noteInterruptions(ctx, futago.MemberID(in.Member))
 		m, err := a.o.Backend.PutMaintenance(ctx, who, futago.Maintenance{
 			Member: futago.MemberID(in.Member), Until: in.Body.Until, Reason: in.Body.Reason,
 		}, in.Body.Force)
 		warn(err)
-		return &body[futago.Maintenance]{m}, err
+		if err != nil {
+			return nil, err
+		}
+		st, err := a.o.Backend.Status(ctx)
+		if err != nil { // the maintenance has begun all the same
+			return &body[groupdef.MaintenanceStatus]{withUnknownGroups(m, err)}, nil
+		}
+		return &body[groupdef.MaintenanceStatus]{a.withEvacuation(ctx, m, &st)}, nil
+	})
+	read(a, api, huma.Operation{
+		OperationID: "get-maintenance", Path: path, Tags: tags, Summary: "A host's maintenance, and whether its failover groups have left",
+		Description: "It is safe to stop the host once evacuation.empty is true. 404 means that the host is not in maintenance.",
+	}, rest.Only(futago.RoleViewer), func(ctx context.Context, in *struct {
+		Consistent
+		Member string `path:"member" maxLength:"64" pattern:"^([^w]|..+)$" patternDescription:"a, b or a node of a pair" doc:"a, b or a node of a pair."`
+	},
+	) (*body[groupdef.MaintenanceStatus], error) {
+		if err := a.verify(ctx, in.Consistent); err != nil {
+			return nil, err
+		}
+		status, err := a.maintenanceOf(ctx, futago.MemberID(in.Member))
+		return &body[groupdef.MaintenanceStatus]{status}, err
 	})
 	change(a, api, huma.Operation{
 		OperationID: "end-maintenance", Method: http.MethodDelete, Path: path, Tags: tags, Summary: "End a manager's maintenance",
@@ -47,4 +72,33 @@ func (a *API) maintenanceOperations(api huma.API) {
 	) (*nothing, error) {
 		return nil, a.o.Backend.EndMaintenance(ctx, who, futago.MemberID(in.Member))
 	})
+}
+
+// maintenanceOf returns the current maintenance of a manager's host or a pair's node.
+func (a *API) maintenanceOf(ctx context.Context, host futago.MemberID) (status groupdef.MaintenanceStatus, _ error) {
+	st, errStatus := a.o.Backend.Status(ctx)
+	hosts, errHosts := a.backend(ctx).GroupHosts(ctx)
+	if err := cmp.Or(errStatus, errHosts); err != nil {
+		return status, err
+	}
+	active := groupdef.ActiveMaintenance(st.Maintenance, hosts, st.Now)
+	i := slices.IndexFunc(active, func(m futago.Maintenance) bool { return m.Member == host })
+	if i < 0 {
+		return status, futago.Errorf(futago.CodeNotFound, "host %s is not in maintenance", host)
+	}
+	return a.withEvacuation(ctx, active[i], &st), nil
+}
+
+// withEvacuation adds to a maintenance whether the groups have left its host.
+func (a *API) withEvacuation(ctx context.Context, m futago.Maintenance, st *futago.ClusterStatus) groupdef.MaintenanceStatus {
+	list, err := a.backend(ctx).Groups(ctx)
+	if err != nil {
+		return withUnknownGroups(m, err)
+	}
+	evacuation := groupdef.Evacuate(m.Member, groupdef.IsOnlyManager(st, m.Member), list)
+	return groupdef.MaintenanceStatus{Maintenance: m, Evacuation: &evacuation}
+}
+
+func withUnknownGroups(m futago.Maintenance, cause error) groupdef.MaintenanceStatus {
+	return groupdef.MaintenanceStatus{Maintenance: m, Evacuation: &groupdef.Evacuation{Groups: []groupdef.EvacuatedGroup{}, Unknown: cause.Error()}}
 }

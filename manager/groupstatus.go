@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cluster"
@@ -54,6 +55,12 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 		if len(g.State.Paused) > 0 {
 			finding.Advise(st, groupfact.HasPaused.New(g.Name))
 		}
+		adviseOfPausedCommands(st, g)
+	}
+	for _, work := range groupdef.ActiveMaintenance(st.Maintenance, hosts, st.Now) {
+		if readErr == nil {
+			adviseOfEvacuation(st, work.Member, list)
+		}
 	}
 	adviseOfDuplicates(st, list)
 	unlinked := coordinator.Unlinked(list)
@@ -67,6 +74,28 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 		if h.Barred {
 			h.WhyFact = groupfact.OfBar(h.Why, h.WhyFact)
 			st.BarredHosts = append(st.BarredHosts, h)
+		}
+	}
+}
+
+// adviseOfPausedCommands adds a finding if the sambamon or nfsmon of a group's script is paused.
+func adviseOfPausedCommands(st *futago.ClusterStatus, g *futago.GroupStatus) {
+	on, _ := g.There()
+	paused := groupdef.PausedCommands(&on.GroupOnHost)
+	if paused != nil {
+		finding.Advise(st, groupfact.Report.New(g.Name, groupfact.CommandPaused.New(on.Host, strings.Join(paused, ", "))))
+	}
+}
+
+// adviseOfEvacuation says whether the groups have left a host in maintenance, if its pair has any.
+func adviseOfEvacuation(st *futago.ClusterStatus, host futago.MemberID, list []futago.GroupStatus) {
+	e := groupdef.Evacuate(host, groupdef.IsOnlyManager(st, host), list)
+	if e.Empty && len(e.Groups) > 0 {
+		finding.Advise(st, groupfact.HostEmpty.New(host))
+	}
+	for _, g := range e.Groups {
+		if g.State != groupdef.Moved {
+			finding.Advise(st, groupfact.HostNotEmpty.New(host, g.Fact))
 		}
 	}
 }

@@ -14,7 +14,10 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/cmd/internal/program"
+	"github.com/futago/futago/config"
 	"github.com/futago/futago/controller/local"
+	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/failover/nodehost"
 	"github.com/futago/futago/memlimit"
 	"github.com/futago/futago/monitor/fileserver"
 )
@@ -49,9 +52,24 @@ func (c *monitorCmd) Run(e *env, k *kong.Context) error {
 		Report: func(s futago.Severity, text string) {
 			ctx, cancel := context.WithTimeout(context.WithoutCancel(e.ctx), reportPatience)
 			defer cancel()
-			_ = local.Report(ctx, e.global.Dir, "file-server", s, text) // no manager runs here, as a rule
+			message := groupdef.MonitorMessage{Severity: s, Text: text, At: time.Now()}
+			if nodehost.SendMessage(ctx, nodeRunDir(), message) != nil {
+				_ = local.Report(ctx, e.global.Dir, groupdef.MonitorTopic, s, text) // no manager runs here, as a rule
+			}
 		},
 	}.Run(e.ctx))
+}
+
+// nodeRunDir returns the run directory that futago-groups has if this host is a pair's node.
+func nodeRunDir() string {
+	if dir := os.Getenv("FUTAGO_GROUPS_DIR"); dir != "" {
+		return dir
+	}
+	settings, err := nodehost.Load(nodeConfigPath(defaultConfig))
+	if err != nil {
+		return config.Default().Groups.RunDir
+	}
+	return settings.Host().Groups.RunDir
 }
 
 // asMonitor makes the name of this process an argument when it is clp_sambamon or

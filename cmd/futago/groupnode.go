@@ -64,6 +64,7 @@ func (c *groupsServeCmd) serveNode(e *env) error {
 	life, stop := context.WithCancel(context.WithoutCancel(e.ctx)) // the host still reports while it stops its groups
 	defer stop()
 	background.Go(func() { node.Run(life) })
+	background.Go(func() { node.RelayMessages(life, o.Dir) })
 	background.Go(func() { reportReset(life, &o, cfg.DataDir) })
 	return c.serve(e, o, &cfg, node.ReportGuests)
 }

@@ -147,8 +147,13 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 	if g.Problem != "" {
 		row(t, "Problem", printable(g.Problem))
 	}
-	if len(s.Paused) > 0 {
-		row(t, "Paused", strings.Join(s.Paused, ", "))
+	paused := slices.Clone(s.Paused)
+	active, _ := g.There()
+	for _, resource := range groupdef.PausedCommands(&active.GroupOnHost) {
+		paused = append(paused, "sambamon or nfsmon of "+resource)
+	}
+	if len(paused) > 0 {
+		row(t, "Paused", strings.Join(paused, ", "))
 	}
 	showMirror(t, &g)
 	for _, f := range s.Failed {
@@ -172,6 +177,9 @@ func showGroup(t *tabwriter.Writer, g futago.GroupStatus) {
 		}
 		for _, r := range on.Resources {
 			row(t, r.Name, r.Phase, since(r.Since), printable(r.Problem))
+			if r.Verdict != "" {
+				row(t, "verdict of "+r.Name, printable(r.Verdict), "", "")
+			}
 		}
 		for _, m := range on.Monitors {
 			row(t, "monitor "+m.Name, m.State, m.Since.Local().Format(time.DateTime), printable(m.Detail))
@@ -319,7 +327,7 @@ func unprovenMonitors(g *futago.GroupStatus) (names []string) {
 			names = append(names, m.Name)
 		}
 	}
-	return names
+	return append(names, groupdef.UnprovenCommands(&on.GroupOnHost)...)
 }
 
 // reachedHost reports whether a group is where an operation was to put it. After a failed start, it may run elsewhere.

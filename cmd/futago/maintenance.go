@@ -10,6 +10,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 type maintenanceCmd struct {
@@ -95,7 +96,7 @@ func (c *maintenanceOnCmd) Run(e *env) error {
 	}
 	leader := futago.MemberID("")
 	var moved evacuation
-	err := call(e, func(cl *client.Client, out *futago.Maintenance) error {
+	err := call(e, func(cl *client.Client, out *groupdef.MaintenanceStatus) error {
 		id, err := c.manager(e, cl)
 		if err != nil {
 			return err
@@ -105,14 +106,16 @@ func (c *maintenanceOnCmd) Run(e *env) error {
 		if err := cl.Do(e.ctx, http.MethodPut, maintenancePath+url.PathEscape(string(id)), newKey(), body, out); err != nil {
 			return notBegun(err)
 		}
+		moved.served = out.Evacuation != nil
 		moved.await(e, cl)
+		out.Evacuation = &moved.latest
 		if c.Node != "" {
 			return nil
 		}
 		st, err := cl.Status(e.ctx)
 		leader = st.Leader
 		return err
-	}, func(t *tabwriter.Writer, m futago.Maintenance) {
+	}, func(t *tabwriter.Writer, m groupdef.MaintenanceStatus) {
 		row(t, printable(m.String()))
 		if leader == m.Member {
 			row(t, "It still leads, because the other manager cannot: see futago status.")

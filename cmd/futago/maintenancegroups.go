@@ -1,17 +1,14 @@
 package main
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
-	"github.com/futago/futago/internal/fact"
-	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 )
 
@@ -25,7 +22,10 @@ type evacuation struct {
 	alone bool
 	// ran names the groups that have been seen on the host.
 	ran map[string]bool
+	// served means that the managers judge the evacuation, which those before 0.8.0 do not.
+	served bool
 
+	latest groupdef.Evacuation
 	// lines has one line about each group of the pair.
 	lines []string
 	// stuck names the groups that should run on the other host by now, and do not.
@@ -39,29 +39,37 @@ func planEvacuation(e *env, cl *client.Client, host futago.MemberID) evacuation 
 	v := evacuation{host: host, ran: map[string]bool{}}
 	if !groupdef.IsNode(host) {
 		st, err := cl.Status(e.ctx)
-		v.alone = err == nil && memberOf(st, host.Peer()).Address == ""
+		v.alone = err == nil && groupdef.IsOnlyManager(&st, host)
 	}
 	_, _ = v.read(e, cl) // await reads them again
 	return v
 }
 
-// read returns the groups of the host's pair that run, or should.
-func (v *evacuation) read(e *env, cl *client.Client) ([]futago.GroupStatus, error) {
-	list, err := cl.Groups(e.ctx)
-	list = slices.DeleteFunc(list, func(g futago.GroupStatus) bool {
-		stopped := !g.State.Wanted && !g.State.Awaits && g.State.Host == ""
-		return g.BuiltIn || stopped || !groupdef.PairOf(&g).Has(v.host)
-	})
-	for i := range list {
-		g := &list[i]
-		if g.State.Host == v.host {
-			v.ran[g.Name] = true
-		}
-		if err == nil && fact.Is(g.ProblemFact, groupfact.HostsUnknown) {
-			err = errors.New(g.Problem)
+// read asks where the groups are, and notes those on the host.
+func (v *evacuation) read(e *env, cl *client.Client) (groupdef.Evacuation, error) {
+	answer, err := v.ask(e, cl)
+	for _, g := range answer.Groups {
+		if g.Host == v.host {
+			v.ran[g.Group] = true
 		}
 	}
-	return list, err
+	if err == nil && answer.Unknown != "" {
+		err = errors.New(answer.Unknown)
+	}
+	return answer, err
+}
+
+// ask returns the managers' judgement. Without one, it applies the same rules to the list of groups.
+func (v *evacuation) ask(e *env, cl *client.Client) (groupdef.Evacuation, error) {
+	if v.served {
+		var status groupdef.MaintenanceStatus
+		err := cl.Get(e.ctx, maintenancePath+url.PathEscape(string(v.host)), nil, &status)
+		if err == nil && status.Evacuation != nil { // the manager that answers may be older than the leader
+			return *status.Evacuation, nil
+		}
+	}
+	list, err := cl.Groups(e.ctx)
+	return groupdef.Evacuate(v.host, v.alone, list), err
 }
 
 // await waits until the groups have left, as far as they can. The other host, or a leader, may still be starting.
@@ -69,7 +77,7 @@ func (v *evacuation) await(e *env, cl *client.Client) {
 	began := time.Now()
 	readable, progress := began, began
 	for ; e.ctx.Err() == nil; time.Sleep(groupLook) {
-		list, err := v.read(e, cl)
+		answer, err := v.read(e, cl)
 		v.unknown = err
 		if err != nil && time.Since(readable) < leaderPatience {
 			progress = time.Now()
@@ -79,8 +87,8 @@ func (v *evacuation) await(e *env, cl *client.Client) {
 			return
 		}
 		readable = time.Now()
-		v.judge(list)
-		moving := slices.ContainsFunc(list, inTransit)
+		v.take(answer)
+		moving := slices.ContainsFunc(answer.Groups, func(g groupdef.EvacuatedGroup) bool { return g.State == groupdef.Moving })
 		if moving {
 			progress = time.Now()
 		}
@@ -95,39 +103,17 @@ func (v *evacuation) await(e *env, cl *client.Client) {
 // leaderPatience outlasts the restart of a manager.
 const leaderPatience = time.Minute
 
-func inTransit(g futago.GroupStatus) bool {
-	phases := []futago.GroupPhase{futago.GroupMoving, futago.GroupStopping, futago.GroupStarting}
-	return g.Need == "" && slices.Contains(phases, g.Whole())
-}
-
-// judge sets lines and stuck.
-func (v *evacuation) judge(list []futago.GroupStatus) {
-	v.lines, v.stuck = nil, nil
-	for i := range list {
-		g := &list[i]
-		line, settled := v.outcome(g)
-		v.lines = append(v.lines, line)
-		if !settled && v.ran[g.Name] {
-			v.stuck = append(v.stuck, g.Name)
+// take sets lines and stuck. A group that was down on the other host before is only named.
+func (v *evacuation) take(answer groupdef.Evacuation) {
+	v.latest, v.lines, v.stuck = answer, nil, nil
+	for _, g := range answer.Groups {
+		first := min(1, len(g.Message))
+		v.lines = append(v.lines, strings.ToUpper(g.Message[:first])+g.Message[first:]+".")
+		settled := g.State == groupdef.Moved || g.State == groupdef.Kept
+		if !settled && (v.ran[g.Group] || g.State == groupdef.Moving) {
+			v.stuck = append(v.stuck, g.Group)
 		}
 	}
-}
-
-// outcome describes a group. It is settled if it runs on the other host, or is meant to stay.
-func (v *evacuation) outcome(g *futago.GroupStatus) (line string, settled bool) {
-	why := cmp.Or(g.Problem, g.State.Why)
-	here := g.State.Host == v.host
-	switch {
-	case here && g.State.Held:
-		return fmt.Sprintf("Group %s is still on host %s: it is held.", g.Name, v.host), true
-	case here && (v.alone || len(g.HostList()) < 2):
-		return fmt.Sprintf("Group %s is still on host %s: it has no other host.", g.Name, v.host), true
-	case here:
-		return fmt.Sprintf("Group %s is still on host %s: %s.", g.Name, v.host, why), false
-	case g.Whole() == futago.GroupRunning:
-		return fmt.Sprintf("Group %s runs on host %s.", g.Name, g.State.Host), true
-	}
-	return fmt.Sprintf("Group %s is %s: %s.", g.Name, g.Whole(), why), false
 }
 
 // failure returns the error that keeps a script from rebooting the host, or nil.
@@ -147,16 +133,11 @@ func (v *evacuation) failure() error {
 }
 
 // nodesInMaintenance returns the current maintenance of the nodes of pairs, if the caller may read groups.
-func nodesInMaintenance(e *env, cl *client.Client, now time.Time) (list []futago.Maintenance, _ error) {
+func nodesInMaintenance(e *env, cl *client.Client, now time.Time) ([]futago.Maintenance, error) {
 	var hosts []futago.GroupHostState
 	err := cl.Get(e.ctx, client.GroupHostsPath, nil, &hosts)
 	if futago.CodeOf(err) == futago.CodeForbidden {
 		return nil, nil
 	}
-	for _, h := range hosts {
-		if h.Maintenance != nil && h.Maintenance.Active(now) {
-			list = append(list, *h.Maintenance)
-		}
-	}
-	return list, err
+	return groupdef.ActiveMaintenance(nil, hosts, now), err
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 func TestEvacuation_FailsUnlessMovableGroupsRunElsewhere(t *testing.T) {
@@ -27,13 +28,18 @@ func TestEvacuation_FailsUnlessMovableGroupsRunElsewhere(t *testing.T) {
 		"moved":             {on("db2", futago.GroupRunning), true, false, "runs on host db2"},
 		"stays":             {on("db1", futago.GroupRunning), true, true, "is still on host db1"},
 		"broken there":      {on("db2", futago.GroupBroken), true, true, "is broken"},
+		"starting there":    {on("db2", futago.GroupStarting), false, true, "is starting"},
 		"nowhere":           {on("", ""), true, true, "is waiting"},
 		"broken before":     {on("db2", futago.GroupBroken), false, false, "is broken"},
 		"held":              {held, true, false, "it is held"},
 		"has only this one": {pinned, true, false, "it has no other host"},
 	} {
 		v := evacuation{host: "db1", ran: map[string]bool{"db": c.ran}}
-		v.judge([]futago.GroupStatus{c.group})
+		answer := groupdef.Evacuate("db1", false, []futago.GroupStatus{c.group})
+		if answer.Empty != (name == "moved") {
+			t.Errorf("%s: %+v", name, answer)
+		}
+		v.take(answer)
 		failure := fmt.Sprint(v.failure())
 		if strings.Contains(failure, "maintenance has begun") != c.fails || !strings.Contains(v.lines[0], c.line) {
 			t.Errorf("%s: %q, %s", name, v.lines, failure)

@@ -28,6 +28,7 @@ type member struct {
 	// exclusive means that the latest order does not let it overlap, whatever def says.
 	exclusive bool
 	seen      observation
+	verdict   memberVerdict
 	// change is one that is in progress or has failed, or nil.
 	change *liveChange
 }
@@ -73,6 +74,7 @@ type group struct {
 	calm     time.Time // of the last restart
 	survey   survey
 	warm     warmup
+	verdicts verdicts
 }
 
 func newGroup(h *Host, name string) *group {
@@ -237,11 +239,16 @@ func (g *group) status() futago.GroupOnHost {
 	on.Overlaps = g.alive() && groupdef.AllMayOverlap(&g.def)
 	on.Retrying = on.Phase == futago.GroupBroken && g.willRetry()
 	g.addSurvey(&on)
+	awaited := g.readVerdicts()
+	if awaited != "" && on.Phase == futago.GroupRunning {
+		on.Phase, on.AwaitsVerdict = futago.GroupStarting, awaited
+	}
 	for _, n := range g.restarts {
 		on.Restarts += n
 	}
 	for _, m := range g.members {
 		r := m.on
+		r.Verdict = string(m.verdict.state)
 		if r.Phase == futago.GroupRunning {
 			r.Problem = m.problem()
 		}
@@ -262,7 +269,7 @@ func (g *group) entry() (e entry, live bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	e = entry{
-		Order:  futago.GroupOrder{Group: g.def, Grant: g.grant, Run: true, Event: g.event, Unwatched: g.order.Unwatched},
+		Order:  futago.GroupOrder{Group: g.def, Grant: g.grant, Run: true, Event: g.event, Unwatched: g.order.Unwatched, Checked: g.order.Checked},
 		Within: futago.Duration(g.within), Restarts: maps.Clone(g.restarts),
 		Host:     g.h.o.Host,
 		Starting: g.warm.due || len(g.warm.pending) > 0,

@@ -86,6 +86,7 @@ func (w *warmup) excuses(s futago.CheckStatus) bool {
 // watch runs the observers and monitors of a group whose resources have started, and returns its phase.
 func (g *group) watch(ctx context.Context, def *futago.Group) futago.GroupPhase {
 	g.observeAll(ctx)
+	g.followVerdicts()
 	g.endAllowances()
 	g.look.start(ctx, g, *def, false)
 	g.mu.Lock()

@@ -82,7 +82,7 @@ func (g *group) standBy(ctx context.Context) {
 	g.mu.Lock()
 	clear(g.restarts)
 	g.members, g.retried = nil, nil
-	g.warm = warmup{}
+	g.warm, g.verdicts = warmup{}, verdicts{}
 	g.on.Retries, g.on.Ended = 0, false
 	def := g.order.Group
 	complete := g.surveyed().Survey.Complete

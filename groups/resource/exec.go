@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago/atomicfile"
 	"github.com/futago/futago/controller/supervise"
 	"github.com/futago/futago/internal/failover/exitreason"
+	"github.com/futago/futago/internal/failover/verdict"
 	"github.com/futago/futago/internal/run/unixscript"
 )
 
@@ -79,10 +80,10 @@ func (x *execution) Start(ctx context.Context) error {
 	if err := x.kill(ctx); err != nil {
 		return err
 	}
-	if err := x.createReasonFile(); err != nil {
+	if err := errors.Join(x.createScriptFile(x.reasonFile()), x.createScriptFile(x.verdictFile())); err != nil {
 		return err
 	}
-	cmd, end, err := x.run(ctx, x.def.Start, exitreason.Variable+"="+x.reasonFile())
+	cmd, end, err := x.run(ctx, x.def.Start, exitreason.Variable+"="+x.reasonFile(), verdict.Variable+"="+x.verdictFile())
 	if err != nil {
 		return err
 	}
@@ -264,7 +265,7 @@ func (x *execution) forget() error {
 	x.mu.Lock()
 	x.record, x.ended = nil, ""
 	x.mu.Unlock()
-	for _, path := range []string{x.file(), x.reasonFile()} {
+	for _, path := range []string{x.file(), x.reasonFile(), x.verdictFile()} {
 		if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
@@ -276,6 +277,7 @@ func (x *execution) forget() error {
 func (x *execution) State() (s State) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	s.Verdict = verdict.Read(x.verdictFile())
 	if x.record == nil || !x.def.Async {
 		return s
 	}

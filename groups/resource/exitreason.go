@@ -12,13 +12,15 @@ import (
 
 func (x *execution) reasonFile() string { return filepath.Join(x.env.Dir, x.env.key()+".reason") }
 
-// createReasonFile creates an empty file that the script's user can write.
-func (x *execution) createReasonFile() error {
+func (x *execution) verdictFile() string { return filepath.Join(x.env.Dir, x.env.key()+".verdict") }
+
+// createScriptFile creates an empty file that the script's user can write.
+func (x *execution) createScriptFile(path string) error {
 	user, _, err := supervise.Credential(x.def.User)
 	if err != nil {
 		return err
 	}
-	f, err := os.OpenFile(x.reasonFile(), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
 	}

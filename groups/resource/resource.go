@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/controller/control"
 	"github.com/futago/futago/groups/internal/observe"
+	"github.com/futago/futago/internal/failover/verdict"
 )
 
 // Resource is one thing on this host that a group starts and stops. Start, Stop and Force
@@ -44,6 +45,8 @@ type State struct {
 	Problem string
 	// ExitReason is why its process exits, if that has given a reason.
 	ExitReason string
+	// Verdict is what the sambamon and nfsmon commands of its script have found.
+	Verdict verdict.State
 }
 
 // Leased is a resource that the kernel itself ends with the right to it.

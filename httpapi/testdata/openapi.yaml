@@ -4483,6 +4483,9 @@ components:
       type: object
     GroupOnHostStatus:
       properties:
+        awaits_verdict:
+          description: The group is starting only because the sambamon or nfsmon of this resource has not passed a check yet.
+          type: string
         blocked:
           description: A resource may still run after its stop.
           type: boolean
@@ -4726,6 +4729,13 @@ components:
         by:
           description: The user or member that requested it.
           type: string
+        checked:
+          description: The resources whose scripts have started sambamon or nfsmon. Their next start waits for its verdict.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         definition_lost:
           description: It is held because its host runs a definition from a lost part of the history.
           type: boolean
@@ -5105,6 +5115,81 @@ components:
           type: string
       required:
         - verb
+      type: object
+    GroupdefEvacuatedGroup:
+      properties:
+        fact:
+          $ref: "#/components/schemas/Fact"
+          description: The fact of message.
+        group:
+          description: The name of the group.
+          type: string
+        host:
+          description: The host that has it now, if any.
+          enum:
+            - a
+            - b
+            - w
+          type: string
+        message:
+          description: Where it is, and why.
+          type: string
+        state:
+          description: "moved: it runs on the other host. moving: it has yet to move, or to start. stuck: it cannot move. kept: it is held, or has no other host. down: it has left, but does not run."
+          enum:
+            - moved
+            - moving
+            - stuck
+            - kept
+            - down
+          type: string
+      required:
+        - group
+        - state
+        - message
+      type: object
+    GroupdefEvacuation:
+      properties:
+        empty:
+          description: Each group of the host's pair runs on the other host, or is stopped on purpose.
+          type: boolean
+        groups:
+          description: The groups of the host's pair that run, or should.
+          items:
+            $ref: "#/components/schemas/GroupdefEvacuatedGroup"
+          type:
+            - array
+            - "null"
+        unknown:
+          description: Why the state of the groups is unknown. The host does not count as empty then.
+          type: string
+      required:
+        - empty
+        - groups
+      type: object
+    GroupdefMaintenanceStatus:
+      properties:
+        by:
+          type: string
+        evacuation:
+          $ref: "#/components/schemas/GroupdefEvacuation"
+          description: Whether the failover groups have left the host.
+        member:
+          description: "Member of the cluster: managers a and b, third vote w."
+          enum:
+            - a
+            - b
+            - w
+          type: string
+        reason:
+          type: string
+        until:
+          format: date-time
+          type: string
+      required:
+        - member
+        - until
+        - by
       type: object
     GroupdefPair:
       additionalProperties: false
@@ -10665,6 +10750,9 @@ components:
         since:
           description: When it entered its phase.
           format: date-time
+          type: string
+        verdict:
+          description: "What the sambamon or nfsmon of its script has found: expected, checking, passed, failing, paused, failed, exited or absent."
           type: string
       required:
         - name
@@ -26731,8 +26819,63 @@ paths:
       tags:
         - cluster
       x-futago-role: admin
+    get:
+      description: It is safe to stop the host once evacuation.empty is true. 404 means that the host is not in maintenance. Requires the role viewer.
+      operationId: get-maintenance
+      parameters:
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+        - description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+          explode: false
+          in: query
+          name: consistency
+          schema:
+            default: local
+            description: local answers from this manager's database, which on a standby may be a moment behind. strong asks the leader's majority first, so that the answer holds every change that was confirmed before; a standby refuses it.
+            enum:
+              - local
+              - strong
+            type: string
+        - description: a, b or a node of a pair.
+          in: path
+          name: member
+          required: true
+          schema:
+            description: a, b or a node of a pair.
+            maxLength: 64
+            pattern: ^([^w]|..+)$
+            x-pattern-description: a, b or a node of a pair
+            type: string
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/GroupdefMaintenanceStatus"
+          description: OK
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+      summary: A host's maintenance, and whether its failover groups have left
+      tags:
+        - cluster
+      x-futago-role: viewer
     put:
-      description: That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. It is refused while the other manager is in maintenance. For a node of a pair, it moves the failover groups, and withholds the node's own alerts. Requires the role admin.
+      description: "That manager transfers leadership and leads only if the other one cannot; its absence is expected. The response is sent once the other manager leads, or after 5 s. The status shows the current maintenance. It is refused while the other manager is in maintenance. For a node of a pair, it moves the failover groups, and withholds the node's own alerts. The response does not wait for the groups: repeat a GET of this path until evacuation.empty is true. Requires the role admin."
       operationId: put-maintenance
       parameters:
         - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
@@ -26768,7 +26911,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/Maintenance"
+                $ref: "#/components/schemas/GroupdefMaintenanceStatus"
           description: OK
         "400":
           $ref: "#/components/responses/Problem"

@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/exitreason"
+	"github.com/futago/futago/internal/failover/verdict"
 )
 
 // Command is one command line of sambamon or nfsmon.
@@ -81,6 +82,8 @@ func (c Command) run(ctx context.Context, o options) error {
 	if o.action != "" {
 		return c.control(o)
 	}
+	slot := verdict.Claim()
+	defer slot.Release()
 	t, err := newTarget(ctx, c.Kind, o)
 	if err != nil {
 		return err
@@ -96,7 +99,7 @@ func (c Command) run(ctx context.Context, o options) error {
 	if other != 0 {
 		return c.inUse(other)
 	}
-	err = c.watch(ctx, o, t, r, signals)
+	err = c.watch(ctx, o, t, r, slot, signals)
 	if rerr := r.end(); err == nil && rerr != nil {
 		return systemError(rerr)
 	}
@@ -116,7 +119,7 @@ func (c Command) say(m *message) {
 }
 
 // watch looks at the target until ctx ends or it has failed.
-func (c Command) watch(ctx context.Context, o options, t target, r registration, signals <-chan os.Signal) error {
+func (c Command) watch(ctx context.Context, o options, t target, r registration, slot verdict.Slot, signals <-chan os.Signal) error {
 	pause := make(chan bool)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -136,9 +139,14 @@ func (c Command) watch(ctx context.Context, o options, t target, r registration,
 	c.say(inform(msgStarted, "monitor of %s has started: a check every %s, which may take %s; %d failures in a row end it", t.name, o.interval, o.timeout, o.retries))
 	exitreason.Write("") // the script may have run an earlier monitor
 	told := ""
+	found := verdict.Checking
 	var why []*message
 	w := watch{look: t.look, interval: o.interval, timeout: o.timeout, retries: o.retries, pause: pause}
 	w.failed = func(err error, inRow int) {
+		if found == verdict.Passed {
+			found = verdict.Failing
+			slot.Set(found)
+		}
 		// The same again is not said until the end, which may be an hour away.
 		why = explain(c.Kind, err)
 		if same := why[0].cause; same != told || inRow == o.retries {
@@ -150,6 +158,8 @@ func (c Command) watch(ctx context.Context, o options, t target, r registration,
 	}
 	w.well = func(after int) {
 		told = ""
+		found = verdict.Passed
+		slot.Set(found)
 		if after == 0 {
 			c.say(inform(msgWatching, "watching %s, which is well", t.name))
 			return
@@ -158,9 +168,12 @@ func (c Command) watch(ctx context.Context, o options, t target, r registration,
 	}
 	w.paused = func(p bool) {
 		m, state := inform(msgResumed, "checks of %s go on", t.name), ""
+		shown := found
 		if p {
 			m, state = inform(msgPaused, "checks of %s are paused", t.name), statePaused
+			shown = verdict.Paused
 		}
+		slot.Set(shown)
 		if err := r.set(state); err != nil {
 			c.say(systemError(err))
 		}

@@ -53,6 +53,7 @@ func (w watch) run(ctx context.Context) bool {
 			abandon()
 			next.Stop()
 			if !p {
+				known = known && failures == 0 // the next success ends those failures
 				failures = 0
 				next.Reset(0)
 			}

@@ -62,8 +62,8 @@ var (
 	})
 	LeaseExpired = fact.Declare(fact.Kind{
 		Code:     "lease-expired",
-		English:  "the host stopped it, because no leader renewed its lease in time; if futago why shows no failover then, check the hosts' load and network",
-		Japanese: "リーダーがリースを期限内に更新しなかったため、ホストが停止しました。その時刻のフェイルオーバーが futago why にない場合は、ホストの負荷とネットワークを確認してください",
+		English:  "the host stopped it, because no leader renewed its lease in time",
+		Japanese: "リーダーがリースを期限内に更新しなかったため、ホストが停止しました",
 	})
 )
 

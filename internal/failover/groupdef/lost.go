@@ -9,17 +9,22 @@ import (
 
 // AfterLostHistory returns a group's state once the log lacks a part of its history. A host that
 // still runs it keeps it. Otherwise a takeover continues from the state that it has, and a restore,
-// whose hosts may be others, leaves the start to an operator.
+// whose hosts may be others, leaves the start to an operator. A group that was stopped on purpose stays so.
 func AfterLostHistory(g *futago.Group, s futago.GroupState, gap lost.Gap, v clusterversion.Version) futago.GroupState {
 	record := s.Mirror
-	if gap.Restored() {
+	stoppedOnPurpose := !s.Wanted && !s.Awaits && !s.Held && s.Host == ""
+	switch {
+	case !gap.Restored():
+	case stoppedOnPurpose:
+		s = futago.GroupState{Group: s.Group, Step: s.Step, Grant: s.Grant, Since: s.Since, Why: s.Why, WhyFact: s.WhyFact, By: s.By, Checked: s.Checked}
+	default:
 		why := "the managers were restored from a backup; start it when it runs nowhere"
 		if s.Held {
 			why = "the managers were restored from a backup in which it was held on host " + string(s.Host) + ", where it may still run; start it when it runs nowhere"
 		}
 		s = futago.GroupState{
 			Group: s.Group, Step: s.Step, Grant: s.Grant, Awaits: true, Since: gap.From,
-			Why: why,
+			Why: why, Checked: s.Checked,
 		}
 	}
 	s.Step++

@@ -39,6 +39,22 @@ type NodeEvent struct {
 	// Group is empty for an event about the host.
 	Group string       `json:"group,omitempty"`
 	What  *futago.Fact `json:"what"`
+	// Message takes the place of both. A leader before 0.8.0 refuses it.
+	Message *MonitorMessage `json:"message,omitempty"`
+}
+
+// MonitorTopic is that of the events of sambamon and nfsmon.
+const MonitorTopic = "file-server"
+
+// MaxMessageBytes is where the text of a [MonitorMessage] is cut.
+const MaxMessageBytes = 2048
+
+// MonitorMessage is a numbered message of sambamon or nfsmon.
+type MonitorMessage struct {
+	Severity futago.Severity `json:"severity"`
+	Text     string          `json:"text"`
+	// At is by the node's clock.
+	At time.Time `json:"at"`
 }
 
 // Route is how a host reaches the managers. Its methods are safe for concurrent use.

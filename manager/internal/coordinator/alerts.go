@@ -15,6 +15,9 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/finding"
 	"github.com/futago/futago/internal/fact/groupfact"
+	"github.com/futago/futago/internal/failover/groupdef"
+	"github.com/futago/futago/internal/replica/outage"
+	"github.com/futago/futago/manager/internal/outages"
 	"github.com/futago/futago/manager/internal/task"
 )
 
@@ -42,6 +45,7 @@ type Alerts struct {
 	Env         task.Env
 	Sink        alert.Sink
 	Coordinator *Coordinator
+	Outages     *outages.Watch
 }
 
 // Run works until ctx is done.
@@ -61,6 +65,7 @@ func (a Alerts) serve(ctx context.Context, replica *task.Replica) error {
 	}
 	w := newWatch(alerts)
 	w.pairs = a.Coordinator
+	w.outages = func() (outage.List, error) { return a.Outages.List(ctx, replica) }
 	for checked := time.Now(); ; {
 		if len(alerts.Pending()) > 0 || events.Due() {
 			if err := alerts.Commit(ctx, events.Cursor()); err != nil {
@@ -96,6 +101,7 @@ func (a Alerts) serve(ctx context.Context, replica *task.Replica) error {
 type watch struct {
 	alerts  *task.Alerts
 	pairs   pairDirectory
+	outages func() (outage.List, error)
 	healthy map[string]healthyReport // from the previous reading
 	ready   map[string]readyReport   // of the open group-standby alerts
 	mirrors map[string]mirrorHealth
@@ -180,7 +186,7 @@ func (w *watch) down(g *futago.GroupStatus, recovered bool) {
 	case g.Whole() == futago.GroupStopped:
 		w.alerts.Retire(s.Subject, groupfact.Stopped.New())
 	case !recovered:
-	case len(g.State.Paused) > 0:
+	case hasPaused(g):
 		w.alerts.Retire(s.Subject, groupfact.HealthUnknown.New())
 	case slices.ContainsFunc(fact.FindAll(last, groupfact.MonitorFailed), removed):
 		w.alerts.Retire(s.Subject, groupfact.MonitorRemoved.New())
@@ -191,6 +197,8 @@ func (w *watch) down(g *futago.GroupStatus, recovered bool) {
 
 // monitors closes group-monitor alerts. A recovery waits, so that repeated restarts are one incident.
 func (w *watch) monitors(g *futago.GroupStatus, recovered bool, now time.Time) {
+	on, _ := g.There()
+	recovered = recovered && groupdef.PausedCommands(&on.GroupOnHost) == nil
 	for _, s := range w.alerts.Open(groupMonitor) {
 		since := w.alerts.Get(s).Since
 		aged := !since.IsZero() && now.Sub(since).Abs() >= task.OccurrenceLife
@@ -271,7 +279,10 @@ func blamedMonitor(f *futago.Fact) string {
 // event raises the alert of a failover or of a monitor's failure. These come from events, because
 // the group's state may have changed again before it is read.
 func (w *watch) event(e *futago.Event) (handled bool, _ error) {
-	report := groupfact.OfEvent(&e.Trap)
+	report, err := w.explainLease(groupfact.OfEvent(&e.Trap), e.At)
+	if err != nil {
+		return false, err
+	}
 	for _, s := range []alert.Signal{occurrence(report), failedStop(report)} {
 		if s.Name != "" {
 			s.Event = e.ID

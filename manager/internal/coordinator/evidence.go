@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/failover/groupdef"
 )
 
 // runsHealthy reports whether every resource runs under the current grant, and the latest check of
@@ -24,7 +25,13 @@ func runsHealthy(g *futago.GroupStatus) bool {
 		}
 	}
 	crashLoop := on.Ended && on.Retries > 1 // until the host finds it stable
-	return g.Whole() == futago.GroupRunning && !crashLoop
+	return g.Whole() == futago.GroupRunning && !crashLoop && groupdef.UnprovenCommands(&on.GroupOnHost) == nil
+}
+
+// hasPaused reports whether a monitor of the group is paused, or the sambamon or nfsmon of a script.
+func hasPaused(g *futago.GroupStatus) bool {
+	on, _ := g.There()
+	return len(g.State.Paused) > 0 || groupdef.PausedCommands(&on.GroupOnHost) != nil
 }
 
 // allReported reports whether this leader has heard from each of a group's hosts.

@@ -88,6 +88,7 @@ func (p *pair) take(site *groupdef.Site, version clusterversion.Version) {
 	w.UseMirrorNotes(private.Key{}, version >= clusterversion.V6)
 	w.AllowOverlaps(private.Key{}, version >= clusterversion.V6)
 	w.AllowNodeExemptions(private.Key{}, version >= clusterversion.V7)
+	w.AllowChecked(private.Key{}, version >= clusterversion.V8)
 	w.Groups, w.States, w.Hosts = nil, nil, nil
 	for i := range site.Groups {
 		g := &site.Groups[i]

@@ -183,6 +183,9 @@ func (c *Coordinator) NodeOf(a futago.Agent) (futago.FacilityID, error) {
 
 // RecordEvent records what a node has done by itself. It can only be about that node, or a group of its pair.
 func (c *Coordinator) RecordEvent(ctx context.Context, replica *task.Replica, a futago.Agent, e groupdef.NodeEvent) error {
+	if e.Message != nil {
+		return c.recordMessage(ctx, replica, a, e.Message)
+	}
 	report, err := c.eventOf(a, e)
 	if err != nil {
 		return err

@@ -237,7 +237,7 @@ func (t *Term) tasks() []func(context.Context) {
 		t.Remote.Run,
 		t.Alerts.Run,
 		rules.Runner{Env: env, Sink: t.Alerts, Ended: t.Alerts.TakeEndedRules, PortName: t.Monitors.PortName}.Run,
-		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups}.Run,
+		coordinator.Alerts{Env: env, Sink: t.Alerts, Coordinator: t.Groups, Outages: t.Outages}.Run,
 		h.ResealStarts,
 		catalog.SecretKeeper{Env: env, Keys: h.Keys, Alerts: t.Alerts}.Run,
 		catalog.OriginKeeper{Env: env, Keys: h.Keys}.Run,
