@@ -18,7 +18,7 @@ import (
 type monitorsCmd struct {
 	kindCmd[monitoring.Monitor]
 	Add      monitorAddCmd      `cmd:"" help:"Monitor nodes, scopes or enrolled agents with a template, or change a node's values."`
-	Offers   monitorOffersCmd   `cmd:"" help:"List the services that a node's agent finds, with the templates that suit them."`
+	Offers   monitorOffersCmd   `cmd:"" help:"List the services that agents find on their hosts, with the templates that suit them."`
 	Dismiss  monitorDismissCmd  `cmd:"" help:"Stop offering a template for a node."`
 	Uses     monitorUsesCmd     `cmd:"" help:"List a node's templates with its values."`
 	Pause    monitorUseCmd      `cmd:"" help:"Stop a template's checks of some nodes, and keep their values."`

@@ -13,21 +13,30 @@ import (
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/internal/text/textfile"
 )
 
 type monitorOffersCmd struct {
-	Node string `arg:"" help:"ID of the node."`
+	Node string `arg:"" optional:"" help:"ID of the node. For a scope, only the open offers are listed. Default: all nodes."`
 }
 
 // Run lists a host's services, each with the command that accepts its offer.
 func (c *monitorOffersCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *discovery.NodeOffers) error {
-		return cl.Get(e.ctx, discovery.OffersPath, url.Values{"node": {c.Node}}, out)
+		return cl.Get(e.ctx, discovery.OffersPath, url.Values{"node": {cmp.Or(c.Node, string(futago.ScopeAll))}}, out)
 	}, func(t *tabwriter.Writer, found discovery.NodeOffers) {
 		if found.DeniesRelay {
 			fmt.Fprintln(e.err, "Warning: the host's agent.toml forbids network checks (runs.deny_relay), so they are not offered.")
+		}
+		if len(found.Unanswered) > 0 {
+			fmt.Fprintf(e.err, "Warning: no agent has listed the services of these nodes: %s\n", human.Few(found.Unanswered))
+		}
+		if c.Node == "" || len(found.Services) > 0 && found.Services[0].Node != "" {
+			printOpenOffers(t, found.Services)
+			return
 		}
 		row(t, "PROGRAM", "LISTENS", "TEMPLATE", "STATE", "ACCEPT WITH")
 		for _, s := range found.Services {
@@ -36,10 +45,19 @@ func (c *monitorOffersCmd) Run(e *env) error {
 				row(t, program, listens(&s.FoundService), "-", cmp.Or(strings.Join(s.Monitors, ","), "-"), "")
 			}
 			for i := range s.Offers {
-				row(t, program, listens(&s.FoundService), s.Offers[i].Template, s.Offers[i].State, c.command(&s.Offers[i]))
+				row(t, program, listens(&s.FoundService), s.Offers[i].Template, s.Offers[i].State, acceptCommand(c.Node, &s.Offers[i]))
 			}
 		}
 	})
+}
+
+func printOpenOffers(t *tabwriter.Writer, services []discovery.OfferedService) {
+	row(t, "NODE", "PROGRAM", "LISTENS", "TEMPLATE", "ACCEPT WITH")
+	for _, s := range services {
+		for i := range s.Offers {
+			row(t, s.Node, cmp.Or(printable(s.Program), "-"), listens(&s.FoundService), s.Offers[i].Template, acceptCommand(string(s.Node), &s.Offers[i]))
+		}
+	}
 }
 
 func listens(s *monitoring.FoundService) string {
@@ -54,11 +72,11 @@ func listens(s *monitoring.FoundService) string {
 	return cmp.Or(strings.Join(places, ","), printable(strings.Join(s.Sockets, ",")), "-")
 }
 
-func (c *monitorOffersCmd) command(o *discovery.Offer) string {
+func acceptCommand(node string, o *discovery.Offer) string {
 	if o.State != discovery.Offered {
 		return ""
 	}
-	command := fmt.Sprintf("futago monitor add %s %s --offer", o.Template, c.Node)
+	command := fmt.Sprintf("futago monitor add %s %s --offer", o.Template, node) + nameFlag(o.Use)
 	if o.Account != "" && o.Account != monitoring.RedisAccount && o.Credential == "" {
 		command += " --user futago"
 	}
@@ -68,19 +86,20 @@ func (c *monitorOffersCmd) command(o *discovery.Offer) string {
 type monitorDismissCmd struct {
 	Template string            `arg:"" help:"See futago monitor offers."`
 	Node     futago.FacilityID `arg:"" help:"ID of the node."`
+	Name     string            `help:"The name in the offer's command, if it has one."`
 	Undo     bool              `help:"Offer it again."`
 }
 
 // Run dismisses an offer.
 func (c *monitorDismissCmd) Run(e *env) error {
 	return call(e, func(cl *client.Client, out *discovery.OfferDismissal) error {
-		return cl.Do(e.ctx, http.MethodPost, discovery.DismissalsPath, newKey(), discovery.OfferDismissal{Node: c.Node, Template: c.Template, Undo: c.Undo}, out)
+		return cl.Do(e.ctx, http.MethodPost, discovery.DismissalsPath, newKey(), discovery.OfferDismissal{Node: c.Node, Template: c.Template, Use: c.Name, Undo: c.Undo}, out)
 	}, func(t *tabwriter.Writer, d discovery.OfferDismissal) {
 		state := "no longer offered"
 		if d.Undo {
 			state = "offered again"
 		}
-		row(t, fmt.Sprintf("Template %s is %s for node %s.", d.Template, state, d.Node))
+		row(t, fmt.Sprintf("Template %s is %s for node %s.", templates.Label(d.Template, d.Use), state, d.Node))
 	})
 }
 

@@ -69,6 +69,7 @@ type monitorTemplateCmd struct {
 	Template string            `arg:"" help:"See futago template list."`
 	On       futago.FacilityID `help:"The node or scope. Default: the scope named after the template."`
 	Set      []string          `sep:"none" placeholder:"NAME=VALUE" help:"A parameter's value."`
+	Name     string            `help:"With --on NODE: the name of a further use, for another service of that node."`
 }
 
 // Run prints the template's monitors. It works without a cluster, for the shipped templates.
@@ -86,7 +87,7 @@ func (c *monitorTemplateCmd) Run(e *env) error {
 		return err
 	}
 	site := templates.Site{Index: repository.Of(futago.Repository{}), Monitors: stored}
-	list, err := template.Print(site.WithOrigins(all), cmp.Or(c.On, futago.FacilityID(c.Template)), values)
+	list, err := template.Named(c.Name).Print(site.WithOrigins(all), cmp.Or(c.On, futago.FacilityID(c.Template)), values)
 	if err != nil {
 		return err
 	}
@@ -115,6 +116,7 @@ func templatesAndMonitors(e *env) (all []templates.Available, stored []monitorin
 type monitorAddCmd struct {
 	Template string   `arg:"" help:"See futago template list."`
 	Names    []string `arg:"" name:"name" help:"Nodes, scopes or enrolled agents. A node is created for an agent that has none."`
+	Name     string   `help:"The name of a further use, for another service of the same nodes. Default: their first use."`
 	URL      string   `help:"For web-site: the page to check. The node is created if necessary."`
 	Set      []string `sep:"none" placeholder:"NAME=VALUE" help:"A parameter's value. See futago template show."`
 	Unset    []string `placeholder:"NAME" help:"A parameter whose own value the nodes give up."`
@@ -122,7 +124,7 @@ type monitorAddCmd struct {
 	DryRun   bool     `help:"Show what would be done, without changing anything."`
 	Details  bool     `help:"With -o json, print the effect and the monitors instead of the list of IDs."`
 
-	Offer        bool   `help:"Take the values from each node's offer, so that its own agent checks. See futago monitor offers."`
+	Offer        bool   `help:"Take the values from each node's offer, so that its own agent checks, and test them. See futago monitor offers."`
 	User         string `help:"The database account of the checks. Its password is asked for, or read from standard input."`
 	PasswordFile string `placeholder:"FILE" help:"File with that password; - reads standard input. Redis needs no --user."`
 }
@@ -130,7 +132,8 @@ type monitorAddCmd struct {
 // Help shows examples.
 func (*monitorAddCmd) Help() string {
 	return examples("futago monitor add linux-host web1", "futago monitor add web-site shop --url https://shop.example.com/",
-		"futago monitor add postgresql db1 --offer --user futago", "futago monitor add postgresql databases --set port=5433")
+		"futago monitor add postgresql db1 --offer --user futago", "futago monitor add redis db1 --name sessions --set port=6380",
+		"futago monitor add postgresql databases --set port=5433")
 }
 
 // Run sends the intent, as the console does.
@@ -145,13 +148,21 @@ func (c *monitorAddCmd) Run(e *env) error {
 	}
 	in := templates.TemplateIntent{
 		Template: c.Template, Names: c.Names, Action: templates.Set, Values: templates.ValuesOf(values), Unset: c.Unset, Replace: c.Replace, Offer: c.Offer,
+		Use: c.Name,
 	}
 	if in.Account, err = c.account(e); err != nil {
 		return err
 	}
 	var done templates.TemplateOutcome
 	send := func(cl *client.Client) error {
+		trial := offerTrial{intent: in}
+		if c.Offer {
+			trial.run(e, cl)
+		}
 		err := sendIntent(e, cl, in, dryRunFlag{c.DryRun}, &done)
+		if err == nil {
+			trial.report(e)
+		}
 		for _, u := range done.Uses {
 			if c.Replace && u.Reach > 1 {
 				fmt.Fprintf(e.err, "This applies to all %d nodes of scope %s.\n", u.Reach, u.ID)
@@ -181,10 +192,10 @@ func (c *monitorAddCmd) show(t *tabwriter.Writer, done *templates.TemplateOutcom
 	}
 	for i, u := range done.Uses {
 		if u.Paused {
-			row(t, fmt.Sprintf("Node %s stays paused%s. Run futago monitor resume %s %[1]s.", u.ID, effect, c.Template))
+			row(t, fmt.Sprintf("Node %s stays paused%s. Run futago monitor resume %s %[1]s%[4]s.", u.ID, effect, c.Template, nameFlag(c.Name)))
 		} else {
 			noun := map[bool]string{true: "Scope", false: "Node"}[u.Scope]
-			row(t, fmt.Sprintf("%s %s %s monitored as %s%s. See futago monitor status --on %[2]s.", noun, u.ID, is, c.Template, effect))
+			row(t, fmt.Sprintf("%s %s %s monitored as %s%s. See futago monitor status --on %[2]s.", noun, u.ID, is, templates.Label(c.Template, c.Name), effect))
 		}
 		if slices.Contains(done.Nodes, u.ID) && len(done.Monitors) == 0 {
 			row(t, fmt.Sprintf("Node %s %s stored with its new values.", u.ID, is))
@@ -198,4 +209,12 @@ func (c *monitorAddCmd) show(t *tabwriter.Writer, done *templates.TemplateOutcom
 		}
 		row(t, fmt.Sprintf("Monitors on %s, %s: %s", u.On, state, strings.Join(u.Monitors, ", ")))
 	}
+}
+
+// nameFlag returns what selects a use in a command.
+func nameFlag(use string) string {
+	if use == "" {
+		return ""
+	}
+	return " --name " + use
 }

@@ -30,6 +30,9 @@ func (c *monitorUsesCmd) Run(e *env) error {
 			for _, name := range slices.Sorted(maps.Keys(a.Values)) {
 				values = append(values, name+"="+printable(a.Values[name]))
 			}
+			if a.Use != "" {
+				values = append(values, "(--name "+a.Use+")")
+			}
 			state := "active"
 			if a.Paused {
 				state = "paused"
@@ -42,6 +45,7 @@ func (c *monitorUsesCmd) Run(e *env) error {
 type monitorUseCmd struct {
 	Template string   `arg:"" help:"See futago monitor uses."`
 	Nodes    []string `arg:"" name:"node" help:"The nodes. No other node changes."`
+	Name     string   `help:"The name of the use. Default: the nodes' first use."`
 	dryRunFlag
 }
 
@@ -54,7 +58,7 @@ type operatedUse struct {
 // Run pauses, resumes or drops the nodes' use of the template, as the subcommand is named.
 func (c *monitorUseCmd) Run(e *env, k *kong.Context) error {
 	action := templates.Action(k.Selected().Name)
-	in := templates.TemplateIntent{Template: c.Template, Names: c.Nodes, Action: action}
+	in := templates.TemplateIntent{Template: c.Template, Names: c.Nodes, Action: action, Use: c.Name}
 	return call(e, func(cl *client.Client, out *[]operatedUse) error {
 		var done templates.TemplateOutcome
 		err := sendIntent(e, cl, in, c.dryRunFlag, &done)
@@ -65,7 +69,7 @@ func (c *monitorUseCmd) Run(e *env, k *kong.Context) error {
 	}, func(t *tabwriter.Writer, uses []operatedUse) {
 		done := map[templates.Action]string{templates.Pause: "paused", templates.Resume: "resumed", templates.Drop: "dropped"}[action]
 		for _, u := range uses {
-			row(t, fmt.Sprintf("Template %s %s on node %s%s.", c.Template, c.outcome(done), u.ID, e.did()))
+			row(t, fmt.Sprintf("Template %s %s on node %s%s.", templates.Label(c.Template, c.Name), c.outcome(done), u.ID, e.did()))
 		}
 	})
 }

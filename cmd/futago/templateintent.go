@@ -19,7 +19,7 @@ import (
 func sendIntent(e *env, cl *client.Client, in templates.TemplateIntent, dry dryRunFlag, out *templates.TemplateOutcome) error {
 	err := cl.Do(e.ctx, http.MethodPost, templates.UsesPath+dry.request(e), newKey(), in, out)
 	unknownRoute := e.written.Status == http.StatusMethodNotAllowed || e.written.Status == http.StatusNotFound && lacksUses(e, cl)
-	if err == nil || !unknownRoute {
+	if err == nil || !unknownRoute || in.Use != "" {
 		return err
 	}
 	plan, err := fetchPlan(e, cl, in)

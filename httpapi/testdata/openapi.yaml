@@ -2651,6 +2651,17 @@ components:
           type:
             - array
             - "null"
+        unanswered:
+          description: "For a scope: the Linux nodes whose services could not be listed."
+          items:
+            description: Id of a node or a scope.
+            maxLength: 64
+            pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+            x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+            type: string
+          type:
+            - array
+            - "null"
       required:
         - services
       type: object
@@ -2671,6 +2682,9 @@ components:
             - dismissed
           type: string
         template:
+          type: string
+        use:
+          description: The name of the use that checks this service, unless that is the node's first.
           type: string
         user:
           description: The user of that credential.
@@ -2700,6 +2714,10 @@ components:
         undo:
           description: Offer it again.
           type: boolean
+        use:
+          description: The offer's use, if it has one.
+          maxLength: 32
+          type: string
       required:
         - node
         - template
@@ -2722,6 +2740,12 @@ components:
           type:
             - array
             - "null"
+        node:
+          description: "For a scope: the node that has the service."
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
+          x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
         offers:
           items:
             $ref: "#/components/schemas/DiscoveryOffer"
@@ -7337,6 +7361,9 @@ components:
         ssh:
           $ref: "#/components/schemas/MonitoringSSHCredential"
           description: For nodes that have no user of their own.
+        use:
+          description: Only for the checks of a template's use with this name. They take no other credential.
+          type: string
         winrm:
           $ref: "#/components/schemas/MonitoringWinRMCredential"
           description: For nodes that have no user of their own.
@@ -9598,6 +9625,9 @@ components:
           type:
             - array
             - "null"
+        exported:
+          description: The earlier version that the monitor has in the applied files. The cluster keeps that definition.
+          type: string
         former:
           description: The name that it had until a monitor of the site's own took that name.
           type: string
@@ -9607,8 +9637,17 @@ components:
         name:
           description: The name that the template gave it. A copy under another name is the site's own.
           type: string
+        replaces:
+          description: This copy checks its node in place of the template's shared monitor.
+          type: boolean
+        standalone:
+          description: The node has this copy by itself, because the scope with the template's name is the site's own.
+          type: boolean
         template:
           description: The template that created it.
+          type: string
+        use:
+          description: The name of the node's use, if it has the template for a further service.
           type: string
         version:
           description: The version of the template that the monitor was made from.
@@ -12338,6 +12377,9 @@ components:
           type: boolean
         template:
           type: string
+        use:
+          description: The name of the use, unless it is the node's first.
+          type: string
         values:
           additionalProperties:
             type: string
@@ -12789,6 +12831,10 @@ components:
           type:
             - array
             - "null"
+        use:
+          description: "The name of a further use, for another service of the same nodes. Default: their first use."
+          maxLength: 32
+          type: string
         values:
           additionalProperties:
             description: The value of a template's parameter.
@@ -12915,6 +12961,9 @@ components:
         scope:
           description: id is a scope.
           type: boolean
+        use:
+          description: The name of the use, unless it is the node's first.
+          type: string
       required:
         - id
         - "on"
@@ -29281,7 +29330,7 @@ paths:
       x-futago-role: operator
   /api/v1/offers:
     get:
-      description: The node's agent is asked now. To accept an offer, POST its template and values to /api/v1/template-uses. Requires the role viewer.
+      description: The node's agent is asked now. For a scope, such as ALL, only the open offers of its nodes are listed. To accept an offer, POST its template, use and values to /api/v1/template-uses. Requires the role viewer.
       operationId: list-offers
       parameters:
         - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
@@ -38615,6 +38664,21 @@ paths:
             type:
               - array
               - "null"
+        - description: "The name of a further use. Default: the nodes' first use."
+          explode: false
+          in: query
+          name: use
+          schema:
+            description: "The name of a further use. Default: the nodes' first use."
+            maxLength: 32
+            type: string
+        - description: Take the values that are not given from each node's offer.
+          explode: false
+          in: query
+          name: offer
+          schema:
+            description: Take the values that are not given from each node's offer.
+            type: boolean
       responses:
         "200":
           content:

@@ -22,6 +22,7 @@ type Credential struct {
 	Redis       *RedisCredential `json:"redis,omitzero" since:"7" doc:"For Redis checks that have no password."`
 	WinRM       *WinRMCredential `json:"winrm,omitempty" doc:"For nodes that have no user of their own."`
 	SSH         *SSHCredential   `json:"ssh,omitempty" doc:"For nodes that have no user of their own."`
+	Use         string           `json:"use,omitzero" since:"8" doc:"Only for the checks of a template's use with this name. They take no other credential."`
 }
 
 // SNMPCredential is spelled like a node's SNMP settings.
@@ -91,7 +92,7 @@ var Credentials = resource.Declare(resource.Declaration[Credential]{
 
 func (c *Credential) validate() error {
 	const maxBytes = 255
-	if err := c.validateRemote(); err != nil {
+	if err := cmp.Or(c.validateRemote(), c.validateUse()); err != nil {
 		return err
 	}
 	if s := c.SNMP; s != nil {

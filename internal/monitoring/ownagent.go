@@ -85,3 +85,6 @@ func (u NodeUse) needsV7() bool {
 	}
 	return false
 }
+
+// WithoutSecrets ends the revision of a plan whose network checks have masked secrets, because its agent refuses them.
+const WithoutSecrets = "-masked"

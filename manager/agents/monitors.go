@@ -23,7 +23,7 @@ type planner interface {
 // planTopics tells an agent that its monitoring plan is outdated. The caller holds mu.
 func (l *List) planTopics(s *session) []futago.Topic {
 	if p, ok := l.o.Runs.(planner); ok && s.monitors() {
-		if revision, known := p.PlanRevision(s.serves); known && revision != s.poll.Monitoring {
+		if revision, known := p.PlanRevision(s.serves); known && !l.hasPlan(s, revision) {
 			return []futago.Topic{monitoring.PlanTopic(revision)}
 		}
 	}
@@ -38,14 +38,12 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if list := l.serving[node]; len(list) > 0 {
-		// Each agent of the node gets its plan, so all must be able to relay.
-		relays := !slices.ContainsFunc(list, func(s *session) bool { return !slices.Contains(s.poll.Capabilities, capability.Relay) })
 		doubt := list[0].doubt()
 		if slices.ContainsFunc(list, func(s *session) bool { return s.doubt() == "" }) {
 			doubt = ""
 		}
 		return monitoring.Presence{
-			Connected: true, Doubt: doubt, Capable: list[0].monitors(), Relays: relays, Since: list[0].since, Polled: list[0].last,
+			Connected: true, Doubt: doubt, Capable: list[0].monitors(), Relays: canRelay(list), Since: list[0].since, Polled: list[0].last,
 			ChecksFiles: slices.Contains(list[0].poll.Capabilities, capability.FileCheck),
 			WatchesHost: slices.Contains(list[0].poll.Capabilities, capability.HostFaults),
 			Surveys:     slices.Contains(list[0].poll.Capabilities, capability.Services),
@@ -103,4 +101,15 @@ func (l monitored) Served(a futago.Agent) (current, former []futago.FacilityID, 
 		return nil, nil, finding.PollFirst.Error(futago.CodeUnavailable)
 	}
 	return s.serves, slices.Concat(s.served, a.Facilities), nil
+}
+
+// hasPlan reports whether an agent has the plan of a revision. One without its secrets is outdated once the agent can relay.
+func (l *List) hasPlan(s *session, revision string) bool {
+	refuses := func(node futago.FacilityID) bool { return !canRelay(l.serving[node]) }
+	return s.poll.Monitoring == revision || s.poll.Monitoring == revision+monitoring.WithoutSecrets && slices.ContainsFunc(s.serves, refuses)
+}
+
+// canRelay reports whether all agents of a node can relay, because each of them gets its plan.
+func canRelay(list []*session) bool {
+	return !slices.ContainsFunc(list, func(s *session) bool { return !slices.Contains(s.poll.Capabilities, capability.Relay) })
 }

@@ -140,6 +140,9 @@ func (m *Monitors) open(ctx context.Context) error {
 	if slices.ContainsFunc(slices.Concat(plan.Assignments, plan.Relayed), incomplete) {
 		plan.Revision = "loading" // an older agent stored it
 	}
+	if m.Policy.DenyRelay && len(plan.Relayed) > 0 {
+		plan.Revision = "loading" // it may have secrets from before that setting
+	}
 	return m.apply(ctx, plan)
 }
 

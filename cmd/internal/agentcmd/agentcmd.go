@@ -43,13 +43,14 @@ type Env struct {
 // Agent is the tree of commands. Its help needs the variable agent_config, see
 // [DefaultConfig].
 type Agent struct {
-	Enrol   enrolCmd   `cmd:"" help:"Enrol this host as an agent, with a token from a manager."`
-	Install installCmd `cmd:"" help:"Run the agent as a service, now and whenever the host starts."`
-	Run     runCmd     `cmd:"" help:"Run the agent; the service does this."`
-	Status  statusCmd  `cmd:"" help:"Show the nodes and runs of the agent on this host."`
-	Check   checkCmd   `cmd:"" help:"Check this agent's enrolment and its connection to each manager."`
-	Exec    execCmd    `cmd:"" hidden:"" help:"Supervise one command; started by the agent."`
-	Replace replaceCmd `cmd:"" hidden:"" help:"Replace the agent's program; started by an upgrade."`
+	Enrol     enrolCmd     `cmd:"" help:"Enrol this host as an agent, with a token from a manager."`
+	Install   installCmd   `cmd:"" help:"Run the agent as a service, now and whenever the host starts."`
+	Run       runCmd       `cmd:"" help:"Run the agent; the service does this."`
+	Status    statusCmd    `cmd:"" help:"Show the nodes and runs of the agent on this host."`
+	Check     checkCmd     `cmd:"" help:"Check this agent's enrolment and its connection to each manager."`
+	Uninstall uninstallCmd `cmd:"" help:"Remove the agent from this host: its service, data, configuration and program."`
+	Exec      execCmd      `cmd:"" hidden:"" help:"Supervise one command; started by the agent."`
+	Replace   replaceCmd   `cmd:"" hidden:"" help:"Replace the agent's program; started by an upgrade."`
 }
 
 // DefaultConfig is where a host's configuration is.

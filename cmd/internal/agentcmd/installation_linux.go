@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"github.com/futago/futago/agent/process"
+	"github.com/futago/futago/agent/service"
 )
 
 // installation is how the running agent was started.
@@ -103,3 +104,18 @@ func terminate(id process.ID) {
 
 // removeReplaced has nothing to do, because Linux replaces a running program in place.
 func removeReplaced(string) {}
+
+// isPastedProgram reports whether a program is where the pasted command installs it, and serves only the agent.
+func isPastedProgram(program string) bool {
+	_, err := os.Stat("/etc/futago/futago.toml")
+	return program == "/usr/local/bin/futago" && err != nil && !isFullPackage(program) && !sharedWithServer(program)
+}
+
+// serviceInstalled reports whether systemd runs this host, and has a unit of the agent.
+func serviceInstalled() bool {
+	_, err := os.Stat("/run/systemd/system")
+	return err == nil && slices.ContainsFunc([]string{"/etc", "/usr/local/lib", "/usr/lib", "/lib"}, func(dir string) bool {
+		_, err := os.Stat(filepath.Join(dir, "systemd/system", service.Name+".service"))
+		return err == nil
+	})
+}

@@ -119,3 +119,9 @@ func (i *installation) restart(_ context.Context, dir string, running process.ID
 	}
 	return nil
 }
+
+// isPastedProgram is false, because a running program cannot delete itself.
+func isPastedProgram(string) bool { return false }
+
+// serviceInstalled leaves a missing service to its removal.
+func serviceInstalled() bool { return true }

@@ -138,7 +138,8 @@
     for (const p of parameters) {
       const [member, field, metric, level] = p.sets?.[0].split(".") ?? [];
       const ofMember = (name) =>
-        use.monitors.includes(name) && (member === "*" || name === member || name === `${member}-${use.on}`);
+        use.monitors.includes(name) &&
+        (member === "*" || name === member || name === [member, use.on, use.use].filter(Boolean).join("-"));
       const found =
         field === "thresholds" &&
         exceptions.find((x) => x.override && !x.key && x.metric === metric && ofMember(x.monitor));
@@ -153,7 +154,7 @@
       monitor = query.get("monitor"),
       [all, applied] = await Promise.all([get("available-templates"), uses.of(node)]);
     const formOf = (name) => `/config?${new URLSearchParams({ kind: "monitors", name, next: nodePage(node) })}`;
-    const stored = applied.find((u) => u.template === query.get("template") || u.monitors.includes(monitor));
+    const stored = applied.find((u) => uses.isNamedIn(query, u) || u.monitors.includes(monitor));
     if (!stored) return location.replace(monitor ? formOf(monitor) : nodePage(node));
     const isSite = stored.template === "web-site",
       initial = { ...stored.values };
@@ -182,7 +183,7 @@
     }
     if (definition.account) fields.push(viaField);
     page.form = buildForm({ fields: [...fields, ...account.fields] }, initial);
-    document.querySelector("h1").textContent = isSite ? initial.name || node : `${node} · ${stored.template}`;
+    document.querySelector("h1").textContent = isSite ? initial.name || node : `${node} · ${uses.title(stored)}`;
     function read() {
       const { account: login, ...entered } = page.form.read(),
         [http, { name, ...rest }] = hasRequest ? splitSite(entered) : [undefined, {}];
@@ -193,6 +194,7 @@
       const renamed = hasRequest && name !== initial.name;
       return {
         values,
+        use: stored.use,
         unset: changes.filter(([, value]) => value === undefined).map(([key]) => key),
         http,
         display_name: renamed ? (name ?? "") : undefined,
@@ -236,7 +238,7 @@
   async function offer() {
     const node = query.get("node"),
       [all, found] = await Promise.all([get("available-templates"), get(`offers?${new URLSearchParams({ node })}`)]);
-    const offered = found.services.flatMap((s) => s.offers ?? []).find((o) => o.template === query.get("template"));
+    const offered = found.services.flatMap((s) => s.offers ?? []).find((o) => uses.isNamedIn(query, o));
     if (!offered) return location.replace(nodePage(node));
     const chosen = all.find((x) => x.name === offered.template),
       account = accountPart(chosen, offered);
@@ -245,10 +247,10 @@
       advanced: true,
     }));
     page.form = buildForm({ fields: [...account.fields, ...parameters] }, { ...offered.values, ...account.initial });
-    document.querySelector("h1").textContent = `${node} · ${chosen.name}`;
+    document.querySelector("h1").textContent = `${node} · ${uses.title(offered)}`;
     function read() {
       const { account: login, ...values } = page.form.read();
-      return { values, account: account.read({ account: login }) };
+      return { values, use: offered.use, account: account.read({ account: login }) };
     }
     const check = page.button("test", t("Test"), async () =>
       test(account.sign(await uses.tests(chosen.name, [node], read()), read().account)),
@@ -258,7 +260,7 @@
       t("Save"),
       async () => {
         await uses.send(chosen.name, [node], read(), call).catch(explain);
-        await page.done(t("{} is monitored as {}.", node, chosen.name), nodePage(node));
+        await page.done(t("{} is monitored as {}.", node, uses.title(offered)), nodePage(node));
       },
       check,
       link(nodePage(node), t("Cancel"), "button quiet"),

@@ -6,7 +6,7 @@
   if (!panel) return;
   const { node, writes } = panel.dataset;
   const api = async (method, path, body) => (await ui.api(method, `/api/v1/${path}`, body)).reply;
-  const formOf = (offer, query) => `/add/offer?${new URLSearchParams({ node, template: offer.template, ...query })}`;
+  const formOf = (offer, query) => `/add/offer?${uses.query(node, offer, query)}`;
   const needsAccount = (offer) => offer.account && offer.account !== "redis" && !offer.credential;
   const places = (s) =>
     (s.ports ?? []).map((port) => (s.local_only?.includes(port) ? `localhost:${port}` : port)).join(", ");
@@ -16,23 +16,24 @@
   // accept applies an offer at once if its checks work. Otherwise its form shows why they do not.
   async function accept(offer) {
     if (needsAccount(offer)) return location.assign(formOf(offer));
-    const tests = await uses.tests(offer.template, [node], { values: offer.values });
+    const tests = await uses.tests(offer.template, [node], { values: offer.values, use: offer.use });
     const statuses = (await Promise.all(tests.map((m) => api("POST", "monitor-tests", m)))).flat();
     const fails = (item) => !item.key && !["ok", "not monitored"].includes(item.priority);
     if (statuses.some((s) => s.items.some(fails))) return location.assign(formOf(offer, { test: "yes" }));
     const { warning } = await ui.api("POST", "/api/v1/template-uses", {
       template: offer.template,
+      use: offer.use,
       names: [node],
       values: offer.values,
     });
     const warnings = await Promise.all((warning ? ui.warnings(warning) : []).map((w) => errorText(w)));
-    ui.flash([t("{} is monitored as {}.", node, offer.template), ...warnings].join(" "));
+    ui.flash([t("{} is monitored as {}.", node, uses.title(offer)), ...warnings].join(" "));
     location.reload();
   }
 
   async function act(offer, action) {
     if (action === "accept") return accept(offer);
-    await api("POST", "offer-dismissals", { node, template: offer.template, undo: action === "undo" });
+    await api("POST", "offer-dismissals", { node, template: offer.template, use: offer.use, undo: action === "undo" });
     await show();
   }
 
@@ -41,14 +42,15 @@
       offered: [button("accept", t("Monitor it"), ""), button("dismiss", t("Dismiss"), "quiet")],
       dismissed: [button("undo", t("Offer it again"), "quiet")],
     }[offer.state];
+    const id = ["offer", offer.template, offer.use].filter(Boolean).join("-");
     const row = h(
       "form",
-      { className: "body use", id: `offer-${offer.template}`, ariaLabel: offer.template },
+      { className: "body use", id, ariaLabel: uses.title(offer) },
       ...title(service),
       h(
         "span",
         { className: "about" },
-        t("Template {}", offer.template),
+        t("Template {}", uses.title(offer)),
         " ",
         h("span", { className: "sub" }, t(offer.description ?? "")),
       ),

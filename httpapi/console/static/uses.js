@@ -38,9 +38,16 @@ const uses = (() => {
       },
     };
   }
+  // A use or an offer has a template, and a name unless it is the node's first.
+  const title = ({ template, use }) => (use ? `${template} (${use})` : template);
+  const query = (node, { template, use }, more) =>
+    new URLSearchParams({ node, template, ...(use && { use }), ...more });
+  const isNamedIn = (params, { template, use }) =>
+    template === params.get("template") && (use ?? "") === (params.get("use") ?? "");
   // tests resolves to the monitors as an intent would store them for one node.
-  async function tests(template, names, { values = {}, unset = [], http }) {
+  async function tests(template, names, { values = {}, unset = [], http, use }) {
     const q = new URLSearchParams({ template, action: "set", consistency: "strong" });
+    if (use) q.set("use", use);
     for (const name of names) q.append("name", name);
     for (const name of unset) q.append("unset", name);
     for (const [name, value] of Object.entries(values)) if (value !== undefined) q.append("set", `${name}=${value}`);
@@ -55,15 +62,15 @@ const uses = (() => {
 
   async function operate(node, use, action) {
     if (action === "drop") {
-      await preview(use.template, [node], { action }); // a refusal comes before the question
+      await preview(use.template, [node], { action, use: use.use }); // a refusal comes before the question
       if (
-        !(await ui.confirm(t("Stop the checks of {} on {}?", use.template, node), [
+        !(await ui.confirm(t("Stop the checks of {} on {}?", title(use), node), [
           t("It stays in the list of nodes, with its other checks. No other node changes."),
         ]))
       )
         return;
     }
-    await send(use.template, [node], { action });
+    await send(use.template, [node], { action, use: use.use });
     ui.flash(t("Saved {}.", node));
     location.reload();
   }
@@ -118,7 +125,7 @@ const uses = (() => {
             "a",
             {
               className: "button quiet small",
-              href: `/add/use?${new URLSearchParams({ node, template: use.template })}`,
+              href: `/add/use?${query(node, use)}`,
             },
             t("Adjust these checks"),
           ),
@@ -134,8 +141,8 @@ const uses = (() => {
       ui.submits(
         h(
           "form",
-          { className: "body use", ariaLabel: use.template },
-          h("b", {}, isSite(use) ? t("Web site") : t("Template {}", use.template)),
+          { className: "body use", ariaLabel: title(use) },
+          h("b", {}, isSite(use) ? t("Web site") : t("Template {}", title(use))),
           use.paused && h("span", { className: "is" }, t("Checks are paused")),
           h(
             "dl",
@@ -171,5 +178,5 @@ const uses = (() => {
       async (e) => ui.toast(await errorText(e.message), "bad"),
     );
   }
-  return { of, label, tests, send, preview };
+  return { of, title, query, isNamedIn, label, tests, send, preview };
 })();

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -21,7 +22,8 @@ func offerRoutes(r routes) {
 	tags := []string{"monitoring"}
 	list := huma.Operation{
 		OperationID: "list-offers", Path: discovery.OffersPath, Tags: tags, Summary: "List a host's services with the templates that suit them",
-		Description: "The node's agent is asked now. To accept an offer, POST its template and values to " + templates.UsesPath + ".",
+		Description: "The node's agent is asked now. For a scope, such as ALL, only the open offers of its nodes are listed. " +
+			"To accept an offer, POST its template, use and values to " + templates.UsesPath + ".",
 	}
 	rest.Errors(&list, http.StatusNotFound, http.StatusConflict)
 	rest.Handle(r, list, rest.Reads("monitors"), func(ctx context.Context, _ subject.Monitors, in *templateUsesInput) (discovery.NodeOffers, error) {
@@ -29,7 +31,11 @@ func offerRoutes(r routes) {
 		if err != nil {
 			return discovery.NodeOffers{}, err
 		}
-		return site.offers(ctx, futago.FacilityID(in.Node))
+		id := futago.FacilityID(in.Node)
+		if site.isScope(id) {
+			return site.openOffers(ctx, id), nil
+		}
+		return site.offers(ctx, id)
 	})
 	dismiss := huma.Operation{
 		OperationID: "dismiss-offer", Method: http.MethodPost, Path: discovery.DismissalsPath, Tags: tags, Summary: "Dismiss a node's offer, or undo that",
@@ -79,8 +85,60 @@ func (s offerSite) offers(ctx context.Context, node futago.FacilityID) (discover
 	return discovery.OffersOf(s.all, s.Site, &n, found), nil
 }
 
-// offeredValues returns the values that an intent takes from its nodes' offers, by name. Unless it asks for them, those are only
-// of a node that gets the template now, for a service that no other host can reach.
+func (s offerSite) isScope(id futago.FacilityID) bool {
+	_, found := s.Index.Scope(id)
+	return found
+}
+
+// Limits of asking many agents.
+const (
+	maxAsked  = 200 // at a time
+	askingFor = 20 * time.Second
+)
+
+// answer is the offers of one node, or why there are none.
+type answer struct {
+	discovery.NodeOffers
+	err error
+}
+
+// ask returns the offers of several nodes, in their order.
+func (s offerSite) ask(ctx context.Context, nodes []futago.FacilityID) []answer {
+	ctx, cancel := context.WithTimeout(ctx, askingFor)
+	defer cancel()
+	answers, slots := make([]answer, len(nodes)), make(chan struct{}, maxAsked)
+	var asking sync.WaitGroup
+	for i, node := range nodes {
+		slots <- struct{}{}
+		asking.Go(func() {
+			defer func() { <-slots }()
+			if answers[i].err = ctx.Err(); answers[i].err == nil {
+				answers[i].NodeOffers, answers[i].err = s.offers(ctx, node)
+			}
+		})
+	}
+	asking.Wait()
+	return answers
+}
+
+// openOffers lists the services of a scope's nodes that could be monitored, and are not.
+func (s offerSite) openOffers(ctx context.Context, scope futago.FacilityID) discovery.NodeOffers {
+	nodes := slices.DeleteFunc(slices.Clone(s.Index.Nodes(scope)), func(id futago.FacilityID) bool {
+		n, _ := s.Index.Node(id)
+		return n.Unmanaged
+	})
+	out := discovery.NodeOffers{Services: []discovery.OfferedService{}}
+	for i, a := range s.ask(ctx, nodes) {
+		if n, _ := s.Index.Node(nodes[i]); a.err != nil && n.Platform == futago.PlatformLinux {
+			out.Unanswered = append(out.Unanswered, n.ID)
+		}
+		out.Services = append(out.Services, a.Open(nodes[i])...)
+	}
+	return out
+}
+
+// offeredValues returns the values that an intent takes from offers, as in [templates.TemplateIntent]. Unless it asks for them, those
+// are only of a node that gets the template now, for a service that no other host can reach.
 func offeredValues(ctx context.Context, c rest.Caller, in *templates.TemplateIntent) (map[string]map[string]string, error) {
 	all, err := availableTemplates(ctx, c)
 	t := templates.Lookup(all, in.Template)
@@ -93,36 +151,37 @@ func offeredValues(ctx context.Context, c rest.Caller, in *templates.TemplateInt
 	if err != nil {
 		return nil, err
 	}
-	users := t.Users(site.Site)
-	values, failures := make([]map[string]string, len(in.Names)), make([]error, len(in.Names))
-	var asking sync.WaitGroup
-	for i, name := range in.Names {
-		if node := futago.FacilityID(name); in.Offer || !slices.Contains(users, node) {
-			asking.Go(func() { values[i], failures[i] = site.valuesOf(ctx, node, in) })
+	offered := map[string]map[string]string{}
+	users := t.Named(in.Use).Users(site.Site)
+	var nodes []futago.FacilityID
+	for _, name := range in.Names {
+		switch id := futago.FacilityID(name); {
+		case site.isScope(id) && in.Offer:
+			offered[name] = map[string]string{}
+			nodes = append(nodes, site.Index.Nodes(id)...)
+		case in.Offer || !slices.Contains(users, id):
+			nodes = append(nodes, id)
 		}
 	}
-	asking.Wait()
-	offered := map[string]map[string]string{}
-	for i, name := range in.Names {
-		if failures[i] != nil && in.Offer {
-			return nil, failures[i]
-		}
-		if values[i] != nil {
-			offered[name] = values[i]
+	for i, a := range site.ask(ctx, nodes) {
+		values, err := a.valuesFor(nodes[i], in)
+		if err == nil {
+			offered[string(nodes[i])] = values
+		} else if in.Offer && slices.Contains(in.Names, string(nodes[i])) { // the plan warns of a scope's member
+			return nil, err
 		}
 	}
 	return offered, nil
 }
 
-func (s offerSite) valuesOf(ctx context.Context, node futago.FacilityID, in *templates.TemplateIntent) (map[string]string, error) {
-	offers, err := s.offers(ctx, node)
-	if err != nil {
-		return nil, err
+func (a answer) valuesFor(node futago.FacilityID, in *templates.TemplateIntent) (map[string]string, error) {
+	if a.err != nil {
+		return nil, a.err
 	}
-	offer, service := offers.Find(in.Template)
-	_, choosesPort := in.Values["port"] // which may be that of another server
+	port, choosesPort := in.Values["port"] // which may be that of another server
+	offer, service := a.Find(in.Template, in.Use, string(port))
 	if offer == nil || !in.Offer && (choosesPort || !service.OnlyLocal()) {
-		return nil, inputfact.NotOffered.Error(futago.CodeNotFound, node, in.Template)
+		return nil, inputfact.NotOffered.Error(futago.CodeNotFound, node, templates.Label(in.Template, in.Use))
 	}
 	return offer.Values, nil
 }

@@ -24,6 +24,8 @@ type templatePlanInput struct {
 	Replace  bool     `query:"replace" doc:"Rewrite the monitors that they have from the template."`
 	Action   string   `query:"action" enum:"set,pause,resume,drop" doc:"What to do for the named nodes alone. Without it, a node with values gets copies of the monitors."`
 	Unset    []string `query:"unset,explode" maxItems:"50" doc:"With the action set: parameters whose own values the nodes give up."`
+	Use      string   `query:"use" maxLength:"32" doc:"The name of a further use. Default: the nodes' first use."`
+	Offer    bool     `query:"offer" doc:"Take the values that are not given from each node's offer."`
 }
 
 type templateUsesInput struct {
@@ -104,7 +106,7 @@ func templateUses(ctx context.Context, c rest.Caller, node futago.FacilityID) ([
 }
 
 func planTemplate(ctx context.Context, c rest.Caller, in *templatePlanInput) (none templates.Plan, err error) {
-	request := templates.Request{Names: in.Names, Replace: in.Replace, Action: templates.Action(in.Action), Unset: in.Unset}
+	request := templates.Request{Names: in.Names, Replace: in.Replace, Action: templates.Action(in.Action), Unset: in.Unset, Use: in.Use}
 	if request.Action == templates.Set && len(in.Unset) == 0 && !c.Monitors.RecordsUses() {
 		request.Action = ""
 	}
@@ -120,6 +122,7 @@ func planTemplate(ctx context.Context, c rest.Caller, in *templatePlanInput) (no
 		return none, err
 	}
 	intent := templates.TemplateIntent{Template: in.Template, Names: in.Names, Action: request.Action, Values: templates.ValuesOf(request.Values)}
+	intent.Use, intent.Offer = in.Use, in.Offer
 	if request.Offered, err = offeredValues(ctx, c, &intent); err != nil {
 		return none, err
 	}

@@ -54,6 +54,7 @@ nginx[]
 postgres[]
   postgresql offered map[port:5433 via:_agent]
 postgres[]
+  postgresql offered map[port:5434 via:_agent]
 sshd[by-hand]
   ssh monitored map[via:_agent]
 valkey-server[]
@@ -64,5 +65,41 @@ valkey-server[]
 	found.DeniesRelay = true
 	if got := list(); strings.Count(got, "offered") != 1 {
 		t.Errorf("a host that forbids network checks is offered\n%s", got)
+	}
+}
+
+// A host has two Redis servers, and lists the second one first.
+func TestEachServiceHasItsOwnOffer(t *testing.T) {
+	node := futago.Node{ID: "db3", Platform: futago.PlatformLinux}
+	found := monitoring.Found{Services: []monitoring.FoundService{
+		{Program: "redis-server", Ports: []uint16{6378}}, {Program: "redis-server", Ports: []uint16{6379}, Sockets: []string{"/run/redis.sock"}},
+	}}
+	const first, named = "{name: a, on: db3, from: {template: redis, member: m}, ", "{name: b, on: db3, from: {template: redis, member: m, use: small}, "
+	for monitors, want := range map[string]string{
+		"":                             "6378=offered =offered",
+		first + "redis: {}}":           "6378=offered =monitored",
+		first + "redis: {port: 6378}}": "=monitored 6379=offered",
+		first + "redis: {port: 7000}}": "6378=offered 6379=offered",
+		named + "redis: {port: 6378}}": "small=monitored =offered",
+		first + "redis: {port: 1, socket: /var/run/redis.sock}}":     "6378=offered =monitored",
+		first + "redis: {host: other.test}}":                         "6378=offered 6379=offered",
+		first + "redis: {}, overrides: [{on: db3, disabled: true}]}": "6378=offered =offered",
+	} {
+		list, err := yamljson.Read[monitoring.Monitor]([]byte(monitors))
+		if err != nil {
+			t.Fatal(err)
+		}
+		offers := OffersOf(templates.All(nil), templates.Site{Index: repository.Of(futago.Repository{Nodes: []futago.Node{node}}), Monitors: list}, &node, found)
+		var got []string
+		for i, s := range offers.Services {
+			offer := s.Offers[0]
+			got = append(got, offer.Use+"="+string(offer.State))
+			if _, service := offers.Find("redis", offer.Use, ""); service != &offers.Services[i] {
+				t.Errorf("%s: the name %q selects %+v", monitors, offer.Use, service)
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("%s: got %q, want %s", monitors, got, want)
+		}
 	}
 }

@@ -9,6 +9,12 @@ import (
 	"github.com/futago/futago/internal/text/human"
 )
 
+// EndedAccount is the account that the checks of a dropped use took from their node's credentials.
+type EndedAccount struct {
+	Node        futago.FacilityID
+	Driver, Use string
+}
+
 // account returns the driver of the account that the template's checks take from a credential, or "".
 func (t *Template) account() string {
 	for i := range t.Monitors {
@@ -37,10 +43,10 @@ func (p *planner) planAccounts() error {
 
 // giveAccount stores an account as the first credential of one node or scope.
 func (p *planner) giveAccount(u Use, driver string, account monitoring.Login) {
-	name, _ := freeName(driver, u.ID, false, func(name string) bool {
+	name, _ := freeName(driver, p.suffixOn(u.ID), false, func(name string) bool {
 		return p.Credentials[name] != nil && !p.isOwnAccount(name, u.ID, driver)
 	})
-	p.Accounts = append(p.Accounts, monitoring.NewCredential(name, driver, account))
+	p.Accounts = append(p.Accounts, p.credential(name, driver, account))
 	putFirst := func(names []string) []string {
 		return append([]string{name}, slices.DeleteFunc(slices.Clone(names), func(other string) bool { return other == name })...)
 	}
@@ -51,7 +57,7 @@ func (p *planner) giveAccount(u Use, driver string, account monitoring.Login) {
 		return
 	}
 	n := *p.plannedNode(u.ID)
-	before := p.Credentials.AccountOf(driver, monitoring.CredentialsOf(p.Index, &n))
+	before := p.Credentials.AccountOf(driver, p.Credentials.OfUse(p.use, monitoring.CredentialsOf(p.Index, &n)))
 	if before != nil && before.Name != name {
 		p.warn(inputfact.AccountReplaces.New(u.ID, before.Name))
 	}
@@ -59,11 +65,18 @@ func (p *planner) giveAccount(u Use, driver string, account monitoring.Login) {
 	p.nodes = append(slices.DeleteFunc(p.nodes, func(other futago.Node) bool { return other.ID == n.ID }), n)
 }
 
+// credential returns an account as a credential of the planned use.
+func (p *planner) credential(name, driver string, account monitoring.Login) monitoring.Credential {
+	k := monitoring.NewCredential(name, driver, account)
+	k.Use = p.use
+	return k
+}
+
 // isOwnAccount reports whether a stored credential is only that account, and only that node or scope has it.
 func (p *planner) isOwnAccount(name string, owner futago.FacilityID, driver string) bool {
 	stored := p.Credentials[name]
 	login := stored.Login(driver)
-	if login == nil || !sameJSON(*stored, monitoring.NewCredential(name, driver, *login)) {
+	if login == nil || !sameJSON(*stored, p.credential(name, driver, *login)) {
 		return false
 	}
 	var holders []futago.FacilityID
@@ -89,7 +102,8 @@ func (p *planner) warnOfAccounts(driver string) {
 		}
 		scope, _ := p.Index.Scope(u.On) // a node that joins it inherits its credentials
 		for _, n := range p.Index.Members(u.ID) {
-			if p.Credentials.AccountOf(driver, slices.Concat(monitoring.CredentialsOf(p.Index, n), scope.Credentials)) == nil {
+			names := p.Credentials.OfUse(p.use, slices.Concat(monitoring.CredentialsOf(p.Index, n), scope.Credentials))
+			if p.Credentials.AccountOf(driver, names) == nil {
 				lacking[n.ID] = true
 			}
 		}

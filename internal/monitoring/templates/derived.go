@@ -55,7 +55,7 @@ func (f *Files) SettleOrigins(stored Site) {
 	for i := range stored.Dependencies {
 		before[dependencyPath(stored.Dependencies[i].Name)] = stored.Dependencies[i].From
 	}
-	stored.Index = f.Index
+	stored.Index, f.versions = f.Index, writtenVersions(f.Monitors)
 	Adopt(f.Available, stored, f.Monitors)
 	for i := range f.Monitors {
 		m := &f.Monitors[i]
@@ -73,9 +73,21 @@ func (f *Files) SettleOrigins(stored Site) {
 	}
 }
 
+// writtenVersions returns the version that the file gives for each monitor that has an origin there.
+func writtenVersions(monitors []monitoring.Monitor) map[string]string {
+	versions := map[string]string{}
+	for i := range monitors {
+		if m := &monitors[i]; m.From != nil {
+			versions[m.Name] = m.From.Version
+		}
+	}
+	return versions
+}
+
 // addUnknownVersions gives the files' templates a definition for each version that the files' monitors name and
 // the cluster has never had. It has only those monitors' members, so the others count as new.
 func (f *Files) addUnknownVersions() {
+	f.guessed = map[string]bool{}
 	for name, versions := range versionsInUse(f.Monitors) {
 		t, stored := Lookup(f.Available, name), Lookup(f.Stored.all, name)
 		for _, version := range versions {
@@ -88,6 +100,7 @@ func (f *Files) addUnknownVersions() {
 				return !slices.ContainsFunc(f.Monitors, func(m monitoring.Monitor) bool { return m.From.Owner() == name && m.From.Member == member.Name })
 			})
 			t.addVersion(version, &base)
+			f.guessed[EarlierName(name, version)] = true
 		}
 	}
 }
@@ -111,11 +124,21 @@ func (f *Files) Unused(wanted futago.Repository) map[string][]resource.Target {
 	for _, p := range f.Stored.inUse {
 		_, stored := f.Index.Scope(p.shared())
 		listed := slices.ContainsFunc(wanted.Scopes, func(s futago.Scope) bool { return s.ID == p.shared() })
-		if f.Prune && stored && !listed && len(f.byNodes(p.Name)) == 0 {
+		if f.Prune && stored && p.hasScope && !listed && len(f.byNodes(p.Name)) == 0 {
 			unused[p.Name] = p.objectsOn(p.shared())
 		}
 	}
 	return unused
+}
+
+// Succeeds reports whether a template that the files give to its first nodes has a member of this name.
+// It takes the name over from a monitor that goes, as when a template is renamed.
+func (f *Files) Succeeds(monitor string) bool {
+	return slices.ContainsFunc(f.Available, func(t Available) bool {
+		p := f.Stored.find(t.Name)
+		hasShared := p != nil && p.installed[t.shared()] != nil || f.defines(t.Name, t.shared())
+		return t.has(monitor) && !hasShared && len(f.byNodes(t.Name)) > 0
+	})
 }
 
 // Keep adds the scope of an unused template to the repository, because something else uses it or its monitors.
@@ -126,7 +149,7 @@ func (f *Files) Keep(wanted *futago.Repository, template string) {
 
 // CopiesOfPruned returns the objects that templates have made for the nodes that the files prune.
 func (f *Files) CopiesOfPruned() (list []resource.Target) {
-	for _, p := range f.Stored.inUse {
+	for _, p := range f.Stored.every() {
 		for on := range p.installed {
 			_, isNode := f.Index.Node(on)
 			if isNode && !f.stays(on) {
@@ -148,11 +171,15 @@ func (f *Files) Derive(s *Site) (Writes, error) {
 		d.inFiles[dependencyPath(f.Dependencies[i].Name)] = true
 	}
 	for i := range f.Available {
-		if err := d.derive(&f.Available[i]); err != nil {
-			return Writes{}, err
+		for _, t := range f.Available[i].everyUse(s.Monitors) {
+			if err := d.derive(t); err != nil {
+				return Writes{}, err
+			}
 		}
 	}
 	d.addDisplaced()
+	d.addReturned()
+	d.warnOfRemoved()
 	for i := range s.Monitors {
 		name := s.Monitors[i].Name
 		if d.changed[name] && !slices.Contains(d.out.Removals, monitorPath(name)) {
@@ -180,27 +207,72 @@ func (d *derivation) addDisplaced() {
 		}
 		d.changed[renamed.Name] = true
 		d.out.Warnings = append(d.out.Warnings, d.displaced.Warnings[i])
-		t := Lookup(d.Available, renamed.From.Template)
-		next := t.dependencyIn(d.displaced.Dependencies, renamed.On)
-		if next == nil || d.inFiles[dependencyPath(next.Name)] || d.prunesDependency(t.Name, renamed.On) {
+		d.addRenamedDependency(renamed)
+	}
+}
+
+// addReturned removes the monitors that stood in for those which the files move back.
+func (d *derivation) addReturned() {
+	d.out.Removals = append(d.out.Removals, d.displaced.Removals...)
+	d.out.Warnings = append(d.out.Warnings, d.displaced.Warnings[len(d.displaced.Monitors):]...)
+	for i := 0; len(d.displaced.Removals) > 0 && i < len(d.Monitors); i++ {
+		if d.Monitors[i].From.Owner() != "" {
+			d.addRenamedDependency(&d.Monitors[i])
+		}
+	}
+}
+
+// addRenamedDependency writes the dependency that names a monitor by its new name, unless the files decide it.
+func (d *derivation) addRenamedDependency(renamed *monitoring.Monitor) {
+	t := Lookup(d.Available, renamed.From.Template).Named(renamed.From.Use)
+	next := t.dependencyIn(d.displaced.Dependencies, renamed.On)
+	if next == nil || d.inFiles[dependencyPath(next.Name)] || d.prunesDependency(t, renamed.On) {
+		return
+	}
+	planned := t.dependencyIn(d.out.Dependencies, renamed.On) != nil || slices.Contains(d.out.Removals, dependencyPath(next.Name))
+	if !planned {
+		d.out.Dependencies = append(d.out.Dependencies, *next)
+	}
+}
+
+// warnOfRemoved names the nodes that stay, and lose their overrides and pauses because their template is pruned or renamed.
+func (d *derivation) warnOfRemoved() {
+	for _, p := range d.Stored.inUse {
+		if Lookup(d.Available, p.Name).Exists() {
 			continue
 		}
-		planned := t.dependencyIn(d.out.Dependencies, renamed.On) != nil || slices.Contains(d.out.Removals, dependencyPath(next.Name))
-		if !planned {
-			d.out.Dependencies = append(d.out.Dependencies, *next)
+		targets := nodeSet{}
+		for on := range p.installed {
+			for _, m := range p.currentOn(on) {
+				for _, o := range p.exceptionsOf(m).overrides {
+					targets[cmp.Or(o.On, on)] = true
+				}
+				for _, u := range m.Uses {
+					targets[u.Node] = targets[u.Node] || u.Paused
+				}
+			}
+		}
+		maps.DeleteFunc(targets, func(id futago.FacilityID, loses bool) bool {
+			_, isNode := d.Index.Node(id)
+			return !loses || isNode && (!d.stays(id) || d.keeps(p.Name, id))
+		})
+		if len(targets) > 0 {
+			d.out.warn(inputfact.TemplateExceptionsEnd.New(p.Name, human.Few(targets.sorted())))
 		}
 	}
 }
 
 // prunesDependency reports whether a template's dependency on a node or scope goes, unless a file defines it.
-func (d *derivation) prunesDependency(template string, on futago.FacilityID) bool {
-	return d.Prune && d.Dependencies != nil && !d.sparedTargets(d.Stored.find(template))[on]
+func (d *derivation) prunesDependency(t *Available, on futago.FacilityID) bool {
+	return d.Prune && d.Dependencies != nil && !d.sparedTargets(d.Stored.findUse(t.Name, t.use))[on]
 }
 
 func (d *derivation) derive(a *Available) error {
 	p := a.planner(*d.site)
 	given := d.givenTo(p)
-	d.warnOfPauses(p)
+	if p.use == "" {
+		d.warnOfPauses(p)
+	}
 	for on := range given {
 		if !d.MonitorsElsewhere {
 			d.enable(p, on)
@@ -214,7 +286,10 @@ func (d *derivation) derive(a *Available) error {
 				return err
 			}
 			overridden = append(overridden, kept...)
-		} else if given[on] || d.followed[a.Name] {
+			continue
+		}
+		d.keepInDependency(p, on)
+		if given[on] || d.followed[a.Name] {
 			d.warnOfEdits(p, on)
 		}
 	}
@@ -228,7 +303,8 @@ func (d *derivation) derive(a *Available) error {
 func (d *derivation) givenTo(p *planner) nodeSet {
 	targets := nodeSet{}
 	for id := range d.inFile {
-		if len(p.installed) > 0 && (d.wished(p.Name, id) || d.listed[p.shared()][id]) {
+		listed := d.listed[p.shared()][id] && p.byScope(id)
+		if len(p.installed) > 0 && p.use == "" && (d.wished(p.Name, id) || listed) {
 			targets[cmp.Or(p.through(id), p.shared())] = true
 		}
 	}
@@ -249,18 +325,25 @@ func (d *derivation) enable(p *planner, on futago.FacilityID) {
 
 // follow has a node's or scope's objects follow the template, and returns those that the files keep from it.
 func (d *derivation) follow(a *Available, on futago.FacilityID) (kept []string, _ error) {
+	p := a.planner(*d.site)
+	unedited := d.exportedOn(p, on)
+	d.skipSuperseded(p, on, unedited)
 	plan, err := Reconcile(*d.site, a, Goal{Follow: []futago.FacilityID{on}})
 	if err != nil {
 		return nil, err
 	}
 	plan.NameClearedUses()
+	unedited.keepVersion(&plan)
+	if unedited.dependency != nil { // it follows below
+		plan.Dependencies = nil
+		plan.Removals = slices.DeleteFunc(plan.Removals, func(path string) bool { return path == dependencyPath(unedited.dependency.Name) })
+	}
 	outcome := plan.UpdateOutcome(*d.site, a.Version)
-	definesSome := d.defines(a.Name, on)
-	wins := func(path string) bool { return d.inFiles[path] }
+	wins := func(path string) bool { return d.inFiles[path] && !unedited.paths[path] }
 	kept = slices.DeleteFunc(slices.Concat(outcome.Added, outcome.Changed, outcome.Removed), func(path string) bool { return !wins(path) })
 	plan.Monitors = slices.DeleteFunc(plan.Monitors, func(m monitoring.Monitor) bool { return wins(monitorPath(m.Name)) })
 	plan.Removals = slices.DeleteFunc(plan.Removals, wins)
-	prunesDependency := d.prunesDependency(a.Name, on)
+	prunesDependency := d.prunesDependency(a, on)
 	plan.Dependencies = slices.DeleteFunc(plan.Dependencies, func(next alert.Dependency) bool { return prunesDependency || wins(dependencyPath(next.Name)) })
 	for i := range plan.Monitors {
 		d.changed[plan.Monitors[i].Name] = true
@@ -269,7 +352,10 @@ func (d *derivation) follow(a *Available, on futago.FacilityID) (kept []string, 
 	d.site.Dependencies = slices.Concat(plan.Dependencies, d.site.Dependencies)
 	d.out.Dependencies = append(d.out.Dependencies, plan.Dependencies...)
 	d.out.Removals = append(d.out.Removals, plan.Removals...)
-	if !definesSome {
+	if unedited.dependency != nil {
+		d.followDependency(a, on, unedited.dependency)
+	}
+	if unedited.whole {
 		d.out.Warnings = append(d.out.Warnings, plan.Warnings...)
 	}
 	return kept, nil
@@ -278,13 +364,13 @@ func (d *derivation) follow(a *Available, on futago.FacilityID) (kept []string, 
 // warnOfEdits names what was changed by hand in the monitors of a node or scope, and stays.
 func (d *derivation) warnOfEdits(p *planner, on futago.FacilityID) {
 	base := p.baseOn(on).withNamesOf(&p.Template)
-	stored := d.Stored.find(p.Name)
+	stored := d.Stored.findUse(p.Name, p.use)
 	values := p.valuesOn(base, on)
 	for i := range base.Monitors {
 		member := &base.Monitors[i]
 		m := p.installed[on][member.Name]
 		existed := stored != nil && stored.installed[on][member.Name] != nil
-		if m == nil && (existed || !d.defines(p.Name, on)) {
+		if m == nil && (existed || d.written(p.Name, p.use, on) == nil) {
 			d.out.warn(inputfact.MemberMissing.New(on, member.Name, p.Name))
 		}
 		if m == nil || d.inFiles[monitorPath(m.Name)] {

@@ -19,7 +19,8 @@ var Planned = resource.Target{Class: "template-plan", Name: "*"}
 
 // Displace makes the written monitors that take the name of a template's monitor the site's own. It
 // renames the templates' monitors in s, and returns them with the dependencies that name them.
-// The writes have one warning for each monitor, in the same order.
+// A monitor that returns to its former target is the template's again, and the one that stood in for it is removed.
+// The writes' warnings begin with one for each monitor, in the same order.
 func Displace(all []Available, s *Site, written []monitoring.Monitor) (w Writes, _ error) {
 	if !Recorded(all) {
 		return w, nil
@@ -36,20 +37,21 @@ func Displace(all []Available, s *Site, written []monitoring.Monitor) (w Writes,
 	for i := range written {
 		taken[written[i].Name] = true
 	}
+	var returning []*monitoring.Monitor
 	for i := range written {
 		next := &written[i]
 		j, exists := place[next.Name]
-		if !exists {
+		if renamed, found := continued[next.Name]; found && (!exists || s.Monitors[j].From.Owner() == "") {
+			if returns(all, next, &renamed, exists) {
+				returning = append(returning, next)
+			} else if exists && sameMember(next.From, renamed.From) { // the same write again
+				next.From = &origin.TemplateOrigin{}
+			}
+		}
+		if !exists || s.Monitors[j].From.Owner() == "" {
 			continue
 		}
 		stored := s.Monitors[j]
-		if stored.From.Owner() == "" {
-			renamed, found := continued[next.Name]
-			if found && sameMember(next.From, renamed.From) && !editsInPlace(all, next, &renamed) { // the same write again
-				next.From = &origin.TemplateOrigin{}
-			}
-			continue
-		}
 		if editsInPlace(all, next, &stored) {
 			continue
 		}
@@ -64,11 +66,44 @@ func Displace(all []Available, s *Site, written []monitoring.Monitor) (w Writes,
 			return Writes{}, err
 		}
 	}
+	for _, next := range returning {
+		w.restore(s, next, continued[next.Name], written)
+	}
 	return w, nil
 }
 
+// returns reports whether a write moves a monitor back to where the template's continues under another name.
+func returns(all []Available, next, renamed *monitoring.Monitor, exists bool) bool {
+	claimsMember := sameMember(next.From, renamed.From) && (next.From.Name == "" || next.From.Name == next.Name)
+	return editsInPlace(all, next, renamed) && (claimsMember || exists && next.From == nil)
+}
+
+// restore gives a template's monitor its former name back, and has next edit it. If the site has come to
+// rely on the other name, both monitors stay.
+func (w *Writes) restore(s *Site, next *monitoring.Monitor, renamed monitoring.Monitor, written []monitoring.Monitor) {
+	isWritten := slices.ContainsFunc(written, func(m monitoring.Monitor) bool { return m.Name == renamed.Name })
+	if isWritten || hasSecrets(&renamed) || s.inUse(resource.Target{Class: monitoring.Monitors.Class, Name: renamed.Name}) {
+		next.From = &origin.TemplateOrigin{}
+		w.warn(inputfact.MemberRepeated.New(next.Name, next.On, renamed.Name))
+		return
+	}
+	from, interim := *renamed.From, renamed.Name
+	from.Name, from.Former = next.Name, ""
+	renamed.Name, renamed.From, next.From = next.Name, &from, &from
+	s.Monitors = slices.DeleteFunc(s.Monitors, func(m monitoring.Monitor) bool { return m.Name == interim || m.Name == next.Name })
+	s.Monitors = append(s.Monitors, renamed)
+	w.Removals = append(w.Removals, monitorPath(interim))
+	w.warn(inputfact.MemberReturns.New(next.Name, from.Template, interim))
+	w.renameInDependency(s, &renamed, interim)
+}
+
+func hasSecrets(m *monitoring.Monitor) (found bool) {
+	resource.EachSecret(m, func(string, string) { found = true })
+	return found
+}
+
 func sameMember(a, b *origin.TemplateOrigin) bool {
-	return a.Owner() != "" && a.Owner() == b.Owner() && a.Member == b.Member
+	return a.Owner() != "" && a.Owner() == b.Owner() && a.Member == b.Member && a.Use == b.Use
 }
 
 // editsInPlace reports whether next has the target of a template's monitor, and its type or that of its member.
@@ -89,24 +124,26 @@ func replaces(written []monitoring.Monitor, stored *monitoring.Monitor) bool {
 // rename plans a template's monitor under a name that is not taken.
 func (w *Writes) rename(s *Site, m monitoring.Monitor, taken map[string]bool) error {
 	from := *m.From
-	hasSecrets := false
-	resource.EachSecret(&m, func(string, string) { hasSecrets = true })
-	if hasSecrets {
+	if hasSecrets(&m) {
 		return inputfact.MemberHasSecrets.Error(futago.CodeConflict, m.Name, m.On, from.Template)
 	}
 	from.Former = m.Name
-	from.Name, _ = freeName(from.Member, m.On, false, func(name string) bool { return taken[name] })
+	from.Name, _ = freeName(from.Member, Removed(from.Template).Named(from.Use).suffixOn(m.On), false, func(name string) bool { return taken[name] })
 	m.Name, m.From = from.Name, &from
 	taken[m.Name] = true
 	s.Monitors, w.Monitors = append(s.Monitors, m), append(w.Monitors, m)
 	w.warn(inputfact.MemberContinues.New(from.Former, from.Template, m.On, m.Name))
+	w.renameInDependency(s, &m, from.Former)
+	return nil
+}
 
-	d := Removed(from.Template).dependencyIn(s.Dependencies, m.On)
-	if d != nil && slices.Contains(slices.Concat(d.Alerts, d.Only), from.Former) {
-		d.Alerts, d.Only = replaced(d.Alerts, from.Former, m.Name), replaced(d.Only, from.Former, m.Name)
+// renameInDependency plans the template's dependency with a monitor's name in place of its former one.
+func (w *Writes) renameInDependency(s *Site, m *monitoring.Monitor, former string) {
+	d := Removed(m.From.Template).Named(m.From.Use).dependencyIn(s.Dependencies, m.On)
+	if d != nil && slices.Contains(slices.Concat(d.Alerts, d.Only), former) {
+		d.Alerts, d.Only = replaced(d.Alerts, former, m.Name), replaced(d.Only, former, m.Name)
 		w.Dependencies = append(slices.DeleteFunc(w.Dependencies, func(o alert.Dependency) bool { return o.Name == d.Name }), *d)
 	}
-	return nil
 }
 
 // replaced returns a copy of a list with another name in place of one.

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource/origin"
 )
 
 // Action is what a request does to the named nodes. It changes nothing for any other node.
@@ -191,7 +192,7 @@ func (p *planner) operate(node futago.FacilityID) error {
 	}
 	u := Use{ID: node, On: p.through(node)}
 	if u.On == "" {
-		return inputfact.TemplateNotUsed.Error(futago.CodeNotFound, node, p.Name)
+		return inputfact.TemplateNotUsed.Error(futago.CodeNotFound, node, Label(p.Name, p.use))
 	}
 	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
 		if !slices.Contains(p.Index.Nodes(on), node) {
@@ -207,8 +208,11 @@ func (p *planner) operate(node futago.FacilityID) error {
 			p.operateOn(m, node)
 		}
 	}
-	if p.Action == Drop && slices.Contains(p.Index.ScopesOf(node), p.shared()) {
+	if p.Action == Drop && p.hasScope && slices.Contains(p.Index.ScopesOf(node), p.shared()) {
 		p.leaving[node] = true
+	}
+	if p.Action == Drop && !p.wished && p.account() != "" {
+		p.Ended = append(p.Ended, EndedAccount{Node: node, Driver: p.account(), Use: p.use})
 	}
 	p.Uses = append(p.Uses, u)
 	return nil
@@ -253,6 +257,7 @@ func (p *planner) leave(node, on futago.FacilityID) error {
 // finish completes the plan. It validates the edited monitors, counts the new ones, and notes which uses are paused.
 func (p *planner) finish() error {
 	p.planExemptions()
+	p.markCopies()
 	p.planRepository()
 	p.Bases = map[string]monitoring.Monitor{}
 	for i := range p.Plan.Monitors {
@@ -269,6 +274,7 @@ func (p *planner) finish() error {
 	}
 	for i := range p.Uses {
 		u := &p.Uses[i]
+		u.Name = p.use
 		for member := range p.installed[u.On] {
 			u.Paused = u.Paused || p.current(member, u.On).UseOf(u.ID).Paused
 		}
@@ -293,6 +299,9 @@ func (p *planner) planTests(u Use) error {
 		}
 		own.SetUse(monitoring.NodeUse{Node: u.ID, HTTP: use.HTTP}) // only there does a mask stand for the stored secret
 		own.On, own.From = u.ID, nil
+		if p.use != "" { // which selects its account
+			own.From = &origin.TemplateOrigin{Use: p.use}
+		}
 		if !exists {
 			own.On = futago.ScopeUnregistered
 			own.Overrides = slices.DeleteFunc(slices.Clone(own.Overrides), func(o monitoring.Override) bool { return o.On != "" })

@@ -1,9 +1,13 @@
 package templates
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -25,16 +29,27 @@ func (p *planner) exempt(node futago.FacilityID) bool {
 }
 
 // planExemptions updates the overrides of the shared monitors, whether they are stored or planned.
+// A stored monitor changes only for the nodes that join, so that no other node loses a check.
 func (p *planner) planExemptions() {
 	for _, m := range p.currentOn(p.shared()) {
 		nodes := p.joining.sorted()
-		if p.current(m.From.Member, m.On) != p.installed[m.On][m.From.Member] { // it is planned
-			nodes = slices.Concat(p.Index.Nodes(p.shared()), nodes)
+		if p.installed[m.On][m.From.Member] == nil {
+			nodes = slices.Concat(slices.DeleteFunc(slices.Clone(p.Index.Nodes(p.shared())), p.sharesAll), nodes)
 		}
 		if p.exemptFrom(m, nodes) {
 			p.store(m)
 		}
 	}
+}
+
+// sharesAll reports whether there are stored shared monitors, and all of them check a node.
+func (p *planner) sharesAll(node futago.FacilityID) bool {
+	for _, m := range p.installed[p.shared()] {
+		if slices.ContainsFunc(m.Overrides, exempts(node)) {
+			return false
+		}
+	}
+	return p.installed[p.shared()] != nil
 }
 
 // exemptFrom exempts the nodes that have their own monitors, and covers those that join without any.
@@ -52,4 +67,41 @@ func (p *planner) exemptFrom(m *monitoring.Monitor, nodes []futago.FacilityID) (
 		}
 	}
 	return changed
+}
+
+// DoubtfulExemptions returns a finding for each node that no shared monitor checks although its copies
+// check another target. Release 0.7.0 added such overrides when a command was run for another node.
+func (s Survey) DoubtfulExemptions() (facts []*futago.Fact) {
+	for _, p := range s.inUse {
+		for _, node := range slices.Sorted(maps.Keys(p.installed)) {
+			if p.replaces(node) || p.standalone(node) {
+				continue
+			}
+			if shared, own := p.otherTarget(node); shared != nil {
+				facts = append(facts, inputfact.NodeExempted.New(shared.Name, node, own.Name))
+			}
+		}
+	}
+	return facts
+}
+
+// otherTarget returns the first shared monitor that exempts a node whose copy of it has another target, with that copy.
+func (p *planner) otherTarget(node futago.FacilityID) (shared, own *monitoring.Monitor) {
+	for _, m := range p.currentOn(p.shared()) {
+		own = p.installed[node][m.From.Member]
+		if own == nil || !slices.ContainsFunc(m.Overrides, exempts(node)) {
+			continue
+		}
+		if used, err := m.UsedBy(node); err == nil && targetOf(&used) != targetOf(own) {
+			return m, own
+		}
+	}
+	return nil, nil
+}
+
+// targetOf is equal for the checks of one node that connect to the same server or page.
+func targetOf(m *monitoring.Monitor) string {
+	server := cmp.Or(m.Endpoint(), &monitoring.Endpoint{})
+	kind := m.Type().Name
+	return fmt.Sprintln(server.Port, m.Field(kind+".host"), m.Field(kind+".socket"), m.Field(kind+".url"))
 }

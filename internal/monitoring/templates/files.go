@@ -39,6 +39,9 @@ type Files struct {
 	listed map[futago.FacilityID]nodeSet
 	// defined finds the templates' monitors in the files.
 	defined Survey
+	// versions has the version that each monitor's file gives, and guessed the [EarlierName] of those that the cluster has never had.
+	versions map[string]string
+	guessed  map[string]bool
 	// displaced are the templates' monitors whose names the files take.
 	displaced Writes
 }
@@ -110,19 +113,52 @@ func (f *Files) wished(template string, node futago.FacilityID) bool {
 
 // inStoredForm reports whether the files give a node a template by its scope or by copies.
 func (f *Files) inStoredForm(template string, node futago.FacilityID) bool {
-	return f.listed[futago.FacilityID(template)][node] || f.defines(template, node)
+	return f.listed[futago.FacilityID(template)][node] && f.byScope(template, node) || f.defines(template, node)
+}
+
+// byScope reports whether the files' list of a scope's members says if a node has the template with that name.
+func (f *Files) byScope(template string, node futago.FacilityID) bool {
+	p := f.Stored.find(template)
+	if p == nil {
+		return true
+	}
+	return (p.hasScope || f.defines(template, p.shared())) && !p.standalone(node)
+}
+
+// needsScope reports whether the nodes that have a template afterwards share the scope with its name.
+func (f *Files) needsScope(template string) bool {
+	id := futago.FacilityID(template)
+	_, isNode := f.Index.Node(id)
+	inUse := f.kept[template] || len(f.byNodes(template)) > 0
+	if !inUse || isNode || f.inFile[id] {
+		return false
+	}
+	p := f.Stored.find(template)
+	if p == nil {
+		p = Removed(template).planner(Site{Index: f.Index})
+	}
+	besideNothing := p.installed[id] == nil && p.hasStandalone()
+	return f.defines(template, id) || p.hasScope && !besideNothing
 }
 
 // defines reports whether the files have monitors of a template on a node or scope.
 func (f *Files) defines(template string, on futago.FacilityID) bool {
-	p := f.defined.find(template)
-	return p != nil && p.installed[on] != nil
+	return f.written(template, "", on) != nil
+}
+
+// written returns the monitors that the files have for a use on a node or scope, by member.
+func (f *Files) written(template, use string, on futago.FacilityID) map[string]*monitoring.Monitor {
+	p := f.defined.findUse(template, use)
+	if p == nil {
+		return nil
+	}
+	return p.installed[on]
 }
 
 // unlisted reports whether the files take a node out of a template's scope by listing the scope without it.
 func (f *Files) unlisted(template string, node futago.FacilityID) bool {
 	members := f.listed[futago.FacilityID(template)]
-	return members != nil && !members[node] && f.inFile[node] && f.wishes[node] == nil
+	return members != nil && !members[node] && f.inFile[node] && f.wishes[node] == nil && f.byScope(template, node)
 }
 
 // keeps reports whether a node that has a template still has it afterwards. A list of templates
@@ -162,15 +198,12 @@ func (f *Files) byNodes(template string) (nodes []futago.FacilityID) {
 func (f *Files) withScope(scopes []futago.Scope, template string) []futago.Scope {
 	id := futago.FacilityID(template)
 	scope, stored := f.Index.Scope(id)
-	_, isNode := f.Index.Node(id)
-	inUse := f.kept[template] || len(f.byNodes(template)) > 0
-	needed := inUse && !isNode && !f.inFile[id]
 	members := slices.DeleteFunc(slices.Clone(scope.Nodes), func(n futago.FacilityID) bool { return !f.stays(n) || f.unlisted(template, n) })
 	i := slices.IndexFunc(scopes, func(s futago.Scope) bool { return s.ID == id })
 	switch {
 	case i >= 0 && f.Stored.IsScope(id):
 		scopes[i].Nodes = slices.Concat(scopes[i].Nodes, members)
-	case i < 0 && needed && (f.Prune || !stored):
+	case i < 0 && (f.Prune || !stored) && f.needsScope(template):
 		scope.ID, scope.Nodes = id, members
 		scopes = append(scopes, scope)
 	}
@@ -220,7 +253,7 @@ func (f *Files) Wishes(then Survey) map[futago.FacilityID]futago.NodeTemplates {
 // Spared returns the monitors and dependencies that pruning leaves, because nodes need them and the files say nothing of them.
 func (f *Files) Spared() map[resource.Target]bool {
 	spared := map[resource.Target]bool{}
-	for _, p := range f.Stored.inUse {
+	for _, p := range f.Stored.every() {
 		for on := range f.sparedTargets(p) {
 			for _, target := range p.objectsOn(on) {
 				spared[target] = true
@@ -238,14 +271,12 @@ func (f *Files) Spared() map[resource.Target]bool {
 }
 
 // implies reports whether a template's stored monitor follows from the files, although they define only others on
-// its target. Either it has given up its name, or the files' template gained it after their monitors were exported.
+// its target. Either it has given up its name, or the template gained it after the version that those others name.
 func (f *Files) implies(m *monitoring.Monitor) bool {
 	t := Lookup(f.Available, m.From.Template)
-	var written map[string]*monitoring.Monitor
-	if p := f.defined.find(t.Name); p != nil {
-		written = p.installed[m.On]
-	}
-	if !t.has(m.From.Member) || written[m.From.Member] != nil {
+	written := f.written(t.Name, m.From.Use, m.On)
+	isMember := t.has(m.From.Member) || t.baseOf(m).has(m.From.Member)
+	if !isMember || written[m.From.Member] != nil {
 		return false
 	}
 	if m.From.Former != "" {
@@ -254,17 +285,26 @@ func (f *Files) implies(m *monitoring.Monitor) bool {
 		return f.stays(m.On) || isScope || isShared || repository.BuiltIn(m.On)
 	}
 	for _, other := range written {
-		if other.From.Version == m.From.Version || other.From.Version == t.Version {
+		version := f.versionOf(t, other)
+		if version == m.From.Version || !t.lacked(version, m.From.Member) {
 			return false
 		}
 	}
-	return f.followed[t.Name] && written != nil
+	return written != nil
 }
 
 // sparedTargets returns the nodes and scopes whose objects from a stored template pruning leaves. p may be nil.
 func (f *Files) sparedTargets(p *planner) nodeSet {
 	targets := nodeSet{}
 	if p == nil {
+		return targets
+	}
+	if p.use != "" { // like other copies, they stay on a node without a list
+		for on := range p.installed {
+			if f.stays(on) && f.wishes[on] == nil && f.written(p.Name, p.use, on) == nil {
+				targets[on] = true
+			}
+		}
 		return targets
 	}
 	if f.kept[p.Name] {
@@ -297,7 +337,7 @@ func (f *Files) Revise(m *monitoring.Monitor, resumed []futago.FacilityID) {
 				m.Uses = append(m.Uses, use)
 				continue
 			}
-			belongsToNode := p.owns(use.Node) && !f.inStoredForm(p.Name, use.Node)
+			belongsToNode := p.use == "" && p.owns(use.Node) && !f.inStoredForm(p.Name, use.Node)
 			if belongsToNode || !f.Prune && !clearsAll {
 				use.Values, use.HTTP = stored.Values, stored.HTTP
 			}

@@ -32,26 +32,31 @@ func (a *Available) Outdated(s Site) (names []string) {
 // Targets returns the nodes that use the template by themselves, and the site's scopes that use it.
 func (a *Available) Targets(s Site) []futago.FacilityID {
 	found := nodeSet{}
-	for on := range a.monitorsIn(s.Monitors) {
-		ids := []futago.FacilityID{on}
-		if on == a.shared() {
-			ids = s.Index.Nodes(on)
+	for _, t := range a.everyUse(s.Monitors) {
+		for on := range t.monitorsIn(s.Monitors) {
+			ids := []futago.FacilityID{on}
+			if on == a.shared() {
+				ids = s.Index.Nodes(on)
+			}
+			maps.Copy(found, setOf(ids))
 		}
-		maps.Copy(found, setOf(ids))
 	}
 	return found.sorted()
 }
 
-// baseOn returns the definition that a node or scope has. That is the current one if any of its monitors has it.
+// baseOn returns the definition that a node or scope has. If its monitors come from several, that is the one
+// with most of their members, and among equals the current one.
 func (p *planner) baseOn(on futago.FacilityID) *Template {
-	base := &p.Template
+	base, covered := &p.Template, 0
 	if len(p.Versions) == 0 || p.followed[on] {
 		return base
 	}
-	for _, member := range slices.Sorted(maps.Keys(p.installed[on])) {
-		base = p.baseOf(p.installed[on][member])
-		if base == &p.Template {
-			break
+	members := slices.Sorted(maps.Keys(p.installed[on]))
+	for _, member := range members {
+		own := p.baseOf(p.installed[on][member])
+		n := len(slices.DeleteFunc(slices.Clone(members), func(name string) bool { return !own.has(name) }))
+		if n > covered || n == covered && base != &p.Template {
+			base, covered = own, n
 		}
 	}
 	return base
@@ -133,11 +138,24 @@ func (p *planner) valuesOn(t *Template, on futago.FacilityID) map[string]string 
 	}
 	for _, parameter := range t.AllParameters() {
 		m, path := p.firstField(t, parameter, on)
-		if m != nil && m.Field(path) != "" && m.Field(path) != t.Default(parameter) && t.isValue(parameter, m.Field(path)) {
-			values[parameter.Name] = m.Field(path)
+		if m == nil {
+			continue
+		}
+		value := m.Field(path)
+		if value != "" && value != p.defaultIn(m, path, t.Default(parameter)) && t.isValue(parameter, value) {
+			values[parameter.Name] = value
 		}
 	}
 	return values
+}
+
+// defaultIn returns the value at a path in the definition that a monitor comes from. The monitors of one target may come from several.
+func (p *planner) defaultIn(m *monitoring.Monitor, path, otherwise string) string {
+	base := p.baseOf(m)
+	if i := base.member(m.From.Member); i >= 0 {
+		return base.Monitors[i].Field(path)
+	}
+	return otherwise
 }
 
 // known leaves out the values of parameters that the template lacks.
@@ -195,7 +213,7 @@ func (p *planner) rewrite(i int, m *monitoring.Monitor, values map[string]string
 	}
 	m.From = p.originOf(member, m.Name)
 	if stored != nil {
-		m.From.Former = stored.From.Former
+		m.From.Former, m.From.Exported = stored.From.Former, stored.From.Exported
 	}
 	for _, node := range slices.Sorted(maps.Keys(uses)) {
 		p.moveValues(i, stored, m, uses[node])
@@ -265,9 +283,9 @@ func (p *planner) editsOf(stored *monitoring.Monitor, values map[string]string) 
 	return e.kept
 }
 
-// dependencyOn returns the template's dependency without its name. names has the monitors' names by member.
-// It has no alerts if the template has no dependency.
-func (t *Template) dependencyOn(on futago.FacilityID, names map[string]string) alert.Dependency {
+// dependencyOf returns the dependency of a definition without its name. names has the monitors' names by member.
+// It has no alerts if the definition has no dependency. That of a named use withholds only the use's own alerts.
+func (p *planner) dependencyOf(t *Template, on futago.FacilityID, names map[string]string) alert.Dependency {
 	hosts := []futago.FacilityID{on}
 	d := alert.Dependency{On: hosts, Parents: hosts}
 	switch {
@@ -276,9 +294,10 @@ func (t *Template) dependencyOn(on futago.FacilityID, names map[string]string) a
 	case names[t.Down] != "":
 		d.Alerts = []string{names[t.Down]}
 	}
+	forOneService := t.Service || p.use != ""
 	for i := range t.Monitors {
 		name := names[t.Monitors[i].Name]
-		if t.Service && name != "" {
+		if forOneService && name != "" {
 			d.Only = append(d.Only, name)
 		}
 	}
@@ -288,12 +307,12 @@ func (t *Template) dependencyOn(on futago.FacilityID, names map[string]string) a
 // addDependency plans the dependency by which a host or service that is down withholds its other
 // alerts, if the template has one and the node or scope lacks it.
 func (p *planner) addDependency(on futago.FacilityID, names map[string]string) {
-	d := p.dependencyOn(on, names)
+	d := p.dependencyOf(&p.Template, on, names)
 	exists := p.dependencyIn(p.Site.Dependencies, on) != nil || p.dependencyIn(p.Plan.Dependencies, on) != nil
 	if d.Alerts == nil || exists {
 		return
 	}
-	d.Name, _ = freeName(p.Name, on, on == p.shared(), func(name string) bool {
+	d.Name, _ = freeName(p.Name, p.suffixOn(on), on == p.shared() && p.use == "", func(name string) bool {
 		return slices.ContainsFunc(p.Site.Dependencies, func(d alert.Dependency) bool { return d.Name == name })
 	})
 	d.From = p.originOf("", d.Name)
@@ -306,18 +325,15 @@ func (p *planner) followDependency(old *Template, on futago.FacilityID, names ma
 	for member, m := range p.installed[on] {
 		oldNames[member] = m.Name
 	}
-	base, wanted := old.dependencyOn(on, oldNames), p.dependencyOn(on, names)
+	base, wanted := p.dependencyOf(old, on, oldNames), p.dependencyOf(&p.Template, on, names)
 	stored := p.dependencyIn(p.Site.Dependencies, on)
-	same := func(a, b *alert.Dependency) bool {
-		return slices.Equal(a.Alerts, b.Alerts) && slices.Equal(a.Only, b.Only)
-	}
 	switch {
 	case reflect.DeepEqual(base, wanted):
 	case stored == nil && base.Alerts == nil:
 		p.addDependency(on, names)
 	case stored == nil: // the site has removed it
-	case same(stored, &wanted):
-	case !same(stored, &base):
+	case sameAlerts(stored, &wanted):
+	case !sameAlerts(stored, &base):
 		p.warn(inputfact.DependencyStays.New(stored.Name, p.Name))
 	case wanted.Alerts == nil:
 		p.Removals = append(p.Removals, dependencyPath(stored.Name))
@@ -326,4 +342,8 @@ func (p *planner) followDependency(old *Template, on futago.FacilityID, names ma
 		next.Alerts, next.Only = wanted.Alerts, wanted.Only
 		p.Plan.Dependencies = append(p.Plan.Dependencies, next)
 	}
+}
+
+func sameAlerts(a, b *alert.Dependency) bool {
+	return slices.Equal(a.Alerts, b.Alerts) && slices.Equal(a.Only, b.Only)
 }

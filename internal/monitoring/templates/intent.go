@@ -13,6 +13,7 @@ import (
 type TemplateIntent struct {
 	Template string                `json:"template" maxLength:"64" example:"ping"`
 	Names    []string              `json:"names" minItems:"1" maxItems:"1000" doc:"Nodes, enrolled agents or scopes."`
+	Use      string                `json:"use,omitempty" maxLength:"32" doc:"The name of a further use, for another service of the same nodes. Default: their first use."`
 	Action   Action                `json:"action,omitempty" enum:"set,pause,resume,drop" doc:"What to do for the named nodes. Default: set."`
 	Values   futago.TemplateValues `json:"values,omitempty" maxProperties:"50" doc:"By parameter. A node's other values stay."`
 	Unset    []string              `json:"unset,omitempty" maxItems:"50" doc:"Parameters whose own values the nodes give up."`
@@ -24,7 +25,7 @@ type TemplateIntent struct {
 
 	Account *monitoring.Login `json:"account,omitempty" doc:"The database account of the template's checks. It is stored as a credential of each named node or scope."`
 	Offer   bool              `json:"offer,omitempty" doc:"Take the values that are not given from each node's offer. Without it, that is done only for a service which listens only on localhost."`
-	// Offered has those values, by name.
+	// Offered has those values, by node. A scope has an empty entry, and its members have their own.
 	Offered map[string]map[string]string `json:"-"`
 }
 
@@ -32,7 +33,7 @@ type TemplateIntent struct {
 func (in *TemplateIntent) Request(recordsUses bool) Request {
 	r := Request{Names: in.Names, Values: map[string]string{}, Replace: in.Replace, Action: in.Action, Unset: in.Unset}
 	r.Create, r.DisplayName, r.HTTP = in.Create, in.DisplayName, in.HTTP
-	r.Account, r.Offered = in.Account, in.Offered
+	r.Account, r.Offered, r.Use = in.Account, in.Offered, in.Use
 	for name, value := range in.Values {
 		r.Values[name] = string(value)
 	}

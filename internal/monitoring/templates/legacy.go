@@ -187,7 +187,8 @@ func (in *inference) evidenceFor(t *Template, on futago.FacilityID, named, marke
 		if shared == nil && in.strict {
 			checkedByShared = marked[t.shared()] != nil // by another version of the template
 		}
-		replacesShared := slices.Contains(in.Index.ListedIn(on), t.shared()) && !checkedByShared
+		mayBeOwnScope := in.strict && marked[t.shared()] == nil && named[t.shared()] == nil
+		replacesShared := slices.Contains(in.Index.ListedIn(on), t.shared()) && !checkedByShared && !mayBeOwnScope
 		switch {
 		case derived && !onlyLikeness && (replacesShared || marked[on] != nil):
 			best = byNode
@@ -257,4 +258,17 @@ func inferDependencies(monitors []monitoring.Monitor, dependencies []alert.Depen
 		}
 	}
 	return list
+}
+
+// versionOf returns the version of a template that one of the files' monitors comes from. Without an origin in
+// its file, a shipped template's monitor is from a release that had only the first version.
+func (f *Files) versionOf(t *Available, m *monitoring.Monitor) string {
+	version, hasOrigin := f.versions[m.Name]
+	switch {
+	case !hasOrigin && t.Shipped && t.earliest().Exists():
+		return firstVersion
+	case version == "":
+		return m.From.Version
+	}
+	return version
 }

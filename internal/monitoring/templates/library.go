@@ -26,6 +26,9 @@ type Available struct {
 	Versions map[string]*Template `json:"versions,omitempty" doc:"Other definitions, by version: those that its monitors come from, and that of update."`
 	Account  string               `json:"account,omitempty" doc:"The driver of the account that its checks take from the node's credentials. That for redis is optional."`
 	Recorded bool                 `json:"recorded,omitempty" doc:"Monitors record their template in from. Otherwise it is inferred from their names."`
+
+	// use is the name of the uses that it plans. See [Available.Named].
+	use string
 }
 
 func available(t Template, version string, shipped bool) Available {
@@ -86,6 +89,11 @@ func (l Library) available(histories map[string]history, monitors []monitoring.M
 		a := &all[i]
 		a.Recorded = l.Recorded
 		l.addVersions(a, histories[a.Name], inUse[a.Name])
+		for _, version := range a.exportedVersions(monitors) {
+			if base := l.Earlier[EarlierName(a.Name, version)]; base != nil {
+				a.addVersion(version, base)
+			}
+		}
 	}
 	return all
 }
@@ -150,7 +158,7 @@ func (a *Available) baseOf(m *monitoring.Monitor) *Template {
 	return cmp.Or(a.Versions[m.From.Version], &a.Template)
 }
 
-// Becomes returns next, the template's new definition, with the versions that the monitors come from.
+// Becomes returns next, the template's new definition, with the versions that the monitors come from or have in files.
 func (a *Available) Becomes(next Available, monitors []monitoring.Monitor) *Available {
 	known := next.Versions
 	next.Versions = nil
@@ -158,6 +166,15 @@ func (a *Available) Becomes(next Available, monitors []monitoring.Monitor) *Avai
 		m := &monitors[i]
 		if m.From.Owner() == next.Name && m.From.Version != next.Version {
 			next.addVersion(m.From.Version, cmp.Or(known[m.From.Version], a.baseOf(m)))
+		}
+	}
+	for _, version := range next.exportedVersions(monitors) {
+		base := cmp.Or(known[version], a.Versions[version])
+		if version == a.Version {
+			base = &a.Template
+		}
+		if base != nil {
+			next.addVersion(version, base)
 		}
 	}
 	return &next

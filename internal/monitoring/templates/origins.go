@@ -30,7 +30,7 @@ func (t *Template) shared() futago.FacilityID { return futago.FacilityID(t.Name)
 
 // originOf returns the origin of a monitor, or without a member that of a dependency.
 func (a *Available) originOf(member, name string) *origin.TemplateOrigin {
-	o := &origin.TemplateOrigin{Template: a.Name, Member: member, Name: name}
+	o := &origin.TemplateOrigin{Template: a.Name, Member: member, Name: name, Use: a.use}
 	if member != "" {
 		o.Version = a.Version
 	}
@@ -41,12 +41,15 @@ func monitorPath(name string) string { return monitoring.Monitors.Plural + "/" +
 
 func dependencyPath(name string) string { return alert.Dependencies.Plural + "/" + name }
 
+// made reports whether an origin is that of the template's uses.
+func (a *Available) made(o *origin.TemplateOrigin) bool { return o.Owner() == a.Name && o.Use == a.use }
+
 // monitorsIn returns the template's monitors among those of a site.
-func (t *Template) monitorsIn(monitors []monitoring.Monitor) byTarget {
+func (a *Available) monitorsIn(monitors []monitoring.Monitor) byTarget {
 	found := byTarget{}
 	for i := range monitors {
 		m := &monitors[i]
-		if m.From.Owner() == t.Name && found[m.On][m.From.Member] == nil {
+		if a.made(m.From) && found[m.On][m.From.Member] == nil {
 			found.put(m.On, m.From.Member, m)
 		}
 	}
@@ -54,10 +57,10 @@ func (t *Template) monitorsIn(monitors []monitoring.Monitor) byTarget {
 }
 
 // dependencyIn returns the template's dependency for a node or scope, or nil.
-func (t *Template) dependencyIn(dependencies []alert.Dependency, on futago.FacilityID) *alert.Dependency {
+func (a *Available) dependencyIn(dependencies []alert.Dependency, on futago.FacilityID) *alert.Dependency {
 	for i := range dependencies {
 		d := &dependencies[i]
-		if d.From.Owner() == t.Name && slices.Contains(d.On, on) {
+		if a.made(d.From) && slices.Contains(d.On, on) {
 			return d
 		}
 	}
@@ -95,6 +98,9 @@ func freeName(plain string, on futago.FacilityID, mayBePlain bool, taken func(st
 // Print returns the template's monitors for a node or scope, for a user to edit and store. They
 // have the names that they have there already, or names that replace no other monitor.
 func (a *Available) Print(s Site, on futago.FacilityID, values map[string]string) ([]monitoring.Monitor, error) {
+	if err := a.planner(s).checkUse([]string{string(on)}); err != nil {
+		return nil, err
+	}
 	list, err := a.Render(on, values)
 	if err != nil {
 		return nil, err
@@ -115,7 +121,7 @@ func (a *Available) Print(s Site, on futago.FacilityID, values map[string]string
 		if have[member] != nil {
 			m.Name = have[member].Name
 		} else {
-			m.Name, _ = freeName(member, on, allPlain, func(name string) bool { return taken[name] })
+			m.Name, _ = freeName(member, a.suffixOn(on), allPlain && a.use == "", func(name string) bool { return taken[name] })
 		}
 		taken[m.Name] = true
 		if a.Recorded {

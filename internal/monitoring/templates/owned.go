@@ -29,6 +29,10 @@ type Writes struct {
 	// Removals are paths below /api/v1/.
 	Removals []string
 	Warnings []string
+	// Joined, Beside and Ended are those of the plans.
+	Beside []string
+	Joined map[futago.FacilityID][]futago.FacilityID
+	Ended  []EndedAccount
 	// Before and After have the templates of the nodes whose write names them.
 	Before, After map[futago.FacilityID]futago.NodeTemplates
 }
@@ -36,14 +40,31 @@ type Writes struct {
 // Add adds a template's plan to the writes and to the edit of the repository.
 func (w *Writes) Add(p *Plan, e *repository.Edit) error {
 	w.Credentials = append(w.Credentials, p.Accounts...)
-	w.Monitors = append(w.Monitors, p.Monitors...)
+	w.addMonitors(p.Monitors)
 	w.Dependencies = append(w.Dependencies, p.Dependencies...)
 	w.Removals = append(w.Removals, p.Removals...)
 	w.Warnings = append(w.Warnings, p.Warnings...)
+	w.Beside = append(w.Beside, p.Beside...)
+	w.Ended = append(w.Ended, p.Ended...)
+	if w.Joined == nil {
+		w.Joined = map[futago.FacilityID][]futago.FacilityID{}
+	}
+	maps.Copy(w.Joined, p.Joined)
 	if p.Repository == nil {
 		return nil
 	}
 	return e.Import(futago.Repository{Nodes: p.Repository.Nodes, Scopes: p.Repository.Scopes}, false)
+}
+
+// addMonitors adds monitors in place of the earlier writes and removals of their names.
+func (w *Writes) addMonitors(list []monitoring.Monitor) {
+	written := map[string]bool{}
+	for i := range list {
+		written[monitorPath(list[i].Name)] = true
+	}
+	w.Removals = slices.DeleteFunc(w.Removals, func(path string) bool { return written[path] })
+	w.Monitors = slices.DeleteFunc(w.Monitors, func(m monitoring.Monitor) bool { return written[monitorPath(m.Name)] })
+	w.Monitors = append(w.Monitors, list...)
 }
 
 func (w *Writes) warn(f *futago.Fact) { w.Warnings = append(w.Warnings, fact.Text(f)) }
@@ -203,7 +224,7 @@ func (c *completion) rejoin() error {
 		scope, exists := next.Scope(p.shared())
 		listed := len(scope.Nodes)
 		for id := range c.wishes {
-			if p.lists(id) && !slices.Contains(next.ListedIn(id), scope.ID) {
+			if p.lists(id) && p.byScope(id) && !slices.Contains(next.ListedIn(id), scope.ID) {
 				scope.Nodes = append(slices.Clip(scope.Nodes), id)
 			}
 		}
@@ -221,23 +242,14 @@ func (c *completion) planTemplates() (err error) {
 	if s.Index, err = c.edited(); err != nil {
 		return err
 	}
-	for i := range c.all {
-		goal, err := c.all[i].goalOf(s.Index, c.wishes)
-		if err != nil {
+	s.createdScopes = c.createdScopes(s.Index)
+	for _, ending := range []bool{true, false} { // a template may take the names that another gives up
+		if err := c.reconcile(&s, ending); err != nil {
 			return err
 		}
-		plan, err := Reconcile(s, &c.all[i], goal)
-		if err != nil {
+		if s.Index, err = c.edited(); err != nil {
 			return err
 		}
-		if err := c.Add(&plan, c.edit); err != nil {
-			return err
-		}
-		s.Monitors = plan.monitorsAfter(s.Monitors)
-		s.Dependencies = slices.Concat(s.Dependencies, plan.Dependencies)
-	}
-	if s.Index, err = c.edited(); err != nil {
-		return err
 	}
 	after := NewSurvey(c.all, s)
 	c.Before, c.After = map[futago.FacilityID]futago.NodeTemplates{}, map[futago.FacilityID]futago.NodeTemplates{}
@@ -247,8 +259,52 @@ func (c *completion) planTemplates() (err error) {
 	return nil
 }
 
+// createdScopes returns the scopes that the edit creates with the name of a template which all their nodes list.
+func (c *completion) createdScopes(next *repository.Index) nodeSet {
+	created := nodeSet{}
+	for i := range c.all {
+		t := &c.all[i]
+		_, existed := c.site.Index.Scope(t.shared())
+		created[t.shared()] = !existed && !slices.ContainsFunc(next.Nodes(t.shared()), func(id futago.FacilityID) bool {
+			_, named := c.wishes[id][t.Name]
+			return !named
+		})
+	}
+	return created
+}
+
+// reconcile plans either the uses that end, or those that the lists name. s receives the monitors and dependencies.
+func (c *completion) reconcile(s *Site, ending bool) error {
+	for i := range c.all {
+		goal, err := c.all[i].goalOf(s.Index, c.wishes)
+		if err != nil {
+			return err
+		}
+		maps.DeleteFunc(goal.Nodes, func(_ futago.FacilityID, u *Usage) bool { return (u == nil) != ending })
+		if len(goal.Nodes) == 0 {
+			continue
+		}
+		if c.before.IsScope(c.all[i].shared()) { // it stays the template's although its last node has just left
+			s.createdScopes[c.all[i].shared()] = true
+		}
+		plan, err := Reconcile(*s, &c.all[i], goal)
+		if err != nil {
+			return err
+		}
+		if err := c.Add(&plan, c.edit); err != nil {
+			return err
+		}
+		s.Monitors = plan.monitorsAfter(s.Monitors)
+		s.Dependencies = slices.Concat(s.Dependencies, plan.Dependencies)
+		if ending {
+			s.Monitors = slices.DeleteFunc(slices.Clone(s.Monitors), func(m monitoring.Monitor) bool { return slices.Contains(plan.Removals, monitorPath(m.Name)) })
+		}
+	}
+	return nil
+}
+
 // monitorsAfter returns a site's monitors as the plan leaves them. A removed one leaves its name
-// behind, because the same change cannot give that to another.
+// behind, because a later plan would be written before the removal.
 func (p *Plan) monitorsAfter(stored []monitoring.Monitor) []monitoring.Monitor {
 	if len(p.Monitors)+len(p.Removals) == 0 {
 		return stored

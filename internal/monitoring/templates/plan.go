@@ -46,10 +46,16 @@ type Site struct {
 	Declarative bool
 	// AssumesTemplates says that a node may list a template which the client is yet to create.
 	AssumesTemplates bool
+	// InUse, if set, reports whether an object of the site's own names a scope or a monitor.
+	InUse func(resource.Target) bool
 
+	// createdScopes are the scopes that are known to be their templates', whatever their members are.
+	createdScopes nodeSet
 	// inferred says that the cluster records no origins, and that those above come from names.
 	inferred bool
 }
+
+func (s *Site) inUse(t resource.Target) bool { return s.InUse != nil && s.InUse(t) }
 
 // Request asks to monitor nodes, enrolled agents or scopes with a template.
 type Request struct {
@@ -66,6 +72,7 @@ type Request struct {
 	HTTP        *monitoring.HTTPSettings
 	Account     *monitoring.Login
 	Offered     map[string]map[string]string
+	Use         string
 }
 
 // Applies reports whether the request may give the template to a node or scope.
@@ -85,6 +92,12 @@ type Plan struct {
 	Warnings     []string                      `json:"warnings,omitempty"`
 	// Accounts are the credentials to store for the request's account.
 	Accounts []monitoring.Credential `json:"-"`
+	// Joined has the nodes that join the template's scope, by that scope.
+	Joined map[futago.FacilityID][]futago.FacilityID `json:"-"`
+	// Beside has those of the warnings that say that nodes do not join it.
+	Beside []string `json:"-"`
+	// Ended are the accounts of the uses that a command drops.
+	Ended []EndedAccount `json:"-"`
 }
 
 // Use says how one of the request's names is monitored afterwards.
@@ -92,6 +105,7 @@ type Use struct {
 	ID       futago.FacilityID `json:"id"`
 	Scope    bool              `json:"scope,omitempty" doc:"id is a scope."`
 	On       futago.FacilityID `json:"on" doc:"The node or scope that the monitors are on."`
+	Name     string            `json:"use,omitempty" doc:"The name of the use, unless it is the node's first."`
 	Monitors []string          `json:"monitors"`
 	Paused   bool              `json:"paused,omitempty"`
 	Reach    int               `json:"reach,omitempty" doc:"How many nodes a scope has."`
@@ -118,8 +132,14 @@ type planner struct {
 	// nodes are new or changed, and scopes have received a credential.
 	nodes  []futago.Node
 	scopes []futago.Scope
+	// hasScope reports that the scope with the template's name is the template's, or can be created.
+	hasScope bool
+	// beside has the nodes that get standalone copies, because that scope is the site's own.
+	beside nodeSet
 	// joining and leaving are the changes of the shared scope. The joining nodes in copied get copies.
 	joining, leaving, copied nodeSet
+	// offered are the members of scopes that take values from their offers.
+	offered []Use
 	// followed has the nodes and scopes whose planned monitors are from the current definition.
 	followed nodeSet
 	// served has the nodes with an agent. It is filled on demand.
@@ -131,8 +151,22 @@ type nodeSet map[futago.FacilityID]bool
 func (s nodeSet) sorted() []futago.FacilityID { return slices.Sorted(maps.Keys(s)) }
 
 func (a *Available) planner(s Site) *planner {
-	p := &planner{Available: a, Site: s, joining: nodeSet{}, leaving: nodeSet{}, copied: nodeSet{}, followed: nodeSet{}}
-	p.findInstalled()
+	stored := make(map[string]*monitoring.Monitor, len(s.Monitors))
+	for i := range s.Monitors {
+		if m := &s.Monitors[i]; stored[m.Name] == nil {
+			stored[m.Name] = m
+		}
+	}
+	return a.plannerWith(s, stored)
+}
+
+// plannerWith is [Available.planner] for a site whose monitors are indexed by name already.
+func (a *Available) plannerWith(s Site, stored map[string]*monitoring.Monitor) *planner {
+	p := &planner{
+		Available: a, Site: s, stored: stored, installed: a.monitorsIn(s.Monitors),
+		beside: nodeSet{}, joining: nodeSet{}, leaving: nodeSet{}, copied: nodeSet{}, followed: nodeSet{},
+	}
+	p.hasScope = p.findScope()
 	return p
 }
 
@@ -175,6 +209,10 @@ func (p *planner) planRepository() {
 		scope.Nodes = slices.DeleteFunc(members, func(id futago.FacilityID) bool { return p.leaving[id] })
 		r.Scopes = append(r.Scopes, scope)
 	}
+	joined := slices.DeleteFunc(p.joining.sorted(), func(id futago.FacilityID) bool { return slices.Contains(p.Index.ScopesOf(id), p.shared()) })
+	if len(joined) > 0 {
+		p.Joined = map[futago.FacilityID][]futago.FacilityID{p.shared(): joined}
+	}
 	p.Repository = new(p.Index.Based(private.Key{}, r))
 }
 
@@ -215,16 +253,6 @@ func errTaken(monitor string, on futago.FacilityID) error {
 	return futago.Errorf(futago.CodeConflict, "monitor %q already runs on %s", monitor, on).WithAction("rename that monitor")
 }
 
-func (p *planner) findInstalled() {
-	p.stored, p.installed = make(map[string]*monitoring.Monitor, len(p.Site.Monitors)), p.monitorsIn(p.Site.Monitors)
-	for i := range p.Site.Monitors {
-		s := &p.Site.Monitors[i]
-		if p.stored[s.Name] == nil {
-			p.stored[s.Name] = s
-		}
-	}
-}
-
 func (p *planner) add(name string) error {
 	if !p.Applies() {
 		return p.operate(futago.FacilityID(name))
@@ -240,12 +268,6 @@ func (p *planner) add(name string) error {
 		return invalidf("node %s is unmanaged, so it would not be monitored", n.ID)
 	}
 	return p.addNode(n)
-}
-
-// canHaveScope reports whether no node has the template's name, which nodes and scopes share.
-func (p *planner) canHaveScope() bool {
-	_, taken := p.Index.Node(p.shared())
-	return !taken
 }
 
 func (p *planner) addNode(n futago.Node) error {
@@ -264,13 +286,11 @@ func (p *planner) addNode(n futago.Node) error {
 		return futago.Errorf(futago.CodeNotFound, "node %s is not monitored as %s, so there is nothing to replace", n.ID, p.Name)
 	default:
 		on = n.ID
-		if p.canHaveScope() && n.ID != p.shared() {
-			p.joining[n.ID] = true
-			if !p.copies {
-				return p.record(n.ID, p.shared())
-			}
-			p.copied[n.ID] = true
+		p.admit(n.ID)
+		if p.joining[n.ID] && !p.copies {
+			return p.record(n.ID, p.shared())
 		}
+		p.copied[n.ID] = true
 	}
 	return p.install(Use{ID: n.ID, On: on}, true)
 }
@@ -293,6 +313,7 @@ func (p *planner) addScope(id futago.FacilityID) error {
 		return nil
 	}
 	members := p.Index.Nodes(id)
+	p.hasScope = p.hasScope || id == p.shared() && !repository.BuiltIn(id)
 	if len(members) == 0 {
 		p.warnf("scope %s has no nodes yet", id)
 	}
@@ -309,7 +330,10 @@ func (p *planner) addScope(id futago.FacilityID) error {
 		}
 	}
 	p.warnOf(members, "have "+p.lack(), p.lacksAgent)
-	return p.install(Use{ID: id, Scope: true, On: id, Reach: len(members)}, true)
+	if err := p.install(Use{ID: id, Scope: true, On: id, Reach: len(members)}, true); err != nil {
+		return err
+	}
+	return p.recordOffers(id)
 }
 
 // lack describes a node for which lacksAgent is true.
@@ -495,7 +519,7 @@ func (p *planner) writeMonitors(on futago.FacilityID, values map[string]string) 
 		m.From = p.originOf(member, m.Name)
 		old := p.current(member, on)
 		if old != nil {
-			m.From.Former = old.From.Former
+			m.From.Former, m.From.Exported = old.From.Former, old.From.Exported
 			keepExceptions(&m, old)
 			resource.EachSecret(&old.Check, func(field, _ string) { p.warnf("monitor %s loses its secret %s", m.Name, field) })
 		}
@@ -577,7 +601,7 @@ func (p *planner) nameFor(plain string, on futago.FacilityID) (string, error) {
 	if old := p.current(plain, on); old != nil {
 		return old.Name, nil
 	}
-	name, numbered := freeName(plain, on, on == p.shared(), func(name string) bool {
+	name, numbered := freeName(plain, p.suffixOn(on), on == p.shared() && p.use == "", func(name string) bool {
 		return p.stored[name] != nil || slices.ContainsFunc(p.Plan.Monitors, func(m monitoring.Monitor) bool { return m.Name == name })
 	})
 	other := p.stored[nameOn(plain, on)]

@@ -57,39 +57,64 @@ func Reconcile(s Site, t *Available, goal Goal) (Plan, error) {
 			return Plan{}, err
 		}
 	}
+	for _, u := range p.offered[:min(len(p.offered), maxTestedMembers)] {
+		if err := p.planTests(u); err != nil {
+			return Plan{}, err
+		}
+	}
 	return p.Plan, nil
 }
 
 // Plan is [Reconcile] for a command. Nodes join a scope with the template's name and share its
 // monitors, which record each node's own values. A scope gets monitors of its own.
 func (a *Available) Plan(s Site, r Request) (Plan, error) {
-	return Reconcile(s, a, Goal{Command: &r})
+	return Reconcile(s, a.Named(r.Use), Goal{Command: &r})
 }
 
 // Follow is [Reconcile] for a new definition, which all the template's monitors take.
-func (a *Available) Follow(s Site) (Plan, error) {
-	return Reconcile(s, a, Goal{Follow: slices.Sorted(maps.Keys(a.monitorsIn(s.Monitors)))})
-}
+func (a *Available) Follow(s Site) (Plan, error) { return a.followAll(s, false) }
 
 // Restore is [Available.Follow], and also creates the members that were removed.
-func (a *Available) Restore(s Site) (Plan, error) {
-	installed := a.monitorsIn(s.Monitors)
-	targets := slices.Sorted(maps.Keys(installed))
-	_, hasScope := s.Index.Scope(a.shared())
-	lostAll := hasScope && installed[a.shared()] == nil && len(s.Index.Nodes(a.shared())) > 0
-	if lostAll {
-		targets = append(targets, a.shared())
+func (a *Available) Restore(s Site) (Plan, error) { return a.followAll(s, true) }
+
+func (a *Available) followAll(s Site, restore bool) (all Plan, _ error) {
+	for _, t := range a.everyUse(s.Monitors) {
+		p := t.planner(s)
+		targets := slices.Sorted(maps.Keys(p.installed))
+		if restore && p.lostAll() {
+			targets = append(targets, p.shared())
+		}
+		plan, err := Reconcile(s, t, Goal{Follow: targets, Restore: restore})
+		if err != nil {
+			return Plan{}, err
+		}
+		all.Monitors = append(all.Monitors, plan.Monitors...)
+		all.Dependencies = append(all.Dependencies, plan.Dependencies...)
+		all.Removals = append(all.Removals, plan.Removals...)
+		all.Warnings = append(all.Warnings, plan.Warnings...)
+		all.Added += plan.Added
+		s.Monitors = plan.monitorsAfter(s.Monitors)
+		s.Dependencies = slices.Concat(plan.Dependencies, s.Dependencies)
 	}
-	return Reconcile(s, a, Goal{Follow: targets, Restore: true})
+	return all, nil
+}
+
+// lostAll reports whether the scope has nodes and no monitors, and is not known to be the site's own.
+func (p *planner) lostAll() bool {
+	_, exists := p.Index.Scope(p.shared())
+	return exists && p.use == "" && p.installed[p.shared()] == nil && len(p.Index.Nodes(p.shared())) > 0 && !p.hasStandalone()
 }
 
 func (p *planner) command(r Request) error {
+	if err := p.checkUse(r.Names); err != nil {
+		return err
+	}
 	if err := p.begin(r); err != nil {
 		return err
 	}
 	for _, name := range p.scopesFirst() {
 		if len(r.Offered) > 0 {
-			if err := p.begin(r.withOffer(name)); err != nil {
+			if err := p.begin(p.withOffer(r, name)); err != nil {
 				return err
 			}
 		}
@@ -104,15 +129,6 @@ func (p *planner) command(r Request) error {
 		return nil
 	}
 	return p.planHTTP(p.Uses[0])
-}
-
-// withOffer returns the request for one name, with the offered values that it does not give itself.
-func (r Request) withOffer(name string) Request {
-	values := map[string]string{}
-	maps.Copy(values, r.Offered[name])
-	maps.Copy(values, r.Values)
-	r.Values = values
-	return r
 }
 
 // setUsage makes a node use the template with exactly these values, or ends its own use.
@@ -143,8 +159,8 @@ func (p *planner) setUsage(node futago.FacilityID, u *Usage) error {
 // setValues returns the node or scope whose monitors check the node afterwards.
 func (p *planner) setValues(n futago.Node, values map[string]string) (futago.FacilityID, error) {
 	on := p.through(n.ID)
-	if on == n.ID && !p.lists(n.ID) && p.canHaveScope() { // its copies came first, from files
-		p.joining[n.ID] = true
+	if on == n.ID && !p.owns(n.ID) { // its copies came first, from files
+		p.admit(n.ID)
 	}
 	r := Request{Action: Set, Values: values}
 	if on != "" {

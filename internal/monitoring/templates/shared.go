@@ -15,7 +15,7 @@ import (
 
 // memberOf returns the template and the member that a stored monitor comes from, or nil.
 func (s Survey) memberOf(name string, on futago.FacilityID) (*planner, *Member) {
-	for _, p := range s.inUse {
+	for _, p := range s.every() {
 		for member, stored := range p.installed[on] {
 			if stored.Name != name {
 				continue

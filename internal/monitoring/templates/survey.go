@@ -16,6 +16,8 @@ type Survey struct {
 	all []Available
 	// inUse has a planner for each template that has monitors.
 	inUse []*planner
+	// named has one for each template and name of a further use.
+	named []*planner
 }
 
 // NewSurvey finds the templates' monitors in a site.
@@ -23,8 +25,16 @@ func NewSurvey(all []Available, s Site) Survey {
 	s = s.WithOrigins(all)
 	survey := Survey{all: all}
 	for i := range all {
-		if len(all[i].monitorsIn(s.Monitors)) > 0 { // a planner indexes every monitor
-			survey.inUse = append(survey.inUse, all[i].planner(s))
+		named := all[i].namedUses(s.Monitors)
+		if len(named)+len(all[i].monitorsIn(s.Monitors)) == 0 { // a planner indexes every monitor
+			continue
+		}
+		first := all[i].planner(s)
+		if len(first.installed) > 0 {
+			survey.inUse = append(survey.inUse, first)
+		}
+		for _, t := range named {
+			survey.named = append(survey.named, t.plannerWith(s, first.stored))
 		}
 	}
 	return survey
@@ -66,21 +76,38 @@ func ValuesOf(values map[string]string) futago.TemplateValues {
 // IsScope reports whether the members of a scope are the nodes of a template.
 func (s Survey) IsScope(id futago.FacilityID) bool {
 	p := s.find(string(id))
-	return p != nil && (p.installed[id] != nil || slices.ContainsFunc(p.Index.Nodes(id), p.owns))
+	return p != nil && p.hasScope && (p.installed[id] != nil || slices.ContainsFunc(p.Index.Nodes(id), p.owns))
 }
 
-func (s Survey) find(template string) *planner {
-	i := slices.IndexFunc(s.inUse, func(p *planner) bool { return p.Name == template })
+// every returns the planners of first and of named uses.
+func (s Survey) every() []*planner {
+	if len(s.named) == 0 {
+		return s.inUse
+	}
+	return slices.Concat(s.inUse, s.named)
+}
+
+// find returns the planner of a template's first uses, or nil.
+func (s Survey) find(template string) *planner { return s.findUse(template, "") }
+
+func (s Survey) findUse(template, use string) *planner {
+	list := s.inUse
+	if use != "" {
+		list = s.named
+	}
+	i := slices.IndexFunc(list, func(p *planner) bool { return p.Name == template && p.use == use })
 	if i < 0 {
 		return nil
 	}
-	return s.inUse[i]
+	return list[i]
 }
 
 // owns reports whether a node has the template by itself: as a member of its scope, or with copies
-// where no such scope can exist.
+// that need no scope.
 func (p *planner) owns(node futago.FacilityID) bool {
-	if !p.lists(node) && p.canHaveScope() {
+	isMember := p.hasScope && p.lists(node)
+	needsNoScope := p.use != "" || p.standalone(node) || p.nodeHasName()
+	if !isMember && !needsNoScope {
 		return false
 	}
 	on := p.through(node)
@@ -131,7 +158,7 @@ func (t *Template) variables() (names []string) {
 
 // Copies returns the monitors and dependencies that a node's templates have made for only that node.
 func (s Survey) Copies(node futago.FacilityID) (list []resource.Target) {
-	for _, p := range s.inUse {
+	for _, p := range s.every() {
 		if p.owns(node) && p.installed[node] != nil {
 			list = append(list, p.objectsOn(node)...)
 		}
@@ -145,7 +172,7 @@ func (s Survey) WithoutParts(n *futago.Node, scopes *[]futago.FacilityID) {
 		if !p.owns(n.ID) {
 			continue
 		}
-		*scopes = slices.DeleteFunc(slices.Clone(*scopes), func(id futago.FacilityID) bool { return id == p.shared() })
+		*scopes = slices.DeleteFunc(slices.Clone(*scopes), func(id futago.FacilityID) bool { return id == p.shared() && p.byScope(n.ID) })
 		n.Variables = maps.Clone(n.Variables)
 		for _, name := range p.variables() {
 			delete(n.Variables, name)

@@ -83,8 +83,8 @@ func (t *Template) Suits(traits []string) bool {
 }
 
 // Users returns the nodes that have the template, whatever the site has since made of its monitors.
-func (t *Template) Users(s Site) (nodes []futago.FacilityID) {
-	for on := range t.monitorsIn(s.Monitors) {
+func (a *Available) Users(s Site) (nodes []futago.FacilityID) {
+	for on := range a.monitorsIn(s.Monitors) {
 		nodes = append(nodes, s.Index.Nodes(on)...)
 	}
 	return nodes

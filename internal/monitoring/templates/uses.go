@@ -12,6 +12,7 @@ import (
 // AppliedTemplate is a node's use of a template.
 type AppliedTemplate struct {
 	Template string                   `json:"template"`
+	Use      string                   `json:"use,omitempty" doc:"The name of the use, unless it is the node's first."`
 	On       futago.FacilityID        `json:"on" doc:"The node or scope that the monitors are on."`
 	Monitors []string                 `json:"monitors"`
 	Paused   bool                     `json:"paused,omitempty"`
@@ -33,9 +34,12 @@ func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, e
 	all = WithRemoved(all, s.Monitors)
 	list := []AppliedTemplate{}
 	for i := range all {
-		p := all[i].planner(s)
-		on := p.through(id)
-		if on != "" {
+		for _, t := range all[i].everyUse(s.Monitors) {
+			p := t.planner(s)
+			on := p.through(id)
+			if on == "" {
+				continue
+			}
 			a := p.applied(&n, on)
 			page := p.pageMonitor(on)
 			if page != nil {
@@ -48,7 +52,7 @@ func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, e
 }
 
 func (p *planner) applied(n *futago.Node, on futago.FacilityID) AppliedTemplate {
-	a := AppliedTemplate{Template: p.Name, On: on, Values: map[string]string{}, Defaults: map[string]string{}}
+	a := AppliedTemplate{Template: p.Name, Use: p.use, On: on, Values: map[string]string{}, Defaults: map[string]string{}}
 	for _, name := range slices.Sorted(maps.Keys(p.installed[on])) {
 		m := p.installed[on][name]
 		a.Monitors = append(a.Monitors, m.Name)

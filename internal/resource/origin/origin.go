@@ -2,6 +2,7 @@
 package origin
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/futago/futago"
@@ -18,6 +19,11 @@ type TemplateOrigin struct {
 	Version    string   `json:"version,omitempty" doc:"The version of the template that the monitor was made from."`
 	Former     string   `json:"former,omitempty" doc:"The name that it had until a monitor of the site's own took that name."`
 	Candidates []string `json:"candidates,omitempty" doc:"Instead of template: the templates that may have created it in an earlier release."`
+
+	Use        string `json:"use,omitzero" since:"8" doc:"The name of the node's use, if it has the template for a further service."`
+	Standalone bool   `json:"standalone,omitzero" since:"8" doc:"The node has this copy by itself, because the scope with the template's name is the site's own."`
+	Replaces   bool   `json:"replaces,omitzero" since:"8" doc:"This copy checks its node in place of the template's shared monitor."`
+	Exported   string `json:"exported,omitzero" since:"8" doc:"The earlier version that the monitor has in the applied files. The cluster keeps that definition."`
 }
 
 // Owner returns the name of the template, or "" for an object that belongs to none.
@@ -36,7 +42,7 @@ func (o *TemplateOrigin) Validate() error {
 	if len(o.Candidates) > maxCandidates {
 		return futago.Errorf(futago.CodeInvalid, "from: is not a valid origin").WithAction("remove it")
 	}
-	for _, name := range slices.Concat([]string{o.Template, o.Member, o.Name, o.Version, o.Former}, o.Candidates) {
+	for _, name := range slices.Concat([]string{o.Template, o.Member, o.Name, o.Version, o.Former, o.Use, o.Exported}, o.Candidates) {
 		if name != "" && !futago.FacilityID(name).Valid() {
 			return futago.Errorf(futago.CodeInvalid, "from: %q is not a valid name", name)
 		}
@@ -59,8 +65,11 @@ func Settle(name string, written, stored *TemplateOrigin) *TemplateOrigin {
 	}
 	settled := *written
 	settled.Name = name
-	if settled.Version == "" && settled.Template != "" && settled.Template == stored.Owner() {
-		settled.Version = stored.Version
+	if settled.Template != "" && settled.Template == stored.Owner() { // an earlier client or file omits these
+		settled.Version = cmp.Or(settled.Version, stored.Version)
+		settled.Use = cmp.Or(settled.Use, stored.Use)
+		settled.Standalone = settled.Standalone || stored.Standalone
+		settled.Replaces = settled.Replaces || stored.Replaces
 	}
 	if settled.Template != "" {
 		settled.Candidates = nil

@@ -15,6 +15,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/monitoring/templates"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/warning"
@@ -172,7 +173,15 @@ func (s section) send(ctx context.Context, c *client.Client, key string, b batch
 // remove retries objects that are in use, because their users may be later in the list.
 // Objects that only use each other are removed by force.
 func (p *Plan) remove(ctx context.Context, _ string) error {
-	list := slices.Clone(p.removals)
+	isTemplate := func(r removal) bool { return r.kind == templates.Templates }
+	if err := p.removeAll(ctx, slices.DeleteFunc(slices.Clone(p.removals), isTemplate)); err != nil {
+		return err
+	}
+	// Templates go after their monitors, which the manager would otherwise report as staying.
+	return p.removeAll(ctx, slices.DeleteFunc(slices.Clone(p.removals), func(r removal) bool { return !isTemplate(r) }))
+}
+
+func (p *Plan) removeAll(ctx context.Context, list []removal) error {
 	slices.Reverse(list)
 	for len(list) > 0 {
 		var inUse []removal

@@ -32,7 +32,8 @@ func (t *templatePlan) derive(ctx context.Context) error {
 	}
 	for _, path := range writes.Removals {
 		plural, name, _ := strings.Cut(path, "/")
-		t.removed[resource.Target{Class: kinds.At("/api/v1/" + plural).Describe().Class, Name: name}] = true
+		target := resource.Target{Class: kinds.At("/api/v1/" + plural).Describe().Class, Name: name}
+		t.removed[target], t.superseded[target] = true, true
 	}
 	for i := range writes.Monitors {
 		if err := addDerived(t, monitoring.Monitors, &writes.Monitors[i]); err != nil {
@@ -56,7 +57,52 @@ func addDerived[T any](t *templatePlan, k *resource.Declaration[T], v *T) error 
 	o.refs, err = k.JSON().Refs(doc)
 	o.refs = withoutExceptions(o.refs)
 	t.derived[k] = append(t.derived[k], o)
+	t.superseded[resource.Target{Class: k.Class, Name: o.name}] = true
 	return err
+}
+
+// withDerived returns the objects of a section's file and the derived ones, with their origins. An exported
+// object that follows its template gives way to what the template makes of it.
+func (t *templatePlan) withDerived(s section, written []object) ([]object, error) {
+	isSuperseded := func(o object) bool { return t.superseded[resource.Target{Class: s.info.Class, Name: o.name}] }
+	objects := slices.Concat(slices.DeleteFunc(written, isSuperseded), t.derived[s.kind])
+	return objects, t.setOrigins(s, objects)
+}
+
+// reclaim lets the nodes' templates have the names of the stored monitors that the plan removes. The manager
+// frees the name of a node's dropped copy itself. For any other, the target's monitors are written before the nodes.
+func (t *templatePlan) reclaim(w *templates.Writes) error {
+	early := map[string]bool{}
+	key := func(from *origin.TemplateOrigin, on futago.FacilityID) string { return from.Owner() + "/" + string(on) }
+	for i := range w.Monitors {
+		m := &w.Monitors[i]
+		target := resource.Target{Class: monitoring.Monitors.Class, Name: m.Name}
+		on, isStored := t.targets[m.Name]
+		if !isStored || t.remains[m.Name] || t.superseded[target] {
+			continue
+		}
+		t.spared[target] = true
+		delete(t.removed, target)
+		isDroppedCopy := t.owned[target] && on == m.On
+		if !isDroppedCopy {
+			early[key(m.From, m.On)] = true
+		}
+	}
+	for i := range w.Monitors {
+		if m := &w.Monitors[i]; early[key(m.From, m.On)] {
+			if err := addDerived(t, monitoring.Monitors, m); err != nil {
+				return err
+			}
+		}
+	}
+	for i := range w.Dependencies {
+		if d := &w.Dependencies[i]; early[key(d.From, d.On[0])] {
+			if err := addDerived(t, alert.Dependencies, d); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // withoutExceptions leaves out a monitor's references to single nodes, which the manager drops with the node.
@@ -91,12 +137,13 @@ func (t *templatePlan) storedRefs(s section, o object) []resource.Ref {
 func (t *templatePlan) setOrigins(s section, objects []object) (err error) {
 	hasOrigins := s.kind == monitoring.Monitors || s.kind == alert.Dependencies
 	for i := 0; hasOrigins && err == nil && i < len(objects); i++ {
-		settled := t.origins[resource.Target{Class: s.info.Class, Name: objects[i].name}]
+		target := resource.Target{Class: s.info.Class, Name: objects[i].name}
+		settled := t.origins[target]
 		objects[i].doc, err = s.edit(objects[i].doc, func(v reflect.Value) {
 			from := v.FieldByName("From")
 			if !templates.Recorded(t.Available) {
 				from.SetZero()
-			} else if settled != nil {
+			} else if settled != nil && !t.superseded[target] {
 				from.Set(reflect.ValueOf(settled))
 			}
 		})
@@ -136,7 +183,9 @@ func (p *Plan) retireTemplates(ctx context.Context, files map[string][]byte) err
 		if err != nil {
 			return err
 		}
-		if used {
+		// What still uses the scope of a renamed template would lose its nodes, so pruning is left to refuse that.
+		isRenamed := !templates.Lookup(t.Available, template).Exists() && slices.ContainsFunc(unused[template], t.hasSuccessor)
+		if used && !isRenamed {
 			t.Keep(&t.wanted, template)
 			continue
 		}
@@ -145,6 +194,11 @@ func (p *Plan) retireTemplates(ctx context.Context, files map[string][]byte) err
 		}
 	}
 	return nil
+}
+
+// hasSuccessor reports whether another template takes over the name of a monitor that goes.
+func (t *templatePlan) hasSuccessor(target resource.Target) bool {
+	return target.Class == monitoring.Monitors.Class && t.Succeeds(target.Name)
 }
 
 // namedIn returns what the objects of the files refer to.
@@ -167,7 +221,7 @@ func (p *Plan) hasOtherUsers(ctx context.Context, files map[string][]byte, named
 	used := isParent || named[resource.Target{Class: resource.ClassFacility, Name: template}]
 	paths := []string{kinds.Scopes.Plural + "/" + template}
 	for _, target := range own {
-		if target.Class == monitoring.Monitors.Class {
+		if target.Class == monitoring.Monitors.Class && !p.templates.hasSuccessor(target) {
 			used = used || named[target] || named[resource.Target{Class: resource.ClassAlert, Name: target.Name}]
 			paths = append(paths, monitoring.Monitors.Plural+"/"+target.Name)
 		}

@@ -210,8 +210,7 @@ func (p *Plan) compareSection(ctx context.Context, c *comparison, text []byte) (
 	if err := c.editMonitors(c.wanted, p.templates.revise); err != nil {
 		return err
 	}
-	c.wanted = append(c.wanted, p.templates.derived[c.kind]...)
-	if err := p.templates.setOrigins(c.section, c.wanted); err != nil {
+	if c.wanted, err = p.templates.withDerived(c.section, c.wanted); err != nil {
 		return err
 	}
 	list, err := c.fetch(ctx, p.client)

@@ -86,6 +86,13 @@ type templatePlan struct {
 	// derived are the objects that templates write, and removed those that they take away.
 	derived map[resource.Kind][]object
 	removed targets
+	// superseded has both, so that a file's unedited object gives way.
+	superseded targets
+	// targets has the node or scope of each stored monitor, and remains the monitors that exist before the nodes get their templates.
+	targets map[string]futago.FacilityID
+	remains map[string]bool
+	// warned are the warnings about scopes that the plan has given.
+	warned []string
 	// origins are those of the files' objects, and owned has the stored monitors that have one.
 	origins map[resource.Target]*origin.TemplateOrigin
 	owned   targets
@@ -114,7 +121,7 @@ func (p *Plan) readTemplates(ctx context.Context, files map[string][]byte) error
 	}
 	t := &p.templates
 	t.HasRepository = has(repositoryFile)
-	t.Prune, t.derived, t.removed = p.prune, map[resource.Kind][]object{}, targets{}
+	t.Prune, t.derived, t.removed, t.superseded = p.prune, map[resource.Kind][]object{}, targets{}, targets{}
 	stored, err := p.fetchSite(ctx, has(repositoryFile))
 	if err != nil {
 		return err
@@ -227,10 +234,12 @@ func (t *templatePlan) leaveMonitors(stored templates.Site, pruned bool) {
 		t.revise(&t.site.Monitors[i])
 		written[t.site.Monitors[i].Name] = true
 	}
+	t.targets, t.remains = map[string]futago.FacilityID{}, written
 	for i := range stored.Monitors {
 		name := stored.Monitors[i].Name
+		t.targets[name] = stored.Monitors[i].On
 		if !written[name] && !t.prunes(monitoring.Monitors, name, pruned) {
-			t.site.Monitors = append(t.site.Monitors, stored.Monitors[i])
+			t.site.Monitors, t.remains[name] = append(t.site.Monitors, stored.Monitors[i]), true
 		}
 	}
 }
@@ -251,7 +260,8 @@ func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago
 	if len(unnamed) > 0 {
 		warn(ctx, fact.Text(inputfact.TemplatesUnnamed.New(human.Few(unnamed))))
 	}
-	then := templates.Site{Index: t.Index.Updated(private.Key{}, changeOf(t.Index, changed), 0, time.Time{}), Monitors: t.site.Monitors}
+	then := templates.Site{Index: t.Index.Updated(private.Key{}, changeOf(t.Index, changed), 0, time.Time{})}
+	then.Monitors, then.Dependencies = t.site.Monitors, t.site.Dependencies
 	wishes := t.Wishes(templates.NewSurvey(t.Available, then))
 	var candidates []futago.Node
 	for _, n := range t.wanted.Nodes {
@@ -262,7 +272,7 @@ func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago
 	}
 	later := map[futago.FacilityID]bool{}
 	for nodes := range slices.Chunk(candidates, batchOwners) {
-		owners, err := p.previewOwners(then, nodes)
+		owners, err := p.previewOwners(ctx, then, nodes)
 		if err != nil {
 			return changed, err
 		}
@@ -270,7 +280,9 @@ func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago
 		if err != nil {
 			return changed, err
 		}
-		p.owners = append(p.owners, steps...)
+		for _, s := range steps {
+			p.owners = append(p.owners, t.withoutWarned(s))
+		}
 		for i := range owners {
 			_, later[owners[i].ID] = t.Index.Node(owners[i].ID) // other objects may name a new node
 		}
@@ -289,13 +301,19 @@ func (p *Plan) addLeavers(changed futago.Repository) error {
 }
 
 // previewOwners validates the nodes' templates by the manager's own rules. It notes the differences, and returns the nodes that have any.
-func (p *Plan) previewOwners(then templates.Site, nodes []futago.Node) ([]futago.Node, error) {
+func (p *Plan) previewOwners(ctx context.Context, then templates.Site, nodes []futago.Node) ([]futago.Node, error) {
 	e := then.Index.Edit()
 	if err := e.Import(futago.Repository{Nodes: nodes}, false); err != nil {
 		return nil, err
 	}
 	writes, err := templates.Complete(e, p.templates.Available, then)
 	if err != nil {
+		return nil, err
+	}
+	if err := p.templates.reclaim(&writes); err != nil {
+		return nil, err
+	}
+	if err := p.warnOfScopes(ctx, &writes); err != nil {
 		return nil, err
 	}
 	for i := range writes.Monitors { // routes and silences in the files may name them

@@ -179,6 +179,9 @@ func (t *templateChange) declare(ctx context.Context, next *templates.Available,
 	if _, err := t.follow(ctx, next.Becomes(*templates.Removed(next.Name), t.before.Monitors)); err != nil {
 		return err
 	}
+	if !next.HasScope(t.before.Site) && len(users) > 0 {
+		return nil
+	}
 	return t.removeScope(ctx, futago.FacilityID(next.Name), users)
 }
 
@@ -198,7 +201,11 @@ func (t *templateChange) follow(ctx context.Context, next *templates.Available) 
 	if err := t.overlay.addWrites(ctx, &writes, t.options); err != nil {
 		return planned, err
 	}
-	return planned, t.keepVersions(next.Name, nil)
+	var exported map[string]*templates.Template
+	if next.Exists() {
+		exported = next.ExportedVersions(s.Monitors)
+	}
+	return planned, t.keepVersions(next.Name, exported)
 }
 
 // removeScope removes the scope of a removed template, unless the site has made it its own: by

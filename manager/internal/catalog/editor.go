@@ -107,7 +107,7 @@ func (e Editor) Change(ctx context.Context, k resource.Kind, build func(context.
 		for _, t := range request.RemovedToo {
 			p.batch.Writes = append(p.batch.Writes, record.Doc{Class: t.Class, Name: t.Name})
 		}
-		if err == nil && len(kept.Monitors) > 0 {
+		if err == nil && len(kept.Monitors)+len(kept.Removals) > 0 {
 			err = e.addDisplaced(ctx, &p, &kept)
 		}
 		if err == nil && k == templates.Templates && !repeated {

@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/catalog"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
@@ -42,6 +43,9 @@ func (o *owners) serve(w http.ResponseWriter, r *http.Request) {
 		request.Assumed = append(request.Assumed, resource.Target{Class: class, Name: name})
 	}
 	reply, err := o.answer(resource.WithRequest(r.Context(), request), r)
+	for _, note := range request.Notes {
+		w.Header().Add(warning.Header, note)
+	}
 	if err != nil {
 		w.Header().Set("Content-Type", "application/problem+json")
 		status := http.StatusConflict

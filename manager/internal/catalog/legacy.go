@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -59,23 +60,34 @@ func (e Editor) markNewSite(ctx context.Context, b *record.Batch) error {
 	return originsRecorded.Put(b, markName, true)
 }
 
-// withoutOrigins returns objects as a cluster below version 7 can store them.
+// withoutOrigins returns objects as a cluster below version 8 can store them. Below version 7 they have no origin.
+// The origin of a named use stays, so that the write is refused.
 func withoutOrigins(k resource.Kind, v clusterversion.Version, docs []json.RawMessage) []json.RawMessage {
 	hasOrigin := k == monitoring.Monitors || k == alert.Dependencies
-	if v >= clusterversion.V7 || !hasOrigin {
+	if v >= clusterversion.V8 || !hasOrigin {
 		return docs
 	}
 	docs = slices.Clone(docs)
 	for i, doc := range docs {
-		var fields map[string]json.RawMessage
+		var fields, from map[string]json.RawMessage
 		_ = json.Unmarshal(doc, &fields) // planning reports an invalid object
-		if fields["from"] != nil {
-			delete(fields, "from")
-			docs[i], _ = json.Marshal(fields) // they came from JSON
+		_ = json.Unmarshal(fields["from"], &from)
+		if fields["from"] == nil || from["use"] != nil {
+			continue
 		}
+		if v < clusterversion.V7 {
+			delete(fields, "from")
+		} else if from != nil {
+			maps.DeleteFunc(from, func(field string, _ json.RawMessage) bool { return slices.Contains(originsOfV8, field) })
+			fields["from"], _ = json.Marshal(from) // they came from JSON
+		}
+		docs[i], _ = json.Marshal(fields)
 	}
 	return docs
 }
+
+// originsOfV8 are the fields of an origin that a cluster at version 7 does without.
+var originsOfV8 = []string{"standalone", "replaces", "exported"}
 
 // adoptDependencies gives an origin to each new dependency that an earlier release has written for a template.
 func (e Editor) adoptDependencies(ctx context.Context, k resource.Kind, c *resource.Change) error {
@@ -202,8 +214,8 @@ func (e Editor) inferredOrigins(ctx context.Context) ([]record.Doc, error) {
 	return b.Writes, nil
 }
 
-// DoubtfulOrigins reports the monitors whose names fit several templates. It scans the monitors
-// only after a change. The zero value is ready.
+// DoubtfulOrigins reports the monitors whose names fit several templates, and the doubtful exemptions
+// of nodes. It scans the monitors only after a change. The zero value is ready.
 type DoubtfulOrigins struct{ scan cachedScan[[]*futago.Fact] }
 
 // Report adds its advice to the status.
@@ -225,5 +237,6 @@ func doubtfulOrigins(ctx context.Context, r *task.Replica) (facts []*futago.Fact
 			facts = append(facts, finding.OriginUnknown.New(m.Name, human.Few(m.From.Candidates)))
 		}
 	}
+	facts = append(facts, templates.NewSurvey(s.all, s.Site).DoubtfulExemptions()...)
 	return facts[:min(len(facts), maxReported)], err
 }

@@ -55,8 +55,16 @@ func (e Editor) planSite(ctx context.Context, x *repository.Index, draft *reposi
 	if err != nil {
 		return p, differences, err
 	}
+	extended, err := e.extensions(ctx, writes)
+	if err != nil {
+		return p, differences, err
+	}
+	left, err := e.leftovers(ctx, o, x, c, writes.Ended)
+	if err != nil {
+		return p, differences, err
+	}
 	p.batch = o.batch
-	p.notes = slices.Concat(o.notes, missingRelays(x, c), missingCredentials(ctx, o, c))
+	p.notes = slices.Concat(o.notes, extended, left, missingRelays(x, c), missingCredentials(ctx, o, c))
 	p.removal = len(c.Nodes)+len(c.Scopes)+len(writes.Monitors) == 0
 	return p, differences, nil
 }

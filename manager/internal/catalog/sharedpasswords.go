@@ -65,7 +65,7 @@ func (e Editor) passwordReceivers(x *repository.Index, m *monitoring.Monitor, se
 		}
 		if hasOwn {
 			receivers[""] = append(receivers[""], n.ID)
-		} else if k, _ := set.For(&m.Check, n, monitoring.CredentialsOf(x, n)); k != nil { // a missing one has its own warning
+		} else if k, _ := set.For(&m.Check, n, set.OfUse(m.AccountUse(), monitoring.CredentialsOf(x, n))); k != nil { // a missing one has its own warning
 			password := k.Name
 			if login := k.Login(m.Account()); login != nil && resource.Open(login, e.Keys) == nil {
 				password = string(login.Password)

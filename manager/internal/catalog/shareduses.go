@@ -28,6 +28,7 @@ func (e Editor) keepUses(ctx context.Context, k resource.Kind, c *resource.Chang
 		return w, err
 	}
 	if !slices.Contains(c.Assumed, templates.Planned) {
+		s.InUse = e.inUse(ctx)
 		if w, err = templates.Displace(s.all, &s.Site, list); err != nil {
 			return w, err
 		}
@@ -67,7 +68,7 @@ func withExceptions(doc json.RawMessage, m *monitoring.Monitor) json.RawMessage 
 		return doc
 	}
 	addsOverrides := len(m.Overrides) > len(sent.Overrides)
-	addsOrigin := m.From != nil && (sent.From == nil || sent.From.Template != m.From.Template)
+	addsOrigin := m.From != nil && (sent.From == nil || sent.From.Template != m.From.Template || sent.From.Former != m.From.Former)
 	hasUses := m.Uses != nil || sent.Uses != nil
 	if !addsOverrides && !addsOrigin && !hasUses {
 		return doc

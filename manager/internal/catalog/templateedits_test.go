@@ -18,6 +18,7 @@ import (
 	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/entry"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/configdir"
 	"github.com/futago/futago/internal/test/tier"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
@@ -191,34 +192,49 @@ func (e *editing) apply(edited string, node futago.FacilityID) string {
 		t.follow()
 	}
 	e.swap(node, prune)
-	r := futago.Repository{Nodes: []futago.Node{{ID: scopedNode}}, Scopes: []futago.Scope{{ID: "S", Nodes: []futago.FacilityID{scopedNode}}}}
+	e.applyModel(prune)
+	return fmt.Sprint("prune=", prune, " ", e.listOf(node).Templates, string(e.definitions()))
+}
+
+func (e *editing) definitions() (text []byte) {
+	for _, name := range slices.Sorted(maps.Keys(e.templates)) {
+		text = fmt.Appendln(text, e.templates[name].json(name))
+	}
+	return text
+}
+
+// applyModel applies files with the model's templates and nodes, and returns the warnings.
+func (e *editing) applyModel(prune bool) []string {
+	r := futago.Repository{Nodes: []futago.Node{{ID: scopedNode}}, Scopes: []futago.Scope{
+		{ID: "S", Nodes: []futago.FacilityID{scopedNode}}, {ID: sitesScope, Nodes: []futago.FacilityID{"a", scopedNode}},
+	}}
 	for _, id := range modelNodes {
 		r.Nodes = append(r.Nodes, e.listOf(id))
 	}
-	var docs []string
-	for name, t := range e.templates {
-		docs = append(docs, t.json(name))
+	for _, t := range e.templates {
+		t.follow()
 		t.disabled = t.disabled && !t.hasSharingNodes()
 		if prune && len(t.uses) == 0 {
 			t.shared, t.disabled = nil, false
 		}
 	}
 	nodes, _ := json.Marshal(r)
-	files := map[string][]byte{"repository.yaml": nodes, "templates.yaml": []byte(strings.Join(docs, "\n"))}
-	e.applyTwice(e.api, files, prune)
-	return fmt.Sprint("prune=", prune, " ", string(nodes), docs)
+	return e.applyTwice(e.api, map[string][]byte{"repository.yaml": nodes, "templates.yaml": e.definitions()}, prune)
 }
 
-func (o *owners) applyTwice(api *client.Client, files map[string][]byte, prune bool) {
+// applyTwice returns the warnings of the first time.
+func (o *owners) applyTwice(api *client.Client, files map[string][]byte, prune bool) (warnings []string) {
 	o.Helper()
-	plan, err := configdir.PlanFiles(o.Context(), api, files, prune)
+	ctx := warning.WithReceiver(o.Context(), func(text string) { warnings = append(warnings, text) })
+	plan, err := configdir.PlanFiles(ctx, api, files, prune)
 	o.Must(err)
-	o.Must(plan.Apply(o.Context()))
+	o.Must(plan.Apply(ctx))
 	again, err := configdir.PlanFiles(o.Context(), api, files, prune)
 	o.Must(err)
 	for _, c := range again.Changes {
 		o.Errorf("a second apply changes %s from %s to %s", c.Object, c.Before, c.After)
 	}
+	return warnings
 }
 
 func (o *owners) update(in templates.TemplateUpdate) string {
@@ -264,7 +280,7 @@ func (e *editing) clash(template string, node futago.FacilityID) string {
 func (e *editing) override(name string, node futago.FacilityID) {
 	t := e.templates[name]
 	u, uses := t.uses[node]
-	if !uses || u.overridden || node == copiedNode {
+	if !uses || u.overridden || t.copies(node) {
 		return
 	}
 	var o monitoring.Override
@@ -311,7 +327,7 @@ func (e *editing) step() string {
 	name, node := pick(e.rand, slices.Sorted(maps.Keys(e.templates))...), pick(e.rand, modelNodes...)
 	t, site := e.templates[name], declared{owners: e.owners}
 	what := pick(e.rand, "command", "command", "command", "list", "list", "set", "set", "declare", "update", "copy", "scope", "by hand", "by hand", "disable",
-		"apply", "apply", "apply", "clash", "clash", "override", "override", "export")
+		"apply", "apply", "apply", "clash", "clash", "override", "override", "export", "job", "job", "named", "named", "named", "rename", "rename", "edited export", "old export")
 	var detail string
 	switch what {
 	case "command":
@@ -338,8 +354,18 @@ func (e *editing) step() string {
 		e.override(name, node)
 	case "export":
 		detail = e.addToExport(name)
+	case "edited export":
+		detail = e.editExport(name)
+	case "old export":
+		detail = e.applyOldExport(name)
+	case "job":
+		detail = e.commandBesideJob(name, node)
+	case "named":
+		detail = e.secondService(name, node)
+	case "rename":
+		detail = e.rename(name)
 	case "copy":
-		if len(e.templates) < 3 {
+		if len(e.templates) < 4 {
 			e.addTemplate(name+"-copy"+fmt.Sprint(len(e.templates)), t.definition)
 		}
 	case "scope":
@@ -357,17 +383,25 @@ func (e *editing) step() string {
 }
 
 func (e *editing) addTemplate(name string, d definition) {
-	e.templates[name] = &modelTemplate{definition: d, uses: map[futago.FacilityID]modelUse{}}
+	e.templates[name] = &modelTemplate{
+		definition: d, standalone: name == sitesScope,
+		uses: map[futago.FacilityID]modelUse{}, copied: map[futago.FacilityID]*definition{}, named: map[futago.FacilityID]*namedUse{},
+	}
 	declared{owners: e.owners, released: true}.set(d.json(name))
 }
 
 func editAtRandom(o *owners, seed uint64, steps int, prunes bool) {
 	e := editing{owners: o, rand: rand.New(rand.NewPCG(seed, 7)), api: o.connect(), prunes: prunes}
 	e.model = model{templates: map[string]*modelTemplate{}, others: o.running()}
-	o.edit(importing(`{nodes: [{id: a}, {id: b}, {id: k}, {id: c}], scopes: [{id: S, nodes: [c]}]}`, false))
+	o.edit(importing(`{nodes: [{id: a}, {id: b}, {id: k}, {id: c}], scopes: [{id: S, nodes: [c]}, {id: theirs, nodes: [a, c]}]}`, false))
+	o.setJob("theirs", sitesScope)
+	o.setRoute("theirs", `"on":["theirs"]`)
+	o.rehearses = true
 	e.addTemplate("own", definition{member: "port", parameter: "port", port: e.newPort()})
+	e.addTemplate(sitesScope, definition{member: "service", parameter: "port", port: e.newPort()})
 	for i := range steps {
 		o.Logf("step %d: %s", i, e.step())
+		o.wantMembers(sitesScope, sitesNodes)
 		got, want := o.running(), e.checks()
 		if !slices.Equal(got, want) || o.Failed() {
 			o.Fatalf("seed %d: these checks run:\n%q\nthe model expects:\n%q", seed, got, want)
@@ -375,7 +409,8 @@ func editAtRandom(o *owners, seed uint64, steps int, prunes bool) {
 	}
 }
 
-// After each edit through any entry point, exactly the checks run that the model expects.
+// After each edit through any entry point, exactly the checks run that the model expects. No job or route
+// gains or loses a node without a warning, and each request warns as its dry run did.
 func TestRandomEditsOfTemplates(t *testing.T) {
 	for seed := range uint64(12) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -17,6 +17,12 @@ const (
 	scopedNode futago.FacilityID = "c"
 )
 
+// sitesScope is a template's name, and that of a scope of the site's with a job, a route and these nodes.
+const (
+	sitesScope = "theirs"
+	sitesNodes = "[a c]"
+)
+
 var modelNodes = []futago.FacilityID{"a", "b", copiedNode}
 
 // definition is a template with one or two TCP checks. Its parameter sets the port of the first.
@@ -43,11 +49,21 @@ type modelUse struct {
 	overridden bool
 }
 
+type namedUse struct {
+	definition
+	use modelUse
+}
+
 type modelTemplate struct {
 	definition
 	uses map[futago.FacilityID]modelUse
-	// shared, copied and scoped are the definitions that run for each sort of node, or nil.
-	shared, copied, scoped *definition
+	// shared, scoped and copied are the definitions that run for each sort of node, or nil.
+	shared, scoped *definition
+	copied         map[futago.FacilityID]*definition
+	// named has the nodes' uses for a second service.
+	named map[futago.FacilityID]*namedUse
+	// standalone says that the site has a scope of its name.
+	standalone bool
 	// disabled says that the first shared check was disabled by hand.
 	disabled bool
 }
@@ -62,39 +78,40 @@ func check(node futago.FacilityID, port int) string { return fmt.Sprint(node, " 
 
 const withOverride = " with an override"
 
+func (t *modelTemplate) copies(node futago.FacilityID) bool {
+	return node == copiedNode || t.standalone
+}
+
 func (t *modelTemplate) use(node futago.FacilityID, u modelUse) {
 	t.uses[node] = u
-	running := &t.shared
-	if node == copiedNode {
-		running = &t.copied
-	}
-	if *running == nil {
-		*running = new(t.definition)
+	if t.copies(node) {
+		t.copied[node] = cmp.Or(t.copied[node], new(t.definition))
+	} else {
+		t.shared = cmp.Or(t.shared, new(t.definition))
 	}
 }
 
 func (t *modelTemplate) drop(node futago.FacilityID) {
 	delete(t.uses, node)
-	if node == copiedNode {
-		t.copied = nil
-	}
+	delete(t.copied, node)
 }
 
 func (t *modelTemplate) follow() {
 	if t.shared != nil && t.shared.member != t.member {
 		t.disabled = false
 	}
-	for _, running := range []*definition{t.shared, t.copied, t.scoped} {
+	for _, running := range slices.AppendSeq([]*definition{t.shared, t.scoped}, maps.Values(t.copied)) {
 		if running != nil {
 			*running = t.definition
 		}
 	}
+	for _, u := range t.named {
+		u.definition = t.definition
+	}
 }
 
 // hasSharingNodes reports whether a node uses the shared checks.
-func (t *modelTemplate) hasSharingNodes() bool {
-	return slices.ContainsFunc(slices.Collect(maps.Keys(t.uses)), func(id futago.FacilityID) bool { return id != copiedNode })
-}
+func (t *modelTemplate) hasSharingNodes() bool { return len(t.uses) > len(t.copied) }
 
 func (d *definition) checks(node futago.FacilityID, u modelUse, firstDisabled bool) (list []string) {
 	first := check(node, cmp.Or(u.port, d.port))
@@ -116,11 +133,16 @@ func (m *model) checks() []string {
 		if t.scoped != nil {
 			list = append(list, t.scoped.checks(scopedNode, modelUse{}, false)...)
 		}
+		for node, u := range t.named {
+			if !u.use.paused {
+				list = append(list, u.checks(node, u.use, false)...)
+			}
+		}
 		for node, u := range t.uses {
 			switch {
 			case u.paused:
-			case node == copiedNode:
-				list = append(list, t.copied.checks(node, u, false)...)
+			case t.copies(node):
+				list = append(list, t.copied[node].checks(node, u, false)...)
 			default:
 				list = append(list, t.shared.checks(node, u, t.disabled)...)
 			}

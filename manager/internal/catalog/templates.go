@@ -27,6 +27,11 @@ func (e Editor) addPlanInputs(ctx context.Context, s *templates.Site, needsAgent
 
 // UseTemplate plans an intent and commits it in one entry.
 func (e Editor) UseTemplate(ctx context.Context, in templates.TemplateIntent) (out templates.TemplateOutcome, _ error) {
+	if in.Use != "" && e.version() < clusterversion.V8 {
+		if err := e.Require(ctx, clusterversion.V8); err != nil {
+			return out, err
+		}
+	}
 	err := e.edit(ctx, func(ctx context.Context, repeated bool) (plan, error) {
 		x := e.Replica.Machine.Index(private.Key{})
 		planned, err := e.planIntent(ctx, x, &in)
@@ -69,6 +74,7 @@ func (e Editor) planIntent(ctx context.Context, x *repository.Index, in *templat
 		}
 		site.Credentials = monitoring.NewCredentialSet(credentials)
 	}
+	site.InUse = e.inUse(ctx)
 	return t.Plan(site.Site, request)
 }
 

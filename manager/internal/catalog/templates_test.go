@@ -26,6 +26,9 @@ type owners struct {
 	*replicatest.Solo
 	entries int
 	surveys catalog.Owners
+	// rehearses says that each request is sent as a dry run first. warnings are those of the latest.
+	rehearses bool
+	warnings  string
 }
 
 func newOwners(t *testing.T) *owners {
@@ -41,12 +44,20 @@ func newOwners(t *testing.T) *owners {
 func (o *owners) request(change func(context.Context) error) (warnings string, _ error) {
 	o.Helper()
 	request, before := &resource.Request{}, o.entries
+	dryRun := &resource.Request{DryRun: true}
+	if o.rehearses {
+		_ = change(resource.WithRequest(o.Context(), dryRun)) // the real run returns it
+	}
 	err := change(resource.WithRequest(o.Context(), request))
+	if o.rehearses && !slices.Equal(dryRun.Notes, request.Notes) {
+		o.Errorf("the dry run warns %q, and the real run %q", dryRun.Notes, request.Notes)
+	}
+	o.warnings = strings.Join(request.Notes, "\n")
 	made := o.entries - before
 	if made > 1 || err != nil && made > 0 {
 		o.Errorf("a request made %d log entries, and returned %v", made, err)
 	}
-	return strings.Join(request.Notes, "\n"), err
+	return o.warnings, err
 }
 
 func (o *owners) tryEdit(edit func(*repository.Edit) error) (string, error) {

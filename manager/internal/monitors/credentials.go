@@ -22,9 +22,9 @@ func (c *config) setCredentials(list []*monitoring.Credential, old *config) {
 	}
 }
 
-func (c *config) credentialFor(check *monitoring.Check, id futago.FacilityID) (*monitoring.Credential, error) {
+func (c *config) credentialFor(m *monitoring.Monitor, id futago.FacilityID) (*monitoring.Credential, error) {
 	n, _ := c.nodes.Node(id)
-	return c.credentials.For(check, &n, c.credentialNames[id])
+	return c.credentials.For(&m.Check, &n, c.credentials.OfUse(m.AccountUse(), c.credentialNames[id]))
 }
 
 // sameCredential reports whether an instance of an unchanged monitor and node still signs in as it did.
@@ -32,7 +32,7 @@ func (c *config) sameCredential(in *instance) bool {
 	if !in.policy.UsesCredential() {
 		return true
 	}
-	k, err := c.credentialFor(&in.policy.Check, in.node)
+	k, err := c.credentialFor(in.policy.Monitor, in.node)
 	return k == in.credential && err == nil && in.err == nil
 }
 

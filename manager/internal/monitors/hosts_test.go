@@ -33,7 +33,7 @@ type linuxHost struct {
 func (h *linuxHost) Presence(futago.FacilityID) monitoring.Presence {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return monitoring.Presence{Connected: true, Capable: true, WatchesHost: !h.old, Polled: time.Now()}
+	return monitoring.Presence{Connected: true, Capable: true, WatchesHost: !h.old, Relays: true, Polled: time.Now()}
 }
 
 func (*linuxHost) Served(futago.Agent) (current, former []futago.FacilityID, _ error) {

@@ -108,6 +108,9 @@ func (e *Engine) Plan(ctx context.Context, a futago.Agent) (monitoring.Plan, err
 	if err == nil {
 		err = errors.Join(c.addRelayed(&plan, relayed), c.addBookmarks(ctx, &plan))
 	}
+	if err == nil {
+		err = e.withholdSecrets(&plan)
+	}
 	scheduled := func(a monitoring.Assignment) bool { return a.Calendar != "" }
 	if slices.ContainsFunc(plan.Assignments, scheduled) || slices.ContainsFunc(plan.Relayed, scheduled) {
 		plan.Calendars = c.stored

@@ -97,7 +97,7 @@ func (c *config) sameRelay(in *instance) bool {
 
 // newInstance returns a monitor's instance on a node, with its relay if it has one.
 func (c *config) newInstance(d *definition, p *monitoring.Policy, n *futago.Node) *instance {
-	credential, err := c.credentialFor(&d.Check, n.ID)
+	credential, err := c.credentialFor(d.Monitor, n.ID)
 	host := credential.OnNode(n)
 	if p.ChecksLocalhost() {
 		host = monitoring.AtLocalhost(host)

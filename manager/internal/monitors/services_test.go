@@ -3,6 +3,7 @@ package monitors_test
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -106,11 +107,65 @@ func TestSimAgentGetsOnlyItsOwnAccounts(t *testing.T) {
 		plan := h.plan()
 		doc, err := json.Marshal(plan)
 		s.Must(err)
+		plan.Relayed = slices.DeleteFunc(plan.Relayed, func(a monitoring.Assignment) bool { return a.Request != "" }) // a new password is tried at once
 		if got := slices.Compact(regexp.MustCompile(`pw-\w+`).FindAllString(string(doc), -1)); len(plan.Relayed) != 4 || !slices.Equal(got, []string{"pw-own"}) {
 			t.Errorf("%d checks have the passwords %q", len(plan.Relayed), got)
 		}
 		if monitoring.Address(&plan.Relayed[0].Target.Node) != "127.0.0.1" || plan.Relayed[0].Unit != "db.service" {
 			t.Errorf("got %+v", plan.Relayed[0])
+		}
+	})
+}
+
+// passwordsByPort returns the passwords of a plan's SQL checks.
+func passwordsByPort(plan monitoring.Plan) (list []string) {
+	for _, a := range plan.Relayed {
+		list = append(list, fmt.Sprint(a.Check.SQL.Port, " ", string(a.Check.SQL.Password)))
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+func TestSimNamedUseHasItsOwnAccount(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		h := newLinuxHost(s)
+		_, err := s.Services().Monitors.UseTemplate(s.Context(), tasktest.Actor(), templates.TemplateIntent{
+			Template: "postgresql", Names: []string{"n1"}, Use: "reports", Values: futago.TemplateValues{"via": "_agent", "port": "5433"},
+			Account: &monitoring.Login{User: "futago", Password: "pw-second"},
+		})
+		s.Must(err)
+		useLocally(s, "postgresql", "", "n1")
+		if got := passwordsByPort(h.plan()); !slices.Equal(got, []string{"5433 pw-second"}) {
+			t.Errorf("without an account of the first use, the checks sign in with %q", got)
+		}
+		useLocally(s, "postgresql", "pw-first", "n1")
+		if got := passwordsByPort(h.plan()); !slices.Equal(got, []string{"5432 pw-first", "5433 pw-second"}) {
+			t.Errorf("the checks sign in with %q", got)
+		}
+	})
+}
+
+// denyingHost is a host whose agent refuses network checks.
+type denyingHost struct{ *linuxHost }
+
+func (h denyingHost) Presence(node futago.FacilityID) monitoring.Presence {
+	p := h.linuxHost.Presence(node)
+	p.Relays = false
+	return p
+}
+
+func TestSimAgentThatDeniesRelayGetsNoPassword(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		h := newLinuxHost(s)
+		useLocally(s, "postgresql", "pw-own", "n1")
+		s.SetAgents(denyingHost{h})
+		denied := h.plan()
+		if got := passwordsByPort(denied); !slices.Equal(got, []string{"5432 " + futago.Masked}) || !denied.Relayed[0].Understood() {
+			t.Errorf("the agent gets %q", got)
+		}
+		s.SetAgents(h)
+		if plan := h.plan(); plan.Revision == denied.Revision || !slices.Equal(passwordsByPort(plan), []string{"5432 pw-own"}) {
+			t.Errorf("once it relays, it gets %q at revision %s", passwordsByPort(plan), plan.Revision)
 		}
 	})
 }

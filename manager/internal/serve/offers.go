@@ -68,7 +68,7 @@ func (s Monitors) DismissOffer(ctx context.Context, a subject.Actor, d discovery
 
 // dismiss also deletes some dismissals of removed nodes.
 func dismiss(ctx context.Context, r record.Reader, x *repository.Index, b *record.Batch, d discovery.OfferDismissal) error {
-	const maxPruned = 100
+	const maxPruned, maxDismissals = 100, 1000
 	if _, exists := x.Node(d.Node); !exists {
 		return futago.Errorf(futago.CodeNotFound, "there is no node %q", d.Node)
 	}
@@ -85,9 +85,12 @@ func dismiss(ctx context.Context, r record.Reader, x *repository.Index, b *recor
 	if err != nil {
 		return err
 	}
-	names = slices.DeleteFunc(names, func(name string) bool { return name == d.Template })
+	names = slices.DeleteFunc(names, func(name string) bool { return name == d.Key() })
+	if !d.Undo && len(names) >= maxDismissals {
+		return futago.Errorf(futago.CodeInvalid, "dismissed: has more than %d entries", maxDismissals)
+	}
 	if !d.Undo {
-		names = append(names, d.Template)
+		names = append(names, d.Key())
 	}
 	if len(names) == 0 {
 		discovery.Dismissals.Delete(b, string(d.Node))
