@@ -46,14 +46,12 @@ func (c *console) topologyOf(ctx context.Context, x *repository.Index, id futago
 
 // splitScopes takes the scopes through which nodes share a template out of the site's own.
 func (c *console) splitScopes(ctx context.Context, scopes []*scopeRow) (own, ofTemplates []*scopeRow) {
-	var site []templates.Template
-	if c.reads("templates") {
-		site, _ = storedObjects(ctx, c.o.Services.Objects, templates.Templates) // a backend may have none
+	var survey templates.Survey
+	if c.o.Services.Monitors != nil && c.reads("monitors") {
+		survey, _ = c.o.Services.Monitors.TemplateOwners(ctx) // without it, all scopes are listed together
 	}
 	for _, s := range scopes {
-		name := string(s.ID)
-		shared := slices.Contains(templates.ShippedNames(), name) || slices.ContainsFunc(site, func(t templates.Template) bool { return t.Name == name })
-		if shared && s.Scopes == nil {
+		if s.Scopes == nil && survey.IsScope(s.ID) {
 			ofTemplates = append(ofTemplates, s)
 		} else {
 			own = append(own, s)

@@ -28,7 +28,7 @@ const removeNode = (() => {
       "span",
       {},
       t(
-        "Its agent stays installed, and can still connect. Revoke it on a manager with this command, and then uninstall the agent's package on the host:",
+        "Its agent stays installed, and can still connect. Revoke it on a manager with this command, and then run futago agent uninstall on the host:",
       ),
       " ",
       h("code", {}, `futago agents remove ${agent.name}`),
