@@ -65,7 +65,7 @@ var uncounted = map[string]string{
 		group template, group clients, group host, lb status, lb check, lb import, fence status, directory test, oidc test, oidc sessions, status, timeline,
 		why, what-if, backup, diag, references, explain, completion, version, help`,
 	"it works on this host": `demo, setup, init, join, controller, container manager, container restore, container witness, container health, witness run, witness invite, agent enrol, agent install,
-		agent run, group enable, group disable, group serve, group fence-peer, sambamon, nfsmon, restore, recover, verify, seize, login, logout`,
+		agent run, agent uninstall, group enable, group disable, group serve, group fence-peer, sambamon, nfsmon, restore, recover, verify, seize, login, logout`,
 	"it keeps its steps, and a second run completes the first":            "apply, import alertmanager, import hinemos, import prometheus, replay, purge",
 	"it starts work on other hosts, and follows it":                       "run, job run, agent upgrade, discover scan, drill, winrm set, winrm invoke",
 	"it stores the previous probe again if the guest rejects the new one": "probe load",

@@ -112,7 +112,8 @@ func (s offerSite) ask(ctx context.Context, nodes []futago.FacilityID) []answer 
 		slots <- struct{}{}
 		asking.Go(func() {
 			defer func() { <-slots }()
-			if answers[i].err = ctx.Err(); answers[i].err == nil {
+			answers[i].err = ctx.Err()
+			if answers[i].err == nil {
 				answers[i].NodeOffers, answers[i].err = s.offers(ctx, node)
 			}
 		})

@@ -254,8 +254,9 @@ func (o *offerer) addOffers(t *templates.Available, offers [][]Offer) {
 			continue // its checks would be those of an earlier service
 		}
 		earlier = append(earlier, where)
-		var isWatched bool
-		if offer.Use, isWatched = watchingUse(uses, s, k == 0); !isWatched {
+		use, isWatched := watchingUse(uses, s, k == 0)
+		offer.Use = use
+		if !isWatched {
 			offer.Use = freeUse(s, taken)
 			taken[offer.Use] = true
 		}

@@ -6,58 +6,75 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/client"
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/repository"
 )
 
 // The manager cannot try the write of nodes whose templates the same plan creates. So the plan itself
 // says what their templates' scopes mean for them, and the write does not repeat that.
 
-// warnOfScopes names the site's scopes that nodes stay out of, and the stored objects that joining nodes come under.
-func (p *Plan) warnOfScopes(ctx context.Context, w *templates.Writes) error {
-	t := &p.templates
-	if !templates.Recorded(t.Available) {
-		return nil
+// ownerWrite is the write of some nodes with their templates.
+type ownerWrite struct {
+	nodes []futago.Node
+	// writes are its effects on the site then.
+	writes templates.Writes
+	then   templates.Site
+}
+
+// scopeWarnings names the site's scopes that nodes stay out of, and the stored objects that joining nodes come under.
+// x has the scopes that are stored at present.
+func (p *Plan) scopeWarnings(ctx context.Context, x *repository.Index, w *ownerWrite) ([]string, error) {
+	if !templates.Recorded(p.templates.Available) {
+		return nil, nil
 	}
 	linksTo := func(scope futago.FacilityID) (links []resource.Link, _ error) {
 		err := p.client.Get(ctx, resource.ReferencesPath, url.Values{"to": {kinds.Scopes.Plural + "/" + string(scope)}}, &links)
-		if futago.CodeOf(err) == futago.CodeForbidden { // the write still names them
+		if code := futago.CodeOf(err); code == futago.CodeForbidden || code == futago.CodeNotFound { // the write still names them
 			return nil, nil
 		}
 		return links, err
 	}
-	extended, err := w.Extensions(func(scope futago.FacilityID) ([]string, error) {
-		return templates.ScopeUsers(t.Index, scope, linksTo, t.ownerOf)
+	extended, err := w.writes.Extensions(func(scope futago.FacilityID) ([]string, error) {
+		return templates.ScopeUsers(x, scope, linksTo, w.ownerOf)
 	})
-	for _, text := range slices.Concat(w.Beside, extended) {
-		warn(ctx, text)
-		t.warned = append(t.warned, text)
-	}
-	return err
+	return slices.Concat(w.writes.Beside, extended), err
 }
 
 // ownerOf returns the template of the object that has a link, or "".
-func (t *templatePlan) ownerOf(l resource.Link) string {
-	monitors, dependencies := t.site.Monitors, t.site.Dependencies
-	if i := slices.IndexFunc(monitors, func(m monitoring.Monitor) bool { return m.Name == l.Object }); i >= 0 && l.Kind == monitoring.Monitors.Name {
-		return monitors[i].From.Owner()
-	}
-	if i := slices.IndexFunc(dependencies, func(d alert.Dependency) bool { return d.Name == l.Object }); i >= 0 && l.Kind == alert.Dependencies.Name {
-		return dependencies[i].From.Owner()
+func (w *ownerWrite) ownerOf(l resource.Link) string {
+	switch l.Kind {
+	case monitoring.Monitors.Name:
+		all := slices.Concat(w.writes.Monitors, w.then.Monitors)
+		if i := slices.IndexFunc(all, func(m monitoring.Monitor) bool { return m.Name == l.Object }); i >= 0 {
+			return all[i].From.Owner()
+		}
+	case alert.Dependencies.Name:
+		all := slices.Concat(w.writes.Dependencies, w.then.Dependencies)
+		if i := slices.IndexFunc(all, func(d alert.Dependency) bool { return d.Name == l.Object }); i >= 0 {
+			return all[i].From.Owner()
+		}
 	}
 	return ""
 }
 
-// withoutWarned returns a step that does not repeat the warnings of [Plan.warnOfScopes].
-func (t *templatePlan) withoutWarned(s step) step {
+// withoutScopeWarnings returns a step that omits the manager's warnings about scopes. The plan has given
+// those of the stored objects, and the others are about objects that the same files put on those scopes.
+func (p *Plan) withoutScopeWarnings(s step, w *ownerWrite) step {
 	run := s.run
 	s.run = func(ctx context.Context, key string) error {
+		expected, err := p.scopeWarnings(client.WithStrongReads(ctx, private.Key{}), w.then.Index, w)
+		if err != nil {
+			return err
+		}
 		return run(warning.WithReceiver(ctx, func(text string) {
-			if !slices.Contains(t.warned, text) {
+			if !slices.Contains(expected, text) {
 				warn(ctx, text)
 			}
 		}), key)

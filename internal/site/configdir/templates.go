@@ -91,8 +91,6 @@ type templatePlan struct {
 	// targets has the node or scope of each stored monitor, and remains the monitors that exist before the nodes get their templates.
 	targets map[string]futago.FacilityID
 	remains map[string]bool
-	// warned are the warnings about scopes that the plan has given.
-	warned []string
 	// origins are those of the files' objects, and owned has the stored monitors that have one.
 	origins map[resource.Target]*origin.TemplateOrigin
 	owned   targets
@@ -272,16 +270,17 @@ func (p *Plan) addOwners(ctx context.Context, changed futago.Repository) (futago
 	}
 	later := map[futago.FacilityID]bool{}
 	for nodes := range slices.Chunk(candidates, batchOwners) {
-		owners, err := p.previewOwners(ctx, then, nodes)
+		write, err := p.previewOwners(ctx, then, nodes)
 		if err != nil {
 			return changed, err
 		}
+		owners := write.nodes
 		steps, err := p.facilityWrites(futago.Repository{Nodes: owners})
 		if err != nil {
 			return changed, err
 		}
 		for _, s := range steps {
-			p.owners = append(p.owners, t.withoutWarned(s))
+			p.owners = append(p.owners, p.withoutScopeWarnings(s, write))
 		}
 		for i := range owners {
 			_, later[owners[i].ID] = t.Index.Node(owners[i].ID) // other objects may name a new node
@@ -300,8 +299,8 @@ func (p *Plan) addLeavers(changed futago.Repository) error {
 	return err
 }
 
-// previewOwners validates the nodes' templates by the manager's own rules. It notes the differences, and returns the nodes that have any.
-func (p *Plan) previewOwners(ctx context.Context, then templates.Site, nodes []futago.Node) ([]futago.Node, error) {
+// previewOwners validates the nodes' templates by the manager's own rules. It notes the differences, and returns the write of the nodes that have any.
+func (p *Plan) previewOwners(ctx context.Context, then templates.Site, nodes []futago.Node) (*ownerWrite, error) {
 	e := then.Index.Edit()
 	if err := e.Import(futago.Repository{Nodes: nodes}, false); err != nil {
 		return nil, err
@@ -311,9 +310,6 @@ func (p *Plan) previewOwners(ctx context.Context, then templates.Site, nodes []f
 		return nil, err
 	}
 	if err := p.templates.reclaim(&writes); err != nil {
-		return nil, err
-	}
-	if err := p.warnOfScopes(ctx, &writes); err != nil {
 		return nil, err
 	}
 	for i := range writes.Monitors { // routes and silences in the files may name them
@@ -327,7 +323,13 @@ func (p *Plan) previewOwners(ctx context.Context, then templates.Site, nodes []f
 		differs[d.ID] = true
 		p.noteTemplates(d)
 	}
-	return slices.DeleteFunc(slices.Clone(nodes), func(n futago.Node) bool { return !differs[n.ID] }), nil
+	write := &ownerWrite{writes: writes, then: then}
+	write.nodes = slices.DeleteFunc(slices.Clone(nodes), func(n futago.Node) bool { return !differs[n.ID] })
+	warnings, err := p.scopeWarnings(ctx, p.templates.Index, write)
+	for _, text := range warnings {
+		warn(ctx, text)
+	}
+	return write, err
 }
 
 // noteTemplates adds the differences of a node's templates to those of the node.
