@@ -26,6 +26,8 @@ type ownerWrite struct {
 	// writes are its effects on the site then.
 	writes templates.Writes
 	then   templates.Site
+	// departures are the nodes that leave the scopes of the templates which they drop.
+	departures []resource.Departure
 }
 
 // scopeWarnings names the site's scopes that nodes stay out of, and the stored objects that joining nodes come under.
@@ -34,17 +36,48 @@ func (p *Plan) scopeWarnings(ctx context.Context, x *repository.Index, w *ownerW
 	if !templates.Recorded(p.templates.Available) {
 		return nil, nil
 	}
-	linksTo := func(scope futago.FacilityID) (links []resource.Link, _ error) {
-		err := p.client.Get(ctx, resource.ReferencesPath, url.Values{"to": {kinds.Scopes.Plural + "/" + string(scope)}}, &links)
-		if code := futago.CodeOf(err); code == futago.CodeForbidden || code == futago.CodeNotFound { // the write still names them
-			return nil, nil
-		}
-		return links, err
-	}
+	linksTo := func(scope futago.FacilityID) ([]resource.Link, error) { return p.linksTo(ctx, scope) }
 	extended, err := w.writes.Extensions(func(scope futago.FacilityID) ([]string, error) {
 		return templates.ScopeUsers(x, scope, linksTo, w.ownerOf)
 	})
 	return slices.Concat(w.writes.Beside, extended), err
+}
+
+// linksTo returns the stored references to a scope, or none if the role cannot read them.
+func (p *Plan) linksTo(ctx context.Context, scope futago.FacilityID) (links []resource.Link, _ error) {
+	err := p.client.Get(ctx, resource.ReferencesPath, url.Values{"to": {kinds.Scopes.Plural + "/" + string(scope)}}, &links)
+	if code := futago.CodeOf(err); code == futago.CodeForbidden || code == futago.CodeNotFound {
+		return nil, nil
+	}
+	return links, err
+}
+
+// departureWarnings returns what the manager would say now of the nodes that leave their templates' scopes.
+func (p *Plan) departureWarnings(ctx context.Context, w *ownerWrite) (warnings []string, _ error) {
+	for _, d := range w.departures {
+		links, err := p.linksTo(ctx, d.Scope)
+		if err != nil {
+			return nil, err
+		}
+		if users := resource.AppliedToMembers(links); len(users) > 0 {
+			warnings = append(warnings, d.Describe(users))
+		}
+	}
+	return warnings, nil
+}
+
+// leavesRemovedTemplate reports whether one of a write's nodes has a template that the plan removes or renames, or whose scope it prunes.
+func (p *Plan) leavesRemovedTemplate(w *ownerWrite) bool {
+	t := &p.templates
+	for i := range w.nodes {
+		for name := range t.Stored.Of(w.nodes[i].ID) {
+			losesScope := p.pruned[resource.Target{Class: resource.ClassFacility, Name: name}]
+			if losesScope || !templates.Lookup(t.Available, name).Exists() {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // ownerOf returns the template of the object that has a link, or "".
@@ -65,16 +98,24 @@ func (w *ownerWrite) ownerOf(l resource.Link) string {
 }
 
 // withoutScopeWarnings returns a step that omits the manager's warnings about scopes. The plan has given
-// those of the stored objects, and the others are about objects that the same files put on those scopes.
+// those of the stored objects that stay, and the others are about objects that the same files add or remove.
 func (p *Plan) withoutScopeWarnings(s step, w *ownerWrite) step {
 	run := s.run
 	s.run = func(ctx context.Context, key string) error {
-		expected, err := p.scopeWarnings(client.WithStrongReads(ctx, private.Key{}), w.then.Index, w)
+		if p.leavesRemovedTemplate(w) { // the manager sees only a part of that change, and the plan has named what it ends
+			return run(warning.Ignore(ctx), key)
+		}
+		current := client.WithStrongReads(ctx, private.Key{})
+		joining, err := p.scopeWarnings(current, w.then.Index, w)
+		if err != nil {
+			return err
+		}
+		leaving, err := p.departureWarnings(current, w)
 		if err != nil {
 			return err
 		}
 		return run(warning.WithReceiver(ctx, func(text string) {
-			if !slices.Contains(expected, text) {
+			if !slices.Contains(joining, text) && !slices.Contains(leaving, text) {
 				warn(ctx, text)
 			}
 		}), key)

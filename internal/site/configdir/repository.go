@@ -54,7 +54,7 @@ func (p *Plan) addRepository(ctx context.Context) error {
 	for t := range p.pruned { // only nodes and scopes so far
 		whole.Remove = append(whole.Remove, futago.FacilityID(t.Name))
 	}
-	p.departures = kinds.Departures(x, whole)
+	p.departures = append(kinds.Departures(x, whole), p.departures...)
 	return nil
 }
 

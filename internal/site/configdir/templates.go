@@ -20,6 +20,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/origin"
+	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/text/human"
 	"github.com/futago/futago/repository"
 	"github.com/futago/futago/yamljson"
@@ -323,7 +324,12 @@ func (p *Plan) previewOwners(ctx context.Context, then templates.Site, nodes []f
 		differs[d.ID] = true
 		p.noteTemplates(d)
 	}
-	write := &ownerWrite{writes: writes, then: then}
+	change, err := e.Change()
+	if err != nil {
+		return nil, err
+	}
+	write := &ownerWrite{writes: writes, then: then, departures: kinds.Departures(then.Index, change)}
+	p.departures = append(p.departures, write.departures...)
 	write.nodes = slices.DeleteFunc(slices.Clone(nodes), func(n futago.Node) bool { return !differs[n.ID] })
 	warnings, err := p.scopeWarnings(ctx, p.templates.Index, write)
 	for _, text := range warnings {

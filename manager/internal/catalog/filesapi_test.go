@@ -16,6 +16,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/resource/effect"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/manager/internal/catalog"
@@ -42,7 +43,13 @@ func (o *owners) serve(w http.ResponseWriter, r *http.Request) {
 		class, name, _ := strings.Cut(value, ":")
 		request.Assumed = append(request.Assumed, resource.Target{Class: class, Name: name})
 	}
-	reply, err := o.answer(resource.WithRequest(r.Context(), request), r)
+	var recorder effect.Recorder
+	reply, err := o.answer(effect.WithRecorder(resource.WithRequest(r.Context(), request), &recorder), r)
+	if err == nil && r.Method != http.MethodGet && strings.Contains(r.Header.Get("Accept"), effect.MediaType) {
+		w.Header().Set("Content-Type", effect.MediaType)
+		recorder.Report.Result = reply
+		reply, err = json.Marshal(recorder.Report)
+	}
 	for _, note := range request.Notes {
 		w.Header().Add(warning.Header, note)
 	}

@@ -42,7 +42,7 @@ func (e Editor) newOverlay(x *repository.Index, c futago.RepositoryChange) *over
 	}
 	o.catalog.Empty = func(id futago.FacilityID) bool {
 		_, scope := next().Scope(id)
-		return scope && len(next().Nodes(id)) == 0
+		return scope && len(next().Nodes(id))+len(x.Nodes(id)) == 0 // a scope that loses its last nodes has its own warning
 	}
 	return o
 }

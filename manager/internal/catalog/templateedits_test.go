@@ -228,7 +228,11 @@ func (o *owners) applyTwice(api *client.Client, files map[string][]byte, prune b
 	ctx := warning.WithReceiver(o.Context(), func(text string) { warnings = append(warnings, text) })
 	plan, err := configdir.PlanFiles(ctx, api, files, prune)
 	o.Must(err)
+	planned := len(warnings)
 	o.Must(plan.Apply(ctx))
+	if o.rehearses && len(warnings) > planned {
+		o.Errorf("only the real run warns %q", warnings[planned:])
+	}
 	again, err := configdir.PlanFiles(o.Context(), api, files, prune)
 	o.Must(err)
 	for _, c := range again.Changes {
