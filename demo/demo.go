@@ -124,6 +124,9 @@ func (d *demo) start(ctx context.Context) error {
 		}
 	}
 	d.supervise(ctx, "witness", "witness", "run", "--data", wdir, "--listen", d.hostW+":"+portWitness)
+	if err := d.writeOwnPID(); err != nil {
+		return err
+	}
 	for _, m := range []struct{ name, host string }{{"a", d.hostA}, {"b", d.hostB}} {
 		config := d.path(m.name + ".toml")
 		if err := writeConfig(config, d.path(m.name), m.host); err != nil {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"os"
+	"strconv"
 	"time"
 
 	"github.com/futago/futago"
@@ -18,6 +20,8 @@ const (
 	groupPath = "groups/" + groupName
 	pageHost  = ".14"
 	portPage  = "7781"
+	// ownPID names the file with the demo's process ID. The page ends with that process, even if it is killed.
+	ownPID = "demo.pid"
 )
 
 func (d *demo) pageAddress() string { return net.JoinHostPort(d.net+pageHost, portPage) }
@@ -30,7 +34,8 @@ func groupService(member string) string { return "groups " + member }
 func (d *demo) webGroup() futago.Group {
 	const server = "server"
 	const restarts = 10
-	start := fmt.Sprintf("echo $$ >%s; exec %s demo --serve-page %s", quote(d.path("web.pid")), quote(d.path(programLink)), d.pageAddress())
+	start := fmt.Sprintf("echo $$ >%s; exec %s demo --serve-page %s --while-alive %s",
+		quote(d.path("web.pid")), quote(d.path(programLink)), d.pageAddress(), quote(d.path(ownPID)))
 	return futago.Group{
 		Name:        groupName,
 		Description: "A page that names the host which serves it",
@@ -47,6 +52,10 @@ func (d *demo) webGroup() futago.Group {
 			},
 		},
 	}
+}
+
+func (d *demo) writeOwnPID() error {
+	return os.WriteFile(d.path(ownPID), []byte(strconv.Itoa(os.Getpid())), 0o600)
 }
 
 // addGroup defines the failover group, and reports whether it is new. A resumed demo keeps the user's changes.

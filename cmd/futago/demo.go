@@ -13,7 +13,8 @@ type demoCmd struct {
 	Restart time.Duration `help:"Delay before a killed process restarts." default:"20s"`
 	Net     string        `help:"First three bytes of the loopback addresses; change them to run a second demo at the same time." default:"127.0.0"`
 
-	ServePage string `hidden:"" help:"Only serve the page of the failover group at this address; started by the demo."`
+	ServePage  string `hidden:"" help:"Only serve the page of the failover group at this address; started by the demo."`
+	WhileAlive string `hidden:"" help:"With --serve-page: exit when the process in this PID file has ended."`
 }
 
 // Help shows examples.
@@ -24,7 +25,7 @@ func (*demoCmd) Help() string {
 // Run shows a whole cluster on loopback.
 func (c *demoCmd) Run(e *env) error {
 	if c.ServePage != "" {
-		return serveDemoPage(e.ctx, c.ServePage)
+		return serveDemoPage(e.ctx, c.ServePage, c.WhileAlive)
 	}
 	return demo.Run(e.ctx, demo.Options{Dir: c.Data, Out: e.out, Rate: c.Rate, Restart: c.Restart, Net: c.Net, Small: c.Small})
 }
