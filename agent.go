@@ -162,6 +162,11 @@ type RunOrder struct {
 	// ScriptBytes marks a script that is not UTF-8. The manager sets it on delivery, so that
 	// an agent that cannot restore the bytes refuses the run.
 	ScriptBytes bool `json:"script_bytes,omitzero" since:"2"`
+	// Shell runs Command and StopCommand. The manager moves it into them on delivery.
+	Shell string `json:"shell,omitzero" since:"8"`
+	// SecretValues names the variables whose values in the output are secret. An agent that cannot
+	// mask them refuses the run.
+	SecretValues []string `json:"secret_values,omitzero" since:"8"`
 }
 
 // MaxKeptOutput bounds what a result has of one stream, in bytes.
@@ -253,6 +258,9 @@ type RunResult struct {
 	// Captured has the values that the job's patterns found in all of standard output.
 	// It is nil if the agent did not search.
 	Captured map[string]string `json:"captured,omitzero" since:"2"`
+	// WholeValues says that no captured value is cut. TooLong names the variables that are left out instead.
+	WholeValues bool     `json:"whole_values,omitzero" since:"8"`
+	TooLong     []string `json:"too_long,omitzero" since:"8"`
 	// OutputIncomplete says that the order's output file lacks some of the output.
 	OutputIncomplete bool `json:"output_incomplete,omitzero" since:"4"`
 	// Forbidden says that the host's agent.toml did not let the run start.

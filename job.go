@@ -1,6 +1,9 @@
 package futago
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // JobID names a job within its unit, or a unit. It has 1 to 64 characters: letters,
 // digits and . _ -, a letter or digit first.
@@ -51,6 +54,10 @@ type Job struct {
 	On          string   `json:"on,omitempty"`
 	Nodes       JobNodes `json:"nodes,omitempty"`
 	StartWithin Duration `json:"start_within,omitempty"`
+	// Timeout stops a run that has lasted this long on its node. That is a failure like any other.
+	Timeout Duration `json:"timeout,omitzero" since:"8"`
+	// AtOnce is on how many nodes it runs at a time, 0 for all. After a failure it starts on no more.
+	AtOnce int `json:"at_once,omitzero" since:"8"`
 
 	// Exactly one of the following says what it does.
 	Run      *JobCommand  `json:"run,omitempty"`
@@ -71,7 +78,8 @@ type Job struct {
 	Repeat    *JobRepeat    `json:"repeat,omitempty"`
 	Deadlines []JobDeadline `json:"deadlines,omitempty"`
 	// Notify lists what is notified: "start", "end" for a normal end, "failure" for any other, and "late".
-	Notify []string `json:"notify,omitzero" since:"3" enum:"start,end,failure,late"`
+	// "output" adds the last lines of output to the message of a normal end.
+	Notify []string `json:"notify,omitzero" since:"3" enum:"start,end,failure,late,output"`
 
 	// IfSkipped is the end value of a job that is skipped. IfUnmet is that of one whose
 	// conditions can never be met; without it, the job has no end value, and those that wait
@@ -84,6 +92,14 @@ type Job struct {
 	// Undoes names the job or net whose effect this clean-up reverses. A retry of a job that the
 	// clean-up has followed repeats both.
 	Undoes JobID `json:"undoes,omitzero" since:"6"`
+}
+
+// MinVersion returns the cluster version that knows all that the job notifies.
+func (j Job) MinVersion() uint32 {
+	if slices.Contains(j.Notify, "output") {
+		return 8
+	}
+	return 1
 }
 
 // DefaultJobStart is how long a run waits for an agent to start it.
@@ -197,6 +213,16 @@ type JobVariable struct {
 	// waits for the job.
 	Job     JobID  `json:"job,omitempty"`
 	Pattern string `json:"pattern,omitempty"`
+	// PerNode gives each node the value that Job has found on that node.
+	PerNode bool `json:"per_node,omitzero" since:"8"`
+}
+
+// MinVersion returns the cluster version that knows the variable's source for its type.
+func (v JobVariable) MinVersion() uint32 {
+	if v.Job != "" && v.Type == JobTypeSecret {
+		return 8
+	}
+	return 1
 }
 
 // JobType is what can be answered to a question.
@@ -208,7 +234,7 @@ const (
 	JobTypeNumber JobType = "number"
 	JobTypeDate   JobType = "date" // 2027-01-31
 	// JobTypeSecret is text that nobody is shown, and can be the type of a Value without a
-	// question, too. It is encrypted until an agent gets the order of a run. See [JobUnit.WithSecrets].
+	// question or of a job's output, too. It is encrypted until an agent gets the order of a run. See [JobUnit.WithSecrets].
 	JobTypeSecret JobType = "secret"
 )
 
@@ -226,6 +252,8 @@ type JobCommand struct {
 	AppendFile  bool              `json:"append_file,omitempty"`
 	StopCommand string            `json:"stop_command,omitempty"`
 	Grace       Duration          `json:"grace,omitempty"`
+	// Shell runs the command or script in place of /bin/sh, like "bash" or "/bin/bash -eu".
+	Shell string `json:"shell,omitzero" since:"8"`
 }
 
 // DefaultKeptOutput is how many bytes of the end of each stream a job keeps.

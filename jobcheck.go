@@ -41,11 +41,12 @@ func (u *JobUnit) Validate() error {
 	if u.IfBusy != "" && (u.IfBusy != "wait" || !u.Alone) {
 		return inField("if_busy", Errorf(CodeInvalid, "if_busy can only be wait, together with alone: true"))
 	}
-	c := jobCheck{unit: u, jobs: map[JobID]*Job{}}
+	c := jobCheck{unit: u, jobs: map[JobID]*Job{}, perNode: map[string]bool{}}
 	if err := c.collect(&u.Job, 0); err != nil {
 		return err
 	}
 	for i := range u.Variables {
+		c.perNode[u.Variables[i].Name] = u.Variables[i].PerNode
 		if err := c.variable(i); err != nil {
 			return fmt.Errorf("variable %q: %w", u.Variables[i].Name, err)
 		}
@@ -60,6 +61,7 @@ func (u *JobUnit) Validate() error {
 type jobCheck struct {
 	unit       *JobUnit
 	jobs       map[JobID]*Job
+	perNode    map[string]bool // by variable
 	conditions int
 }
 
@@ -94,7 +96,7 @@ func (c *jobCheck) collect(j *Job, depth int) error {
 
 // net checks a job and all within; siblings are the jobs of its own net.
 func (c *jobCheck) net(j *Job, siblings []Job) error {
-	for _, check := range [...]func(*Job) error{c.kind, c.place, c.times, c.course, c.texts, c.undoes} {
+	for _, check := range [...]func(*Job) error{c.kind, c.place, c.times, c.course, c.texts, c.undoes, c.runLimits, c.shell, c.ownValues} {
 		if err := check(j); err != nil {
 			return jobFault{j.ID, err}
 		}
@@ -207,6 +209,59 @@ func (c *jobCheck) place(j *Job) error {
 	return nil
 }
 
+// runLimits checks the limits that apply to each run of a job.
+func (*jobCheck) runLimits(j *Job) error {
+	switch {
+	case j.Timeout != 0 && !j.OnNodes():
+		return inField("timeout", Errorf(CodeInvalid, "timeout limits a run on a node, and this job has none").
+			WithAction("put it on the jobs that run on nodes, or use a deadline"))
+	case j.AtOnce < 0:
+		return inField("at_once", Errorf(CodeInvalid, "at_once %d is out of range", j.AtOnce).WithAction("use 1 or more"))
+	case j.AtOnce > 0 && !runsOnAllNodes(j):
+		return inField("at_once", Errorf(CodeInvalid, "at_once requires a job that runs on all its nodes").WithAction("leave out at_once, or nodes"))
+	}
+	return inField("timeout", wait("timeout", j.Timeout))
+}
+
+func runsOnAllNodes(j *Job) bool { return j.OnNodes() && (j.Nodes == "" || j.Nodes == JobOnAll) }
+
+// runsOnEachNode reports whether the unit has such a job.
+func (c *jobCheck) runsOnEachNode(id JobID) bool {
+	return c.jobs[id] != nil && runsOnAllNodes(c.jobs[id])
+}
+
+// shell checks the interpreter of a command.
+func (*jobCheck) shell(j *Job) error {
+	switch {
+	case j.Run == nil || j.Run.Shell == "":
+		return nil
+	case j.Run.Script != "" && j.Run.Command != "":
+		return inField("run.shell", Errorf(CodeInvalid, "both shell and command name the script's interpreter").WithAction("leave out command"))
+	case strings.TrimSpace(j.Run.Shell) == "" || strings.ContainsAny(j.Run.Shell, ";&|<>(){}$`#'\"\n\r\x00"):
+		return inField("run.shell", Errorf(CodeInvalid, "%q is not a program with options", j.Run.Shell).WithAction(`write it like "bash" or "/bin/bash -eu"`))
+	}
+	return nil
+}
+
+// ownValues refuses a variable with a value for each node where no node is known.
+func (c *jobCheck) ownValues(j *Job) error {
+	var names []string
+	j.When.Each(func(w *JobCondition) { names = append(names, w.Variable) })
+	for _, p := range ParseJobText(j.On) {
+		names = append(names, p.Variable)
+	}
+	if !j.OnNodes() || j.Transfer != nil {
+		names = append(names, jobVariables(j)...)
+	}
+	for _, name := range names {
+		if c.perNode[name] {
+			return Errorf(CodeInvalid, "variable %q has a value for each node, and cannot be read here", name).
+				WithAction("use it in a command, a file job or an HTTP request")
+		}
+	}
+	return nil
+}
+
 func containsQueue(net *Job, queue string) bool {
 	for i := range net.Jobs {
 		if j := &net.Jobs[i]; j.Queue == queue || containsQueue(j, queue) {
@@ -248,8 +303,11 @@ func (j *Job) OnNodes() bool {
 // course checks what happens over time and in the end.
 func (c *jobCheck) course(j *Job) error {
 	for _, what := range j.Notify {
-		if what != "start" && what != "end" && what != "failure" && what != "late" {
-			return inField("notify", Errorf(CodeInvalid, "notify: %q is not start, end, failure or late", what))
+		if what != "start" && what != "end" && what != "failure" && what != "late" && what != "output" {
+			return inField("notify", Errorf(CodeInvalid, "notify: %q is not start, end, failure, late or output", what))
+		}
+		if what == "output" && !slices.Contains(j.Notify, "end") {
+			return inField("notify", Errorf(CodeInvalid, "notify: output belongs to the message of the end").WithAction("add end to the list"))
 		}
 	}
 	if j.Ends != nil {
@@ -400,8 +458,10 @@ func (c *jobCheck) variable(i int) error {
 		return Errorf(CodeInvalid, "the name is used twice")
 	case v.Ask != "" && v.Job != "":
 		return Errorf(CodeInvalid, "it has both ask and job").WithAction("leave out ask or job")
-	case v.Type == JobTypeSecret && (v.Choices != nil || v.Job != ""):
-		return Errorf(CodeInvalid, "a secret cannot have choices or come from a job")
+	case v.Type == JobTypeSecret && v.Choices != nil:
+		return Errorf(CodeInvalid, "a secret cannot have choices")
+	case v.PerNode && !c.runsOnEachNode(v.Job):
+		return Errorf(CodeInvalid, "per_node requires a job that runs on all its nodes").WithAction("name such a job, or leave out per_node")
 	case v.Ask == "" && (v.Type != "" && v.Type != JobTypeSecret || v.Choices != nil), v.Job == "" && v.Pattern != "":
 		return Errorf(CodeInvalid, "type and choices require ask, and pattern requires job")
 	case v.Ask == "" && v.Job == "" && v.Value == nil:

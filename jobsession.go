@@ -182,6 +182,8 @@ type SessionJob struct {
 	// Lost, on the first job, is the time from which a lost part of the history may have continued the
 	// session. What it has not done since is unknown, also after a stop. A release clears it.
 	Lost time.Time `json:"lost,omitzero" since:"7"`
+	// BeganAt is when its first run, or the first within it, began on a node.
+	BeganAt time.Time `json:"began_at,omitzero" since:"8"`
 }
 
 // SessionRun is the state of one job of a session on one node.
@@ -202,7 +204,8 @@ type SessionRun struct {
 	Detail   string    `json:"detail,omitempty"`
 	QueuedAt time.Time `json:"queued_at,omitzero"`
 	EndedAt  time.Time `json:"ended_at,omitzero"`
-	// Output has the variables that were found in its output.
+	// Output has the variables that were found in its output. One with per_node is named NAME@NODE.
+	// A name that ends with ! has the reason why its value cannot be used.
 	Output map[string]string `json:"output,omitempty"`
 	// Start is the session that was ordered, and Child the one that this became.
 	Start *JobStart `json:"start,omitempty"`
@@ -215,6 +218,12 @@ type SessionRun struct {
 	From string `json:"from,omitempty"`
 	// Accepted says who has counted the job as done before this session, and why. The run stands for all of the job.
 	Accepted string `json:"accepted,omitzero" since:"6"`
+	// BeganAt is when it began on its node, and TimedOutAt when it was told to stop at the job's timeout.
+	BeganAt    time.Time `json:"began_at,omitzero" since:"8"`
+	TimedOutAt time.Time `json:"timed_out_at,omitzero" since:"8"`
+	// OrderedAt is when its turn came, and Attempts how often it has ended. Both are set for a job with at_once.
+	OrderedAt time.Time `json:"ordered_at,omitzero" since:"8"`
+	Attempts  int       `json:"attempts,omitzero" since:"8"`
 }
 
 // JobVerb is what a person can do to a job of a session.
@@ -261,6 +270,8 @@ type JobWait struct {
 	Until time.Time  `json:"until,omitzero"` // for a time
 	// Detail says more, like the evidence of a run that may or may not have taken place.
 	Detail string `json:"detail,omitempty"`
+	// Agent says that a run has not begun, because the node's agent has not fetched it.
+	Agent bool `json:"agent,omitempty"`
 }
 
 // JobUnitHead is what a list has of a unit.
@@ -360,6 +371,8 @@ type SessionHead struct {
 	Persons []JobWait `json:"persons,omitempty"`
 	// MadeUpBy, on a failed session, is the other one that has done the rest of its work. The API sets it.
 	MadeUpBy string `json:"made_up_by,omitempty"`
+	// AwaitsAgent says that nothing in it has begun, because no agent has fetched its runs. The API sets it.
+	AwaitsAgent bool `json:"awaits_agent,omitempty"`
 }
 
 // SessionDetail is a session with all its jobs.

@@ -27,11 +27,20 @@ type Trigger struct {
 	// until it may, all else is counted, reported and left out.
 	Alone bool          `json:"alone,omitempty"`
 	Limit *TriggerLimit `json:"limit,omitempty"`
-	// IfBusy "wait" makes a start that Alone would skip wait for its turn.
-	IfBusy string `json:"if_busy,omitzero" since:"3" enum:"wait"`
+	// IfBusy "wait" makes a start that Alone would skip wait for its turn. "skip" makes a schedule
+	// leave out a due time without an alert while any session of its unit is open.
+	IfBusy string `json:"if_busy,omitzero" since:"3" enum:"wait,skip"`
 
 	// Revision rises by one with each change.
 	Revision uint64 `json:"revision,omitempty"`
+}
+
+// MinVersion returns the cluster version that knows the trigger's IfBusy.
+func (t Trigger) MinVersion() uint32 {
+	if t.IfBusy == "skip" {
+		return 8
+	}
+	return 1
 }
 
 // Defaults of a trigger.

@@ -73,6 +73,9 @@ func NewSchedule(given futago.Schedule, calendars map[string]*Calendar) (*Schedu
 func (s *Schedule) Zone(private.Key) *time.Location { return s.zone }
 
 func (s *Schedule) parseCron(text string) error {
+	if text == "@reboot" {
+		return futago.Errorf(futago.CodeInvalid, "@reboot is not supported").WithAction("start the command with a systemd unit on its host")
+	}
 	columns := strings.Fields(cmp.Or(macros[text], text))
 	if len(columns) != 5 {
 		return futago.Errorf(futago.CodeInvalid, "%q has %d fields instead of 5", text, len(columns)).

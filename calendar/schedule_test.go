@@ -193,7 +193,7 @@ func TestNewSchedule_Refuses(t *testing.T) {
 		"a schedule needs either cron":                    {Cron: "@daily", Every: futago.Duration(time.Hour)},
 		"optional from":                                   {Cron: "@daily", From: "01:00"},
 		`"* * * *" has 4 fields`:                          {Cron: "* * * *"},
-		`"@reboot" has 1 fields`:                          {Cron: "@reboot"},
+		`@reboot is not supported`:                        {Cron: "@reboot"},
 		`cron: "60" is not a valid minute`:                {Cron: "60 * * * *"},
 		`"*/0" is not a valid minute`:                     {Cron: "*/0 * * * *"},
 		`"24" is not a valid hour`:                        {Cron: "0 24 * * *"},

@@ -6,6 +6,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/retention"
@@ -57,6 +58,10 @@ func (calendarBackend) References(context.Context, resource.Kind, string) ([]res
 
 func (calendarBackend) SetJobUnits(context.Context, subject.Actor, []futago.JobUnit) ([]string, error) {
 	return nil, rest.ErrUnsupported
+}
+
+func (calendarBackend) AddJob(context.Context, subject.Actor, batch.Addition) (batch.Added, error) {
+	return batch.Added{}, rest.ErrUnsupported
 }
 
 func (calendarBackend) SetTriggers(context.Context, subject.Actor, []futago.Trigger) ([]string, error) {

@@ -20,7 +20,7 @@ import (
 )
 
 // writesWithOwnOptions are the operations that change configuration objects without the options of [configures].
-var writesWithOwnOptions = []string{"upload-mibs", "accept-scan", "load-probe", "unload-probe"}
+var writesWithOwnOptions = []string{"upload-mibs", "accept-scan", "load-probe", "unload-probe", "add-job"}
 
 func reportsEffect(op *huma.Operation) bool {
 	return configures(op) || slices.Contains(writesWithOwnOptions, op.OperationID)

@@ -14,7 +14,7 @@ declare -A need=(
 	[prometheus-alertmanager]=prometheus-alertmanager [amtool]=prometheus-alertmanager [aiosmtpd]=python3-aiosmtpd
 	[haproxy]=haproxy [ssh]=openssh-client [sshd]=openssh-server [krb5kdc]=krb5-kdc [kadmind]=krb5-admin-server [slapd]=slapd
 	[prometheus]=prometheus [promtool]=prometheus [prometheus-node-exporter]=prometheus-node-exporter [victoria-metrics]=victoria-metrics [clickhouse-server]=clickhouse-server
-	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit
+	[rpcbind]=rpcbind [ganesha.nfsd]=nfs-ganesha [shellcheck]=shellcheck [monit]=monit [cron]=cron
 	[snmpd]=snmpd [dnsmasq]=dnsmasq-base [logrotate]=logrotate [mariadbd-safe]=mariadb-server [mariadb]=mariadb-client-core
 	[nginx]=nginx-light [prometheus-blackbox-exporter]=prometheus-blackbox-exporter [openssl]=openssl
 	[mmdebstrap]=mmdebstrap [rpm]=rpm [groff]=groff-base [vagrant]=vagrant

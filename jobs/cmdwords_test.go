@@ -16,6 +16,7 @@ func TestPlainValuesStayArgumentsOnWindows(t *testing.T) {
 		`x {{N}} "{{N}}>" {{N}}>f`: {`x 2 "2>" 2>f`, `x 2 "2>" ^2>f`},
 	} {
 		s := session{JobSession: futago.JobSession{ClusterVersion: 2, Given: map[string]string{"E": "", "N": "2"}}}
+		s.Unit.Variables = []futago.JobVariable{{Name: "E"}, {Name: "N"}}
 		for _, line := range want {
 			env := map[string]string{}
 			got, err := s.expandFor(0, &futago.Node{Platform: futago.PlatformWindows}, command, true, env)
@@ -32,8 +33,9 @@ func TestPlainValuesStayArgumentsOnWindows(t *testing.T) {
 
 func TestCaptureDropsCarriageReturn(t *testing.T) {
 	s := session{JobSession: futago.JobSession{ClusterVersion: 2, Unit: futago.JobUnit{Variables: []futago.JobVariable{{Name: "F", Job: "j"}}}}}
+	s.jobs = []job{{def: &futago.Job{ID: "j"}, runs: make([]run, 1)}}
 	for _, want := range []string{"a\r", "a"} {
-		if got := s.capture("j", &futago.RunResult{Captured: map[string]string{"F": "a\r"}})["F"]; got != want {
+		if got := s.capture(0, 0, &futago.RunResult{Captured: map[string]string{"F": "a\r"}})["F"]; got != want {
 			t.Errorf("version %d: got %q, want %q", s.ClusterVersion, got, want)
 		}
 		s.ClusterVersion++

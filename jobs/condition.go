@@ -58,7 +58,8 @@ func (s *session) judge(i int, w *futago.JobCondition, links *int) verdict {
 		if k := s.source(w.Variable); k >= 0 && !decides(w, &s.jobs[k].SessionJob) {
 			return open
 		}
-		return decided(s.compare(i, w), never)
+		// An unusable value rules nothing out. The job fails at its turn, see undecidable.
+		return decided(s.unusable(w.Variable) != nil || s.compare(i, w), never)
 	case w.Time != "":
 		return decided(s.reached(i, s.Clock[w.Time]), open)
 	default:

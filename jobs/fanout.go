@@ -113,7 +113,7 @@ func (s *session) nextAffordable(i int) []int {
 		return s.next(i)
 	}
 	next, cost := s.next(i), orderCost
-	if len(next) > 0 && s.bounded() && namesNode(j.def) {
+	if len(next) > 0 && s.bounded() && s.namesNode(j.def) {
 		cost += sizeCost(j.def)
 	}
 	return next[:s.afford(i, len(next), cost)]
@@ -137,10 +137,15 @@ func (s *session) rewindRuns(i int) bool {
 		if r := &j.runs[n]; slices.Contains(j.def.Repeat.Until, r.Status) || s.bounded() && r.State == futago.JobWaiting {
 			continue
 		}
+		attempts := j.runs[n].Attempts
+		if countsAttempts(j.def) && attempts >= j.def.Repeat.Times {
+			continue
+		}
 		if s.afford(i, 1, 1) == 0 {
 			return false
 		}
 		s.rewind(i, n)
+		j.runs[n].Attempts = attempts
 	}
 	return true
 }

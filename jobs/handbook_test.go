@@ -42,7 +42,7 @@ func TestHandbook(t *testing.T) {
 			t.Errorf("%s does not run: %s", s.Job, s.Detail)
 		}
 	}
-	if want := "stop dump copy.send start copy.receive"; strings.Join(got, " ") != want {
+	if want := "dump copy.send copy.receive"; strings.Join(got, " ") != want {
 		t.Errorf("it runs %s, want %s", got, want)
 	}
 }

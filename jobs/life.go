@@ -13,6 +13,7 @@ import (
 // look has a job take all steps that it can take now.
 func (s *session) look(i int) {
 	s.deadlines(i)
+	s.timeouts(i)
 	j := &s.jobs[i]
 	switch {
 	case s.unmetAgain(i):
@@ -61,6 +62,10 @@ func (s *session) begin(i int) {
 	}
 	if c := j.def.Calendar; slices.Contains(s.Closed, c) {
 		s.conclude(i, end{reason: futago.JobSkipped, value: &j.def.IfSkipped, detail: fmt.Sprintf("calendar %s does not operate", c)})
+		return
+	}
+	if err := s.undecidable(i); err != nil {
+		s.conclude(i, end{reason: futago.JobFailed, status: futago.JobAbnormal, value: new(-1), detail: err.Error()})
 		return
 	}
 	if s.overrun(i) {
@@ -162,6 +167,9 @@ func (s *session) proceed(i int) {
 	out := s.result(i)
 	out.at = s.endOfWork(i)
 	r := j.def.Repeat
+	if countsAttempts(j.def) {
+		j.Times = attemptsUsed(j)
+	}
 	switch {
 	case j.Stopping:
 		out = s.stopped(i)

@@ -18,6 +18,7 @@ type maker struct {
 	wild bool // with everything that depends on time, on people and on other sessions
 
 	netQueues bool
+	runLimits bool // with timeout, at_once and values for each node
 }
 
 func pick[T any](m *maker, list ...T) T { return list[m.IntN(len(list))] }
@@ -97,6 +98,30 @@ func (m *maker) work(j *futago.Job, before []futago.JobID) {
 		if m.one(4) {
 			j.IfUnknown = new(m.IntN(2))
 		}
+	}
+	if m.runLimits {
+		m.limit(j, before)
+	}
+}
+
+// limit adds limits for each run, and values that each node finds and uses.
+func (m *maker) limit(j *futago.Job, before []futago.JobID) {
+	if m.one(2) {
+		j.Timeout = futago.Duration(1+m.IntN(30)) * futago.Duration(time.Minute)
+	}
+	for _, v := range m.unit.Variables {
+		if slices.Contains(before, v.Job) && m.one(2) {
+			j.Run.Env = map[string]string{"OWN": "{{" + v.Name + "}}"}
+		}
+	}
+	if j.Nodes != "" && j.Nodes != futago.JobOnAll {
+		return
+	}
+	if m.one(2) {
+		j.On, j.AtOnce = "all", 1+m.IntN(2)
+	}
+	if m.one(2) {
+		m.unit.Variables = append(m.unit.Variables, futago.JobVariable{Name: "V" + string(j.ID), Job: j.ID, Pattern: `made (\S+)`, PerNode: true})
 	}
 }
 

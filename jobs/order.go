@@ -3,13 +3,13 @@ package jobs
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"strings"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/failover/lb"
-	"github.com/futago/futago/internal/run/runoutput"
 )
 
 // order orders runs of a job that have their places. Nodes for which the order is the
@@ -38,11 +38,14 @@ func (s *session) order(i int, runs []int) {
 				s.fail(i, n, err)
 				continue
 			}
-			if o != nil && !namesNode(j.def) {
+			if o != nil && !s.namesNode(j.def) {
 				shared[windows] = o
 			}
 		}
 		r.State, r.Run, r.Start = futago.JobRunning, o.Name, o.Start
+		if rolls(j.def) {
+			r.OrderedAt = s.e.now
+		}
 		if r.Node != "" {
 			o.Nodes = append(o.Nodes, r.Node)
 			r.Run += ":" + string(r.Node)
@@ -75,6 +78,9 @@ func (s *session) newOrder(i int, node *futago.Node) (*Order, error) {
 	})
 	if failed != nil {
 		return nil, failed
+	}
+	if def.Run != nil && def.Run.Shell != "" && def.Run.Script == "" && node.Platform == futago.PlatformWindows {
+		return nil, errors.New("on Windows, shell applies only to a script")
 	}
 	j.Orders++
 	s.changed(i)
@@ -109,7 +115,7 @@ func (s *session) newOrder(i int, node *futago.Node) (*Order, error) {
 	}
 	if o.Run != nil {
 		o.Run.Session, o.Run.Job = s.ID, string(j.def.ID)
-		runoutput.SetPatterns(o.Run, s.patterns(j.def.ID))
+		s.addSearch(j.def.ID, o.Run)
 		s.addFileCheck(i, node, o.Run)
 	}
 	s.e.act(Action{Order: o})
@@ -121,11 +127,15 @@ func (s *session) runsMonitors() bool { return s.ClusterVersion >= 2 }
 
 func runOrder(c *futago.JobCommand, env map[string]string) *futago.RunOrder {
 	maps.Copy(env, c.Env)
-	return &futago.RunOrder{
+	o := &futago.RunOrder{
 		Command: c.Command, Script: c.Script, User: c.User, Login: c.Login, Directory: c.Directory, Env: env,
 		KeepOutput: cmp.Or(c.KeepOutput, futago.DefaultKeptOutput), OutputFile: c.OutputFile, AppendFile: c.AppendFile,
-		StopCommand: c.StopCommand, Grace: c.Grace,
+		StopCommand: c.StopCommand, Grace: c.Grace, Shell: c.Shell,
 	}
+	if c.Script != "" && c.Shell != "" {
+		o.Command, o.Shell = c.Shell, ""
+	}
+	return o
 }
 
 // taskOrder is for jobs that are no commands. def is changed.
@@ -154,10 +164,11 @@ func (s *session) sender(id futago.JobID) string {
 }
 
 // namesNode reports whether the order is another one for each node.
-func namesNode(def *futago.Job) (yes bool) {
+func (s *session) namesNode(def *futago.Job) (yes bool) {
 	def.MapTexts(func(text string, _ bool) string {
 		for _, p := range futago.ParseJobText(text) {
-			yes = yes || strings.HasPrefix(p.Variable, "node.")
+			v := s.declared(p.Variable)
+			yes = yes || strings.HasPrefix(p.Variable, "node.") || (v != nil && v.PerNode)
 		}
 		return text
 	})

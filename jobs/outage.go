@@ -98,7 +98,7 @@ func (s *session) hasBacklog(i int) bool {
 		if j.State == futago.JobQueued || j.Listing || j.Deferred || !j.NextAt.IsZero() {
 			return true
 		}
-		if j.State == futago.JobRunning && slices.ContainsFunc(j.runs, s.e.isBacklog) {
+		if j.State == futago.JobRunning && (slices.ContainsFunc(j.runs, s.e.isBacklog) || unreached(j) != "") {
 			return true
 		}
 	}

@@ -115,10 +115,11 @@ func expandTransfers(j futago.Job) futago.Job {
 		step := func(name futago.JobID, on string) futago.Job {
 			t := *j.Transfer
 			t.Step = string(name)
-			return futago.Job{ID: j.ID + "." + name, On: on, StartWithin: j.StartWithin, IfUnknown: j.IfUnknown, Transfer: &t}
+			return futago.Job{ID: j.ID + "." + name, On: on, StartWithin: j.StartWithin, Timeout: j.Timeout, IfUnknown: j.IfUnknown, Transfer: &t}
 		}
 		send, receive := step(futago.JobSend, string(j.Transfer.From)), step(futago.JobReceive, j.On)
 		receive.When = &futago.JobCondition{Job: send.ID}
+		receive.AtOnce, j.AtOnce, j.Timeout = j.AtOnce, 0, 0
 		j.Jobs, j.Transfer, j.On, j.StartWithin = []futago.Job{send, receive}, nil, "", 0
 		return j
 	}

@@ -38,7 +38,8 @@ func (r *rig) fate(run string) futago.RunResult {
 	j := r.jobs[key(parts[0], futago.JobID(parts[1]))]
 	h := fnv.New32a()
 	fmt.Fprint(h, j.Job, node, j.Times)
-	return futago.RunResult{Run: run, Facility: futago.FacilityID(node), EndedAt: r.now.Add(-10 * time.Minute), End: futago.RunExited, ExitCode: max(0, int(h.Sum32()>>8%6)-3)}
+	made := futago.Output{Tail: []byte("made " + node)}
+	return futago.RunResult{Run: run, Facility: futago.FacilityID(node), Stdout: made, EndedAt: r.now.Add(-10 * time.Minute), End: futago.RunExited, ExitCode: max(0, int(h.Sum32()>>8%6)-3)}
 }
 
 // A net of 200 jobs comes to the same end, whatever the order in which its runs end.
@@ -84,8 +85,8 @@ func TestEngine_AnyInputs(t *testing.T) {
 		seed := rapid.Uint64().Draw(t, "seed")
 		m := &maker{Rand: rand.New(rand.NewPCG(seed, 0)), wild: true}
 		p := player{rig: randomRig(t), maker: m, over: map[string]int{}}
-		p.version = rapid.SampledFrom([]uint32{0, 3, 3, 5}).Draw(t, "version")
-		m.netQueues = p.version >= 3
+		p.version = rapid.SampledFrom([]uint32{0, 3, 3, 5, 8, 8, 8}).Draw(t, "version")
+		m.netQueues, m.runLimits = p.version >= 3, p.version >= 8
 		p.units = map[futago.JobID]futago.JobUnit{
 			"u":     m.make("u", rapid.IntRange(1, 30).Draw(t, "jobs")),
 			"child": {Job: futago.Job{ID: "child", Jobs: []futago.Job{{ID: "c", On: "n1", Run: &futago.JobCommand{Command: "c"}}}}},
@@ -123,6 +124,8 @@ func (p *player) input() {
 		out, _ = p.start(s)
 	case n < 3 && len(p.Starts()) > 0:
 		out = p.begin()
+	case n < 7 && len(p.open) > 0 && p.version >= 8:
+		out = p.began(pick(p.maker, p.open...))
 	case n < 12 && len(p.open) > 0:
 		run := pick(p.maker, p.open...)
 		res := p.fate(run)
@@ -237,6 +240,7 @@ func (p *player) check(before map[jobs.JobKey]futago.SessionJob, out jobs.Effect
 			p.started(j)
 		}
 	}
+	p.checkRuns(out)
 	for id := range p.sessions {
 		if p.root(id).State == futago.JobEnded {
 			for k, j := range p.jobs {
@@ -246,6 +250,37 @@ func (p *player) check(before map[jobs.JobKey]futago.SessionJob, out jobs.Effect
 			}
 		} else {
 			p.waiting(id)
+		}
+	}
+}
+
+// checkRuns holds the runs against at_once and timeout, and their orders against the values of their nodes.
+func (p *player) checkRuns(out jobs.Effects) {
+	for _, a := range out.Actions {
+		if o := a.Order; o != nil && o.Run != nil && o.Run.Env["OWN"] != "" && !slices.Equal(o.Nodes, []futago.FacilityID{futago.FacilityID(o.Run.Env["OWN"])}) {
+			p.t.Fatalf("%v get the value of %s", o.Nodes, o.Run.Env["OWN"])
+		}
+	}
+	for k, runs := range p.runs {
+		s := p.sessions[k.Session]
+		def, _ := find(&s.Unit.Job, k.Job)
+		running := 0
+		for _, r := range runs {
+			if r.State != futago.JobRunning {
+				continue
+			}
+			running++
+			limit := r.BeganAt.Add(def.Timeout.D())
+			overdue := def.Timeout > 0 && !r.BeganAt.IsZero() && r.End == "" && !p.now.Before(limit)
+			if overdue && r.TimedOutAt.IsZero() && !p.jobs[k].Stopping {
+				p.t.Fatalf("%s runs past its timeout", r.Run)
+			}
+			if !r.TimedOutAt.IsZero() && (r.BeganAt.IsZero() || r.TimedOutAt.Before(limit)) {
+				p.t.Fatalf("%s is stopped before its timeout", r.Run)
+			}
+		}
+		if def.AtOnce > 0 && running > def.AtOnce {
+			p.t.Fatalf("%s runs on %d nodes at once", k.Job, running)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/outage"
 	"github.com/futago/futago/jobs"
 )
@@ -204,6 +205,12 @@ func (r *rig) end(res futago.RunResult) jobs.Effects {
 	r.t.Helper()
 	r.open = slices.DeleteFunc(r.open, func(run string) bool { return run == res.Run })
 	out, _ := r.do(func(e *jobs.Engine) (jobs.Effects, *futago.Error) { return e.Ended(r.now, &res), nil })
+	return out
+}
+
+func (r *rig) began(run string) jobs.Effects {
+	r.t.Helper()
+	out, _ := r.do(func(e *jobs.Engine) (jobs.Effects, *futago.Error) { return e.Began(private.Key{}, r.now, run), nil })
 	return out
 }
 

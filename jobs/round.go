@@ -24,7 +24,11 @@ func (s *session) reportRound(i, n int, res *futago.RunResult) {
 	replaced := func(r *run) bool {
 		return r.State == futago.JobEnded && r.Status != futago.JobNormal && !slices.Contains(repeat.Until, r.Status)
 	}
-	if s.ClusterVersion < clusterversion.V3 || repeat == nil || j.Times >= repeat.Times || j.Stopping || !replaced(r) {
+	round := j.Times
+	if countsAttempts(j.def) {
+		round = r.Attempts
+	}
+	if s.ClusterVersion < clusterversion.V3 || repeat == nil || round >= repeat.Times || j.Stopping || !replaced(r) {
 		return
 	}
 	count := 0
@@ -36,7 +40,7 @@ func (s *session) reportRound(i, n int, res *futago.RunResult) {
 	if count > maxRoundReports {
 		return
 	}
-	text := fmt.Sprintf("round %d of %d of %s ended as %s%s", j.Times, repeat.Times, s.title(i), r.Status, where(r))
+	text := fmt.Sprintf("round %d of %d of %s ended as %s%s", round, repeat.Times, s.title(i), r.Status, where(r))
 	if j.def.Run != nil && r.End == futago.RunExited && (r.Value != -1 || r.Detail == "") {
 		text += fmt.Sprintf(" with exit code %d", r.Value)
 	} else {

@@ -67,6 +67,9 @@ func (s *session) next(i int) (next []int) {
 	if oneByOne(j.def) {
 		return s.turn(i)
 	}
+	if rolls(j.def) {
+		return nextRolling(j)
+	}
 	for n := range j.runs {
 		if j.runs[n].State == futago.JobWaiting {
 			next = append(next, n)
@@ -194,6 +197,10 @@ func (e *Engine) ended(res *futago.RunResult) {
 	}
 	j := &s.jobs[i]
 	r := &j.runs[n]
+	timedOut := s.timedOut(r, res)
+	if timedOut {
+		res = s.afterTimeout(j.def, *res)
+	}
 	if res.End == futago.RunIndeterminate && j.def.IfUnknown == nil && !j.Stopping {
 		if r.End == "" {
 			r.End, r.Detail = res.End, res.Detail
@@ -205,6 +212,8 @@ func (e *Engine) ended(res *futago.RunResult) {
 	}
 	value, status, detail := -1, futago.JobAbnormal, explain(res)
 	switch {
+	case timedOut && res.End != futago.RunIndeterminate:
+		detail = res.Detail
 	case res.End == futago.RunExited && s.tooSlowToCapture(j.def.ID, res):
 		detail = fmt.Sprintf("exited with %d, but the patterns of its variables are too costly for its kept output; simplify them, or lower keep_output", res.ExitCode)
 	case res.End == futago.RunExited && s.ClusterVersion >= 3 && outputIncomplete(res):
@@ -212,7 +221,7 @@ func (e *Engine) ended(res *futago.RunResult) {
 	case res.End == futago.RunExited:
 		value = res.ExitCode
 		status = s.statusOf(j.def, value)
-		r.Output = s.capture(j.def.ID, res)
+		r.Output = s.capture(i, n, res)
 	case res.End == futago.RunIndeterminate && j.def.IfUnknown != nil:
 		value = *j.def.IfUnknown
 		status = s.statusOf(j.def, value)
@@ -237,6 +246,9 @@ func (s *session) finish(i, n int, how futago.RunEnd, status futago.JobStatus, v
 	}
 	if j.busy--; j.busy == 0 {
 		s.mark(i)
+	}
+	if rolls(j.def) {
+		s.rollOn(i, n)
 	}
 }
 
@@ -293,6 +305,8 @@ func (s *session) runsResult(i int) end {
 	} else if failed > 1 {
 		out.detail += fmt.Sprintf(", and %d more", failed-1)
 	}
+	notes := slices.DeleteFunc([]string{out.detail, unreached(j), s.differences(i)}, func(note string) bool { return note == "" })
+	out.detail = strings.Join(notes, "; ")
 	out.value = &value
 	return out
 }

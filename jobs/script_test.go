@@ -28,6 +28,7 @@ var update = flag.Bool("update", false, "write what happens into the scripts of 
 //	version N                          of the sessions from here on
 //	wait DURATION
 //	outage DURATION                    a wait without a leader
+//	begins JOB@NODE[/SESSION]
 //	ends JOB[@NODE][/SESSION] VALUE|signalled|not-started|indeterminate [OUTPUT]
 //	hold, release, skip, run, stop, end, approve, deny JOB[/SESSION] [VALUE] [@NODE]...
 //	waits [SESSION]
@@ -74,6 +75,9 @@ func play(t *testing.T, text string) string {
 		{ID: "w1", Platform: futago.PlatformWindows},
 	}
 	s.scopes["web"] = []futago.FacilityID{"n1", "n2", "n3"}
+	for _, id := range []futago.FacilityID{"f1", "f2", "f3", "f4"} {
+		s.nodes, s.scopes["farm"] = append(s.nodes, &futago.Node{ID: id}), append(s.scopes["farm"], id)
+	}
 	s.queues["one"] = 1
 	units, err := yamljson.Read[futago.JobUnit]([]byte(head))
 	if err != nil {
@@ -137,6 +141,9 @@ func (s script) step(words []string) string {
 			if !w.Until.IsZero() {
 				fmt.Fprintf(&b, " %s", w.Until.Format("Jan 2 15:04"))
 			}
+			if w.Agent {
+				b.WriteString(" by its agent")
+			}
 			if w.Node != "" {
 				fmt.Fprintf(&b, " on %s", w.Node)
 			}
@@ -146,6 +153,9 @@ func (s script) step(words []string) string {
 			b.WriteByte('\n')
 		}
 		return b.String()
+	case "begins":
+		session, job, node := place(args[0])
+		return show(s.began(s.runs[key(session, job)][node].Run))
 	case "ends":
 		return s.ends(args)
 	default:

@@ -3,7 +3,6 @@ package jobs
 import (
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/run/wincmd"
-	"github.com/futago/futago/internal/text/compiled"
 )
 
 // maxForeign bounds what a variable takes from elsewhere, in bytes.
@@ -25,8 +23,11 @@ var errExpansion = errors.New("its variables add more than 4 MiB to its texts")
 // Foreign makes a text from elsewhere, such as an output or an event, the value of a variable:
 // not too long, as an environment can have it, and without what would be opened as
 // [SealedText]. Who has seen how an order contains a secret cannot have it printed by that.
-func Foreign(text string) string {
-	text = strings.ToValidUTF8(text[:min(len(text), maxForeign)], "\uFFFD")
+func Foreign(text string) string { return inert(text[:min(len(text), maxForeign)]) }
+
+// inert is [Foreign] for a text of any length.
+func inert(text string) string {
+	text = strings.ToValidUTF8(text, "\uFFFD")
 	text = strings.ReplaceAll(text, "\x00", "")
 	return strings.ReplaceAll(text, "{"+futago.SealedPrefix, "{ "+futago.SealedPrefix)
 }
@@ -107,7 +108,7 @@ func (s *session) value(i int, node *futago.Node, name string) (string, error) {
 	value, ok := "", false
 	switch {
 	case !dotted:
-		value, ok = s.variable(name)
+		return s.variable(name, node)
 	case kind == "node" && node != nil:
 		value, ok = ofNode(node, rest)
 	case kind == "trigger":
@@ -123,7 +124,7 @@ func (s *session) value(i int, node *futago.Node, name string) (string, error) {
 		}[name]
 	}
 	if !ok {
-		return "", fmt.Errorf("variable %s has no value", name)
+		return "", noValue(name)
 	}
 	return value, nil
 }
@@ -149,36 +150,42 @@ func ofNode(n *futago.Node, name string) (string, bool) {
 // SealedText is how an order contains a secret, which is to be opened for the agent.
 func SealedText(s futago.Secret) string { return "{{" + s.Reveal() + "}}" }
 
-// variable returns a variable of the unit, a secret one as [SealedText].
-func (s *session) variable(name string) (string, bool) {
-	value, ok := s.plain(name)
-	if secret := futago.Secret(value); secret.Sealed() && slices.ContainsFunc(s.Unit.Variables, func(v futago.JobVariable) bool {
-		return v.Name == name && v.Type == futago.JobTypeSecret
-	}) {
-		return SealedText(secret), ok
+// declared returns a variable of the unit, or nil.
+func (s *session) declared(name string) *futago.JobVariable {
+	k := slices.IndexFunc(s.Unit.Variables, func(v futago.JobVariable) bool { return v.Name == name })
+	if k < 0 {
+		return nil
 	}
-	return value, ok
+	return &s.Unit.Variables[k]
 }
 
-// plain returns a variable as it was given, as the output of a job has it, or as the unit
-// says.
-func (s *session) plain(name string) (string, bool) {
-	if value, ok := s.Given[name]; ok {
-		return value, true
+// variable returns a variable as it was given, as the output of a job has it, or as the unit says.
+// A secret one is [SealedText].
+func (s *session) variable(name string, node *futago.Node) (string, error) {
+	v := s.declared(name)
+	if v == nil {
+		return "", noValue(name)
 	}
-	if k := s.source(name); k >= 0 {
-		for n := range s.jobs[k].runs {
-			if value, ok := s.jobs[k].runs[n].Output[name]; ok {
-				return value, true
-			}
-		}
+	var on futago.FacilityID
+	if node != nil {
+		on = node.ID
 	}
-	k := slices.IndexFunc(s.Unit.Variables, func(v futago.JobVariable) bool { return v.Name == name })
-	if k < 0 || s.Unit.Variables[k].Value == nil {
-		return "", false
+	value, ok, err := s.foundValue(v, on)
+	if !ok && v.Value != nil {
+		value, ok = *v.Value, true
 	}
-	return *s.Unit.Variables[k].Value, true
+	switch secret := futago.Secret(value); {
+	case err != nil:
+		return "", err
+	case !ok:
+		return "", noValue(name)
+	case secret.Sealed() && v.Type == futago.JobTypeSecret:
+		return SealedText(secret), nil
+	}
+	return value, nil
 }
+
+func noValue(name string) error { return fmt.Errorf("variable %s has no value", name) }
 
 // source returns the job whose output or end value a variable has, -1 for none.
 func (s *session) source(name string) int {
@@ -208,68 +215,4 @@ func (s *session) compare(i int, w *futago.JobCondition) bool {
 		n, err := strconv.Atoi(strings.TrimSpace(value))
 		return err == nil && w.Values.Has(n)
 	}
-}
-
-// patterns returns what the agent searches a job's output for, by variable name.
-func (s *session) patterns(job futago.JobID) map[string]string {
-	patterns := map[string]string{}
-	for _, v := range s.Unit.Variables {
-		if v.Job == job && s.ClusterVersion >= 2 {
-			patterns[v.Name] = v.Pattern
-		}
-	}
-	return patterns
-}
-
-// maxCapture limits the steps of [search] for one result, because it runs while an entry is applied.
-const maxCapture = 30_000_000
-
-// tooSlowToCapture reports whether a result leaves more than maxCapture steps to the manager.
-func (s *session) tooSlowToCapture(job futago.JobID, res *futago.RunResult) bool {
-	if res.Captured != nil || s.ClusterVersion < 3 {
-		return false
-	}
-	var steps int64
-	for _, pattern := range s.patterns(job) {
-		cost, _ := compiled.Estimate(pattern) // it was validated
-		steps += cost.Worst
-	}
-	return steps*int64(len(res.Stdout.Tail)) > maxCapture
-}
-
-// capture finds the variables that a job's output has values for.
-func (s *session) capture(job futago.JobID, res *futago.RunResult) (found map[string]string) {
-	for _, v := range s.Unit.Variables {
-		if v.Job != job {
-			continue
-		}
-		value, ok := res.Captured[v.Name]
-		if res.Captured == nil || s.ClusterVersion < 2 {
-			value, ok = search(v.Pattern, res.Stdout.Tail)
-		}
-		if !ok {
-			continue
-		}
-		if found == nil {
-			found = map[string]string{}
-		}
-		if s.ClusterVersion >= 3 {
-			value = strings.TrimSuffix(value, "\r") // a pattern's . matches the CR of a CRLF
-		}
-		found[v.Name] = Foreign(value)
-	}
-	return found
-}
-
-// search matches the kept output, for results whose agent did not search.
-func search(pattern string, tail []byte) (string, bool) {
-	re, err := regexp.Compile(pattern)
-	if err != nil {
-		return "", false
-	}
-	m := re.FindSubmatch(tail)
-	if m == nil {
-		return "", false
-	}
-	return string(m[min(1, len(m)-1)]), true
 }

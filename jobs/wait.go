@@ -94,6 +94,8 @@ func (s *session) runWaits(i int) (list []futago.JobWait) {
 			continue
 		case j.def.Approval != nil, r.End == futago.RunIndeterminate:
 			w.For, w.Detail = "person", r.Detail
+		default:
+			w.Agent = s.knowsStarts() && r.awaitsAgent() && j.def.Monitor == nil && j.def.Balancer.IsZero()
 		}
 		list = append(list, w)
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/futago/futago"
@@ -64,8 +65,17 @@ func (s service) PutJobUnit(ctx context.Context, a httpapi.Actor, u futago.JobUn
 }
 
 // SetJobUnits sets units, all or none. They may start each other.
-func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago.JobUnit) (doubts []string, _ error) {
+func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago.JobUnit) ([]string, error) {
+	return s.setUnits(ctx, a, list, func(context.Context) error { return nil })
+}
+
+// setUnits sets units and returns the warnings. first runs before each attempt, while no other change does.
+func (s service) setUnits(ctx context.Context, a httpapi.Actor, list []futago.JobUnit, first func(context.Context) error) (doubts []string, _ error) {
 	err := setObjects(ctx, s, a, kinds.JobUnits, func(ctx context.Context) (sealed []futago.JobUnit, _ error) {
+		doubts = nil
+		if err := first(ctx); err != nil {
+			return nil, err
+		}
 		if err := checkPatterns(ctx, s, kinds.JobUnits, list, func(u *futago.JobUnit) string { return string(u.ID) }); err != nil {
 			return nil, err
 		}
@@ -75,6 +85,7 @@ func (s service) SetJobUnits(ctx context.Context, a httpapi.Actor, list []futago
 				return nil, fmt.Errorf("unit %s: %w", u.ID, err)
 			}
 			sealed = append(sealed, prepared)
+			doubts = append(doubts, s.textDoubts(ctx, &u)...)
 		}
 		return sealed, checkQueues(ctx, s, list)
 	})
@@ -241,7 +252,30 @@ func (s service) Sessions(ctx context.Context, q futago.SessionQuery) (futago.Se
 	if err != nil {
 		return page, err
 	}
+	for i := range page.Sessions {
+		if page.Sessions[i].AwaitsAgent, err = s.awaitsAgent(ctx, ses, &page.Sessions[i]); err != nil {
+			return page, err
+		}
+	}
 	return page, ledger.Ledger{Replica: ses.replica}.MarkMadeUp(ctx, page.Sessions)
+}
+
+// agentPatience is how long an agent may take to fetch a run before a list says that the session waits for it.
+const agentPatience = 2 * time.Second
+
+// awaitsAgent reports whether nothing in a running session has begun, because its runs are not fetched.
+func (s service) awaitsAgent(ctx context.Context, ses *session, h *futago.SessionHead) (bool, error) {
+	now := s.m.now()
+	if h.Whole.State != futago.JobRunning || !h.Whole.BeganAt.IsZero() || now.Sub(h.Whole.StartedAt) < agentPatience {
+		return false, nil
+	}
+	v, err := ses.store.Session(ctx, h.ID)
+	if err != nil {
+		return false, err
+	}
+	e := jobs.New(nil)
+	e.Load(v.Start, v.Jobs, v.Runs)
+	return slices.ContainsFunc(e.Waits(now, h.ID), func(w futago.JobWait) bool { return w.Agent }), nil
 }
 
 func (s service) Session(ctx context.Context, id string) (d futago.SessionDetail, err error) {

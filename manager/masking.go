@@ -15,6 +15,16 @@ import (
 	"github.com/futago/futago/internal/text/credential"
 )
 
+// maskRun hides the credentials of a run that a client reads.
+func maskRun(run *futago.Run) {
+	maskOrder(&run.Batch.Order)
+	for _, result := range []*futago.RunResult{run.Result, run.Evidence} {
+		if result != nil {
+			result.Captured = maskFound(result.Captured)
+		}
+	}
+}
+
 // maskOrder hides the credentials of an order that a client reads. That includes sealed ones,
 // which any other order could have opened.
 func maskOrder(o *futago.RunOrder) {

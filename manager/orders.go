@@ -149,6 +149,9 @@ func (o orders) EndRun(ctx context.Context, a futago.Agent, r futago.RunResult) 
 		out.Tail = out.Tail[max(0, len(out.Tail)-futago.MaxKeptOutput):]
 	}
 	correctResult(ctx, o.m, a, &r)
+	if err := o.sealFound(ctx, &r); err != nil {
+		return err
+	}
 	return o.decide(ctx, a, r.Run, &command.EndRun{Result: r}, func(x *futago.Run) (bool, *futago.Error) { return runs.End(x, &r, o.m.now()) })
 }
 

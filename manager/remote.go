@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/run/unixscript"
 	"github.com/futago/futago/internal/run/wincmd"
 	"github.com/futago/futago/manager/internal/remote"
 )
@@ -20,10 +21,25 @@ func (m *Manager) remoteFile(ctx context.Context, run, part string) (io.ReadClos
 // deliver decrypts an order's secrets and quotes its variables for Windows.
 func (m *Manager) deliver(o *futago.RunOrder) (err error) {
 	m.openOrder(o)
+	useShell(o)
 	if o.Command, err = wincmd.Bind(o.Command, o.Env); err == nil {
 		o.StopCommand, err = wincmd.Bind(o.StopCommand, o.Env)
 	}
 	return err
+}
+
+// useShell rewrites an order with its own shell for the default one, so that any agent can run it.
+func useShell(o *futago.RunOrder) {
+	if o.Shell == "" {
+		return
+	}
+	if o.Script == "" {
+		o.Command = unixscript.Through("exec "+o.Shell, o.Command)
+	}
+	if o.StopCommand != "" {
+		o.StopCommand = unixscript.Through("exec "+o.Shell, o.StopCommand)
+	}
+	o.Shell = ""
 }
 
 // deliverAll prepares topics for an agent, and ends the runs that cannot be delivered.

@@ -100,7 +100,7 @@ func (s service) Runs(ctx context.Context, q futago.RunQuery) (futago.RunPage, e
 	}
 	page, err := ses.store.Runs(ctx, q)
 	for i := range page.Runs {
-		maskOrder(&page.Runs[i].Batch.Order)
+		maskRun(&page.Runs[i])
 	}
 	return page, err
 }
@@ -113,6 +113,6 @@ func (s service) Run(ctx context.Context, name string) (futago.Run, error) {
 	}
 	run, err := ses.store.Run(ctx, name)
 	runlog.UnsealedOf(&run.Batch.Order).MaskRun(&run)
-	maskOrder(&run.Batch.Order)
+	maskRun(&run)
 	return run, err
 }

@@ -31,6 +31,7 @@ const (
 // unrepeatedWrites has the operations that TestEveryWriteIsSafe leaves out, by their reason.
 var unrepeatedWrites = map[string]string{
 	"it creates something new each time; TestEveryKindConforms repeats its key": "create-user create-token",
+	"it refuses another definition; the script jobadd covers it":                "add-job",
 	"it refuses an existing node; TestOneRequest covers it":                     "add-node",
 	"its ID is random; TestEveryKindConforms removes one":                       "delete-token",
 	"it is a compare-and-swap of a revision; its PATCH is covered":              "put-intake-settings put-registration",

@@ -173,6 +173,7 @@ func (s service) maskRuns(ctx context.Context, runs []futago.SessionRun) error {
 	}
 	names, err := s.startedSecrets(ctx, nil, starts...)
 	for i := range runs {
+		runs[i].Output = maskFound(runs[i].Output)
 		if start := runs[i].Start; start != nil {
 			runs[i].Start = new(names.mask(*start))
 		}

@@ -197,7 +197,8 @@ func (s service) PutTrigger(ctx context.Context, a httpapi.Actor, t futago.Trigg
 
 // SetTriggers sets triggers, all or none.
 func (s service) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago.Trigger) ([]string, error) {
-	return nil, setObjects(ctx, s, a, kinds.Triggers, func(ctx context.Context) ([]futago.Trigger, error) {
+	var overlaps []string
+	err := setObjects(ctx, s, a, kinds.Triggers, func(ctx context.Context) ([]futago.Trigger, error) {
 		if err := checkPatterns(ctx, s, kinds.Triggers, list, func(t *futago.Trigger) string { return t.Name }); err != nil {
 			return nil, err
 		}
@@ -208,13 +209,24 @@ func (s service) SetTriggers(ctx context.Context, a httpapi.Actor, list []futago
 				err = fmt.Errorf("trigger %s: %w", list[i].Name, err)
 			}
 		}
+		if err == nil {
+			overlaps, err = s.overlapWarnings(ctx, &w, list)
+		}
 		return sealed, err
 	})
+	if err == nil {
+		request := resource.RequestOf(ctx)
+		request.Notes = append(request.Notes, overlaps...)
+	}
+	return nil, err
 }
 
 // prepareTrigger seals a trigger's secrets and validates it.
 func (s service) prepareTrigger(ctx context.Context, w *surroundings, names secretNames, t *futago.Trigger) (err error) {
 	if t.Start, err = s.sealTrigger(ctx, names, *t); err != nil {
+		return err
+	}
+	if err := w.checkSkipping(t); err != nil {
 		return err
 	}
 	// One can be disabled also when it fits its unit no more.

@@ -38,7 +38,7 @@ func (s *Step) Worth() bool { return s.Start != nil || s.Left || len(s.Reports) 
 // Now is the moment of a step.
 type Now struct {
 	time.Time
-	// Running says that the session which the trigger started last has not ended.
+	// Running says that the session which the trigger started last has not ended. With if_busy: skip, any session of its unit counts.
 	Running bool
 	// EveryRun says that a late session cannot cover earlier due times, which are then missed.
 	EveryRun bool
@@ -229,6 +229,10 @@ func (x *Trigger) TooLate(_ private.Key, age time.Duration) bool { return age > 
 
 // start begins a session, or counts a reason that comes at the wrong time.
 func (s *Step) start(x *Trigger, now Now, values map[string]string) {
+	if x.IfBusy == batch.SkipIfBusy && now.Running && !now.EveryRun {
+		s.Left = true
+		return
+	}
 	if why := x.closed(&s.State, now); why != "" {
 		s.leave(x, now, values, why)
 		return
@@ -246,6 +250,8 @@ func (x *Trigger) closed(s *futago.TriggerState, now Now) string {
 		return now.Sub(t) >= x.limit.Within.D() || t.After(now.Time)
 	})
 	switch {
+	case x.IfBusy == batch.SkipIfBusy && now.Running:
+		return "a session of unit " + string(x.Start.Unit) + " has not ended"
 	case x.Alone && now.Running && (x.IfBusy == "" || x.File != nil):
 		return "session " + s.Session + " has not ended"
 	case x.limit.Sessions > 0 && len(s.Started) >= x.limit.Sessions:

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/calendar"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/text/compiled"
 )
 
@@ -42,8 +43,10 @@ func New(t futago.Trigger, calendars map[string]*calendar.Calendar) (*Trigger, e
 		return nil, invalid("start: the unit is missing").WithAction("name one (futago jobs)")
 	case t.Late < 0 || t.Late > futago.MaxJobWait:
 		return nil, invalid("late: %s is out of range", t.Late.D()).WithAction("use 1s to %s, or nothing for the default", futago.MaxJobWait.D())
-	case t.IfBusy != "" && (t.IfBusy != "wait" || !t.Alone):
-		return nil, invalid("if_busy: can only be wait, together with alone: true")
+	case t.IfBusy == batch.SkipIfBusy && t.Schedule == nil:
+		return nil, invalid("if_busy: skip is valid only for schedules")
+	case t.IfBusy != "" && t.IfBusy != batch.SkipIfBusy && (t.IfBusy != "wait" || !t.Alone):
+		return nil, invalid("if_busy: can only be skip, or wait together with alone: true")
 	case t.Each && t.Schedule == nil:
 		return nil, invalid("each: is valid only for schedules").WithAction("leave it out: each event and each file starts a session")
 	}

@@ -13,6 +13,10 @@ import (
 
 func unknownField(key *yaml.Node, known []string) error {
 	refusal := wrong(key, "there is no field %q here", key.Value)
+	isUnit := slices.Contains(known, "jobs") && slices.Contains(known, "deadlines")
+	if isUnit && (key.Value == "schedule" || key.Value == "cron") {
+		return refusal.WithAction("a trigger has the schedule: see futago trigger set --help, or create both with futago job add")
+	}
 	meant := human.Nearest(key.Value, known)
 	if meant != "" {
 		return refusal.WithAction("did you mean %s?", meant)

@@ -70,9 +70,9 @@ func (x *run) earlierResult() futago.RunResult {
 	const detail = "the agent has already finished this run and does not repeat it; the managers lost its result, probably in a revert"
 	order := x.rec.Run
 	order.Env = maps.Clone(order.Env)
-	_, patterns := runoutput.Take(&order)
+	_, sought := runoutput.Take(&order)
 	earlier, remembered := x.runs.o.History.Result(x.name)
-	if !remembered || len(patterns) > 0 || order.Task != nil {
+	if !remembered || len(sought.Patterns) > 0 || order.Task != nil {
 		return x.result(futago.RunIndeterminate, detail)
 	}
 	result := x.result(earlier.End, detail)

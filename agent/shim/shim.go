@@ -75,11 +75,11 @@ func Hold(dir string, notice io.WriteCloser, managers func() (task.Managers, err
 	if !first {
 		return err
 	}
-	secrets, patterns := runoutput.Take(&run.Run)
+	secrets, sought := runoutput.Take(&run.Run)
 	consumed.RemoveCheck(&run.Run)
 	restoreBytes(&run.Run)
 	h := &holder{run: run, log: runlog.NewRecorder(run.Dir(), nil)}
-	h.stdout, h.stderr = h.newStream(futago.Stdout, secrets, patterns), h.newStream(futago.Stderr, secrets, nil)
+	h.stdout, h.stderr = h.newStream(futago.Stdout, secrets, sought), h.newStream(futago.Stderr, secrets, runoutput.Sought{})
 	res := futago.RunResult{End: futago.RunNotStarted}
 	if err != nil { // the claim may be lost with the next power cut
 		res.Detail = err.Error()
@@ -89,7 +89,10 @@ func Hold(dir string, notice io.WriteCloser, managers func() (task.Managers, err
 		res = h.hold(asked)
 	}
 	res.Run, res.Facility, res.Request = run.Start.Run, run.Start.Facility, run.Start.Request
-	res.Captured, res.Detail = h.stdout.captured, string(runoutput.NewMasker(secrets).Next([]byte(res.Detail), true))
+	if res.End != futago.RunNotStarted {
+		h.stdout.search.Report(&res)
+	}
+	res.Detail = string(runoutput.NewMasker(secrets).Next([]byte(res.Detail), true))
 	h.log.Close()
 	h.report(res, notice)
 	// Whoever was left behind may go on writing: a closed pipe would kill it.
@@ -290,7 +293,7 @@ func (h *holder) drain(res *futago.RunResult) {
 			}
 		}
 	}
-	res.Stdout, res.Stderr = h.stdout.End(), h.stderr.End()
+	res.Stdout, res.Stderr = h.endOutput()
 	if err := h.file.err(); err != nil {
 		res.OutputIncomplete = true
 		note(res, runoutput.FileIncomplete+err.Error())

@@ -17,21 +17,25 @@ type stream struct {
 	masker   *runoutput.Masker
 	search   *runoutput.Search
 	kept     *output.Stream
-	captured map[string]string // set by End
+	withheld *runoutput.Withheld // nil unless the job prints a secret
 	name     string
 	log      *runlog.Recorder // shared with the other stream
 	size     uint64
 }
 
-func (h *holder) newStream(name string, secrets []string, patterns map[string]string) *stream {
+func (h *holder) newStream(name string, secrets []string, sought runoutput.Sought) *stream {
 	var decoder *wincmd.Decoder
 	if page := codePage(); page != 0 && h.run.Run.Task == nil {
 		decoder = wincmd.NewDecoder(page, name == futago.Stderr)
 	}
-	return &stream{
-		decoder: decoder, masker: runoutput.NewMasker(secrets), search: runoutput.NewSearch(patterns),
+	s := &stream{
+		decoder: decoder, masker: runoutput.NewMasker(secrets), search: runoutput.NewSearch(sought),
 		kept: output.NewStream(h.run.Dir(), name, h.run.Run.KeepOutput, h.run.KeepFiles), name: name, log: h.log,
 	}
+	if len(h.run.Run.SecretValues) > 0 {
+		s.withheld = &runoutput.Withheld{}
+	}
+	return s
 }
 
 // Write implements [io.Writer]. It never fails.
@@ -43,18 +47,35 @@ func (s *stream) Write(p []byte) (int, error) {
 }
 
 func (s *stream) pass(masked []byte) {
-	_, _ = s.kept.Write(masked) // never fails
 	s.search.Add(masked)
+	if s.withheld != nil {
+		s.withheld.Add(masked)
+	} else {
+		s.keep(masked)
+	}
+}
+
+func (s *stream) keep(masked []byte) {
+	_, _ = s.kept.Write(masked) // never fails
 	s.log.Add(s.name, s.size, masked)
 	s.size += uint64(len(masked))
 }
 
-// End returns the output so far. Later output is discarded.
-func (s *stream) End() futago.Output {
+// endOutput returns both streams so far. Later output is discarded.
+func (h *holder) endOutput() (stdout, stderr futago.Output) {
+	secret := h.run.Run.SecretValues
+	return h.stdout.end(h.stdout.search, secret), h.stderr.end(h.stdout.search, secret)
+}
+
+// end ends the stream, and masks the secret values that the search of standard output has found.
+func (s *stream) end(values *runoutput.Search, secret []string) futago.Output {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.pass(s.masker.Next(s.decoder.Next(nil, true), true))
-	s.captured = s.search.End()
+	s.search.End()
+	if s.withheld != nil {
+		s.keep(s.withheld.Release(values, secret))
+	}
 	s.log = nil
 	return s.kept.End()
 }

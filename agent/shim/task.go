@@ -55,7 +55,7 @@ func (h *holder) do(asked <-chan struct{}, managers func() (task.Managers, error
 		}
 	}
 	res.StartedAt, res.EndedAt, res.Elapsed = began.UTC(), time.Now().UTC(), futago.Duration(time.Since(began))
-	res.Stdout, res.Stderr = h.stdout.End(), h.stderr.End()
+	res.Stdout, res.Stderr = h.endOutput()
 	return res
 }
 

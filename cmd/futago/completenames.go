@@ -78,7 +78,7 @@ func argumentNames(n *kong.Node) string {
 		return "@available-templates " + facilityNames
 	case n.Name == "update" && n.Parent.Name == "template":
 		return "@available-templates"
-	case arg == "session" && (n.Name == "show" || n.Name == "log"):
+	case arg == "session", arg == "work":
 		return "@jobs"
 	case k != nil && slices.Contains([]string{"name", "names", "id", n.Parent.Name}, arg) && n.Name != "add" && n.Name != "create":
 		return "@" + k.Describe().Plural

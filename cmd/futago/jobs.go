@@ -14,12 +14,14 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
 	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/yamljson"
 )
 
 type jobsCmd struct {
-	List     jobsListCmd     `cmd:"" default:"1" help:"List the job units."`
+	List     jobsListCmd     `cmd:"" default:"1" help:"List the job units, with the next start and the last result."`
+	Add      jobsAddCmd      `cmd:"" help:"Run one command on a schedule: create its unit and its trigger."`
 	Show     jobsShowCmd     `cmd:"" help:"Print a job unit in the format that set accepts."`
 	Set      jobsSetCmd      `cmd:"" help:"Create units, or replace them, from files in YAML or JSON."`
 	Edit     editJobUnit     `cmd:"" help:"Change a unit in your editor."`
@@ -33,29 +35,6 @@ type jobsCmd struct {
 	Continue jobsContinueCmd `cmd:"" help:"The same as retry, but with the unit as it was."`
 	Log      sessionLogCmd   `cmd:"" help:"Print or follow the output of a session's jobs."`
 	Queue    jobsQueueCmd    `cmd:"" help:"List queues, or set a queue's number of slots."`
-}
-
-type jobsListCmd struct{}
-
-// Help shows examples.
-func (*jobsListCmd) Help() string {
-	return examples("futago jobs set nightly.yaml", "futago jobs plan nightly --set DAY=2027-01-31", "futago jobs run nightly --set DAY=2027-01-31", "futago sessions")
-}
-
-// Run lists the units.
-func (*jobsListCmd) Run(e *env) error {
-	return call(e, func(c *client.Client, out *[]futago.JobUnitHead) error {
-		return c.Get(e.ctx, client.JobsPath, nil, out)
-	}, func(t *tabwriter.Writer, list []futago.JobUnitHead) {
-		if len(list) == 0 {
-			row(t, "There is no job unit. Create one with futago jobs set.")
-			return
-		}
-		row(t, "UNIT", "JOBS", "REVISION", "NAME")
-		for _, u := range list {
-			row(t, u.ID, u.Jobs, u.Revision, printable(u.Name))
-		}
-	})
 }
 
 type jobsShowCmd struct {
@@ -89,7 +68,15 @@ type jobsSetCmd struct {
 // Help shows examples.
 func (*jobsSetCmd) Help() string {
 	return "If the file has a revision, as futago jobs show prints, the change is rejected\nwhen the unit has changed since.\n\n" +
-		examples("futago jobs show nightly > nightly.yaml", "editor nightly.yaml", "futago jobs set nightly.yaml")
+		examples(
+			"futago job set - <<end",
+			"id: nightly",
+			"jobs:",
+			"  - {id: dump, on: db1, timeout: 1h, run: {command: shop-dump}}",
+			"  - {id: copy, on: db1, when: {job: dump}, run: {command: shop-copy}}",
+			"end",
+			"futago job show nightly > nightly.yaml",
+		) + "\n\nSee futago help --manual jobs, and futago explain job for all settings."
 }
 
 // Run sets the units once all of them are known to be right.
@@ -103,6 +90,9 @@ func (c *jobsSetCmd) Run(e *env) error {
 	}
 	var warnings []string
 	err = call(e, func(cl *client.Client, out *json.RawMessage) (err error) {
+		for i := range units {
+			asCopy(e, cl, &units[i])
+		}
 		warnings, err = define(e, cl, c.dryRunFlag, client.JobsPath, string(units[0].ID), units)
 		if err == nil {
 			*out = defined(e, cl, c.dryRunFlag, client.JobsPath, string(units[0].ID), len(units))
@@ -121,6 +111,17 @@ func (c *jobsSetCmd) Run(e *env) error {
 		fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
 	}
 	return nil
+}
+
+// asCopy drops the revision of a unit that does not exist, because it is that of the unit from which it was copied.
+func asCopy(e *env, cl *client.Client, u *futago.JobUnit) {
+	if u.Revision == 0 {
+		return
+	}
+	if _, err := cl.JobUnit(client.WithStrongReads(e.ctx, private.Key{}), u.ID); futago.CodeOf(err) == futago.CodeNotFound {
+		fmt.Fprintf(e.err, "Note: unit %s does not exist, so its revision is ignored.\n", u.ID)
+		u.Revision = 0
+	}
 }
 
 type jobsRemoveCmd struct {
@@ -191,7 +192,8 @@ func nodes(list []futago.FacilityID) string {
 type jobsRunCmd struct {
 	startArgs
 	Wait    bool    `short:"w" help:"Wait for completion and show progress."`
-	Day     *string `help:"Run for this business day, with its variables and calendars. FIRST..LAST runs several in order." placeholder:"YYYY-MM-DD"`
+	Follow  bool    `short:"f" xor:"follow" help:"Wait for completion and show the output."`
+	Day     *string `xor:"follow" help:"Run for this business day, with its variables and calendars. FIRST..LAST runs several in order." placeholder:"YYYY-MM-DD"`
 	Time    string  `help:"With --day: the due time. The default is the schedule's first of that day, or 12:00." placeholder:"HH:MM"`
 	Trigger string  `help:"With --day: the schedule whose run is made up, if the unit has several." placeholder:"NAME"`
 
@@ -202,9 +204,9 @@ type jobsRunCmd struct {
 
 // Help shows examples.
 func (*jobsRunCmd) Help() string {
-	return examples("futago jobs run nightly --set DAY=2027-01-31", "futago jobs run nightly dump --set DAY=2027-01-31 --wait",
+	return examples("futago jobs run backup --follow", "futago jobs run nightly dump --set DAY=2027-01-31 --wait",
 		"futago jobs run nightly --day 2027-01-05..2027-01-08", "futago jobs run import --set trigger.path=/srv/in/a.csv") +
-		"\n\nExit codes with --wait: 0 if the session ended as normal, otherwise 1."
+		"\n\nExit codes with --wait or --follow: 0 if the session ended as normal, otherwise 1."
 }
 
 // Run starts the session and prints its id.
@@ -214,6 +216,7 @@ func (c *jobsRunCmd) Run(e *env) error {
 		return err
 	}
 	defer cl.Close()
+	c.Wait = c.Wait || c.Follow
 	if c.Day != nil {
 		if err := c.parseForDays(e, cl); err != nil {
 			return err
@@ -240,6 +243,9 @@ func (c *jobsRunCmd) Run(e *env) error {
 	}
 	if err := e.print(started, func(t *tabwriter.Writer) { row(t, started.ID) }); err != nil || !c.Wait {
 		return err
+	}
+	if c.Follow {
+		return followSession(e, cl, started.ID)
 	}
 	return await(e, cl, started.ID)
 }

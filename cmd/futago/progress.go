@@ -9,6 +9,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -43,8 +44,7 @@ func await(e *env, cl *client.Client, id string) error {
 	for pause := runPause; ; pause = min(pause*5/4, runPauseMax) {
 		s, err := currentSession(e, cl, id)
 		if e.ctx.Err() != nil {
-			fmt.Fprintf(e.err, "\nSession %[1]s continues in the background. See futago session %[1]s, or end it with futago session stop %[1]s\n", id)
-			return e.ctx.Err()
+			return leaveSession(e, id)
 		}
 		switch {
 		case lacksLeader(err): // a switch of the managers changes nothing
@@ -55,16 +55,49 @@ func await(e *env, cl *client.Client, id string) error {
 			if s.Whole.State != futago.JobEnded {
 				break
 			}
-			if s.Whole.Status != futago.JobNormal {
-				return fmt.Errorf("session %s ended: %s%s", id, jobState(&s.Whole.SessionJob), c.firstFailure(&s.Whole))
-			}
-			return nil
+			return c.failure(&s.Whole)
 		}
 		select {
 		case <-e.ctx.Done():
 		case <-time.After(pause):
 		}
 	}
+}
+
+// leaveSession says that an interruption has not stopped a session.
+func leaveSession(e *env, id string) error {
+	fmt.Fprintf(e.err, "\nSession %[1]s continues in the background. See futago session %[1]s, or end it with futago session stop %[1]s\n", id)
+	return e.ctx.Err()
+}
+
+// failure says how an ended session has failed, or returns nil.
+func (c *chronicle) failure(whole *futago.SessionTree) error {
+	if whole.Status == futago.JobNormal {
+		return nil
+	}
+	return fmt.Errorf("session %s ended: %s%s", c.id, jobState(&whole.SessionJob), c.firstFailure(whole))
+}
+
+// followSession shows the output of a session that has just started, and ends as [await] does.
+func followSession(e *env, cl *client.Client, id string) error {
+	s, err := currentSession(e, cl, id)
+	log := sessionLogCmd{}
+	if only := s.Whole.Jobs; len(only) == 1 && only[0].Jobs == nil { // its lines need no prefix
+		log.Job = only[0].Job
+	}
+	if err == nil || lacksLeader(err) {
+		err = log.follow(e.audience(cl), id)
+	}
+	if e.ctx.Err() != nil {
+		return leaveSession(e, id)
+	}
+	if err != nil {
+		return err
+	}
+	if s, err = currentSession(e, cl, id); err != nil || s.Whole.State != futago.JobEnded {
+		return await(e, cl, id)
+	}
+	return (&chronicle{env: e, client: cl, id: id}).failure(&s.Whole)
 }
 
 // currentSession reads a session, and confirms its end or absence with the leader:
@@ -163,7 +196,7 @@ func (c *chronicle) ends(j *futago.SessionTree) {
 		return
 	}
 	text := jobState(&j.SessionJob)
-	if took := j.EndedAt.Sub(j.StartedAt); !j.StartedAt.IsZero() && j.Reason == futago.JobRan {
+	if took := j.EndedAt.Sub(batch.Began(&j.SessionJob)); !j.StartedAt.IsZero() && j.Reason == futago.JobRan {
 		text += " after " + took.Round(time.Second/10).String()
 	}
 	c.add(j.EndedAt, j.Job, "ended", strings.TrimSuffix(text+": "+j.Detail, ": "))

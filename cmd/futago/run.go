@@ -28,12 +28,13 @@ import (
 
 type runCmd struct {
 	Nodes   nodeList          `arg:"" help:"Nodes and scopes."`
-	Command []string          `arg:"" optional:"" help:"Shell command, after --."`
+	Command []string          `arg:"" optional:"" help:"Shell command, after --. Its words are joined with spaces, as by ssh."`
 	Script  string            `help:"Copy this script to the nodes and run it; a command, if given, is its interpreter." placeholder:"FILE"`
+	Stdin   bool              `help:"Send standard input to the command, up to 128 KiB. Without it, the command gets none."`
 	User    string            `help:"User to run as; the default is the agent's."`
 	Login   bool              `help:"Run in that user's login shell."`
 	In      string            `help:"Working directory." placeholder:"DIRECTORY"`
-	Env     map[string]string `help:"Environment variables." placeholder:"NAME=VALUE"`
+	Env     map[string]string `help:"Environment variables. A=1;B=2 sets two, and A=1\\;B=2 one." placeholder:"NAME=VALUE"`
 	Within  time.Duration     `help:"Skip nodes whose agents have not fetched the command by then." default:"5m"`
 	Timeout time.Duration     `xor:"wait" help:"Stop the command on all nodes after this long."`
 	Detach  bool              `short:"d" xor:"wait" help:"Print the name of the batch, and do not wait."`
@@ -56,6 +57,7 @@ func (*runCmd) Help() string {
 	return examples(
 		"futago run web1 web2 -- systemctl is-active nginx",
 		"futago run --user backup --script ./tidy.sh db1",
+		"futago run web1 --stdin -- sh <steps.sh",
 		"futago run -d web1 -- 'sleep 600; reboot'",
 	) + "\n\nExit codes: 0 it succeeded on all nodes, 1 it failed on one, 5 a node certainly\ndid not run it, 6 a node may or may not have run it."
 }
@@ -70,6 +72,8 @@ func (c *runCmd) AfterApply(k *kong.Context) error {
 	switch {
 	case len(c.Command) != behind:
 		return errors.New("name all nodes together, then write -- and the command")
+	case c.Stdin && c.Script != "":
+		return errors.New("--stdin and --script exclude each other")
 	case behind == 0 && c.Script == "":
 		return errors.New("there is no command: write it after --, or name a file with --script")
 	}
@@ -77,10 +81,19 @@ func (c *runCmd) AfterApply(k *kong.Context) error {
 }
 
 // Run orders the runs, and waits for them unless told otherwise.
-func (c *runCmd) Run(e *env) error {
+func (c *runCmd) Run(e *env, k *kong.Context) (err error) {
+	for _, w := range c.warnings(k.Args) {
+		fmt.Fprintf(e.err, "Warning: %s\n", printable(w))
+	}
 	n := httpapi.NewRuns{
 		Nodes: c.Nodes.ids, Command: strings.Join(c.Command, " "),
 		User: c.User, Login: c.Login, Directory: c.In, Env: c.Env, StartWithin: futago.Duration(c.Within),
+	}
+	if c.Stdin {
+		if n.Script, err = withInput(n.Command); err != nil {
+			return err
+		}
+		n.Command = "/bin/sh"
 	}
 	if c.Script != "" {
 		b, err := readLimited(c.Script)

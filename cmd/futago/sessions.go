@@ -78,19 +78,33 @@ func (c *sessionsCmd) Run(e *env, k *kong.Context) (err error) {
 			row(t, "There is no such session. futago jobs run starts one.")
 			return
 		}
-		row(t, "SESSION", "UNIT", zoned("STARTED"), "BY", "DAY", "ENDED", "STATE")
-		for _, s := range p.Sessions {
-			state := jobState(&s.Whole)
-			if s.MadeUpBy != "" {
-				state += ", made up by " + s.MadeUpBy
-			}
-			row(t, s.ID, ofUnit(&s.SessionStart, s.Whole.Job), s.StartedAt.Local().Format(time.DateTime), printable(batch.StartedBy(s.Trigger)),
-				s.Day, since(s.Whole.EndedAt), state)
-		}
+		listSessions(t, p.Sessions, terminalWidth(e.out))
 		if p.Next > 0 {
 			fmt.Fprintf(t, "\nMore: --before %d\n", p.Next)
 		}
 	})
+}
+
+// wideSessions is the width of a terminal that gets all columns of the list.
+const wideSessions = 130
+
+// listSessions prints the rows. columns is the width of the terminal, or 0.
+func listSessions(t *tabwriter.Writer, list []futago.SessionHead, columns int) {
+	narrow := columns > 0 && columns < wideSessions
+	if narrow {
+		row(t, "SESSION", "UNIT", zoned("STARTED"), "DURATION", "STATE")
+	} else {
+		row(t, "SESSION", "UNIT", zoned("STARTED"), "BY", "DAY", "ENDED", "DURATION", "STATE")
+	}
+	for i := range list {
+		s := &list[i]
+		unit, started := ofUnit(&s.SessionStart, s.Whole.Job), s.StartedAt.Local().Format(time.DateTime)
+		if narrow {
+			row(t, s.ID, unit, started, duration(s), sessionState(s))
+		} else {
+			row(t, s.ID, unit, started, printable(batch.StartedBy(s.Trigger)), s.Day, since(s.Whole.EndedAt), duration(s), sessionState(s))
+		}
+	}
 }
 
 func (c *sessionsCmd) export(e *env, k *kong.Context, q futago.SessionQuery) error {
@@ -178,7 +192,7 @@ func (c *sessionShowCmd) Run(e *env) error {
 		fmt.Fprintln(t)
 		row(t, "JOB", "STATE", "STARTED", "ENDED", "MORE")
 		each(&s.Whole, "", func(j *futago.SessionTree, indent string) {
-			row(t, indent+string(j.Job), jobState(&j.SessionJob)+batch.NextTurn(j), since(j.StartedAt), since(j.EndedAt), printable(more(j)))
+			row(t, indent+string(j.Job), jobState(&j.SessionJob)+batch.NextTurn(j), since(batch.Began(&j.SessionJob)), since(j.EndedAt), printable(more(j)))
 		})
 	})
 }
@@ -224,6 +238,8 @@ func waitText(w futago.JobWait) string {
 		return "an operator: " + w.Detail
 	case w.For == "room":
 		return "a slot in " + w.Detail
+	case w.Agent:
+		return "the agent of node " + string(w.Node)
 	case w.For == "run" && w.Node != "":
 		return "node " + string(w.Node)
 	case w.For == "run":
@@ -235,7 +251,7 @@ func waitText(w futago.JobWait) string {
 
 // sessionVerbCmd is a verb that says all.
 type sessionVerbCmd struct {
-	Session string       `arg:"" help:"ID of the session, from futago sessions."`
+	Session string       `arg:"" help:"ID of the session, or of a unit for its open or newest one."`
 	Job     futago.JobID `arg:"" optional:"" help:"One of its jobs; default is the session itself."`
 	Comment string       `short:"m" help:"Reason to record with the job."`
 }
@@ -254,8 +270,8 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 		}
 		err := send()
 		mayBeUnit := futago.CodeOf(err) == futago.CodeNotFound && futago.JobID(c.Session).Valid()
-		if mayBeUnit && o.Verb == futago.JobVerbStop {
-			if c.Session, err = openSessionOf(e, cl, c.Session); err == nil {
+		if mayBeUnit {
+			if c.Session, err = sessionToOperate(e, cl, c.Session, o.Verb); err == nil {
 				err = send()
 			}
 		}
@@ -271,6 +287,19 @@ func (c *sessionVerbCmd) operate(e *env, k *kong.Context, o httpapi.Operation) e
 	}, func(t *tabwriter.Writer, _ struct{}) {
 		row(t, fmt.Sprintf("%s: %s%s. See futago session %s", cmp.Or(string(c.Job), c.Session), o.Verb, later, c.Session))
 	})
+}
+
+// sessionToOperate returns the only open session of a unit, or else its newest one, unless that is to be stopped.
+// It returns any other name as it is.
+func sessionToOperate(e *env, cl *client.Client, name string, verb futago.JobVerb) (string, error) {
+	id, err := openSessionOf(e, cl, name)
+	if id != name || err != nil || verb == futago.JobVerbStop {
+		return id, err
+	}
+	if newest, err := findSession(e, cl, name); err == nil {
+		return newest.ID, nil
+	}
+	return name, nil
 }
 
 type sessionStartCmd struct {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/url"
-	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -185,59 +184,5 @@ func (c *triggerArg) turn(e *env, disabled bool, done string) error {
 		return patch{path: triggerPath(c.Name), fields: mergepatch.Object{"disabled": disabled}}.send(e, cl, nil)
 	}, func(t *tabwriter.Writer, _ struct{}) {
 		row(t, fmt.Sprintf("Trigger %s is %s.%s", c.Name, done, e.did()))
-	})
-}
-
-type triggerPlanCmd struct {
-	For time.Duration `help:"Length of the plan, from now." default:"24h" placeholder:"DURATION"`
-	On  string        `name:"day" aliases:"on" help:"On this day, by this host's clock." placeholder:"YYYY-MM-DD"`
-}
-
-// Help shows examples.
-func (*triggerPlanCmd) Help() string {
-	return examples("futago trigger plan", "futago trigger plan --for 2h", "futago trigger plan --day 2027-01-31 -o json")
-}
-
-// maxPlanParts bounds what is asked for, in parts of a thousand.
-const maxPlanParts = 50
-
-// Run shows the plan.
-func (c *triggerPlanCmd) Run(e *env) error {
-	from := time.Now()
-	until := from.Add(c.For)
-	if c.On != "" {
-		day, err := parseDay(c.On)
-		if err != nil {
-			return err
-		}
-		from, until = day, day.AddDate(0, 0, 1)
-	}
-	return call(e, func(cl *client.Client, out *futago.TriggerPlan) error {
-		out.Starts, out.Next = []futago.PlannedStart{}, from
-		for range maxPlanParts {
-			p, err := cl.PlanTriggers(e.ctx, out.Next, until)
-			out.Starts, out.Next = append(out.Starts, p.Starts...), p.Next
-			if err != nil || out.Next.IsZero() {
-				return err
-			}
-		}
-		return nil
-	}, func(t *tabwriter.Writer, p futago.TriggerPlan) {
-		row(t, "TIME", "TRIGGER", "STARTS", "PROBLEM")
-		for _, s := range p.Starts {
-			note := s.Problem
-			if s.Change = changeIn(s, time.Local); s.Change != "" {
-				if note = s.Change; s.Problem != "" {
-					note = "will not run: " + s.Change
-				}
-				if !slices.Contains([]string{"", "cancelled", "moved"}, s.Problem) { // the change says those
-					note += "; " + s.Problem
-				}
-			}
-			row(t, shortly(s.At), s.Trigger, what(s.Unit, s.Job), printable(note))
-		}
-		if !p.Next.IsZero() {
-			row(t, "and more from "+shortly(p.Next)+" on")
-		}
 	})
 }

@@ -49,6 +49,7 @@ var oneWrite = map[string]string{
 	"group pause": "x", "group continue": "x", "group hold": "x", "group release": "x",
 	"lb drain": "s r", "lb enable": "s r", "fence confirm": "a --yes", "key rotate": "", "clock confirm": "a", "safe-mode end": "",
 	"maintenance on": "", "maintenance off": "", "switch": "", "witness move": "--to fence:",
+	"job add":      "x --on a --cron @daily --time-zone UTC true",
 	"job set":      "$FILE|{id: x, jobs: [{id: j, approval: {question: q}}]}",
 	"trigger set":  "$FILE|{name: x, start: {unit: u}, event: {pattern: p}}",
 	"group set":    "$FILE|{name: x, resources: [{name: r, unit: {unit: r.service}}]}",

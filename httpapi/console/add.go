@@ -26,6 +26,7 @@ var flows = []flow{
 	{"subnet", "Subnet", "radar", "discoveries", "discoveries", "Finds hosts and proposes what to monitor. You choose which of them to add."},
 	{"template", "Ready-made checks", "copy", "monitors", "", "A template is a ready-made set of checks. Apply one to sites or hosts (nodes) that you have added, or to a group of them (a scope)."},
 	{"check", "Other check", "activity", "monitors", "monitors", "One check at an interval, on a node or on each node of a scope."},
+	{"job", "Scheduled command", "clock", "jobs triggers", "", "Runs one command on a host, as a line of a crontab does, and alerts if it fails."},
 	{"mail", "Mail or chat", "mail", "channels", "channels", "A channel is where alerts are sent, and a route decides which alerts it gets. Test sends a message without saving."},
 	{"use", "Edit", "", "monitors", "", "An empty field uses the default."},
 	{"offer", "Monitor a service", "", "monitors", "", "The host's own agent runs these checks, so the service may listen only on localhost."},
@@ -46,6 +47,9 @@ func (c *console) addPage(w http.ResponseWriter, r *http.Request, who Caller) er
 	}
 	f, title := allowed[i], allowed[i].Title
 	b := formBody{About: f.about, Scripts: formScripts("enrolment.js", "uses.js", "account.js", "add.js")}
+	if f.Name == "job" {
+		b.Scripts = formScripts("addjob.js")
+	}
 	if f.kind != "" {
 		b.formData = c.formOf(w, r, who, f.kind)
 	}

@@ -79,7 +79,7 @@ func look(t *futago.SessionTree, above *jobRow, n *tally, visit func(*jobRow)) *
 // Busy returns the nodes where it is at work, none when it waits for anything else.
 func (r *jobRow) Busy() (nodes []futago.FacilityID) {
 	for _, w := range r.Waits {
-		if w.For != "run" || w.Node == "" {
+		if w.For != "run" || w.Node == "" || w.Agent {
 			return nil
 		}
 		nodes = append(nodes, w.Node)
@@ -98,7 +98,7 @@ func (r *jobRow) Ran() (nodes []futago.FacilityID) {
 }
 
 // Took is how long it has run, "" while it does.
-func (r *jobRow) Took() string { return took(r.StartedAt, r.EndedAt) }
+func (r *jobRow) Took() string { return took(batch.Began(&r.SessionJob), r.EndedAt) }
 
 // Asks reports whether it waits for a person, who can do something about it here.
 func (r *jobRow) Asks() bool {

@@ -37,6 +37,9 @@ type sessionRow struct {
 
 func rowOfSession(h futago.SessionHead) sessionRow {
 	r := sessionRow{SessionHead: h, State: stateOf(&h.Whole)}
+	if h.AwaitsAgent {
+		r.State = State{"waits for its agent", "poor"}
+	}
 	for _, w := range h.Persons {
 		if w.Node != "" {
 			r.Unknown, r.State = append(r.Unknown, w), State{"outcome unknown", "bad"}

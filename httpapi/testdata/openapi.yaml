@@ -1587,6 +1587,87 @@ components:
         - used
         - limit
       type: object
+    BatchAdded:
+      properties:
+        channels:
+          description: The channels that would be notified of a failure.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        disabled:
+          description: Its trigger existed, and stays disabled.
+          type: boolean
+        doubts:
+          description: Warnings, as for a unit.
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        next:
+          description: The next start, if it has an enabled trigger.
+          format: date-time
+          type: string
+      required:
+        - channels
+        - doubts
+      type: object
+    BatchAddition:
+      additionalProperties: false
+      properties:
+        command:
+          description: The command line.
+          type: string
+        cron:
+          description: When it starts. Without it, there is no trigger.
+          type: string
+        directory:
+          description: The working directory.
+          type: string
+        env:
+          additionalProperties:
+            type: string
+          description: Environment variables.
+          type: object
+        if_busy:
+          description: "What a due time does while the job still runs. Default: it is skipped with an alert."
+          enum:
+            - skip
+            - wait
+          type: string
+        name:
+          description: The ID of the unit, and the name of the trigger.
+          maxLength: 64
+          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+          x-pattern-description: letters, digits and . _ -, a letter or digit first, at most 64
+          type: string
+        "on":
+          description: The node or scope where it runs.
+          type: string
+        shell:
+          description: "The interpreter. Default: /bin/sh."
+          type: string
+        time_zone:
+          description: "An IANA name. Default: UTC."
+          type: string
+        timeout:
+          description: Stop it after this long, as a failure.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+          x-futago-format: duration
+        user:
+          description: "The OS user. Default: the agent's."
+          type: string
+      required:
+        - name
+        - "on"
+        - command
+      type: object
     BatchBusinessDays:
       additionalProperties: false
       properties:
@@ -5650,6 +5731,10 @@ components:
         approval:
           $ref: "#/components/schemas/JobApproval"
           description: Asks a person.
+        at_once:
+          description: On how many nodes it runs at a time. After a failure, it starts on no more.
+          format: int64
+          type: integer
         calendar:
           description: Skip it unless this calendar operates when the session starts.
           type: string
@@ -5721,16 +5806,17 @@ components:
           description: A title for people.
           type: string
         nodes:
-          description: How it is spread over the nodes of a scope.
+          description: all (default) runs on every node of a scope, failover on one after another until it succeeds, and any on one.
           type: string
         notify:
-          description: Any of start, end, failure and late.
+          description: Any of start, end, failure and late. output adds the last lines of output to the message of the end.
           items:
             enum:
               - start
               - end
               - failure
               - late
+              - output
             type: string
           type:
             - array
@@ -5755,6 +5841,14 @@ components:
           description: Starts a session of another unit.
         start_within:
           description: How long an agent has to begin the run.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+          x-futago-format: duration
+        timeout:
+          description: Stop a run that has lasted this long on its node, as a failure.
           examples:
             - 30s
           pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
@@ -5850,6 +5944,9 @@ components:
           type: string
         script:
           description: A script to run on the node.
+          type: string
+        shell:
+          description: The interpreter, such as bash. Default /bin/sh.
           type: string
         stop_command:
           description: Stops the run, instead of a signal.
@@ -6216,6 +6313,10 @@ components:
         approval:
           $ref: "#/components/schemas/JobApproval"
           description: Asks a person.
+        at_once:
+          description: On how many nodes it runs at a time. After a failure, it starts on no more.
+          format: int64
+          type: integer
         calendar:
           description: Skip it unless this calendar operates when the session starts.
           type: string
@@ -6298,16 +6399,17 @@ components:
           description: A title for people.
           type: string
         nodes:
-          description: How it is spread over the nodes of a scope.
+          description: all (default) runs on every node of a scope, failover on one after another until it succeeds, and any on one.
           type: string
         notify:
-          description: Any of start, end, failure and late.
+          description: Any of start, end, failure and late. output adds the last lines of output to the message of the end.
           items:
             enum:
               - start
               - end
               - failure
               - late
+              - output
             type: string
           type:
             - array
@@ -6349,6 +6451,14 @@ components:
         time_zone:
           description: "An IANA name such as Asia/Tokyo. Default: UTC."
           type: string
+        timeout:
+          description: Stop a run that has lasted this long on its node, as a failure.
+          examples:
+            - 30s
+          pattern: ^-?([0-9]+(\.[0-9]*)?(ns|us|µs|ms|s|m|h|d|w))+$|^0$
+          x-pattern-description: a duration like 500ms, 30s or 10m
+          type: string
+          x-futago-format: duration
         transfer:
           $ref: "#/components/schemas/JobTransfer"
           description: Copies files between nodes.
@@ -6424,6 +6534,9 @@ components:
         pattern:
           description: A regular expression, whose first group is the value.
           type: string
+        per_node:
+          description: Each node gets the value that the job has found on that node.
+          type: boolean
         type:
           description: The type of the value.
           type: string
@@ -6435,6 +6548,8 @@ components:
       type: object
     JobWait:
       properties:
+        agent:
+          type: boolean
         detail:
           type: string
         for:
@@ -11131,7 +11246,15 @@ components:
           type: string
         script_bytes:
           type: boolean
+        secret_values:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
         session:
+          type: string
+        shell:
           type: string
         stop_command:
           type: string
@@ -11212,6 +11335,14 @@ components:
           $ref: "#/components/schemas/Output"
         stdout:
           $ref: "#/components/schemas/Output"
+        too_long:
+          items:
+            type: string
+          type:
+            - array
+            - "null"
+        whole_values:
+          type: boolean
       required:
         - run
         - facility
@@ -11621,6 +11752,8 @@ components:
       type: object
     SessionHead:
       properties:
+        awaits_agent:
+          type: boolean
         day:
           type: string
         given:
@@ -11674,6 +11807,9 @@ components:
       type: object
     SessionJob:
       properties:
+        began_at:
+          format: date-time
+          type: string
         deferred:
           type: boolean
         detail:
@@ -11814,6 +11950,12 @@ components:
       properties:
         accepted:
           type: string
+        attempts:
+          format: int64
+          type: integer
+        began_at:
+          format: date-time
+          type: string
         child:
           type: string
         detail:
@@ -11844,6 +11986,9 @@ components:
           maxLength: 64
           pattern: ^[A-Za-z0-9][A-Za-z0-9._@-]*$
           x-pattern-description: letters, digits and . _ @ -, a letter or digit first, at most 64
+          type: string
+        ordered_at:
+          format: date-time
           type: string
         output:
           additionalProperties:
@@ -11879,6 +12024,9 @@ components:
             - abnormal
             - any
           type: string
+        timed_out_at:
+          format: date-time
+          type: string
         value:
           format: int64
           type: integer
@@ -11889,6 +12037,9 @@ components:
       type: object
     SessionTree:
       properties:
+        began_at:
+          format: date-time
+          type: string
         deferred:
           type: boolean
         detail:
@@ -13324,9 +13475,10 @@ components:
           $ref: "#/components/schemas/TriggerFile"
           description: Starts for files.
         if_busy:
-          description: With wait, a start that alone would skip waits for its turn.
+          description: With wait, a start that alone would skip waits for its turn. With skip, a due time is left out without an alert while the unit is busy.
           enum:
             - wait
+            - skip
           type: string
         late:
           description: How late a start may be.
@@ -13494,9 +13646,10 @@ components:
           $ref: "#/components/schemas/TriggerFile"
           description: Starts for files.
         if_busy:
-          description: With wait, a start that alone would skip waits for its turn.
+          description: With wait, a start that alone would skip waits for its turn. With skip, a due time is left out without an alert while the unit is busy.
           enum:
             - wait
+            - skip
           type: string
         late:
           description: How late a start may be.
@@ -25570,6 +25723,76 @@ paths:
       tags:
         - guests
       x-futago-role: admin
+  /api/v1/job-additions:
+    post:
+      description: Creates a unit and a trigger of the same name in one change. Repeating it changes nothing, and enables no trigger. If either name has another definition, the response is 409. Requires the role operator.
+      operationId: add-job
+      parameters:
+        - description: 32 hexadecimal digits or a UUID, unique to each change. Repeating the request with the same key takes effect at most once. The key is remembered for a day.
+          in: header
+          name: Idempotency-Key
+          schema:
+            examples:
+              - 6f1d0f2c9f5f4a3d8f2a9a4a3a3f0b1c
+            type: string
+        - description: With true a standby forwards the request to the leader, and with false it returns 421. The default is true for changes, except from Go's standard HTTP client.
+          in: header
+          name: Futago-Forward
+          schema:
+            type: boolean
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/BatchAddition"
+        required: true
+      responses:
+        "200":
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/BatchAdded"
+            application/vnd.futago.report+json:
+              schema:
+                $ref: "#/components/schemas/EffectReport"
+          description: OK
+          headers:
+            Futago-Effect:
+              $ref: "#/components/headers/Effect"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "408":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "415":
+          $ref: "#/components/responses/Problem"
+        "421":
+          $ref: "#/components/responses/Problem"
+        "422":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/Problem"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/Problem"
+        "504":
+          $ref: "#/components/responses/Problem"
+        "507":
+          $ref: "#/components/responses/Problem"
+      summary: Add a command with its schedule
+      tags:
+        - jobs
+      x-futago-role: operator
   /api/v1/job-queues:
     get:
       description: A queue limits how many of its jobs run concurrently. Requires the role viewer.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/jobs"
 	"github.com/futago/futago/raftfsm/command"
 	"github.com/futago/futago/raftfsm/runs"
@@ -30,7 +31,11 @@ func (t *transaction) runs(p command.Proposal, entry uint64) (refused *futago.Er
 	} else if refused, err = change(d.pool, p); err != nil {
 		return nil, err
 	}
-	return refused, d.follow(jobs.Effects{})
+	var out jobs.Effects
+	if start, ok := p.(*command.StartRun); ok && refused == nil && t.m.version >= clusterversion.V8 {
+		out = t.m.jobs.Began(private.Key{}, d.now, start.Start.Run)
+	}
+	return refused, d.follow(out)
 }
 
 func change(pool *runs.Pool, p command.Proposal) (refused *futago.Error, err error) {

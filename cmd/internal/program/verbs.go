@@ -20,6 +20,9 @@ func acceptDelete(n *kong.Node) {
 	}
 }
 
+// sessionVerbs steer a session, although users try them with its unit.
+var sessionVerbs = []string{"stop", "hold", "release", "skip", "resume", "approve", "deny", "end"}
+
 // usageError explains a command line that could not be parsed.
 func (l Line) usageError(err error) error {
 	noun, verb := l.unknownVerb(err)
@@ -33,6 +36,9 @@ func (l Line) usageError(err error) error {
 		}
 	}
 	refusal := futago.Errorf(futago.CodeInvalid, "%s has no subcommand %q", Path(noun), verb)
+	if noun.Name == "job" && slices.Contains(sessionVerbs, verb) {
+		return refusal.WithAction("use futago session %s, which also takes a unit", verb)
+	}
 	for _, meant := range append(synonyms(verb), human.Nearest(verb, verbs)) {
 		if slices.Contains(verbs, meant) {
 			return refusal.WithAction("use %s %s", Path(noun), meant)

@@ -162,10 +162,12 @@ function jobFields(unit, job, isNew, changed) {
       () => [
         on(),
         field("run.command", "Command", { as: "text", rows: 2, code: true }),
+        pair(field("timeout", "Timeout", { hint: "none, or like 30m" }), field("at_once", "Nodes at once")),
         section(
           "Script, user and environment",
           field("run.script", "Script", { as: "text", rows: 5, code: true }),
           pair(field("run.user", "Run as user"), field("run.directory", "Directory")),
+          field("run.shell", "Shell", { hint: "/bin/sh" }),
           pairs("run.env", "Environment"),
           field("run.output_file", "File for the full output"),
         ),
@@ -231,7 +233,8 @@ function jobFields(unit, job, isNew, changed) {
     job[next] = next === "jobs" ? [] : {};
     if (next === "jobs") jobModel.add(unit, job).on = job.on;
     if (next === "transfer") job.nodes = undefined;
-    if (["jobs", "approval", "start"].includes(next)) job.on = job.nodes = job.start_within = undefined;
+    if (["jobs", "approval", "start"].includes(next))
+      job.on = job.nodes = job.start_within = job.timeout = job.at_once = undefined;
     changed(true);
   }
 

@@ -1,4 +1,4 @@
-// Package jobapi has the routes of business days, planned runs and unfinished work.
+// Package jobapi has the routes of added jobs, business days, planned runs and unfinished work.
 package jobapi
 
 import (
@@ -13,6 +13,7 @@ func Register(router rest.Router) {
 	r := rest.For(router, func(c rest.Caller) subject.Jobs { return c.Jobs })
 	workRoutes(r)
 	batchRoutes(r)
+	additionRoute(router)
 }
 
 var tags = []string{"jobs"}

@@ -12,6 +12,7 @@ import (
 	"github.com/futago/futago/httpapi/internal/rest"
 	"github.com/futago/futago/internal/access"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/job/batch"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
@@ -183,6 +184,10 @@ func (v limited) References(context.Context, resource.Kind, string) ([]resource.
 
 func (v limited) SetGroups(context.Context, subject.Actor, []futago.Group) ([]string, error) {
 	return nil, v.Closed("SetGroups")
+}
+
+func (v limited) AddJob(context.Context, subject.Actor, batch.Addition) (batch.Added, error) {
+	return batch.Added{}, v.Closed("AddJob")
 }
 
 // Horizons has only times, which every role may know.

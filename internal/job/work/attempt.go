@@ -5,6 +5,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/found"
 )
 
 // attempt is a stored session as a tree.
@@ -229,14 +230,7 @@ func (a *attempt) observe(j *job) (seen JobRecord, _ bool) {
 	default:
 		a.observeEnd(j, &seen)
 	}
-	for _, run := range slices.Backward(j.runs) { // the first node's value counts
-		for name, value := range run.Output {
-			if seen.Output == nil {
-				seen.Output = map[string]string{}
-			}
-			seen.Output[name] = value
-		}
-	}
+	seen.Output = found.Merged(&a.Start, j.def, j.runs)
 	return seen, true
 }
 

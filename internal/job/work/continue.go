@@ -8,6 +8,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/found"
 )
 
 // Plan is what a session that continues a piece of work does.
@@ -54,9 +55,8 @@ func (r *Record) Repeat(s *futago.JobSession) {
 		if source == nil || source.State != Done || batch.Find(top, v.Job) != nil {
 			continue
 		}
-		value, found := source.Output[v.Name]
-		if found {
-			given[v.Name] = value
+		if _, replaced := s.Given[v.Name]; !replaced {
+			maps.Copy(given, found.Of(source.Output, v.Name))
 		}
 	}
 	if len(given) > 0 {

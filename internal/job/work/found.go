@@ -1,21 +1,25 @@
 package work
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/found"
+	"github.com/futago/futago/internal/text/credential"
 )
 
 // A variable that a job finds in its output is an input of the jobs that use it. It is not known
 // when the work begins, so it is compared job by job.
 
 // UsesVariable reports whether the texts of a job itself refer to a variable that matches.
-func UsesVariable(def *futago.Job, matches func(name string) bool) (found bool) {
+func UsesVariable(def *futago.Job, matches func(name string) bool) (uses bool) {
 	def.MapTexts(func(text string, _ bool) string {
-		found = found || refersTo(text, matches)
+		uses = uses || refersTo(text, matches)
 		return text
 	})
-	return found
+	return uses
 }
 
 func refersTo(text string, matches func(name string) bool) bool {
@@ -38,15 +42,6 @@ func foundFor(u *futago.JobUnit, def *futago.Job) (used []futago.JobVariable) {
 	return used
 }
 
-// found returns the value that the session's own job has found for a variable.
-func (a *attempt) found(v futago.JobVariable) (value string, ok bool) {
-	source := a.byID[v.Job]
-	for i := 0; source != nil && !ok && i < len(source.runs); i++ {
-		value, ok = source.runs[i].Output[v.Name]
-	}
-	return value, ok
-}
-
 // foundOtherwise reports whether a job ran with another found value than the record has.
 func (c *credit) foundOtherwise(def *futago.Job) bool {
 	return slices.ContainsFunc(foundFor(&c.Start.Unit, def), func(v futago.JobVariable) bool {
@@ -54,9 +49,11 @@ func (c *credit) foundOtherwise(def *futago.Job) bool {
 		if source == nil || source.State != Done {
 			return false
 		}
-		recorded, inRecord := source.Output[v.Name]
-		value, inSession := c.found(v)
-		return inSession != inRecord || value != recorded
+		var inSession map[string]string
+		if j := c.byID[v.Job]; j != nil {
+			inSession = found.Merged(&c.Start, j.def, j.runs)
+		}
+		return !maps.Equal(found.Of(source.Output, v.Name), found.Of(inSession, v.Name))
 	})
 }
 
@@ -76,7 +73,18 @@ func (r *Record) noteFound(u *futago.JobUnit, defs map[futago.JobID]*job) {
 			if r.Found == nil {
 				r.Found = map[string]string{}
 			}
-			r.Found[v.Name] = source.Output[v.Name]
+			r.Found[v.Name] = shownValue(v.Name, source.Output[v.Name])
 		}
 	}
+}
+
+// shownValue returns a found value as messages and lists have it.
+func shownValue(name, value string) string {
+	switch {
+	case credential.Named(name):
+		return futago.Masked
+	case len(value) > found.ShortValue:
+		return strings.ToValidUTF8(value[:found.ShortValue], "") + "…"
+	}
+	return value
 }

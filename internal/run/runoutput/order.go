@@ -13,6 +13,7 @@ import (
 const (
 	secretsVariable  = "FUTAGO_OUTPUT_MASK"
 	patternsVariable = "FUTAGO_OUTPUT_PATTERNS"
+	wholeVariable    = "FUTAGO_OUTPUT_WHOLE"
 )
 
 // FileIncomplete precedes the error in the detail of a result whose output file lacks output.
@@ -23,6 +24,15 @@ func SetSecrets(o *futago.RunOrder, secrets []string) { set(o, secretsVariable, 
 
 // SetPatterns asks the agent to search standard output. The keys are variable names.
 func SetPatterns(o *futago.RunOrder, patterns map[string]string) { set(o, patternsVariable, patterns) }
+
+// AskWhole asks the agent to cut no value, after [SetPatterns]. It also says that the managers know the fields of the answer.
+func AskWhole(o *futago.RunOrder) { o.Env[wholeVariable] = "1" }
+
+// Sought is what an order asks of the search of its standard output.
+type Sought struct {
+	Patterns map[string]string // by variable name
+	Whole    bool              // see [AskWhole]
+}
 
 func set[T []string | map[string]string](o *futago.RunOrder, name string, value T) {
 	if len(value) == 0 {
@@ -36,11 +46,13 @@ func set[T []string | map[string]string](o *futago.RunOrder, name string, value 
 }
 
 // Take removes the instructions from an order and returns them.
-func Take(o *futago.RunOrder) (secrets []string, patterns map[string]string) {
+func Take(o *futago.RunOrder) (secrets []string, sought Sought) {
 	// An absent variable is not valid JSON, and leaves its result nil.
 	_ = json.Unmarshal([]byte(o.Env[secretsVariable]), &secrets)
-	_ = json.Unmarshal([]byte(o.Env[patternsVariable]), &patterns)
+	_ = json.Unmarshal([]byte(o.Env[patternsVariable]), &sought.Patterns)
+	sought.Whole = o.Env[wholeVariable] != ""
+	delete(o.Env, wholeVariable)
 	delete(o.Env, secretsVariable)
 	delete(o.Env, patternsVariable)
-	return secrets, patterns
+	return secrets, sought
 }

@@ -1,9 +1,13 @@
 package runoutput
 
 import (
+	"cmp"
 	"encoding/json"
+	"maps"
 	"slices"
 
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/job/found"
 	"github.com/futago/futago/internal/text/bytetext"
 	"github.com/futago/futago/internal/text/compiled"
 )
@@ -12,7 +16,6 @@ import (
 const (
 	window   = 1 << 20   // searched at once
 	overlap  = 64 << 10  // shared by consecutive windows: the longest match that is never split
-	maxValue = 4 << 10   // of one variable
 	maxTotal = 256 << 10 // of all values as JSON, so that a manager accepts the result
 )
 
@@ -22,15 +25,18 @@ type Search struct {
 	found map[string]string
 	buf   []byte
 	moved bool // buf no longer begins at the start of the stream
+
+	whole   bool            // see [AskWhole]
+	tooLong map[string]bool // by name, if whole
 }
 
-// NewSearch takes patterns by variable name.
-func NewSearch(patterns map[string]string) *Search {
-	if len(patterns) == 0 {
+// NewSearch begins a search.
+func NewSearch(sought Sought) *Search {
+	if len(sought.Patterns) == 0 {
 		return &Search{}
 	}
-	s := &Search{open: map[string]*compiled.Pattern{}, found: map[string]string{}}
-	for name, p := range patterns {
+	s := &Search{open: map[string]*compiled.Pattern{}, found: map[string]string{}, whole: sought.Whole, tooLong: map[string]bool{}}
+	for name, p := range sought.Patterns {
 		re, err := compiled.Regexp("(" + p + ")")
 		if err != nil {
 			return &Search{} // the manager searches the kept output instead
@@ -75,19 +81,60 @@ func (s *Search) scan(cut int) {
 		}
 		group := m[min(4, len(m)-2):]
 		from, to := max(0, group[0]), max(0, group[1])
-		s.found[name] = bytetext.Encode(string(s.buf[from:min(to, from+maxValue)]))
+		mayGoOn := cut < len(s.buf) && to == len(s.buf)
+		s.note(name, s.buf[from:to], mayGoOn)
 		if from-m[2] <= overlap { // otherwise it skips ahead, like (?s).*, and a later window may match too
 			delete(s.open, name)
 		}
 	}
 }
 
-// End returns the values in [bytetext] encoding, or nil if it has no answer.
-func (s *Search) End() map[string]string {
+// note keeps a value. mayGoOn says that the next window may have more of it.
+func (s *Search) note(name string, value []byte, mayGoOn bool) {
+	if !s.whole {
+		value = value[:min(len(value), found.ShortValue)]
+	}
+	delete(s.found, name)
+	delete(s.tooLong, name)
+	if s.whole && (len(value) > found.MaxValue || mayGoOn) {
+		s.tooLong[name] = true
+	} else {
+		s.found[name] = bytetext.Encode(string(value))
+	}
+}
+
+// End ends the search. It may be called again.
+func (s *Search) End() {
 	s.scan(len(s.buf))
 	s.open, s.buf = nil, nil
-	if b, err := json.Marshal(s.found); err != nil || len(b) > maxTotal {
-		return nil
+	for s.whole && !s.fits() {
+		longest := slices.MaxFunc(slices.Sorted(maps.Keys(s.found)), func(a, b string) int { return cmp.Compare(len(s.found[a]), len(s.found[b])) })
+		delete(s.found, longest)
+		s.tooLong[longest] = true
 	}
-	return s.found
+}
+
+func (s *Search) fits() bool {
+	b, err := json.Marshal(s.found)
+	return err == nil && len(b) <= maxTotal
+}
+
+// Report enters the values of an ended search in a result, in [bytetext] encoding. Captured stays nil if it has no answer.
+func (s *Search) Report(res *futago.RunResult) {
+	if s.fits() {
+		res.Captured, res.WholeValues, res.TooLong = s.found, s.whole, slices.Sorted(maps.Keys(s.tooLong))
+	}
+}
+
+// raw returns the values of some variables as they were printed, and whether none is missing because of its length.
+func (s *Search) raw(names []string) (values []string, known bool) {
+	for _, name := range names {
+		if s.tooLong[name] || s.found == nil {
+			return nil, false
+		}
+		if value, ok := s.found[name]; ok {
+			values = append(values, bytetext.Decode(value))
+		}
+	}
+	return values, true
 }

@@ -7,8 +7,12 @@ const plainCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ012
 
 // Assignment returns the argument of a flag such as --set, as it is typed in a shell.
 func Assignment(name, value string) string {
-	word := name + "=" + strings.ReplaceAll(value, ";", `\;`)
-	if strings.Trim(word, plainCharacters) == "" {
+	return Word(name + "=" + strings.ReplaceAll(value, ";", `\;`))
+}
+
+// Word is [Quote], but leaves a word as it is if it needs no quotes.
+func Word(word string) string {
+	if word != "" && strings.Trim(word, plainCharacters) == "" {
 		return word
 	}
 	return Quote(word)

@@ -81,6 +81,8 @@ type Objects interface {
 	SetJobUnits(ctx context.Context, a Actor, list []futago.JobUnit) ([]string, error)
 	SetTriggers(ctx context.Context, a Actor, list []futago.Trigger) ([]string, error)
 	SetGroups(ctx context.Context, a Actor, list []futago.Group) ([]string, error)
+	// AddJob creates a unit and its trigger, both or neither.
+	AddJob(ctx context.Context, a Actor, add batch.Addition) (batch.Added, error)
 }
 
 // All decodes the objects of a kind.

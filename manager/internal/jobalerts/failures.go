@@ -1,16 +1,11 @@
 package jobalerts
 
 import (
-	"bytes"
 	"cmp"
 	"context"
-	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -20,17 +15,10 @@ import (
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/replica/clusterversion"
-	"github.com/futago/futago/internal/run/runoutput"
-	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/manager/internal/ledger"
 )
 
-const (
-	jobFailed = ledger.JobFailed
-	lastLines = 10
-	// maxOutput is what each stream of the named jobs contributes to an alert's detail.
-	maxOutput = alert.MaxDetail/maxNamed/2 - 200
-)
+const jobFailed = ledger.JobFailed
 
 var jobPriority = map[futago.JobStatus]alert.Priority{futago.JobWarning: alert.Warning, futago.JobAbnormal: alert.Critical}
 
@@ -126,7 +114,7 @@ func (r *round) raise(ctx context.Context, s *session, x *work.Record, list []fa
 		if j == nil || i >= maxNamed {
 			continue
 		}
-		cause, output, err := r.evidence(ctx, j)
+		cause, output, err := r.evidence(ctx, s, j)
 		if err != nil {
 			return err
 		}
@@ -270,77 +258,4 @@ func endSignal(x *work.Record, s alert.Subject) alert.Signal {
 		return signalOf(x, s, alert.Removed, fact.All(cmp.Or(why, owed.Unproven.New(x.Unit)), x.Subject()), x.Latest)
 	}
 	return signalOf(x, s, alert.OK, fact.All(owed.Complete.New(x.Unit), x.Subject()), x.Last().Session)
-}
-
-// evidence returns the last lines of a failed job. If that started another session, they are
-// those of the first job that failed there, which cause describes.
-func (r *round) evidence(ctx context.Context, j *job) (cause *futago.Fact, output string, err error) {
-	for runs := j.failedRuns(); len(runs) > 0 && runs[0].Child != ""; runs = j.failedRuns() {
-		child, err := r.session(ctx, runs[0].Child)
-		if err != nil || child == nil || child.whole == nil || len(child.causes(child.whole)) == 0 {
-			return cause, "", err
-		}
-		j = child.causes(child.whole)[0]
-		cause = child.describe(j)
-	}
-	output, err = r.output(ctx, j)
-	return cause, output, err
-}
-
-// output returns the last lines of a job's worst run, or of one that was stopped.
-func (r *round) output(ctx context.Context, j *job) (text string, _ error) {
-	runs := append(j.stoppedRuns(), j.failedRuns()...)
-	if len(runs) == 0 || runs[0].Node == "" || runs[0].Run == "" {
-		return "", nil
-	}
-	run, err := r.replica.Store.Run(ctx, runs[0].Run)
-	if err != nil || run.Result == nil {
-		if futago.CodeOf(err) == futago.CodeNotFound {
-			err = nil
-		}
-		return "", err
-	}
-	// Agents mask secrets, except those of the first release.
-	order := run.Batch.Order
-	order.Env = maps.Clone(order.Env)
-	if r.OpenOrder != nil {
-		r.OpenOrder(&order)
-	}
-	secrets, _ := runoutput.Take(&order)
-	node, _ := r.replica.Machine.Index(private.Key{}).Node(run.Facility)
-	for i, stream := range []futago.Output{run.Result.Stdout, run.Result.Stderr} {
-		masked := runoutput.NewMasker(secrets).Next(stream.Tail, true)
-		lines := tail(decoded(masked, &node))
-		if lines != "" {
-			// The heading has only names, so it suits a message in any language.
-			text += fmt.Sprintf("%s (%s), %s:\n%s\n", runs[0].Job, run.Facility, []string{futago.Stdout, futago.Stderr}[i], lines)
-		}
-	}
-	return text, nil
-}
-
-// decoded converts output from its node's character set, if it has one.
-func decoded(output []byte, node *futago.Node) []byte {
-	setting := charset.OfNode(node.Variables)
-	if setting == "" {
-		return output
-	}
-	text, _ := charset.Decode(output, setting)
-	return []byte(text)
-}
-
-// tail returns the last lines of output as printable text.
-func tail(output []byte) string {
-	output = bytes.TrimRight(output, " \r\n")
-	output = output[max(0, len(output)-maxOutput):]
-	for len(output) > 0 && !utf8.RuneStart(output[0]) { // this cut, or the agent's, has split a character
-		output = output[1:]
-	}
-	lines := strings.Split(string(output), "\n")
-	return strings.Map(func(c rune) rune {
-		if unicode.IsControl(c) && c != '\n' && c != '\t' {
-			return -1
-		}
-		return c
-	}, strings.Join(lines[max(0, len(lines)-lastLines):], "\n"))
 }

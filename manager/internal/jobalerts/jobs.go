@@ -91,7 +91,7 @@ type round struct {
 	units    map[futago.JobID]*futago.JobUnit // see unit
 	reports  map[sessionJob][]report          // in the events that this round has read
 	swept    bool                             // it has also checked what no event reports
-	outputs  int                              // job-result signals with a job's output
+	outputs  int                              // job-result and job-ended signals with a job's output
 }
 
 // jobAlerts reports waiting, late and failed jobs, starts and ends, and missed starts.
@@ -384,7 +384,11 @@ func (r *round) review(ctx context.Context, s *session) error {
 	}
 	note := sessionNote{ID: s.id, Number: s.number, Told: before.Told, Over: s.over()}
 	r.reviewed[s.id] = &note
-	if complete := r.progress(s, &before, &note); !complete || !s.over() && s.notifies() {
+	complete, err := r.progress(ctx, s, &before, &note)
+	if err != nil {
+		return err
+	}
+	if !complete || !s.over() && s.notifies() {
 		r.jobs.following[s.id] = true
 	} else {
 		delete(r.jobs.following, s.id)

@@ -162,7 +162,7 @@ func (f *finder) isUnreached(j *job, run *futago.SessionRun, node futago.Facilit
 		return false
 	}
 	limit := futago.DefaultJobStart.D() + lostGrace
-	overdue := j.def.StartWithin.D() > limit && f.Env.Now().Sub(j.StartedAt) > limit
+	overdue := j.def.StartWithin.D() > limit && f.Env.Now().Sub(cmp.Or(run.OrderedAt, j.StartedAt)) > limit
 	return overdue && !f.Connected(node) && !f.agentless(node)
 }
 
@@ -224,7 +224,8 @@ func (r *round) nextDue(ctx context.Context, s *session) (time.Time, error) {
 	next := start.StartedAt.Add(longestWait)
 	list, err := r.jobs.triggers.Get(ctx, r.replica)
 	for _, t := range list {
-		if t.Name == start.Trigger.Values["name"] && t.Schedule != nil && t.compiled != nil {
+		isOwn := t.Name == start.Trigger.Values["name"] || (start.Trigger.Kind != "schedule" && t.skipsFor(start.Unit.ID))
+		if isOwn && t.Schedule != nil && t.compiled != nil {
 			next = cmp.Or(t.compiled.After(start.StartedAt), next)
 		}
 	}

@@ -16,11 +16,18 @@ import (
 )
 
 // overruns raises one warning for each unit with a scheduled session that is open for too long,
-// and adds those units to overdue.
+// and adds those units to overdue. Any session counts if a schedule quietly skips its due times for it.
 func (r *round) overruns(ctx context.Context, open []futago.SessionHead, overdue map[string]bool) error {
+	enabled, err := r.jobs.triggers.Get(ctx, r.replica)
+	if err != nil {
+		return err
+	}
 	for _, h := range slices.Backward(open) {
 		unit := string(h.Unit)
-		if overdue[unit] || h.Trigger.Kind != "schedule" || r.Env.Now().Sub(h.StartedAt) < turnGrace {
+		if overdue[unit] || r.Env.Now().Sub(h.StartedAt) < turnGrace {
+			continue
+		}
+		if h.Trigger.Kind != "schedule" && !slices.ContainsFunc(enabled, func(t watchedTrigger) bool { return t.skipsFor(h.Unit) }) {
 			continue
 		}
 		s, err := r.session(ctx, h.ID)
@@ -48,6 +55,11 @@ func (r *round) overruns(ctx context.Context, open []futago.SessionHead, overdue
 		}
 	}
 	return nil
+}
+
+// skipsFor reports whether the trigger leaves out its due times while any session of a unit is open.
+func (t *watchedTrigger) skipsFor(unit futago.JobID) bool {
+	return t.IfBusy == batch.SkipIfBusy && t.Start.Unit == unit
 }
 
 func delaySubject(key string) alert.Subject {

@@ -2,6 +2,7 @@ package jobalerts
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -12,9 +13,9 @@ import (
 )
 
 // progress notifies the starts and normal ends that jobs ask for. It reports whether all fitted the round.
-func (r *round) progress(s *session, before, note *sessionNote) (complete bool) {
+func (r *round) progress(ctx context.Context, s *session, before, note *sessionNote) (complete bool, _ error) {
 	note.Started, note.Ended, note.Began, complete = copyTimes(before.Started), copyTimes(before.Ended), copyTimes(before.Began), true
-	tell := func(name string, j *job, told map[futago.JobID]time.Time, at time.Time, what *futago.Fact) {
+	tell := func(name string, j *job, told map[futago.JobID]time.Time, at time.Time, what *futago.Fact, detail string) {
 		if at.IsZero() || at.Equal(told[j.Job]) {
 			return
 		}
@@ -23,7 +24,9 @@ func (r *round) progress(s *session, before, note *sessionNote) (complete bool) 
 			return
 		}
 		told[j.Job] = at
-		r.alerts.Send(about(s.id, jobSignal(name, s.key(j), s.unit, alert.Info, what)))
+		signal := about(s.id, jobSignal(name, s.key(j), s.unit, alert.Info, what))
+		signal.Detail = detail
+		r.alerts.Send(signal)
 	}
 	for _, j := range s.jobs {
 		if j.kept() {
@@ -32,27 +35,38 @@ func (r *round) progress(s *session, before, note *sessionNote) (complete bool) 
 		if slices.Contains(j.def.Notify, "start") {
 			for _, e := range r.overwritten(s, j, note.Started[j.Job], j.StartedAt) {
 				if e.status == "" {
-					tell("job-started", j, note.Started, e.At, jobfact.Started.New(s.title(j)))
+					tell("job-started", j, note.Started, e.At, jobfact.Started.New(s.title(j)), "")
 				}
 			}
-			tell("job-started", j, note.Started, j.StartedAt, jobfact.Started.New(s.title(j)))
+			tell("job-started", j, note.Started, j.StartedAt, jobfact.Started.New(s.title(j)), "")
 		}
 		if !slices.Contains(j.def.Notify, "end") {
 			continue
 		}
 		for _, e := range r.overwritten(s, j, note.Ended[j.Job], j.EndedAt) {
 			if e.status == futago.JobNormal && j.repeated {
-				tell("job-ended", j, note.Ended, e.At, jobfact.Ended.New(s.title(j), nil))
+				tell("job-ended", j, note.Ended, e.At, jobfact.Ended.New(s.title(j), nil), "")
 			}
 		}
-		if j.endedNormally() {
-			tell("job-ended", j, note.Ended, j.EndedAt, s.describeEnd(j, note.Began[j.Job]))
+		if j.endedNormally() && !j.EndedAt.Equal(note.Ended[j.Job]) {
+			var output string
+			if slices.Contains(j.def.Notify, "output") {
+				if r.resultsFull() {
+					return false, nil
+				}
+				var err error
+				if output, err = r.endOutput(ctx, s, j); err != nil {
+					return false, err
+				}
+				r.outputs++
+			}
+			tell("job-ended", j, note.Ended, j.EndedAt, s.describeEnd(j, note.Began[j.Job]), output)
 		}
 		if complete && j.inner != nil && !j.repeated && j.State == futago.JobEnded && note.Began[j.Job].IsZero() {
 			note.Began[j.Job] = j.StartedAt
 		}
 	}
-	return complete
+	return complete, nil
 }
 
 // describeEnd says how a job came to its normal end. began is the first start of a net that has ended before.

@@ -95,7 +95,7 @@ func (r *round) describeResult(ctx context.Context, s *session, j *job) (message
 		}
 	}
 	for _, k := range causes[:min(len(causes), maxNamed)] {
-		_, output, err := r.evidence(ctx, k)
+		_, output, err := r.evidence(ctx, s, k)
 		if err != nil {
 			return nil, "", err
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/run/runoutput"
 )
 
 // FuzzPollReply checks that no reply of a host breaks the output that followers read.
@@ -13,7 +14,7 @@ func FuzzPollReply(f *testing.F) {
 	f.Add("data 0 0 3\nup\ndata 1 7 1\nxstate ended closed failed 143 TERM\n")
 	f.Add("data 0 1 1\nxdata 0 0 1\nxstate ended\n")
 	f.Fuzz(func(t *testing.T, reply string) {
-		a := attachment{out: newOutput([2]futago.Output{{Size: 5, Tail: []byte("old")}}, nil, nil)}
+		a := attachment{out: newOutput([2]futago.Output{{Size: 5, Tail: []byte("old")}}, nil, runoutput.Sought{})}
 		_, _ = a.read(bufio.NewReader(strings.NewReader(reply)))
 		a.out.after("run", &futago.OutputPlace{})
 		size := a.out.tails(0)[1].Size

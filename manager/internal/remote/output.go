@@ -38,15 +38,15 @@ type stream struct {
 	masker    *runoutput.Masker
 	search    *runoutput.Search
 	published uint64
-	patterns  map[string]string
+	sought    runoutput.Sought
 }
 
-func newOutput(saved [2]futago.Output, secrets []string, patterns map[string]string) *output {
+func newOutput(saved [2]futago.Output, secrets []string, inStdout runoutput.Sought) *output {
 	o := &output{}
 	if saved[0].Size+saved[1].Size > 0 {
 		o.resumed = time.Now()
 	}
-	for i, sought := range []map[string]string{patterns, nil} {
+	for i, sought := range []runoutput.Sought{inStdout, {}} {
 		search := runoutput.NewSearch(sought)
 		search.Add(saved[i].Tail)
 		o.streams[i] = stream{saved[i], o, streamNames[i], runoutput.NewMasker(secrets), search, saved[i].Size, sought}
@@ -69,7 +69,7 @@ func (s *stream) seek(offset uint64) {
 	s.of.mu.Lock()
 	defer s.of.mu.Unlock()
 	if offset < s.Size {
-		s.search = runoutput.NewSearch(s.patterns)
+		s.search = runoutput.NewSearch(s.sought)
 		s.published = offset
 	}
 	if offset != s.Size {
@@ -90,14 +90,15 @@ func (s *stream) add(p []byte) {
 
 func last(b []byte, n int) []byte { return b[max(0, len(b)-max(0, n)):] }
 
-// flush ends the streams and returns what the patterns found.
-func (o *output) flush() map[string]string {
+// flush ends the streams, and enters what the patterns found in a result.
+func (o *output) flush(res *futago.RunResult) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for i := range o.streams {
 		o.streams[i].add(o.streams[i].masker.Next(nil, true))
 	}
-	return o.streams[0].search.End()
+	o.streams[0].search.End()
+	o.streams[0].search.Report(res)
 }
 
 func (o *output) tails(limit int) (tails [2]futago.Output) {

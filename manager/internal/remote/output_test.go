@@ -4,11 +4,12 @@ import (
 	"testing"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/run/runoutput"
 )
 
 func TestFollowerMissesNothingOfAFailover(t *testing.T) {
 	const seen, whole = 2 << 20, 2<<20 + 500_000
-	o := newOutput([2]futago.Output{{Size: seen}}, nil, nil)
+	o := newOutput([2]futago.Output{{Size: seen}}, nil, runoutput.Sought{})
 	o.streams[0].seek(0)
 	_, _ = o.stdout().Write(make([]byte, whole))
 	o.publish(o.tails(0))

@@ -21,6 +21,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/run/unixscript"
 )
 
@@ -220,7 +221,7 @@ func (h *sshHost) run(ctx context.Context, line string, stdin io.Reader) error {
 		return err
 	}
 	defer s.Close()
-	out := newOutput([2]futago.Output{}, nil, nil)
+	out := newOutput([2]futago.Output{}, nil, runoutput.Sought{})
 	s.Stdin, s.Stderr = stdin, out.stderr()
 	if err := s.Run(line); err != nil {
 		return fmt.Errorf("%w: %s", err, strings.TrimSpace(string(out.tails(1000)[1].Tail)))

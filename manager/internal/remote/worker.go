@@ -109,10 +109,13 @@ func (w *worker) load(run *futago.Run) error {
 	w.order = run.Batch.Order
 	w.order.Run, w.order.Env = w.name, maps.Clone(w.order.Env)
 	err := w.o.Deliver(&w.order)
-	secrets, patterns := runoutput.Take(&w.order)
+	secrets, sought := runoutput.Take(&w.order)
 	consumed.RemoveCheck(&w.order)
 	localise(&w.order, w.node)
-	w.secrets, w.out = secrets, newOutput(w.session.Output, secrets, patterns)
+	w.secrets, w.out = secrets, newOutput(w.session.Output, secrets, sought)
+	if len(w.order.SecretValues) > 0 {
+		return errors.New("a job that prints a secret variable needs an agent on its node")
+	}
 	return err
 }
 
@@ -194,7 +197,7 @@ func (w *worker) end(ctx context.Context, r futago.RunResult) error {
 	if now := w.env.Now(); !w.began.IsZero() {
 		r.StartedAt, r.EndedAt, r.Elapsed = w.began.UTC(), now.UTC(), futago.Duration(max(0, now.Sub(w.began)))
 	}
-	r.Captured = w.out.flush()
+	w.out.flush(&r)
 	kept := w.out.tails(min(w.order.KeepOutput, futago.MaxKeptOutput))
 	r.Stdout, r.Stderr = kept[0], kept[1]
 	if _, err := w.commit(ctx, &command.EndRun{Result: r}); err != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/owed"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/job/found"
 	"github.com/futago/futago/internal/job/work"
 	"github.com/futago/futago/jobs"
 )
@@ -96,6 +97,7 @@ func (x *repair) setValues(js *futago.JobSession, corrected []string) error {
 		}
 		output := map[string]string{}
 		maps.Copy(output, js.Kept[n].Output)
+		maps.DeleteFunc(output, func(key, _ string) bool { return found.Variable(key) == name })
 		output[name] = value
 		js.Kept[n].Output = output
 	}
@@ -103,9 +105,12 @@ func (x *repair) setValues(js *futago.JobSession, corrected []string) error {
 }
 
 func hasValue(js *futago.JobSession, v futago.JobVariable, results []futago.SessionRun) bool {
-	_, given := js.Given[v.Name]
-	return given || v.Value != nil || slices.ContainsFunc(results, func(r futago.SessionRun) bool {
-		_, found := r.Output[v.Name]
-		return found
-	})
+	keys := slices.Collect(maps.Keys(found.Of(js.Given, v.Name)))
+	for _, r := range results {
+		keys = slices.AppendSeq(keys, maps.Keys(found.Of(r.Output, v.Name)))
+	}
+	if len(keys) == 0 {
+		return v.Value != nil
+	}
+	return slices.ContainsFunc(keys, func(key string) bool { return !found.IsUnusable(key) })
 }

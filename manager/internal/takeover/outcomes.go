@@ -102,8 +102,8 @@ func (a *Accounts) takeRun(ctx context.Context, r *task.Replica, told *evidence.
 func awaits(run *futago.Run, told *evidence.Run) bool {
 	order := run.Batch.Order
 	order.Env = maps.Clone(order.Env)
-	_, patterns := runoutput.Take(&order)
-	isPlain := len(patterns) == 0 && order.Task == nil
+	_, sought := runoutput.Take(&order)
+	isPlain := len(sought.Patterns) == 0 && order.Task == nil
 	isOpen := run.State == futago.RunStateIndeterminate && run.Evidence == nil && run.Facility == told.Node
 	return told.End != "" && isPlain && isOpen
 }

@@ -287,6 +287,11 @@ func (r *Runner) fireDue(ctx context.Context, a *activeTrigger) error {
 // now returns the time and, if the trigger forbids overlap, whether its last session is open.
 func (r *Runner) now(ctx context.Context, a *activeTrigger) (now triggers.Now, err error) {
 	now.Time = r.clock()
+	if a.IfBusy == batch.SkipIfBusy {
+		open, err := r.replica.Store.Sessions(ctx, futago.SessionQuery{Unit: a.Start.Unit, Open: true, Limit: 1})
+		now.Running = len(open.Sessions) > 0
+		return now, err
+	}
 	if a.Alone && a.state.Session != "" {
 		now.Running, err = r.replica.Store.SessionOpen(ctx, a.state.Session)
 	}
@@ -323,7 +328,7 @@ func (r *Runner) commit(ctx context.Context, a *activeTrigger, step triggers.Ste
 	}
 	if step.Start != nil {
 		js, err := r.scheduler.Prepare(ctx, r.replica, id, futago.JobStart{Unit: a.Start.Unit, Job: a.Start.Job, Variables: a.Variables(step.Start)}, cause)
-		js.Alone = a.IfBusy != ""
+		js.Alone = a.IfBusy == "wait"
 		if i := batch.IndexOf(a.state.Changes, step.Due); i >= 0 && err == nil {
 			err = batch.Mark(&js.Unit, js.Job, a.state.Changes[i])
 		}

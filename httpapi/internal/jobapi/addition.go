@@ -1,0 +1,25 @@
+package jobapi
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi/internal/rest"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/site/subject"
+)
+
+func additionRoute(router rest.Router) {
+	r := rest.For(router, func(c rest.Caller) subject.Objects { return c.Objects })
+	op := huma.Operation{
+		OperationID: "add-job", Method: http.MethodPost, Path: batch.AdditionsPath, Tags: tags, Summary: "Add a command with its schedule",
+		Description: "Creates a unit and a trigger of the same name in one change. Repeating it changes nothing, and enables no trigger. " +
+			"If either name has another definition, the response is 409.",
+	}
+	rest.Handle(r, op, rest.Only(futago.RoleOperator), func(ctx context.Context, objects subject.Objects, in *rest.Body[batch.Addition]) (batch.Added, error) {
+		return objects.AddJob(ctx, r.Actor(ctx), in.Body)
+	})
+}

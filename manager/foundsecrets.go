@@ -1,0 +1,52 @@
+package manager
+
+import (
+	"context"
+	"maps"
+	"strings"
+
+	"github.com/futago/futago"
+)
+
+// sealFound encrypts the secret values in a result, before it reaches the log.
+func (o orders) sealFound(ctx context.Context, r *futago.RunResult) error {
+	if len(r.Captured) == 0 {
+		return nil
+	}
+	ses, err := o.m.session()
+	if err != nil {
+		return err
+	}
+	run, err := ses.store.Run(ctx, r.Run)
+	if futago.CodeOf(err) == futago.CodeNotFound { // a new leader may still be catching up
+		if err = o.VerifyRead(ctx); err == nil {
+			run, err = ses.store.Run(ctx, r.Run)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	r.Captured = maps.Clone(r.Captured)
+	for _, name := range run.Batch.Order.SecretValues {
+		value, ok := r.Captured[name]
+		if !ok {
+			continue
+		}
+		value = strings.ReplaceAll(strings.TrimSuffix(value, "\r"), "\x00", "")
+		if r.Captured[name], err = o.m.sealForJobs(value); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// maskFound returns a run's values with the sealed ones hidden, because any order could have those opened.
+func maskFound(values map[string]string) map[string]string {
+	values = maps.Clone(values)
+	for key, value := range values {
+		if futago.Secret(value).Sealed() {
+			values[key] = futago.Masked
+		}
+	}
+	return values
+}

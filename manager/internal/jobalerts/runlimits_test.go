@@ -1,0 +1,129 @@
+package jobalerts_test
+
+import (
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/manager/internal/task/tasktest"
+	"github.com/futago/futago/raftfsm/command"
+)
+
+func runningIn(s *tasktest.Sim, id string) []futago.SessionRun {
+	return slices.DeleteFunc(sessionRuns(s, id), func(r futago.SessionRun) bool { return r.State != futago.JobRunning })
+}
+
+func exit(s *tasktest.Sim, r futago.SessionRun, code int, stdout string) {
+	output := futago.Output{Size: uint64(len(stdout)), Tail: []byte(stdout)}
+	s.Must(s.Propose(&command.EndRun{Result: futago.RunResult{Run: r.Run, Facility: r.Node, Request: "r", End: futago.RunExited, ExitCode: code, Stdout: output}}))
+}
+
+// Runs fail and hang, leaders change and the unit is edited. Retries bring every node to its end
+// once, two at a time, and each with its own value.
+func TestSimRollingJobThroughFailoversAndRepairs(t *testing.T) {
+	const unit = `{id: u, variables: [{name: SNAP, job: make, pattern: 'made (\S+)', per_node: true}], jobs: [
+		{id: make, on: ALL, at_once: 2, timeout: 1m, run: {command: x}},
+		{id: use, on: ALL, at_once: 2, timeout: 1m, when: {job: make}, run: {command: y, env: {OWN: '{{SNAP}}'}}}]}`
+	tasktest.Seeds(t, 3, func(s *tasktest.Sim) {
+		nodes := []futago.FacilityID{"n1", "n2", "n3", "n4", "n5"}
+		s.AddNodes(nodes...)
+		s.Must(s.Propose(&command.ChangeRepository{Revision: 1, Change: futago.RepositoryChange{Scopes: []futago.Scope{{ID: "ALL", Nodes: nodes}}}}))
+		setUnit(s, unit)
+		time.Sleep(time.Second)
+		id := startSession(s, "u")
+		done, faults := map[string]int{}, 4
+		for range 100 {
+			time.Sleep(2 * time.Second)
+			runs := runningIn(s, id)
+			if len(runs) > 2 {
+				s.Fatalf("%d run at once", len(runs))
+			}
+			if len(runs) == 0 && len(unfinished(s, "u")) == 0 {
+				break
+			}
+			if len(runs) == 0 {
+				if s.Rand.IntN(2) == 0 {
+					setUnit(s, "{description: "+id+", "+unit[1:]) // the retry needs a new session
+				}
+				id = mustPaste(s, "retry u").Session
+				continue
+			}
+			r := runs[s.Rand.IntN(len(runs))]
+			order, err := s.Replica().Store.Run(s.Context(), r.Run)
+			s.Must(err)
+			if own := order.Batch.Order.Env["OWN"]; r.Job == "use" && own != "good-"+string(r.Node) {
+				s.Errorf("%s gets %q", r.Node, own)
+			}
+			beginRun(s, r)
+			if faults == 0 || s.Rand.IntN(3) > 0 {
+				done[string(r.Job)+" "+string(r.Node)]++
+				exit(s, r, 0, "made good-"+string(r.Node))
+				continue
+			}
+			faults--
+			s.Disturb()
+			s.Heal()
+			time.Sleep(70 * time.Second)
+			if order, err = s.Replica().Store.Run(s.Context(), r.Run); err != nil || order.Stop == nil {
+				s.Errorf("%s is not stopped at its timeout: %v", r.Run, err)
+			}
+			exit(s, r, 143, "made half-"+string(r.Node))
+		}
+		if len(done) != 2*len(nodes) || slices.Max(slices.Collect(maps.Values(done))) != 1 {
+			s.Errorf("these have succeeded: %v", done)
+		}
+	})
+}
+
+func TestSimBusyScheduleSkipsQuietly(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.RouteAll()
+		s.AddNodes("n1")
+		setUnit(s, "{id: u, alone: true, jobs: [{id: a, on: n1, hold: true, run: {command: x}}]}")
+		time.Sleep(time.Second)
+		byHand := startSession(s, "u")
+		setTrigger(s, "{name: t, start: {unit: u}, schedule: {cron: '* * * * *'}, if_busy: skip}")
+		count := func() int {
+			page, err := s.Replica().Store.Sessions(s.Context(), futago.SessionQuery{})
+			s.Must(err)
+			return len(page.Sessions)
+		}
+		time.Sleep(61 * time.Minute)
+		ops.Await("job-delayed", alert.Warning)
+		whileBusy := count()
+		operate(s, byHand, "a", "release")
+		playSession(s, byHand)
+		time.Sleep(200 * time.Second)
+		if whileBusy != 1 || count() != 2 || len(unfinished(s, "u")) != 0 {
+			s.Errorf("%d sessions while it was busy, and %d afterwards", whileBusy, count())
+		}
+		wantNotices(s, ops, "job-not-started", "")
+	})
+}
+
+func TestSimMessagesHaveOutputWithoutCredentials(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		ops := s.Channel("owner")
+		s.Set(alert.Routes, `{"name":"owner","priorities":["critical","info"],"channels":["owner"],"group_wait":"0s"}`)
+		s.AddNodes("n1")
+		setUnit(s, `{id: u, variables: [{name: TOKEN, job: login, pattern: 'token=(\S+)'}], jobs: [
+			{id: login, on: n1, notify: [end, output], run: {command: x}},
+			{id: use, on: n1, run: {command: 'y {{TOKEN}}'}}]}`)
+		time.Sleep(time.Second)
+		id := startSession(s, "u")
+		for code, output := range []string{"token=abcd1234", "abcd1234 is refused"} {
+			r := runningIn(s, id)[0]
+			beginRun(s, r)
+			exit(s, r, code, output)
+			time.Sleep(5 * time.Second)
+		}
+		ended, failed := ops.Await("job-ended", alert.Info), ops.Await("job-failed", alert.Critical)
+		if ended.Detail != "login (n1), stdout:\ntoken=********" || failed.Detail != "use (n1), stdout:\n******** is refused" {
+			s.Errorf("got %q and %q", ended.Detail, failed.Detail)
+		}
+		wantText(s, failed.Message, "TOKEN=********")
+	})
+}

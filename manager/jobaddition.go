@@ -1,0 +1,121 @@
+package manager
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"reflect"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/httpapi"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/manager/internal/ledger"
+)
+
+// AddJob creates a unit and its trigger in one change. What exists with the same definition stays as it is.
+func (s objectService) AddJob(ctx context.Context, actor subject.Actor, add batch.Addition) (added batch.Added, _ error) {
+	if add.IfBusy == batch.SkipIfBusy && add.Cron == "" {
+		return added, futago.Errorf(futago.CodeInvalid, "if_busy: skip needs a schedule")
+	}
+	units := []futago.JobUnit{add.Unit()}
+	doubts, err := s.released.setUnits(ctx, httpapi.Actor(actor), units, func(ctx context.Context) error {
+		if err := s.released.refuseOtherUnit(ctx, add.Unit()); err != nil {
+			return err
+		}
+		return s.released.addTrigger(ctx, &add, &added)
+	})
+	if err != nil {
+		return batch.Added{}, err
+	}
+	added.Doubts = append(append([]string{}, doubts...), cronWarningsOf(add.Trigger())...)
+	if added.Channels, err = s.failureRecipients(ctx, &add); err != nil {
+		added.Channels, added.Doubts = []string{}, append(added.Doubts, "cannot check who is notified: "+err.Error())
+	}
+	return added, nil
+}
+
+func cronWarningsOf(t *futago.Trigger) []string {
+	if t == nil {
+		return nil
+	}
+	return cronWarnings(t.Schedule.Cron)
+}
+
+// refuseOtherUnit fails if a unit's ID is taken by another definition.
+func (s service) refuseOtherUnit(ctx context.Context, u futago.JobUnit) error {
+	stored, err := s.sealedUnit(ctx, u.ID)
+	if futago.CodeOf(err) == futago.CodeNotFound {
+		return nil
+	}
+	resource.ReplaceValue(reflect.ValueOf(&stored), func(sealed string) string { return s.m.openForJobs(sealed, false) })
+	stored.Revision = 0
+	if err == nil && !sameJSON(stored, u) {
+		return futago.Errorf(futago.CodeConflict, "unit %s exists with another definition", u.ID).WithAction("change it with futago job edit %s, or choose another name", u.ID)
+	}
+	return err
+}
+
+// addTrigger has the addition's trigger set along with its unit, unless it exists, and notes its next start.
+func (s service) addTrigger(ctx context.Context, add *batch.Addition, added *batch.Added) error {
+	request := resource.RequestOf(ctx)
+	request.Along = nil
+	t := add.Trigger()
+	if t == nil {
+		return nil
+	}
+	w, err := s.surroundings(ctx)
+	if err != nil {
+		return err
+	}
+	w.units = []futago.JobUnit{add.Unit()}
+	x, err := w.fit(*t)
+	if err == nil {
+		err = w.checkSkipping(t)
+	}
+	if err != nil {
+		return fmt.Errorf("trigger %s: %w", t.Name, err)
+	}
+	stored, err := s.Trigger(ctx, t.Name)
+	if futago.CodeOf(err) == futago.CodeNotFound {
+		doc, err := json.Marshal(t)
+		request.Along = []resource.Objects{{Kind: kinds.Triggers, Set: []json.RawMessage{doc}}}
+		added.Next, _ = x.Outlook(private.Key{}, futago.TriggerState{}, s.m.now())
+		return err
+	}
+	added.Disabled, stored.Disabled, stored.Revision = stored.Disabled, false, 0
+	if err == nil && !sameJSON(stored, *t) {
+		return futago.Errorf(futago.CodeConflict, "trigger %s exists with another definition", t.Name).
+			WithAction("change it with futago trigger edit %[1]s, and its job with futago job edit %[1]s", t.Name)
+	}
+	if !added.Disabled {
+		added.Next, _ = x.Outlook(private.Key{}, futago.TriggerState{}, s.m.now())
+	}
+	return err
+}
+
+func sameJSON[T futago.JobUnit | futago.Trigger](a, b T) bool {
+	first, errFirst := json.Marshal(a)
+	second, errSecond := json.Marshal(b)
+	return errFirst == nil && errSecond == nil && bytes.Equal(first, second)
+}
+
+// failureRecipients returns the channels that would be notified if the added job failed on all its nodes.
+func (s objectService) failureRecipients(ctx context.Context, add *batch.Addition) ([]string, error) {
+	routes, errRoutes := subject.All(ctx, s, alert.Routes)
+	nodes, err := s.released.Repository(ctx)
+	if err := cmp.Or(errRoutes, err); err != nil {
+		return nil, err
+	}
+	failure := alert.Alert{Subject: alert.Subject{Source: alert.FromSystem, Name: ledger.JobFailed, Key: string(add.Name)}}
+	failure.Priority = alert.Critical
+	failure.Affects.Nodes = nodes.Nodes(futago.FacilityID(add.On))
+	config := alert.Config{Routes: routes, Nodes: nodes}
+	return config.Recipients(&failure, s.released.m.now()), nil
+}
