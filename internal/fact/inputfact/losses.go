@@ -19,6 +19,13 @@ var (
 		English:  "this ends these pauses: {checks}",
 		Japanese: "次の一時停止は終了します: {checks}",
 	})
+	EndsPlannedChanges = fact.Declare(fact.Kind{
+		Code: "ends-planned-changes", Params: "trigger runs",
+		English:        "this ends the changes to these planned runs of trigger {trigger}: {runs}",
+		Advice:         "see futago trigger plan, and change the runs that replace them",
+		Japanese:       "トリガー {trigger} の次の実行予定に対する変更は無効になります: {runs}",
+		JapaneseAdvice: "futago trigger plan を確認し、代わりの実行予定を変更してください",
+	})
 	EndsURLs = fact.Declare(fact.Kind{
 		Code: "ends-urls", Params: "objects",
 		English:        "this revokes the URLs of {objects}",
@@ -42,6 +49,22 @@ var (
 		Code: "ends-history", Params: "objects",
 		English:  "this ends the graphs and availability of {objects}, which another name would not continue",
 		Japanese: "{objects} のグラフと稼働率はここで終わり、別の名前には引き継がれません",
+	})
+)
+
+// What a node's list of templates, or a drop, does that its author may not expect.
+var (
+	ListOverridesCopies = fact.Declare(fact.Kind{
+		Code: "list-overrides-copies", Params: "template monitors",
+		English:        "what the nodes' templates say about {template} overrides these monitors in the files: {monitors}",
+		Advice:         "change or remove them there too",
+		Japanese:       "ノードの templates にある {template} の指定が、ファイル内の次のモニターより優先されます: {monitors}",
+		JapaneseAdvice: "ファイル側も変更するか、ファイルから削除してください",
+	})
+	TemplateStaysThroughScope = fact.Declare(fact.Kind{
+		Code: "template-stays-through-scope", Params: "node template scope",
+		English:  "node {node} is still monitored as {template} through scope {scope}",
+		Japanese: "ノード {node} は引き続きスコープ {scope} を通じて {template} として監視されます",
 	})
 )
 

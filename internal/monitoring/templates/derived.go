@@ -13,6 +13,7 @@ import (
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/origin"
 	"github.com/futago/futago/internal/text/human"
+	"github.com/futago/futago/repository"
 )
 
 // The monitors and dependencies that no file defines are derived from the files' templates and nodes.
@@ -40,8 +41,21 @@ func (f *Files) SetTemplates(own []Template, stored Site) {
 }
 
 // Displace renames the templates' monitors in the stored site whose names the files take. It comes before [Files.SettleOrigins].
+// A monitor that the files move along with its renamed node or scope stays the template's.
 func (f *Files) Displace(stored *Site) (err error) {
-	f.displaced, err = Displace(f.Available, stored, f.Monitors)
+	inFile := nodeSet{}
+	for i := range f.Repository.Nodes {
+		inFile[f.Repository.Nodes[i].ID] = true
+	}
+	for _, s := range f.Repository.Scopes {
+		inFile[s.ID] = true
+	}
+	f.displaced, err = displace(f.Available, stored, f.Monitors, func(next, old *monitoring.Monitor) bool {
+		needsNoEntry := string(old.On) == old.From.Template || repository.BuiltIn(old.On)
+		replacesOld := f.Prune || f.Index.Nodes(next.On) == nil
+		isRenamed := !inFile[old.On] && !needsNoEntry && inFile[next.On] && replacesOld
+		return isRenamed && sameMember(next.From, old.From)
+	})
 	f.Stored = NewSurvey(f.Stored.all, *stored)
 	return err
 }
@@ -85,12 +99,16 @@ func writtenVersions(monitors []monitoring.Monitor) map[string]string {
 }
 
 // addUnknownVersions gives the files' templates a definition for each version that the files' monitors name and
-// the cluster has never had. It has only those monitors' members, so the others count as new.
+// the cluster lacks. Unless it is a shipped version, it has only those monitors' members, so the others count as new.
 func (f *Files) addUnknownVersions() {
 	f.guessed = map[string]bool{}
 	for name, versions := range versionsInUse(f.Monitors) {
 		t, stored := Lookup(f.Available, name), Lookup(f.Stored.all, name)
 		for _, version := range versions {
+			if i := shipped()[name].index(version); i >= 0 && f.followed[name] && version != t.Version {
+				t.addVersion(version, &shipped()[name][i].Template)
+				continue
+			}
 			known := version == "" || version == t.Version || version == stored.Version || stored.Versions[version] != nil
 			if known || !f.followed[name] {
 				continue
@@ -175,6 +193,12 @@ func (f *Files) Derive(s *Site) (Writes, error) {
 			if err := d.derive(t); err != nil {
 				return Writes{}, err
 			}
+		}
+		if f.defined.find(f.Available[i].Name) == nil {
+			continue
+		}
+		if err := d.followLists(&f.Available[i]); err != nil {
+			return Writes{}, err
 		}
 	}
 	d.addDisplaced()

@@ -21,7 +21,12 @@ var Planned = resource.Target{Class: "template-plan", Name: "*"}
 // renames the templates' monitors in s, and returns them with the dependencies that name them.
 // A monitor that returns to its former target is the template's again, and the one that stood in for it is removed.
 // The writes' warnings begin with one for each monitor, in the same order.
-func Displace(all []Available, s *Site, written []monitoring.Monitor) (w Writes, _ error) {
+func Displace(all []Available, s *Site, written []monitoring.Monitor) (Writes, error) {
+	return displace(all, s, written, func(_, _ *monitoring.Monitor) bool { return false })
+}
+
+// displace is [Displace], except that a written monitor keeps its origin if followsTarget accepts it and the stored one.
+func displace(all []Available, s *Site, written []monitoring.Monitor, followsTarget func(next, stored *monitoring.Monitor) bool) (w Writes, _ error) {
 	if !Recorded(all) {
 		return w, nil
 	}
@@ -55,7 +60,7 @@ func Displace(all []Available, s *Site, written []monitoring.Monitor) (w Writes,
 		if editsInPlace(all, next, &stored) {
 			continue
 		}
-		if sameMember(origin.Settle(next.Name, next.From, stored.From), stored.From) {
+		if sameMember(origin.Settle(next.Name, next.From, stored.From), stored.From) && !followsTarget(next, &stored) {
 			next.From = &origin.TemplateOrigin{}
 		}
 		s.Monitors[j] = monitoring.Monitor{Name: stored.Name}

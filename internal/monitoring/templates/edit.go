@@ -194,8 +194,13 @@ func (p *planner) operate(node futago.FacilityID) error {
 	if u.On == "" {
 		return inputfact.TemplateNotUsed.Error(futago.CodeNotFound, node, Label(p.Name, p.use))
 	}
+	dropsOwnUse := p.Action == Drop && (u.On == node || p.owns(node))
 	for _, on := range slices.Sorted(maps.Keys(p.installed)) {
 		if !slices.Contains(p.Index.Nodes(on), node) {
+			continue
+		}
+		if dropsOwnUse && on != node && on != p.shared() {
+			p.warn(inputfact.TemplateStaysThroughScope.New(node, p.Name, on))
 			continue
 		}
 		if p.Action == Drop {

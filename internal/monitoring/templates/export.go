@@ -12,16 +12,38 @@ import (
 // their values, and the scope and the monitors do not repeat them. Pauses are operating state, and are left out.
 type Export struct{ Survey }
 
-// moves reports whether a node's values say all about its use of the template. Otherwise the use keeps its stored form.
-func (p *planner) moves(node futago.FacilityID) bool {
-	if !p.lists(node) || p.through(node) != p.shared() {
+// hasList reports whether a node gets a list. A list would drop the standalone copies that it cannot name.
+func (e Export) hasList(node futago.FacilityID) bool {
+	return !slices.ContainsFunc(e.inUse, func(p *planner) bool { return p.standalone(node) && !p.listsCopies(node) })
+}
+
+// listsCopies reports whether a node has standalone copies whose values its list can hold.
+func (p *planner) listsCopies(node futago.FacilityID) bool {
+	if !p.standalone(node) || slices.ContainsFunc(p.currentOn(node), hasSecrets) {
 		return false
 	}
 	values, _ := p.valuesOfNode(node)
-	for _, name := range p.variables() {
-		if values[name] == "" || checkVariable(name, values[name]) != nil {
+	for name, value := range values {
+		if checkVariable(name, value) != nil {
 			return false
 		}
+	}
+	return p.hasVariables(values)
+}
+
+// hasVariables reports whether a list with these values gives a node all the template's variables.
+func (p *planner) hasVariables(values map[string]string) bool {
+	return !slices.ContainsFunc(p.variables(), func(name string) bool { return values[name] == "" || checkVariable(name, values[name]) != nil })
+}
+
+// moves reports whether a node's values say all about its use of the shared monitors. Otherwise the use keeps its stored form.
+func (e Export) moves(p *planner, node futago.FacilityID) bool {
+	if !p.lists(node) || p.through(node) != p.shared() || !e.hasList(node) {
+		return false
+	}
+	values, _ := p.valuesOfNode(node)
+	if !p.hasVariables(values) {
+		return false
 	}
 	t := p.definitionOn(p.shared())
 	for i := range t.Monitors {
@@ -41,7 +63,8 @@ func (p *planner) moves(node futago.FacilityID) bool {
 // Node gives a node its templates, in place of their variables.
 func (e Export) Node(n *futago.Node) {
 	for _, p := range e.inUse {
-		if !p.moves(n.ID) {
+		isListed := e.moves(p, n.ID) || p.standalone(n.ID) && e.hasList(n.ID)
+		if !isListed {
 			continue
 		}
 		values, _ := p.valuesOfNode(n.ID)
@@ -60,7 +83,7 @@ func (e Export) Node(n *futago.Node) {
 func (e Export) Scope(s *futago.Scope) {
 	p := e.find(string(s.ID))
 	if p != nil {
-		s.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), p.moves)
+		s.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(node futago.FacilityID) bool { return e.moves(p, node) })
 	}
 }
 
@@ -72,7 +95,7 @@ func (e Export) Monitor(m *monitoring.Monitor) {
 	}
 	var uses []monitoring.NodeUse
 	for _, u := range m.Uses {
-		moved := m.On == p.shared() && p.moves(u.Node)
+		moved := m.On == p.shared() && e.moves(p, u.Node)
 		if !moved && u.HasSettings() {
 			u.Paused = false
 			uses = append(uses, u)

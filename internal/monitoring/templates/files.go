@@ -113,7 +113,8 @@ func (f *Files) wished(template string, node futago.FacilityID) bool {
 
 // inStoredForm reports whether the files give a node a template by its scope or by copies.
 func (f *Files) inStoredForm(template string, node futago.FacilityID) bool {
-	return f.listed[futago.FacilityID(template)][node] && f.byScope(template, node) || f.defines(template, node)
+	byCopies := f.defines(template, node) && !f.dropsCopies(template, node)
+	return byCopies || f.listed[futago.FacilityID(template)][node] && f.byScope(template, node)
 }
 
 // byScope reports whether the files' list of a scope's members says if a node has the template with that name.
@@ -137,7 +138,8 @@ func (f *Files) needsScope(template string) bool {
 	if p == nil {
 		p = Removed(template).planner(Site{Index: f.Index})
 	}
-	besideNothing := p.installed[id] == nil && p.hasStandalone()
+	written := f.defined.find(template)
+	besideNothing := p.installed[id] == nil && (p.hasStandalone() || written != nil && written.hasStandalone())
 	return f.defines(template, id) || p.hasScope && !besideNothing
 }
 
@@ -210,9 +212,11 @@ func (f *Files) withScope(scopes []futago.Scope, template string) []futago.Scope
 	return scopes
 }
 
-// Leaves reports whether the files take a node out of the scope of a template that it owns.
+// Leaves reports whether the files take a node out of the scope of a template that it owns, or drop its standalone copies.
 func (f *Files) Leaves(node futago.FacilityID) bool {
-	return slices.ContainsFunc(f.Stored.inUse, func(p *planner) bool { return p.owns(node) && f.unlisted(p.Name, node) })
+	return slices.ContainsFunc(f.Stored.inUse, func(p *planner) bool {
+		return p.owns(node) && (f.unlisted(p.Name, node) || f.dropsCopies(p.Name, node))
+	})
 }
 
 // Unnamed returns the nodes of the files that keep a template which the files do not name.

@@ -295,17 +295,26 @@ func (p *planner) addNode(n futago.Node) error {
 	return p.install(Use{ID: n.ID, On: on}, true)
 }
 
-// through returns the node or scope by which a node already has the template.
+// through returns the node or scope by which a node already has the template. Its own use comes before those of the site's scopes.
 func (p *planner) through(node futago.FacilityID) futago.FacilityID {
 	if p.installed[node] != nil {
 		return node
 	}
+	scopes := p.scopesWithMonitors(node)
+	if slices.Contains(scopes, p.shared()) && p.lists(node) {
+		return p.shared()
+	}
+	return cmp.Or(scopes...)
+}
+
+// scopesWithMonitors returns the scopes on which the template has monitors for a node.
+func (p *planner) scopesWithMonitors(node futago.FacilityID) (scopes []futago.FacilityID) {
 	for _, on := range p.Index.ScopesOf(node) {
 		if p.installed[on] != nil && (on != p.shared() || !p.exempt(node)) {
-			return on
+			scopes = append(scopes, on)
 		}
 	}
-	return ""
+	return scopes
 }
 
 func (p *planner) addScope(id futago.FacilityID) error {

@@ -22,7 +22,8 @@ type AppliedTemplate struct {
 	HTTP     *monitoring.HTTPSettings `json:"http,omitempty" doc:"The node's own settings, if the template is one HTTP request. Secrets are masked."`
 }
 
-// UsesOf returns the templates with which a node is monitored.
+// UsesOf returns the templates with which a node is monitored. The use that commands change comes first,
+// and those through further scopes of the site's follow it.
 func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, error) {
 	n, found := s.Index.Node(id)
 	if !found {
@@ -46,6 +47,11 @@ func UsesOf(all []Available, s Site, id futago.FacilityID) ([]AppliedTemplate, e
 				a.HTTP = &cmp.Or(page.UseOf(id).HTTP, &monitoring.OwnHTTP{}).HTTPSettings
 			}
 			list = append(list, a)
+			for _, scope := range p.scopesWithMonitors(id) {
+				if scope != on && scope != p.shared() {
+					list = append(list, p.applied(&n, scope))
+				}
+			}
 		}
 	}
 	return list, nil

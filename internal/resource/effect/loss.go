@@ -17,7 +17,7 @@ type LossKind string
 const (
 	// LostAlert is an open alert that ends without a recovery.
 	LostAlert LossKind = "alert"
-	// LostSilence is a silence that is removed, or that covers nothing any more.
+	// LostSilence is a silence that is removed, or the part of one that covers a removed object.
 	LostSilence LossKind = "silence"
 	// LostPause is the pause of a monitor on one node.
 	LostPause LossKind = "pause"
@@ -31,7 +31,7 @@ const (
 	LostAgent LossKind = "agent"
 	// LostIncident is a channel that will not be told of the end of its open alerts.
 	LostIncident LossKind = "incident"
-	// LostWork is unfinished work that is given up, or that loses its trigger.
+	// LostWork is unfinished work that is given up or loses its trigger, or an operator's change to a planned run.
 	LostWork LossKind = "work"
 	// LostDays is the record of the business days that a unit has completed.
 	LostDays LossKind = "days"

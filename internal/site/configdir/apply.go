@@ -67,7 +67,7 @@ func (s step) persist(ctx context.Context) (err error) {
 
 // Apply writes in dependency order, then removes in the reverse order. It stops at the first error.
 func (p *Plan) Apply(ctx context.Context) error {
-	steps := slices.Concat(p.writes, p.owners)
+	steps := slices.Concat(p.writes, p.silenceEnds, p.owners)
 	if len(p.removals) > 0 {
 		steps = append(steps, step{file: "pruning", run: p.remove})
 	}

@@ -48,8 +48,8 @@ func (p *Plan) preview(ctx context.Context, send func(context.Context) error, ke
 	return len(losses) > 0
 }
 
-// warnOfLosses previews the requests that have not been validated, and gives one warning for each kind of loss.
-func (p *Plan) warnOfLosses(ctx context.Context) {
+// previewLosses adds the losses of the requests that have not been validated.
+func (p *Plan) previewLosses(ctx context.Context) {
 	removed := map[effect.Object]bool{}
 	for _, r := range p.removals {
 		removed[effect.Object{Kind: r.info.Plural, Name: r.name}] = true
@@ -79,8 +79,5 @@ func (p *Plan) warnOfLosses(ctx context.Context) {
 				steps[i].isPreviewed = p.preview(ctx, steps[i].preview, staysTrue)
 			}
 		}
-	}
-	for _, text := range loss.Warnings(p.losses) {
-		warn(ctx, text)
 	}
 }

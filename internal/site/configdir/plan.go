@@ -22,6 +22,7 @@ import (
 	"github.com/futago/futago/internal/private"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
+	"github.com/futago/futago/internal/resource/loss"
 	"github.com/futago/futago/internal/resource/warning"
 	"github.com/futago/futago/internal/site/kinds"
 	"github.com/futago/futago/internal/trap/mib"
@@ -57,6 +58,8 @@ type Plan struct {
 	unstored []string
 	// pending is what the plan adds, pruned what it removes, and provided what the files define.
 	pending, pruned, provided targets
+	// droppedCopies has the alerts of the monitors that go when nodes drop their templates.
+	droppedCopies targets
 	// missing is what the objects may name although it does not exist.
 	missing targets
 	// differing has the objects of each kind that may have changed.
@@ -68,6 +71,8 @@ type Plan struct {
 	losses []effect.Loss
 
 	writes []step
+	// silenceEnds take what the later steps remove out of the temporary silences.
+	silenceEnds []step
 	// owners follow the writes, and give nodes their templates.
 	owners   []step
 	removals []removal
@@ -104,6 +109,7 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 	ctx = client.WithStrongReads(ctx, private.Key{}) // a standby may lack the change that makes the files differ
 	p.Changes, p.secrets, p.differing = []Change{}, masker{}, map[resource.Kind][]object{}
 	p.pending, p.pruned, p.provided, p.missing = targets{}, targets{}, targets{}, targets{}
+	p.droppedCopies = targets{}
 	missing, err := yamljson.Read[resource.Target](files[missingFile])
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", missingFile, err)
@@ -153,7 +159,13 @@ func (p *Plan) build(ctx context.Context, files map[string][]byte) (*Plan, error
 	if err := p.warnOfDepartures(ctx); err != nil {
 		return nil, err
 	}
-	p.warnOfLosses(ctx)
+	p.previewLosses(ctx)
+	if err := p.addSilenceEnds(ctx); err != nil {
+		return nil, err
+	}
+	for _, text := range loss.Warnings(p.losses) {
+		warn(ctx, text)
+	}
 	return p, nil
 }
 

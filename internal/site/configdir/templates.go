@@ -7,6 +7,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -175,17 +176,16 @@ func (p *Plan) readTemplateFiles(files map[string][]byte, stored *templates.Site
 		list, _ := yamljson.Read[alert.Dependency](text) // the comparison reports a mistake
 		t.Dependencies = append([]alert.Dependency{}, list...)
 	}
+	if text, given := files[repositoryFile]; given {
+		if t.Repository, err = yamljson.ReadOne[futago.Repository](text); err != nil {
+			return fmt.Errorf("%s: %w", p.source(repositoryFile), err)
+		}
+	}
 	if err := t.Displace(stored); err != nil {
 		return fmt.Errorf("%s: %w", p.source(fileOf(monitoring.Monitors)), err)
 	}
 	t.settleOrigins(*stored)
-	if text, given := files[repositoryFile]; given {
-		t.Repository, err = yamljson.ReadOne[futago.Repository](text)
-	}
-	if err == nil {
-		t.wanted, err = t.Read()
-	}
-	if err != nil {
+	if t.wanted, err = t.Read(); err != nil {
 		return fmt.Errorf("%s: %w", p.source(repositoryFile), err)
 	}
 	return nil
@@ -317,6 +317,11 @@ func (p *Plan) previewOwners(ctx context.Context, then templates.Site, nodes []f
 		for _, class := range []string{monitoring.Monitors.Class, resource.ClassAlert} {
 			target := resource.Target{Class: class, Name: writes.Monitors[i].Name}
 			p.missing[target], p.pending[target], p.provided[target] = true, true, true
+		}
+	}
+	for _, path := range writes.Removals {
+		if name, isMonitor := strings.CutPrefix(path, monitoring.Monitors.Plural+"/"); isMonitor {
+			p.droppedCopies[resource.Target{Class: resource.ClassAlert, Name: name}] = true
 		}
 	}
 	differs := map[futago.FacilityID]bool{}

@@ -222,6 +222,9 @@ func (e Editor) attempts(ctx context.Context, prepare func(ctx context.Context, 
 		if err := e.planAlong(ctx, &p); err != nil {
 			return err
 		}
+		if err := e.endSilences(ctx, &p); err != nil {
+			return err
+		}
 		if err := e.warnOfSharedPasswords(ctx, &p); err != nil {
 			return err
 		}

@@ -38,7 +38,7 @@ func (o *owners) connect() *client.Client {
 }
 
 func (o *owners) serve(w http.ResponseWriter, r *http.Request) {
-	request := &resource.Request{DryRun: r.URL.Query().Has("dry_run")}
+	request := &resource.Request{DryRun: r.URL.Query().Has("dry_run"), Force: r.URL.Query().Has("force")}
 	for _, value := range r.URL.Query()["assume"] {
 		class, name, _ := strings.Cut(value, ":")
 		request.Assumed = append(request.Assumed, resource.Target{Class: class, Name: name})
@@ -92,6 +92,9 @@ func (o *owners) answer(ctx context.Context, r *http.Request) ([]byte, error) {
 		survey, err := o.surveys.Survey(ctx, o.Replica())
 		return replyWith(survey.Available(), err)
 	case "GET " + resource.ReferencesPath:
+		if !r.URL.Query().Has("to") {
+			return replyWith(catalog.Broken(ctx, o.Replica()))
+		}
 		plural, name, _ := strings.Cut(r.URL.Query().Get("to"), "/")
 		return replyWith(catalog.Of(o.Replica(), replicatest.Keys{}).Users(ctx, kinds.At("/api/v1/"+plural), name))
 	}

@@ -74,7 +74,7 @@ func (e Editor) lossesOf(ctx context.Context, p plan) ([]effect.Loss, error) {
 	x := &aftermath{
 		Editor: e, writes: p.batch.Writes, before: e.Replica.Machine.Index(private.Key{}),
 		removedNodes: map[futago.FacilityID]bool{}, stoppedChecks: map[check]bool{},
-		stoppedMonitors: map[string]bool{}, rules: map[string]*eventrule.Rule{},
+		stoppedMonitors: map[string]bool{}, rules: map[string]*eventrule.Rule{}, losses: p.losses,
 	}
 	var nodes futago.RepositoryChange
 	if p.repository != nil {
@@ -82,7 +82,8 @@ func (e Editor) lossesOf(ctx context.Context, p plan) ([]effect.Loss, error) {
 	}
 	for _, find := range []func(context.Context) error{
 		func(ctx context.Context) error { return x.compareMonitors(ctx, nodes) },
-		x.findPauses, x.compareRules, x.findAlerts, x.findSilences, x.findHistoryOfNodes, x.findAgents, x.compareDisplays, x.findIncidents, x.findWork,
+		x.findPauses, x.compareRules, x.findAlerts, x.findHistoryOfNodes, x.findAgents, x.compareDisplays, x.findIncidents,
+		x.findWork, x.findPlannedRuns,
 	} {
 		if err := find(ctx); err != nil {
 			return nil, err
@@ -336,50 +337,6 @@ func (x *aftermath) findAlerts(ctx context.Context) error {
 			x.add(effect.LostAlert, of, s.Title())
 		}
 	})
-}
-
-// findSilences finds the silences that go with a node, and those of one alert that ends.
-func (x *aftermath) findSilences(ctx context.Context) error {
-	if !x.endsSubjects() {
-		return nil
-	}
-	list, err := alert.Silences.All(ctx, x.Replica.Records())
-	for i := range list {
-		s := &list[i]
-		if !s.Until.IsZero() && !x.Now().Before(s.Until) {
-			continue
-		}
-		for _, id := range s.On {
-			if x.removedNodes[id] {
-				x.add(effect.LostSilence, objectOf(kinds.Nodes, string(id)), s.Name)
-			}
-		}
-		for _, name := range s.Alerts {
-			if of, isRemoved := x.removedSource(name); isRemoved {
-				x.add(effect.LostSilence, of, s.Name)
-			}
-		}
-		if s.Subject == nil {
-			continue
-		}
-		if of, isRemoved := x.removedSource(s.Subject.Name); isRemoved {
-			x.add(effect.LostSilence, of, s.Name)
-		} else if x.removedNodes[futago.FacilityID(s.Subject.Node)] {
-			x.add(effect.LostSilence, objectOf(kinds.Nodes, s.Subject.Node), s.Name)
-		}
-	}
-	return err
-}
-
-// removedSource returns the monitor or rule of a name that the plan removes, if any.
-func (x *aftermath) removedSource(name string) (effect.Object, bool) {
-	for _, k := range []resource.Kind{monitoring.Monitors, eventrule.Rules} {
-		class := k.Describe().Class
-		if slices.ContainsFunc(x.writes, func(w record.Doc) bool { return w.Value == nil && w.Name == name && w.Class == class }) {
-			return objectOf(k, name), true
-		}
-	}
-	return effect.Object{}, false
 }
 
 func (x *aftermath) findAgents(ctx context.Context) error {

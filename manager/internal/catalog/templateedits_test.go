@@ -331,7 +331,8 @@ func (e *editing) step() string {
 	name, node := pick(e.rand, slices.Sorted(maps.Keys(e.templates))...), pick(e.rand, modelNodes...)
 	t, site := e.templates[name], declared{owners: e.owners}
 	what := pick(e.rand, "command", "command", "command", "list", "list", "set", "set", "declare", "update", "copy", "scope", "by hand", "by hand", "disable",
-		"apply", "apply", "apply", "clash", "clash", "override", "override", "export", "job", "job", "named", "named", "named", "rename", "rename", "edited export", "old export")
+		"apply", "apply", "apply", "clash", "clash", "override", "override", "export", "job", "job", "named", "named", "named", "rename", "rename", "edited export", "old export",
+		"rename node", "rename node", "listed export", "listed export")
 	var detail string
 	switch what {
 	case "command":
@@ -362,6 +363,10 @@ func (e *editing) step() string {
 		detail = e.editExport(name)
 	case "old export":
 		detail = e.applyOldExport(name)
+	case "rename node":
+		e.renameNode(node)
+	case "listed export":
+		detail = e.editListInExport(node)
 	case "job":
 		detail = e.commandBesideJob(name, node)
 	case "named":

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/inputfact"
 	"github.com/futago/futago/internal/fact/owed"
@@ -101,6 +102,14 @@ func (x *aftermath) findWorkOfUnit(ctx context.Context, list []work.UnfinishedWo
 	}
 	for owner, pieces := range byOwner {
 		x.addSaid(effect.LostWork, owner, work.GivenUp(pieces))
+	}
+	err := alert.EachOpenSubject(ctx, x.Replica.Records(), func(s alert.Subject) {
+		if s.Source == alert.FromSystem && s.Name == workledger.JobFailed && s.Key == string(unit) {
+			x.add(effect.LostAlert, objectOf(kinds.JobUnits, string(unit)), s.Title())
+		}
+	})
+	if err != nil {
+		return err
 	}
 	page, err := x.Replica.Store.Sessions(ctx, futago.SessionQuery{Unit: unit, Limit: 10})
 	hadDays := slices.ContainsFunc(page.Sessions, func(h futago.SessionHead) bool { return !h.Trigger.Due.IsZero() && h.Trigger.Run == "" })
