@@ -91,6 +91,19 @@ func TestConsoleAdd(t *testing.T) {
 	})
 	c.admin.stores("nodes/app9", "ROLE-WEB", "linux-host", "unrelated")
 
+	c.task("schedule a command", 3, func() {
+		c.Click(add, "")
+		c.Click(".flows a", "Scheduled command")
+		c.Fill("#form [name=name]", "tidy")
+		c.Fill("#form [name=on]", "app9")
+		c.Fill("#form [name=command]", "true")
+		c.Fill("#form [name=cron]", "0 2 * * *")
+		c.Inspect("add-job")
+		c.Click("#save", "")
+		c.See("h1", "tidy")
+	})
+	c.admin.stores("triggers/tidy", "0 2 * * *")
+
 	c.task("set up mail and test it", 5, func() {
 		c.Click(add, "")
 		c.Click(".flows a", "Mail")
