@@ -97,7 +97,8 @@ func ownTimeZone() string {
 	name, isSet := os.LookupEnv("TZ")
 	if !isSet {
 		link, err := os.Readlink("/etc/localtime")
-		if name = link; errors.Is(err, os.ErrNotExist) {
+		name = link
+		if errors.Is(err, os.ErrNotExist) {
 			return "UTC"
 		}
 		if err != nil {

@@ -58,7 +58,8 @@ func nextStarts(e *env, cl *client.Client, units []futago.JobUnitHead) map[futag
 	}
 	next := map[futago.JobID]string{}
 	for _, u := range units {
-		if next[u.ID] = unreadable; err == nil {
+		next[u.ID] = unreadable
+		if err == nil {
 			next[u.ID] = nextStart(byUnit[u.ID])
 		}
 	}
@@ -109,7 +110,8 @@ func newestSessions(e *env, cl *client.Client, units []futago.JobUnitHead) map[f
 				continue
 			}
 		}
-		if newest[u.ID] = nil; len(older.Sessions) > 0 {
+		newest[u.ID] = nil
+		if len(older.Sessions) > 0 {
 			newest[u.ID] = &older.Sessions[0]
 		}
 	}
