@@ -314,7 +314,10 @@ func (p *Plan) foreseen(s section) []resource.Target {
 		return []resource.Target{templates.Planned}
 	}
 	if s.kind == kinds.Groups {
-		return p.prunedGroups()
+		return p.prunedAs(kinds.Groups.Class, kinds.PrunedGroup)
+	}
+	if s.kind == kinds.Triggers {
+		return p.prunedAs(kinds.Triggers.Class, kinds.PrunedTrigger)
 	}
 	routes := p.differing[alert.Routes]
 	if s.info.Class == alert.ClassChannel && len(routes) > 0 {
@@ -323,11 +326,12 @@ func (p *Plan) foreseen(s section) []resource.Target {
 	return nil
 }
 
-// prunedGroups lets other groups take over the resources of those that the plan removes, as in a rename.
-func (p *Plan) prunedGroups() (list []resource.Target) {
+// prunedAs returns the objects of a class that the plan removes, as assumed targets. That lets
+// other groups take over their resources, and other triggers their files, as in a rename.
+func (p *Plan) prunedAs(class, assumedClass string) (list []resource.Target) {
 	for t := range p.pruned {
-		if t.Class == kinds.Groups.Class && len(list) < maxAssumed {
-			list = append(list, resource.Target{Class: kinds.PrunedGroup, Name: t.Name})
+		if t.Class == class && len(list) < maxAssumed {
+			list = append(list, resource.Target{Class: assumedClass, Name: t.Name})
 		}
 	}
 	return list

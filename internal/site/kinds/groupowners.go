@@ -16,6 +16,9 @@ import (
 // PrunedGroup is the class of an assumed target that names a group which the client removes after this change.
 const PrunedGroup = "pruned-group"
 
+// PrunedTrigger is [PrunedGroup] for a trigger.
+const PrunedTrigger = "pruned-trigger"
+
 // checkOwners refuses a change after which a disk, unit or address has a new second owner, or runs on both hosts.
 // It warns of what the changed groups may share.
 func checkOwners(ctx context.Context, r record.Reader, before, after []futago.Group, changed int) (warnings []string, _ error) {

@@ -57,3 +57,18 @@ func TestChangeNamesThePlannedRunsThatItEnds(t *testing.T) {
 		})
 	}
 }
+
+func TestPrunedFileTriggerIsNoTwin(t *testing.T) {
+	const trigger = `{"name":%q,"start":{"unit":"load"},"file":{"on":"web1","path":"/in/*"}}`
+	o := newOwners(t)
+	o.AddNodes("web1")
+	o.setJob("load", "web1")
+	o.store(kinds.Triggers, trigger, "orders")
+	for pruned, want := range map[string]int{"orders": 0, "another": 1} {
+		r := &resource.Request{DryRun: true, Assumed: []resource.Target{{Class: kinds.PrunedTrigger, Name: pruned}}}
+		o.Must(site{o.Solo}.set(r, kinds.Triggers, "["+fmt.Sprintf(trigger, "incoming")+"]"))
+		if len(r.Notes) != want {
+			t.Errorf("without trigger %s, the warnings are %q", pruned, r.Notes)
+		}
+	}
+}

@@ -127,7 +127,8 @@ func (e Editor) twinsOf(ctx context.Context, added *futago.Trigger) (notes []str
 	stored, err := e.Replica.Store.Triggers(ctx)
 	for _, t := range stored {
 		sameFiles := t.File != nil && t.File.On == added.File.On && t.File.Path == added.File.Path
-		if sameFiles && !t.Disabled {
+		isPruned := slices.Contains(resource.RequestOf(ctx).Assumed, resource.Target{Class: kinds.PrunedTrigger, Name: t.Name})
+		if sameFiles && !t.Disabled && !isPruned {
 			notes = append(notes, fact.Text(owed.AlsoWatched.New(t.Name, t.File.Path)))
 		}
 	}
