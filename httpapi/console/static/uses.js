@@ -116,6 +116,8 @@ const uses = (() => {
         ([, text]) => text,
       );
     const isSite = (use) => site && use.template === "web-site"; // its Edit and Remove are in the heading
+    // A command reaches only the first entry of a use, and not those through further scopes.
+    const isFirst = (use) => use === list.find((other) => other.template === use.template && other.use === use.use);
     const buttons = (use) =>
       h(
         "span",
@@ -152,7 +154,7 @@ const uses = (() => {
               .concat(request(use.http))
               .map(value),
           ),
-          writes && buttons(use),
+          writes && isFirst(use) && buttons(use),
         ),
         (_, action) => operate(node, use, action),
       );
