@@ -64,6 +64,8 @@ type AgentPoll struct {
 	Trial bool `json:"trial,omitempty"`
 	// Stopping accompanies Trial, and says that this process is being stopped in order.
 	Stopping bool `json:"stopping,omitempty"`
+	// Shutdown accompanies Stopping if the whole host goes down. It is "reboot" or "poweroff".
+	Shutdown string `json:"shutdown,omitempty"`
 	// Newest is the latest start that a leader has granted to the agent.
 	Newest RunReceipt `json:"newest,omitzero"`
 	// Lost is the latest [AgentOrders.Lost] that it has taken.

@@ -82,7 +82,7 @@ var owners = map[string][]string{
 // exceptions within a denied prefix.
 var exceptions = map[string][]string{
 	module + "/httpapi":    {module + "/raftfsm/command"},
-	module + "/probes/...": {module, module + "/probes/network", module + "/internal/private", module + "/internal/host/legacytls", module + "/internal/text/webpage", module + "/internal/text/charset", module + "/internal/monitoring/device/snmpagent", module + "/internal/monitoring/checks/sqlquery"},
+	module + "/probes/...": {module, module + "/probes/network", module + "/internal/private", module + "/internal/host/legacytls", module + "/internal/host/filesystem", module + "/internal/text/webpage", module + "/internal/text/charset", module + "/internal/monitoring/device/snmpagent", module + "/internal/monitoring/checks/sqlquery"},
 }
 
 type goPackage struct {

@@ -9,6 +9,8 @@ import (
 	"github.com/futago/futago/agent/polls"
 	"github.com/futago/futago/agent/uplink"
 	"github.com/futago/futago/config"
+	"github.com/futago/futago/internal/failover/unitgraph"
+	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/private"
 )
 
@@ -27,11 +29,27 @@ func trial(ctx context.Context, c config.Agent, up *uplink.Uplink) (o futago.Age
 // announceStop tells the leader that the agent is being stopped, so that an alert can tell that from a crash.
 // It makes one short attempt, because a shutdown must not wait for a manager.
 func (a *agent) announceStop(ctx context.Context) {
+	shutdown := hostShutdown(context.WithoutCancel(ctx))
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 500*time.Millisecond)
 	defer cancel()
 	p := introduce(a.cfg, &a.status, lookAtHost(a.cfg.HostName))
-	p.Trial, p.Stopping = true, true
+	p.Trial, p.Stopping, p.Shutdown = true, true, string(shutdown)
 	_ = a.up.Try(ctx, polls.Path, p, new(futago.AgentOrders), 0) // the alert then says that there was no notice
+}
+
+// hostShutdown returns how systemd is taking the host down, or "" if it is not.
+func hostShutdown(ctx context.Context) monitoring.Shutdown {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	for _, unit := range unitgraph.Starting(ctx) {
+		switch unit {
+		case "reboot.target", "kexec.target", "soft-reboot.target":
+			return monitoring.Reboot
+		case "poweroff.target", "halt.target":
+			return monitoring.PowerOff
+		}
+	}
+	return ""
 }
 
 // Problem returns what the leader finds wrong with the agent's nodes, if it replies promptly.

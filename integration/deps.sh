@@ -9,7 +9,7 @@ set -euo pipefail
 subset=${1:-all}
 declare -A need=(
 	[ip]=iproute2 [nft]=nftables [snmptrap]=snmp [snmptrapd]=snmptrapd [rsyslogd]=rsyslog [logger]=bsdutils [curl]=curl
-	[mkfs.ext4]=e2fsprogs [mkfs.btrfs]=btrfs-progs [smbd]=samba [qemu-system-x86_64]=qemu-system-x86
+	[mkfs.ext4]=e2fsprogs [mkfs.btrfs]=btrfs-progs [mkfs.xfs]=xfsprogs [smbd]=samba [qemu-system-x86_64]=qemu-system-x86
 	[chromium]=chromium [keepalived]=keepalived [ipvsadm]=ipvsadm [systemd-analyze]=systemd [systemd-nspawn]=systemd-container
 	[prometheus-alertmanager]=prometheus-alertmanager [amtool]=prometheus-alertmanager [aiosmtpd]=python3-aiosmtpd
 	[haproxy]=haproxy [ssh]=openssh-client [sshd]=openssh-server [krb5kdc]=krb5-kdc [kadmind]=krb5-admin-server [slapd]=slapd

@@ -582,6 +582,10 @@ components:
         fact:
           $ref: "#/components/schemas/Fact"
           description: What the message says, for programs.
+        first_seen:
+          description: The first check that showed the problem, if that was earlier.
+          format: date-time
+          type: string
         flapping:
           type: boolean
         forwarded:
@@ -7535,6 +7539,12 @@ components:
         path:
           description: "Default: discover all local file systems."
           type: string
+        pools:
+          description: Also measure the capacity of each ZFS pool.
+          type: boolean
+        tmp:
+          description: Also measure a tmpfs at /tmp.
+          type: boolean
       type: object
     MonitoringEndpoint:
       additionalProperties: false
@@ -7923,6 +7933,12 @@ components:
         redis:
           $ref: "#/components/schemas/MonitoringRedis"
           description: Reads the state of Redis or Valkey.
+        rejected:
+          description: Priority of an account that Redis or the host's own database rejects. Default unknown.
+          enum:
+            - warning
+            - unknown
+          type: string
         runbook:
           description: What to do, or a link to it. Messages show it.
           type: string
@@ -12738,6 +12754,12 @@ components:
         redis:
           $ref: "#/components/schemas/MonitoringRedis"
           description: Reads the state of Redis or Valkey.
+        rejected:
+          description: Priority of an account that Redis or the host's own database rejects. Default unknown.
+          enum:
+            - warning
+            - unknown
+          type: string
         runbook:
           description: What to do, or a link to it. Messages show it.
           type: string

@@ -72,6 +72,7 @@ type Alert struct {
 	Protections []Protection `json:"protections,omitzero" doc:"The rules that delay its messages now. Only a request for one alert has them."`
 
 	Since         time.Time `json:"since"`
+	FirstSeen     time.Time `json:"first_seen,omitzero" since:"8" doc:"The first check that showed the problem, if that was earlier."`
 	ChangedAt     time.Time `json:"changed_at"`
 	DataChangedAt time.Time `json:"data_changed_at,omitzero" since:"4" doc:"When it last lost or regained its data without a change of priority."`
 	// ExpiresAt is when the alert resolves unless another problem signal arrives.

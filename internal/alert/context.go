@@ -70,11 +70,11 @@ func (n Notice) HasRawDetail() bool {
 	return n.Source == FromRule && numericOID.MatchString(n.Detail)
 }
 
-// Began returns when the problem began. An agent is lost some time before its alert opens.
+// Began returns when the problem began. A check fails, and an agent is lost, some time before the alert opens.
 func (n Notice) Began() time.Time {
 	lost := fact.Find(cmp.Or(n.Was, n.Fact), alertfact.Departures...)
 	if lost == nil {
-		return n.Since
+		return cmp.Or(n.FirstSeen, n.Since)
 	}
 	heard, err := time.Parse(fact.TimeLayout, fact.Arg(lost, "since"))
 	if err != nil || heard.After(n.Since) {

@@ -24,6 +24,8 @@ type Signal struct {
 	Event uint64
 	// Onset is the earliest time at which the reported change can have happened, or zero if that is unknown.
 	Onset time.Time
+	// FirstSeen is the time of the first check that showed a new problem, or zero.
+	FirstSeen time.Time
 	// Expire resolves the alert after this long without another signal.
 	Expire time.Duration
 	// Exceeded, Exact and Degraded are stored in the alert; see [Alert].

@@ -79,6 +79,7 @@ type Notice struct {
 	Owner string `json:"owner,omitzero" since:"4" doc:"Who has acknowledged it."`
 	// ChangedAt is when the reported occurrence, change of priority or end took place; see [Notice.At].
 	ChangedAt time.Time `json:"changed_at,omitzero" since:"3"`
+	FirstSeen time.Time `json:"first_seen,omitzero" since:"8" doc:"The first check that showed the problem, if that was before since."`
 	// EndedAt is set in a recovery or removal, and if the problem is already over.
 	EndedAt time.Time `json:"ended_at,omitzero" since:"3"`
 	// Onset is that of the [Signal]. It is not stored.

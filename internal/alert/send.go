@@ -174,7 +174,7 @@ func (s *State) queue(now time.Time, group []due, digest bool) {
 		}
 		n.Unit, n.Fact, n.Session, n.Labels = a.Unit, a.Fact, a.Session, a.Labels
 		n.Annotations = a.Annotations
-		n.Onset = a.onset
+		n.Onset, n.FirstSeen = a.onset, a.FirstSeen
 		n.Beside = a.Beside
 		n.Group = s.groupKey(d)
 		n.MoreLabels = s.moreLabels(a, m.Channel)

@@ -132,6 +132,9 @@ func (a *Alert) changeOfProblem(sig Signal, again bool) change {
 	return continued
 }
 
+// longestConfirmation is the age beyond which the time of a first check is put down to an agent's wrong clock.
+const longestConfirmation = 7 * 24 * time.Hour
+
 // begin opens an alert, if the limit admits it.
 func (s *State) begin(now time.Time, sig Signal) {
 	if !s.admit(now, sig) {
@@ -140,6 +143,9 @@ func (s *State) begin(now time.Time, sig Signal) {
 	a := s.raise(now, sig.Subject)
 	a.Beside = s.opensBeside(sig.Subject)
 	a.onset = sig.Onset
+	if earlier := now.Sub(sig.FirstSeen); earlier > time.Second && earlier < longestConfirmation && s.Version >= clusterversion.V8 {
+		a.FirstSeen = sig.FirstSeen
+	}
 	s.locate(a, sig)
 	if sig.Labels != nil && s.Version >= clusterversion.V5 {
 		a.Annotations = map[string]string{}

@@ -48,17 +48,22 @@ func (m *Monitor) Advice(p Problem) *futago.Fact {
 	}
 	breach := fact.Find(p.Fact, alertfact.Breaches...)
 	switch {
-	case fact.Find(p.Fact, alertfact.SignInRejected, alertfact.PasswordNeeded, alertfact.OnlyOnLocalhost, alertfact.NoContainerRuntime) != nil: // it has its own
+	case fact.Find(p.Fact, alertfact.SignInRejected, alertfact.PasswordNeeded, alertfact.NeedsHBALine, alertfact.OnlyOnLocalhost, alertfact.NoContainerRuntime) != nil: // it has its own
 		return nil
 	case p.NoData:
 		return alertfact.Advice(m.shippedQuery().noData)
 	case breach != nil:
 		return alertfact.Advice(m.thresholdAdvice(fact.Arg(breach, "metric")))
-	case fact.Find(p.Fact, alertfact.OtherDevice, alertfact.UnverifiedDevice, alertfact.UnitFailed, alertfact.UnitCrashing, alertfact.UnitMissing) != nil: // it has its own
+	case fact.Find(p.Fact, selfAdvising...) != nil:
 		return nil
 	}
 	return alertfact.Advice(m.failureAdvice(p))
 }
+
+// selfAdvising are the failures that have their own advice.
+var selfAdvising = append([]*fact.Kind{
+	alertfact.OtherDevice, alertfact.UnverifiedDevice, alertfact.UnitMissing, alertfact.PoolDamaged, alertfact.BondLinkUnused,
+}, alertfact.UnitFaults...)
 
 // sharedAdvice is for the metrics that mean the same in each type of check.
 var sharedAdvice = map[string]string{"certificate_days": "certificate", "errors_per_second": "link-errors"}
@@ -68,6 +73,8 @@ func (m *Monitor) thresholdAdvice(metric string) string {
 	switch {
 	case query.metric != "" && metric == query.metric:
 		return cmp.Or(query.exceeded, m.shippedName())
+	case metric == dumpMetric && query.dump != "":
+		return query.dump
 	case !t.defines(metric):
 		return ""
 	}

@@ -19,7 +19,7 @@ var _ = declare(Type{
 // agentAdvice sends the reader to the host if that has gone, and otherwise to the agent.
 func agentAdvice(f *futago.Fact) string {
 	hostIsUp := fact.Find(f, alertfact.HostAnswers) != nil
-	hostIsGone := cmp.Or(fact.Find(f, alertfact.HostFailsToo), fact.Find(f, alertfact.AgentSilent)) != nil
+	hostIsGone := cmp.Or(fact.Find(f, alertfact.HostFailsToo), fact.Find(f, alertfact.AgentSilent, alertfact.HostShutDown, alertfact.HostRebooting)) != nil
 	if hostIsGone && !hostIsUp {
 		return "host-down"
 	}

@@ -1,8 +1,11 @@
 package monitoring
 
+import "cmp"
+
 var _ = declare(Type{
 	Name:         "disk",
 	OnAgent:      true,
+	Stateful:     true,
 	Metrics:      []string{"used_percent", "free_bytes", "inodes_percent"},
 	validate:     func(c *Check) error { return c.Disk.validate() },
 	optional:     onlyMetrics("inodes_percent"),
@@ -20,14 +23,16 @@ var _ = declare(Type{
 
 // Disk measures file systems.
 type Disk struct {
-	Path string `json:"path,omitempty" vars:"text" doc:"Default: discover all local file systems."`
+	Path  string `json:"path,omitempty" vars:"text" doc:"Default: discover all local file systems."`
+	Tmp   bool   `json:"tmp,omitzero" since:"8" doc:"Also measure a tmpfs at /tmp."`
+	Pools bool   `json:"pools,omitzero" since:"8" doc:"Also measure the capacity of each ZFS pool."`
 }
 
 func (d *Disk) validate() error {
 	if d.Path == "" {
 		return nil
 	}
-	return validatePath("path", d.Path)
+	return cmp.Or(validatePath("path", d.Path), require(!d.Tmp && !d.Pools, "path: cannot be combined with tmp or pools"))
 }
 
 // withUnmountedPath keeps the file system beneath a former mount point from standing in for it.

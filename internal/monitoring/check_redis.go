@@ -37,6 +37,7 @@ const redisPort = 6379
 const (
 	RedisSaveKey   = "save"
 	RedisMasterKey = "master"
+	RedisWritesKey = "writes"
 )
 
 func (r *Redis) validate() error {

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/replica/clusterversion"
 )
 
@@ -17,8 +19,12 @@ var _ = declare(Type{
 		c.SQL.Login = l
 	},
 	secretsGoTo: func(c *Check) []string { return []string{c.SQL.Host} },
+	rewrite:     (*State).withPauses,
 	chooseAdvice: func(m *Monitor, p Problem) string {
-		if p.Key == "" {
+		switch {
+		case fact.Find(p.Fact, alertfact.ReplicaPaused) != nil:
+			return "replica-paused"
+		case p.Key == "" && (m.shippedQuery().failed == "" || fact.Find(p.Fact, alertfact.ColumnDiffers) == nil):
 			return "database-down"
 		}
 		return m.shippedQuery().failed
@@ -87,20 +93,27 @@ type shippedQuery struct {
 	noData string
 	// exceeded and failed name the advice for the threshold, if that has another name, and for a row that fails.
 	exceeded, failed string
+	// dump names the advice for the threshold of dumpMetric, if the query has that.
+	dump string
 }
+
+// dumpMetric is the age of the oldest transaction that the server shows as a dump's.
+const dumpMetric = "dump_seconds"
 
 // shippedQueries are by the name of the monitor, which also names the advice for its threshold.
 var shippedQueries = map[string]shippedQuery{
 	"postgresql-connections":  {metric: "used_percent", measure: "connections"},
-	"postgresql-transactions": {metric: "oldest_seconds", measure: "oldest-transaction", noData: "postgresql-hidden"},
+	"postgresql-transactions": {metric: "oldest_seconds", measure: "oldest-transaction", noData: "postgresql-hidden", dump: "postgresql-dump"},
 	"postgresql-replication":  {metric: "lag_seconds", measure: "replication-lag", noData: "postgresql-not-streaming", failed: "postgresql-replication"},
 	"postgresql-databases":    {metric: "wraparound_percent", measure: "transaction-ids"},
+	"postgresql-archiving":    {failed: "postgresql-archiving"},
+	"postgresql-slots":        {metric: "retained_bytes", measure: "slot"},
 	"mariadb-connections":     {metric: "used_percent", measure: "connections"},
-	"mariadb-transactions":    {metric: "oldest_seconds", measure: "oldest-transaction"},
+	"mariadb-transactions":    {metric: "oldest_seconds", measure: "oldest-transaction", dump: "mariadb-dump"},
 	"mariadb-databases":       {noData: "mariadb-hidden"},
 	"mariadb-replication":     {metric: "lag_seconds", measure: "replication-lag", exceeded: "replica-lag", failed: "replica-stopped"},
 	"mysql-connections":       {metric: "used_percent", measure: "connections", exceeded: "mariadb-connections"},
-	"mysql-transactions":      {metric: "oldest_seconds", measure: "oldest-transaction", exceeded: "mariadb-transactions"},
+	"mysql-transactions":      {metric: "oldest_seconds", measure: "oldest-transaction", exceeded: "mariadb-transactions", dump: "mariadb-dump"},
 	"mysql-databases":         {noData: "mariadb-hidden"},
 	"mysql-replication":       {metric: "lag_seconds", measure: "replication-lag", exceeded: "replica-lag", failed: "replica-stopped"},
 }

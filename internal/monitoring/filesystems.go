@@ -2,6 +2,7 @@ package monitoring
 
 import (
 	"slices"
+	"time"
 
 	"github.com/futago/futago/internal/fact/alertfact"
 )
@@ -15,6 +16,24 @@ func (t *Type) findsFileSystems(source string) {
 	t.remembers = true
 	t.rewrite = (*State).withRemounted
 	t.missing = missing{standIn: unmountedItem, identity: mountOf, permanent: fixedDisk}
+}
+
+// settledMount is how long a mount that its host does not declare must last before it has to stay.
+const settledMount = 7 * 24 * time.Hour
+
+// mustStay notes a file system, and reports whether it would be missed.
+func (i *itemState) mustStay(item Item, now time.Time) bool {
+	if item.Outcome == Pending {
+		return false
+	}
+	if !item.Undeclared || item.Transient || i.used {
+		i.mounted = 0
+		return !item.Undeclared
+	}
+	if i.mounted == 0 {
+		i.mounted = now.Unix()
+	}
+	return now.Sub(time.Unix(i.mounted, 0)) >= settledMount
 }
 
 func unmountedItem(key string) Item {

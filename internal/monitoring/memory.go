@@ -1,6 +1,7 @@
 package monitoring
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/futago/futago/internal/alert"
@@ -19,6 +20,8 @@ type Memory struct {
 	NoData []string `json:"no_data,omitempty"`
 	// Pools has a device's memory pools, used or not. A result without any of them has another source.
 	Pools []string `json:"pools,omitempty"`
+	// Mounted has the Unix time since which each undeclared file system has been there, until it has to stay.
+	Mounted map[string]int64 `json:"mounted,omitempty"`
 	// Baseline is that of a host's units. Only a check of cluster version 7 has one.
 	Baseline Baseline `json:"baseline,omitzero"`
 }
@@ -30,6 +33,7 @@ func (m Memory) Equal(other Memory) bool {
 		slices.Equal(m.ReadOnly, other.ReadOnly) &&
 		slices.Equal(m.NoData, other.NoData) &&
 		slices.Equal(m.Pools, other.Pools) &&
+		maps.Equal(m.Mounted, other.Mounted) &&
 		m.Baseline.equal(other.Baseline)
 }
 
@@ -59,6 +63,12 @@ func (s *State) Memory(p *Policy) Memory {
 				m.ReadOnly = append(m.ReadOnly, key)
 			}
 		}
+		if item.mounted != 0 && fixedDisk(key) {
+			if m.Mounted == nil {
+				m.Mounted = map[string]int64{}
+			}
+			m.Mounted[key] = item.mounted
+		}
 		if pools && key != "" {
 			m.Pools = append(m.Pools, key)
 		}
@@ -75,6 +85,10 @@ func (s *State) Remember(m Memory) {
 	}
 	for _, key := range m.Writable {
 		s.item(key).writable = true
+	}
+	for key, since := range m.Mounted {
+		i := s.item(key)
+		i.mounted, i.missed = since, true
 	}
 	for _, key := range m.ReadOnly {
 		s.item(key).readOnly = true

@@ -47,6 +47,8 @@ func (m *Monitor) measureOf(metric string) *futago.Fact {
 	switch {
 	case metric == m.shippedQuery().metric:
 		return alertfact.Measure(m.shippedQuery().measure)
+	case metric == dumpMetric && m.shippedQuery().dump != "":
+		return alertfact.Measure("dump")
 	case !m.Type().defines(metric):
 		return nil
 	case metric == "used_percent":

@@ -56,7 +56,7 @@ func (i *itemState) absenceAccepted() bool { return i.lossAccepted() && !i.readO
 
 // recall adds to a result what only earlier results can tell.
 func (s *State) recall(p *Policy, r Result) Result {
-	r = s.withVanishedUsage(p, r)
+	r = s.withVanishedUsage(p, s.withRejection(p, r))
 	if p.Kind.rewrite != nil {
 		r = p.Kind.rewrite(s, p, r)
 	}

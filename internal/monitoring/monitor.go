@@ -45,6 +45,7 @@ type Monitor struct {
 	Calendar    string            `json:"calendar,omitempty" doc:"Checks run only while this calendar operates."`
 	Confirm     int               `json:"confirm,omitempty" doc:"Consecutive bad results before an alert is raised or gets worse. Default 1."`
 	Failure     alert.Priority    `json:"failure,omitempty" enum:"critical,warning,unknown" doc:"Priority of a failed check. Default critical; warning for systemd_units, bonds and network_mounts."`
+	Rejected    alert.Priority    `json:"rejected,omitzero" since:"8" enum:"warning,unknown" doc:"Priority of an account that Redis or the host's own database rejects. Default unknown."`
 	Check
 	Include    Pattern    `json:"include,omitempty" doc:"Only discovered items whose key matches."`
 	Exclude    Pattern    `json:"exclude,omitempty" doc:"No discovered items whose key matches."`
@@ -118,7 +119,7 @@ func (m *Monitor) Validate() error {
 			return fmt.Errorf("overrides[%d].%w", i, asInvalid(err))
 		}
 	}
-	return cmp.Or(m.validateVia(t), m.validateUnit(), m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics), m.validateRule(), m.validateUses())
+	return cmp.Or(m.validateVia(t), m.validateUnit(), m.validateRejected(), m.Include.validate("include"), m.Exclude.validate("exclude"), m.Thresholds.validate(t.Metrics), m.validateRule(), m.validateUses())
 }
 
 // Monitors declares monitors. They can run commands on agents.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
@@ -89,6 +90,8 @@ type Verdict struct {
 	Exact    bool          `json:"-"`
 	Degraded bool          `json:"-"`
 	Detail   string        `json:"-"`
+	// Began is the time of the first result that showed a new problem, if it is known.
+	Began time.Time `json:"-"`
 	// Claims says that the verdict only gives the item's alert its concern; see [alert.Claim].
 	Claims bool `json:"-"`
 	// Returned says that the problem was gone while its alert was held, and is back; or that a warning has become a failure.

@@ -149,7 +149,19 @@ type Presence struct {
 	// Without an agent, Departure says how the last one went, and Heard when. For [Unseen], it is when this manager became leader.
 	Departure Departure
 	Heard     time.Time
+	// Shutdown is what the host was doing when its last agent announced its stop, at ShutdownAt. It is empty once another has connected.
+	Shutdown   Shutdown
+	ShutdownAt time.Time
 }
+
+// Shutdown is how a host goes down in order.
+type Shutdown string
+
+// The shutdowns.
+const (
+	PowerOff Shutdown = "poweroff"
+	Reboot   Shutdown = "reboot"
+)
 
 // Departure is how an agent has gone.
 type Departure uint8

@@ -159,6 +159,10 @@ type Item struct {
 	Absent       bool `json:"absent,omitempty"`
 	// Transient says that a file system is expected to come and go.
 	Transient bool `json:"transient,omitempty"`
+	// Undeclared says that the host's configuration lacks a mount. An older agent omits it.
+	Undeclared bool `json:"undeclared,omitempty"`
+	// Paused says that a replica has failed only because its SQL thread was stopped without an error.
+	Paused bool `json:"paused,omitempty"`
 	// Partial says that the result may lack items which still have a problem, as during a boot.
 	Partial bool `json:"partial,omitempty"`
 	// Owners are the names of a systemd unit, and of those that it belongs to.
@@ -172,6 +176,8 @@ type Item struct {
 
 	// lost says that resolving the item's failure accepts it.
 	lost bool
+	// action is the advice that ends Message, if that is about reaching the target.
+	action string
 }
 
 // With returns the item with one more value.
@@ -199,7 +205,20 @@ func Failure(err error) Result {
 	if code := futago.CodeOf(err); code == futago.CodeInvalid || code == futago.CodeForbidden {
 		return Unknown(err.Error())
 	}
-	return Result{{Outcome: Failed, Message: err.Error(), Author: ByFutago}}
+	item := Item{Outcome: Failed, Message: err.Error(), Author: ByFutago}
+	if e, ok := errors.AsType[*futago.Error](err); ok && e.Code == futago.CodeUnavailable {
+		item.action = e.Action
+	}
+	return Result{item}
+}
+
+// WithoutNetworkAdvice removes a probe's advice from the failure of a check that has not left its host.
+// The monitor's own advice remains.
+func (r Result) WithoutNetworkAdvice() Result {
+	if r.FailedWhole() && r[0].action != "" {
+		r[0].Message = strings.TrimSuffix(r[0].Message, "; "+r[0].action)
+	}
+	return r
 }
 
 // Searched returns the result, or no data if a pattern that it depends on ran out of time.

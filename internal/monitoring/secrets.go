@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
 	"github.com/futago/futago/internal/text/credential"
@@ -90,6 +91,7 @@ func (m *Mask) Result(r Result) Result {
 		item.Key = m.names.Text(item.Key)
 		item.Message = m.clipped(item.Message)
 		item.Detail = m.clipped(item.Detail)
+		item.Fact = fact.EditArgs(item.Fact, m.clipped)
 		item.CertificateOf = m.names.Text(item.CertificateOf)
 		for j, v := range item.Values {
 			item.Values[j].Metric, item.Values[j].Unit = m.names.Text(v.Metric), m.names.Text(v.Unit)

@@ -15,6 +15,8 @@ import (
 type State struct {
 	// Undivided gives each item one alert for its failure and its thresholds, as a cluster below version 7 needs.
 	Undivided bool
+	// At is the time of the next result. Without it, no allowance applies.
+	At time.Time
 
 	items []itemState // sorted by key
 	// hadUsage says that a device has reported its CPU or memory usage.
@@ -31,6 +33,10 @@ type State struct {
 	// responded says that the target sent a response to the last check, if only an error.
 	responded bool
 	baseline  Baseline
+	// unreached says that the server has not answered since the last session with it.
+	unreached bool
+	// pauses are those of replicas, by key.
+	pauses map[string]*pause
 	// host is from the last result that had it.
 	host *HostFacts
 }
@@ -39,6 +45,8 @@ type itemState struct {
 	last     Verdict
 	longName string // see [Item.LongName]
 	problems []problem
+	began    int64 // the Unix time of the first result of streak
+	mounted  int64 // since when an undeclared file system has been there, likewise
 	streak   int   // consecutive results that were worse than signalled
 	bad      uint8 // those of them that had data
 	pending  bool  // the last result
@@ -143,7 +151,13 @@ func (s *State) Observe(p *Policy, r Result) (changes []Verdict) {
 		i := s.item(item.Key)
 		i.longName = cmp.Or(item.LongName, i.longName)
 		s.host = cmp.Or(item.Host, s.host)
-		for _, v := range i.observe(p, item, divides) {
+		if i.streak == 0 {
+			i.began = s.At.Unix()
+		}
+		for _, v := range i.observe(p, item, divides, s.At) {
+			if !s.At.IsZero() {
+				v.Began = time.Unix(i.began, 0).UTC()
+			}
 			if v.Priority.Closes() && slices.Contains(renumbered, unnumbered(item.Key)) {
 				v.replace(alert.Removed, "one of several items of this name no longer exists")
 			}
@@ -292,10 +306,10 @@ func (s *State) Refresh() (changed []Verdict) {
 }
 
 // observe takes an item of a result, and returns the confirmed changes of its problems.
-func (i *itemState) observe(p *Policy, item Item, divides bool) (changes []Verdict) {
+func (i *itemState) observe(p *Policy, item Item, divides bool, at time.Time) (changes []Verdict) {
 	f := p.judge(item, i)
 	i.failed = false
-	i.note(p, item, f.whole)
+	i.note(p, item, f.whole, at)
 	f.whole.Returned = i.countHold(p, item)
 	list := []assessment{{Verdict: f.whole, exceeded: f.exceeded}}
 	if divides {
@@ -340,10 +354,12 @@ func (i *itemState) observe(p *Policy, item Item, divides bool) (changes []Verdi
 }
 
 // note records what a result shows of an item, whatever its alerts are.
-func (i *itemState) note(p *Policy, item Item, v Verdict) {
+func (i *itemState) note(p *Policy, item Item, v Verdict, at time.Time) {
 	inUse := item.Outcome != Down && item.Outcome != NoData
 	if p.Kind.measuresPath {
 		inUse = item.MountPoint != nil && *item.MountPoint
+	} else if p.Kind.diskSource != "" {
+		inUse = i.mustStay(item, at) && inUse
 	}
 	i.last, i.listed, i.used = v, true, i.used || inUse
 	i.idle = item.Outcome == Down && !i.used || item.Empty && p.profiled()

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/monitoring"
 )
 
 // Index knows the nodes, and which of them an agent serves. It is safe for concurrent use, and answers from
@@ -180,31 +181,33 @@ var ErrNotLeading = futago.Errorf(futago.CodeUnavailable, "this manager is not t
 
 // session is an agent since it came to this manager.
 type session struct {
-	agent   futago.Agent
-	poll    futago.AgentPoll // the last one, without its runs
-	from    netip.Addr
-	since   time.Time // it has come without a gap, and as the same process
-	last    time.Time // it came last
-	replied time.Time // its last poll was answered, or broke off
-	due     time.Time // it is missed, unless it is here
-	missed  bool
-	left    string        // how its last poll ended when it was not answered
-	polls   uint64        // how many there were
-	mixed   bool          // one was held for a random time, see arrive
-	offset  time.Duration // its clock minus ours
-	timed   bool          // offset was measured
-	serves  []futago.FacilityID
-	served  []futago.FacilityID // before, and no more
-	problem string
-	told    bool                 // it knows what it serves
-	settled bool                 // what its former processes left behind was looked for
-	given   map[string]time.Time // orders of the last answer, and when that was
-	here    *visit               // nil while none of its polls is held
-	queued  bool                 // it waits for its turn, see flow
-	woken   time.Time            // by a datagram, since its last poll
-	former  string               // the instance before this one
-	stopped string               // the instance that has announced its stop
-	twin    netip.Addr           // where that one still comes from, although there is a newer one
+	agent    futago.Agent
+	poll     futago.AgentPoll // the last one, without its runs
+	from     netip.Addr
+	since    time.Time // it has come without a gap, and as the same process
+	last     time.Time // it came last
+	replied  time.Time // its last poll was answered, or broke off
+	due      time.Time // it is missed, unless it is here
+	missed   bool
+	left     string        // how its last poll ended when it was not answered
+	polls    uint64        // how many there were
+	mixed    bool          // one was held for a random time, see arrive
+	offset   time.Duration // its clock minus ours
+	timed    bool          // offset was measured
+	serves   []futago.FacilityID
+	served   []futago.FacilityID // before, and no more
+	problem  string
+	told     bool                 // it knows what it serves
+	settled  bool                 // what its former processes left behind was looked for
+	given    map[string]time.Time // orders of the last answer, and when that was
+	here     *visit               // nil while none of its polls is held
+	queued   bool                 // it waits for its turn, see flow
+	woken    time.Time            // by a datagram, since its last poll
+	former   string               // the instance before this one
+	stopped  string               // the instance that has announced its stop
+	shutdown shutdown             // what it said of its host then
+	reported time.Time            // when its last monitoring request arrived
+	twin     netip.Addr           // where that one still comes from, although there is a newer one
 }
 
 // dismiss ends a poll that is held. The caller holds mu.
@@ -265,6 +268,7 @@ func (l *List) try(a futago.Agent, p futago.AgentPoll) (o futago.AgentOrders, er
 	}
 	if p.Stopping && l.all[a.ID] != nil {
 		l.all[a.ID].stopped = p.Instance
+		l.all[a.ID].shutdown = shutdown{monitoring.Shutdown(p.Shutdown), time.Now()}
 	}
 	o.Now, o.Managers = time.Now().UTC(), l.ways
 	o.Facilities, o.Problem = l.mayServe(a, p)

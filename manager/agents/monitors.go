@@ -42,7 +42,12 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 		if slices.ContainsFunc(list, func(s *session) bool { return s.doubt() == "" }) {
 			doubt = ""
 		}
+		var announced shutdown
+		if len(list) == 1 { // otherwise another host serves the node
+			announced = list[0].announced()
+		}
 		return monitoring.Presence{
+			Shutdown: announced.how, ShutdownAt: announced.at,
 			Connected: true, Doubt: doubt, Capable: list[0].monitors(), Relays: canRelay(list), Since: list[0].since, Polled: list[0].last,
 			ChecksFiles: slices.Contains(list[0].poll.Capabilities, capability.FileCheck),
 			WatchesHost: slices.Contains(list[0].poll.Capabilities, capability.HostFaults),
@@ -53,6 +58,7 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 	return monitoring.Presence{
 		Expected: !l.counted && !l.lost[node], Mismatch: l.mismatch(node), Unmatched: l.mismatched().idle,
 		Departure: gone.departure, Heard: cmp.Or(gone.heard, l.began),
+		Shutdown: gone.shutdown.how, ShutdownAt: gone.shutdown.at,
 	}
 }
 
@@ -60,19 +66,37 @@ func (l monitored) Presence(node futago.FacilityID) monitoring.Presence {
 type absence struct {
 	departure monitoring.Departure
 	heard     time.Time
+	shutdown  shutdown
+}
+
+// shutdown is what an agent has said of its host when it stopped.
+type shutdown struct {
+	how monitoring.Shutdown
+	at  time.Time
+}
+
+// announced returns the shutdown of the session's current process, if it has announced one.
+func (s *session) announced() shutdown {
+	if s.stopped != s.poll.Instance {
+		return shutdown{}
+	}
+	return s.shutdown
 }
 
 // noteAbsence is called when an agent is missed, before it loses its nodes. The caller holds mu.
 func (l *List) noteAbsence(s *session) {
-	gone := absence{monitoring.Silent, s.last}
-	if s.replied.After(s.last) {
-		gone.heard = s.replied
+	gone := absence{monitoring.Silent, s.last, s.announced()}
+	if s.reported.After(s.last) {
+		gone.heard = s.reported
 	}
 	switch {
 	case s.stopped == s.poll.Instance:
 		gone.departure = monitoring.Stopped
 	case s.left == leftClosed:
 		gone.departure = monitoring.Closed
+	}
+	if gone.departure != monitoring.Silent && s.replied.After(gone.heard) { // a reply to a silent host was no contact
+		gone.heard = s.replied
 	}
 	for _, n := range s.serves {
 		l.absences[n] = gone
@@ -100,6 +124,7 @@ func (l monitored) Served(a futago.Agent) (current, former []futago.FacilityID, 
 	case s == nil || s.missed:
 		return nil, nil, finding.PollFirst.Error(futago.CodeUnavailable)
 	}
+	s.reported = time.Now()
 	return s.serves, slices.Concat(s.served, a.Facilities), nil
 }
 

@@ -18,6 +18,7 @@ func TestProd_FindsAHungAgent(t *testing.T) {
 		l.Begin()
 		o, _ := h.must()
 		answer, node := h.later(), o.Facilities[0]
+		polled := time.Now() // the leader's answer to it is no contact
 		time.Sleep(time.Second)
 		start := time.Now()
 		agents.Prod(node)
@@ -32,8 +33,8 @@ func TestProd_FindsAHungAgent(t *testing.T) {
 			}
 		}
 		gone := agents.Presence(node)
-		if gone.Departure != monitoring.Silent || !gone.Heard.Equal(start) {
-			t.Errorf("got %+v, want an agent that has been silent since %s", gone, start)
+		if gone.Departure != monitoring.Silent || !gone.Heard.Equal(polled) {
+			t.Errorf("got %+v, want an agent that has been silent since %s", gone, polled)
 		}
 	})
 }

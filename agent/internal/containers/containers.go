@@ -180,14 +180,17 @@ func failing(item monitoring.Item, said *futago.Fact) monitoring.Item {
 	return item.Saying(said)
 }
 
-// measured adds nothing if the runtime has no figures, as without control groups.
+// measured adds only the figures that the runtime has. A host may lack control groups, or their memory controller.
 func (r round) measured(ctx context.Context, id string, h *history, item monitoring.Item) monitoring.Item {
 	s, err := r.stats(ctx, id)
-	if err != nil || s.Memory.Usage == 0 {
+	if err != nil {
 		return item
 	}
-	if percent, known := h.cpuPercent(time.Duration(s.CPU.Usage.Nanoseconds), r.now); known {
+	if percent, known := h.cpuPercent(time.Duration(s.CPU.Usage.Nanoseconds), r.now); known && s.CPU.Usage.Nanoseconds > 0 {
 		item = item.With("cpu_percent", percent)
+	}
+	if s.Memory.Usage == 0 {
+		return item
 	}
 	return item.With("memory_bytes", float64(s.memoryBytes()))
 }

@@ -30,6 +30,11 @@ func linksOf(root fs.FS, bond string) (r monitoring.Result) {
 	})
 	for _, link := range links {
 		item := monitoring.Item{Key: link}
+		if slices.Contains(up, link) && !aggregated(root, bond, link) {
+			item.Outcome = monitoring.Down // a link to a second switch may never have been in use
+			r = append(r, item.With("up", 0).Saying(alertfact.BondLinkUnused.New(bond, link)))
+			continue
+		}
 		if slices.Contains(up, link) {
 			r = append(r, item.With("up", 1).Saying(alertfact.BondLinkUp.New(bond, link)))
 			continue
@@ -41,4 +46,10 @@ func linksOf(root fs.FS, bond string) (r monitoring.Result) {
 		r = append(r, item.With("up", 0).Saying(alertfact.BondLinkDown.New(bond, link, len(up), len(links))))
 	}
 	return r
+}
+
+// aggregated reports whether a link is in the active aggregator of an 802.3ad bond. Other bonds have none.
+func aggregated(root fs.FS, bond, link string) bool {
+	active := numberIn(root, netDir, bond, "bonding/ad_aggregator")
+	return active == 0 || active == numberIn(root, netDir, link, "bonding_slave/ad_aggregator_id")
 }

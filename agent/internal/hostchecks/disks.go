@@ -2,6 +2,7 @@ package hostchecks
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/shirou/gopsutil/v4/disk"
 
+	"github.com/futago/futago/internal/fact/alertfact"
+	"github.com/futago/futago/internal/host/filesystem"
 	"github.com/futago/futago/internal/monitoring"
 )
 
@@ -19,30 +22,66 @@ var localTypes = []string{
 }
 
 func fileSystems(c *monitoring.Disk) measurement {
-	return func(ctx context.Context) (r monitoring.Result, _ error) {
+	known := datasets{}
+	return func(ctx context.Context) (monitoring.Result, error) {
+		starting := startingMounts(ctx) // first, so that a mount which appears meanwhile is in one of the lists
 		rules := readMountRules(hostFiles)
 		if c.Path != "" {
-			return monitoring.Result{pathUsage(ctx, c.Path, rules)}, nil
+			return monitoring.Result{pathUsage(ctx, c.Path, rules, starting)}, nil
 		}
-		mounts, err := disk.PartitionsWithContext(ctx, true)
-		if len(mounts) == 0 && err != nil {
+		r, err := localUsage(ctx, c, rules)
+		if err != nil {
 			return nil, err
 		}
-		seen := map[string]bool{}
-		for _, m := range mounts {
-			isLocal := m.Mountpoint == "/" || slices.Contains(localTypes, m.Fstype)
-			if !isLocal || !fixedDrive(m.Mountpoint) || seen[m.Device] || seen[m.Mountpoint] {
-				continue
+		for _, point := range starting {
+			if !slices.ContainsFunc(r, func(item monitoring.Item) bool { return item.Key == point }) {
+				r = append(r, awaitedMount(point))
 			}
-			if isFile(m.Mountpoint) {
-				r = append(r, monitoring.Item{Key: m.Mountpoint, Transient: true, Inapplicable: true, Absent: true})
-				continue
-			}
-			seen[m.Device], seen[m.Mountpoint] = true, true
-			r = append(r, usage(ctx, m.Mountpoint, m.Mountpoint, rules))
+		}
+		ctx, cancel := withShare(ctx, 0.5) // ZFS's programs may hang
+		defer cancel()
+		r = append(r, known.destroyed(ctx, rules, runZFS)...)
+		if c.Pools {
+			r = append(r, poolUsage(ctx, hostFiles, runZFS)...)
 		}
 		return r.OrUnknown("no local file system was found"), nil
 	}
+}
+
+// localUsage measures each local file system once.
+func localUsage(ctx context.Context, c *monitoring.Disk, rules mountRules) (r monitoring.Result, _ error) {
+	mounts, err := disk.PartitionsWithContext(ctx, true)
+	if len(mounts) == 0 && err != nil {
+		return nil, err
+	}
+	seen := map[string]bool{}
+	for _, m := range mounts {
+		isTmp := c.Tmp && m.Mountpoint == "/tmp" && m.Fstype == "tmpfs"
+		isLocal := m.Mountpoint == "/" || slices.Contains(localTypes, m.Fstype)
+		isNew := !seen[m.Mountpoint] && (isTmp || !seen[m.Device]) // each tmpfs has the same device
+		isDisk := isLocal || isTmp
+		if !isDisk || !isNew || !fixedDrive(m.Mountpoint) {
+			continue
+		}
+		if isFile(m.Mountpoint) {
+			r = append(r, noFileSystem(m.Mountpoint))
+			continue
+		}
+		seen[m.Device], seen[m.Mountpoint] = true, true
+		item := usage(ctx, m.Mountpoint, m.Mountpoint, rules)
+		item.Undeclared = len(rules.table) > 0 && !rules.declared(m.Mountpoint)
+		r = append(r, item)
+	}
+	return r, nil
+}
+
+// noFileSystem has the leader forget a mount point.
+func noFileSystem(point string) monitoring.Item {
+	return monitoring.Item{Key: point, Transient: true, Inapplicable: true, Absent: true}
+}
+
+func awaitedMount(path string) monitoring.Item {
+	return monitoring.Item{Key: path, Outcome: monitoring.Pending}.Saying(alertfact.MountStarting.New(path))
 }
 
 // isFile reports whether a mount point is a single file, as containers have for /etc/hosts. Such a mount is
@@ -53,7 +92,10 @@ func isFile(point string) bool {
 }
 
 // pathUsage also says whether the path is a mount point, so that the leader notices when it no longer is.
-func pathUsage(ctx context.Context, path string, rules mountRules) monitoring.Item {
+func pathUsage(ctx context.Context, path string, rules mountRules, starting []string) monitoring.Item {
+	if slices.ContainsFunc(starting, func(point string) bool { return mount{point: point}.covers(path) }) {
+		return awaitedMount(path)
+	}
 	if len(rules.table) == 0 { // on Windows, a lost volume fails
 		return usage(ctx, path, path, rules)
 	}
@@ -69,6 +111,15 @@ func pathUsage(ctx context.Context, path string, rules mountRules) monitoring.It
 
 // usage measures the file system of a path. target is that path without symbolic links.
 func usage(ctx context.Context, path, target string, rules mountRules) monitoring.Item {
+	m := rules.table.holding(target)
+	item := monitoring.Item{Key: path, ReadOnly: m.readOnly(), Transient: rules.transient(m)}
+	if err := filesystem.Failure(path); err != nil {
+		item.Outcome, item.ReadOnly = monitoring.Failed, false // unlike a remount, it cannot be accepted
+		if errors.Is(err, filesystem.ErrStopped) {
+			return item.Saying(alertfact.FileSystemStopped.New(path))
+		}
+		return item.Saying(alertfact.FileSystemFailed.New(path, err))
+	}
 	u, err := disk.UsageWithContext(ctx, path)
 	if err != nil {
 		return monitoring.Item{Key: path, Outcome: monitoring.NoData, Message: fmt.Sprintf("%s: %v", path, err)}
@@ -76,7 +127,6 @@ func usage(ctx context.Context, path, target string, rules mountRules) monitorin
 	if u.Total == 0 {
 		return monitoring.Item{Key: path, Outcome: monitoring.NoData, Message: path + " is on a file system without a size"}
 	}
-	m := rules.table.holding(target)
-	item := monitoring.Item{Key: path, ReadOnly: m.readOnly(), Transient: rules.transient(m), SizeBytes: u.Total}
+	item.SizeBytes = u.Total
 	return item.With("used_percent", u.UsedPercent).With("free_bytes", float64(u.Free)).With("inodes_percent", percent(u.InodesUsed, u.InodesTotal))
 }

@@ -60,6 +60,8 @@ func zpool(scan string, devices ...string) string {
 
 var poolCases = []struct{ state, status, want string }{
 	{"ONLINE", "", `^tank ok missing=0`},
+	{"ONLINE", zpool("none requested"), `^tank ok missing=0`},
+	{"ONLINE", "config:\n\nerrors: 3 data errors, use '-v' for a list\n", `^tank critical missing=0 tank has permanent data errors`},
 	{"SUSPENDED", "", `^tank critical .*not usable \(SUSPENDED\)$`},
 	{"DEGRADED", "", `^tank critical missing=1 tank is degraded$`},
 	{
@@ -80,7 +82,7 @@ var poolCases = []struct{ state, status, want string }{
 
 func TestZFS(t *testing.T) {
 	for _, c := range poolCases {
-		r := pools(t.Context(), files("proc/spl/kstat/zfs/tank/state", c.state), func(context.Context, string) string { return c.status })
+		r := pools(t.Context(), files("proc/spl/kstat/zfs/tank/state", c.state), func(context.Context, string, ...string) (string, error) { return c.status, nil })
 		monitoringtest.Expect(t, monitoringtest.Parse(t, "raid: {}"), r, c.want)
 	}
 }

@@ -45,10 +45,7 @@ func (m mount) covers(path string) bool {
 	return strings.HasPrefix(path+"/", strings.TrimSuffix(m.point, "/")+"/")
 }
 
-// readOnly also knows the mark that newer kernels give ext4 after an error, while they leave it rw.
-func (m mount) readOnly() bool {
-	return slices.Contains(m.options, "ro") || slices.Contains(m.options, "emergency_ro")
-}
+func (m mount) readOnly() bool { return slices.Contains(m.options, "ro") }
 
 // holding returns the mount that a path without symbolic links is on.
 func (table mountTable) holding(path string) (found mount) {

@@ -42,7 +42,7 @@ func redundancy(root fs.FS) measurement {
 				r = append(r, a.judge(members[name]))
 			}
 		}
-		return append(r, pools(ctx, root, zpoolStatus)...).OrNothingToCheck(), nil
+		return append(r, pools(ctx, root, runZFS)...).OrNothingToCheck(), nil
 	}
 }
 

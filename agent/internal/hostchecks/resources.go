@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"math"
-	"os/user"
 	"runtime"
 	"slices"
 	"strings"
@@ -50,7 +49,8 @@ func memory(ctx context.Context) (monitoring.Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	item := monitoring.Item{}.With("used_percent", 100-percent(m.Available, m.Total)).With("available_bytes", float64(m.Available))
+	available := min(m.Available+reclaimableCache(hostFiles), m.Total)
+	item := monitoring.Item{}.With("used_percent", 100-percent(available, m.Total)).With("available_bytes", float64(available))
 	return monitoring.Result{item.With("swap_percent", percent(m.SwapTotal-m.SwapFree, m.SwapTotal))}, nil
 }
 
@@ -113,9 +113,11 @@ func processes(c *monitoring.Process) measurement {
 			v, _ := property(ctx)
 			return v
 		}
-		if c.User != "" && runtime.GOOS == "linux" {
-			if _, err := user.Lookup(c.User); err != nil { // then no process can be found to be that user's
-				return monitoring.Unknown(err.Error()), nil //nolint:nilerr // the error is the result
+		owns := func(*process.Process) bool { return true }
+		if c.User != "" {
+			var err error
+			if owns, err = ownerTest(ctx, c.User); err != nil {
+				return nil, err
 			}
 		}
 		pids, err := process.PidsWithContext(ctx)
@@ -123,7 +125,7 @@ func processes(c *monitoring.Process) measurement {
 		for _, pid := range pids {
 			p := &process.Process{Pid: pid}
 			if c.Name != "" && !sameProgram(get(p.NameWithContext), c.Name) || pattern != nil && !search.Match(pattern, get(p.CmdlineWithContext)) ||
-				c.User != "" && !sameUser(get(p.UsernameWithContext), c.User) {
+				!owns(p) {
 				continue
 			}
 			if status, _ := p.StatusWithContext(ctx); !slices.Contains(status, process.Zombie) {

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/shirou/gopsutil/v4/process"
 	"golang.org/x/sys/windows"
 
 	"github.com/futago/futago/internal/monitoring"
@@ -21,6 +22,14 @@ import (
 // sameProgram also accepts the name as Get-Process shows it.
 func sameProgram(actual, wanted string) bool {
 	return strings.EqualFold(actual, wanted) || strings.EqualFold(actual, wanted+".exe")
+}
+
+// ownerTest returns a function that reports whether a process is a user's.
+func ownerTest(ctx context.Context, name string) (func(*process.Process) bool, error) {
+	return func(p *process.Process) bool {
+		owner, _ := p.UsernameWithContext(ctx) // it may have exited
+		return sameUser(owner, name)
+	}, nil
 }
 
 func sameUser(actual, wanted string) bool {

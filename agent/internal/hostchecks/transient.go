@@ -14,12 +14,14 @@ type mountRules struct {
 	root  fs.FS
 	table mountTable
 	// fstab has the options of each mount point in that file.
-	fstab    map[string][]string
+	fstab map[string][]string
+	// ofUnits are the mount points that have a unit file.
+	ofUnits  []string
 	ofGroups []string
 }
 
 func readMountRules(root fs.FS) mountRules {
-	rules := mountRules{root: root, table: readMounts(root), fstab: map[string][]string{}, ofGroups: owned.Read(owned.DefaultDir).Mounts}
+	rules := mountRules{root: root, table: readMounts(root), fstab: map[string][]string{}, ofUnits: mountUnits(root), ofGroups: owned.Read(owned.DefaultDir).Mounts}
 	for line := range strings.Lines(attribute(root, "etc/fstab")) {
 		const point, options = 1, 3
 		fields := append(strings.Fields(line), "defaults") // the options may be left out
@@ -28,6 +30,11 @@ func readMountRules(root fs.FS) mountRules {
 		}
 	}
 	return rules
+}
+
+// declared reports whether the host's configuration has a mount point.
+func (r mountRules) declared(point string) bool {
+	return point == "/" || r.fstab[point] != nil || slices.Contains(r.ofUnits, point)
 }
 
 // transient reports whether a file system may vanish or become read-only without an alert.

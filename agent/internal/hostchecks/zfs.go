@@ -3,37 +3,71 @@ package hostchecks
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"io/fs"
+	"os"
 	"os/exec"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 )
 
-// zpoolStatus returns the output of zpool status, or "" if it fails.
-func zpoolStatus(ctx context.Context, pool string) string {
-	program, _ := exec.LookPath("zpool") // a user's PATH may lack sbin
-	out, _ := execute(ctx, &monitoring.Command{Run: []string{"env", "LC_ALL=C", cmp.Or(program, "/sbin/zpool"), "status", pool}}, "")
-	return out.stdout
+const zfsStats = "proc/spl/kstat/zfs"
+
+// errNoZFSTools is the case of a container, which sees the pools of its host but cannot ask about them.
+var errNoZFSTools = errors.New("the programs of ZFS cannot be used here")
+
+// zfsCommand returns the output of zpool or zfs.
+type zfsCommand func(ctx context.Context, program string, args ...string) (string, error)
+
+func runZFS(ctx context.Context, program string, args ...string) (string, error) {
+	found, _ := exec.LookPath(program) // a user's PATH may lack sbin
+	found = cmp.Or(found, "/sbin/"+program)
+	for _, needed := range []string{found, "/dev/zfs"} {
+		if _, err := os.Stat(needed); err != nil {
+			return "", errNoZFSTools
+		}
+	}
+	out, err := execute(ctx, &monitoring.Command{Run: append([]string{"env", "LC_ALL=C", found}, args...)}, "")
+	if err == nil && out.code != 0 {
+		err = fmt.Errorf("%s exited with %d: %s", program, out.code, monitoring.OneLine(out.stderr, 200))
+	}
+	if err != nil {
+		return "", err
+	}
+	return out.stdout, nil
 }
 
-// pools judges the imported ZFS pools. The kernel gives their states without a lock. zpool can hang
-// on a suspended pool, so it is asked only for the members of a degraded one.
-func pools(ctx context.Context, root fs.FS, status func(ctx context.Context, pool string) string) (r monitoring.Result) {
-	files, _ := fs.Glob(root, "proc/spl/kstat/zfs/*/state") // the pattern is valid
+// poolNames returns the imported pools.
+func poolNames(root fs.FS) (names []string) {
+	files, _ := fs.Glob(root, zfsStats+"/*/state") // the pattern is valid
 	for _, file := range files {
-		name, state := path.Base(path.Dir(file)), attribute(root, file)
+		names = append(names, path.Base(path.Dir(file)))
+	}
+	return names
+}
+
+// poolIsUsable reports whether the programs may be asked about a pool. They can hang on a suspended one.
+func poolIsUsable(root fs.FS, name string) bool {
+	state := attribute(root, zfsStats, name, "state")
+	return state == "ONLINE" || state == "DEGRADED"
+}
+
+// pools judges the imported ZFS pools. The kernel gives their states without a lock.
+func pools(ctx context.Context, root fs.FS, zfs zfsCommand) (r monitoring.Result) {
+	for _, name := range poolNames(root) {
 		item := monitoring.Item{Key: name}
-		switch state {
-		case "ONLINE":
-			item = item.With("missing", 0).Saying(alertfact.ArrayComplete.New(name))
+		switch state := attribute(root, zfsStats, name, "state"); state {
+		case "ONLINE", "DEGRADED":
+			status, err := zfs(ctx, "zpool", "status", name)
+			item = judgePool(name, state, status, err)
 		case "", "TRANSITIONING": // an import or export is in progress
 			item.Outcome = monitoring.Pending
-		case "DEGRADED":
-			item = parsePool(status(ctx, name)).judge(name)
 		default:
 			item.Outcome = monitoring.Failed
 			item = item.Saying(alertfact.ArrayDown.New(name, state, ""))
@@ -41,6 +75,34 @@ func pools(ctx context.Context, root fs.FS, status func(ctx context.Context, poo
 		r = append(r, item)
 	}
 	return r
+}
+
+// judgePool judges a usable pool by the outcome of zpool status.
+func judgePool(name, state, status string, err error) monitoring.Item {
+	item := monitoring.Item{Key: name}.With("missing", 0).Saying(alertfact.ArrayComplete.New(name))
+	switch {
+	case state == "DEGRADED":
+		item = parsePool(status).judge(name)
+	case err != nil && !errors.Is(err, errNoZFSTools):
+		return monitoring.Item{Key: name, Outcome: monitoring.NoData, Message: fmt.Sprintf("%s: %v", name, err)}
+	}
+	if !hasDataErrors(status) {
+		return item
+	}
+	damage := alertfact.PoolDamaged.New(name)
+	if item.Outcome != "" {
+		damage = fact.All(item.Fact, damage)
+	}
+	item.Outcome = monitoring.Failed
+	return item.Saying(damage)
+}
+
+// hasDataErrors reads the last line of zpool status, such as "errors: 3 data errors, use '-v' for a list".
+func hasDataErrors(status string) bool {
+	_, summary, _ := strings.Cut(status, "\nerrors: ")
+	var count int
+	_, _ = fmt.Sscan(summary, &count) // a healthy pool has words instead
+	return count > 0
 }
 
 // degradedPool is what zpool status says about one.

@@ -22,6 +22,10 @@ const (
 	// previewRecords is how many of the latest records a test searches.
 	previewRecords = "200"
 	maxUnit        = 256
+	// unitsLife is how long the members of a unit are not read again.
+	unitsLife = time.Minute
+	// noUnit keeps a filter from being empty. journalctl refuses one whose patterns match no unit that has logged.
+	noUnit = "futago-no-such-unit.service"
 )
 
 var errNoJournal = errors.New("the journal is empty, or the agent's user may not read it; add that user to the group systemd-journal")
@@ -70,15 +74,24 @@ func firstCursor(ctx context.Context, args ...string) (first journalCursor, _ er
 }
 
 // countUnit returns 0 while the host lacks the monitor's unit, so that a misspelt name is not taken for a quiet unit.
+// It also finds the unit's primary name and its members, which journalctl does not.
 func (r *Reader) countUnit(ctx context.Context) (int, error) {
 	name := r.log.Journal.Unit
-	if !r.unitFound && name != "" && !strings.ContainsAny(name, "*?") && unitgraph.Booted() {
-		units, err := unitgraph.Systemctl(ctx, name)
-		if err != nil || len(units) == 1 && units[0]["LoadState"] == "not-found" {
-			return 0, err
-		}
+	isOneUnit := name != "" && !strings.ContainsAny(name, "*?")
+	if !isOneUnit || r.show == nil || time.Since(r.unitsRead) < unitsLife {
+		return 1, nil
 	}
-	r.unitFound = true
+	family, err := unitgraph.Read(ctx, r.show, name)
+	if err != nil || family.Main["LoadState"] == "not-found" {
+		if r.units != nil { // a removed unit still has records
+			return 1, nil
+		}
+		return 0, err
+	}
+	r.units, r.unitsRead = nil, time.Now()
+	for _, u := range family.Services() {
+		r.units = append(r.units, u.Name())
+	}
 	return 1, nil
 }
 
@@ -120,7 +133,9 @@ func (r *Reader) readBetween(ctx context.Context, from, end journalCursor, b *Ba
 
 func (r *Reader) journalFilter() (args []string) {
 	if unit := r.log.Journal.Unit; unit != "" {
-		args = append(args, "--unit="+unit)
+		for _, name := range append([]string{unit, noUnit}, r.units...) {
+			args = append(args, "--unit="+name)
+		}
 	}
 	if priority := r.log.Journal.Priority; priority != "" {
 		args = append(args, "--priority="+priority)

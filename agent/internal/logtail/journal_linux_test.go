@@ -2,6 +2,7 @@ package logtail
 
 import (
 	"bufio"
+	"context"
 	"encoding/binary"
 	"fmt"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/monitoringtest"
 	"github.com/futago/futago/internal/test/tier"
@@ -96,6 +98,25 @@ func TestJournal(t *testing.T) {
 	run(send + "send 3 lost; /usr/bin/journalctl --rotate; sleep 0.1; /usr/bin/journalctl --vacuum-time=1us; send 3 kept")
 	expect(true, "app err kept false")
 	expect(false)
+}
+
+func TestJournal_Units(t *testing.T) {
+	startJournal(t)
+	pattern := New(&monitoring.Log{Journal: &monitoring.Journal{Unit: "backup-*"}, FromStart: true})
+	if b, err := pattern.Read(t.Context(), State{}, time.Now()); err != nil || b.Files != 1 || len(b.Lines) > 0 {
+		t.Errorf("a pattern without records gives %+v, %v", b, err)
+	}
+	alias := New(&monitoring.Log{Journal: &monitoring.Journal{Unit: "db"}})
+	alias.show = func(_ context.Context, names ...string) ([]unitgraph.Unit, error) {
+		if names[0] == "db" {
+			return []unitgraph.Unit{{"Id": "postgresql.service", "ConsistsOf": "postgresql@15.service"}}, nil
+		}
+		return []unitgraph.Unit{{"Id": names[0]}}, nil
+	}
+	_, err := alias.Read(t.Context(), State{}, time.Now())
+	if filter := strings.Join(alias.journalFilter(), " "); err != nil || !strings.HasSuffix(filter, "--unit=postgresql.service --unit=postgresql@15.service") {
+		t.Errorf("got %s, %v", filter, err)
+	}
 }
 
 func TestReadEntry_BinaryField(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/text/encoding/japanese"
 	"golang.org/x/text/encoding/unicode"
 
+	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/text/charset"
 	"github.com/futago/futago/internal/text/compiled"
@@ -60,14 +61,20 @@ type Reader struct {
 	log                  *monitoring.Log
 	encoding             encoding.Encoding
 	start, match, ignore *compiled.Pattern
-	// unitFound says that the host has had the journal's unit.
-	unitFound bool
+	// units are the journal's unit and its members, as of unitsRead. show is nil without systemd.
+	units     []string
+	unitsRead time.Time
+	show      unitgraph.Show
 }
 
 // New returns the reader of a valid check.
 func New(l *monitoring.Log) *Reader {
 	encodings := map[string]encoding.Encoding{"shift_jis": japanese.ShiftJIS, "euc-jp": japanese.EUCJP, "iso-8859-1": charmap.Windows1252}
-	return &Reader{log: l, encoding: encodings[l.Encoding], start: l.Start.Regexp(), match: l.Match.Regexp(), ignore: l.Ignore.Regexp()}
+	r := &Reader{log: l, encoding: encodings[l.Encoding], start: l.Start.Regexp(), match: l.Match.Regexp(), ignore: l.Ignore.Regexp()}
+	if l.Journal != nil && unitgraph.Booted() {
+		r.show = unitgraph.Systemctl
+	}
+	return r
 }
 
 // Batch is the outcome of one call.

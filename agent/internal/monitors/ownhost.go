@@ -50,8 +50,32 @@ func (m *Monitors) localChecker(a *monitoring.Assignment) monitoring.Checker {
 			own.Target.Node.Addresses = []netip.Addr{address}
 			check, checked = m.relay.checker(&own, m.outbox), address
 		}
-		return withoutAccount(&a.Check, check(ctx))
+		if !staysOnHost(&a.Check) {
+			return check(ctx)
+		}
+		return check(ctx).WithoutNetworkAdvice()
 	}
+}
+
+// staysOnHost reports whether a check of the agent's own node names no other host.
+func staysOnHost(c *monitoring.Check) bool {
+	host := cmp.Or(c.Endpoint(), &monitoring.Endpoint{}).Host
+	if c.Ping != nil {
+		host = c.Ping.Host
+	}
+	if c.HTTP != nil {
+		page, err := pageOf(c.HTTP)
+		if err != nil {
+			return false
+		}
+		host = page.Hostname()
+	}
+	address, _ := netip.ParseAddr(host) // a name is no loopback address
+	return host == "" || host == "localhost" || address.IsLoopback()
+}
+
+func pageOf(h *monitoring.HTTP) (*url.URL, error) {
+	return url.Parse(strings.ReplaceAll(h.Requests()[0].URL, "{{node.address}}", "localhost"))
 }
 
 // portOf returns the TCP port that a check connects to on its node, or 0.
@@ -59,21 +83,12 @@ func portOf(c *monitoring.Check) uint16 {
 	if c.HTTP == nil {
 		return cmp.Or(c.Endpoint(), &monitoring.Endpoint{}).Port
 	}
-	page, err := url.Parse(strings.ReplaceAll(c.HTTP.Requests()[0].URL, "{{node.address}}", "localhost"))
+	page, err := pageOf(c.HTTP)
 	if err != nil {
 		return 0
 	}
 	port, _ := strconv.ParseUint(cmp.Or(page.Port(), map[string]string{"http": "80", "https": "443"}[page.Scheme]), 10, 16)
 	return uint16(port)
-}
-
-// withoutAccount gives a rejected account one result, whether the password has just been tried or rests. It says nothing about the service's health.
-func withoutAccount(c *monitoring.Check, r monitoring.Result) monitoring.Result {
-	if c.SQL == nil || len(r) != 1 || r[0].SignIn != monitoring.Denied {
-		return r
-	}
-	item := monitoring.Item{Outcome: monitoring.NoData, SignIn: monitoring.Denied, Detail: r[0].Message}
-	return monitoring.Result{item.Saying(alertfact.SignInRejected.New(c.SQL.Driver, c.SQL.User))}
 }
 
 // withUnit ties a check to the unit of its service, if it has one.
@@ -108,7 +123,7 @@ func tied(r monitoring.Result, ofUnit monitoring.Item, unit string) monitoring.R
 	}
 	var said *futago.Fact
 	switch {
-	case fact.Is(ofUnit.Fact, alertfact.UnitFailed, alertfact.UnitCrashing):
+	case fact.Is(ofUnit.Fact, alertfact.UnitFaults...):
 		said = ofUnit.Fact
 	case unanswered && ofUnit.Fact == nil:
 		said = alertfact.UnitStopped.New(unit)

@@ -64,6 +64,8 @@ func (r *relay) checker(a *monitoring.Assignment, o *outbox) monitoring.Checker 
 		check = checks.Device(&device.Reader{Table: s.Table}, n, opened{}, r.currentProfiles)
 	} else if a.Check.EventLog != nil {
 		check = eventlog.Remote(a.Check.EventLog, n, opened{}, a.Timeout.D(), eventCursor{a, o})
+	} else if a.Check.SQL != nil && a.Target.Local && staysOnHost(&a.Check) {
+		check = checks.OwnSQL(a.Check.SQL, n)
 	} else {
 		check = checks.New(&a.Check, n, opened{})
 	}

@@ -121,7 +121,7 @@ func (a *All) judge(ctx context.Context, shown []unitgraph.Unit) (problems monit
 // forgetIfQuiet drops the history of a healthy unit, unless a later check must compare with it.
 func (a *All) forgetIfQuiet(u unitgraph.Unit, h *history, now time.Duration) {
 	restartedLately := h.restarts > 0 && now-u.Time("StateChangeTimestampMonotonic") < crashloop.Window
-	if !u.Failed() && !restartedLately && !h.crashes.Recent(sinceBoot(now)) {
+	if !u.Failed() && !worksForTimer(u) && !restartedLately && !h.crashes.Recent(sinceBoot(now)) {
 		delete(a.histories, u.Name())
 	}
 }

@@ -19,6 +19,8 @@ const (
 	journalLag = 5 * time.Second
 	// longestRerun is how long an active service counts as a timer's job that may fail again, and not as a daemon.
 	longestRerun = 10 * time.Minute
+	// steadyRun is how long a service must run after a failure before it may have been repaired.
+	steadyRun = 2 * time.Minute
 )
 
 // Ending is how a run has failed.
@@ -77,6 +79,12 @@ type history struct {
 	// reported is the failure of the last run that has ended, if any. It is valid once known is true.
 	reported *futago.Fact
 	known    bool
+	// retries says that the reported failure is one after which systemd restarts the unit.
+	retries bool
+	pace    pace
+	// date is the last result of dateOf, and dated its argument.
+	date  time.Time
+	dated time.Duration
 }
 
 // histories are by the name of the unit.
@@ -95,7 +103,7 @@ func (all histories) update(ctx context.Context, host Host, u unitgraph.Unit) *h
 	changed := u.Time("StateChangeTimestampMonotonic")
 	state := u["InvocationID"] + changed.String()
 	now := host.Now()
-	hidesARun := restarts > 0 || u.Failed() || runsAsJob(u, now)
+	hidesARun := restarts > 0 || u.Failed() || runsAsJob(u, now) || worksForTimer(u)
 	if state == h.read || !hidesARun {
 		return h
 	}
@@ -104,6 +112,7 @@ func (all histories) update(ctx context.Context, host Host, u unitgraph.Unit) *h
 		h.read = state
 	}
 	h.takeRuns(u, runs)
+	h.pace = paceOf(u, runs)
 	if len(runs) > 0 && runsAsJob(u, now) {
 		h.takePreviousRun(u, runs)
 	}
@@ -166,16 +175,25 @@ func (h *history) describeFailure(u unitgraph.Unit) *futago.Fact {
 // problem returns what is wrong with a unit that need not run, or nil. A failure lasts
 // while the unit runs again, because a job that fails every time has not recovered in between.
 func (h *history) problem(u unitgraph.Unit, now time.Duration) *futago.Fact {
+	started := u.Time("ActiveEnterTimestampMonotonic")
+	isSteady := u.Active() && now-started >= steadyRun
 	switch {
-	case u.Failed() && !h.stoppedOnRequest(u):
-		h.reported, h.known = h.describeFailure(u), true
+	case u.Failed() && !h.stoppedOnRequest(u), waitsAfterFailure(u, now):
+		h.reported, h.known, h.retries = h.describeFailure(u), true, awaitsRestart(u)
+	case h.retries && u.Active() && !isSteady: // it may be about to fail again
 	case !inTransition(u) && !runsAsJob(u, now):
-		h.reported, h.known = nil, true
+		h.reported, h.known, h.retries = nil, true, false
 	}
-	if h.reported == nil && h.crashes.Looping && h.crashes.Recent(sinceBoot(now)) {
-		return alertfact.UnitCrashing.New(u.Name(), h.crashes.ending.describe(), shellWord(u.Name()))
+	if stuck := h.stuck(u, now); h.reported == nil && stuck != nil {
+		return stuck
 	}
-	return h.reported
+	switch isLooping := h.crashes.Looping && h.crashes.Recent(sinceBoot(now)); {
+	case h.reported != nil || !isLooping:
+		return h.reported
+	case isSteady:
+		return alertfact.UnitRunsAgain.New(u.Name(), h.dateOf(started, now), h.crashes.ending.describe(), shellWord(u.Name()))
+	}
+	return alertfact.UnitCrashing.New(u.Name(), h.crashes.ending.describe(), shellWord(u.Name()))
 }
 
 func inTransition(u unitgraph.Unit) bool {
@@ -187,8 +205,7 @@ func runsAsJob(u unitgraph.Unit, now time.Duration) bool {
 	if inTransition(u) {
 		return u["TriggeredBy"] != ""
 	}
-	ofTimer := strings.Contains(u["TriggeredBy"]+" ", ".timer ")
-	return ofTimer && u["SubState"] == "running" && now-u.Time("StateChangeTimestampMonotonic") < longestRerun
+	return ofTimer(u) && u["SubState"] == "running" && now-u.Time("StateChangeTimestampMonotonic") < longestRerun
 }
 
 // shellWord quotes a unit's name. Of its characters, a shell only interprets the backslash.

@@ -18,6 +18,8 @@ const (
 // Run is one invocation of a unit, as the journal has it.
 type Run struct {
 	ID string
+	// Began and Ended are the times of its first and last line.
+	Began, Ended time.Duration
 	// FailedAt is 0 unless it has failed.
 	FailedAt time.Duration
 	Ending
@@ -44,9 +46,11 @@ func parseRuns(out []byte) (runs []Run) {
 		if json.Unmarshal(line, &e) != nil || e.Invocation == "" {
 			continue
 		}
+		at := time.Duration(e.At) * time.Microsecond
 		if len(runs) == 0 || runs[len(runs)-1].ID != e.Invocation {
-			runs = append(runs, Run{ID: e.Invocation})
+			runs = append(runs, Run{ID: e.Invocation, Began: at})
 		}
+		runs[len(runs)-1].Ended = at
 		runs[len(runs)-1].take(e)
 	}
 	return runs

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/monitoring"
@@ -94,6 +95,8 @@ func (n *Named) judge(ctx context.Context, f unitgraph.Family) (monitoring.Item,
 		return state, err
 	case main["LoadState"] == "not-found" && main.Idle():
 		return failure(alertfact.UnitMissing.New(main.Name())), nil
+	case fact.Is(problem, alertfact.JobOverdue):
+		return monitoring.Item{Outcome: monitoring.Degraded}.Saying(problem), nil
 	case problem != nil:
 		return failure(problem), nil
 	case main.Active() && slices.ContainsFunc(f.Services(), n.awaitsOutcome):

@@ -84,7 +84,7 @@ func (h *fakeHost) set(name, properties string) {
 
 func (h *fakeHost) begin(name, state string) {
 	id := fmt.Sprint("run", len(h.runs[name]))
-	h.runs[name] = append(h.runs[name], Run{ID: id})
+	h.runs[name] = append(h.runs[name], Run{ID: id, Began: h.now})
 	h.set(name, state+";Result=success;ExecMainStatus=0;InactiveExitTimestampMonotonic=now;InvocationID="+id)
 }
 
@@ -100,6 +100,7 @@ func (h *fakeHost) run(name string) *Run { return &h.runs[name][len(h.runs[name]
 
 func (h *fakeHost) exit(name string, code int) {
 	h.set(name, fmt.Sprint("ExecMainExitTimestampMonotonic=now;ExecMainCode=1;ExecMainStatus=", code))
+	h.run(name).Ended = h.now
 	if code == 0 {
 		h.set(name, "ActiveState=inactive;SubState=dead")
 		return
@@ -223,7 +224,7 @@ func TestCrashes(t *testing.T) {
 	h.restart("app.service", 7)
 	named("critical: app.service keeps failing and being restarted: exit code 7")
 	for range 8 {
-		all("app.service warning")
+		all("app.service warning: app.service has run since 20")
 	}
 	all("")
 	named("ok")
@@ -338,8 +339,8 @@ const journalSample = `{"MESSAGE_ID":"` + messageExited + `","INVOCATION_ID":"a"
 
 func TestParseRuns(t *testing.T) {
 	got := parseRuns([]byte(journalSample))
-	first := Run{ID: "a", FailedAt: 7 * time.Microsecond, Ending: Ending{"signal", 9, true}, Restarted: true}
-	if len(got) != 2 || got[0] != first || got[1] != (Run{ID: "b", Stopped: true}) {
+	first := Run{ID: "a", Began: 5 * time.Microsecond, Ended: 8 * time.Microsecond, FailedAt: 7 * time.Microsecond, Ending: Ending{"signal", 9, true}, Restarted: true}
+	if len(got) != 2 || got[0] != first || got[1] != (Run{ID: "b", Began: 9 * time.Microsecond, Ended: 9 * time.Microsecond, Stopped: true}) {
 		t.Errorf("got %+v", got)
 	}
 }

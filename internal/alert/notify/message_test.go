@@ -194,3 +194,11 @@ func TestSyslogFramingAndClosedPort(t *testing.T) {
 		t.Errorf("a closed UDP port: %v", err)
 	}
 }
+
+func TestTextsDateAProblemFromItsFirstCheck(t *testing.T) {
+	first := time.Date(2027, 1, 4, 3, 0, 0, 0, time.UTC)
+	n := alert.Notice{FirstSeen: first, Since: first.Add(77 * time.Second)}
+	if got := n.Began(); !got.Equal(first) {
+		t.Errorf("it began at %s, want %s", got, first)
+	}
+}

@@ -25,8 +25,20 @@ var (
 		English:  "no agent is connected[, and none has been since at least {since}]; see futago agents",
 		Japanese: "エージェントが[、少なくとも {since} から]接続していません。futago agents で確認してください",
 	})
+	HostShutDown = fact.Declare(fact.Kind{
+		Code: "host-shut-down", Params: "since",
+		English:  "the host was shut down in order at {since}, and its agent has not returned",
+		Japanese: "ホストは {since} に正常にシャットダウンされ、エージェントは戻っていません",
+		Brief:    "shut down at {since}", JapaneseBrief: "{since} にシャットダウン",
+	})
+	HostRebooting = fact.Declare(fact.Kind{
+		Code: "host-not-back-from-reboot", Params: "since",
+		English:  "the host began to reboot at {since}, and its agent has not returned",
+		Japanese: "ホストは {since} に再起動を開始しましたが、エージェントは戻っていません",
+		Brief:    "not back from the reboot at {since}", JapaneseBrief: "{since} の再起動から戻っていません",
+	})
 	// Departures are the kinds that say since when an agent has been gone.
-	Departures = []*fact.Kind{AgentStopped, AgentClosed, AgentSilent, AgentUnseen}
+	Departures = []*fact.Kind{AgentStopped, AgentClosed, AgentSilent, AgentUnseen, HostShutDown, HostRebooting}
 
 	AgentBack = fact.Declare(fact.Kind{
 		Code:     "agent-connected-again",

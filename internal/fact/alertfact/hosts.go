@@ -16,6 +16,26 @@ var (
 		Japanese: "{unit} が失敗と再起動を繰り返しています[: {how}]", JapaneseAdvice: "journalctl -e -u {quoted} でログを確認してください",
 		Brief: "{unit} keeps failing[: {how}]", JapaneseBrief: "{unit} が失敗を繰り返しています[: {how}]",
 	})
+	UnitRunsAgain = fact.Declare(fact.Kind{
+		Code: "unit-runs-after-crashes", Params: "unit since how quoted",
+		English: "{unit} has run since {since}, after it kept failing[: {how}]", Advice: "read its log with journalctl -e -u {quoted}",
+		Japanese: "{unit} は失敗を繰り返した後、{since} から動作しています[: {how}]", JapaneseAdvice: "journalctl -e -u {quoted} でログを確認してください",
+		Brief: "{unit} has run since {since}", JapaneseBrief: "{unit} は {since} から動作中",
+	})
+	UnitStillStarting = fact.Declare(fact.Kind{
+		Code: "unit-is-still-starting", Params: "unit since quoted",
+		English: "{unit} has been starting since {since}", Advice: "read its log with journalctl -e -u {quoted}",
+		Japanese: "{unit} は {since} から起動中のままです", JapaneseAdvice: "journalctl -e -u {quoted} でログを確認してください",
+	})
+	JobOverdue = fact.Declare(fact.Kind{
+		Code: "timer-job-is-overdue", Params: "unit since quoted",
+		English: "{unit} has been running since {since}, so its timer cannot start it again", Advice: "see what it waits for with systemctl status {quoted}",
+		Japanese: "{unit} が {since} から実行中のため、タイマーは次の実行を開始できません", JapaneseAdvice: "systemctl status {quoted} で何を待っているか確認してください",
+		Brief: "{unit} has been running since {since}", JapaneseBrief: "{unit} は {since} から実行中",
+	})
+	// UnitFaults are the kinds that report a fault of a unit, with their own advice.
+	UnitFaults = []*fact.Kind{UnitFailed, UnitCrashing, UnitRunsAgain, UnitStillStarting, JobOverdue}
+
 	UnitStopped = fact.Declare(fact.Kind{
 		Code: "unit-is-stopped", Params: "unit",
 		English:  "{unit} is not running",
@@ -146,6 +166,16 @@ var (
 		English:  "{array} has all its members",
 		Japanese: "{array} のメンバーはすべてそろっています",
 	})
+	PoolDamaged = fact.Declare(fact.Kind{
+		Code: "pool-has-data-errors", Params: "pool",
+		English: "{pool} has permanent data errors", Advice: "list the damaged files with zpool status -v {pool}, and restore them",
+		Japanese: "{pool} に修復できないデータエラーがあります", JapaneseAdvice: "zpool status -v {pool} で破損したファイルを確認し、復元してください",
+	})
+	BondLinkUnused = fact.Declare(fact.Kind{
+		Code: "bond-link-outside-aggregator", Params: "bond link",
+		English: "link {link} of {bond} has a carrier, but is not in the active aggregator", Advice: "check the LACP settings of its port on the switch",
+		Japanese: "{bond} のリンク {link} は接続されていますが、有効なアグリゲーターに含まれていません", JapaneseAdvice: "スイッチのポートの LACP 設定を確認してください",
+	})
 	BondLinkDown = fact.Declare(fact.Kind{
 		Code: "bond-link-down", Params: "bond link up links",
 		English:  "link {link} of {bond} is down, and {up} of {links} are up",
@@ -172,6 +202,23 @@ var (
 		English: "file system {path} has become read-only", Advice: "check the kernel's log, or resolve the alert if that is intended",
 		Japanese: "ファイルシステム {path} が読み取り専用になりました", JapaneseAdvice: "カーネルのログを確認するか、意図した変更であればアラートを解決してください",
 		Brief: "has become read-only", JapaneseBrief: "読み取り専用になりました",
+	})
+	FileSystemFailed = fact.Declare(fact.Kind{
+		Code: "file-system-failed", Params: "path error",
+		English: "file system {path} has failed: {error}", Advice: "read the kernel's log with journalctl -k, and check the disk",
+		Japanese: "ファイルシステム {path} に障害が発生しました: {error}", JapaneseAdvice: "journalctl -k でカーネルのログを読み、ディスクを確認してください",
+		Brief: "has failed: {error}", JapaneseBrief: "障害: {error}",
+	})
+	FileSystemStopped = fact.Declare(fact.Kind{
+		Code: "file-system-stopped", Params: "path",
+		English: "file system {path} has become read-only after an error", Advice: "read the kernel's log with journalctl -k, and check the disk",
+		Japanese: "ファイルシステム {path} がエラーの後に読み取り専用になりました", JapaneseAdvice: "journalctl -k でカーネルのログを読み、ディスクを確認してください",
+		Brief: "has become read-only", JapaneseBrief: "読み取り専用になりました",
+	})
+	MountStarting = fact.Declare(fact.Kind{
+		Code: "mount-is-starting", Params: "path",
+		English:  "the host has yet to mount {path}",
+		Japanese: "ホストは {path} のマウントを待っています",
 	})
 	MountHangs = fact.Declare(fact.Kind{
 		Code: "mount-hangs", Params: "path source",

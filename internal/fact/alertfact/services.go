@@ -10,9 +10,14 @@ var (
 		Japanese: "サービスに接続できません。原因は監視 {monitor} が報告します",
 	})
 	SignInRejected = fact.Declare(fact.Kind{
-		Code: "sign-in-rejected", Params: "server user",
-		English: "{server} rejects the account {user}", Advice: "create it or correct the node's credential, then test the monitor",
-		Japanese: "{server} がアカウント {user} を拒否します", JapaneseAdvice: "アカウントを作成するかノードの認証情報を修正し、監視をテストしてください",
+		Code: "sign-in-rejected", Params: "server user reason",
+		English: "{server} rejects the account {user}[: {reason}]", Advice: "create it or correct the node's credential, then test the monitor",
+		Japanese: "{server} がアカウント {user} を拒否します[: {reason}]", JapaneseAdvice: "アカウントを作成するかノードの認証情報を修正し、監視をテストしてください",
+	})
+	NeedsHBALine = fact.Declare(fact.Kind{
+		Code: "needs-pg-hba-line", Params: "line",
+		English:  "to sign in with a password, it needs this line above the others in pg_hba.conf, and a reload: {line}",
+		Japanese: "パスワードで接続するには、pg_hba.conf の先頭に次の行を追加して再読み込みする必要があります: {line}",
 	})
 	PasswordNeeded = fact.Declare(fact.Kind{
 		Code: "password-needed", Params: "server",
@@ -33,6 +38,31 @@ var (
 		Code: "column-differs", Params: "column value",
 		English:  "{column} is {value}",
 		Japanese: "{column} が {value} です",
+	})
+	ReplicaError = fact.Declare(fact.Kind{
+		Code: "replica-error", Params: "number error",
+		English:  "the server reports error {number}[: {error}]",
+		Japanese: "サーバーはエラー {number} を報告しています[: {error}]",
+	})
+	ReplicaPaused = fact.Declare(fact.Kind{
+		Code: "replica-paused", Params: "since",
+		English:  "the replica's SQL thread has been stopped without an error since {since}, as by a dump or an operator",
+		Japanese: "レプリカの SQL スレッドは、ダンプや操作などにより {since} からエラーなしで停止しています",
+	})
+	ReplicaResumed = fact.Declare(fact.Kind{
+		Code: "replica-resumed", Params: "since until",
+		English:  "the replica's SQL thread was stopped from {since} to {until}",
+		Japanese: "レプリカの SQL スレッドは {since} から {until} まで停止していました",
+	})
+	RedisRefusesWrites = fact.Declare(fact.Kind{
+		Code: "redis-refuses-writes", Params: "policy",
+		English:  "the server refuses writes, because it has reached maxmemory and the policy {policy} frees too little",
+		Japanese: "maxmemory に達し、ポリシー {policy} では十分に解放できないため、サーバーは書き込みを拒否しています",
+	})
+	RedisAcceptsWrites = fact.Declare(fact.Kind{
+		Code:     "redis-has-memory",
+		English:  "the server refuses no writes for lack of memory",
+		Japanese: "メモリー不足による書き込みの拒否はありません",
 	})
 	RedisLoading = fact.Declare(fact.Kind{
 		Code: "redis-is-loading", Params: "server",

@@ -39,7 +39,7 @@ func New(c *monitoring.Check, n *futago.Node, keys resource.Keys) monitoring.Che
 	case c.SNMP != nil:
 		return newSNMP(c.SNMP, n, keys)
 	case c.SQL != nil:
-		return newSQL(c.SQL, n)
+		return newSQL(c.SQL, n, false)
 	case c.Redis != nil:
 		return newRedis(c.Redis, cmp.Or(c.Redis.Host, monitoring.Address(n)), c.Endpoint().Port)
 	case c.WindowsService != nil:

@@ -25,10 +25,16 @@ type redisError string
 
 func (e redisError) Error() string { return string(e) }
 
+func (e redisError) code() string {
+	code, _, _ := strings.Cut(string(e), " ")
+	return code
+}
+
 var errNotRedis = errors.New("it does not answer as Redis does")
 
 func newRedis(c *monitoring.Redis, host string, port uint16) monitoring.Checker {
 	server := "redis at " + cmp.Or(c.Socket, net.JoinHostPort(host, strconv.Itoa(int(port))))
+	var previous redisState
 	return func(ctx context.Context) monitoring.Result {
 		start := time.Now()
 		info, err := redisInfo(ctx, c, host, port)
@@ -39,17 +45,20 @@ func newRedis(c *monitoring.Redis, host string, port uint16) monitoring.Checker 
 			err = fmt.Errorf("cannot read the state of %s: %w", server, cmp.Or(ctx.Err(), err))
 			return serverFailure(server, time.Since(start), err).WithoutSession(monitoring.Unreached)
 		}
-		return parseRedisInfo(info).result(server, latency(start))
+		state := parseRedisInfo(info)
+		r := state.result(server, latency(start), previous)
+		previous = redisState{redisRefusals: state[redisRefusals]}
+		return r
 	}
 }
 
 func redisRefusal(server, user, reply string) monitoring.Result {
 	item := monitoring.Item{Outcome: monitoring.NoData, SignIn: monitoring.Denied, Detail: reply}
-	switch code, _, _ := strings.Cut(reply, " "); code {
+	switch redisError(reply).code() {
 	case "NOAUTH":
 		return monitoring.Result{item.Saying(alertfact.PasswordNeeded.New(server))}
 	case "WRONGPASS", "NOPERM":
-		return monitoring.Result{item.Saying(alertfact.SignInRejected.New(server, user))}
+		return monitoring.Result{item.Saying(alertfact.SignInRejected.New(server, user, ""))}
 	}
 	item = monitoring.Item{Outcome: monitoring.Failed, SignIn: monitoring.Unreached}
 	return monitoring.Result{item.Saying(alertfact.ClientRefused.New(server, monitoring.OneLine(reply, maxCell)))}
@@ -81,6 +90,10 @@ func redisInfo(ctx context.Context, c *monitoring.Redis, host string, port uint1
 	}
 	// A server without a password refuses AUTH, and answers all the same.
 	info, err := redisCall(conn, replies, "INFO")
+	refusal, refused := errors.AsType[redisError](authFailure)
+	if reply, _ := errors.AsType[redisError](err); refused && refusal.code() == "ERR" && reply.code() == "NOAUTH" {
+		return "", "WRONGPASS " + refusal // Redis 5 has no such code
+	}
 	if err != nil {
 		return "", cmp.Or(authFailure, err)
 	}
@@ -140,7 +153,7 @@ func (s redisState) number(name string) float64 {
 	return v
 }
 
-func (s redisState) result(server string, item monitoring.Item) monitoring.Result {
+func (s redisState) result(server string, item monitoring.Item, previous redisState) monitoring.Result {
 	if s["used_memory"] == "" {
 		return monitoring.Unknown(server + ": " + errNotRedis.Error())
 	}
@@ -149,14 +162,54 @@ func (s redisState) result(server string, item monitoring.Item) monitoring.Resul
 	}
 	item = item.With("memory_bytes", s.number("used_memory")).With("clients", s.number("connected_clients"))
 	// A cache that evicts keys is meant to be full.
-	if limit := s.number("maxmemory"); limit > 0 && s["maxmemory_policy"] == "noeviction" {
-		item = item.With("used_percent", 100*(s.number("used_memory")-s.number("mem_not_counted_for_evict"))/limit)
+	if s.number("maxmemory") > 0 && s["maxmemory_policy"] == "noeviction" {
+		item = item.With("used_percent", s.usedPercent())
 	}
 	r := monitoring.Result{item, s.save()}
 	if s["master_link_status"] != "" {
 		r = append(r, s.master())
+	} else if s.number("maxmemory") > 0 {
+		r = append(r, s.writes(previous))
 	}
 	return r
+}
+
+func (s redisState) usedPercent() float64 {
+	return 100 * (s.number("used_memory") - s.number("mem_not_counted_for_evict")) / s.number("maxmemory")
+}
+
+const (
+	// redisRefusals counts the commands that were refused for memory, from Redis 6.2.
+	redisRefusals = "errorstat_OOM"
+	// redisNearlyFull is a percentage of maxmemory. A full server falls a little below its limit when clients leave.
+	redisNearlyFull = 98
+)
+
+// writes judges whether a master with a memory limit accepts writes.
+func (s redisState) writes(previous redisState) monitoring.Item {
+	item := monitoring.Item{Key: monitoring.RedisWritesKey}
+	hasRefused := s[redisRefusals] != ""
+	refusesNow := hasRefused && previous != nil && previous[redisRefusals] != s[redisRefusals]
+	isFull := s.usedPercent() > 100 || hasRefused && s.usedPercent() >= redisNearlyFull
+	if refusesNow || isFull && !s.canEvict() {
+		item.Outcome = monitoring.Failed
+		return item.Saying(alertfact.RedisRefusesWrites.New(s["maxmemory_policy"]))
+	}
+	return item.Saying(alertfact.RedisAcceptsWrites.New())
+}
+
+// canEvict reports whether the policy finds keys to evict. A volatile one takes only keys that expire.
+func (s redisState) canEvict() bool {
+	policy := s["maxmemory_policy"]
+	if !strings.HasPrefix(policy, "volatile-") {
+		return policy != "noeviction"
+	}
+	for name, keyspace := range s {
+		if strings.HasPrefix(name, "db") && strings.Contains(keyspace, ",expires=") && !strings.Contains(keyspace, ",expires=0,") {
+			return true
+		}
+	}
+	return false
 }
 
 func (s redisState) save() monitoring.Item {

@@ -58,6 +58,13 @@ func TestValkey(t *testing.T) {
 	check(`^warning .*memory limit`, "password: secret")
 	cli("config set maxmemory-policy allkeys-lru")
 	check(`^ok `, "password: secret")
+	cli("config set maxmemory 4mb maxmemory-policy allkeys-lru")
+	const fill = "bin/valkey-benchmark -s socket -a secret -t set -n 600 -r 100000 -d 20000 -c 1 >/dev/null 2>&1 || true"
+	p.Run(fill)
+	check(`(?m)^writes ok`, "password: secret")
+	cli("config set maxmemory-policy volatile-lru")
+	p.Run(fill)
+	check(`(?m)^writes critical .*refuses writes.* volatile-lru`, "password: secret")
 	cli("replicaof 127.0.0.1 1")
 	check(`(?m)^master critical .*lost its master 127.0.0.1:1$`, "password: secret")
 	p.Run("mkdir dump.rdb")
@@ -76,7 +83,7 @@ func TestMySQL(t *testing.T) {
 	const client = "bin/mysql --no-defaults -S socket -u root "
 	p.Run(client + pasteGrant("mysql", "localhost"))
 	expect(t, `^ok value=1`, `via: _agent, sql: {driver: mysql, socket: %s/socket, user: mon, password: "p@ss/ w"}`, p.Dir)
-	checkTemplate(t, "mysql", "mon", p.Port, `^ok connections=\d used_percent=`, `^ok oldest_seconds=0 waiting=0$`, `(?m)^mysql ok size_bytes=\d+$`)
+	checkTemplate(t, "mysql", "mon", p.Port, `^ok connections=\d used_percent=`, `^ok oldest_seconds=0 dump_seconds=0 waiting=0$`, `(?m)^mysql ok size_bytes=\d+$`)
 	checkTemplate(t, "mysql-replication", "mon", p.Port, `^critical .*REPLICATION CLIENT`)
 	p.Run(client + pasteGrant("mysql-replication", "localhost"))
 	checkTemplate(t, "mysql-replication", "mon", p.Port, `^ok .*no items`)
@@ -142,7 +149,7 @@ func FuzzServiceReplies(f *testing.F) {
 	f.Fuzz(func(t *testing.T, reply []byte) {
 		_, _ = mysqlgreeting.Leave(bufio.NewReadWriter(bufio.NewReader(bytes.NewReader(reply)), bufio.NewWriter(io.Discard)))
 		info, _ := readRedisReply(bufio.NewReader(bytes.NewReader(reply)))
-		if r := parseRedisInfo(info).result("redis", monitoring.Item{}); len(r) == 0 {
+		if r := parseRedisInfo(info).result("redis", monitoring.Item{}, nil); len(r) == 0 {
 			t.Errorf("%q has no result", reply)
 		}
 	})

@@ -22,47 +22,87 @@ import (
 	"github.com/futago/futago/probes/network"
 )
 
-func newSQL(c *monitoring.SQL, n *futago.Node) monitoring.Checker {
+// sqlCheck is the check of one server.
+type sqlCheck struct {
+	sqlRows
+	host string
+	// isOwn says that the server runs on the host that checks it.
+	isOwn bool
+}
+
+func newSQL(c *monitoring.SQL, n *futago.Node, isOwn bool) monitoring.Checker {
 	if _, linked := sqlquery.Drivers[c.Driver]; !linked {
 		return monitoring.Constant(errors.New("the agent-only program has no driver for SQL Server; install the full futago there"))
 	}
-	host := cmp.Or(c.Host, monitoring.Address(n))
-	server := c.Driver + " at " + cmp.Or(c.Socket, host)
 	rows := sqlRows{SQL: c, expect: c.Expect.Regexp(), required: map[string]*compiled.Pattern{}}
 	for column, p := range c.Require {
 		rows.required[column] = p.Regexp()
 	}
-	return func(ctx context.Context) monitoring.Result {
-		start := time.Now()
-		columns, table, why, err := querySQL(ctx, c, host)
-		if err == nil {
-			return rows.result(compiled.NewSearch(ctx), columns, table)
-		}
-		r := serverFailure(server, time.Since(start), err).WithoutSession(why)
-		reply := sqlquery.Reply(err)
-		if why == monitoring.Unreached && reply != "" {
-			r[0].Detail = r[0].Message
-			r[0] = r[0].Saying(alertfact.ClientRefused.New(server, reply))
-		}
-		return r
-	}
+	return sqlCheck{rows, cmp.Or(c.Host, monitoring.Address(n)), isOwn}.check
 }
 
-// querySQL also says why it has not got a session, if so.
-func querySQL(ctx context.Context, c *monitoring.SQL, host string) (columns []string, rows [][]string, why monitoring.SignInFailure, _ error) {
+// OwnSQL returns the checker of an agent for a database on its own host.
+func OwnSQL(c *monitoring.SQL, n *futago.Node) monitoring.Checker { return newSQL(c, n, true) }
+
+func (c sqlCheck) check(ctx context.Context) monitoring.Result {
+	start := time.Now()
+	columns, table, why, err := c.query(ctx)
+	switch {
+	case err == nil:
+		return c.result(compiled.NewSearch(ctx), columns, table)
+	case why == monitoring.Denied && c.isOwn:
+		return c.rejection(err)
+	}
+	server := c.Driver + " at " + cmp.Or(c.Socket, c.host)
+	r := serverFailure(server, time.Since(start), err).WithoutSession(why)
+	reply := sqlquery.Reply(err)
+	if why == monitoring.Unreached && reply != "" {
+		r[0].Detail = r[0].Message
+		r[0] = r[0].Saying(fact.All(alertfact.ClientRefused.New(server, reply), c.missingRule(err)))
+	}
+	return r
+}
+
+// rejection gives a rejected account one result, whether the password has just been tried or rests.
+func (c sqlCheck) rejection(err error) monitoring.Result {
+	item := monitoring.Item{Outcome: monitoring.NoData, SignIn: monitoring.Denied, Detail: err.Error()}
+	if resting, ok := errors.AsType[*signin.Error](err); ok && resting.Skipped {
+		err = resting.Rejection
+	}
+	reason := monitoring.OneLine(sqlquery.Reply(err), maxCell)
+	return monitoring.Result{item.Saying(fact.All(alertfact.SignInRejected.New(c.Driver, c.User, reason), c.missingRule(err)))}
+}
+
+// missingRule returns the line that pg_hba.conf lacks, or nil. Its method md5 also accepts a password that is stored for SCRAM.
+func (c sqlCheck) missingRule(err error) *futago.Fact {
+	if !c.isOwn || !sqlquery.NeedsRule(err) {
+		return nil
+	}
+	database := cmp.Or(c.Database, "postgres")
+	if c.Socket != "" {
+		return alertfact.NeedsHBALine.New(fmt.Sprintf("local %s %s md5", database, c.User))
+	}
+	return alertfact.NeedsHBALine.New(fmt.Sprintf("host %s %s samehost md5", database, c.User))
+}
+
+// query also says why it has not got a session, if so.
+func (c sqlCheck) query(ctx context.Context) (columns []string, rows [][]string, why monitoring.SignInFailure, _ error) {
 	q := sqlquery.Query{
-		Driver: c.Driver, Host: host, Port: c.Port, Socket: c.Socket, Database: c.Database, User: c.User, Password: string(c.Password),
+		Driver: c.Driver, Host: c.host, Port: c.Port, Socket: c.Socket, Database: c.Database, User: c.User, Password: string(c.Password),
 		SQL: cmp.Or(c.Query, "SELECT 1 AS value"), Args: c.Args,
 	}
 	if c.TLS {
-		q.TLS = c.Config(host)
+		q.TLS = c.Config(c.host)
 	}
-	listener := host
+	listener := c.host
 	if c.Port != 0 {
-		listener = net.JoinHostPort(host, fmt.Sprint(c.Port))
+		listener = net.JoinHostPort(c.host, fmt.Sprint(c.Port))
 	}
 	attempt, err := signin.Begin(ctx, signin.Login{Protocol: c.Driver, User: c.User, Password: q.Password, Host: strings.TrimSuffix(listener+"/"+c.Database, "/")})
 	if _, rests := errors.AsType[*signin.Error](err); rests {
+		if outage := answers(ctx, q); outage != nil {
+			return nil, nil, monitoring.Unreached, futago.Errorf(futago.CodeUnavailable, "cannot connect to %s at %s", c.Driver, cmp.Or(c.Socket, c.host)).Wrap(outage)
+		}
 		return nil, nil, monitoring.Denied, err
 	} else if err != nil {
 		return nil, nil, monitoring.Unreached, err
@@ -73,6 +113,9 @@ func querySQL(ctx context.Context, c *monitoring.SQL, host string) (columns []st
 			why = monitoring.Denied
 		} else if err != nil {
 			why = monitoring.Unreached
+		}
+		if c.isOwn && sqlquery.MethodOf(err) != sqlquery.MayAskDirectory {
+			attempt.LocksNothing()
 		}
 		return attempt.End(err, rejected)
 	})
@@ -91,6 +134,7 @@ func (c sqlRows) result(search *compiled.Search, columns []string, rows [][]stri
 		columns, rows = []string{"value"}, [][]string{rows[0][:1]}
 	}
 	named := slices.Concat([]string{c.Key}, slices.Sorted(maps.Values(c.Metrics)), slices.Sorted(maps.Keys(c.Require)))
+	columns = withNames(columns, named)
 	for _, name := range named {
 		if name != "" && !slices.Contains(columns, name) {
 			return monitoring.Unknown(fmt.Sprintf("the query has no column %q, only %q", name, columns))
@@ -131,7 +175,9 @@ func (c sqlRows) item(search *compiled.Search, columns, row []string) (item moni
 		return item
 	}
 	item.Outcome, item.Author = monitoring.Failed, monitoring.ByFutago
-	return item.Saying(fact.All(differing...))
+	replica := replicaStatusOf(columns, row)
+	item.Paused = replica.paused() && len(differing) == 1
+	return item.Saying(fact.All(append(differing, replica.lastErrors()...)...))
 }
 
 // maxCell is how much of a value a message shows.
@@ -169,6 +215,7 @@ func serverFailure(server string, took time.Duration, err error) monitoring.Resu
 	default:
 		err = network.Unreachable(server, dial)
 	}
-	r[0].Message, r[0].Detail = err.Error(), r[0].Message
-	return r
+	summary := monitoring.Failure(err)
+	summary[0].Detail = r[0].Message
+	return summary
 }

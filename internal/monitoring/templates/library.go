@@ -56,6 +56,8 @@ type Library struct {
 	Earlier map[string]*Template
 	// Recorded says that monitors and dependencies record their origins.
 	Recorded bool
+	// BelowV8 says that the cluster cannot store the fields of the shipped templates after version 2.
+	BelowV8 bool
 }
 
 // All returns a site's templates and the newest shipped ones that they do not replace, by name.
@@ -75,6 +77,10 @@ func (l Library) Available(monitors []monitoring.Monitor) []Available {
 func (l Library) available(histories map[string]history, monitors []monitoring.Monitor) []Available {
 	inUse, byName := versionsInUse(monitors), map[string]Available{}
 	for name, h := range histories {
+		h = l.storable(h)
+		if len(h) == 0 {
+			continue
+		}
 		if l.Recorded {
 			byName[name] = h.installed(inUse[name])
 		} else if h[0].Version == firstVersion { // nothing could record another one
@@ -88,7 +94,7 @@ func (l Library) available(histories map[string]history, monitors []monitoring.M
 	for i := range all {
 		a := &all[i]
 		a.Recorded = l.Recorded
-		l.addVersions(a, histories[a.Name], inUse[a.Name])
+		l.addVersions(a, l.storable(histories[a.Name]), inUse[a.Name])
 		for _, version := range a.exportedVersions(monitors) {
 			if base := l.Earlier[EarlierName(a.Name, version)]; base != nil {
 				a.addVersion(version, base)
@@ -96,6 +102,14 @@ func (l Library) available(histories map[string]history, monitors []monitoring.M
 		}
 	}
 	return all
+}
+
+// storable returns the versions whose monitors the cluster can store.
+func (l Library) storable(h history) history {
+	if first := h.index("3"); l.BelowV8 && first >= 0 {
+		return h[:first]
+	}
+	return h
 }
 
 // versionsInUse returns the versions that monitors come from, by template.

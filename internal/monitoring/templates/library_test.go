@@ -95,3 +95,12 @@ func TestOriginsOfEarlierMonitors(t *testing.T) {
 		t.Errorf("got %+v, %+v and %+v; want the scope's template, two candidates and no origin", got[0].From, got[1].From, got[2].From)
 	}
 }
+
+func TestVersion3WaitsForClusterVersion8(t *testing.T) {
+	for belowV8, want := range map[bool]string{true: "2", false: "3"} {
+		a := Lookup(Library{Recorded: true, BelowV8: belowV8}.Available(nil), "linux-host")
+		if a.Version != want || a.Update != "" {
+			t.Errorf("got version %s and the update %q, want %s", a.Version, a.Update, want)
+		}
+	}
+}

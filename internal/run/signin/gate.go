@@ -25,6 +25,8 @@ const (
 	freshProof = 2 * time.Second
 	// maxTurn bounds the wait for a host that does not answer.
 	maxTurn = 5 * time.Second
+	// shortRest lets a check that runs each minute try each time.
+	shortRest = 50 * time.Second
 	// Memory is how long a gate remembers a host that nothing signs in to.
 	Memory = 2 * time.Hour
 )
@@ -54,6 +56,7 @@ type password struct {
 	rounds                int
 	until, proven         time.Time
 	cause                 string
+	rejection             error         // that cause describes
 	turn                  chan struct{} // closed when the sign-in in progress ends
 }
 
@@ -121,6 +124,8 @@ type Error struct {
 	error
 	// Skipped says that the host was not asked, and Alerted that the account has an alert of its own.
 	Skipped, Alerted bool
+	// Rejection is the last one of the password.
+	Rejection error
 }
 
 func (e *Error) Unwrap() error { return e.error }
@@ -134,6 +139,14 @@ type Attempt struct {
 	password *password
 	host     *host
 	turn     chan struct{}
+	harmless bool
+}
+
+// LocksNothing says that a rejection cannot lock an account in a directory, so the password rests only for a minute.
+func (a *Attempt) LocksNothing() {
+	if a != nil {
+		a.harmless = true
+	}
 }
 
 // Begin waits for the login's turn, and fails if its password rests. The caller must end the attempt.
@@ -194,7 +207,7 @@ func (a *Attempt) enter(overtake bool) (wait <-chan struct{}, _ error) {
 
 func (a *Attempt) refusal(err error, skipped bool) error {
 	a.host.alerted = a.host.alerted || a.purpose == Routine
-	return &Error{err, skipped, a.gate.Alerts && a.purpose == Routine}
+	return &Error{err, skipped, a.gate.Alerts && a.purpose == Routine, a.password.rejection}
 }
 
 // End takes the outcome and returns the error for the caller. An error that is no rejection proves nothing.
@@ -255,6 +268,12 @@ func (a *Attempt) reject(now time.Time, err error) {
 	p.rejections, p.proven, p.cause = p.rejections+1, time.Time{}, fmt.Sprintf("%.400s", a.masked(err))
 	if !strings.Contains(p.cause, a.name+": ") {
 		p.cause = a.name + ": " + p.cause
+	}
+	p.rejection = err
+	if a.harmless {
+		p.rejections, p.reversals = 0, 0
+		h.accepted, h.until = false, now.Add(shortRest)
+		return
 	}
 	if rounds, found := a.gate.inherited[a.id.account]; found {
 		delete(a.gate.inherited, a.id.account)

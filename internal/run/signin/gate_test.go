@@ -132,3 +132,21 @@ func TestNewLeaderContinuesTheRest(t *testing.T) {
 		}
 	})
 }
+
+func TestHarmlessRejectionRestsForAMinute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, login := new(Gate).With(t.Context(), Routine), Login{"postgres", "futago", "wrong", "localhost"}
+		for minute := range 20 {
+			a, err := Begin(ctx, login)
+			if err != nil {
+				t.Fatalf("after %d minutes: %v", minute, err)
+			}
+			a.LocksNothing()
+			_ = a.End(errors.New("rejected"), true)
+			if _, err := Begin(ctx, login); err == nil {
+				t.Fatal("a second check tries the password at once")
+			}
+			time.Sleep(time.Minute)
+		}
+	})
+}

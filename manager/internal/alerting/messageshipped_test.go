@@ -155,6 +155,8 @@ func sampleKey(m *monitoring.Monitor) string {
 		return "/mnt/nas"
 	case m.Containers != nil:
 		return "shop"
+	case m.Name == "postgresql-archiving":
+		return ""
 	case m.SQL != nil && m.SQL.Require != nil:
 		return "db0"
 	case m.SQL != nil && m.SQL.Key != "":
@@ -177,6 +179,8 @@ func sampleFailures(s *replicatest.Solo, m *monitoring.Monitor) monitoring.Resul
 		return monitoring.Failure(network.Refused("redis at 127.0.0.1:6379"))
 	case m.Containers != nil:
 		return monitoring.Result{item.Saying(alertfact.ContainerExited.New(item.Key, alertfact.ExitedWith.New(2))), item.Saying(alertfact.ContainerUnhealthy.New(item.Key))}
+	case m.Name == "postgresql-archiving":
+		item = item.Saying(alertfact.ColumnDiffers.New("archiving", "failing"))
 	case m.SQL != nil && m.SQL.Require != nil:
 		item = item.Saying(alertfact.ColumnDiffers.New(slices.Max(slices.Collect(maps.Keys(m.SQL.Require))), "No"))
 	case m.SQL != nil:

@@ -47,6 +47,7 @@ func readSite(ctx context.Context, r record.Reader, x *repository.Index, v clust
 }
 
 func readLibrary(ctx context.Context, r record.Reader, v clusterversion.Version) (l templates.Library, err error) {
+	l.BelowV8 = v < clusterversion.V8
 	if l.Own, err = templates.Templates.All(ctx, r); err != nil {
 		return l, err
 	}

@@ -83,6 +83,7 @@ type Engine struct {
 	// inventories are what devices have reported, and their nodes lack.
 	inventories map[futago.FacilityID]*futago.Inventory
 	identities  map[futago.FacilityID]*identity
+	shutdowns   map[futago.FacilityID]shutdown
 }
 
 // New creates the engine of a leadership term.
@@ -92,6 +93,7 @@ func New(term context.Context, env task.Env, o Options) *Engine {
 		env: env, o: o, term: term, views: newViews(o.Keys, names), names: names, profiles: watchProfiles(names),
 		wake: make(chan struct{}, 1), committing: task.NewMutex(),
 		inventories: map[futago.FacilityID]*futago.Inventory{}, identities: map[futago.FacilityID]*identity{},
+		shutdowns: map[futago.FacilityID]shutdown{},
 	}
 	e.queries = e.newQueries()
 	return e

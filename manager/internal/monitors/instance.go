@@ -230,6 +230,7 @@ func (e *Engine) agentChecker(in *instance, probe, lost bool) monitoring.Checker
 	node, seen := in.node, lost
 	return func(ctx context.Context) monitoring.Result {
 		p := e.o.Agents.Presence(node)
+		e.noteShutdown(node, p)
 		seen = seen || p.Connected
 		if probe && p.Connected && time.Since(p.Polled) >= quietAgent {
 			e.o.Agents.Prod(node)

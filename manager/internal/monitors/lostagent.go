@@ -33,6 +33,11 @@ func (e *Engine) lostAgent(in *instance, p monitoring.Presence) *futago.Fact {
 			gone = earlier
 		}
 	}
+	if s, announced := e.shutdowns[in.node]; announced && s.Reboot {
+		gone = alertfact.HostRebooting.New(s.At)
+	} else if announced {
+		gone = alertfact.HostShutDown.New(s.At)
+	}
 	return fact.All(gone, hostAnswer(contacts, heard))
 }
 

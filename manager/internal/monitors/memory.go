@@ -27,6 +27,8 @@ type memory struct {
 	monitoring.Memory
 	// Scrapes are the targets whose series must be ended if they are removed.
 	Scrapes []seriesSource `json:"scrapes,omitempty"`
+	// Shutdown is that of the host, for the check of its agent.
+	Shutdown shutdown `json:"shutdown,omitzero"`
 	// whole is false for what was stored below cluster version 5, or not at all.
 	whole bool
 }
@@ -46,12 +48,16 @@ func (s seriesSource) equal(other seriesSource) bool {
 }
 
 func (m memory) equal(other memory) bool {
-	return m.whole == other.whole && m.Equal(other.Memory) && slices.EqualFunc(m.Scrapes, other.Scrapes, seriesSource.equal)
+	return m.whole == other.whole && m.Shutdown.equal(other.Shutdown) && m.Equal(other.Memory) && slices.EqualFunc(m.Scrapes, other.Scrapes, seriesSource.equal)
 }
 
 // remember queues the memory of an instance, if that has changed. The caller holds mu.
 func (e *Engine) remember(in *instance) {
-	if !in.policy.Kind.RemembersItems() && in.policy.Scrape == nil {
+	var announced shutdown
+	if in.policy.Agent != nil {
+		announced = e.shutdowns[in.node]
+	}
+	if !in.policy.Kind.RemembersItems() && in.policy.Scrape == nil && announced.At.IsZero() {
 		e.storeMemory(in, memory{})
 		return
 	}
@@ -59,7 +65,7 @@ func (e *Engine) remember(in *instance) {
 	if err != nil {
 		return // the next result tries again
 	}
-	m := memory{Memory: in.state.Memory(in.policy), whole: true}
+	m := memory{Memory: in.state.Memory(in.policy), Shutdown: announced, whole: true}
 	if in.policy.Scrape != nil {
 		m.Scrapes = in.sources
 	}
@@ -117,6 +123,9 @@ func (e *Engine) restoreMemories(ctx context.Context, r record.Reader, c *config
 			continue
 		}
 		in.stored = m
+		if !m.Shutdown.At.IsZero() {
+			e.shutdowns[in.node] = m.Shutdown
+		}
 		in.sources = slices.Clone(m.Scrapes)
 		if !in.storesSeries() {
 			e.endSeries(in)

@@ -176,7 +176,7 @@ func (e *Engine) Test(ctx context.Context, m *monitoring.Monitor) ([]monitoring.
 				items[0].Priority, items[0].NoData = alert.Unknown, true
 				items[0].Message += fmt.Sprintf("; a test allows only %s, unlike the stored monitor", testCheckLimit)
 			}
-			if items := list[i].Items; mayRest && len(items) == 1 && fact.Is(items[0].Fact, alertfact.SignInRejected) {
+			if items := list[i].Items; mayRest && len(items) == 1 && fact.Find(items[0].Fact, alertfact.SignInRejected) != nil {
 				items[0].Message += "; a test of several nodes does not try a rejected password again, so test this node alone with --on"
 				items[0].Fact = nil
 			}

@@ -103,6 +103,12 @@ func (c *config) explainersOf(in *instance, at time.Time, r monitoring.Result) (
 			if item.Outcome == monitoring.NoData {
 				own, expected = alert.Unknown, alert.Unknown
 			}
+			if in.policy.WarnsOf(item) {
+				own = alert.Warning
+			}
+			if primary.policy.WarnsOf(item) {
+				expected = alert.Warning
+			}
 			if byKey == nil {
 				byKey = map[string][]alert.Explainer{}
 			}
@@ -174,9 +180,7 @@ func (in *instance) policyFor(r monitoring.Result) *monitoring.Policy {
 	if !in.isHurried || !slices.ContainsFunc(r, fails) {
 		return in.policy
 	}
-	p, m := *in.policy, *in.policy.Monitor
-	m.Confirm, p.Monitor = 1, &m
-	return &p
+	return confirming(in.policy, 1)
 }
 
 // noteOutage has an open alert notified again when its service stops answering, after a failure that it had answered,

@@ -12,6 +12,7 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/monitoring/templates"
@@ -85,10 +86,12 @@ func TestSimServiceHasOneAlert(t *testing.T) {
 			t.Errorf("with an account, the warnings are %q", notes)
 		}
 		want(monitoring.Item{Outcome: monitoring.NoData, SignIn: monitoring.Denied}, "unknown mariadb-connections")
+		rejected := monitoring.Item{Outcome: monitoring.NoData, SignIn: monitoring.Denied}.Saying(alertfact.SignInRejected.New("mysql", "futago", ""))
+		want(rejected, "warning mariadb-connections")
 		h.failedUnits("db.service")
 		want(monitoring.Item{Outcome: monitoring.Failed, SignIn: monitoring.Unreached}, "critical mariadb-connections")
 		h.failedUnits()
-		want(monitoring.Item{}.With("used_percent", 1).With("oldest_seconds", 0).With("lag_seconds", 0))
+		want(monitoring.Item{}.With("used_percent", 1).With("oldest_seconds", 0).With("dump_seconds", 0).With("lag_seconds", 0))
 	})
 }
 
@@ -108,11 +111,11 @@ func TestSimAgentGetsOnlyItsOwnAccounts(t *testing.T) {
 		doc, err := json.Marshal(plan)
 		s.Must(err)
 		plan.Relayed = slices.DeleteFunc(plan.Relayed, func(a monitoring.Assignment) bool { return a.Request != "" }) // a new password is tried at once
-		if got := slices.Compact(regexp.MustCompile(`pw-\w+`).FindAllString(string(doc), -1)); len(plan.Relayed) != 4 || !slices.Equal(got, []string{"pw-own"}) {
+		if got := slices.Compact(regexp.MustCompile(`pw-\w+`).FindAllString(string(doc), -1)); len(plan.Relayed) != 6 || !slices.Equal(got, []string{"pw-own"}) {
 			t.Errorf("%d checks have the passwords %q", len(plan.Relayed), got)
 		}
-		if monitoring.Address(&plan.Relayed[0].Target.Node) != "127.0.0.1" || plan.Relayed[0].Unit != "db.service" {
-			t.Errorf("got %+v", plan.Relayed[0])
+		if monitoring.Address(&plan.Relayed[1].Target.Node) != "127.0.0.1" || plan.Relayed[1].Unit != "db.service" {
+			t.Errorf("got %+v", plan.Relayed[1])
 		}
 	})
 }

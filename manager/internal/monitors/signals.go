@@ -81,7 +81,8 @@ func (e *Engine) judge(in *instance, at time.Time, r monitoring.Result, checked 
 	in.state.Undivided = !e.dividesAlerts()
 	in.explainers = e.config.Load().explainersOf(in, e.env.Now(), r)
 	in.noteOutage(r)
-	changes := in.state.Observe(in.policyFor(r), r)
+	in.state.At = at
+	changes := in.state.Observe(e.policyFor(in, r), r)
 	targetOf := in.targetsOf(r, changes)
 	for _, v := range changes {
 		s := in.signal(v, alert.Current)
@@ -108,7 +109,7 @@ func (in *instance) signal(v monitoring.Verdict, kind alert.SignalKind) alert.Si
 	return alert.Signal{
 		Subject: in.subject(v.Key).Of(v.Concern), Kind: kind, Priority: v.Priority, NoData: v.NoData, Message: v.Message, Fact: v.Said(),
 		Detail: v.Detail, Exceeded: v.Exceeded, Exact: v.Exact, Degraded: v.Degraded, Labels: v.Labels, Annotations: v.Annotations, Renews: v.Returned && kind == alert.Current,
-		Explainers: in.explainersOf(v.Key, v.Concern),
+		Explainers: in.explainersOf(v.Key, v.Concern), FirstSeen: v.Began,
 	}
 }
 
@@ -228,6 +229,9 @@ func (e *Engine) retire(in *instance, why string) {
 	e.storeMemory(in, memory{})
 	e.endSeries(in)
 	e.forgetWaits(in)
+	if in.policy.Agent != nil {
+		delete(e.shutdowns, in.node)
+	}
 }
 
 // remove ends the alerts of some problems without a recovery. The caller holds mu.

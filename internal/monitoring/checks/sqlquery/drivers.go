@@ -51,7 +51,8 @@ func postgresConnector(q Query, server url.URL, dial Dialer) (driver.Connector, 
 	c.Database, c.Password, c.TLSConfig, c.DialFunc = cmp.Or(q.Database, "postgres"), q.Password, q.TLS, dial.DialContext
 	c.DefaultQueryExecMode = pgx.QueryExecModeExec
 	c.BuildFrontend = func(r io.Reader, w io.Writer) *pgproto3.Frontend {
-		f := pgproto3.NewFrontend(r, w)
+		*q.reply = firstReply{from: r}
+		f := pgproto3.NewFrontend(q.reply, w)
 		f.SetMaxBodyLen(maxBytes)
 		return f
 	}

@@ -34,10 +34,14 @@ type Query struct {
 	SQL string
 	// Args are bound to the query's placeholders.
 	Args []string
+
+	// reply is the server's first, once Rows has connected.
+	reply *firstReply
 }
 
 // Rows returns the result, in which NULL is an empty string. It gives the outcome of the sign-in to note, which may replace its error.
 func (p Query) Rows(ctx context.Context, note func(err error, rejected bool) error) (columns []string, rows [][]string, _ error) {
+	p.reply = &firstReply{}
 	connector, err := p.connector(ctx)
 	if err != nil {
 		return nil, nil, note(futago.Errorf(futago.CodeInvalid, "the connection settings for %s at %s are not valid", p.Driver, cmp.Or(p.Socket, p.Host)), false)
@@ -46,7 +50,11 @@ func (p Query) Rows(ctx context.Context, note func(err error, rejected bool) err
 	defer db.Close()
 	tx, err := db.BeginTx(ctx, &sql.TxOptions{ReadOnly: p.Driver != "sqlserver"})
 	if err != nil {
-		return nil, nil, note(futago.Errorf(futago.CodeUnavailable, "cannot connect to %s at %s", p.Driver, cmp.Or(p.Socket, p.Host)).Wrap(cmp.Or(ctx.Err(), err)), Drivers[p.Driver].Rejected(err))
+		cause, rejected := cmp.Or(ctx.Err(), err), Drivers[p.Driver].Rejected(err)
+		if Reply(cause) != "" { // the driver has finished reading
+			cause = &RejectionError{cause, p.method()}
+		}
+		return nil, nil, note(futago.Errorf(futago.CodeUnavailable, "cannot connect to %s at %s", p.Driver, cmp.Or(p.Socket, p.Host)).Wrap(cause), rejected)
 	}
 	_ = note(nil, false)
 	defer func() { _ = tx.Rollback() }()

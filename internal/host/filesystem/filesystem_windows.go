@@ -1,0 +1,4 @@
+package filesystem
+
+// Failure returns nil, because Windows removes a volume that has failed.
+func Failure(string) error { return nil }
