@@ -30,6 +30,8 @@ type Arrival struct {
 	Purpose string `json:"purpose"`
 	// Triggers are those that have reported it.
 	Triggers []string `json:"triggers"`
+	// LostAs has the IDs that its work had in a lost history, where another host of the node reported it.
+	LostAs []string `json:"lost_as,omitempty" since:"8"`
 }
 
 // HistoryKey identifies the node and path of some work's file.

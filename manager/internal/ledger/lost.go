@@ -26,13 +26,14 @@ func (l Ledger) Weigh(ctx context.Context, records ...*work.Record) error {
 	losses, err := work.ReadLosses(ctx, l.Records())
 	for i := 0; err == nil && i < len(records); i++ {
 		records[i].Doubt(losses)
-		err = l.weigh(ctx, records[i], losses.Latest(), futago.MaxJobDepth)
+		err = l.weigh(ctx, records[i], nil, losses.Latest(), futago.MaxJobDepth)
 	}
 	return err
 }
 
 // weigh enters the evidence for one record. depth bounds the nested work that it reads.
-func (l Ledger) weigh(ctx context.Context, r *work.Record, latest futago.Period, depth int) error {
+// Nested work gets lostAs, its IDs in the lost history, from the outer work.
+func (l Ledger) weigh(ctx context.Context, r *work.Record, lostAs []string, latest futago.Period, depth int) error {
 	if !r.Troubled || !r.SpansLoss() || depth == 0 {
 		return nil
 	}
@@ -43,7 +44,12 @@ func (l Ledger) weigh(ctx context.Context, r *work.Record, latest futago.Period,
 	if unit == nil || err != nil {
 		return err
 	}
-	outcomes, err := work.Outcomes.Scan(ctx, l.Records(), record.Prefix(r.ID+"/"))
+	if r.Cause.Kind == "file" {
+		if lostAs, err = l.lostIDs(ctx, r); err != nil {
+			return err
+		}
+	}
+	outcomes, err := l.outcomesOf(ctx, append([]string{r.ID}, lostAs...))
 	if err != nil {
 		return err
 	}
@@ -54,12 +60,35 @@ func (l Ledger) weigh(ctx context.Context, r *work.Record, latest futago.Period,
 		if !j.Lost || j.Nested != "" || def == nil || def.Start == nil {
 			continue
 		}
-		if e.Nested[j.Job], err = l.nestedSuccess(ctx, r, def, latest, depth-1); err != nil {
+		if e.Nested[j.Job], err = l.nestedSuccess(ctx, r, lostAs, def, latest, depth-1); err != nil {
 			return err
 		}
 	}
 	r.Weigh(e)
 	return nil
+}
+
+// lostIDs returns the [Arrival.LostAs] of a file's work.
+func (l Ledger) lostIDs(ctx context.Context, r *work.Record) ([]string, error) {
+	h, _, err := Histories.Get(ctx, l.Records(), HistoryKey(r))
+	own := slices.IndexFunc(h.Arrivals, func(a Arrival) bool { return a.Work == r.ID })
+	if own < 0 {
+		return nil, err
+	}
+	return h.Arrivals[own].LostAs, err
+}
+
+// outcomesOf returns what the agents remember under the IDs of one piece of work, the oldest first.
+func (l Ledger) outcomesOf(ctx context.Context, ids []string) (all []work.Outcome, _ error) {
+	for _, id := range ids {
+		outcomes, err := work.Outcomes.Scan(ctx, l.Records(), record.Prefix(id+"/"))
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, outcomes...)
+	}
+	slices.SortStableFunc(all, func(a, b work.Outcome) int { return a.Granted.Compare(b.Granted) })
+	return all, nil
 }
 
 // unitOf returns the definition of a record's latest session, or else the current one. It may be nil.
@@ -79,7 +108,7 @@ func (l Ledger) unitOf(ctx context.Context, r *work.Record) (*futago.JobUnit, er
 }
 
 // nestedSuccess returns the lost session in which the unit that a job starts has done all its jobs, or "".
-func (l Ledger) nestedSuccess(ctx context.Context, outer *work.Record, def *futago.Job, latest futago.Period, depth int) (string, error) {
+func (l Ledger) nestedSuccess(ctx context.Context, outer *work.Record, outerLostAs []string, def *futago.Job, latest futago.Period, depth int) (string, error) {
 	nested := &work.Record{
 		JobWork: futago.JobWork{ID: work.ChildID(outer.ID, def.ID)}, Unit: def.Start.Unit, Part: def.Start.Job, Given: def.Start.Variables,
 		Start: work.Unknown, Troubled: true,
@@ -88,7 +117,11 @@ func (l Ledger) nestedSuccess(ctx context.Context, outer *work.Record, def *futa
 		return "", err
 	}
 	nested.Doubt(work.Losses{})
-	if err := l.weigh(ctx, nested, latest, depth); err != nil || !nested.Complete() {
+	var lostAs []string
+	for _, id := range outerLostAs {
+		lostAs = append(lostAs, work.ChildID(id, def.ID))
+	}
+	if err := l.weigh(ctx, nested, lostAs, latest, depth); err != nil || !nested.Complete() {
 		return "", err
 	}
 	return nested.Last().Session, nil

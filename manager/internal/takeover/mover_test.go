@@ -12,12 +12,15 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"testing"
 	"time"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/agent/watch"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/evidence"
+	"github.com/futago/futago/manager/internal/ledger"
+	"github.com/futago/futago/manager/internal/task/tasktest"
 	"github.com/futago/futago/manager/internal/task/tasktest/replicatest"
 	"github.com/futago/futago/repository"
 )
@@ -33,6 +36,8 @@ type mover struct {
 	silent   bool
 	files    int
 	lastFile time.Time
+	// loads are the runs that the agent of the import job could remember.
+	loads []evidence.Run
 }
 
 type moverAgent struct {
@@ -151,4 +156,42 @@ func (m *mover) wantEachFile() {
 		name := fmt.Sprint(i, ".dat")
 		w.require(w.ran[name] > 0 || w.waived[name], notLoaded)
 	}
+}
+
+func (m *mover) remember(r *futago.Run, work string) {
+	receipt := futago.RunReceipt{Run: r.Name, Request: "r", Work: work, At: time.Now()}
+	m.loads = append(m.loads, evidence.Run{RunReceipt: receipt, Node: r.Facility, End: futago.RunExited})
+}
+
+// unknownButLoaded names the node's files that have been loaded, and whose work is listed.
+func (m *mover) unknownButLoaded() (names []string) {
+	w := m.site
+	list, err := ledger.Ledger{Replica: w.Replica()}.List(w.Context(), "")
+	w.Must(err)
+	for _, x := range list {
+		name := filepath.Base(x.Inputs["trigger.path"])
+		if x.State == "unknown" && strings.HasSuffix(name, ".dat") && w.ran[name] > 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// The node's next host reports the files of the lost time first, so their work has other IDs than it had then.
+func TestSimLateAccountSettlesAMovedFile(t *testing.T) {
+	tasktest.Seeds(t, 1, func(s *tasktest.Sim) {
+		w := newSite(s, "")
+		defer w.agent.stop()
+		defer w.mover.stop()
+		procedures["restore, and move before the agent has told"](w)
+		if len(w.mover.unknownButLoaded()) == 0 {
+			s.Fatal("no file is unknown before the agents have told")
+		}
+		account := evidence.Account{Lost: w.Leader().Accounts.Lost(), Now: time.Now(), Runs: w.mover.loads}
+		w.Must(w.Services().Agents.TakeAccount(w.Context(), futago.Agent{ID: "n1"}, account))
+		w.pass(5*time.Second, 10*time.Second)
+		if left := w.mover.unknownButLoaded(); len(left) > 0 || len(w.violations) > 0 {
+			s.Errorf("still unknown: %v; violations: %v", left, w.violations)
+		}
+	})
 }

@@ -188,6 +188,7 @@ func (w *site) runCommands() {
 		job := fmt.Sprint(r.Batch.Order.Command, s.Start.Trigger.Due.Unix(), s.Start.Trigger.Values["message"])
 		if s.Start.Unit.ID == "import" {
 			job = s.Start.Trigger.Values["file"]
+			w.mover.remember(&r, s.Start.Work.ID)
 		}
 		if s.Start.Trigger.Values["name"] == "ping" {
 			job = w.repair()

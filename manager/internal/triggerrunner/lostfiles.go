@@ -49,8 +49,13 @@ func (r *Runner) recordLostFile(ctx context.Context, f *evidence.File) error {
 		sameFile := other.Size == found.Size && other.ModTime == found.ModTime
 		return sameFile && (other.Purpose == found.Purpose || slices.Contains(other.Triggers, a.Name))
 	}
-	if err := cmp.Or(errHistory, errStored); err != nil || stored != nil || slices.ContainsFunc(h.Arrivals, isSame) {
+	if err := cmp.Or(errHistory, errStored); err != nil || stored != nil {
 		return err
+	}
+	for i, other := range slices.Backward(h.Arrivals) {
+		if isSame(other) {
+			return r.recordLostID(ctx, h, i, x.ID)
+		}
 	}
 	later := slices.IndexFunc(h.Arrivals, func(other ledger.Arrival) bool { return other.ModTime > found.ModTime })
 	if later < 0 {

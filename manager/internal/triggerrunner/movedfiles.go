@@ -7,9 +7,12 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/work"
+	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/replica/clusterversion"
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/run/consumed"
 	"github.com/futago/futago/internal/run/evidence"
+	"github.com/futago/futago/manager/internal/ledger"
 )
 
 // recordConsumed adds a file that only a lost history has taken to its node's record, so that the
@@ -25,6 +28,22 @@ func (r *Runner) recordConsumed(ctx context.Context, b *record.Batch, w futago.F
 		return err
 	}
 	return consumedFiles.Put(b, key+path, entry)
+}
+
+// recordLostID notes the ID under which a lost history has taken arrival i of a path. The node's next host
+// has reported the file under its own, and the runs that agents remember must settle that work.
+func (r *Runner) recordLostID(ctx context.Context, h ledger.History, i int, id string) error {
+	arrival := &h.Arrivals[i]
+	isKnown := arrival.Work == id || slices.Contains(arrival.LostAs, id)
+	if isKnown || len(arrival.LostAs) >= maxHistory || r.replica.Machine.Version(private.Key{}) < clusterversion.V8 {
+		return nil
+	}
+	arrival.LostAs = append(arrival.LostAs, id)
+	var b record.Batch
+	if err := ledger.Histories.Put(&b, h.Key, h); err != nil {
+		return err
+	}
+	return r.writeProgress(ctx, b)
 }
 
 // mayBeTaken reports whether a former host of the node may have taken a file in a lost part of the history.
