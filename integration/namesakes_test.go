@@ -20,7 +20,7 @@ import (
 // Two sites have a host with the same name and address. One of them is enough to see what its agent does.
 func TestNamesakes(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, rig.Options{Lab: lab.Config{Hosts: []string{"a", "b", "w", "d1", "tokyo", "cloud"}}})
+	s := newSite(t, rig.Options{Lab: lab.Config{Hosts: []string{"a", "b", "w", "d1", "tokyo", "cloud", "twin"}}})
 	c := s.Client("a")
 	defer c.Close()
 	addNode := func(id, host string) (warnings string) {
@@ -50,6 +50,9 @@ func TestNamesakes(t *testing.T) {
 	if got := addNode("twin", "tokyo"); !strings.Contains(got, "agent tokyo serves node tokyo-db1") || !strings.Contains(got, "--facility twin") {
 		t.Errorf("the warnings are %q", got)
 	}
+
+	s.Enrol("twin", named, "twin") // it never connects
+	serves("tokyo", "tokyo-db1")
 
 	addNode("cloud-db1", "cloud")
 	addNode("cloud-twin", "cloud")

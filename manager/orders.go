@@ -53,6 +53,15 @@ func (r roster) Rival(a futago.Agent, node futago.FacilityID) (rival futago.Agen
 	})
 }
 
+// AgentsFor returns the enrolled agents whose tokens name a node. Without a replica, no node matches anyway.
+func (r roster) AgentsFor(node futago.FacilityID) []futago.Agent {
+	s, err := r.m.session()
+	if err != nil {
+		return nil
+	}
+	return s.machine.AgentsFor(private.Key{}, node)
+}
+
 // orders is what the log has for agents, and where their reports go.
 type orders struct{ service }
 
@@ -267,6 +276,7 @@ func (m *Manager) tellOf(ctx context.Context, ses *session) {
 	sub := ses.machine.Subscribe(followDepth)
 	defer sub.Close()
 	var known *repository.Index
+	var knownTokens uint64
 	room, enrolled := 0, 0
 	for missed := uint64(0); ; {
 		before := enrolled
@@ -280,10 +290,11 @@ func (m *Manager) tellOf(ctx context.Context, ses *session) {
 			room = steps
 			m.room.setAgents(steps * roomStep)
 		}
+		tokens := ses.machine.AgentsForRevision(private.Key{})
 		if x, err := ses.repository(ctx); err != nil {
 			m.log.Warn("cannot notify agents of changed nodes", "err", err)
-		} else if x != known {
-			known = x
+		} else if x != known || tokens != knownTokens {
+			known, knownTokens = x, tokens
 			m.agents.Refresh()
 		}
 		if dropped := sub.Dropped(); dropped > missed {

@@ -9,6 +9,9 @@ import (
 	"github.com/futago/futago/internal/private"
 )
 
+// separateHosts is the advice for two hosts that match one node.
+const separateHosts = "give each host's node its own names and addresses, or enrol each agent for its own nodes (futago token agent --facility)"
+
 // maxRechecks bounds the nodes whose agents are asked to poll again in one check.
 const maxRechecks = 20
 
@@ -52,7 +55,7 @@ func (l *List) Conflicts(private.Key) (nodes map[futago.FacilityID]string, compl
 			names = append(names, fmt.Sprintf("%s (%s, ID %s)", s.agent.Name, s.from, s.agent.ID))
 		}
 		slices.Sort(names)
-		nodes[n] = fmt.Sprintf("agents %s all serve node %s, and whichever polls first runs its jobs; give each host's node its own names and addresses", some(names), n)
+		nodes[n] = fmt.Sprintf("agents %s all serve node %s, and whichever polls first runs its jobs; "+separateHosts, some(names), n)
 	}
 	for id, until := range l.clones {
 		if s := l.all[id]; s != nil && s.twin.IsValid() && time.Now().Before(until) {

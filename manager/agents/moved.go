@@ -12,6 +12,8 @@ import (
 type enrolments interface {
 	// Rival returns an enrolled agent other than a that could serve a node.
 	Rival(a futago.Agent, node futago.FacilityID) (rival futago.Agent, found bool)
+	// AgentsFor returns the enrolled agents whose tokens name a node.
+	AgentsFor(node futago.FacilityID) []futago.Agent
 }
 
 // keepNode is for an agent whose token names one node, and whose host no longer matches it. A host with a new

@@ -21,6 +21,10 @@ func (w *enrolledWorld) Rival(futago.Agent, futago.FacilityID) (futago.Agent, bo
 	return futago.Agent{}, w.hasRival
 }
 
+func (w *enrolledWorld) AgentsFor(node futago.FacilityID) []futago.Agent {
+	return slices.DeleteFunc(slices.Clone(w.enrolled), func(a futago.Agent) bool { return !slices.Contains(a.Facilities, node) })
+}
+
 // movedHost returns the agent of node A, whose host has left that node's address.
 func movedHost(t *testing.T) (*host, *enrolledWorld) {
 	w := &enrolledWorld{world: newWorld()}

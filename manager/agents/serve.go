@@ -25,10 +25,10 @@ func Host(a futago.Agent, p futago.AgentPoll) (host futago.AgentPoll, problem st
 	return host, problem
 }
 
-// mayServe returns which nodes an agent serves, and what is wrong with that. It may act for
+// claims returns which nodes an agent would serve if it were the only one, and what is wrong with that. It may act for
 // those that its token named; without any, for those that fit its host, and then it may
 // only leave some of these out. The caller holds mu.
-func (l *List) mayServe(a futago.Agent, p futago.AgentPoll) (nodes []futago.FacilityID, problem string) {
+func (l *List) claims(a futago.Agent, p futago.AgentPoll) (nodes []futago.FacilityID, problem string) {
 	if len(a.Facilities) == 0 {
 		if p, problem = Host(a, p); problem != "" {
 			return nil, problem
@@ -136,7 +136,7 @@ func (l *List) findDoubles(s *session, nodes []futago.FacilityID) {
 			}
 			l.doubled[n] = true
 			l.report("agents-collide", string(n), fmt.Sprintf("agents %s (%s) and %s (%s) both serve node %s: whichever polls first runs its jobs; "+
-				"see futago agents, and give each host's node its own names and addresses", s.agent.Name, s.from, o.agent.Name, o.from, n))
+				"see futago agents, and "+separateHosts, s.agent.Name, s.from, o.agent.Name, o.from, n))
 			break
 		}
 	}

@@ -130,6 +130,7 @@ func (m *Machine) commit(tx *store.Tx, entries []Entry, decoded []command.Entry)
 	m.publish(t.now)
 	m.runs.change(t.changed)
 	m.agents.change(t.agents)
+	m.named.change(t.agents)
 	m.tokens.change(t.tokens)
 	m.agenda.put(m.jobs, t.starts)
 	if t.groups {

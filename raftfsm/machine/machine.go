@@ -101,6 +101,7 @@ type Machine struct {
 	subs       subscribers
 	runs       runIndex
 	agents     mirror[futago.Agent]
+	named      namedNodes
 	tokens     mirror[futago.Token]
 	agenda     agenda
 	groups     groupsMark
@@ -184,6 +185,7 @@ func (m *Machine) load(ctx context.Context) error {
 		return err
 	}
 	m.agents.reset(agents, func(a *futago.Agent) string { return a.ID })
+	m.named.invalidate()
 	m.tokens.reset(tokens, func(t *futago.Token) string { return t.ID })
 	if err := m.runs.load(ctx, m.store); err != nil {
 		return err

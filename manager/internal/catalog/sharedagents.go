@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/futago/futago"
@@ -29,8 +30,14 @@ func (e Editor) warnOfSharedAgents(ctx context.Context, p *plan) error {
 	}
 	floating, err := e.groupAddresses(ctx)
 	after := before.Updated(private.Key{}, p.repository.Change, 0, time.Time{})
+	named := map[futago.FacilityID]bool{}
 	for i := range agents {
-		for _, warning := range sharedAgent(&agents[i], before, after, floating) {
+		for _, id := range agents[i].Facilities {
+			named[id] = true
+		}
+	}
+	for i := range agents {
+		for _, warning := range sharedAgent(&agents[i], before, after, floating, named) {
 			p.notes = append(p.notes, fact.Text(warning))
 		}
 	}
@@ -57,20 +64,27 @@ func (e Editor) groupAddresses(ctx context.Context) (list []netip.Addr, _ error)
 }
 
 // sharedAgent returns a warning for each node that a change adds to those of an agent.
-func sharedAgent(a *futago.AgentStatus, before, after *repository.Index, floating []netip.Addr) (warnings []*futago.Fact) {
+// named has the nodes that tokens reserve for other agents.
+func sharedAgent(a *futago.AgentStatus, before, after *repository.Index, floating []netip.Addr, named map[futago.FacilityID]bool) (warnings []*futago.Fact) {
 	if !a.Connected || len(a.Facilities) > 0 {
 		return nil
 	}
 	host := futago.AgentPoll{HostNames: a.HostNames, Addresses: a.Addresses}
+	isReserved := func(id futago.FacilityID) bool { return named[id] && !slices.Contains(a.Serves, id) }
 	matched, _ := before.Agent(host)
+	matched = slices.DeleteFunc(slices.Clone(matched), isReserved)
 	if !slices.Equal(matched, a.Serves) { // its configuration names its nodes
 		return nil
 	}
 	served, _ := after.Agent(host)
 	kept := slices.DeleteFunc(slices.Clone(matched), func(id futago.FacilityID) bool { return !slices.Contains(served, id) })
+	names := make([]string, len(kept))
+	for i, id := range kept {
+		names[i] = string(id)
+	}
 	for _, id := range served {
-		if len(kept) > 0 && !slices.Contains(kept, id) && !floats(after, id, kept, a.Addresses, floating) {
-			warnings = append(warnings, inputfact.AgentShared.New(id, a.Name, kept[0]))
+		if len(kept) > 0 && !isReserved(id) && !slices.Contains(kept, id) && !floats(after, id, kept, a.Addresses, floating) {
+			warnings = append(warnings, inputfact.AgentShared.New(id, a.Name, kept[0], strings.Join(names, ",")))
 		}
 	}
 	return warnings

@@ -33,9 +33,22 @@ func TestSharedAgent(t *testing.T) {
 			Agent: futago.Agent{Name: "db1", Facilities: c.token}, Connected: true,
 			HostNames: []string{"db1"}, Addresses: []netip.Addr{own, ofGroup, other}, Serves: []futago.FacilityID{"tokyo-db1"},
 		}
-		got := sharedAgent(&agent, repository.New([]futago.Node{tokyo}, nil), repository.New(c.after, nil), []netip.Addr{ofGroup})
+		got := sharedAgent(&agent, repository.New([]futago.Node{tokyo}, nil), repository.New(c.after, nil), []netip.Addr{ofGroup}, nil)
 		if text := fact.Text(fact.All(got...)); strings.Contains(text, "--facility cloud-db1") != c.warns || len(got) > 0 != c.warns {
 			t.Errorf("%s: %q", name, text)
 		}
+	}
+}
+
+func TestSharedAgentAdviceKeepsAllItsNodes(t *testing.T) {
+	addresses := []netip.Addr{netip.MustParseAddr("192.168.0.11"), netip.MustParseAddr("192.168.0.20")}
+	node := func(id futago.FacilityID, address int) futago.Node {
+		return futago.Node{ID: id, HostNames: []string{"fs1"}, Addresses: addresses[address : address+1]}
+	}
+	nodes := []futago.Node{node("fs1", 0), node("svc", 1), node("osaka", 0), node("nara", 0)}
+	agent := futago.AgentStatus{Connected: true, HostNames: []string{"fs1"}, Addresses: addresses, Serves: []futago.FacilityID{"fs1", "svc"}}
+	got := sharedAgent(&agent, repository.New(nodes[:3], nil), repository.New(nodes, nil), nil, map[futago.FacilityID]bool{"osaka": true})
+	if text := fact.Text(fact.All(got...)); len(got) != 1 || !strings.Contains(text, "--facility fs1,svc, and --facility nara") {
+		t.Error(text)
 	}
 }
