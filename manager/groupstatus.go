@@ -56,6 +56,9 @@ func describeGroups(st *futago.ClusterStatus, list []futago.GroupStatus, hosts [
 			finding.Advise(st, groupfact.HasPaused.New(g.Name))
 		}
 		adviseOfPausedCommands(st, g)
+		if bad := groupdef.BadVerdict(g); bad != nil {
+			finding.Advise(st, groupfact.Report.New(g.Name, bad))
+		}
 	}
 	for _, work := range groupdef.ActiveMaintenance(st.Maintenance, hosts, st.Now) {
 		if readErr == nil {

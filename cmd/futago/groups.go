@@ -303,6 +303,8 @@ func (c *groupArg) follow(e *env, cl *client.Client, before futago.GroupState, w
 			}
 			if pending := unprovenMonitors(&g); len(pending) > 0 && time.Since(started) < groupPatience {
 				break
+			} else if bad := groupdef.BadVerdict(&g); bad != nil {
+				return futago.Errorf(futago.CodeConflict, "group %s has started, but %s", c.Name, fact.Text(bad)).WithAction("see futago groups show %s", c.Name)
 			} else if len(pending) > 0 {
 				fmt.Fprintf(e.err, "Warning: these monitors have not passed yet: %s. See futago groups show %s.\n", strings.Join(pending, ", "), c.Name)
 			}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"net/url"
 	"slices"
@@ -9,6 +10,8 @@ import (
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/client"
+	"github.com/futago/futago/internal/fact"
+	"github.com/futago/futago/internal/fact/groupfact"
 	"github.com/futago/futago/internal/failover/groupdef"
 )
 
@@ -30,6 +33,8 @@ type evacuation struct {
 	lines []string
 	// stuck names the groups that should run on the other host by now, and do not.
 	stuck []string
+	// badVerdict is that of a group which runs on the other host, or nil.
+	badVerdict *futago.Fact
 	// unknown is why the groups' states could not be read in the end.
 	unknown error
 }
@@ -103,14 +108,17 @@ func (v *evacuation) await(e *env, cl *client.Client) {
 // leaderPatience outlasts the restart of a manager.
 const leaderPatience = time.Minute
 
-// take sets lines and stuck. A group that was down on the other host before is only named.
+// take sets lines and stuck. A group that was down on the other host before is only named,
+// unless it is shown as running there with a bad verdict.
 func (v *evacuation) take(answer groupdef.Evacuation) {
-	v.latest, v.lines, v.stuck = answer, nil, nil
+	v.latest, v.lines, v.stuck, v.badVerdict = answer, nil, nil, nil
 	for _, g := range answer.Groups {
 		first := min(1, len(g.Message))
 		v.lines = append(v.lines, strings.ToUpper(g.Message[:first])+g.Message[first:]+".")
 		settled := g.State == groupdef.Moved || g.State == groupdef.Kept
-		if !settled && (v.ran[g.Group] || g.State == groupdef.Moving) {
+		badVerdict := fact.Find(g.Fact, groupfact.BadVerdict)
+		v.badVerdict = cmp.Or(v.badVerdict, badVerdict)
+		if !settled && (v.ran[g.Group] || g.State == groupdef.Moving || badVerdict != nil) {
 			v.stuck = append(v.stuck, g.Group)
 		}
 	}
@@ -126,6 +134,8 @@ func (v *evacuation) failure() error {
 	switch {
 	case v.unknown != nil:
 		return futago.Errorf(futago.CodeUnavailable, "maintenance has begun, but the state of the failover groups is unknown: %v", v.unknown).WithAction(action, flag, v.host)
+	case v.badVerdict != nil:
+		return futago.Errorf(futago.CodeConflict, "maintenance has begun, but %s", fact.Text(v.badVerdict)).WithAction(action, flag, v.host)
 	case len(v.stuck) > 0:
 		return futago.Errorf(futago.CodeConflict, "maintenance has begun, but the other host does not run %s", strings.Join(v.stuck, ", ")).WithAction(action, flag, v.host)
 	}

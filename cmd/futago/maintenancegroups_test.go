@@ -17,6 +17,11 @@ func TestEvacuation_FailsUnlessMovableGroupsRunElsewhere(t *testing.T) {
 		g.On = []futago.GroupOnHostStatus{{Host: host, HeardAt: time.Now(), GroupOnHost: futago.GroupOnHost{Phase: phase}}}
 		return g
 	}
+	judged := func(verdict string) futago.GroupStatus {
+		g := on("db2", futago.GroupRunning)
+		g.On[0].Resources = []futago.ResourceOnHost{{Name: "smb", Phase: futago.GroupRunning, Verdict: verdict}}
+		return g
+	}
 	held, pinned := on("db1", futago.GroupRunning), on("db1", futago.GroupRunning)
 	held.State.Held = true
 	pinned.Hosts = []futago.MemberID{"db1"}
@@ -26,6 +31,11 @@ func TestEvacuation_FailsUnlessMovableGroupsRunElsewhere(t *testing.T) {
 		line       string
 	}{
 		"moved":             {on("db2", futago.GroupRunning), true, false, "runs on host db2"},
+		"moved, and passed": {judged("passed"), true, false, "runs on host db2"},
+		"moved, and paused": {judged("paused"), true, false, "runs on host db2"},
+		"failed":            {judged("failed"), true, true, "verdict failed"},
+		"failing":           {judged("failing"), false, true, "verdict failing"},
+		"exited":            {judged("exited"), false, true, "verdict exited"},
 		"stays":             {on("db1", futago.GroupRunning), true, true, "is still on host db1"},
 		"broken there":      {on("db2", futago.GroupBroken), true, true, "is broken"},
 		"starting there":    {on("db2", futago.GroupStarting), false, true, "is starting"},
@@ -36,7 +46,7 @@ func TestEvacuation_FailsUnlessMovableGroupsRunElsewhere(t *testing.T) {
 	} {
 		v := evacuation{host: "db1", ran: map[string]bool{"db": c.ran}}
 		answer := groupdef.Evacuate("db1", false, []futago.GroupStatus{c.group})
-		if answer.Empty != (name == "moved") {
+		if answer.Empty != strings.HasPrefix(name, "moved") {
 			t.Errorf("%s: %+v", name, answer)
 		}
 		v.take(answer)

@@ -97,6 +97,8 @@ func progressOf(g *futago.GroupStatus, host futago.MemberID, alone bool) (Progre
 		return Moving, groupfact.StillOnHost.New(g.Name, host, groupfact.YetToMove.New())
 	case here:
 		return Stuck, groupfact.StillOnHost.New(g.Name, host, why)
+	case BadVerdict(g) != nil:
+		return Down, groupfact.NotEvacuated.New(g.Name, g.Whole(), BadVerdict(g))
 	case g.Whole() == futago.GroupRunning:
 		return Moved, groupfact.Evacuated.New(g.Name, g.State.Host)
 	case inTransit:

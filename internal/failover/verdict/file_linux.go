@@ -14,8 +14,9 @@ const maxCommands = 64
 // codes are the bytes in the file. A command of one release may be read by the next.
 var codes = map[State]byte{Checking: 'c', Passed: 'p', Failing: 'f', Paused: 'z'}
 
-// precedence orders the states. A resource has the first one that any of its commands has.
-var precedence = []State{Checking, Paused, Failed, Failing, Passed, Exited}
+// precedence orders the states. A resource has the first one that any of its commands has,
+// so that a good one hides no bad one.
+var precedence = []State{Checking, Failed, Exited, Failing, Paused, Passed}
 
 // Slot is one command's byte. The zero value discards what is set.
 type Slot struct {

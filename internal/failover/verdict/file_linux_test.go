@@ -31,8 +31,12 @@ func TestTwoCommands(t *testing.T) {
 	samba.Set(Failing)
 	want(Failing)
 	nfs.Set(Paused)
+	want(Failing)
+	samba.Set(Passed)
 	want(Paused)
+	nfs.Set(Passed)
 	samba.Release()
+	want(Exited)
 	nfs.Release()
 	want(Exited)
 }

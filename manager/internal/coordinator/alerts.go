@@ -105,6 +105,7 @@ type watch struct {
 	healthy map[string]healthyReport // from the previous reading
 	ready   map[string]readyReport   // of the open group-standby alerts
 	mirrors map[string]mirrorHealth
+	exited  map[string]bool // the groups with a lasting bad verdict at the previous reading
 
 	unlinked map[futago.MemberID]int  // readings in a row
 	faulty   map[futago.MemberID]bool // the nodes with a fault at the previous reading
@@ -130,6 +131,7 @@ func newWatch(alerts *task.Alerts) *watch {
 // evidence unobtainable, an alert closes as removed. Otherwise it stays open.
 func (w *watch) update(list []futago.GroupStatus, now time.Time) {
 	healthy, defined := map[string]healthyReport{}, map[string]bool{}
+	exited := map[string]bool{}
 	for i := range list {
 		g, recovered := &list[i], false
 		if on, _ := g.There(); runsHealthy(g) {
@@ -139,6 +141,7 @@ func (w *watch) update(list []futago.GroupStatus, now time.Time) {
 			healthy[g.Name] = healthyReport{on.HeardAt, g.State.Step}
 		}
 		defined[g.Name] = true
+		exited[g.Name] = groupdef.LastingBadVerdict(g) != nil
 		if !beingPlaced(g, now) {
 			w.down(g, recovered)
 		}
@@ -146,7 +149,7 @@ func (w *watch) update(list []futago.GroupStatus, now time.Time) {
 		w.standby(g, list)
 		w.mirror(g, now)
 	}
-	w.healthy = healthy
+	w.healthy, w.exited = healthy, exited
 	maps.DeleteFunc(w.mirrors, func(group string, _ mirrorHealth) bool { return !defined[group] })
 	w.links(list)
 	maps.DeleteFunc(w.ready, func(group string, _ readyReport) bool { return !defined[group] })
@@ -166,7 +169,11 @@ func beingPlaced(g *futago.GroupStatus, now time.Time) bool {
 
 // down reports a group that needs an operator.
 func (w *watch) down(g *futago.GroupStatus, recovered bool) {
-	s := alert.System(groupDown, g.Name, alert.Critical, g.NeedFact)
+	need := g.NeedFact
+	if need == nil && w.exited[g.Name] { // at the first reading, the command's script may be about to exit too
+		need = groupdef.LastingBadVerdict(g)
+	}
+	s := alert.System(groupDown, g.Name, alert.Critical, need)
 	s.Affects = w.aboutGroup(g.Name)
 	open, before := w.alerts.IsOpen(s.Subject), w.alerts.Get(s.Subject)
 	last := groupfact.OfDownAlert(before.Message, before.Fact)
@@ -179,7 +186,7 @@ func (w *watch) down(g *futago.GroupStatus, recovered bool) {
 		s.Kind = alert.Again
 		w.alerts.Send(s)
 	case open && g.State.Awaits && len(g.State.Failed) == 0: // after a clear, only the alert still has the cause
-	case g.NeedFact != nil:
+	case need != nil:
 		w.alerts.Update(s)
 	case !open:
 	case fact.Is(last, groupfact.Stray) && !allReported(g):
