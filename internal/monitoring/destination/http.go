@@ -17,6 +17,7 @@ import (
 	"github.com/futago/futago/internal/metric/timeseries"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/run/runoutput"
+	"github.com/futago/futago/internal/text/lazy"
 	"github.com/futago/futago/internal/trap/mib"
 	"github.com/futago/futago/version"
 )
@@ -36,6 +37,12 @@ const (
 
 // ErrRejected marks a status that may be about the samples. [Client.Probe] tells whether it is.
 var ErrRejected = errors.New("the receiver rejected samples")
+
+// ErrRepeat is an [ErrRejected] of a sample that is older than the last of its series, as a repeated one is.
+var ErrRepeat = fmt.Errorf("%w", ErrRejected)
+
+// outOfOrder matches that reason as Prometheus, Thanos and Mimir word it.
+var outOfOrder = lazy.MustCompile(`(?i)out.of.order`)
 
 // CredentialFields are the fields of a [Server] that a receiver can refuse.
 const CredentialFields = "password, headers"
@@ -120,18 +127,20 @@ func (c *Client) post(ctx context.Context, s *Server, header http.Header, body [
 
 // SendSamples posts a remote write request.
 func (c *Client) SendSamples(ctx context.Context, body []byte) error {
-	status, err := c.write(ctx, body)
-	if peer.OfStatus(status) == peer.ItemRefused {
-		return fmt.Errorf("%w: %w", ErrRejected, err)
+	status, reply, err := c.write(ctx, body)
+	switch {
+	case peer.OfStatus(status) != peer.ItemRefused:
+		return err
+	case outOfOrder().Match(reply):
+		return fmt.Errorf("%w: %w", ErrRepeat, err)
 	}
-	return err
+	return fmt.Errorf("%w: %w", ErrRejected, err)
 }
 
-func (c *Client) write(ctx context.Context, body []byte) (status int, err error) {
-	status, _, err = c.post(ctx, &c.d.RemoteWrite.Server, http.Header{
+func (c *Client) write(ctx context.Context, body []byte) (status int, reply []byte, err error) {
+	return c.post(ctx, &c.d.RemoteWrite.Server, http.Header{
 		"Content-Encoding": {"snappy"}, "Content-Type": {"application/x-protobuf"}, "X-Prometheus-Remote-Write-Version": {"0.1.0"},
 	}, body)
-	return status, err
 }
 
 // Probe returns nil if the receiver accepts a sample of Futago's own. Only then was [ErrRejected] about
@@ -141,7 +150,8 @@ func (c *Client) write(ctx context.Context, body []byte) (status int, err error)
 // because a current sample would make Prometheus reject the rest of the backlog as too late.
 func (c *Client) Probe(ctx context.Context, rejected, now time.Time) error {
 	probe := func(at time.Time) (int, error) {
-		return c.write(ctx, timeseries.EncodeOne(probeSeries, c.d.RemoteWrite.Labels, timeseries.Point{T: at.UnixMilli(), V: 1}))
+		status, _, err := c.write(ctx, timeseries.EncodeOne(probeSeries, c.d.RemoteWrite.Labels, timeseries.Point{T: at.UnixMilli(), V: 1}))
+		return status, err
 	}
 	if now.Sub(rejected) > backlogAge {
 		status, err := probe(rejected)

@@ -2,8 +2,10 @@ package forwarding_test
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"maps"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"sync"
@@ -26,6 +28,8 @@ type prometheus struct {
 	series map[string][]timeseries.Point // by name
 	// taken is signalled before the reply to an accepted request, which takes replyTime.
 	taken chan struct{}
+	// lose, if set, says whether a request fails before or after its samples are stored.
+	lose func() (request, reply bool)
 }
 
 const replyTime = 100 * time.Millisecond
@@ -35,8 +39,13 @@ func newPrometheus(s *tasktest.Sim) *prometheus {
 	s.Serve("prometheus.test", func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		request, err := timeseries.DecodeWrite(body)
-		if err == nil {
+		lostRequest, lostReply := p.losses()
+		if err == nil && !lostRequest {
 			err = p.take(request.Series)
+		}
+		if lostRequest || lostReply {
+			w.WriteHeader(http.StatusBadGateway)
+			return
 		}
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
@@ -51,6 +60,21 @@ func newPrometheus(s *tasktest.Sim) *prometheus {
 	s.Set(destination.Destinations, `{"name":"rw","remote_write":{"url":"http://prometheus.test/api/v1/write"}}`)
 	time.Sleep(2 * time.Second)
 	return p
+}
+
+func (p *prometheus) losses() (request, reply bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.lose == nil {
+		return false, false
+	}
+	return p.lose()
+}
+
+func (p *prometheus) setLosses(lose func() (request, reply bool)) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.lose = lose
 }
 
 func (p *prometheus) take(request exposition.Packed) error {
@@ -257,5 +281,39 @@ func TestSimRefusedSampleCostsNoOther(t *testing.T) {
 		if gaps := s.Alerts(alert.Query{Name: "destination-gap"}); len(gaps) != 1 {
 			s.Errorf("the dropped sample must be reported: %+v", gaps)
 		}
+	})
+}
+
+// A backlog of wide reports meets lost replies and lost leaders, while newer samples arrive.
+func TestSimRepeatedPagesLoseNothing(t *testing.T) {
+	tasktest.Seeds(t, 2, func(s *tasktest.Sim) {
+		h := newHost(s)
+		var want []float64
+		scrape := func(count int) {
+			for range count {
+				want = append(want, float64(len(want)+1))
+				e := h.stored(h.check(false, want[len(want)-1]))
+				for i := range 99 {
+					e.Result[0] = e.Result[0].With(fmt.Sprint("m", i), want[len(want)-1])
+				}
+				h.report(e)
+				time.Sleep(6 * time.Second)
+			}
+		}
+		h.receiver.setLosses(func() (bool, bool) { return true, false })
+		scrape(5)
+		h.receiver.setLosses(func() (bool, bool) { return false, true })
+		scrape(7)
+		random := rand.New(rand.NewPCG(s.Rand.Uint64(), 0))
+		h.receiver.setLosses(func() (bool, bool) { return false, random.IntN(200) == 0 })
+		for range 3 {
+			scrape(3)
+			s.Restart(s.Leader().Env.Member)
+			time.Sleep(time.Duration(s.Rand.IntN(5000)) * time.Millisecond)
+		}
+		h.receiver.setLosses(nil)
+		time.Sleep(2 * time.Minute)
+		h.expect("cpu_load_per_cpu", want...)
+		h.expect("cpu_m98", want...)
 	})
 }

@@ -23,7 +23,11 @@ const (
 
 // sendRequest sends samples. Prometheus rejects a whole request for one sample, so a rejected one is sent again in parts.
 func (s *sender) sendRequest(ctx context.Context, list []timeseries.Sample) error {
-	rejection := s.post(ctx, list)
+	return s.salvageRejected(ctx, list, s.post(ctx, list), false)
+}
+
+// salvageRejected sends the parts of a request that has had an outcome. mayRepeat says that the receiver may have them already.
+func (s *sender) salvageRejected(ctx context.Context, list []timeseries.Sample, rejection error, mayRepeat bool) error {
 	if !errors.Is(rejection, destination.ErrRejected) {
 		return rejection
 	}
@@ -31,7 +35,7 @@ func (s *sender) sendRequest(ctx context.Context, list []timeseries.Sample) erro
 	if err != nil || len(unsent) == 0 {
 		return err
 	}
-	r := salvage{sender: s, halvings: maxHalvings}
+	r := salvage{sender: s, halvings: maxHalvings, mayRepeat: mayRepeat}
 	if len(unsent) < len(list) {
 		return r.sendSpan(ctx, unsent, maxSplits)
 	}
@@ -94,6 +98,8 @@ func (s *sender) withoutRepeats(ctx context.Context, list []timeseries.Sample) (
 type salvage struct {
 	*sender
 	halvings int // that are left
+	// mayRepeat says that a rejection as a repeat is no loss.
+	mayRepeat bool
 }
 
 func (r *salvage) sendSpan(ctx context.Context, list []timeseries.Sample, splits int) error {
@@ -107,9 +113,7 @@ func (r *salvage) sendSpan(ctx context.Context, list []timeseries.Sample, splits
 // splitSpan sends rejected samples as the two halves of their time span, which finds those that are too late.
 // It drops samples only if the receiver takes others.
 func (r *salvage) splitSpan(ctx context.Context, list []timeseries.Sample, splits int, rejection error) error {
-	slices.SortStableFunc(list, func(a, b timeseries.Sample) int {
-		return cmp.Or(cmp.Compare(a.T, b.T), cmp.Compare(a.Series, b.Series))
-	})
+	slices.SortStableFunc(list, byTimeAndSeries)
 	// Of two samples with the same time, the history and the encoder use the first.
 	list = slices.CompactFunc(list, func(a, b timeseries.Sample) bool { return a.T == b.T && a.Series == b.Series })
 	first, last := list[0].T, list[len(list)-1].T
@@ -128,10 +132,16 @@ func (r *salvage) splitSpan(ctx context.Context, list []timeseries.Sample, split
 	return r.sendSpan(ctx, list[newer:], splits-1)
 }
 
+func byTimeAndSeries(a, b timeseries.Sample) int {
+	return cmp.Or(cmp.Compare(a.T, b.T), cmp.Compare(a.Series, b.Series))
+}
+
 // halve sends rejected samples as two halves, down to single ones, and reports what it drops.
 func (r *salvage) halve(ctx context.Context, list []timeseries.Sample, rejection error) error {
 	if len(list) == 1 || r.halvings == 0 {
-		r.lost(ctx, rejection.Error())
+		if !r.mayRepeat || !errors.Is(rejection, destination.ErrRepeat) {
+			r.lost(ctx, rejection.Error())
+		}
 		return nil
 	}
 	r.halvings--

@@ -51,6 +51,8 @@ type sender struct {
 	ripening   ripening
 	// deliveries counts the pages that the destination has taken.
 	deliveries int
+	// untouched says that no attempt at the page after the cursor has been made, by any leader.
+	untouched bool
 }
 
 // loadCursor adds a new cursor to the batch if there is none for this type of data.
@@ -165,7 +167,7 @@ func (s *sender) step(ctx context.Context) (more bool, err error) {
 		err = log.Write(ctx, b)
 	}
 	if err == nil {
-		s.cursor = next
+		s.cursor, s.untouched = next, true
 	}
 	return more, err
 }
@@ -180,23 +182,30 @@ func (s *sender) sendSamples(ctx context.Context) (last uint64, more bool, err e
 		s.lost(ctx, fmt.Sprintf("%d batches of samples were deleted before they could be sent; raise metrics.max_mib in the retention policy", batches[0].Number-last-1))
 	}
 	var list []timeseries.Sample
+	var batchEnds []int
 	size := 0
 	for _, b := range batches {
 		if list, err = timeseries.DecodeBatch(list, b.Data); err != nil {
 			return 0, false, err
 		}
-		last, size = b.Number, size+len(b.Data)
+		last, size, batchEnds = b.Number, size+len(b.Data), append(batchEnds, len(list))
 		if len(list) >= roundSamples {
 			break
 		}
 	}
 	s.encoder.Reader, s.encoder.Labels = s.replica.Metrics, s.to.RemoteWrite.Labels
+	more = size >= batchBytes || len(list) >= roundSamples
+	inDoubt := !s.untouched
+	s.untouched = len(list) == 0
+	if inDoubt {
+		return last, more, s.sendInDoubt(ctx, list, batchEnds)
+	}
 	for part := range slices.Chunk(list, requestSamples) {
 		if err := s.sendRequest(ctx, part); err != nil {
 			return 0, false, err
 		}
 	}
-	return last, size >= batchBytes || len(list) >= roundSamples, nil
+	return last, more, nil
 }
 
 func (s *sender) sendEvents(ctx context.Context) (last uint64, more bool, err error) {
