@@ -130,7 +130,7 @@ func wrap(text, indent string) string {
 }
 
 type helpCmd struct {
-	Command []string `arg:"" optional:"" help:"A command, such as node set, or a page of the manual, such as third-vote."`
+	Command []string `arg:"" optional:"" help:"A command, such as node set, a page of the manual, such as third-vote, or words to search it for."`
 	Manual  bool     `help:"Print a page of the manual even if a command has its name. Without a page, list them."`
 	Man     bool     `help:"Print a man page."`
 }
@@ -141,6 +141,7 @@ func (c *helpCmd) Run(e *env, k *kong.Kong) error {
 	if c.Manual || err != nil || traced.Error != nil {
 		page, found := manualPage(strings.Join(c.Command, "-"))
 		if !found {
+			printHits(e, strings.Join(c.Command, " "))
 			return unknownTopic(k, strings.Join(c.Command, " "))
 		}
 		_, err := fmt.Fprint(e.out, page)

@@ -156,7 +156,6 @@ func (c *sessionLogCmd) follow(a *audience, id string) error {
 			a.paper.note("%s", text)
 		}
 	}
-	since := time.Now()
 	for pause := runPause; ; pause = min(pause*5/4, runPauseMax) {
 		s, err := a.client.Session(a.ctx, id)
 		switch {
@@ -179,9 +178,6 @@ func (c *sessionLogCmd) follow(a *audience, id string) error {
 			}
 			each(top, "", func(j *futago.SessionTree, _ string) {
 				for _, w := range j.Waits {
-					if w.Agent && time.Since(since) > slowStart && time.Since(j.StartedAt) > slowStart {
-						tell(fmt.Sprintf("%s waits for %s", j.Job, waitText(w)))
-					}
 					if w.For == "person" {
 						tell(fmt.Sprintf("%s %s", j.Job, printable(plea(id, j, w))))
 					}

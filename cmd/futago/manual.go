@@ -2,11 +2,13 @@ package main
 
 import (
 	"cmp"
+	"fmt"
 	"io/fs"
 	"strings"
 
 	"github.com/futago/futago/docs"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/site/manual"
 	"github.com/futago/futago/internal/text/lazy"
 )
 
@@ -51,4 +53,16 @@ func manualTopics() []string {
 		pages[i] = strings.TrimSuffix(page, ".md")
 	}
 	return pages
+}
+
+// shownHits is how many sections a search of the manual prints.
+const shownHits = 8
+
+// printHits prints the sections of the manual that have some words, each with the command that shows its page.
+func printHits(e *env, words string) {
+	hits := manual.Search(words)
+	for _, hit := range hits[:min(len(hits), shownHits)] {
+		page, _, _ := strings.Cut(strings.TrimPrefix(hit.URL, manual.Path+"/"), "#")
+		fmt.Fprintf(e.out, "%s (futago help --manual %s)\n%s\n", cmp.Or(hit.Heading, hit.Page), page, wrap(hit.Excerpt, "    "))
+	}
 }
