@@ -10,8 +10,8 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
-	"github.com/futago/futago/internal/resource/loss"
 	"github.com/futago/futago/internal/resource/warning"
+	"github.com/futago/futago/internal/site/silenceloss"
 )
 
 // No file has the temporary silences, so they cannot follow a rename. A plan takes what it removes out of them.
@@ -60,7 +60,7 @@ func (p *Plan) addSilenceEnds(ctx context.Context) error {
 }
 
 func (p *Plan) addSilenceEnd(s *alert.Silence) {
-	left := loss.OfSilence(*s, p.removes)
+	left := silenceloss.OfSilence(*s, p.removes)
 	p.forgetLossesOfSilence(s.Name)
 	for i := 0; !alert.Silences.Ended(s, time.Now()) && i < len(left.Lost); i++ {
 		p.losses = append(p.losses, effect.Loss{Kind: effect.LostSilence, What: left.What(left.Lost[i])})
@@ -80,5 +80,5 @@ func (p *Plan) addSilenceEnd(s *alert.Silence) {
 }
 
 func (p *Plan) forgetLossesOfSilence(name string) {
-	p.losses = slices.DeleteFunc(p.losses, func(l effect.Loss) bool { return l.Kind == effect.LostSilence && loss.IsOfSilence(l.What, name) })
+	p.losses = slices.DeleteFunc(p.losses, func(l effect.Loss) bool { return l.Kind == effect.LostSilence && silenceloss.IsOfSilence(l.What, name) })
 }

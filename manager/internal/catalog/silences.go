@@ -12,8 +12,8 @@ import (
 	"github.com/futago/futago/internal/replica/record"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/resource/effect"
-	"github.com/futago/futago/internal/resource/loss"
 	"github.com/futago/futago/internal/site/kinds"
+	"github.com/futago/futago/internal/site/silenceloss"
 )
 
 // endSilences removes the temporary silences that cover nothing after a plan, and adds the silences
@@ -26,7 +26,7 @@ func (e Editor) endSilences(ctx context.Context, p *plan) error {
 	list, err := alert.Silences.All(ctx, e.Replica.Records())
 	for i := range list {
 		s := &list[i]
-		left := loss.OfSilence(*s, func(t resource.Target) bool { return removed[t] != effect.Object{} })
+		left := silenceloss.OfSilence(*s, func(t resource.Target) bool { return removed[t] != effect.Object{} })
 		isItsWrite := func(w record.Doc) bool { return w.Class == alert.Silences.Class && w.Name == s.Name }
 		if s.Temporary && left.Rest == nil {
 			removal := record.Doc{Class: alert.Silences.Class, Name: s.Name}

@@ -1,4 +1,5 @@
-package loss
+// Package silenceloss works out what the removal of objects leaves of a silence.
+package silenceloss
 
 import (
 	"slices"
