@@ -2,6 +2,7 @@ package manager
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -76,4 +77,14 @@ func (w *surroundings) unfitChange(start futago.JobStart, state futago.TriggerSt
 		}
 	}
 	return ""
+}
+
+// unfitRuns warns of the planned runs that will not start, because they hold or skip a job that a unit lacks.
+func unfitRuns(u *futago.JobUnit, t *futago.Trigger, state futago.TriggerState) (list []string) {
+	for _, c := range state.Changes {
+		if err := batch.CheckMarks(u, t.Start.Job, c); err != nil && !c.Done && !c.Cancel {
+			list = append(list, fmt.Sprintf("trigger %s: the run of %s will not start: %v", t.Name, c.At.Format(time.RFC3339), err))
+		}
+	}
+	return list
 }

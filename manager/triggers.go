@@ -158,11 +158,14 @@ func (s service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (li
 	}
 	all, errTriggers := ses.store.Triggers(ctx)
 	definitions, errCalendars := ses.store.Calendars(ctx)
+	states, errStates := ses.store.TriggerStates(ctx)
 	calendars, err := calendar.Compile(definitions)
 	for _, t := range all {
-		if t.Schedule == nil || !slices.ContainsFunc(units, func(u futago.JobUnit) bool { return u.ID == t.Start.Unit }) {
+		i := slices.IndexFunc(units, func(u futago.JobUnit) bool { return u.ID == t.Start.Unit })
+		if t.Schedule == nil || i < 0 {
 			continue
 		}
+		list = append(list, unfitRuns(&units[i], &t, serve.TriggerState(states, t.Name))...)
 		x, invalid := triggers.New(t, calendars)
 		if invalid != nil { // futago triggers reports it
 			continue
@@ -171,7 +174,7 @@ func (s service) scheduleDoubts(ctx context.Context, units []futago.JobUnit) (li
 			list = append(list, "trigger "+t.Name+": "+text)
 		}
 	}
-	return list, cmp.Or(errTriggers, errCalendars, err)
+	return list, cmp.Or(errTriggers, errCalendars, errStates, err)
 }
 
 func (s service) Trigger(ctx context.Context, name string) (t futago.Trigger, err error) {

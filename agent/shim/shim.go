@@ -79,7 +79,7 @@ func Hold(dir string, notice io.WriteCloser, managers func() (task.Managers, err
 	consumed.RemoveCheck(&run.Run)
 	restoreBytes(&run.Run)
 	h := &holder{run: run, log: runlog.NewRecorder(run.Dir(), nil)}
-	h.stdout, h.stderr = h.newStream(futago.Stdout, secrets, sought), h.newStream(futago.Stderr, secrets, runoutput.Sought{})
+	h.stdout, h.stderr = h.newStream(futago.Stdout, secrets, sought), h.newStream(futago.Stderr, secrets, sought.Only(run.Run.SecretValues))
 	res := futago.RunResult{End: futago.RunNotStarted}
 	if err != nil { // the claim may be lost with the next power cut
 		res.Detail = err.Error()

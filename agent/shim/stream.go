@@ -61,21 +61,20 @@ func (s *stream) keep(masked []byte) {
 	s.size += uint64(len(masked))
 }
 
-// endOutput returns both streams so far. Later output is discarded.
+// endOutput returns both streams so far, without the secret values that either has printed. Later output is discarded.
 func (h *holder) endOutput() (stdout, stderr futago.Output) {
-	secret := h.run.Run.SecretValues
-	return h.stdout.end(h.stdout.search, secret), h.stderr.end(h.stdout.search, secret)
-}
-
-// end ends the stream, and masks the secret values that the search of standard output has found.
-func (s *stream) end(values *runoutput.Search, secret []string) futago.Output {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.pass(s.masker.Next(s.decoder.Next(nil, true), true))
-	s.search.End()
-	if s.withheld != nil {
-		s.keep(s.withheld.Release(values, secret))
+	both := []*stream{h.stdout, h.stderr}
+	for _, s := range both {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.pass(s.masker.Next(s.decoder.Next(nil, true), true))
+		s.search.End()
 	}
-	s.log = nil
-	return s.kept.End()
+	for _, s := range both {
+		if s.withheld != nil {
+			s.keep(s.withheld.Release(h.run.Run.SecretValues, h.stdout.search, h.stderr.search))
+		}
+		s.log = nil
+	}
+	return h.stdout.kept.End(), h.stderr.kept.End()
 }

@@ -40,6 +40,7 @@ func Doubts(u, stored *futago.JobUnit, place func(on string) Place) []string {
 		}
 	}
 	d.job(&u.Job)
+	d.unconditional(&u.Job)
 	return d.list
 }
 
@@ -84,11 +85,24 @@ func (d *doubter) firstVariable(text string) string {
 	return ""
 }
 
-// sharedValues warns if all nodes of a job get the value that one node of another job has found.
-func (d *doubter) sharedValues(j *futago.Job) {
-	if !d.onEachNodeOfScope(j) {
+// unconditional warns of the jobs without any condition that use a found value. They wait for its job, but not for its success.
+func (d *doubter) unconditional(j *futago.Job) {
+	if j.When != nil {
 		return
 	}
+	for i := range j.Jobs {
+		d.unconditional(&j.Jobs[i])
+	}
+	used := usedVariables(j)
+	i := slices.IndexFunc(d.unit.Variables, func(v futago.JobVariable) bool { return used[v.Name] && v.Job != "" })
+	if i >= 0 {
+		v := d.unit.Variables[i]
+		d.add(string(j.ID), "it uses the %s of job %s even if that job has failed; add when: {job: %[2]s}, or say so with ended: any", v.Name, v.Job)
+	}
+}
+
+// usedVariables returns the names of the variables in a job's own texts.
+func usedVariables(j *futago.Job) map[string]bool {
 	used := map[string]bool{}
 	j.MapTexts(func(text string, _ bool) string {
 		for _, p := range futago.ParseJobText(text) {
@@ -96,6 +110,15 @@ func (d *doubter) sharedValues(j *futago.Job) {
 		}
 		return text
 	})
+	return used
+}
+
+// sharedValues warns if all nodes of a job get the value that one node of another job has found.
+func (d *doubter) sharedValues(j *futago.Job) {
+	if !d.onEachNodeOfScope(j) {
+		return
+	}
+	used := usedVariables(j)
 	for _, v := range d.unit.Variables {
 		if used[v.Name] && v.Job != "" && !v.PerNode && d.onEachNodeOfScope(batch.Find(&d.unit.Job, v.Job)) {
 			d.add(string(j.ID), "every node gets the %s of the first node of job %s; to give each its own, set per_node: true on the variable", v.Name, v.Job)

@@ -10,7 +10,7 @@ import (
 )
 
 func TestDoubts(t *testing.T) {
-	const finds = "variables: [{name: V, job: a, pattern: x%s}]\njobs: [{id: a, on: WEB, run: {command: x}}, {id: b, on: WEB, run: {command: 'y {{V}}'}}]"
+	const finds = "variables: [{name: V, job: a, pattern: x%s}]\njobs: [{id: a, on: WEB, run: {command: x}}, {id: b, on: WEB, when: {job: a}, run: {command: 'y {{V}}'}}]"
 	for unit, want := range map[string]string{
 		`jobs: [{id: a, on: h, run: {script: "echo {{session.day}}"}}]`:                         "stays literal in a script",
 		`jobs: [{id: a, on: h, run: {script: "docker ps --format {{Names}}"}}]`:                 "",
@@ -25,6 +25,7 @@ func TestDoubts(t *testing.T) {
 		`jobs: [{id: old, on: h, run: {script: "a\nb"}}]`:                                       "",
 		`jobs: [{id: a, on: h, run: {command: x, directory: ~/app}}]`:                           "absolute path",
 		`jobs: [{id: a, on: h, run: {command: x, env: {PATH: "/opt/bin:$PATH", PRICE: $USD}}}]`: "PATH is used as it is written",
+		strings.NewReplacer("%s", ", per_node: true", "when: {job: a}, ", "").Replace(finds):    "even if that job has failed",
 		strings.Replace(finds, "%s", "", 1):                                                     "per_node",
 		strings.Replace(finds, "%s", ", per_node: true", 1):                                     "",
 	} {

@@ -163,7 +163,27 @@ func (r *Record) Accept(jobs []futago.JobID, by string) {
 	}
 }
 
+// untried reports whether a job has not started on these nodes.
+func (n NodeResult) untried() bool { return n.State == Owed && n.Status == "" }
+
+// acceptTried accepts a job with at_once on the nodes that it has reached, and runs it on the others.
+func (c *continuation) acceptTried(def *futago.Job, j JobRecord) {
+	j.State, j.Nodes = Owed, slices.Clone(j.Nodes)
+	for i, group := range j.Nodes {
+		if group.left() && !group.untried() {
+			j.Nodes[i].Result = Result{State: Done, Status: futago.JobNormal, Value: NormalValue(def), Session: group.Session}
+		}
+	}
+	c.Accepted = append(c.Accepted, def.ID)
+	c.owe(def, &j)
+}
+
 func (c *continuation) accept(def *futago.Job, j *JobRecord) {
+	tried := func(n NodeResult) bool { return !n.untried() }
+	if def.AtOnce > 0 && j != nil && slices.ContainsFunc(j.Nodes, NodeResult.untried) && slices.ContainsFunc(j.Nodes, tried) {
+		c.acceptTried(def, *j)
+		return
+	}
 	run := futago.SessionRun{
 		Job: def.ID, State: futago.JobEnded, End: futago.RunExited, Status: futago.JobNormal, Value: NormalValue(def), Accepted: c.accepted.by,
 	}

@@ -6,6 +6,8 @@ package runoutput
 
 import (
 	"encoding/json"
+	"maps"
+	"slices"
 
 	"github.com/futago/futago"
 )
@@ -32,6 +34,13 @@ func AskWhole(o *futago.RunOrder) { o.Env[wholeVariable] = "1" }
 type Sought struct {
 	Patterns map[string]string // by variable name
 	Whole    bool              // see [AskWhole]
+}
+
+// Only returns the part that is about some variables.
+func (s Sought) Only(names []string) Sought {
+	s.Patterns = maps.Clone(s.Patterns)
+	maps.DeleteFunc(s.Patterns, func(name, _ string) bool { return !slices.Contains(names, name) })
+	return s
 }
 
 func set[T []string | map[string]string](o *futago.RunOrder, name string, value T) {

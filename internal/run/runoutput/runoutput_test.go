@@ -105,7 +105,7 @@ func TestWithheldMasksWhatIsFoundLater(t *testing.T) {
 			w.Add(p)
 		}
 		s.End()
-		if got := string(w.Release(s, []string{"T"})); got != c.want {
+		if got := string(w.Release([]string{"T"}, s)); got != c.want {
 			t.Errorf("%s: got %.100q", name, got)
 		}
 	}

@@ -21,11 +21,15 @@ func (w *Withheld) Add(p []byte) {
 	w.cut = w.cut || len(p) > room
 }
 
-// Release returns the stream with the values of the named variables masked. The search has ended.
-func (w *Withheld) Release(s *Search, names []string) []byte {
-	secrets, known := s.raw(names)
-	if !known {
-		return []byte(notShown)
+// Release returns the stream with the values of the named variables masked, as any of some ended searches has found them.
+func (w *Withheld) Release(names []string, searches ...*Search) []byte {
+	var secrets []string
+	for _, s := range searches {
+		values, known := s.raw(names)
+		if !known {
+			return []byte(notShown)
+		}
+		secrets = append(secrets, values...)
 	}
 	m := NewMasker(secrets)
 	if w.cut {

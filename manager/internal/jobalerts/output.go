@@ -29,7 +29,7 @@ const (
 // evidence returns the last lines of a failed job. If that started another session, they are
 // those of the first job that failed there, which cause describes.
 func (r *round) evidence(ctx context.Context, s *session, j *job) (cause *futago.Fact, output string, err error) {
-	secrets := s.foundCredentials()
+	secrets := r.secretsOf(s)
 	for runs := j.failedRuns(); len(runs) > 0 && runs[0].Child != ""; runs = j.failedRuns() {
 		child, err := r.session(ctx, runs[0].Child)
 		if err != nil || child == nil || child.whole == nil || len(child.causes(child.whole)) == 0 {
@@ -37,7 +37,7 @@ func (r *round) evidence(ctx context.Context, s *session, j *job) (cause *futago
 		}
 		j = child.causes(child.whole)[0]
 		cause = child.describe(j)
-		secrets = append(secrets, child.foundCredentials()...)
+		secrets = append(secrets, r.secretsOf(child)...)
 	}
 	if runs := append(j.stoppedRuns(), j.failedRuns()...); len(runs) > 0 {
 		output, err = r.output(ctx, &runs[0], secrets)
@@ -50,7 +50,7 @@ func (r *round) endOutput(ctx context.Context, s *session, j *job) (text string,
 	runs := j.ownRuns()
 	slices.SortStableFunc(runs, func(a, b futago.SessionRun) int { return a.EndedAt.Compare(b.EndedAt) })
 	for i := max(0, len(runs)-maxNamed); i < len(runs); i++ {
-		lines, err := r.output(ctx, &runs[i], s.foundCredentials())
+		lines, err := r.output(ctx, &runs[i], r.secretsOf(s))
 		if err != nil {
 			return "", err
 		}
@@ -68,14 +68,33 @@ func (j *job) ownRuns() []futago.SessionRun {
 	return runs
 }
 
-// foundCredentials returns the values from the output of the session's jobs whose variables have the names of credentials.
-func (s *session) foundCredentials() (values []string) {
-	for _, j := range s.jobs {
-		for n := range j.runs {
-			values = append(values, credentialsIn(j.runs[n].Output)...)
+// secretsOf returns a session's secrets, and the found values whose variables have the names of credentials.
+// Any of its jobs may print them, as from a file that an earlier one has written.
+func (r *round) secretsOf(s *session) (values []string) {
+	if s.stored == nil {
+		return nil
+	}
+	all := slices.Collect(maps.Values(s.stored.Start.Given))
+	for _, v := range s.stored.Start.Unit.Variables {
+		if v.Value != nil {
+			all = append(all, *v.Value)
 		}
 	}
-	return values
+	for _, run := range s.stored.Runs {
+		values = append(values, credentialsIn(run.Output)...)
+		all = slices.AppendSeq(all, maps.Values(run.Output))
+	}
+	var order futago.RunOrder
+	for _, value := range all {
+		if secret := futago.Secret(value); secret.Sealed() {
+			order.Command += credential.Embed(secret)
+		}
+	}
+	if r.OpenOrder != nil {
+		r.OpenOrder(&order)
+	}
+	secrets, _ := runoutput.Take(&order)
+	return append(values, secrets...)
 }
 
 func credentialsIn(output map[string]string) (values []string) {

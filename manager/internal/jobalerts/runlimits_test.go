@@ -78,6 +78,33 @@ func TestSimRollingJobThroughFailoversAndRepairs(t *testing.T) {
 	})
 }
 
+func TestSimAcceptedRollingJobRunsOnTheRest(t *testing.T) {
+	tasktest.Run(t, func(s *tasktest.Sim) {
+		nodes := []futago.FacilityID{"n1", "n2", "n3"}
+		s.AddNodes(nodes...)
+		s.Must(s.Propose(&command.ChangeRepository{Revision: 1, Change: futago.RepositoryChange{Scopes: []futago.Scope{{ID: "ALL", Nodes: nodes}}}}))
+		setUnit(s, "{id: u, jobs: [{id: patch, on: ALL, at_once: 1, run: {command: x}}, {id: after, on: n1, when: {job: patch}, run: {command: y}}]}")
+		time.Sleep(time.Second)
+		id := startSession(s, "u")
+		var ran []string
+		for range 5 {
+			time.Sleep(5 * time.Second)
+			runs := runningIn(s, id)
+			if len(runs) == 0 {
+				id = mustPaste(s, "accept u patch").Session
+				continue
+			}
+			ran = append(ran, string(runs[0].Job)+" "+string(runs[0].Node))
+			beginRun(s, runs[0])
+			exit(s, runs[0], map[futago.FacilityID]int{"n2": 1}[runs[0].Node], "")
+		}
+		time.Sleep(5 * time.Second)
+		if want := []string{"patch n1", "patch n2", "patch n3", "after n1"}; !slices.Equal(ran, want) || len(unfinished(s, "u")) > 0 {
+			s.Errorf("got %q, want %q and no unfinished work", ran, want)
+		}
+	})
+}
+
 func TestSimBusyScheduleSkipsQuietly(t *testing.T) {
 	tasktest.Run(t, func(s *tasktest.Sim) {
 		ops := s.RouteAll()

@@ -360,7 +360,7 @@ func hasDoubtfulRun(s *batch.Session) bool {
 // endSuffices reports whether ending one job of the latest session interrupts no command, and
 // gives every job of the plan its turn.
 func (x *repair) endSuffices(plan work.Plan) bool {
-	if len(plan.Accepted) != 1 {
+	if len(plan.Accepted) != 1 || slices.Contains(plan.Runs, plan.Accepted[0]) {
 		return false
 	}
 	id := plan.Accepted[0]
