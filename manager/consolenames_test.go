@@ -61,7 +61,8 @@ func TestConsoleNamesAndRemovals(t *testing.T) {
 
 	c.Open(c.base + "/nodes/" + id + "-2")
 	c.Click("#remove-node", "")
-	c.seeExactly("#confirm li:last-child", "It is taken off this status page: public")
+	c.seeExactly("#confirm li:has(a)", "It is taken off this status page: public")
+	c.See("#confirm details[open]", "closes these open alerts")
 	c.See("#confirm", "Its history stays. A new site or host with the ID "+id+"-2 continues it")
 	c.Click("#confirm button", "Yes")
 	c.See("#toasts", "Removed 総務部")

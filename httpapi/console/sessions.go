@@ -50,6 +50,9 @@ func rowOfSession(h futago.SessionHead) sessionRow {
 	return r
 }
 
+// Began is when its first run began, or else when it was created.
+func (r sessionRow) Began() time.Time { return cmp.Or(r.Whole.BeganAt, r.StartedAt) }
+
 // urgency orders open sessions.
 func (r *sessionRow) urgency() int {
 	switch {

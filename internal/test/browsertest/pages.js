@@ -9,7 +9,7 @@ function consolePages({ all, get, numbers, texts, times, same, seconds, local, p
   const pager = (n) => numbers(".pager", n > 0 && [1, Math.min(n, 100), n]);
   const fraction = (at) => Number(/\.\d+/.exec(at) ?? 0), whole = (at) => Math.floor(Date.parse(at) / 1000);
   const between = (from, to) => from && to && whole(to) - whole(from) + fraction(to) - fraction(from);
-  const took = (j) => between(j.started_at, (j.whole ?? j).ended_at), tree = (j) => [j, ...(j.jobs ?? []).flatMap(tree)];
+  const took = (j) => between((j.whole ?? j).began_at ?? j.started_at, (j.whole ?? j).ended_at), tree = (j) => [j, ...(j.jobs ?? []).flatMap(tree)];
 
   const priorities = ["critical", "warning", "unknown"], states = [...priorities, "ok", "not monitored"];
   const alerts = async (filter = "") => (await get(`alerts?limit=1000&${filter}`)).alerts;
