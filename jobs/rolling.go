@@ -33,7 +33,7 @@ func nextRolling(j *job) (next []int) {
 	return next[:min(len(next), free)]
 }
 
-// rollOn goes on after the end of a job's n-th run. After a failure, no run starts that waits for a slot on its node.
+// rollOn continues after the end of a job's n-th run. After a failure, no run starts that waits for a slot on its node.
 func (s *session) rollOn(i, n int) {
 	j := &s.jobs[i]
 	j.runs[n].Attempts++

@@ -270,7 +270,7 @@ func TestLimitedRole(t *testing.T) {
 			POST /SESSION verb=release&key=01234567890123456789
 			POST runs/RUN/stop {}
 			POST sessions {"unit":"TEAM"}
-			POST business-days {"unit":"TEAM","day":"2027-01-05"}
+			POST business-days {"unit":"TEAM","day":"2026-12-01"}
 			POST runs {"nodes":["TEAM"],"command":"true","user":"deploy"}
 			GET triggers/TEAM
 			PUT triggers/TEAM {"name":"TEAM","start":{"unit":"mine"},"event":{"from":["mine"],"pattern":"never"}}
