@@ -1,6 +1,8 @@
 package manual
 
 import (
+	"cmp"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -90,4 +92,41 @@ func TestSearchPrefersTheGuide(t *testing.T) {
 	if hits := Search("floating zzyzx"); len(hits) != 0 {
 		t.Errorf("a word that no page has finds %+v", hits[0])
 	}
+}
+
+// The console serves no design notes, so this follows their links in the source tree.
+func TestLinksOfDesignsHaveTargets(t *testing.T) {
+	const root = "../../.."
+	links, count := regexp.MustCompile(`\]\(([^):\s]+)\)`), 0
+	err := filepath.WalkDir(root, func(file string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.Name() != "DESIGN.md" {
+			return err
+		}
+		text, err := os.ReadFile(file)
+		for _, link := range links.FindAllStringSubmatch(string(text), -1) {
+			count++
+			name, anchor, anchored := strings.Cut(link[1], "#")
+			target := filepath.Join(filepath.Dir(file), cmp.Or(name, entry.Name()))
+			if _, err := os.Stat(target); err != nil || anchored && !hasHeading(target, anchor) {
+				t.Errorf("%s links to %s", file, link[1])
+			}
+		}
+		return err
+	})
+	if err != nil || count == 0 {
+		t.Errorf("%d links, %v", count, err)
+	}
+}
+
+// hasHeading reports whether a Markdown file has a heading with that anchor.
+func hasHeading(file, anchor string) bool {
+	text, _ := os.ReadFile(file) // a missing file has no headings
+	punctuation := regexp.MustCompile(`[^\w -]`)
+	for line := range strings.Lines(string(text)) {
+		title := strings.TrimSpace(punctuation.ReplaceAllString(strings.ToLower(line), ""))
+		if strings.HasPrefix(line, "#") && strings.ReplaceAll(title, " ", "-") == anchor {
+			return true
+		}
+	}
+	return false
 }

@@ -372,3 +372,21 @@ monitors:
   confirm: 3
   thresholds:
     used_percent: {warning: 80, critical: 95, recover: 75}
+---
+name: web-site
+description: One page, its response time and its certificate.
+parameters:
+- {name: url, description: The page to check., variable: true}
+- {name: contains, description: Text that the page must contain., sets: [web-page.http.contains]}
+- {name: slow_ms, description: Response time that raises a warning., sets: [web-page.thresholds.latency_ms.warning]}
+- {name: every, description: The interval of checks., sets: [web-page.every]}
+- {name: insecure, description: "With true, any certificate is accepted.", sets: [web-page.http.insecure]}
+- {name: ca, description: PEM certificates to trust instead of the system's., sets: [web-page.http.ca]}
+monitors:
+- name: web-page
+  http: {url: "{{node.url}}"}
+  every: 30s
+  confirm: 2
+  thresholds:
+    latency_ms: {warning: 3000}
+    certificate_days: {below: true, warning: 14}

@@ -11,7 +11,7 @@ import (
 	"github.com/futago/futago/internal/test/tier"
 )
 
-// The columns of the table in docs/replies.md that have replies.
+// The columns of the table in testdata/replies.md that have replies.
 const (
 	success      = "Success"
 	refusal      = "Refusal"
@@ -30,7 +30,7 @@ var replyEntry = regexp.MustCompile("^`(\\d{3}) ?([^`]*)` ([a-z]+)$")
 
 // documentedReplies returns the entries of each service. It fails on a cell that it cannot read.
 func documentedReplies(t *testing.T) (services [][]reply) {
-	page, err := os.ReadFile("../../../../docs/replies.md")
+	page, err := os.ReadFile("testdata/replies.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,7 +70,7 @@ func (r reply) expect(t *testing.T, got string) {
 	}
 }
 
-// TestSimDocumentedReplies plays each reply in the manual's table, and looks at what an operator would see.
+// TestSimDocumentedReplies plays each reply in testdata/replies.md, and looks at what an operator would see.
 func TestSimDocumentedReplies(t *testing.T) {
 	var channels, destinations, providers []reply
 	for _, list := range documentedReplies(t) {
