@@ -83,25 +83,25 @@ func TestTableOfFaults(t *testing.T) {
 		}
 	}
 	rows := map[string]func(*testing.T) futago.Outcome{
-		"standby dies":  strike(hostB),
-		"leader dies":   strike(hostA),
-		"register dies": strike(vote),
-		"link between a and b cut, both reach the register": strike(link),
-		"register dead, then a manager dies": func(t *testing.T) futago.Outcome {
+		"The standby dies":  strike(hostB),
+		"The leader dies":   strike(hostA),
+		"The register dies": strike(vote),
+		"The managers lose contact, and both reach the register": strike(link),
+		"The register dies, and then a manager": func(t *testing.T) futago.Outcome {
 			if o := strike(vote, hostA)(t); o.Service != futago.ServiceStops {
 				t.Errorf("a dies: %s", o)
 			}
 			return strike(vote, hostB)(t)
 		},
-		"manager dead, then the register dies": func(t *testing.T) futago.Outcome {
+		"A manager dies, and then the register": func(t *testing.T) futago.Outcome {
 			if o := strike(hostA, vote)(t); o.Service != futago.ServiceGoesOn || o.Leader != "b" {
 				t.Errorf("after a: %s", o)
 			}
 			return strike(hostB, vote)(t)
 		},
-		"both die, only the one that was behind boots":    booted("bring back manager a"),
-		"leader worked alone, then dies, the other boots": booted("bring back manager a"),
-		"the disk of the one that worked alone is lost": func(t *testing.T) futago.Outcome {
+		"Both die, and only the one that was behind boots":  booted("bring back manager a"),
+		"A leader that ran alone dies, and the other boots": booted("bring back manager a"),
+		"A leader that ran alone loses its disk": func(t *testing.T) futago.Outcome {
 			o := strike(hostB, fault(futago.PartDisk, "a"))(t)
 			if o.Lost != futago.LossAlone || !strings.Contains(o.Action, "futago seize") {
 				t.Errorf("%s is lost; %s", o.Lost, o.Action)
@@ -113,7 +113,7 @@ func TestTableOfFaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, table, _ := strings.Cut(string(text), "## What each fault does\n")
+	_, table, _ := strings.Cut(string(text), "## What each fault does\n\n")
 	table, _, _ = strings.Cut(table, "\n\n")
 	seen := 0
 	for _, line := range strings.Split(table, "\n")[2:] {
@@ -126,7 +126,7 @@ func TestTableOfFaults(t *testing.T) {
 		seen++
 		t.Run(cells[0], func(t *testing.T) {
 			o := row(t)
-			goesOn := strings.HasPrefix(cells[1], "continues")
+			goesOn := strings.HasPrefix(cells[1], "Continues")
 			if goesOn != (o.Service == futago.ServiceGoesOn) || string(o.Redundancy) != cells[2] {
 				t.Errorf("%s, %s; the table says %s, %s", o, o.Redundancy, cells[1], cells[2])
 			}

@@ -189,7 +189,7 @@ func (p Probe) explain(at string, f *Failure, partial bool, took time.Duration) 
 		if silent {
 			return wrap(futago.CodeUnavailable, "the web server hangs: check its processes, and restart it", "%s accepts connections but did not complete the TLS handshake within %s", at, took)
 		}
-		action := "check its certificate and expiry date; “Skip certificate check” (insecure) disables verification"
+		action := "check its certificate and expiry date; for a private CA, set ca; “Skip certificate check” (insecure) disables verification"
 		if p.Insecure {
 			action = "check that it offers TLS 1.0 or later with RSA or ECDHE, and whether it needs a client certificate"
 		}

@@ -67,6 +67,14 @@
     { key: "every", type: "duration", label: t("Interval"), example: "30s", advanced: true },
     { key: "slow_ms", type: "integer", label: t("Warn if slower than"), unit: "ms", example: "3000", advanced: true },
     {
+      key: "ca",
+      type: "string",
+      label: t("CA certificate"),
+      help: t("PEM certificates to trust instead of the system's."),
+      multiline: true,
+      advanced: true,
+    },
+    {
       key: "insecure",
       type: "boolean",
       label: t("Skip certificate check"),

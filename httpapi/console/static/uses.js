@@ -9,6 +9,7 @@ const uses = (() => {
     contains: t("Must contain"),
     every: t("Interval"),
     slow_ms: t("Warn if slower than"),
+    ca: t("CA certificate"),
     insecure: t("Skip certificate check"),
     user: t("User"),
     status: t("Expected status"),
