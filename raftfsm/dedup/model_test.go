@@ -9,7 +9,7 @@ import (
 	"github.com/futago/futago"
 )
 
-// model is the rules of docs/reference-events.md written down as plainly as
+// model is the rules of DESIGN.md written down as plainly as
 // possible: it forgets nothing, clears nothing away, and looks at every event
 // and every watermark each time.
 type model struct {
