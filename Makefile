@@ -120,6 +120,7 @@ test-flakes: ## faults: make test repeated, as root, unprivileged and beside a b
 	integration/flakes.sh $(or $(ROUNDS),10) $(or $(FIRST),1)
 
 test-lab: deps build ## lab: all other tests, as root: namespaces, real servers, virtual machines, model checks: MINUTES=20
+	@integration/deps.sh lab
 	FUTAGO_BIN=$(CURDIR)/$(BIN)/futago integration/test.sh lab $(PKGS)
 	$(if $(PKGS),,$(MAKE) test-peers)
 

@@ -5,6 +5,7 @@
 # to install.
 #
 # With the argument vm, it provides only what make demo-lb and make demo-guest need.
+# With the argument lab, it adds Docker and Debian 13, whose tests only make test-lab runs.
 set -euo pipefail
 subset=${1:-all}
 declare -A need=(
@@ -149,4 +150,21 @@ fi
 if [ ! -x build/tofu/bin/tofu ]; then
 	micromamba create -q -y -p "$PWD/build/tofu" -c conda-forge opentofu >/dev/null ||
 		echo "$0: no OpenTofu; install micromamba, or its tests will skip" >&2
+fi
+
+[ "$subset" = lab ] || exit 0
+
+# Docker is only unpacked: installed, it would start here and change this machine's firewall.
+if [ ! -x build/docker/usr/sbin/dockerd ]; then
+	(mkdir -p build/docker && cd build/docker && apt-get download -qq docker.io containerd runc busybox-static 2>/dev/null &&
+		for package in busybox-static runc containerd docker.io; do dpkg-deb -x "$package"_*.deb . || exit; done && rm ./*.deb) ||
+		echo "$0: no Docker; its test will say so" >&2
+fi
+
+# Debian 13 with both firewalls.
+if [ ! -e build/debian-13.tar ]; then
+	$sudo mmdebstrap --quiet --variant=apt --aptopt=build/apt.conf --dpkgopt='path-exclude=/usr/share/doc/*' \
+		--include=systemd,systemd-sysv,dbus,iproute2,curl,ca-certificates,procps,sudo,firewalld,ufw \
+		trixie build/debian-13.new.tar && mv build/debian-13.new.tar build/debian-13.tar ||
+		echo "$0: no Debian 13; its tests will say so" >&2
 fi

@@ -22,6 +22,8 @@ type Memory struct {
 	Pools []string `json:"pools,omitempty"`
 	// Mounted has the Unix time since which each undeclared file system has been there, until it has to stay.
 	Mounted map[string]int64 `json:"mounted,omitempty"`
+	// Retired has the [Item.DownSince] of each service whose alert an operator has resolved.
+	Retired map[string]int64 `json:"retired,omitempty"`
 	// Baseline is that of a host's units. Only a check of cluster version 7 has one.
 	Baseline Baseline `json:"baseline,omitzero"`
 }
@@ -34,6 +36,7 @@ func (m Memory) Equal(other Memory) bool {
 		slices.Equal(m.NoData, other.NoData) &&
 		slices.Equal(m.Pools, other.Pools) &&
 		maps.Equal(m.Mounted, other.Mounted) &&
+		maps.Equal(m.Retired, other.Retired) &&
 		m.Baseline.equal(other.Baseline)
 }
 
@@ -44,8 +47,8 @@ func (s *State) Memory(p *Policy) Memory {
 	}
 	disks := p.Kind.diskSource != ""
 	pools := p.Kind.missing.needsSurvivor
-	m := Memory{Baseline: s.baseline}
-	if p.Kind.missing.recovery == nil { // otherwise an item is listed only while it fails
+	m := Memory{Baseline: s.baseline, Retired: s.retired}
+	if p.Kind.missing.recovery == nil && !p.Kind.itemsComeAndGo { // with a recovery, an item is listed only while it fails
 		m.Used = s.Used()
 	}
 	if disks && !p.Kind.measuresPath { // other file systems may come and go
@@ -78,7 +81,7 @@ func (s *State) Memory(p *Policy) Memory {
 
 // Remember restores what Memory returned. It precedes [State.Adopt].
 func (s *State) Remember(m Memory) {
-	s.remembered, s.baseline = true, m.Baseline
+	s.remembered, s.baseline, s.retired = true, m.Baseline, m.Retired
 	s.SetUsed(m.Used)
 	for _, key := range slices.Concat(m.Writable, m.Pools) {
 		s.item(key).missed = true // until this leader has a result for it

@@ -163,6 +163,8 @@ type Item struct {
 	Undeclared bool `json:"undeclared,omitempty"`
 	// Paused says that a replica has failed only because its SQL thread was stopped without an error.
 	Paused bool `json:"paused,omitempty"`
+	// DownSince is the Unix time of the fault that has left a service without a container. An older agent omits it.
+	DownSince int64 `json:"down_since,omitempty"`
 	// Partial says that the result may lack items which still have a problem, as during a boot.
 	Partial bool `json:"partial,omitempty"`
 	// Owners are the names of a systemd unit, and of those that it belongs to.

@@ -33,6 +33,8 @@ type State struct {
 	// responded says that the target sent a response to the last check, if only an error.
 	responded bool
 	baseline  Baseline
+	// retired is [Memory.Retired].
+	retired map[string]int64
 	// unreached says that the server has not answered since the last session with it.
 	unreached bool
 	// pauses are those of replicas, by key.

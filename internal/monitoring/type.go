@@ -95,6 +95,8 @@ type Type struct {
 	rewrite func(*State, *Policy, Result) Result
 	// remembers says that the next leader needs its [Memory]. An absence that must be accepted implies that.
 	remembers bool
+	// itemsComeAndGo says that this memory omits which items have been seen.
+	itemsComeAndGo bool
 	// expectsUsage says that an empty result has no data once the device has reported its usage.
 	expectsUsage bool
 	// summaryKey is the key of an item that stands for other items.

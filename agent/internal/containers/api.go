@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -34,6 +33,12 @@ func newAPI(socket string) api {
 func (a api) close() { a.transport.CloseIdleConnections() }
 
 func (a api) get(ctx context.Context, path string, read func(http.Header, *json.Decoder) error) error {
+	return a.open(ctx, path, func(r *http.Response) error {
+		return read(r.Header, json.NewDecoder(io.LimitReader(r.Body, maxReply)))
+	})
+}
+
+func (a api) open(ctx context.Context, path string, read func(*http.Response) error) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://runtime"+path, http.NoBody)
 	if err != nil {
 		return err
@@ -45,7 +50,7 @@ func (a api) get(ctx context.Context, path string, read func(http.Header, *json.
 	defer response.Body.Close()
 	switch response.StatusCode {
 	case http.StatusOK:
-		return read(response.Header, json.NewDecoder(io.LimitReader(response.Body, maxReply)))
+		return read(response)
 	case http.StatusNotFound:
 		return errGone
 	}
@@ -57,31 +62,81 @@ func fetch[T any](ctx context.Context, a api, path string) (v T, _ error) {
 	return v, err
 }
 
-// listed is a container in the list.
-type listed struct {
-	ID    string `json:"Id"`
-	State string
+// product is the Server header of a runtime's replies.
+type product string
+
+func (p product) isPodman() bool { return strings.HasPrefix(string(p), "Libpod/") }
+
+// cleansUpTwice reports whether a stop shows as a second cleanup event. Podman 4 mostly omits the stop event.
+func (p product) cleansUpTwice() bool { return strings.HasPrefix(string(p), "Libpod/4.") }
+
+// serviceName returns the service of a container. A task of Swarm is named SERVICE.SLOT.TASK.
+func serviceName(container, task string) string {
+	name := strings.TrimPrefix(container, "/")
+	if task == "" {
+		return name
+	}
+	return strings.TrimSuffix(name, "."+task)
 }
 
-func (a api) list(ctx context.Context) ([]listed, error) {
-	return fetch[[]listed](ctx, a, "/containers/json?all=true")
+// listed is a container in the list.
+type listed struct {
+	ID      string `json:"Id"`
+	Names   []string
+	State   string
+	Created int64
+	Labels  struct {
+		Task string `json:"com.docker.swarm.task.id"`
+	}
+}
+
+// service skips the names that links have given the container, such as /web/db.
+func (c *listed) service() string {
+	for _, name := range c.Names {
+		if strings.LastIndexByte(name, '/') <= 0 {
+			return serviceName(name, c.Labels.Task)
+		}
+	}
+	return c.ID
+}
+
+// alive reports whether a container in some state has a process.
+func alive(state string) bool { return state == "running" || state == "paused" || state == "stopping" }
+
+// active also covers a container that its restart policy is about to start.
+func active(state string) bool { return alive(state) || state == "restarting" }
+
+func (a api) list(ctx context.Context) (all []listed, p product, _ error) {
+	err := a.get(ctx, "/containers/json?all=true", func(h http.Header, d *json.Decoder) error {
+		p = product(h.Get("Server"))
+		return d.Decode(&all)
+	})
+	return all, p, err
 }
 
 // container has the fields that are needed, and so neither the command nor the environment.
 type container struct {
-	Name         string
 	RestartCount int
+	HostConfig   struct{ AutoRemove bool }
 	State        struct {
 		Status                string
 		OOMKilled             bool
 		ExitCode              int
+		Error                 string
 		StartedAt, FinishedAt time.Time
 		Health                struct{ Status string }
+		StoppedByUser         bool // only in Podman's own API, from 4.9
 	}
 }
 
 func (a api) inspect(ctx context.Context, id string) (container, error) {
 	return fetch[container](ctx, a, "/containers/"+url.PathEscape(id)+"/json")
+}
+
+// stoppedByUser returns Podman's own record of a stop. It is false if there is none.
+func (a api) stoppedByUser(ctx context.Context, id string) bool {
+	c, err := fetch[container](ctx, a, "/v4.0.0/libpod/containers/"+url.PathEscape(id)+"/json")
+	return err == nil && c.State.StoppedByUser
 }
 
 type stats struct {
@@ -107,31 +162,4 @@ func (s *stats) memoryBytes() uint64 {
 
 func (a api) stats(ctx context.Context, id string) (stats, error) {
 	return fetch[stats](ctx, a, "/containers/"+url.PathEscape(id)+"/stats?stream=false&one-shot=true")
-}
-
-// wasStopped reports whether the runtime's events within a past period show that someone has stopped a container.
-// Podman 4.3 mostly omits the stop event. There, the stop command cleans up after the container a second time.
-func (a api) wasStopped(ctx context.Context, id string, since, exited, until time.Time) (stopped bool, _ error) {
-	filters, _ := json.Marshal(map[string][]string{"container": {id}, "event": {"stop", "cleanup"}}) // strings always encode
-	q := url.Values{"since": {strconv.FormatInt(since.Unix(), 10)}, "until": {strconv.FormatInt(until.Unix(), 10)}, "filters": {string(filters)}}
-	err := a.get(ctx, "/events?"+q.Encode(), func(header http.Header, d *json.Decoder) error {
-		omitsStop, cleanups := strings.HasPrefix(header.Get("Server"), "Libpod/4."), 0
-		for !stopped {
-			var event struct {
-				Action   string
-				TimeNano int64
-			}
-			if err := d.Decode(&event); errors.Is(err, io.EOF) {
-				break
-			} else if err != nil {
-				return err
-			}
-			if event.Action == "cleanup" && event.TimeNano >= exited.UnixNano() {
-				cleanups++
-			}
-			stopped = event.Action == "stop" || omitsStop && cleanups > 1
-		}
-		return nil
-	})
-	return stopped, err
 }

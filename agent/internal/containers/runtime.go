@@ -2,10 +2,14 @@ package containers
 
 import (
 	"context"
+	"errors"
+	"io/fs"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"syscall"
 
 	"github.com/futago/futago/internal/failover/unitgraph"
 	"github.com/futago/futago/internal/monitoring"
@@ -61,4 +65,18 @@ func awaitsActivation(ctx context.Context, show func(context.Context, ...string)
 		return slices.ContainsFunc(units, func(u unitgraph.Unit) bool { return u.Name() == name && u.Active() })
 	}
 	return active("docker.socket") && !active(dockerUnit), err
+}
+
+// shuttingDown reports whether Docker no longer takes requests. Its listener closes before it stops the containers,
+// unless systemd holds the socket.
+func shuttingDown(ctx context.Context, socket string) bool {
+	if idle, err := startsDocker(ctx, socket); idle || err != nil {
+		return idle
+	}
+	conn, err := new(net.Dialer).DialContext(ctx, "unix", socket)
+	if err != nil {
+		return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED)
+	}
+	_ = conn.Close() // nothing was sent
+	return false
 }

@@ -40,6 +40,9 @@ func (m *Monitors) start(ctx context.Context, a *monitoring.Assignment, within t
 	} else {
 		w.check = abandonable(m.checker(a))
 	}
+	if c := a.Check.Containers; c != nil {
+		m.tasks.Go(func() { m.containers.Follow(ctx, c) })
+	}
 	w.schedule = m.scheduler.Add(phaseOf(a), max(a.Every.D(), time.Second), within, func(due time.Time) { w.run(ctx, due) })
 	return w
 }

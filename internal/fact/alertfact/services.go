@@ -118,6 +118,26 @@ var (
 		English:  "container {container} has failed: {how}",
 		Japanese: "コンテナー {container} が異常終了しました: {how}",
 	})
+	ContainerStoppedUnhealthy = fact.Declare(fact.Kind{
+		Code: "container-stopped-unhealthy", Params: "container",
+		English:  "container {container} failed its health check, and was stopped",
+		Japanese: "コンテナー {container} はヘルスチェックに失敗し、停止されました",
+	})
+	ContainerCannotStart = fact.Declare(fact.Kind{
+		Code: "container-cannot-start", Params: "container error",
+		English:  "container {container} cannot start: {error}",
+		Japanese: "コンテナー {container} を起動できません: {error}",
+	})
+	ContainerLeftDown = fact.Declare(fact.Kind{
+		Code: "container-left-down", Params: "container",
+		English:  "container {container} has been down since Docker restarted",
+		Japanese: "コンテナー {container} は Docker の再起動後、停止したままです",
+	})
+	ContainerDown = fact.Declare(fact.Kind{
+		Code: "container-down", Params: "container",
+		English:  "container {container} is down; the cause is unknown, because the agent missed its exit",
+		Japanese: "コンテナー {container} は停止しています。エージェントが終了を確認できなかったため、原因は不明です",
+	})
 	NoContainerRuntime = fact.Declare(fact.Kind{
 		Code:    "no-container-runtime",
 		English: "this host has no socket of Docker or Podman", Advice: "for Podman, run systemctl enable --now podman.socket",
