@@ -27,7 +27,7 @@ const (
 	up      = "ok .*is running"
 	waiting = "unknown .*"
 	failed  = "critical +container app has failed: exit code 2"
-	down    = "warning +container app is down; the cause is unknown.*"
+	down    = "warning +container app is down, and the cause is unknown"
 	looping = "critical .* keeps restarting"
 	podman4 = "Libpod/4.3.1 (linux)"
 )
@@ -222,7 +222,7 @@ func TestExits(t *testing.T) {
 		"missed exit with 0":        {want: down},
 		"crash in Podman":           {code: 2, product: podman4, events: "die cleanup", want: failed},
 		"stop in Podman 4.3":        {code: 2, product: podman4, events: "die cleanup cleanup"},
-		"removal in Podman":         {code: 137, product: podman4, events: "die cleanup remove"},
+		"removal in Podman":         {code: 137, product: podman4, events: "die remove"},
 		"missed stop in Podman 4.9": {code: 2, product: "Libpod/4.9.4 (linux)", byUser: true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -458,17 +458,24 @@ func TestStoppedDockerIsNotStarted(t *testing.T) {
 	}
 }
 
-// TestPodman reads the figures and the restarts of real containers.
+// TestPodman reads the figures, restarts, stops and crashes of real containers.
 func TestPodman(t *testing.T) {
 	tier.Lab(t)
 	dir := t.TempDir()
 	socket := filepath.Join(dir, "api")
 	podman := func(args ...string) *exec.Cmd {
 		own := []string{"--root", dir + "/root", "--runroot", dir + "/run", "--tmpdir", dir + "/tmp", "--storage-driver=vfs", "--events-backend=file", "--cgroup-manager=cgroupfs"}
+		if runc, _ := filepath.Abs("../../../build/docker/usr/sbin/runc"); resolved(runc) != "" { // crun refuses hybrid control groups
+			own = append(own, "--runtime", runc)
+		}
 		return exec.CommandContext(context.WithoutCancel(t.Context()), "podman", append(own, args...)...)
 	}
 	t.Cleanup(func() { _ = podman("rm", "--all", "--force", "--time=0").Run() }) // none may have started
-	for _, args := range []string{"--name app --rootfs /:O sleep 1d", "--name loop --restart always --rootfs /:O timeout 0.3 sleep 1"} {
+	all := []string{"--name loop --restart always --rootfs /:O timeout 0.3 sleep 1"}
+	for _, name := range []string{"app", "stopped", "removed", "restarted", "crashes", "vanishes --rm"} {
+		all = append(all, "--name "+name+" --rootfs /:O sleep 1d")
+	}
+	for _, args := range all {
 		if out, err := podman(strings.Fields("run -d --network=none --ulimit=nofile=1024 --ulimit=nproc=1024 " + args)...).CombinedOutput(); err != nil {
 			tier.Lacks(t, "Podman cannot run a container here: %v: %s", err, out)
 		}
@@ -481,11 +488,40 @@ func TestPodman(t *testing.T) {
 		_ = service.Process.Kill() // it may have failed
 		_ = service.Wait()
 	})
-	check := New(dir).Checker(&monitoring.Containers{Socket: socket})
-	monitoringtest.Await(t, `app .* \[cpu_percent=\S+ memory_bytes=\d+\]\nloop .*keeps restarting`, func() (lines string) {
-		for _, item := range check(t.Context()) {
-			lines += fmt.Sprintln(item.Key, item.Message, item.Values)
+	watch, settings := New(dir), &monitoring.Containers{Socket: socket}
+	var following sync.WaitGroup
+	t.Cleanup(following.Wait)
+	following.Go(func() { watch.Follow(t.Context(), settings) })
+	check := func() (lines string) {
+		time.Sleep(time.Second)
+		for _, item := range watch.Checker(settings)(t.Context()) {
+			lines += fmt.Sprintln(item.Key, item.Outcome, item.Message, item.Values)
 		}
 		return lines
-	})
+	}
+	monitoringtest.Await(t, `(?s)app .* \[cpu_percent=\S+ memory_bytes=\d+\]\n.*loop .*keeps restarting`, check)
+
+	watch.mu.Lock()
+	for _, s := range watch.engine(socket).Services {
+		s.Established = true // as after ten minutes
+	}
+	watch.mu.Unlock()
+	for _, args := range []string{"rm -f -t 0 loop", "stop -t 0 stopped", "rm -f -t 0 removed", "restart -t 0 restarted"} {
+		if out, err := podman(strings.Fields(args)...).CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v: %s", args, err, out)
+		}
+	}
+	pids, err := podman("inspect", "--format={{.State.Pid}}", "crashes", "vanishes").Output()
+	if err == nil {
+		err = exec.CommandContext(t.Context(), "kill", append([]string{"-KILL"}, strings.Fields(string(pids))...)...).Run()
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	monitoringtest.Await(t, `\napp  .*\ncrashes failed .*137.*\nloop .*\nrestarted  .*\nvanishes degraded .*\n$`, check)
+	watch.mu.Lock()
+	defer watch.mu.Unlock()
+	if s := watch.engine(socket).Services["restarted"]; s.Crashes > 0 {
+		t.Errorf("podman restart counts as a crash: %+v", s)
+	}
 }

@@ -35,8 +35,9 @@ type run struct {
 	Stopped bool `json:"stopped,omitempty"`
 	// Interrupted says that Docker has exited while it ran.
 	Interrupted bool `json:"interrupted,omitempty"`
-	AutoRemove  bool `json:"auto_remove,omitempty"`
-	Cleanups    int  `json:"cleanups,omitempty"`
+	// Kept says that a check has found that the container does not remove itself.
+	Kept     bool `json:"kept,omitempty"`
+	Cleanups int  `json:"cleanups,omitempty"`
 }
 
 func (r *run) ended() bool { return !r.Noticed.IsZero() }
@@ -82,7 +83,7 @@ func (r *run) apply(v *event, p product, now time.Time) {
 		r.Cleanups++
 		r.Stopped = r.Stopped || p.cleansUpTwice() && r.Cleanups > 1
 	case "destroy", "remove":
-		r.Stopped = r.Stopped || r.removedByForce(p, at)
+		r.applyRemoval(p, at)
 		r.end(time.Time{}, 0, now)
 	}
 }
@@ -98,15 +99,17 @@ func (r *run) applySignal(v *event) {
 	}
 }
 
-// removedByForce reports whether the removal of the container is what has ended it. That need not have a stop event.
-func (r *run) removedByForce(p product, removed time.Time) bool {
-	if !r.Witnessed || removed.Sub(r.Ended) > eventLag {
-		return false
+// applyRemoval decides whether the removal of the container is what has ended it. That need not have a stop event.
+func (r *run) applyRemoval(p product, removed time.Time) {
+	switch {
+	case !r.Witnessed || removed.Sub(r.Ended) > eventLag:
+	case !p.isPodman():
+		r.Stopped = r.Stopped || r.Ended.Sub(r.Signalled) < eventLag
+	case r.Code == exitTerminated, r.Kept && r.Cleanups == 0:
+		r.Stopped = true
+	case r.Code == exitKilled && !r.Kept:
+		r.Witnessed = false // with --rm, Podman has the same events for podman rm -f and for a kill
 	}
-	if p.isPodman() {
-		return r.Code == exitTerminated || r.Code == exitKilled && !r.AutoRemove
-	}
-	return r.Ended.Sub(r.Signalled) < eventLag
 }
 
 // cause is why a run has ended. The values are stored.

@@ -81,7 +81,7 @@ func (s *service) observe(name string, found *survey, now time.Time) {
 	}
 	s.countRestarts(seen, now)
 	r := &s.Run
-	r.AutoRemove = seen.HostConfig.AutoRemove
+	r.Kept = !seen.HostConfig.AutoRemove
 	if runs {
 		r.Interrupted = false
 		r.noteHealth(state.Health.Status == "unhealthy", now)

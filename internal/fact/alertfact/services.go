@@ -135,8 +135,8 @@ var (
 	})
 	ContainerDown = fact.Declare(fact.Kind{
 		Code: "container-down", Params: "container",
-		English:  "container {container} is down; the cause is unknown, because the agent missed its exit",
-		Japanese: "コンテナー {container} は停止しています。エージェントが終了を確認できなかったため、原因は不明です",
+		English:  "container {container} is down, and the cause is unknown",
+		Japanese: "コンテナー {container} は停止しています。原因は不明です",
 	})
 	NoContainerRuntime = fact.Declare(fact.Kind{
 		Code:    "no-container-runtime",
