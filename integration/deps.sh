@@ -161,10 +161,10 @@ if [ ! -x build/docker/usr/sbin/dockerd ]; then
 		echo "$0: no Docker; its test will say so" >&2
 fi
 
-# Debian 13 with both firewalls.
+# Debian 13 with both firewalls, and with dnf for the playbook.
 if [ ! -e build/debian-13.tar ]; then
 	$sudo mmdebstrap --quiet --variant=apt --aptopt=build/apt.conf --dpkgopt='path-exclude=/usr/share/doc/*' \
-		--include=systemd,systemd-sysv,dbus,iproute2,curl,ca-certificates,procps,sudo,firewalld,ufw \
+		--include=systemd,systemd-sysv,dbus,iproute2,curl,ca-certificates,procps,sudo,firewalld,ufw,dnf,rpm \
 		trixie build/debian-13.new.tar && mv build/debian-13.new.tar build/debian-13.tar ||
 		echo "$0: no Debian 13; its tests will say so" >&2
 fi

@@ -87,6 +87,7 @@ for target in $targets; do
 			put lib/systemd/system/futago-guest.service <packaging/futago-guest.service
 		elif [ "$package" = futago ]; then
 			DESTDIR=$stage/root PREFIX=/usr BINARY=$program SERVED_DIR=$served packaging/install.sh install
+			for service in packaging/firewalld/*.xml; do put "lib/firewalld/services/${service##*/}" <"$service"; done
 			"$futago" help --man | gzip -9n | put share/man/man1/futago.1.gz
 			"$futago" completion bash | put share/bash-completion/completions/futago
 			"$futago" completion fish | put share/fish/vendor_completions.d/futago.fish

@@ -97,7 +97,13 @@ func (s *site) bootDebian(host string) *lab.Process {
 		}
 		shell(s.t, `cd "$ROOT" && ln -s usr/{bin,sbin,lib,lib64} . && mkdir -p etc/systemd/system`, "ROOT="+root)
 	}
-	c := containerAt(s.t, root, "--bind-ro=/usr", "--bind="+root+"/local:/usr/local")
+	return s.bootRoot(host, "--bind-ro=/usr", "--bind="+root+"/local:/usr/local")
+}
+
+// bootRoot starts the system in a host's directory, and waits for it.
+func (s *site) bootRoot(host string, args ...string) *lab.Process {
+	root := s.Scratch(host)
+	c := containerAt(s.t, root, args...)
 	p, err := s.Lab.Host(host).Start(context.WithoutCancel(s.t.Context()), lab.Proc{Name: "system", Path: c.start[0], Args: c.start[1:]})
 	if err != nil {
 		s.t.Fatal(err)
@@ -164,7 +170,9 @@ const ordinaryDay = `
 
 // TestLinuxHost adds two hosts with the installation command and nothing else. One lives through an ordinary
 // day, and the other has each fault of systemd and a crash. TestLinuxHost_Kernel has the faults that need a kernel.
-func TestLinuxHost(t *testing.T) {
+func TestLinuxHost(t *testing.T) { testLinuxHost(t, (*site).bootDebian) }
+
+func testLinuxHost(t *testing.T, boot func(s *site, host string) *lab.Process) {
 	needContainers(t)
 	s := newSite(t, "sick", "calm")
 	l, err := s.Lab.Host("w").Listen(t.Context(), "tcp", ":8080")
@@ -174,7 +182,7 @@ func TestLinuxHost(t *testing.T) {
 	box := newInbox(t, l)
 	s.env = append(s.env, "ARCH="+runtime.GOARCH, "INBOX="+s.Lab.Host("w").AddrPort(8080).String())
 	shell(t, `CGO_ENABLED=0 go build -o "$OUT" ./cmd/futago-agent`, "OUT="+s.Scratch("agent"))
-	sick, calm := s.bootDebian("sick"), s.bootDebian("calm")
+	sick, calm := boot(s, "sick"), boot(s, "calm")
 	s.on("a", hostPrelude+addHosts)
 	box.expect(toldWithin, `^warning sick linux-units \[already-failed\].*: legacy.service$`)
 	s.on("a", hostPrelude+ordinaryDay+`
@@ -197,12 +205,12 @@ func TestLinuxHost(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-calm.Done()
-	s.bootDebian("calm")
+	boot(s, "calm")
 	box.expect(toldWithin, `^ok sick linux-units \[mailer`, `^ok sick linux-units \[dump`, `^ok sick linux-units \[srv.mount`, `^ok sick db-sick`)
 
 	s.on("a", hostPrelude+`rm sick/flaky; kill -KILL "$(pgrep -P "$(cat sick.pid)" -x systemd)"`)
 	<-sick.Done()
-	s.bootDebian("sick")
+	boot(s, "sick")
 	box.expect(toldWithin, `^warning sick host-crashed`)
 	box.expect(2*toldWithin, `^ok sick linux-units \[flaky`)
 	s.on("a", hostPrelude+`

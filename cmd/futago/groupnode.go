@@ -141,6 +141,7 @@ func (c *groupsEnableCmd) Run(e *env) error {
 	if err := cmp.Or(c.systemctl(e, "enable"), c.systemctl(e, start)); err != nil {
 		return err
 	}
+	defer noteFirewall(e, pairPorts(&next))
 	return e.print(result, func(t *tabwriter.Writer) {
 		row(t, fmt.Sprintf("Node %s accepts the groups of its pair.%s", result.Node, effectWord(result.Effect)))
 	})

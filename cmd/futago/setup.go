@@ -37,6 +37,7 @@ const (
 	modeCreate, modeJoin, modeWitness = "create", "join", "witness"
 	// startTimeout limits the wait for a service, and tokenValidity that for another member.
 	startTimeout, tokenValidity = 3 * time.Minute, time.Hour
+	witnessPort                 = 7702
 	// bannerFile is shown before the login prompt. Only the VM image has it.
 	bannerFile = "/etc/issue.d/futago.issue"
 )
@@ -62,8 +63,9 @@ type setupCmd struct {
 
 	pairing
 
-	password string
-	result   setupResult
+	firewallNoted bool
+	password      string
+	result        setupResult
 }
 
 // Help shows examples.
@@ -243,6 +245,9 @@ func (c *setupCmd) start(e *env, cfg config.Config) error {
 	if err == nil {
 		err = startServices(e)
 	}
+	if awaitsMember := c.Third || c.Mode == modeJoin; err == nil && awaitsMember {
+		c.noteFirewall(e, &cfg)
+	}
 	if err == nil && c.Mode == modeCreate {
 		err = c.addAdmin(e)
 	} else if err == nil {
@@ -297,7 +302,7 @@ func (c *setupCmd) startWitness(e *env, address netip.Addr) error {
 	if err := system(e.ctx, "systemctl", "enable", "--now", "futago-witness"); err != nil {
 		return err
 	}
-	listen := netip.AddrPortFrom(address, 7702).String()
+	listen := netip.AddrPortFrom(address, witnessPort).String()
 	err := retry(e.ctx, startTimeout, func() error { // it creates its identity before it listens
 		conn, err := new(net.Dialer).DialContext(e.ctx, "tcp", listen)
 		if err != nil {
@@ -331,6 +336,7 @@ func (c *setupCmd) startWitness(e *env, address netip.Addr) error {
 		fmt.Fprintln(e.err, "The witness runs. Give this invitation to the first manager:")
 		fmt.Fprintln(e.out, c.result.Invitation)
 	}
+	noteFirewall(e, witnessPorts(address))
 	return setBanner("This host is a Futago witness at https://" + listen + "\n")
 }
 

@@ -48,6 +48,7 @@ func (c *setupCmd) announce(e *env, cfg config.Config) error {
 		text += fmt.Sprintf("Console:     %s\nFingerprint: %s\n", c.result.Console, c.result.Fingerprint)
 	}
 	fmt.Fprint(e.out, text)
+	c.noteFirewall(e, &cfg)
 	if c.result.Effect == effect.Unchanged {
 		fmt.Fprintln(e.out, "The setup is unchanged.")
 		return nil

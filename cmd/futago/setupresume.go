@@ -68,6 +68,7 @@ func (c *setupCmd) resume(e *env, cfg config.Config) error {
 		return err
 	}
 	c.result.Effect = effect.Changed
+	c.noteFirewall(e, &cfg)
 	if err := c.offerToken(e); err != nil {
 		return err
 	}

@@ -40,6 +40,9 @@ func (c *statusCmd) Run(e *env) error {
 	if c.Verbose && len(e.global.API) == 0 {
 		c.fingerprint = localFingerprint(e.global.Dir)
 	}
+	if forPeople := !c.Check && !c.Groups && !e.structured(); forPeople && len(e.global.API) == 0 {
+		defer noteFirewallOfHost(e)
+	}
 	err := call(e, func(cl *client.Client, out *futago.ClusterStatus) (err error) {
 		*out, err = cl.Status(e.ctx)
 		st = *out

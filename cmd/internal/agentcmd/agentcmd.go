@@ -289,6 +289,9 @@ func (c *installCmd) Run(e *Env) error {
 	if err := service.Install(e.Ctx, service.Options{Program: self, Config: c.Config}); err != nil {
 		return err
 	}
+	if err := linkForSudo(e.Ctx, self); err != nil {
+		fmt.Fprintf(e.Out, "Warning: with sudo, run the agent's commands as %s: %v\n", self, err)
+	}
 	fmt.Fprintln(e.Out, "The agent is running. Verify its connection with futago agent check.")
 	return nil
 }

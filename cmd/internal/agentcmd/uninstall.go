@@ -55,7 +55,7 @@ func (c *uninstallCmd) Run(e *Env) error {
 		return err
 	}
 	if isPastedProgram(self) {
-		paths = append(paths, self)
+		paths = append(append(paths, linksTo(self)...), self)
 	} else {
 		fmt.Fprintf(e.Out, "The program %s stays. Remove its package, or delete it.\n", self)
 	}

@@ -71,12 +71,12 @@ func (l *Link) Use(dir *cluster.Dir) {
 		}
 	}
 	if joined {
-		l.dialer.SetAddress(peer, address(member.Cluster))
+		l.dialer.SetAddress(peer, Address(member.Cluster))
 	}
 }
 
-// address returns that of a group service. Dialling reports an invalid one.
-func address(memberLink string) string {
+// Address returns that of a group service, given that of its member link. Dialling reports an invalid one.
+func Address(memberLink string) string {
 	host, port, _ := net.SplitHostPort(memberLink)
 	n, err := strconv.Atoi(port)
 	if err != nil || n == 0 {
@@ -128,7 +128,7 @@ func (l *Link) ServePeer(ctx context.Context, give func([]grant.Request) []grant
 	node, keys := l.node, l.keys
 	l.restart = cancel
 	l.mu.Unlock()
-	port, err := link.Listen(ctx, link.Options{Address: address(l.Listen), Node: node, Keys: keys, Protocols: []string{link.Requests}, Logger: l.Logger})
+	port, err := link.Listen(ctx, link.Options{Address: Address(l.Listen), Node: node, Keys: keys, Protocols: []string{link.Requests}, Logger: l.Logger})
 	if err != nil {
 		return err
 	}
