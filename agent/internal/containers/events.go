@@ -128,7 +128,8 @@ type stream struct {
 
 // explain adds to an event what can only be found out at that moment.
 func (s *stream) explain(ctx context.Context, v *event) {
-	if v.live = !v.at().Before(s.opened); !v.live {
+	v.live = !v.at().Before(s.opened)
+	if !v.live {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
@@ -139,7 +140,8 @@ func (s *stream) explain(ctx context.Context, v *event) {
 	case !podman && v.Action == "kill" && v.at().After(s.served):
 		// An exiting Docker stops its containers with the same events as docker stop.
 		asked := s.now()
-		if s.exiting = s.exiting || shuttingDown(ctx, s.socket); !s.exiting {
+		s.exiting = s.exiting || shuttingDown(ctx, s.socket)
+		if !s.exiting {
 			s.served = asked
 		}
 		v.byShutdown = s.exiting

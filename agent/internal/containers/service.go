@@ -119,14 +119,16 @@ func (s *service) countRestarts(seen *sighting, now time.Time) {
 func (s *service) count(tally *int, at time.Time) {
 	s.expireCrashes(at)
 	counted := max(s.Crashes, s.Restarts)
-	if *tally++; *tally > counted {
+	*tally++
+	if *tally > counted {
 		s.Add(at)
 	}
 	s.Established = s.Established || s.Looping
 }
 
 func (s *service) expireCrashes(now time.Time) {
-	if s.Expire(now); !s.Recent(now) {
+	s.Expire(now)
+	if !s.Recent(now) {
 		s.Crashes, s.Restarts = 0, 0
 	}
 }
