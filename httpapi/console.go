@@ -116,7 +116,7 @@ func (a *API) mountPages(r chi.Router, reads console.Options) {
 			}
 			return a.timeline(r.Context(), c, q, zone)
 		},
-		Objects: a.objectsForPage, Proposal: a.proposalForPage,
+		Objects: a.objectsForPage, Proposal: a.proposalForPage, Situations: a.situationsForPage,
 		// The route has taken the stream, because it knows the caller.
 		Stream: func() (func(), error) { return func() {}, nil }, Closing: a.closing,
 		Logger: a.o.Logger, Version: a.o.Version, Now: a.o.Now,

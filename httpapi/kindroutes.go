@@ -189,6 +189,7 @@ type pageOutput struct {
 func (r kindRoutes) registerList() {
 	op := r.operation("list-"+r.Plural, http.MethodGet, "List "+r.Plural, r.list.doc, nil, reflect.SliceOf(r.list.item))
 	r.addOption(&op, r.list.option)
+	r.addOption(&op, r.situationOption())
 	read(r.a, r.api, op, r.readers, func(ctx context.Context, in *pageInput) (*pageOutput, error) {
 		if err := r.a.verify(ctx, in.Consistent); err != nil {
 			return nil, err
@@ -210,8 +211,14 @@ func (r kindRoutes) registerList() {
 			if r.list.option != nil && optionOf(ctx, r.list.option.Name) != "" {
 				query.Set(r.list.option.Name, optionOf(ctx, r.list.option.Name))
 			}
+			if flagOf(ctx, situationField) {
+				query.Set(situationField, "true")
+			}
 			query.Set("after", list[in.Limit-1].name)
 			out.Link = fmt.Sprintf(`<%s?%s>; rel="next"`, r.Path(), query.Encode())
+		}
+		if err == nil {
+			err = r.addSituations(ctx, list)
 		}
 		for _, s := range list {
 			out.Body = append(out.Body, s.value)
@@ -238,6 +245,7 @@ func (r kindRoutes) registerGet() {
 	r.addOption(&op, &huma.Param{
 		Name: declarative, Schema: &huma.Schema{Type: huma.TypeBoolean}, Description: "Leave out the scopes and variables that a node has only because of its templates.",
 	})
+	r.addOption(&op, r.situationOption())
 	read(r.a, r.api, op, r.readers, func(ctx context.Context, in *Consistent) (*objectOutput, error) {
 		name, err := r.nameOf(ctx)
 		if err != nil {
@@ -247,7 +255,13 @@ func (r kindRoutes) registerGet() {
 			return nil, err
 		}
 		o, err := r.get.read(ctx, r.a.view(ctx), name)
-		return o.output(), err
+		if err != nil {
+			return nil, err
+		}
+		o.name = name
+		one := []shown{o}
+		err = r.addSituations(ctx, one)
+		return one[0].output(), err
 	})
 }
 

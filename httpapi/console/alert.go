@@ -75,12 +75,16 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		return err
 	}
 	host, registered := x.Node(futago.FacilityID(a.Node))
-	b := &alertBody{Alert: &a, Row: alertRowOf(&a, registered), Host: host}
+	b := &alertBody{Alert: &a, Row: c.withLatestValues(r.Context(), []*alertRow{alertRowOf(&a, registered)})[0], Host: host}
+	if b.Row.measures {
+		a.Message, a.Fact = b.Row.Message, b.Row.Fact
+	}
 	open, err := c.alerts.get(r.Context())
 	if err != nil {
 		return err
 	}
 	b.Others = open.where(func(o *alertRow) bool { return o.Node == a.Node && a.Node != "" && o.ID != id })
+	b.Others = c.withLatestOfFirst(r.Context(), b.Others, briefRows)
 	if a.Event != 0 && a.Source == alert.FromRule && c.reads("events") {
 		if e, err := c.o.Backend.Event(r.Context(), a.Event); err == nil { // it may have expired
 			e = community.Event(who.Role, e)

@@ -136,6 +136,7 @@ func (c *console) alertsPage(w http.ResponseWriter, r *http.Request, who Caller)
 	case wantsCSV(r):
 		return b.Table.writeCSV(w, "alerts")
 	}
+	b.Table.Rows = c.withLatestValues(r.Context(), b.Table.Rows)
 	if b.Query.Resolved {
 		p.Nav += "?resolved"
 	} else if p.Operates() {

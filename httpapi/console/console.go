@@ -27,6 +27,7 @@ import (
 	"github.com/futago/futago/internal/monitoring/discovery"
 	"github.com/futago/futago/internal/resource"
 	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/site/situation"
 	"github.com/futago/futago/internal/site/subject"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/internal/text/lazy"
@@ -102,6 +103,8 @@ type Options struct {
 	Objects func(r *http.Request, k resource.Kind) ([]json.RawMessage, error)
 	// Proposal returns what a scan proposes, or nil while that runs. It may be nil.
 	Proposal func(r *http.Request, scan uint64) (*discovery.ScanProposal, error)
+	// Situations returns what they are read from, for the caller of a request. It may be nil.
+	Situations func(ctx context.Context) situation.Source
 	// Stream takes one of the places for live streams.
 	Stream func() (release func(), err error)
 	// Closing ends the live streams.
@@ -126,6 +129,8 @@ type console struct {
 	recent   *shared[activity]
 	forecast *shared[futago.Forecast]
 	board    display.Board
+
+	situations map[situation.Kind]*shared[*situation.Site]
 }
 
 // Mount adds the console's routes.
@@ -139,6 +144,7 @@ func Mount(r chi.Router, o Options) {
 	c.alerts = &shared[alertList]{ask: func(ctx context.Context) (alertList, error) { return c.readAlerts(ctx, alert.Query{}) }, now: o.Now, rest: 10}
 	c.summary = &shared[monitoring.Summary]{ask: c.readSummary, now: o.Now, rest: 10}
 	c.recent = &shared[activity]{ask: c.activity, now: o.Now, rest: 10}
+	c.shareSituations()
 	c.forecast = &shared[futago.Forecast]{ask: c.whatIf, now: o.Now}
 	r.Group(func(r chi.Router) {
 		r.Use(http.NewCrossOriginProtection().Handler)
@@ -199,6 +205,8 @@ type page struct {
 	console *console
 	// nodes reads the repository, at most once.
 	nodes func() (*repository.Index, error)
+	// situations is nil on a page that shows none.
+	situations *pageSituations
 }
 
 // Operates says that the reader may operate jobs and alerts.
@@ -303,6 +311,7 @@ func (c *console) show(w http.ResponseWriter, r *http.Request, name string, p pa
 	p.Path, p.Refresh = r.URL.RequestURI(), true
 	ctx := r.Context()
 	p.nodes = sync.OnceValues(func() (*repository.Index, error) { return c.o.Backend.Repository(ctx) })
+	p.situations = c.situationsFor(r)
 	if part := r.Header.Get(partHeader); part != "" {
 		t := templatesOf(name)
 		if t.Lookup("part-"+part) == nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/site/situation"
 )
 
 // worstFirst are the states of nodes and checks.
@@ -50,14 +51,7 @@ func (s stateCounts) Total() (n int) {
 }
 
 // Worst is the highest priority that occurs.
-func (s stateCounts) Worst() alert.Priority {
-	for _, p := range worstFirst {
-		if s[p] > 0 {
-			return p
-		}
-	}
-	return alert.NotMonitored
-}
+func (s stateCounts) Worst() alert.Priority { return situation.Worst(s) }
 
 // stateShare is one state's part of a bar. From and Width are percentages.
 type stateShare struct {
@@ -98,6 +92,9 @@ type alertRow struct {
 	Exceeded []string
 	// Output is the page of the job session that it is about.
 	Output string
+
+	// measures says that it is open, and about a threshold.
+	measures bool
 }
 
 // Handled reports whether an operator has acknowledged or silenced it.
@@ -120,6 +117,7 @@ func (a *alertRow) Gist() *futago.Fact {
 func alertRowOf(a *alert.Alert, registered bool) *alertRow {
 	row := &alertRow{ID: a.ID, Subject: a.Shown(), Problem: a.LastProblem(), Since: a.Since, Status: a.Status(), Silenced: a.Silenced(), Registered: registered}
 	row.Exceeded = a.Exceeded
+	row.measures = a.Open() && a.Source == alert.FromMonitor && len(a.Exceeded) > 0 && a.Concern != alert.Failure && !a.NoData
 	if a.Ack != nil {
 		row.Ack, row.Comment = *a.Ack, a.Ack.Comment
 	}

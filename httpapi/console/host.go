@@ -69,17 +69,12 @@ func fileSystemsOf(statuses []monitoring.Status) (list []fileSystem) {
 	return list[:min(len(list), maxFileSystems)]
 }
 
-// badgeOf returns the state at the top of a node's page: the worst of its alerts and of the rows below.
-// The node's own status is unknown while a problem awaits confirmation, although its row shows it.
-func badgeOf(status alert.Priority, alerts []*alertRow, monitors *monitorsBody) alert.Priority {
-	if status == "" || monitors == nil || monitors.Problem != nil || monitors.More || len(monitors.Rows) == 0 {
-		return status
+// Worst returns the highest priority of the latest results, of which a nil body has none.
+func (b *monitorsBody) Worst() alert.Priority {
+	if b == nil || len(b.Rows) == 0 {
+		return alert.NotMonitored
 	}
-	states := countPriorities(alerts)
-	for i := range monitors.Rows {
-		states[monitors.Rows[i].Worst()]++
-	}
-	return states.Worst()
+	return b.Rows[0].Worst() // they are sorted
 }
 
 // Unconfirmed reports whether the badge shows a problem for which no alert is open.

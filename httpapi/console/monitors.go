@@ -154,6 +154,9 @@ func (c *console) monitorPage(w http.ResponseWriter, r *http.Request, who Caller
 			return err
 		}
 	}
+	if r.Header.Get(partHeader) == "situation" {
+		return c.show(w, r, "monitor", page{Caller: who, Body: b})
+	}
 	ctx, cancel := context.WithTimeout(r.Context(), graphLimit)
 	defer cancel()
 	rows, err := b.readResults(ctx, reader)

@@ -2,10 +2,12 @@ package console
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"math"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/site/situation"
 	"github.com/futago/futago/repository"
 )
 
@@ -64,8 +67,8 @@ func (n *nodeRow) Place() string {
 	return ""
 }
 
-// Awaited reports whether the node is unknown, and no alert says why.
-func (n *nodeRow) Awaited() bool { return n.Status == alert.Unknown && n.Worst == nil }
+// Awaited reports whether the node is not healthy, and no alert says why.
+func (n *nodeRow) Awaited() bool { return n.Status.Rank() > alert.OK.Rank() && n.Worst == nil }
 
 // Response is the response time in milliseconds, or NaN.
 func (n *nodeRow) Response() float64 {
@@ -150,6 +153,7 @@ func (c *console) nodesPage(w http.ResponseWriter, r *http.Request, who Caller) 
 	}
 	b.Shows, b.BarsAt = c.shownColumns(b.Table.Rows), c.o.Now().Truncate(barLife).Unix()
 	b.Table.omit(b.Shows)
+	c.updateProblems(r.Context(), b.Table.Rows)
 	p := page{Title: "Nodes", Nav: "/nodes", Caller: who, Body: b, console: c}
 	if p.Writes("nodes") || p.Writes("silences") || p.Writes("monitors") {
 		b.Table.Form = "node-form"
@@ -181,11 +185,20 @@ func (c *console) nodeRows(r *http.Request, x *repository.Index, b *nodesBody) (
 	for _, s := range open.scopes {
 		worst[s.Scope] = s.Priority
 	}
+	states := situation.NodeStates(open.status, &results)
+	for node, state := range states {
+		if state == open.status[node] {
+			continue
+		}
+		for _, scope := range x.ScopesOf(node) {
+			worst[scope] = situation.NodeState(worst[scope], state)
+		}
+	}
 	markScopes(b.Own, worst)
 	markScopes(b.BuiltIn, worst)
 	unmeasured := &monitoring.NodeSummary{}
 	for _, n := range x.Members(b.Scope.ID) {
-		row := &nodeRow{Node: n, Status: open.status[n.ID], Alerts: alerts[string(n.ID)], Usage: cmp.Or(usage[n.ID], unmeasured)}
+		row := &nodeRow{Node: n, Status: states[n.ID], Alerts: alerts[string(n.ID)], Usage: cmp.Or(usage[n.ID], unmeasured)}
 		row.Worst, row.nodes = urgent[string(n.ID)], x
 		if agents != nil {
 			row.Agents = agents.serving[n.ID]
@@ -196,6 +209,18 @@ func (c *console) nodeRows(r *http.Request, x *repository.Index, b *nodesBody) (
 		}
 	}
 	return rows, cmp.Or(noAlerts, noResults, noAgents)
+}
+
+// updateProblems gives the alerts in the rows their latest values.
+func (c *console) updateProblems(ctx context.Context, rows []*nodeRow) {
+	rows = slices.DeleteFunc(slices.Clone(rows), func(n *nodeRow) bool { return n.Worst == nil })
+	problems := make([]*alertRow, len(rows))
+	for i, n := range rows {
+		problems[i] = n.Worst
+	}
+	for i, a := range c.withLatestValues(ctx, problems) {
+		rows[i].Worst = a
+	}
 }
 
 func markScopes(tree []*scopeRow, worst map[futago.FacilityID]alert.Priority) {

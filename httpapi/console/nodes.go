@@ -15,6 +15,7 @@ import (
 	"github.com/futago/futago/internal/alert"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/monitoring/templates"
+	"github.com/futago/futago/internal/site/situation"
 	"github.com/futago/futago/internal/site/timeline"
 	"github.com/futago/futago/repository"
 )
@@ -170,7 +171,8 @@ func (c *console) nodePage(w http.ResponseWriter, r *http.Request, who Caller) e
 			return err
 		}
 		b.Status, b.Alerts = open.status[id], open.where(func(a *alertRow) bool { return a.Node == string(id) })
-		b.Status = badgeOf(b.Status, b.Alerts, b.Monitors)
+		b.Status = situation.NodeState(b.Status, b.Monitors.Worst())
+		b.Alerts = c.withLatestOfFirst(r.Context(), b.Alerts, briefRows)
 	}
 	b.Scopes = slices.DeleteFunc(slices.Clone(x.ScopesOf(id)), repository.BuiltIn)
 	if agents, err := c.agents.get(r.Context()); err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/monitoring"
 	"github.com/futago/futago/internal/site/display"
+	"github.com/futago/futago/internal/site/situation"
 )
 
 // shownBusiest is the length of the overview's lists of nodes and jobs.
@@ -81,12 +82,13 @@ func (c *console) overview(r *http.Request) (*overviewBody, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &overviewBody{Wall: r.URL.Path == "/wall", Alerts: open.unhandled()}
+	results, noResults := summary()
+	open.status = situation.NodeStates(open.status, &results)
+	b := &overviewBody{Wall: r.URL.Path == "/wall", Alerts: c.withLatestOfFirst(r.Context(), open.unhandled(), briefRows)}
 	b.Counts, b.Handled, b.Grid = countPriorities(b.Alerts), len(open.rows)-len(b.Alerts), newNodeGrid(x, open)
 	b.LateJobs = len(open.where(func(a *alertRow) bool { return a.Name == "job-late" }))
 	b.Activity, _ = c.recent.get(r.Context()) // alerts are shown without it
-	results, err := summary()
-	b.NoResults = shownError(err)
+	b.NoResults = shownError(noResults)
 	b.Busiest = slices.DeleteFunc([]usageList{
 		{"Fullest disks", "disk", busiest(&results, func(n *monitoring.NodeSummary) *monitoring.Usage { return n.Disk })},
 		{"Highest CPU", "cpu", busiest(&results, func(n *monitoring.NodeSummary) *monitoring.Usage { return n.CPU })},

@@ -7,11 +7,13 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/go-chi/chi/v5"
 
 	"github.com/futago/futago"
 	"github.com/futago/futago/internal/job/batch"
+	"github.com/futago/futago/internal/site/situation"
 )
 
 // jobRow is a job of a session with what a page shows of it.
@@ -57,9 +59,13 @@ func look(t *futago.SessionTree, above *jobRow, n *tally, visit func(*jobRow)) *
 	for i := range t.Jobs {
 		r.Jobs = append(r.Jobs, look(&t.Jobs[i], r, n, visit))
 	}
+	if r.AwaitsAgent() {
+		r.Is = awaitingAgent
+	}
 	if t.Jobs == nil {
 		n.All++
 		switch {
+		case r.AwaitsAgent(): // it is still pending
 		case t.State == futago.JobRunning:
 			n.Busy++
 		case t.State != futago.JobEnded:
@@ -85,6 +91,48 @@ func (r *jobRow) Busy() (nodes []futago.FacilityID) {
 		nodes = append(nodes, w.Node)
 	}
 	return nodes
+}
+
+// AwaitsAgent reports whether it has been started, but nothing in it runs because an agent is missing.
+func (r *jobRow) AwaitsAgent() bool {
+	if r.State != futago.JobRunning || r.Stopping || r.Held || r.Lost != nil {
+		return false
+	}
+	if r.SessionTree.Jobs == nil {
+		return len(r.Waits) > 0 && !slices.ContainsFunc(r.Waits, func(w futago.JobWait) bool { return !w.Agent })
+	}
+	runs := func(j *jobRow) bool { return j.State == futago.JobRunning && !j.AwaitsAgent() }
+	return slices.ContainsFunc(r.Jobs, (*jobRow).AwaitsAgent) && !slices.ContainsFunc(r.Jobs, runs)
+}
+
+// Began is when it began on a node, or zero if it has not.
+func (r *jobRow) Began() time.Time {
+	if r.AwaitsAgent() && r.BeganAt.IsZero() {
+		return time.Time{}
+	}
+	return batch.Began(&r.SessionJob)
+}
+
+// noticeableWait is the time from a job's turn to its start that a page reports.
+const noticeableWait = 2 * time.Second
+
+// Waited is how long it has waited for its agent before it began, or "" if that was not noticeable.
+func (r *jobRow) Waited() string {
+	if r.Began().Sub(r.StartedAt) < noticeableWait {
+		return ""
+	}
+	return took(r.StartedAt, r.Began())
+}
+
+// agentWait returns since and until when a job waits for its agent, if it does.
+func (c *console) agentWait(ctx context.Context, job *jobRow) (v situationView) {
+	if c.o.Situations == nil || !job.AwaitsAgent() {
+		return v
+	}
+	if wait := situation.AgentWait(ctx, c.o.Situations(ctx), job.SessionTree); wait != nil {
+		v.Conditions = []conditionView{{Condition: *wait}}
+	}
+	return v
 }
 
 // Ran returns the nodes where it has ended.
@@ -117,6 +165,7 @@ type sessionBody struct {
 	Failures []*jobRow
 	Chosen   jobBody
 	Maps     []jobMap
+	Wait     situationView
 }
 
 func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller) error {
@@ -139,7 +188,7 @@ func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller
 	}
 	slices.SortStableFunc(b.Asks, func(a, b *jobRow) int { return cmp.Compare(len(b.Lost), len(a.Lost)) })
 	placeBars(all, b.StartedAt, cmp.Or(b.Whole.EndedAt, c.o.Now()))
-	b.Failures = failuresOf(all)
+	b.Failures, b.Wait = failuresOf(all), c.agentWait(r.Context(), b.Whole)
 	b.Chosen = jobBody{SessionStart: s.SessionStart, Job: chosenJob(all, b.Failures, futago.JobID(r.URL.Query().Get("job")))}
 	if err := c.readRuns(r, &b.Chosen, shownOutputs); err != nil {
 		return err
@@ -160,6 +209,9 @@ type jobBody struct {
 	// Earlier are the runs of previous attempts, the newest first.
 	Earlier []runBody
 	Older   int // the order with which they continue, or 0
+
+	// Wait is only set on the job's own page.
+	Wait situationView
 }
 
 // jobRun is a job's run on a node.
@@ -195,6 +247,7 @@ func (c *console) jobPage(w http.ResponseWriter, r *http.Request, who Caller) er
 		b.Path = append(b.Path, p)
 	}
 	slices.Reverse(b.Path)
+	b.Wait = c.agentWait(r.Context(), b.Job)
 	if err := c.readRuns(r, &b, shownRuns); err != nil {
 		return err
 	}
@@ -204,7 +257,11 @@ func (c *console) jobPage(w http.ResponseWriter, r *http.Request, who Caller) er
 // readRuns adds up to limit runs of the job, and about as many of earlier attempts.
 func (c *console) readRuns(r *http.Request, b *jobBody, limit int) error {
 	for _, run := range b.Job.Runs {
-		b.Runs = append(b.Runs, jobRun{SessionRun: run, Is: stateOfRun(run)})
+		is := stateOfRun(run)
+		if slices.ContainsFunc(b.Job.Waits, func(w futago.JobWait) bool { return w.Agent && w.Node == run.Node }) {
+			is = awaitingAgent
+		}
+		b.Runs = append(b.Runs, jobRun{SessionRun: run, Is: is})
 	}
 	slices.SortStableFunc(b.Runs, func(x, y jobRun) int { return cmp.Compare(x.urgency(), y.urgency()) })
 	if b.More = max(0, len(b.Runs)-limit); b.More > 0 {

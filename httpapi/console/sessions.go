@@ -38,7 +38,7 @@ type sessionRow struct {
 func rowOfSession(h futago.SessionHead) sessionRow {
 	r := sessionRow{SessionHead: h, State: stateOf(&h.Whole)}
 	if h.AwaitsAgent {
-		r.State = State{"waits for its agent", "poor"}
+		r.State = awaitingAgent
 	}
 	for _, w := range h.Persons {
 		if w.Node != "" {

@@ -21,8 +21,8 @@ func placeBars(all []*jobRow, start, end time.Time) {
 		return min(max(100*float64(t.Sub(start))/float64(max(end.Sub(start), 1)), 0), 100)
 	}
 	for _, j := range all {
-		if !j.StartedAt.IsZero() {
-			left := min(percent(j.StartedAt), 99)
+		if !j.Began().IsZero() {
+			left := min(percent(j.Began()), 99)
 			j.Bar = &jobBar{left, max(percent(cmp.Or(j.EndedAt, end))-left, 1)}
 		}
 	}

@@ -12,6 +12,9 @@ import (
 // State is how far something has come, for people: a word, and its look as a CSS class.
 type State struct{ Word, Look string }
 
+// awaitingAgent is the state of what has been ordered on a node whose agent has not fetched it.
+var awaitingAgent = State{"waits for its agent", "poor"}
+
 // stateOf tells how far a job has come.
 func stateOf(j *futago.SessionJob) State {
 	s := State{string(j.State), "dim"}

@@ -16,7 +16,7 @@ func (c *console) triggerPage(w http.ResponseWriter, r *http.Request, who Caller
 		return err
 	}
 	name := typed(r.URL.Query().Get("name"))
-	c.render(w, http.StatusOK, "trigger", page{Title: "Schedule", Name: name, Nav: "/schedule", Caller: who, Body: name})
+	c.render(w, http.StatusOK, "trigger", page{Title: "Schedule", Name: name, Nav: "/schedule", Caller: who, Body: name, situations: c.situationsFor(r)})
 	return nil
 }
 

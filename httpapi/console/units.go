@@ -138,6 +138,9 @@ func (c *console) unit(ctx context.Context, r *http.Request, f formatter, id fut
 	}
 	b.Questions, b.Part, b.Defs = questionsOf(&b.JobUnit, given), futago.JobID(typed(given.Get("part"))), f.define(&b.Job, 0)
 	b.Day = typed(given.Get("day"))
+	if r.Header.Get(partHeader) == "situation" {
+		return b, nil
+	}
 	triggers, err := c.triggersByUnit(ctx)
 	if err != nil {
 		return b, err

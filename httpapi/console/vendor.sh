@@ -34,7 +34,7 @@ unpack lucide-static@1.94.0
 } >"$static/icons.css"
 {
 	echo '<svg xmlns="http://www.w3.org/2000/svg"><!-- Lucide; its licence is in icons.css -->'
-	for name in activity bell bell-off calendar chart-line check chevron-right clock copy download external-link file-text globe \
+	for name in activity bell bell-off calendar chart-line check chevron-right clock copy download ellipsis external-link file-text globe \
 		layout-dashboard list mail maximize menu monitor network pause pencil pin play plus printer radar refresh-cw search server \
 		settings terminal trash upload user workflow x zoom-in zoom-out; do
 		printf '<symbol id="%s" viewBox="0 0 24 24">%s</symbol>\n' "$name" "$(sed -n 's/^  \(<.*\)/\1/p' "package/icons/$name.svg" | tr -d '\n')"

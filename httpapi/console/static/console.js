@@ -199,6 +199,7 @@ const ui = (() => {
       if (form === "age") text = age(Math.max(past, 0));
       else if (form === "ago") text = t(past > -1000 ? "{} ago" : "in {}", age(Math.abs(past)));
       else if (form === "minute") text = formatTime(d);
+      else if (form === "short") text = formatTime(d).slice(d.toDateString() === new Date(now()).toDateString() ? 11 : 0);
       else if (form === "date") text = text.slice(0, 10);
       else if (form !== "second" && form !== "brief") text += `.${pad(d.getMilliseconds(), 3)}`;
       if ((form === "clock" || form === "brief") && past < 20 * 3600e3) text = text.slice(11);

@@ -18,9 +18,9 @@
     main.classList.toggle("zoomed", factor > 0);
   }
 
-  async function pause(name, disabled) {
-    await ui.api("PATCH", triggerPath(name), { disabled });
-    ui.toast(t(disabled ? "Paused {}." : "Resumed {}.", name));
+  async function pause(name) {
+    await ui.api("PATCH", triggerPath(name), { disabled: true });
+    ui.toast(t("Paused {}.", name));
     ui.refresh();
   }
 
@@ -74,8 +74,7 @@
       link = event.target.closest("#session a[href^='?job=']");
     if (data.zoom) zoom(Number(data.zoom));
     if (data.replan) replan(data);
-    if (data.pause || data.resume)
-      pause(data.pause || data.resume, !data.resume).catch(async (e) => ui.toast(await errorText(e.message), "bad"));
+    if (data.pause) pause(data.pause).catch(async (e) => ui.toast(await errorText(e.message), "bad"));
     if (link && !event.ctrlKey && !event.metaKey) {
       event.preventDefault();
       history.replaceState(null, "", link.getAttribute("href"));

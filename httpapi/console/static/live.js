@@ -49,7 +49,7 @@
       if (old.id && ("static" in old.dataset || (old.dataset.load && old.dataset.load === fresh.dataset.load)))
         return false;
       if (old.matches("details")) old.open === old.was ? (old.was = fresh.open) : (fresh.open = old.open);
-      return !old.matches("dialog[open], select:focus");
+      return !old.matches("dialog[open], select:focus, :popover-open");
     },
     beforeAttributeUpdated(name, e) {
       if (name === "value" && e.matches("input, textarea"))

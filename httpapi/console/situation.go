@@ -1,0 +1,149 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/site/situation"
+)
+
+// shareSituations lets live updates share one reading of each kind.
+func (c *console) shareSituations() {
+	c.situations = map[situation.Kind]*shared[*situation.Site]{}
+	for _, kind := range situation.Kinds {
+		read := func(ctx context.Context) (*situation.Site, error) {
+			return situation.Read(ctx, c.o.Situations(ctx), kind)
+		}
+		c.situations[kind] = &shared[*situation.Site]{ask: read, now: c.o.Now, rest: 10}
+	}
+}
+
+// pageSituations reads each kind at most once for a page.
+type pageSituations struct {
+	sites     map[situation.Kind]func() (*situation.Site, error)
+	attribute func([]situation.Condition) error
+}
+
+func (c *console) situationsFor(r *http.Request) *pageSituations {
+	if c.o.Situations == nil {
+		return nil
+	}
+	ctx, whole := r.Context(), r.Header.Get(partHeader) == ""
+	s := &pageSituations{sites: map[situation.Kind]func() (*situation.Site, error){}}
+	for kind, reading := range c.situations {
+		s.sites[kind] = sync.OnceValues(func() (*situation.Site, error) {
+			if whole { // it may follow a change
+				reading.expire()
+			}
+			return reading.get(ctx)
+		})
+	}
+	s.attribute = func(list []situation.Condition) error { return situation.Attribute(ctx, c.o.Situations(ctx), list) }
+	return s
+}
+
+// situationView is what the templates situation and situation-notes draw.
+type situationView struct {
+	// Of is the object's path in the API.
+	Of         string
+	Conditions []conditionView
+	// Unread is why the conditions are not known.
+	Unread *futago.Error
+}
+
+// Badges has the first of each sort of condition.
+func (v situationView) Badges() []conditionView {
+	return slices.CompactFunc(slices.Clone(v.Conditions), func(a, b conditionView) bool { return a.Is == b.Is })
+}
+
+type conditionView struct {
+	situation.Condition
+	MayEnd bool
+}
+
+// Word is its name on every page.
+func (c conditionView) Word() string {
+	switch {
+	case c.Is == situation.Maintenance:
+		return "in maintenance"
+	case c.Partly:
+		return "partly " + string(c.Is)
+	}
+	return string(c.Is)
+}
+
+// Look is its colour.
+func (c conditionView) Look() string {
+	return cmp.Or(map[situation.Word]string{situation.Failing: "bad", situation.Waiting: "poor"}[c.Is], "held")
+}
+
+// Others is what else its end ends, as an attribute.
+func (c conditionView) Others() string { return strings.Join(c.Also, ", ") }
+
+func (p page) conditionOf(c situation.Condition) conditionView {
+	plural, _, caused := strings.Cut(c.Object, "/")
+	switch {
+	case !caused:
+		return conditionView{Condition: c}
+	case c.Is == situation.Maintenance:
+		return conditionView{c, p.Caller.Role == futago.RoleAdmin}
+	case strings.HasPrefix(c.Object, situation.PausedUses):
+		plural = "monitors"
+	}
+	return conditionView{c, p.Writes(plural)}
+}
+
+func (p page) situationOf(kind situation.Kind, name string, attributed bool) situationView {
+	v := situationView{Of: string(kind) + "/" + name}
+	if p.situations == nil || p.situations.sites[kind] == nil {
+		return v
+	}
+	site, err := p.situations.sites[kind]()
+	if err != nil {
+		v.Unread = asError(err)
+		return v
+	}
+	conditions := site.Of(name)
+	if attributed {
+		_ = p.situations.attribute(conditions) // they hold without their authors
+	}
+	for _, c := range conditions {
+		v.Conditions = append(v.Conditions, p.conditionOf(c))
+	}
+	return v
+}
+
+// Situation returns that of an object in a row or cell.
+func (p page) Situation(kind, name string) situationView {
+	return p.situationOf(situation.Kind(kind), name, false)
+}
+
+// OwnSituation returns that of the page's own object. It also says who has paused it.
+func (p page) OwnSituation(kind, name string) situationView {
+	return p.situationOf(situation.Kind(kind), name, true)
+}
+
+type silenceNotice struct {
+	situation.Notice
+	Shown conditionView
+}
+
+// SilenceNotices returns the silences that the overview reports.
+func (p page) SilenceNotices() (list []silenceNotice) {
+	if p.situations == nil {
+		return nil
+	}
+	site, err := p.situations.sites[situation.Nodes]()
+	if err != nil {
+		return nil // the list of nodes reports it
+	}
+	for _, n := range site.Notices() {
+		list = append(list, silenceNotice{n, p.conditionOf(n.Condition)})
+	}
+	return list
+}

@@ -1,0 +1,46 @@
+// Ends a silence, a pause or a maintenance, wherever a situation shows it.
+(() => {
+  const pathOf = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
+
+  async function endSilence(name, { also, recurs }) {
+    const others = [
+      also && t("It also ends for: {}", also),
+      recurs !== undefined && t("Its later periods are removed too."),
+    ].filter(Boolean);
+    if (others.length && !(await ui.confirm(t("End the silence {}?", name), others))) return;
+    await ui.api("DELETE", pathOf("silences", name));
+    return t("Ended the silence {}.", name);
+  }
+
+  async function resumeUses(node) {
+    const { reply } = await ui.api("GET", `/api/v1/template-uses?${new URLSearchParams({ node })}`);
+    for (const { template, use } of reply.filter((u) => u.paused))
+      await ui.api("POST", "/api/v1/template-uses", { template, use, names: [node], action: "resume" });
+  }
+
+  // end resolves to what it has done, or to nothing if the reader declines.
+  async function end(data) {
+    const [plural, name] = data.end.split("/");
+    if (plural === "silences") return endSilence(name, data);
+    if (plural === "maintenance") {
+      await ui.api("DELETE", pathOf(plural, name));
+      return t("Ended the maintenance of {}.", name);
+    }
+    if (plural === "template-uses") await resumeUses(name);
+    else await ui.api("PATCH", pathOf(plural, name), plural === "nodes" ? { unmanaged: false } : { disabled: false });
+    return t("Resumed {}.", name);
+  }
+
+  document.addEventListener("click", async ({ target }) => {
+    const button = target.closest("[data-end]");
+    if (!button) return;
+    try {
+      const done = await end({ ...button.dataset });
+      if (!done) return;
+      ui.flash(done);
+      location.reload(); // other parts of the page, and its forms, follow from it too
+    } catch (e) {
+      ui.toast(await errorText(e.message), "bad");
+    }
+  });
+})();

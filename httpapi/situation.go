@@ -1,0 +1,107 @@
+package httpapi
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/futago/futago/internal/access"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+	"github.com/futago/futago/internal/resource"
+	"github.com/futago/futago/internal/site/situation"
+	"github.com/futago/futago/internal/site/subject"
+	"github.com/futago/futago/repository"
+)
+
+// situationSource returns what the situations of a caller are read from.
+func (a *API) situationSource(ctx context.Context, c caller) situation.Source {
+	site := a.viewFor(nil)
+	s := situation.Source{Now: a.o.Now, Whole: c.custom == nil, Nodes: site.Repository, Calendars: site.Calendars, Hosts: site.GroupHosts}
+	s.OwnNodes = func(context.Context) (*repository.Index, error) { return repository.New(nil, nil), nil }
+	if b := a.readerOf(c, "nodes").Backend; b != nil {
+		s.OwnNodes = b.Repository
+	}
+	if b := a.readerOf(c, "groups").Backend; b != nil {
+		s.OwnHosts = b.GroupHosts
+	}
+	s.Silences = allOf(site.services.Objects, alert.Silences)
+	s.OwnSilences = allOf(a.readerOf(c, "silences").services.Objects, alert.Silences)
+	if own := a.readerOf(c, "monitors").services; own.Monitors != nil {
+		s.Monitors, s.Results = allOf(own.Objects, monitoring.Monitors), own.Monitors.MonitorStatus
+	}
+	if b := a.readerOf(c, "alerts").services.Alerts; b != nil {
+		s.Alerts = b.Alerts
+	}
+	if b := a.readerOf(c, "triggers").Backend; b != nil {
+		s.Triggers = b.Triggers
+	}
+	if b := a.readerOf(c, "jobs").Backend; b != nil {
+		s.Units, s.Unit, s.Sessions, s.Session = b.JobUnits, b.JobUnit, b.Sessions, b.Session
+	}
+	if b := a.readerOf(c, "runs").Backend; b != nil {
+		s.Run = b.Run
+	}
+	if b := a.o.Services.Accounts; b != nil {
+		s.Audit = b.AuditTrail
+		s.Shown = func(change access.Change) (access.Change, bool) { return shownChange(ctx, c, change) }
+	}
+	return s
+}
+
+// allOf returns what reads the objects of a kind, or nil without a service.
+func allOf[T any](from subject.Objects, k *resource.Declaration[T]) func(context.Context) ([]T, error) {
+	if from == nil {
+		return nil
+	}
+	return func(ctx context.Context) ([]T, error) { return subject.All(ctx, from, k) }
+}
+
+func (a *API) situationsForPage(ctx context.Context) situation.Source {
+	v, _ := ctx.Value(visitorKey{}).(visitor)
+	return a.situationSource(ctx, v.caller)
+}
+
+// situationField is a further field of an object, and the query parameter that asks for it.
+// No other reply has it, so it reaches no export and changes no revision.
+const situationField = "situation"
+
+// situationOption returns that parameter, or nil if the kind's objects have no situation.
+func (r kindRoutes) situationOption() *huma.Param {
+	if !slices.Contains(situation.Kinds, situation.Kind(r.Plural)) {
+		return nil
+	}
+	return &huma.Param{
+		Name: situationField, Schema: &huma.Schema{Type: huma.TypeBoolean},
+		Description: "Add the read-only field situation: the state, and the conditions silenced, paused, unmanaged, maintenance, waiting and failing.",
+	}
+}
+
+// addSituations gives each object its situation, if the request asks for that.
+func (r kindRoutes) addSituations(ctx context.Context, objects []shown) error {
+	if !flagOf(ctx, situationField) {
+		return nil
+	}
+	names := make([]string, len(objects))
+	for i := range objects {
+		names[i] = objects[i].name
+	}
+	found, err := situation.Describe(ctx, r.a.situationSource(ctx, callerOf(ctx)), situation.Kind(r.Plural), names)
+	for i := 0; err == nil && i < len(objects); i++ {
+		var doc []byte
+		if doc, err = json.Marshal(objects[i].value); err == nil {
+			objects[i].value, err = withSituation(doc, found[i])
+		}
+	}
+	return err
+}
+
+// withSituation appends the field to an object, which has at least its name.
+func withSituation(object []byte, s situation.Situation) (json.RawMessage, error) {
+	field, err := json.Marshal(s)
+	return fmt.Appendf(nil, "%s,%q:%s}", bytes.TrimSuffix(object, []byte("}")), situationField, field), err
+}

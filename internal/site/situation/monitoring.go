@@ -1,0 +1,153 @@
+package situation
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/futago/futago"
+	"github.com/futago/futago/internal/alert"
+	"github.com/futago/futago/internal/monitoring"
+)
+
+func (s *Site) readPolicies(ctx context.Context, from Source) error {
+	monitors, err := listOf(ctx, from.Monitors)
+	s.monitors = make(map[string]*monitoring.Policy, len(monitors))
+	for i := range monitors {
+		s.monitors[monitors[i].Name] = monitoring.NewPolicy(&monitors[i])
+	}
+	return err
+}
+
+// checks reports whether a monitor checks a node now.
+func (s *Site) checks(m *monitoring.Policy, node futago.FacilityID) bool {
+	if m.Disabled || m.On != node && !slices.Contains(s.nodes.ScopesOf(node), m.On) {
+		return false
+	}
+	_, enabled := m.ForNode(s.nodes, node)
+	return enabled
+}
+
+// checkedBy reports whether a monitor that meets a test checks a node.
+func (s *Site) checkedBy(node futago.FacilityID, meets func(name string) bool) bool {
+	for name, m := range s.monitors {
+		if meets(name) && s.checks(m, node) {
+			return true
+		}
+	}
+	return false
+}
+
+func (s *Site) readNodes(ctx context.Context, from Source) error {
+	if err := cmp.Or(s.readPolicies(ctx, from), s.readMaintenance(ctx, from)); err != nil {
+		return err
+	}
+	for _, n := range s.nodes.Members(futago.ScopeAll) {
+		if n.Unmanaged {
+			s.hold(string(n.ID), Condition{Is: Unmanaged, Object: string(Nodes) + "/" + string(n.ID)})
+		}
+	}
+	causes := map[futago.FacilityID][]string{}
+	for _, name := range slices.Sorted(maps.Keys(s.monitors)) {
+		m := s.monitors[name]
+		if _, ofNode := s.nodes.Node(m.On); ofNode && m.Disabled {
+			causes[m.On] = append(causes[m.On], string(Monitors)+"/"+name)
+		}
+		for _, use := range m.Uses {
+			if object := PausedUses + string(use.Node); use.Paused && !slices.Contains(causes[use.Node], object) {
+				causes[use.Node] = append(causes[use.Node], object)
+			}
+		}
+	}
+	for node, objects := range causes {
+		partly := s.checkedBy(node, func(string) bool { return true })
+		for _, object := range objects {
+			s.hold(string(node), Condition{Is: Paused, Partly: partly, Object: object})
+		}
+	}
+	return nil
+}
+
+func (s *Site) readMaintenance(ctx context.Context, from Source) error {
+	hosts, err := listOf(ctx, from.Hosts)
+	if err != nil {
+		return err
+	}
+	own := hosts
+	if !from.Whole {
+		own, err = listOf(ctx, from.OwnHosts)
+	}
+	for i := range hosts {
+		host, work := hosts[i].Host, hosts[i].Maintenance
+		if work == nil || !work.Active(from.Now()) {
+			continue
+		}
+		c := Condition{Is: Maintenance, Until: work.Until}
+		if slices.ContainsFunc(own, func(h futago.GroupHostState) bool { return h.Host == host }) {
+			c.By, c.Reason, c.Object = work.By, work.Reason, "maintenance/"+string(host)
+		}
+		s.hold(string(host), c)
+	}
+	return err
+}
+
+func (s *Site) nodeSilences(node futago.FacilityID) []Condition {
+	var found coverers
+	every := alert.Possible{Node: node}
+	for _, x := range s.silences.placedOn(s.nodes, node) {
+		found.add(x, x.Coverage(s.nodes, every))
+	}
+	for _, x := range s.silences.unplaced {
+		c := x.Coverage(s.nodes, every)
+		covers := func(monitor string) bool {
+			return x.Coverage(s.nodes, alert.Possible{Node: node, Names: []string{monitor}}) > alert.CoversNone
+		}
+		// A silence of one monitor or job unit is no news for all other nodes.
+		if c == alert.CoversAll || c == alert.CoversSome && s.checkedBy(node, covers) {
+			found.add(x, c)
+		}
+	}
+	return found.conditions(found.whole, func(x *silence) []string { return x.besides(texts(x.On), string(node)) })
+}
+
+func (s *Site) readMonitors(ctx context.Context, from Source) error {
+	err := s.readPolicies(ctx, from)
+	for name, m := range s.monitors {
+		paused := 0
+		for _, use := range m.Uses {
+			if use.Paused {
+				paused++
+			}
+		}
+		switch {
+		case m.Disabled:
+			s.hold(name, Condition{Is: Paused, Object: string(Monitors) + "/" + name})
+		case paused > 0: // each node ends its own pause
+			s.hold(name, Condition{Is: Paused, Partly: paused < len(s.nodes.Nodes(m.On))})
+		}
+	}
+	return err
+}
+
+// monitorSilences considers only the nodes that the reader sees.
+func (s *Site) monitorSilences(name string) []Condition {
+	m := s.monitors[name]
+	if m == nil || len(s.silences.all) == 0 {
+		return nil
+	}
+	var found coverers
+	names, whole := []string{name}, true
+	for _, node := range s.nodes.Nodes(m.On) {
+		n, visible := s.silences.own.Node(node)
+		if !visible || n.Unmanaged {
+			continue
+		}
+		found.whole = false
+		for _, x := range slices.Concat(s.silences.placedOn(s.nodes, node), s.silences.unplaced) {
+			found.add(x, x.Coverage(s.nodes, alert.Possible{Node: node, Names: names}))
+		}
+		whole = whole && (found.whole || !s.checks(m, node) && !m.Disabled)
+	}
+	return found.conditions(whole, func(x *silence) []string { return x.besides(x.Alerts, name) })
+}
