@@ -104,7 +104,7 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		b.Bars = c.availabilityBars(r, host.ID)
 	}
 	if part == "" || part == "timeline" {
-		b.Timeline = c.readTimeline(r, timeline.Query{Alert: id})
+		b.Timeline = c.readTimeline(r, timeline.Query{Alert: id, Related: true, Parents: c.topologyOf(r.Context(), x, host.ID).Parents})
 		b.Timeline.On = host.ID
 	}
 	return c.show(w, r, "alert", page{Title: "Alert", Name: fmt.Sprint(id), Nav: "/alerts", Caller: who, Body: b})
@@ -159,16 +159,13 @@ func graphQuery(a *alert.Alert, now time.Time) url.Values {
 	return v
 }
 
-// LastChange returns the newest edit of the alert's node or monitor in the hour before it began, or nil.
-func (b *alertBody) LastChange() (last *timeline.Entry) {
+// LastChange returns the newest request that affects the alert in the half hour before it began, or nil.
+func (b *alertBody) LastChange() (last *timelineRow) {
 	if b.Timeline == nil {
 		return nil
 	}
-	for i := range b.Timeline.Rows {
-		e := &b.Timeline.Rows[i].Entry
-		own := e.Subject == "nodes/"+b.Node || e.Subject == "monitors/"+b.Name
-		edited := e.Kind == timeline.Change && e.State == "changed" && !e.At.After(b.Since)
-		if own && edited && (last == nil || e.At.After(last.At)) {
+	for _, e := range b.Timeline.Rows {
+		if e.Affects && !e.At.After(b.Since) && (last == nil || e.At.After(last.At)) {
 			last = e
 		}
 	}

@@ -166,8 +166,10 @@ func (tr *translator) duration(text string) string {
 // formatter is fmt.Sprintf in the reader's language.
 type formatter func(format string, args ...any) string
 
-func formatterOf(w http.ResponseWriter) formatter {
-	translate := w.Header().Get(languageHeader) == "ja"
+func formatterOf(w http.ResponseWriter) formatter { return formatterIn(w.Header().Get(languageHeader)) }
+
+func formatterIn(language string) formatter {
+	translate := language == "ja"
 	return func(format string, args ...any) string {
 		if translate {
 			format = japanese().word(format)

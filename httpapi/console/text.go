@@ -80,6 +80,7 @@ var funcs = template.FuncMap{
 	"hashOf":        hashOf,
 	"diffLook":      diffLook,
 	"diffOf":        timeline.Diff,
+	"withoutHeader": withoutHeader,
 }
 
 // dict gives a template more than one value.

@@ -30,6 +30,8 @@ type timelineRow struct {
 	First   time.Time
 	// StartsRest says that the important rows end before it.
 	StartsRest bool
+	// Act says what its request has done, if it is one.
+	Act string
 }
 
 // Said returns its text for translation. A person's or a device's text stays as it is.
@@ -56,8 +58,10 @@ func (e *timelineRow) KindTitle() string { return kindTitles[e.Kind] }
 // Word is its state. An alert's "removed" means something else than an object's.
 func (e *timelineRow) Word() string {
 	switch {
-	case e.Kind == timeline.Failover:
-		return "" // its text has the cause
+	case e.Kind == timeline.Failover, e.Parts != nil:
+		return "" // its text says it
+	case e.ByHand && e.State == string(alert.Removed):
+		return "resolved"
 	case e.Kind != timeline.Alert && e.State == "removed":
 		return "deleted"
 	}
@@ -130,13 +134,17 @@ func (c *console) readTimeline(r *http.Request, q timeline.Query) *timelineList 
 	if c.o.Timeline == nil {
 		return &timelineList{}
 	}
+	q.ByRequest = !wantsCSV(r) // scripts read one line for each object
 	page, errPage := c.o.Timeline(r, q, c.localNow(r).Location())
 	x, errNodes := c.o.Backend.Repository(r.Context())
 	list := &timelineList{Page: page, On: q.On, Problem: shownError(cmp.Or(errPage, errNodes))}
+	words := formatterIn(languageOf(r))
 	for i := 0; errNodes == nil && i < len(page.Entries); i++ {
 		e := page.Entries[i]
 		node, registered := x.Node(futago.FacilityID(e.Node))
-		list.Rows = append(list.Rows, &timelineRow{Entry: e, Own: q.Alert != 0 && e.Alert == q.Alert, Registered: registered, NodeName: node.Name})
+		row := &timelineRow{Entry: e, Own: q.Alert != 0 && e.Alert == q.Alert, Registered: registered, NodeName: node.Name}
+		row.Act = words.act(e.Parts)
+		list.Rows = append(list.Rows, row)
 	}
 	briefing := q.Alert != 0 || q.From == timeline.LastShift
 	if briefing && !wantsCSV(r) {
@@ -202,6 +210,7 @@ func timelineColumns(r *http.Request) []column[*timelineRow] {
 		{Key: "who", Text: func(e *timelineRow) string { return e.Who }},
 		{Key: "text", Text: func(e *timelineRow) string { return e.Text }, Said: (*timelineRow).Said},
 		{Key: "diff", Text: func(e *timelineRow) string { return strings.Join(e.Diff, "\n") }},
+		{Key: "request", Text: (*timelineRow).partsText, NotExported: true},
 	}
 }
 

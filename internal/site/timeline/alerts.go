@@ -22,7 +22,7 @@ func (b *builder) readAlerts(ctx context.Context) error {
 		b.Entries = slices.DeleteFunc(b.Entries, func(e Entry) bool { return !b.wants(e.Kind) })
 	}
 	open := alert.Query{On: string(b.on), From: b.From, To: b.To, History: true, Limit: b.firstPage()}
-	if b.unregistered { // add selects them instead
+	if b.unregistered || b.places != nil { // add selects them instead
 		open.On = ""
 	}
 	resolved := open
@@ -64,6 +64,7 @@ func historyEntry(a *alert.Alert, line alert.Entry) Entry {
 		At: line.At, Kind: Alert, Node: a.Node, Who: line.By, Subject: alert.Subject{Name: a.Name, Key: a.Shown().Key}.Title(),
 		State: string(line.Priority), Text: line.Text, Fact: line.Fact, Alert: a.ID, Source: a.Source, Open: a.Open(),
 	}
+	e.ByHand = a.Ending == alert.Closed
 	if line.Request != "" {
 		e.Kind = Note
 	}

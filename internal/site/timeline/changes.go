@@ -29,23 +29,60 @@ func (b *builder) readChanges(ctx context.Context) error {
 		return nil
 	}
 	q := access.Query{From: b.From, To: b.To, Limit: b.firstPage()}
-	if b.single {
+	if b.single && (b.related == nil || len(b.related.parents) == 0) {
 		q.ForNode = b.on
 	}
 	return b.pages(func() (bool, error) {
 		q.From = b.floor
 		page, err := b.Audit(ctx, q)
 		for _, request := range slices.Backward(page.Entries) {
-			for _, c := range request.Changes {
-				c, shown := b.Shown(c)
-				if shown && b.concerns(c) {
-					b.add(b.changeEntry(&request, c))
-				}
-			}
+			b.addRequest(&request)
 		}
 		q.Before, q.Limit = page.Next, futago.MaxPage
 		return page.Next != 0, err
 	}, Change, Silence)
+}
+
+func (b *builder) addRequest(request *access.Entry) {
+	var parts []Entry
+	for _, c := range request.Changes {
+		c, shown := b.Shown(c)
+		if !shown {
+			continue
+		}
+		affects := b.related != nil && b.affects(c)
+		if affects || b.concerns(c) && (b.related == nil || b.accompanies(c)) {
+			e := b.changeEntry(request, c)
+			e.Affects = affects
+			parts = append(parts, e)
+		}
+	}
+	if !b.byRequest {
+		for _, e := range parts {
+			b.add(e)
+		}
+		return
+	}
+	parts = slices.DeleteFunc(parts, func(e Entry) bool { return !b.wants(e.Kind) })
+	if len(parts) > 0 {
+		b.add(requestEntry(parts))
+	}
+}
+
+// requestEntry is a silence only if all of its parts are.
+func requestEntry(parts []Entry) Entry {
+	e := Entry{At: parts[0].At, Kind: Silence, Who: parts[0].Who, Parts: parts}
+	if len(parts) == 1 {
+		e = parts[0]
+		e.Diff, e.Parts = nil, parts
+	}
+	for i := range parts {
+		e.Affects = e.Affects || parts[i].Affects
+		if parts[i].Kind == Change {
+			e.Kind = Change
+		}
+	}
+	return e
 }
 
 // KindOf returns the kind of a change's object, or nil, and the object's name.
@@ -134,6 +171,9 @@ func placesOf(k resource.Kind, name string, object json.RawMessage) (places []fu
 
 func (b *builder) changeEntry(request *access.Entry, c access.Change) Entry {
 	e := Entry{At: request.At, Kind: Change, Who: request.Who, Subject: c.Object, State: "changed", Diff: Diff(c)}
+	if b.byRequest {
+		e.Edit = EditOf(c)
+	}
 	switch {
 	case c.Truncated:
 	case c.Before == nil:

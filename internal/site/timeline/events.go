@@ -34,6 +34,8 @@ func (b *builder) readLog(ctx context.Context) error {
 	if b.unregistered { // its addresses are no longer known
 		q.Host = string(b.on)
 		b.missed(Log)
+	} else if b.places != nil {
+		q.Facilities = b.places
 	} else if b.on != "" {
 		q.Facilities = []futago.FacilityID{b.on}
 	}

@@ -21,6 +21,16 @@ type Query struct {
 	Kinds    []Kind            `query:"kinds" enum:"alert,note,silence,change,job,failover,log" doc:"Default: all."`
 	Severity string            `query:"severity" maxLength:"16" doc:"Only log lines at least this severe. Default: all of a node, otherwise err."`
 	Limit    int               `query:"limit" minimum:"1" maximum:"1000" default:"200"`
+
+	// The rest is for the console.
+
+	// ByRequest makes one entry of all the changes of a request.
+	ByRequest bool
+	// Related leaves out what has nothing to do with the alert. Parents are those of its node.
+	Related bool
+	Parents []futago.FacilityID
+	// Also are further nodes and scopes besides On.
+	Also []futago.FacilityID
 }
 
 // LastShift is the value of [Query.From] for the hand-over. The last shift ended with the reader's
@@ -44,6 +54,12 @@ type selection struct {
 	focus    *alert.Alert
 	// unregistered says that on is no node now. It may have the history of a removed one.
 	unregistered bool
+
+	byRequest bool
+	// places are all the nodes and scopes, if there are several.
+	places []futago.FacilityID
+	// related is nil unless the query asks for only what is related to its alert.
+	related *relation
 }
 
 func (s *selection) wants(k Kind) bool { return len(s.kinds) == 0 || slices.Contains(s.kinds, k) }
@@ -67,7 +83,14 @@ func (b *builder) choose(ctx context.Context, q Query) (err error) {
 	if err != nil {
 		return err
 	}
+	b.byRequest = q.ByRequest
 	b.choosePlace()
+	if err := b.addPlaces(q.Also); err != nil {
+		return err
+	}
+	if q.Related && b.focus != nil {
+		b.relate(q.Parents)
+	}
 	b.severity = futago.SeverityError
 	if b.single {
 		b.severity = futago.SeverityDebug
@@ -93,6 +116,23 @@ func (b *builder) choosePlace() {
 	for _, id := range b.Nodes.Nodes(b.on) {
 		b.members[id] = true
 	}
+}
+
+func (b *builder) addPlaces(also []futago.FacilityID) error {
+	if b.on == "" || len(also) == 0 {
+		return nil
+	}
+	b.single, b.places = false, append([]futago.FacilityID{b.on}, also...)
+	for _, place := range b.places {
+		_, scope := b.Nodes.Scope(place)
+		if !scope && len(b.Nodes.Nodes(place)) == 0 {
+			return futago.Errorf(futago.CodeNotFound, "there is no node or scope %q", place)
+		}
+		for _, id := range b.Nodes.Nodes(place) {
+			b.members[id] = true
+		}
+	}
+	return nil
 }
 
 func (b *builder) chooseAlert(ctx context.Context, q Query) error {
@@ -170,5 +210,10 @@ func (s *selection) histories() (list []retention.Name) {
 }
 
 func (b *builder) hasEntryOf(node futago.FacilityID) bool {
-	return slices.ContainsFunc(b.Entries, func(e Entry) bool { return e.Node == string(node) || e.Subject == "nodes/"+string(node) })
+	return slices.ContainsFunc(b.Entries, func(e Entry) bool { return e.isOf(node) })
+}
+
+func (e *Entry) isOf(node futago.FacilityID) bool {
+	ofPart := slices.ContainsFunc(e.Parts, func(part Entry) bool { return part.isOf(node) })
+	return ofPart || e.Node == string(node) || e.Subject == "nodes/"+string(node)
 }

@@ -55,6 +55,16 @@ type Entry struct {
 	Event   uint64       `json:"event,omitempty"`
 	Session string       `json:"session,omitempty"`
 	Run     string       `json:"run,omitempty"`
+
+	// The rest is for the console.
+
+	// Edit describes a change, and Parts are the changes of one request; see [Query.ByRequest].
+	Edit  Edit    `json:"-"`
+	Parts []Entry `json:"-"`
+	// Affects says that a change affects the check or job of the alert; see [Query.Related].
+	Affects bool `json:"-"`
+	// ByHand says that an operator has resolved the alert.
+	ByHand bool `json:"-"`
 }
 
 // Page is a period's entries, newest first.
@@ -206,7 +216,7 @@ func (b *builder) within(t time.Time) bool { return !t.Before(b.From) && t.Befor
 
 func (b *builder) add(e Entry) {
 	ofOtherNode := b.unregistered && e.Alert != 0 && e.Node != string(b.on)
-	if b.wants(e.Kind) && b.within(e.At) && !ofOtherNode {
+	if b.wants(e.Kind) && b.within(e.At) && !ofOtherNode && !b.unrelated(&e) {
 		b.Entries = append(b.Entries, e)
 	}
 }
