@@ -92,7 +92,7 @@ func (c *console) alertPage(w http.ResponseWriter, r *http.Request, who Caller) 
 		}
 	}
 	c.findOrigin(r.Context(), b)
-	if a.Open() && a.Source == alert.FromSystem {
+	if a.Open() && a.Source == alert.FromSystem && b.NextStep() == nil {
 		b.Advice = alert.BuiltInAdvice(a.Name, a.Fact)
 	}
 	if b.Owed, err = c.workOfAlert(r.Context(), &a); err != nil {

@@ -44,6 +44,7 @@ func alertColumns(now time.Time) []column[*alertRow] {
 		{Key: "key", Text: func(a *alertRow) string { return a.Key }},
 		{Key: "message", Title: "Message", Class: "wide-only", Text: func(a *alertRow) string { return a.Message }, Said: (*alertRow).Gist},
 		{Key: "state", Title: "State", Translated: true, Text: func(a *alertRow) string { return a.Status }},
+		{Key: "handling", Translated: true, Text: func(a *alertRow) string { return a.Handling }, NotExported: true},
 		{Key: "owner", Text: func(a *alertRow) string { return a.Ack.Owner }},
 		{Key: "comment", Text: func(a *alertRow) string { return a.Comment }},
 		{Key: "node_name", Text: func(a *alertRow) string { return a.NodeName }, NotExported: true},

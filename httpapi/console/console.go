@@ -130,6 +130,7 @@ type console struct {
 	forecast *shared[futago.Forecast]
 	board    display.Board
 
+	unused     *shared[map[string]bool]
 	situations map[situation.Kind]*shared[*situation.Site]
 }
 
@@ -144,6 +145,7 @@ func Mount(r chi.Router, o Options) {
 	c.alerts = &shared[alertList]{ask: func(ctx context.Context) (alertList, error) { return c.readAlerts(ctx, alert.Query{}) }, now: o.Now, rest: 10}
 	c.summary = &shared[monitoring.Summary]{ask: c.readSummary, now: o.Now, rest: 10}
 	c.recent = &shared[activity]{ask: c.activity, now: o.Now, rest: 10}
+	c.unused = &shared[map[string]bool]{ask: c.unusedPages, now: o.Now, rest: 100}
 	c.shareSituations()
 	c.forecast = &shared[futago.Forecast]{ask: c.whatIf, now: o.Now}
 	r.Group(func(r chi.Router) {
@@ -219,6 +221,7 @@ type handler func(w http.ResponseWriter, r *http.Request, who Caller) error
 func (c *console) member(h handler) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		chooseLanguage(w, r)
+		w.Header().Set(zoneHeader, c.localNow(r).Location().String())
 		if r.Method == http.MethodGet && encoding.AcceptsGzip(r) {
 			w = compressible{w}
 		}

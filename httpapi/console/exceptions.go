@@ -39,6 +39,9 @@ type itemActions struct {
 	Ignore exceptionAction
 }
 
+// Any reports whether there is something to offer.
+func (a itemActions) Any() bool { return len(a.Metrics) > 0 || a.Ignore != "" }
+
 // Actions ignores an item whole if it has a key, and otherwise the thresholds that it exceeds.
 func (r monitorRow) Actions(item monitoring.Verdict) itemActions {
 	actions := itemActions{Monitor: r.Monitor, Key: item.Key}

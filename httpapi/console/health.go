@@ -92,6 +92,9 @@ type alertRow struct {
 	Exceeded []string
 	// Output is the page of the job session that it is about.
 	Output string
+	// Handling is Status in the console's words, and Unrouted says that no channel gets the alert.
+	Handling string
+	Unrouted bool
 
 	// measures says that it is open, and about a threshold.
 	measures bool
@@ -117,6 +120,7 @@ func (a *alertRow) Gist() *futago.Fact {
 func alertRowOf(a *alert.Alert, registered bool) *alertRow {
 	row := &alertRow{ID: a.ID, Subject: a.Shown(), Problem: a.LastProblem(), Since: a.Since, Status: a.Status(), Silenced: a.Silenced(), Registered: registered}
 	row.Exceeded = a.Exceeded
+	row.Handling, row.Unrouted = handlingOf(a)
 	row.measures = a.Open() && a.Source == alert.FromMonitor && len(a.Exceeded) > 0 && a.Concern != alert.Failure && !a.NoData
 	if a.Ack != nil {
 		row.Ack, row.Comment = *a.Ack, a.Ack.Comment

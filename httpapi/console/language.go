@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/futago/futago"
+	"github.com/futago/futago/internal/fact"
 	ja "github.com/futago/futago/internal/fact/japanese"
 	"github.com/futago/futago/internal/monitoring"
 )
@@ -192,8 +193,10 @@ func (tr *translator) source(text string) string {
 func (tr *translator) templates(english *template.Template) *template.Template {
 	read := func(file string) string { return tr.source(source(file)) }
 	return tr.pages.get(strings.TrimPrefix(english.Name(), pagePrefix), read, template.FuncMap{
-		"t": tr.message, "state": tr.state, "duration": tr.duration, "actor": tr.actor,
-		"say": tr.say, "text": ja.Language.Text, "statement": ja.Language.Statement,
+		"t": func(text string) string { return markTimes(tr.message(text)) }, "state": tr.state, "duration": tr.duration, "actor": tr.actor,
+		"say":  func(text string, f *futago.Fact) string { return markTimes(tr.say(text, f)) },
+		"text": marking(ja.Language, (*fact.Language).Text), "statement": marking(ja.Language, (*fact.Language).Statement),
+		"problem": problemIn(ja.Language), "background": backgroundIn(ja.Language),
 		"measured": func(parts ...futago.Duration) string { return tr.duration(measured(parts...)) },
 		"offset":   func(d futago.Duration) string { return tr.duration(offset(d)) },
 		"took":     func(from, to time.Time) string { return tr.duration(took(from, to)) },

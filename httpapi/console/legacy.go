@@ -9,6 +9,7 @@ import (
 	"github.com/futago/futago/internal/fact"
 	"github.com/futago/futago/internal/fact/alertfact"
 	"github.com/futago/futago/internal/private"
+	"github.com/futago/futago/internal/text/lazy"
 )
 
 // gist shortens one of Futago's messages that has no fact, for a list. It drops a hint for the command line,
@@ -23,6 +24,20 @@ func gist(message string) string {
 	}
 	return message
 }
+
+// commandHint ends a statement that sends its reader to the command line, in either language.
+var commandHint = lazy.MustCompile(`(; see futago [^;]*|。futago [^。]*確認してください。?)$`)
+
+// withoutHint drops that from the text of a fact, unless a program or a device has written it.
+func withoutHint(f *futago.Fact, text string) string {
+	if f == nil || f.Code == fact.Output(" ").Code {
+		return text
+	}
+	return commandHint().ReplaceAllString(text, "")
+}
+
+// unroutedLine is how the history of an alert says that no route selects it. That line has no fact.
+const unroutedLine = "withheld: no route matches"
 
 // legacyLine splits a line of an alert's history that has no fact into a state and a message.
 // It returns nil for a line that reports no message.

@@ -18,6 +18,8 @@ var nav = []navItem{
 	{"/alerts", "Open alerts", "Alerts", "bell"},
 	{Path: "/alerts?resolved", Name: "History"},
 	{Path: "/silences", Name: "Silences"},
+	{Path: "/config?kind=channels", Name: "Channels"},
+	{Path: "/config?kind=routes", Name: "Routes"},
 	{"/nodes", "All nodes", "Nodes", "server"},
 	{Path: "/agents", Name: "Agents"},
 	{"/monitors", "Monitors", "Monitors", "activity"},
@@ -98,13 +100,18 @@ type navSection struct {
 	Current    bool
 }
 
-// Sections returns the part of the sidebar that the reader may open.
-func (p page) Sections() (list []navSection) {
+// Menu returns the sidebar. It leaves out the pages of what the site does not use.
+func (p page) Menu() []navSection { return p.sections(p.console.unusedNow()) }
+
+// Sections returns all the pages that the reader may open.
+func (p page) Sections() []navSection { return p.sections(nil) }
+
+func (p page) sections(unused map[string]bool) (list []navSection) {
 	for _, n := range nav {
 		if n.Section != "" {
 			list = append(list, navSection{Name: n.Section, Icon: n.Icon})
 		}
-		if s := &list[len(list)-1]; p.Opens(n.Path) {
+		if s := &list[len(list)-1]; p.Opens(n.Path) && (!unused[n.Path] || n.Path == p.Nav) {
 			s.Pages, s.Current = append(s.Pages, n), s.Current || n.Path == p.Nav
 		}
 	}

@@ -49,7 +49,10 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 	switch v {
 	case futago.JobVerbStart:
 		if r.State == futago.JobEnded || r.Lost != nil {
-			c.Name = "Start again"
+			c.Name = "Run again"
+		}
+		if r.Lost != nil || r.State == futago.JobEnded && r.Status == futago.JobAbnormal {
+			c.Name = "Retry"
 		}
 		c.Does, c.Grave, c.Failed = r.starts(), r.State == futago.JobEnded || r.Lost != nil, r.failedNodes()
 	case futago.JobVerbHold:
@@ -75,7 +78,7 @@ func (r *jobRow) choice(v futago.JobVerb) choice {
 			c.Does, c.Value, c.Grave = "Its running commands are stopped, and the job ends.", new(-1), true
 		}
 	case futago.JobVerbEnd:
-		c.Value, c.Grave = new(int), true
+		c.Name, c.Value, c.Grave = "Set the result", new(int), true
 		switch {
 		case r.State != futago.JobEnded:
 			c.Does = "It ends at once, without waiting for any node. 0 is normal for most jobs."

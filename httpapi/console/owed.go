@@ -44,6 +44,31 @@ func (w owedRow) HasUnknown() bool {
 	return w.State == "unknown" || w.State == "failed" && ofJob
 }
 
+// remainder is one statement about the jobs that are left. With a Label, that and Jobs replace its fact.
+type remainder struct {
+	Label, Jobs string
+	Fact        *futago.Fact
+}
+
+// Remaining says which jobs are left, and calls those that are owed failed.
+func (w owedRow) Remaining() (list []remainder) {
+	left := w.Left()
+	statements := []*futago.Fact{left}
+	if left == nil {
+		return nil
+	} else if items := left.Parts["items"]; items != nil {
+		statements = items
+	}
+	for _, f := range statements {
+		r := remainder{Fact: f}
+		if fact.Is(f, owed.Owed) {
+			r.Label, r.Jobs = "failed:", fact.Arg(f, "jobs")
+		}
+		list = append(list, r)
+	}
+	return list
+}
+
 // owedUnit is a unit with several pieces of work, and those that each action on all of them takes.
 type owedUnit struct {
 	ID         futago.JobID
@@ -141,6 +166,21 @@ func (c *console) workOfAlert(ctx context.Context, a *alert.Alert) (rows []owedR
 	}
 	for i := range min(len(list), shownWorkOfAlert) {
 		rows = append(rows, owedRow{&list[i]})
+	}
+	return rows, err
+}
+
+// workOfSession returns the work that a session has left unfinished, if it has ended and is that work's latest.
+func (c *console) workOfSession(ctx context.Context, s *futago.SessionDetail) (rows []owedRow, _ error) {
+	reader := c.o.Services.Jobs
+	if reader == nil || s.Whole.State != futago.JobEnded {
+		return nil, nil
+	}
+	list, err := reader.UnfinishedWork(ctx, s.Unit)
+	for i := range list {
+		if list[i].Session == s.ID {
+			rows = append(rows, owedRow{&list[i]})
+		}
 	}
 	return rows, err
 }

@@ -22,5 +22,5 @@ func (c *console) write(w http.ResponseWriter, status int, t *template.Template,
 		http.Error(w, "internal error; see this manager's log", http.StatusInternalServerError)
 		return
 	}
-	sendBody(w, status, "text/html; charset=utf-8", buf.Bytes())
+	sendBody(w, status, "text/html; charset=utf-8", inZone(buf.Bytes(), w.Header().Get(zoneHeader)))
 }

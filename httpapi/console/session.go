@@ -166,6 +166,7 @@ type sessionBody struct {
 	Chosen   jobBody
 	Maps     []jobMap
 	Wait     situationView
+	Owed     []owedRow // what it has left unfinished
 }
 
 func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller) error {
@@ -189,6 +190,9 @@ func (c *console) sessionPage(w http.ResponseWriter, r *http.Request, who Caller
 	slices.SortStableFunc(b.Asks, func(a, b *jobRow) int { return cmp.Compare(len(b.Lost), len(a.Lost)) })
 	placeBars(all, b.StartedAt, cmp.Or(b.Whole.EndedAt, c.o.Now()))
 	b.Failures, b.Wait = failuresOf(all), c.agentWait(r.Context(), b.Whole)
+	if b.Owed, err = c.workOfSession(r.Context(), &s); err != nil {
+		return err
+	}
 	b.Chosen = jobBody{SessionStart: s.SessionStart, Job: chosenJob(all, b.Failures, futago.JobID(r.URL.Query().Get("job")))}
 	if err := c.readRuns(r, &b.Chosen, shownOutputs); err != nil {
 		return err

@@ -10,8 +10,8 @@ import (
 type setting struct{ Group, Plural, Title, About, Nav string }
 
 var settings = []setting{
-	{"Notifications", "channels", "Channels", "Where messages go: mail, chat, a pager or a command.", ""},
-	{"Notifications", "routes", "Routes", "Which alerts go to which channels, with reminders and escalation.", ""},
+	{"Notifications", "channels", "Channels", "Where messages go: mail, chat, a pager or a command.", "/config?kind=channels"},
+	{"Notifications", "routes", "Routes", "Which alerts go to which channels, with reminders and escalation.", "/config?kind=routes"},
 	{"Notifications", "silences", "Silences", "Withhold notifications for a period, or on a calendar.", "/silences"},
 	{"Notifications", "dependencies", "Dependencies", "Withhold the notifications of nodes whose parents are down.", ""},
 	{"Access", "users", "Users", "Who may sign in, and with which role.", ""},

@@ -54,12 +54,14 @@ var funcs = template.FuncMap{
 	"icon":      icon,
 	"quantity":  quantity,
 
-	"t":            func(text string) string { return text }, // see japaneseText
+	"t":            markTimes, // see japaneseText
 	"state":        func(s any) string { return fmt.Sprint(s) },
 	"duration":     func(text string) string { return text },
-	"say":          func(text string, _ *futago.Fact) string { return text },
-	"text":         fact.Text,
-	"statement":    fact.Statement,
+	"say":          func(text string, _ *futago.Fact) string { return markTimes(text) },
+	"text":         marking(fact.English, (*fact.Language).Text),
+	"statement":    marking(fact.English, (*fact.Language).Statement),
+	"problem":      problemIn(fact.English),
+	"background":   backgroundIn(fact.English),
 	"actor":        func(name string) string { return name },
 	"dict":         dict,
 	"plus":         func(a, b int) int { return a + b },

@@ -37,6 +37,8 @@ type timelineRow struct {
 // Said returns its text for translation. A person's or a device's text stays as it is.
 func (e *timelineRow) Said() *futago.Fact {
 	switch {
+	case fact.Known(e.Fact) && e.Kind == timeline.Alert:
+		return fact.Edit(e.Fact, dropControls)
 	case fact.Known(e.Fact):
 		return e.Fact
 	case e.Kind == timeline.Alert:
@@ -144,6 +146,9 @@ func (c *console) readTimeline(r *http.Request, q timeline.Query) *timelineList 
 		node, registered := x.Node(futago.FacilityID(e.Node))
 		row := &timelineRow{Entry: e, Own: q.Alert != 0 && e.Alert == q.Alert, Registered: registered, NodeName: node.Name}
 		row.Act = words.act(e.Parts)
+		if q.ByRequest && e.Kind == timeline.Alert && e.Text == unroutedLine {
+			row.Text = nobodyNotified
+		}
 		list.Rows = append(list.Rows, row)
 	}
 	briefing := q.Alert != 0 || q.From == timeline.LastShift

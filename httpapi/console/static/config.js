@@ -35,7 +35,11 @@
       ];
     },
     async channels(channel) {
-      await call("POST", "channel-tests", channel);
+      await call("POST", "channel-tests", channel).catch((e) => {
+        throw /does not offer STARTTLS/.test(e.message)
+          ? page.fieldError("mail.security", "The server does not offer STARTTLS. Enable it there, or choose none to send unencrypted.")
+          : e;
+      });
       return [
         note("good", t("The test message was accepted. Check that it arrived, then save.")),
         ...(await page.messages(page.warnings)).map((w) => note("poor", w)),

@@ -18,6 +18,15 @@
   document.addEventListener("beforetoggle", () => requestAnimationFrame(placeOpen), true);
   for (const type of ["toggle", "scroll", "resize"]) addEventListener(type, placeOpen, true);
 
+  // menu returns a row's button and its popover, as the template of that name does, or nothing without items.
+  ui.menu = (...items) => {
+    if (!items.some(Boolean)) return [];
+    const label = t("More actions"),
+      button = ui.h("button", { type: "button", className: "quiet small", ariaLabel: label, title: label }, ui.icon("ellipsis"));
+    button.dataset.menu = "";
+    return [button, ui.h("span", { className: "menu-items", popover: "auto" }, ...items)];
+  };
+
   document.addEventListener("click", ({ target }) =>
     target.closest(":is(a, button):not([data-menu])")?.closest(".menu-items:popover-open")?.hidePopover(),
   );

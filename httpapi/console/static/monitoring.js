@@ -5,13 +5,25 @@
   const objectPath = (plural, name) => `/api/v1/${plural}/${encodeURIComponent(name)}`;
   const maxNamed = 100; // nodes in a silence or a link
 
+  // outcomeOf reports an action on some alerts under the name of its button.
+  const outcomeOf = (verb, count) =>
+    ({
+      acknowledge: t("Acknowledged: {}", count),
+      unacknowledge: t("Unacknowledged: {}", count),
+      silence: t("Silenced: {}", count),
+      unsilence: t("Silences ended: {}", count),
+      comment: t("Comments added: {}", count),
+      resolve: t("Resolved: {}", count),
+    })[verb] ?? t("Alerts updated: {}", count);
+
   const updated = /^#updated-(\d+)$/.exec(location.hash)?.[1];
   if (updated) {
-    ui.toast(t("Alerts updated: {}", updated), updated === "0" ? "poor" : "good");
+    ui.toast(outcomeOf(sessionStorage.getItem("verb"), updated), updated === "0" ? "poor" : "good");
     history.replaceState(null, "", location.pathname + location.search);
   }
   $("#alert-form")?.addEventListener("click", ({ target: button }) => {
     if (button.name !== "verb") return;
+    sessionStorage.setItem("verb", button.value);
     button.form.elements.comment.required = button.value === "comment";
     button.form.elements.for.setCustomValidity(
       button.value === "silence" && !button.form.elements.for.value ? t("A silence needs a duration.") : "",
@@ -96,7 +108,7 @@
       if (endSilence) {
         await ui.api("DELETE", objectPath("silences", endSilence));
         if (calendar) await removeCalendar(calendar);
-        ui.toast(t("Removed the silence {}.", endSilence));
+        ui.toast(t("Ended the silence {}.", endSilence));
       }
     } catch (e) {
       ui.toast(e.message, "bad");
@@ -203,19 +215,19 @@
   ui.submits($("#monitor-form"), async (_, verb) => {
     const names = await selected($("#monitor-form"));
     await patchEach("monitors", names, { disabled: verb === "disable" });
-    done(t("Monitors updated: {}", names.length));
+    done(verb === "disable" ? t("Monitors paused: {}", names.length) : t("Monitors resumed: {}", names.length));
   });
 
   ui.submits($("#end-form"), async () => {
     const names = await selected($("#end-form"));
-    if (!(await ui.confirm(t("Remove the selected silences ({})?", names.length)))) return;
+    if (!(await ui.confirm(t("End the selected silences ({})?", names.length)))) return;
     const most = 1000; // of one request
     for (let i = 0; i < names.length; i += most) {
       await ui.api("POST", "/api/v1/silences/removals", names.slice(i, i + most)).catch((e) => {
-        throw i ? new Error(`${t("Silences removed: {}", i)} / ${names.length}. ${e.message}`) : e;
+        throw i ? new Error(`${t("Silences ended: {}", i)} / ${names.length}. ${e.message}`) : e;
       });
     }
-    done(t("Silences removed: {}", names.length));
+    done(t("Silences ended: {}", names.length));
   });
 
   const nodes = $("#node-form");

@@ -158,7 +158,7 @@
   };
   document.addEventListener("click", ({ target }) => {
     const button = target.closest("[data-exception]"),
-      holder = button?.parentNode;
+      holder = button?.closest("[data-monitor]");
     if (!button) return;
     actions[button.dataset.exception]({
       ...holder.dataset,

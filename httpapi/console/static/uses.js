@@ -123,22 +123,15 @@ const uses = (() => {
       h(
         "span",
         { className: "buttons push" },
-        !isSite(use) &&
-          h(
-            "a",
-            {
-              className: "button quiet small",
-              href: `/add/use?${query(node, use)}`,
-            },
-            t("Adjust these checks"),
-          ),
         h(
           "button",
           { className: "quiet small", value: use.paused ? "resume" : "pause" },
-          use.paused ? t("Resume checks") : t("Pause checks"),
+          use.paused ? t("Resume") : t("Pause"),
         ),
-        !(isSite(use) && removes) &&
-          h("button", { className: "quiet small danger", value: "drop" }, t("Stop these checks")),
+        ...ui.menu(
+          !isSite(use) && h("a", { href: `/add/use?${query(node, use)}` }, t("Adjust these checks")),
+          !(isSite(use) && removes) && h("button", { className: "danger", value: "drop" }, t("Stop these checks")),
+        ),
       );
     const row = (use) =>
       ui.submits(
@@ -146,7 +139,7 @@ const uses = (() => {
           "form",
           { className: "body use", ariaLabel: title(use) },
           h("b", {}, isSite(use) ? t("Web site") : t("Template {}", title(use))),
-          use.paused && h("span", { className: "is" }, t("Checks are paused")),
+          use.paused && h("span", { className: "is held" }, t("paused")),
           h(
             "dl",
             {},
